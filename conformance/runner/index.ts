@@ -178,6 +178,20 @@ export {
   type ReportStyle,
   reportModel,
 } from './report/text.ts';
+export {
+  commandFact,
+  type Fact,
+  fact,
+  factsOf,
+  type Outcome,
+  type Verdict,
+  type VerdictFields,
+  verdictFields,
+  verdictLine,
+  verdictText,
+  weakestOutcome,
+  withFacts,
+} from './report/verdict.ts';
 export { commonHeader, type Event, ProcessLog } from './validate/log.ts';
 export type { ConfiguredChecks, Unexplained, ValidationResult } from './validate/result.ts';
 export { Specification, type SpecificationFiles } from './validate/specification.ts';

@@ -7,6 +7,7 @@ import type { Loc } from '../../checker/index.ts';
 import { counted, groupBy, grouped } from '../../support/index.ts';
 import type { ProtocolCoverage } from './coverage.ts';
 import type { SpaceTime } from './space-time.ts';
+import type { Verdict } from './verdict.ts';
 
 /** A location in a file. Lines and columns count from 1. */
 export interface Place {
@@ -107,6 +108,7 @@ export interface Report {
   readonly findings: readonly Finding[];
   /** One line that states the result and its bounds. */
   readonly claim: string;
+  readonly verdict?: Verdict;
   /** The command that repeats the run. */
   readonly command: string;
   /** Computes the extra content of `--report` on demand. */

@@ -172,7 +172,7 @@ function optionsOfPosition(words: readonly string[]): {
   readonly most: number;
 } {
   let rank: number = 1;
-  let count: number | undefined = undefined;
+  let count: number | undefined;
   let most: number = 0;
   for (let n = 0; n < words.length; n += 2) {
     const name = words[n]?.toUpperCase();

@@ -153,7 +153,7 @@ function add(
   const before = keys.get(key, 'zset');
   let set: SortedSet | undefined = before;
   let changed: number = 0;
-  let last: number | undefined = undefined;
+  let last: number | undefined;
   for (const [n, given] of scores.entries()) {
     const member = pairs[2 * n + 1] ?? '';
     const score = scoreOf(memberOf(set, member)?.score, given, options);

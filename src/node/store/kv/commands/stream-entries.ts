@@ -136,7 +136,7 @@ function read(keys: Keys, words: readonly string[]): Said {
 /** `XSETID` */
 function setId(keys: Keys, [key = '', text = '', ...words]: readonly string[]): Said {
   const id = idIn(text);
-  let added: number | undefined = undefined;
+  let added: number | undefined;
   let removed: StreamId = NO_ID;
   for (let n = 0; n < words.length; n += 2) {
     const name = words[n]?.toUpperCase();

@@ -29,7 +29,7 @@ function optionsIn(
   part: string,
   words: readonly string[],
 ): { readonly read: number | undefined; readonly creates: boolean } {
-  let read: number | undefined = undefined;
+  let read: number | undefined;
   let creates: boolean = false;
   for (let n = 0; n < words.length; n++) {
     const option = words[n]?.toUpperCase();
