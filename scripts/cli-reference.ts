@@ -64,7 +64,7 @@ async function definitions(): Promise<Command> {
     out: refuse,
     err: refuse,
     interrupted: refuse,
-    lastWords: refuse,
+    setOutputOnAbort: refuse,
   };
   const host: Host = { io, argv: [], exit: refuse, report: refuse };
   const program = new Command('lockstep');

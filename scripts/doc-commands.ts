@@ -64,7 +64,7 @@ async function runLine(place: string, line: string): Promise<Ran> {
     out: say,
     err: say,
     interrupted: () => false,
-    lastWords: () => {},
+    setOutputOnAbort: () => {},
   };
   let code = 0;
   for (const one of line.split(' && ')) {

@@ -4,7 +4,7 @@ import { type Source, TlaError, withPlace } from './common/errors.ts';
 import { link } from './compile/generator/runtime.ts';
 import { createGen } from './compile/program/evaluate.ts';
 import { plainLayout } from './compile/runtime/layout.ts';
-import type { ResolvedModule, X } from './semantics/ir.ts';
+import type { Expr, ResolvedModule } from './semantics/ir.ts';
 import { levelOf } from './semantics/levels.ts';
 import { buildModel } from './semantics/model.ts';
 import { loadModule, type ModuleReader } from './semantics/modules.ts';
@@ -61,7 +61,7 @@ export function evaluateDefinition(
   const model = buildModel(module, parseConfig({ path: `${module.name}.cfg`, text: '' }), heap);
   const op = module.lookup(name);
   if (op?.k !== 'op') throw new Error(`internal: ${name} is no definition`);
-  const x: X = { k: 'call', op, args: [], loc: op.loc };
+  const x: Expr = { k: 'call', op, args: [], loc: op.loc };
   const g = createGen(model, plainLayout(model.module));
   if (levelOf(x) > 0)
     throw new TlaError('parse', 'Only constant expressions can be evaluated', op.loc);

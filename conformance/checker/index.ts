@@ -173,11 +173,11 @@ export {
   type ConstSym,
   calledBy,
   definition,
+  type Expr,
+  type ExprOf,
   forEachChild,
   type OpSym,
   type ResolvedModule,
-  type X,
-  type XOf,
 } from './semantics/ir.ts';
 export { levelOf, levelOfOperator } from './semantics/levels.ts';
 export {

@@ -17,6 +17,6 @@ const io: Io = {
   out: (text) => say({ k: 'out', text }),
   err: (text) => say({ k: 'err', text }),
   interrupted: () => Atomics.load(stop, 0) !== 0,
-  lastWords: (words) => say({ k: 'lastWords', words }),
+  setOutputOnAbort: (words) => say({ k: 'outputOnAbort', words }),
 };
 say({ k: 'exit', code: await run(argv, io) });

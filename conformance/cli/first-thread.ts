@@ -8,7 +8,7 @@ import { getHeapStatistics } from 'node:v8';
 import { Script } from 'node:vm';
 import type { InParts } from '../checker/index.ts';
 import { errorCode } from '../support/index.ts';
-import { CLEAR, EXIT, type Io, type LastWords } from './shared/host.ts';
+import { CLEAR, EXIT, type Io, type OutputOnAbort } from './shared/host.ts';
 
 /**
  * With only these options, `check` writes no files and starts no threads, so it is safe to restart.
@@ -113,7 +113,7 @@ export class FirstThread {
   private written = 0;
   private isSettled = false;
   private isLost = false;
-  private words: LastWords | undefined;
+  private words: OutputOnAbort | undefined;
   private isStopped = false;
   /** Whether Ctrl-C has aborted an evaluation. */
   private isCut = false;
@@ -142,13 +142,13 @@ export class FirstThread {
       out: (text) => this.say('stdout', text),
       err: (text) => this.say('stderr', text),
       interrupted: () => this.isStopped,
-      lastWords: (words) => {
+      setOutputOnAbort: (words) => {
         this.words = words;
       },
       overflowed: () => this.lose('too small a stack'),
       inParts: (parts) => this.runInSlices(parts),
     });
-    if (this.isCut) return this.lastWords(terminal.live && this.isSettled);
+    if (this.isCut) return this.setOutputOnAbort(terminal.live && this.isSettled);
     if (this.isLost || code === EXIT.internal) return { written: this.written };
     this.settle();
     return code;
@@ -180,7 +180,7 @@ export class FirstThread {
     }
   }
 
-  private lastWords(isLive: boolean): number {
+  private setOutputOnAbort(isLive: boolean): number {
     this.isLost = false;
     if (isLive) this.say('stderr', CLEAR);
     const { stdout, stderr, exitCode } = this.words ?? {

@@ -27,7 +27,12 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
   const { GITHUB_WORKSPACE: workspace, GITHUB_STEP_SUMMARY: summary } = process.env;
   const safe = escaping(io, argv.includes('--json'));
   // Reporters escape their documents themselves.
-  const documents = { cwd: io.cwd, out: io.out, err: safe.err, lastWords: io.lastWords };
+  const documents = {
+    cwd: io.cwd,
+    out: io.out,
+    err: safe.err,
+    setOutputOnAbort: io.setOutputOnAbort,
+  };
   const reporting = new Reporting(argv, documents, packageOf().version, { workspace, summary });
   const counting: Io = {
     ...io,
@@ -45,7 +50,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
       else safe.out(text);
     },
     err: safe.err,
-    lastWords: (words) => io.lastWords(reporting.lastWords(safe.words(words))),
+    setOutputOnAbort: (words) => io.setOutputOnAbort(reporting.setOutputOnAbort(safe.words(words))),
   };
   const host: Host = {
     io: counting,

@@ -21,12 +21,12 @@ export { requiredPairs } from './simulation/pairs.ts';
 export type { RunOptions } from './simulation/run.ts';
 export {
   addTally,
+  type FailureReport,
   jobsOf,
   type LogOptions,
   mergeResults,
   type SimulationResult,
   type SimulationVerdict,
-  type Story,
   simulateAll,
   storyOf,
   verdictOf,

@@ -7,7 +7,7 @@ import type { Binding, BoundModel, Plain } from '../runner/index.ts';
 import type { Edit } from './edit.ts';
 
 /** The specification and configuration of a bounded model, relative to the root of the package. */
-export interface Story {
+export interface BugScenario {
   readonly spec: string;
   readonly config: string;
 }
@@ -58,7 +58,7 @@ export interface Bug {
    * A model in which the bug violates the property after few steps. The default is the model that
    * caught the mutant.
    */
-  readonly story?: Story;
+  readonly story?: BugScenario;
   /**
    * Marks a harmless edit. The check must find it identical, which shows that the check raises no
    * false alarms.

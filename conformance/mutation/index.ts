@@ -3,6 +3,7 @@ export {
   anySubject,
   type Bound,
   type BugReport,
+  type BugScenario,
   boundByModels,
   type Catalogue,
   type Equivalent,
@@ -10,7 +11,6 @@ export {
   type Mutant,
   type Properties,
   propertiesOf,
-  type Story,
   type Subject,
 } from './catalogue.ts';
 export { filesOf, mutate, StaleMutant } from './edit.ts';

@@ -1,5 +1,5 @@
 /** Finds the configurations of the built-in models by their names. */
-import type { Story } from '../../mutation/index.ts';
+import type { BugScenario } from '../../mutation/index.ts';
 import type { BoundModel } from '../../runner/index.ts';
 
 /**
@@ -22,7 +22,7 @@ export function bugStories(
   folder: string,
   module: string,
   root: string = `MC${module}Bug`,
-): (name: string) => Story {
+): (name: string) => BugScenario {
   return (name) => ({
     spec: `spec/${folder}/${root}.tla`,
     config: `spec/${folder}/bugs/${module}_${name}_bug.cfg`,

@@ -10,11 +10,11 @@ import {
   stepProperties,
 } from '../../../src/pull-raft/index.ts';
 import {
+  type BugScenario,
   boundByModels,
   type Catalogue,
   type Mutant,
   type Properties,
-  type Story,
 } from '../../mutation/index.ts';
 import type { Plain } from '../../runner/index.ts';
 import { bugStories } from '../common/models.ts';
@@ -28,7 +28,7 @@ import { pullRaftStepBinding } from './step.ts';
 const bugStory = bugStories('pull-raft', 'PullRaft');
 
 /** A model of the correct specification. */
-function modelStory(name: string): Story {
+function modelStory(name: string): BugScenario {
   return {
     spec: 'spec/pull-raft/MCPullRaft.tla',
     config: `spec/pull-raft/models/MCPullRaft_${name}.cfg`,

@@ -20,7 +20,7 @@ import {
   type Snapshot,
   type WaitingRead,
 } from '../../../src/raft/index.ts';
-import type { Story } from '../../mutation/index.ts';
+import type { BugScenario } from '../../mutation/index.ts';
 import {
   type Abstraction,
   asNames,
@@ -235,15 +235,15 @@ const raftModels = modelsOf('MCRaft', [
 
 // The models in which a mutant's consequence is shown.
 
-export const bugStory: (name: string) => Story = bugStories('raft', 'Raft');
+export const bugStory: (name: string) => BugScenario = bugStories('raft', 'Raft');
 
 /** A model of the correct specification. */
-export function modelStory(name: string): Story {
+export function modelStory(name: string): BugScenario {
   return { spec: 'spec/raft/MCRaft.tla', config: `spec/raft/models/MCRaft_${name}.cfg` };
 }
 
 /** A model of the correct specification that uses bounds from MCRaftBug.tla. */
-export function boundStory(name: string): Story {
+export function boundStory(name: string): BugScenario {
   return { spec: 'spec/raft/MCRaftBug.tla', config: `spec/raft/models/MCRaft_${name}.cfg` };
 }
 

@@ -16,7 +16,7 @@ import {
   Universe,
   type Value,
 } from '../reference/values.ts';
-import type { X } from '../semantics/ir.ts';
+import type { Expr } from '../semantics/ir.ts';
 import type { Model, Named } from '../semantics/model.ts';
 import {
   Heap,
@@ -79,7 +79,7 @@ export class Opinion {
    * For each formula, the work that led to answers, minus the work that was wasted. Below zero, a
    * sample abandons the formula.
    */
-  private readonly balances: Map<X, number> = new Map();
+  private readonly balances: Map<Expr, number> = new Map();
   private readonly converted: Map<number, Value> = new Map();
   private keptBytes = 0;
   private readonly texts: WeakMap<object, string> = new WeakMap();

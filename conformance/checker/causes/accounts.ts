@@ -6,7 +6,7 @@ import { nth } from '../common/cast.ts';
 import type { Loc } from '../common/errors.ts';
 import { bindLet, type Term } from '../reference/names.ts';
 import { attempt, NoValue } from '../reference/values.ts';
-import { mappedVariables, type X } from '../semantics/ir.ts';
+import { type Expr, mappedVariables } from '../semantics/ir.ts';
 import { actionProperties, type Model } from '../semantics/model.ts';
 import type { Heap, Id } from '../values/heap.ts';
 import { brief, type Change, changesOf, type Part } from './changes.ts';
@@ -68,7 +68,7 @@ type Way = Term & Pick<Fit, 'calls' | 'taken'>;
 export const isVague = (label: string): boolean => /Next$/.test(label);
 
 /** The parts of `[A]_v`, which may also be written `A \/ UNCHANGED v`. */
-function boxOf(x: X): { readonly action: X; readonly sub: X } | undefined {
+function boxOf(x: Expr): { readonly action: Expr; readonly sub: Expr } | undefined {
   if (x.k === 'boxAction') return x;
   const [action, rest] = x.k === 'prim' && x.op === '\\/' && x.args.length === 2 ? x.args : [];
   return action !== undefined && rest?.k === 'prim' && rest.op === 'UNCHANGED'

@@ -5,7 +5,7 @@
 import { nth } from '../common/cast.ts';
 import { bindLet, type Env, type Step, type Term } from '../reference/names.ts';
 import { attempt, NoValue, type Value } from '../reference/values.ts';
-import { mappedVariables, type X, type XOf } from '../semantics/ir.ts';
+import { type Expr, type ExprOf, mappedVariables } from '../semantics/ir.ts';
 import { type Change, changesOf, type Part } from './changes.ts';
 import type { Reader } from './reader.ts';
 
@@ -20,7 +20,7 @@ export interface Miss {
 
 /** A call of an action. */
 export interface Entered {
-  readonly x: XOf<'call'>;
+  readonly x: ExprOf<'call'>;
   readonly env: Env;
   /** Whether it is one of several alternatives. */
   readonly isChosen: boolean;
@@ -118,7 +118,7 @@ export class Fitter {
    * The witness of the `\E` at `term` as an element of a variable.
    * @param body the quantifier's body for that witness
    */
-  takenBy({ bounds }: XOf<'quant'>, env: Env, body: Term): Fit['taken'] {
+  takenBy({ bounds }: ExprOf<'quant'>, env: Env, body: Term): Fit['taken'] {
     const { reader, step } = this;
     return bounds.flatMap(({ syms, tuple, set }) => {
       const part = reader.partOf(
@@ -136,7 +136,7 @@ export class Fitter {
   private split(term: Term, limit: number): Fit | undefined {
     const { x, env } = term;
     const { reader, step } = this;
-    const here = (part: X): Term => ({ x: part, env });
+    const here = (part: Expr): Term => ({ x: part, env });
     if (x.k === 'let') return this.fit({ x: x.body, env: bindLet(x, env) }, limit);
     if (x.k === 'prim' && x.op === '/\\') return this.all(x.args.map(here), limit);
     if (x.k === 'quant' && x.q === 'E') return this.exists(x, env, limit);
@@ -160,7 +160,7 @@ export class Fitter {
       : fit;
   }
 
-  private exists(x: XOf<'quant'>, env: Env, limit: number): Fit {
+  private exists(x: ExprOf<'quant'>, env: Env, limit: number): Fit {
     const term = { x, env };
     const isAction = this.reader.isAction(term);
     const best = this.nearest(
@@ -191,7 +191,7 @@ export class Fitter {
   }
 
   /** If the step fits the other branch, the condition counts as its false guard. */
-  private branches(x: XOf<'if'>, env: Env, limit: number): Fit {
+  private branches(x: ExprOf<'if'>, env: Env, limit: number): Fit {
     const condition = { x: x.cond, env };
     const [right, wrong] = this.reader.holds(x.cond, env, this.step)
       ? [x.then, x.else]

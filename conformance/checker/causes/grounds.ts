@@ -5,7 +5,7 @@
 import { nth } from '../common/cast.ts';
 import { bind, bindLet, type Term } from '../reference/names.ts';
 import type { Value } from '../reference/values.ts';
-import { forEachChild, mappedVariables, type X, type XOf } from '../semantics/ir.ts';
+import { type Expr, type ExprOf, forEachChild, mappedVariables } from '../semantics/ir.ts';
 import { brief } from './changes.ts';
 import type { Fitter, Miss } from './fit.ts';
 import { ifPossible } from './reader.ts';
@@ -176,7 +176,7 @@ export class Grounds {
       (isSelection || (x.k === 'call' && /^(?!(Append|SubSeq|SelectSeq)$)\w/.test(x.op.name))) &&
       this.valueOf(term) !== undefined;
     if (isOperand && isSelection) return [term];
-    const children: X[] = [];
+    const children: Expr[] = [];
     forEachChild(x, (child) => children.push(child));
     return [
       ...(isOperand ? [term] : []),
@@ -188,14 +188,14 @@ export class Grounds {
    * The body of a quantifier for its most telling witness, or of a function for the key that
    * differs.
    */
-  private example(x: XOf<'quant' | 'fcn'>, { env }: Term): Term | undefined {
+  private example(x: ExprOf<'quant' | 'fcn'>, { env }: Term): Term | undefined {
     const { reader, step } = this.fitter;
     const all = reader.instances({ ...x, k: 'setMap' }, env, step);
     if (x.k === 'quant')
       return x.q === 'E'
         ? this.fitter.nearest(all)?.term
         : all.find((one) => this.valueOf(one) === false);
-    const key: X = { k: 'ref', sym: nth(nth(x.bounds, 0).syms, 0), loc: x.loc };
+    const key: Expr = { k: 'ref', sym: nth(nth(x.bounds, 0).syms, 0), loc: x.loc };
     const keys = all.map((one) => reader.u.show(reader.value(key, one.env, step)));
     return all[
       keys.indexOf(this.miss.changes?.[0]?.part.findLast((one) => keys.includes(one)) ?? '')
@@ -203,7 +203,7 @@ export class Grounds {
   }
 
   /** The condition of a filter for the element that comes nearest to passing it. */
-  private lastRejected({ bound, body, loc }: XOf<'setFilter'>, { env }: Term): Term | undefined {
+  private lastRejected({ bound, body, loc }: ExprOf<'setFilter'>, { env }: Term): Term | undefined {
     const { reader, step } = this.fitter;
     return ifPossible(() => {
       const all = reader.instances({ k: 'setMap', bounds: [bound], body, loc }, env, step);
@@ -213,12 +213,12 @@ export class Grounds {
 
   /** The new value in an EXCEPT, with a meaning for `@`. */
   private updated(
-    { fn, loc }: XOf<'except'>,
-    { path, at, value }: XOf<'except'>['updates'][number],
+    { fn, loc }: ExprOf<'except'>,
+    { path, at, value }: ExprOf<'except'>['updates'][number],
     { env }: Term,
   ): Term {
     const x = path.reduce(
-      (of: X, key): X =>
+      (of: Expr, key): Expr =>
         key.k === 'field'
           ? { k: 'dot', rec: of, field: key.name, loc }
           : { k: 'fcnApply', fn: of, arg: key.arg, loc },

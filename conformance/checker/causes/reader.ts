@@ -8,7 +8,7 @@ import { writtenText } from '../common/source-text.ts';
 import { Interpreter } from '../reference/interpreter.ts';
 import type { Env, Step, Term } from '../reference/names.ts';
 import { kindOf, NoValue, OutOfReach, type Value } from '../reference/values.ts';
-import { mappedVariables, type X } from '../semantics/ir.ts';
+import { type Expr, mappedVariables } from '../semantics/ir.ts';
 import { levelOf } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Heap, Id } from '../values/heap.ts';
@@ -123,7 +123,7 @@ export class Reader extends Interpreter {
     return parts;
   }
 
-  override value(x: X, env: Env, step: Step): Value {
+  override value(x: Expr, env: Env, step: Step): Value {
     const { record } = this;
     const part =
       record !== undefined && record.step.now === step.now

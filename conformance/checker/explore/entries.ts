@@ -7,12 +7,12 @@ import { orUndefined } from '../common/errors.ts';
 import {
   type Arg,
   bodyOf,
+  type Expr,
+  type ExprOf,
   forEachChild,
   type OpSym,
   type ParamSym,
   type VarSym,
-  type X,
-  type XOf,
 } from '../semantics/ir.ts';
 import type { Heap, Id } from '../values/heap.ts';
 import { type Explainer, inCall, inLet, type Place } from './explain.ts';
@@ -64,7 +64,7 @@ export class Entries {
   }
 
   /** @param keys are applied to the value of `x` */
-  of(x: X, place: Place, keys: readonly Id[] = []): readonly Entry[] {
+  of(x: Expr, place: Place, keys: readonly Id[] = []): readonly Entry[] {
     this.visit(x, { place, keys, isPrimed: false });
     return [...this.found.values()];
   }
@@ -122,7 +122,7 @@ export class Entries {
       this.visit(meaning.set, { place: meaning.place, keys: [meaning.witness], isPrimed: false });
   }
 
-  private visitCall(x: XOf<'call'>, use: Use): void {
+  private visitCall(x: ExprOf<'call'>, use: Use): void {
     const op = this.explainer.definitionOf(x);
     const isEntered = op !== undefined && !op.recursive && ++this.calls <= MAX_CALLS;
     for (const arg of x.args)
@@ -140,7 +140,7 @@ export class Entries {
     this.visit(op.body, { place: { ...place, meanings }, keys: [], isPrimed });
   }
 
-  private keyOf(x: X, use: Use): Id | undefined {
+  private keyOf(x: Expr, use: Use): Id | undefined {
     const { place, isPrimed } = use;
     if (x.k === 'str') return this.heap.str(x.value);
     const meaning = x.k === 'ref' && x.sym.k === 'param' ? place.meanings.get(x.sym) : undefined;
@@ -169,7 +169,7 @@ export class Entries {
 }
 
 /** Whether an expression is a variable or selects a part of one, as `inbox[p]` does. */
-export function isSelection(x: X): boolean {
+export function isSelection(x: Expr): boolean {
   if (x.k === 'fcnApply') return isSelection(x.fn);
   if (x.k === 'dot') return isSelection(x.rec);
   if (x.k === 'prim') return x.op === "'" && x.args.every(isSelection);

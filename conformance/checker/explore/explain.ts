@@ -14,10 +14,10 @@ import {
   bodyOf,
   type ConstSym,
   definition,
+  type Expr,
+  type ExprOf,
   type OpSym,
   type ParamSym,
-  type X,
-  type XOf,
 } from '../semantics/ir.ts';
 import { actionProperties, type Model, type Named, onlyDefinitions } from '../semantics/model.ts';
 import { asExpression } from '../semantics/unfolding.ts';
@@ -82,7 +82,7 @@ export function reasonsOf(
 /** The scope of a part. */
 export interface Place {
   /** Makes a closed formula of a part. */
-  readonly around: (part: X) => X;
+  readonly around: (part: Expr) => Expr;
   /** The bound names, innermost last. */
   readonly names: readonly ParamSym[];
   /** The meaning of every name that `around` binds. */
@@ -95,18 +95,18 @@ export interface Place {
  */
 type Meaning = { readonly place: Place } & (
   | { readonly arg: Arg }
-  | { readonly witness: Id; readonly set: X }
+  | { readonly witness: Id; readonly set: Expr }
 );
 
 export const TOP: Place = { around: (part) => part, names: [], meanings: new Map() };
 
 /** The scope of the body of a LET. */
-export function inLet(x: XOf<'let'>, place: Place): Place {
+export function inLet(x: ExprOf<'let'>, place: Place): Place {
   return { ...place, around: (part) => place.around({ ...x, body: part }) };
 }
 
 /** The scope of the body of a definition that `x` calls. */
-export function inCall(x: XOf<'call'>, op: OpSym, place: Place): Place {
+export function inCall(x: ExprOf<'call'>, op: OpSym, place: Place): Place {
   return {
     around: (part) => place.around({ ...x, op: { ...op, body: part } }),
     names: op.params.filter(({ arity }) => arity === 0),
@@ -119,7 +119,7 @@ export function inCall(x: XOf<'call'>, op: OpSym, place: Place): Place {
 
 /** A subformula whose value causes the violation. */
 export interface Culprit {
-  readonly x: X;
+  readonly x: Expr;
   readonly value: boolean;
   readonly place: Place;
 }
@@ -160,7 +160,7 @@ export class Explainer {
   }
 
   /** The value of a closed formula. @throws TlaError */
-  valueOf(x: X): number {
+  valueOf(x: Expr): number {
     const op = operator(ASKED, [], x, false);
     const { module, values } = this.model;
     const lookup = (name: string): ReturnType<typeof module.lookup> =>
@@ -180,7 +180,7 @@ export class Explainer {
   }
 
   /** The subformulas that make a formula false. */
-  parts(x: X): readonly Reason[] {
+  parts(x: Expr): readonly Reason[] {
     const all = [...this.culprits(x)];
     // The reasons are the definitions on the way and the innermost part. A call at the location of
     // its body only supplies arguments.
@@ -190,7 +190,7 @@ export class Explainer {
   }
 
   /** A false formula, then the part that decides its value, and so on inwards. */
-  *culprits(x: X): Generator<Culprit> {
+  *culprits(x: Expr): Generator<Culprit> {
     let at: Culprit | undefined = { x, value: false, place: TOP };
     for (let depth = 0; at !== undefined; depth++) {
       yield at;
@@ -199,7 +199,7 @@ export class Explainer {
   }
 
   /** The definition that a call runs, unless it is built in. */
-  definitionOf({ op }: XOf<'call'>): OpSym | undefined {
+  definitionOf({ op }: ExprOf<'call'>): OpSym | undefined {
     return op.k === 'op' && op.native === undefined && op.body !== undefined ? op : undefined;
   }
 
@@ -231,7 +231,7 @@ export class Explainer {
   }
 
   private withinPrimitive(
-    { op, args }: XOf<'prim'>,
+    { op, args }: ExprOf<'prim'>,
     value: boolean,
     place: Place,
   ): Culprit | undefined {
@@ -246,9 +246,9 @@ export class Explainer {
   }
 
   /** The first formula that evaluates to `value`. */
-  private first(formulas: readonly X[], value: boolean, place: Place): Culprit | undefined {
+  private first(formulas: readonly Expr[], value: boolean, place: Place): Culprit | undefined {
     const { loc } = nth(formulas, 0);
-    const position = (i: number): X => ({ k: 'num', value: BigInt(i), loc });
+    const position = (i: number): Expr => ({ k: 'num', value: BigInt(i), loc });
     // One expression asks for all of them, because each question is compiled with everything around
     // it.
     const arms = formulas.map((f, i) => ({ guard: value ? f : negated(f), value: position(i) }));
@@ -262,15 +262,15 @@ export class Explainer {
   }
 
   /** The body of a quantifier, for the first values that decide it. */
-  private witness(x: XOf<'quant'>, value: boolean, place: Place): Culprit {
-    const not = (body: X): X => (value ? body : negated(body));
+  private witness(x: ExprOf<'quant'>, value: boolean, place: Place): Culprit {
+    const not = (body: Expr): Expr => (value ? body : negated(body));
     let at = place;
     const bounds = x.bounds.flatMap((bound) =>
       bound.tuple ? [bound] : bound.syms.map((sym): Binder => ({ ...bound, syms: [sym] })),
     );
     for (const [i, { syms, tuple, set }] of bounds.entries()) {
       const rest = bounds.slice(i + 1);
-      const body: X =
+      const body: Expr =
         rest.length === 0
           ? not(x.body)
           : { k: 'quant', q: 'E', bounds: rest, body: not(x.body), loc: x.loc };
@@ -284,11 +284,11 @@ export class Explainer {
     return { x: x.body, value, place: at };
   }
 
-  private bound(place: Place, sym: ParamSym, value: number, set: X): Place {
+  private bound(place: Place, sym: ParamSym, value: number, set: Expr): Place {
     const { around, names } = place;
     const { loc } = set;
     const constant = this.constant(sym.name, value, loc);
-    const entered = (part: X): X => ({
+    const entered = (part: Expr): Expr => ({
       k: 'call',
       op: operator(sym.name, [sym], part, true),
       args: [constant],
@@ -299,7 +299,7 @@ export class Explainer {
   }
 
   /** An expression that has this value. */
-  private constant(name: string, value: number, loc: Loc): X {
+  private constant(name: string, value: number, loc: Loc): Expr {
     const sym: ConstSym = { k: 'const', name, arity: 0, loc };
     this.constants.set(sym, value);
     return { k: 'ref', sym, loc };
@@ -323,11 +323,11 @@ export class Explainer {
   }
 
   /** For a false `x \in S` or `x \subseteq S`, the offending part of x, unless that is x itself. */
-  misfit(x: X, place: Place): Misfit | undefined {
+  misfit(x: Expr, place: Place): Misfit | undefined {
     const [left, right] =
       x.k === 'prim' && (x.op === '\\in' || x.op === '\\subseteq') ? x.args : [];
     if (x.k !== 'prim' || left === undefined || right === undefined) return undefined;
-    const set: X =
+    const set: Expr =
       x.op === '\\in' ? right : { k: 'prim', op: 'SUBSET', args: [right], loc: right.loc };
     return orUndefined(() => {
       const whole: Misfit = {
@@ -359,12 +359,12 @@ export class Explainer {
   }
 
   /** Finds a value that is not in the set. @throws TlaError if the values cannot be compared */
-  private outside(values: readonly number[], set: X, place: Place): number | undefined {
+  private outside(values: readonly number[], set: Expr, place: Place): number | undefined {
     const { heap } = this.model;
     const { loc } = set;
     const all = this.constant('values', setOf(heap, values), loc);
     const sym: ParamSym = { k: 'param', name: 'value', arity: 0, loc };
-    const body: X = { k: 'prim', op: '\\notin', args: [{ k: 'ref', sym, loc }, set], loc };
+    const body: Expr = { k: 'prim', op: '\\notin', args: [{ k: 'ref', sym, loc }, set], loc };
     const found = this.valueOf(
       place.around({ k: 'setFilter', bound: { syms: [sym], tuple: false, set: all }, body, loc }),
     );
@@ -372,12 +372,12 @@ export class Explainer {
   }
 }
 
-function negated(x: X): X {
+function negated(x: Expr): Expr {
   return { k: 'prim', op: '~', args: [x], loc: x.loc };
 }
 
 /** A definition of this body. `captures`: the body uses names that are bound around it. */
-function operator(name: string, params: readonly ParamSym[], body: X, captures: boolean): OpSym {
+function operator(name: string, params: readonly ParamSym[], body: Expr, captures: boolean): OpSym {
   return { ...definition(name, params, body, body.loc), captures };
 }
 
@@ -401,7 +401,7 @@ export interface Misfit {
   readonly keys: readonly Id[];
   readonly value: Id;
   /** The set that the part is not an element of. */
-  readonly set: X;
+  readonly set: Expr;
 }
 
 type Part = Omit<Misfit, 'set'>;
@@ -410,7 +410,7 @@ type Part = Omit<Misfit, 'set'>;
 function memberships(
   heap: Heap,
   whole: Misfit,
-): readonly { readonly parts: readonly Part[]; readonly set: X }[] {
+): readonly { readonly parts: readonly Part[]; readonly set: Expr }[] {
   const { path, set } = whole;
   const parts = partsOf(heap, whole);
   switch (set.k) {

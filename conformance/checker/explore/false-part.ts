@@ -5,7 +5,7 @@
 
 import type { Loc } from '../common/errors.ts';
 import type { Budget } from '../compile/generator/gen.ts';
-import type { X } from '../semantics/ir.ts';
+import type { Expr } from '../semantics/ir.ts';
 import { actionProperties, type Model } from '../semantics/model.ts';
 import { FALSE, type Id } from '../values/heap.ts';
 import { Entries, type Entry, isSelection } from './entries.ts';
@@ -74,7 +74,7 @@ export function falsePartOf(
  * A whole formula as its own false part. Temporal properties have no smaller one, because no single
  * state makes them false.
  */
-export function wholePartOf(model: Model, x: X): FalsePart {
+export function wholePartOf(model: Model, x: Expr): FalsePart {
   const explainer = new Explainer(model, undefined, undefined);
   const { loc } =
     (x.k === 'call' && x.args.length === 0 ? explainer.definitionOf(x)?.body : undefined) ?? x;

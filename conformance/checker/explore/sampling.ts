@@ -4,7 +4,7 @@ import { analysisOf, hasEffects } from '../compile/analysis/analysis.ts';
 import { weightsOf } from '../compile/analysis/weights.ts';
 import { compileProgram, type Program, type ProgramOptions } from '../compile/program/program.ts';
 import { type Layout, layoutOf, learnShape, plainLayout } from '../compile/runtime/layout.ts';
-import type { X } from '../semantics/ir.ts';
+import type { Expr } from '../semantics/ir.ts';
 import { type Model, withoutProperties } from '../semantics/model.ts';
 import { Heap } from '../values/heap.ts';
 import { NewName } from '../values/scalars.ts';
@@ -207,7 +207,7 @@ export function learnLayout(model: Model): Layout {
  */
 export function layoutWithoutProperties(model: Model): Layout | undefined {
   const weights = weightsOf(analysisOf(model));
-  const formulas: readonly X[] = [
+  const formulas: readonly Expr[] = [
     ...[
       ...(model.next === undefined ? [] : [model.next]),
       ...model.invariants,

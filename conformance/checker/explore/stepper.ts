@@ -16,7 +16,7 @@ import {
   type Sink,
 } from '../compile/program/program.ts';
 import { type Layout, LayoutMismatch, plainLayout, widened } from '../compile/runtime/layout.ts';
-import type { X } from '../semantics/ir.ts';
+import type { Expr } from '../semantics/ir.ts';
 import { type Model, type Named, onlyDefinitions, withoutProperties } from '../semantics/model.ts';
 import { type Heap, K_FN, K_REC, K_STR } from '../values/heap.ts';
 import type { ActionLabel, Trace } from './result.ts';
@@ -167,7 +167,7 @@ export function constantValue(model: Model, name: string): number {
 }
 
 /** The value of a constant expression; undefined where it fails. */
-export function evaluated(model: Model, x: X): number | undefined {
+export function evaluated(model: Model, x: Expr): number | undefined {
   return evaluateConstant(createGen(model, plainLayout(model.module)), x, undefined);
 }
 
@@ -255,7 +255,7 @@ export function aliased(model: Model, trace: Trace): Trace {
 }
 
 /** The field names, in source order, of each record that the expression may produce. */
-function written(x: X): readonly (readonly string[])[] {
+function written(x: Expr): readonly (readonly string[])[] {
   switch (x.k) {
     case 'call':
       return x.op.k === 'op' && x.op.body !== undefined ? written(x.op.body) : [];

@@ -6,7 +6,7 @@ import { elementsOf } from '../compile/natives/support.ts';
 import { createGen, evaluateConstant } from '../compile/program/evaluate.ts';
 import type { Program } from '../compile/program/program.ts';
 import { ATOM, type Layout, layoutOf, plainLayout, type Shape } from '../compile/runtime/layout.ts';
-import type { X } from '../semantics/ir.ts';
+import type { Expr } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { Heap, K_MODEL, type Permutation } from '../values/heap.ts';
 import { RowGroup } from './row-group.ts';
@@ -222,7 +222,7 @@ function areEqual(sums: Int32Array): boolean {
  * The variables of an expression that consists only of variables, tuples and records. Otherwise
  * undefined.
  */
-function variablesListed(analysis: Analysis, x: X): readonly number[] | undefined {
+function variablesListed(analysis: Analysis, x: Expr): readonly number[] | undefined {
   if (x.k === 'ref') return x.sym.k === 'var' ? [x.sym.index] : undefined;
   if (x.k === 'call') {
     const body = x.args.length === 0 ? analysis.inlined(x.op) : undefined;

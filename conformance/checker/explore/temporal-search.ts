@@ -6,7 +6,7 @@
 import { analysisOf } from '../compile/analysis/analysis.ts';
 import type { Program } from '../compile/program/program.ts';
 import type { Formula, Temporal } from '../compile/program/temporal.ts';
-import type { X } from '../semantics/ir.ts';
+import type { Expr } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { Heap } from '../values/heap.ts';
 import { decidedEarly } from './automaton.ts';
@@ -25,7 +25,7 @@ import type { CheckResult } from './result.ts';
  */
 export function joiningView(model: Model): Model['view'] {
   const { view } = model;
-  const isLevel = (x: X): boolean =>
+  const isLevel = (x: Expr): boolean =>
     x.k === 'call' &&
     x.op.name === 'TLCGet' &&
     x.args.some((key) => key.k === 'str' && key.value === 'level');

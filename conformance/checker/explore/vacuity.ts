@@ -8,7 +8,7 @@ import { createGen } from '../compile/program/evaluate.ts';
 import { both, type Formula } from '../compile/program/temporal.ts';
 import { plainLayout } from '../compile/runtime/layout.ts';
 import { attempt } from '../compile/runtime/tentative.ts';
-import { calledBody, type Named, subexpressionsOf, type X } from '../semantics/ir.ts';
+import { calledBody, type Expr, type Named, subexpressionsOf } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { Logic } from '../vacuity/logic.ts';
 import { isPartlyTested, partIdIn } from '../vacuity/tested.ts';
@@ -34,7 +34,7 @@ export function vacuityWarnings(model: Model, watch?: Watch): readonly VacuityWa
   const properties = [...immediate, ...model.liveness];
   return [...new Set(properties.map(({ name }) => name))].flatMap(
     (property): readonly VacuityWarning[] => {
-      const own = (parts: readonly Named[]): readonly X[] =>
+      const own = (parts: readonly Named[]): readonly Expr[] =>
         parts.filter(({ name }) => name === property).map(({ x }) => x);
       const [first] = own(properties);
       if (first === undefined) return [];
@@ -60,9 +60,9 @@ const TRIVIAL = {
 /** Whether all conjuncts of a property hold without any assumption, or follow from the fairness. */
 function trivialKind(
   g: Gen,
-  immediate: readonly X[],
-  temporal: readonly X[],
-  enabled: ReadonlySet<X>,
+  immediate: readonly Expr[],
+  temporal: readonly Expr[],
+  enabled: ReadonlySet<Expr>,
 ): keyof typeof TRIVIAL | undefined {
   const logic = new Logic(g, enabled);
   if (!immediate.every((x) => logic.everyNegatedConjunct(x, undefined, isContradictory)))
@@ -88,9 +88,9 @@ function trivialKind(
 /**
  * The expressions `<<A>>_v` of a property whose action has no guard and was enabled in every state.
  */
-function alwaysEnabled(watch: Watch | undefined, property: string): ReadonlySet<X> {
+function alwaysEnabled(watch: Watch | undefined, property: string): ReadonlySet<Expr> {
   const all = watch?.witnesses.all ?? [];
-  const isNeverDisabled = (part: X): boolean =>
+  const isNeverDisabled = (part: Expr): boolean =>
     all.every((other, n) => other.part !== part || watch?.status(n) === 'absent');
   return new Set(
     all.flatMap((w) =>
@@ -158,7 +158,7 @@ function missingWitnesses(
  * The call that a message names, because a helper may be vacuous in one call only.
  * @param tested another use of the same part
  */
-function callOf({ calls }: Witness, tested: Witness | undefined, uses: number): X | undefined {
+function callOf({ calls }: Witness, tested: Witness | undefined, uses: number): Expr | undefined {
   if (tested !== undefined) return calls.find((x, i) => x !== tested.calls[i]);
   return uses === 1 ? calls.find((x) => x.k === 'call' && x.args.length > 0) : undefined;
 }
@@ -185,7 +185,7 @@ function absenceText({ kind, part, time, isGuarded }: Witness): string {
   return `${quoted(part)} is false in ${when}, so the right side of ${kind} was never tested`;
 }
 
-function quoted({ loc }: X): string {
+function quoted({ loc }: Expr): string {
   return `\`${textAt(loc, MAX_TEXT)}\``;
 }
 
@@ -193,11 +193,11 @@ function quoted({ loc }: X): string {
  * Whether a formula treats all values of the SYMMETRY alike. Otherwise its witness may be a state
  * that the search skipped.
  */
-function isSymmetric(g: Gen, formula: X): boolean {
+function isSymmetric(g: Gen, formula: Expr): boolean {
   const { heap } = g;
   const permutations = permutationsOf(g.model);
-  const seen = new Set<X>();
-  const visit = (x: X): boolean => {
+  const seen = new Set<Expr>();
+  const visit = (x: Expr): boolean => {
     if (seen.has(x)) return true;
     seen.add(x);
     const value = g.constantOf(x);

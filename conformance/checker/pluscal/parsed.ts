@@ -1,6 +1,6 @@
 /** The translator treats expressions as words. To find its faults, they are parsed as TLA+. */
 import { orUndefined } from '../common/errors.ts';
-import type { Expr, Unit } from '../syntax/ast.ts';
+import type { AstExpr, Unit } from '../syntax/ast.ts';
 import { parseModules } from '../syntax/parser.ts';
 import type { Expression, Mention } from './expression.ts';
 
@@ -14,7 +14,7 @@ export function unitsOf(before: string, expression: Expression): readonly Unit[]
 }
 
 /** The formula that consists of `before` and an expression. */
-export function formulaOf(before: string, expression: Expression): Expr | undefined {
+export function formulaOf(before: string, expression: Expression): AstExpr | undefined {
   const [unit] = unitsOf(`D == ${before}`, expression);
   return unit?.k === 'opDef' ? unit.body : undefined;
 }

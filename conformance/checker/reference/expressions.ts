@@ -4,7 +4,7 @@
  * element that fits.
  */
 import { nth } from '../common/cast.ts';
-import type { Arg, Binder, Callee, ExceptUpdate, ParamSym, X, XOf } from '../semantics/ir.ts';
+import type { Arg, Binder, Callee, ExceptUpdate, Expr, ExprOf, ParamSym } from '../semantics/ir.ts';
 import { fieldTests } from './field-tests.ts';
 import { type Argument, LIBRARY, STRING } from './library.ts';
 import {
@@ -57,13 +57,13 @@ export abstract class Evaluator {
   }
 
   /** Evaluates `ENABLED A` and `A \cdot B`, which have to search for states. */
-  protected abstract search(x: XOf<'prim'>, env: Env, step: Step): boolean;
+  protected abstract search(x: ExprOf<'prim'>, env: Env, step: Step): boolean;
 
-  holds(x: X, env: Env, step: Step): boolean {
+  holds(x: Expr, env: Env, step: Step): boolean {
     return asBoolean(this.value(x, env, step));
   }
 
-  value(x: X, env: Env, step: Step): Value {
+  value(x: Expr, env: Env, step: Step): Value {
     const { u } = this;
     u.spend();
     switch (x.k) {
@@ -98,7 +98,7 @@ export abstract class Evaluator {
     }
   }
 
-  private collection(x: X, env: Env, step: Step): Value {
+  private collection(x: Expr, env: Env, step: Step): Value {
     const { u } = this;
     switch (x.k) {
       case 'quant':
@@ -164,7 +164,7 @@ export abstract class Evaluator {
     }
   }
 
-  private logic(x: XOf<'prim'>, env: Env, step: Step): Value {
+  private logic(x: ExprOf<'prim'>, env: Env, step: Step): Value {
     const a = x.args[0] ?? x;
     const b = x.args[1] ?? x;
     switch (x.op) {
@@ -196,9 +196,9 @@ export abstract class Evaluator {
     }
   }
 
-  private setOperator(op: string, a: X, b: X, env: Env, step: Step): Value {
+  private setOperator(op: string, a: Expr, b: Expr, env: Env, step: Step): Value {
     const { u } = this;
-    const set = (x: X): Operand => this.operand(x, env, step);
+    const set = (x: Expr): Operand => this.operand(x, env, step);
     switch (op) {
       case '\\subseteq':
         return isSubset(u, set(a)(), set(b));
@@ -236,20 +236,20 @@ export abstract class Evaluator {
     }
   }
 
-  private operand(x: X, env: Env, step: Step): Operand {
+  private operand(x: Expr, env: Env, step: Step): Operand {
     const set = once(() => asSet(this.value(x, env, step)));
     if (this.u.isEager) set();
     return set;
   }
 
-  private members(x: XOf<'setEnum' | 'setMap'>, env: Env, step: Step): readonly Term[] {
+  private members(x: ExprOf<'setEnum' | 'setMap'>, env: Env, step: Step): readonly Term[] {
     return x.k === 'setEnum'
       ? x.items.map((item) => ({ x: item, env }))
       : this.instances(x, env, step);
   }
 
   /** The body, once for each binding of the names. */
-  instances({ bounds, body }: XOf<'setMap' | 'quant'>, env: Env, step: Step): readonly Term[] {
+  instances({ bounds, body }: ExprOf<'setMap' | 'quant'>, env: Env, step: Step): readonly Term[] {
     const terms: Term[] = [];
     this.someBinding(bounds, env, step, (inner) => void terms.push({ x: body, env: inner }));
     return terms;
@@ -265,7 +265,7 @@ export abstract class Evaluator {
     env: Env,
     step: Step,
     test: (env: Env) => boolean | undefined,
-    condition?: X,
+    condition?: Expr,
   ): boolean {
     const sets = bounds.map(({ set }) => this.operand(set, env, step));
     const from = (i: number, inner: Env): boolean => {
@@ -291,7 +291,7 @@ export abstract class Evaluator {
     return syms.reduce((outer, sym, i) => bind(outer, sym, nth(parts, i)), env);
   }
 
-  branch(x: XOf<'if' | 'case'>, env: Env, step: Step): X {
+  branch(x: ExprOf<'if' | 'case'>, env: Env, step: Step): Expr {
     if (x.k === 'if') return this.holds(x.cond, env, step) ? x.then : x.else;
     return (
       x.arms.find(({ guard }) => this.holds(guard, env, step))?.value ??
@@ -300,7 +300,7 @@ export abstract class Evaluator {
     );
   }
 
-  protected isUnchanged(x: X, env: Env, step: Step): boolean {
+  protected isUnchanged(x: Expr, env: Env, step: Step): boolean {
     const term = this.names.behind(x, env);
     if (term.x.k === 'tuple' && !this.u.isEager)
       return term.x.items.every((item) => this.isUnchanged(item, term.env, step));
@@ -312,7 +312,7 @@ export abstract class Evaluator {
       : before === after || this.u.show(before) === this.u.show(after);
   }
 
-  private call(sym: Callee, x: X, env: Env, step: Step): Value {
+  private call(sym: Callee, x: Expr, env: Env, step: Step): Value {
     const meaning = this.names.meaningOf(sym, env);
     if ('value' in meaning) return meaning.value;
     if ('x' in meaning) return this.force(meaning, meaning.isConstant ? NO_STEP : step);
@@ -355,7 +355,7 @@ export abstract class Evaluator {
 
   /** The domain of a function, and the binding of its names for a key. */
   protected signature(
-    { bounds }: XOf<'fcn'>,
+    { bounds }: ExprOf<'fcn'>,
     env: Env,
     step: Step,
   ): { domain: ReturnType<Operand>; envOf: (key: Value) => Env } {
@@ -372,7 +372,7 @@ export abstract class Evaluator {
     };
   }
 
-  private function(x: XOf<'fcn'>, env: Env, step: Step): FunctionValue {
+  private function(x: ExprOf<'fcn'>, env: Env, step: Step): FunctionValue {
     const { u } = this;
     const { domain, envOf } = this.signature(x, env, step);
     // Each value is computed once, or a recursive function would take exponential time.

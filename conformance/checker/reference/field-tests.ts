@@ -3,7 +3,7 @@
  * `m.type = "Ack" /\ m.to = i /\ ...`, once for each message. Here their first conjuncts are read
  * once for all messages. The comparisons, their order and their errors stay the same.
  */
-import type { Binder, X } from '../semantics/ir.ts';
+import type { Binder, Expr } from '../semantics/ir.ts';
 import type { Env, Names } from './names.ts';
 import type { Universe, Value } from './values.ts';
 
@@ -19,12 +19,12 @@ const always = (): boolean => true;
 export function fieldTests(
   { u, names }: { readonly u: Universe; readonly names: Names },
   { syms: [element], tuple }: Binder,
-  condition: X | undefined,
+  condition: Expr | undefined,
   env: Env,
 ): (item: Value) => boolean {
   if (tuple || condition === undefined) return always;
   const tests: { readonly field: string; readonly value: Value }[] = [];
-  const givenValue = (x: X): Value | undefined => {
+  const givenValue = (x: Expr): Value | undefined => {
     if (x.k === 'str') return x.value;
     const meaning =
       x.k === 'ref' && x.sym.k !== 'var' && x.sym !== element
@@ -33,7 +33,7 @@ export function fieldTests(
     return meaning !== undefined && 'value' in meaning ? meaning.value : undefined;
   };
   /** @returns whether the formula consists only of such tests */
-  const collect = (x: X): boolean => {
+  const collect = (x: Expr): boolean => {
     if (x.k !== 'prim') return false;
     if (x.op === '/\\') return x.args.every(collect);
     const [left, right] = x.args;

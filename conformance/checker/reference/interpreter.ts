@@ -4,7 +4,7 @@
  * Each disjunct and each witness of `\E` is a separate way to go on.
  */
 import { nth } from '../common/cast.ts';
-import type { VarSym, X, XOf } from '../semantics/ir.ts';
+import type { Expr, ExprOf, VarSym } from '../semantics/ir.ts';
 import { Evaluator, UNASSIGNED } from './expressions.ts';
 import {
   assign,
@@ -33,7 +33,7 @@ interface Goal {
 
 const stepOf = ({ from }: Goal, built: State): Step =>
   from === 'start' ? { now: built, next: undefined } : { now: from, next: built };
-const unchanged = (x: X): X => ({ k: 'prim', op: 'UNCHANGED', args: [x], loc: x.loc });
+const unchanged = (x: Expr): Expr => ({ k: 'prim', op: 'UNCHANGED', args: [x], loc: x.loc });
 
 export class Interpreter extends Evaluator {
   readonly variables: readonly VarSym[];
@@ -60,11 +60,11 @@ export class Interpreter extends Evaluator {
    * Calls `found` with each initial state or successor, until it returns true.
    * @returns whether it did
    */
-  someState(formula: X, from: Goal['from'], found: Continue): boolean {
+  someState(formula: Expr, from: Goal['from'], found: Continue): boolean {
     return this.solve(formula, undefined, { from, size: this.variables.length }, undefined, found);
   }
 
-  protected search(x: XOf<'prim'>, env: Env, step: Step): boolean {
+  protected search(x: ExprOf<'prim'>, env: Env, step: Step): boolean {
     const goal = { from: step.now, size: this.variables.length };
     if (x.op === '\\cdot') {
       const fits = (last: State): boolean =>
@@ -90,7 +90,7 @@ export class Interpreter extends Evaluator {
     );
   }
 
-  private compose({ args }: XOf<'prim'>, env: Env, goal: Goal, then: Continue): boolean {
+  private compose({ args }: ExprOf<'prim'>, env: Env, goal: Goal, then: Continue): boolean {
     return this.solve(nth(args, 0), env, goal, undefined, (middle) =>
       middle?.size === goal.size
         ? this.solve(nth(args, 1), env, { ...goal, from: middle }, undefined, then)
@@ -98,10 +98,10 @@ export class Interpreter extends Evaluator {
     );
   }
 
-  private solve(x: X, env: Env, goal: Goal, built: State, then: Continue): boolean {
+  private solve(x: Expr, env: Env, goal: Goal, built: State, then: Continue): boolean {
     this.u.spend();
     const step = stepOf(goal, built);
-    const go = (part: X, inner: Env): boolean => this.solve(part, inner, goal, built, then);
+    const go = (part: Expr, inner: Env): boolean => this.solve(part, inner, goal, built, then);
     switch (x.k) {
       case 'prim':
         return (
@@ -155,7 +155,7 @@ export class Interpreter extends Evaluator {
 
   /** @returns undefined if the formula neither assigns nor branches */
   private solvePrimitive(
-    x: XOf<'prim'>,
+    x: ExprOf<'prim'>,
     env: Env,
     goal: Goal,
     built: State,
@@ -203,7 +203,7 @@ export class Interpreter extends Evaluator {
    * The variable that `x` names in the state being built, unless it has a value.
    * @param isBuilt whether `x` refers to that state without a prime
    */
-  private unassigned(x: X, env: Env, isBuilt: boolean, built: State): VarSym | undefined {
+  private unassigned(x: Expr, env: Env, isBuilt: boolean, built: State): VarSym | undefined {
     const { x: inner, env: scope } = this.names.behind(x, env);
     if (inner.k === 'prim' && inner.op === "'" && !isBuilt)
       return this.unassigned(nth(inner.args, 0), scope, true, built);
@@ -216,7 +216,7 @@ export class Interpreter extends Evaluator {
   }
 
   /** TLC looks into the body of a function that is applied as a conjunct. */
-  private application(x: XOf<'fcnApply'>, env: Env, step: Step): Term | undefined {
+  private application(x: ExprOf<'fcnApply'>, env: Env, step: Step): Term | undefined {
     const f = this.names.behind(x.fn, env);
     if (f.x.k !== 'fcn') return undefined;
     // The whole function may be computed, unless its body assigns variables.

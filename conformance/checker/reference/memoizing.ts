@@ -2,7 +2,7 @@
  * Speeds up an audit of all states, in which most formulas meet the same values of their own
  * variables many times.
  */
-import type { VarSym, X } from '../semantics/ir.ts';
+import type { Expr, VarSym } from '../semantics/ir.ts';
 import { Interpreter } from './interpreter.ts';
 import { assign, type Env, type State, type Step, valueIn } from './names.ts';
 import type { Value } from './values.ts';
@@ -16,7 +16,7 @@ const MAX_NODES = 200_000;
  */
 interface Answers {
   answer?: boolean;
-  below?: Map<X | Value | undefined, Answers>;
+  below?: Map<Expr | Value | undefined, Answers>;
 }
 
 /** The variables that a formula may read in the current state and in the next. */
@@ -25,11 +25,11 @@ interface Reads {
   readonly next: readonly VarSym[];
 }
 
-const isStep = (x: X): boolean =>
+const isStep = (x: Expr): boolean =>
   x.k === 'boxAction' ||
   x.k === 'angleAction' ||
   (x.k === 'prim' && (x.op === "'" || x.op === 'UNCHANGED'));
-const isSearch = (x: X): boolean => x.k === 'prim' && (x.op === 'ENABLED' || x.op === '\\cdot');
+const isSearch = (x: Expr): boolean => x.k === 'prim' && (x.op === 'ENABLED' || x.op === '\\cdot');
 
 function only(variables: readonly VarSym[], state: State): State {
   return variables.reduce((kept: State, variable) => {
@@ -44,11 +44,11 @@ function only(variables: readonly VarSym[], state: State): State {
  * answer.
  */
 export class MemoizingInterpreter extends Interpreter {
-  private readonly reads: Map<X, Reads | undefined> = new Map();
+  private readonly reads: Map<Expr, Reads | undefined> = new Map();
   private answers: Answers = {};
   private nodes = 0;
 
-  override holds(x: X, env: Env, step: Step): boolean {
+  override holds(x: Expr, env: Env, step: Step): boolean {
     const reads = env === undefined ? this.readsOf(x) : undefined;
     if (reads === undefined) return super.holds(x, env, step);
     if (this.nodes > MAX_NODES) {
@@ -65,7 +65,7 @@ export class MemoizingInterpreter extends Interpreter {
     return at.answer;
   }
 
-  private child(parent: Answers, key: X | Value | undefined): Answers {
+  private child(parent: Answers, key: Expr | Value | undefined): Answers {
     parent.below ??= new Map();
     let child = parent.below.get(key);
     if (child === undefined) {
@@ -79,7 +79,7 @@ export class MemoizingInterpreter extends Interpreter {
   /**
    * Returns undefined for a formula that searches for states, because a search needs all variables.
    */
-  private readsOf(x: X): Reads | undefined {
+  private readsOf(x: Expr): Reads | undefined {
     if (!this.reads.has(x)) {
       const parts = [...this.names.partsOf(x)];
       const symbols = new Set(parts.map((part) => part.k === 'ref' && part.sym));

@@ -8,13 +8,13 @@ import {
   type Arg,
   type Callee,
   calledBy,
+  type Expr,
+  type ExprOf,
   forEachChild,
   type OwnAction,
   ownVariable,
   searched,
   type VarSym,
-  type X,
-  type XOf,
 } from '../semantics/ir.ts';
 import { Rewriter } from '../semantics/rewrite.ts';
 import type { Value } from './values.ts';
@@ -52,7 +52,7 @@ export const NO_STEP: Step = { now: undefined, next: undefined };
 
 /** An expression with the meaning of its names. */
 export interface Term {
-  readonly x: X;
+  readonly x: Expr;
   readonly env: Env;
   /** Whether it reads no variable. */
   readonly isConstant?: boolean;
@@ -67,7 +67,7 @@ export interface Term {
  * All terms that names stand for have the same fields, because V8 is slow to tell more than four
  * shapes apart.
  */
-const termOf = (x: X, env: Env, isConstant = false): Term & { env: Env } => ({
+const termOf = (x: Expr, env: Env, isConstant = false): Term & { env: Env } => ({
   x,
   env,
   isConstant,
@@ -93,7 +93,7 @@ export const bind = (outer: Env, sym: Callee, value: Value): Env => ({
 });
 
 /** The definitions of a LET see each other. */
-export function bindLet({ defs }: XOf<'let'>, outer: Env): Env {
+export function bindLet({ defs }: ExprOf<'let'>, outer: Env): Env {
   const meanings = defs.map((op) =>
     op.params.length === 0 && op.body !== undefined ? termOf(op.body, outer) : { op, env: outer },
   );
@@ -115,7 +115,7 @@ export function inOwnTerms(names: Names, own: OwnAction, env: Env): Term {
   const renamed = own.values
     .map((value) => names.behind(value, env).x)
     .map((x) => (x.k === 'ref' && x.sym.k === 'var' ? x.sym : undefined));
-  const restore = (x: X, sym = ownVariable(own, renamed, x)): X | undefined =>
+  const restore = (x: Expr, sym = ownVariable(own, renamed, x)): Expr | undefined =>
     sym && { k: 'ref', sym, loc: x.loc };
   const known = getOrCompute(rewriters, own, () => new Map());
   const rewriter = getOrCompute(
@@ -176,7 +176,7 @@ export class Names {
    * The expression behind a name or a call. It is undefined for values, built-in operators and all
    * other expressions.
    */
-  unfold(x: X, env: Env): Term | undefined {
+  unfold(x: Expr, env: Env): Term | undefined {
     const sym = x.k === 'call' ? x.op : x.k === 'ref' ? x.sym : undefined;
     return sym === undefined || sym.k === 'var'
       ? undefined
@@ -184,7 +184,7 @@ export class Names {
   }
 
   /** Like `unfold`, for a name or call whose symbol has this meaning. */
-  enter(meaning: Meaning, x: X, env: Env): Term | undefined {
+  enter(meaning: Meaning, x: Expr, env: Env): Term | undefined {
     if (!('op' in meaning)) return 'x' in meaning ? meaning : undefined;
     const { op } = meaning;
     if (op.k !== 'op' || op.native !== undefined || op.body === undefined) return undefined;
@@ -199,7 +199,7 @@ export class Names {
   }
 
   /** Unfolds as long as that is possible. */
-  behind(x: X, env: Env): Term {
+  behind(x: Expr, env: Env): Term {
     const inner = x.k === 'let' ? { x: x.body, env: bindLet(x, env) } : this.unfold(x, env);
     return inner === undefined ? { x, env } : this.behind(inner.x, inner.env);
   }
@@ -219,13 +219,13 @@ export class Names {
     return termOf(op.body, undefined, !this.readsVariable(op.body));
   }
 
-  private readsVariable(x: X): boolean {
+  private readsVariable(x: Expr): boolean {
     for (const part of this.partsOf(x)) if (part.k === 'ref' && part.sym.k === 'var') return true;
     return false;
   }
 
   /** All parts of an expression and of the definitions that it uses, starting with the nearest. */
-  *partsOf(x: X): Iterable<X> {
+  *partsOf(x: Expr): Iterable<Expr> {
     const parts = new Set([x]);
     // A loop over a set also visits the elements that are added meanwhile.
     for (const part of parts) {

@@ -1,6 +1,6 @@
 /** Evaluates a temporal formula on one infinite behaviour, to confirm a counterexample. */
 import { nth } from '../common/cast.ts';
-import type { X } from '../semantics/ir.ts';
+import type { Expr } from '../semantics/ir.ts';
 import type { Interpreter } from './interpreter.ts';
 import { bindLet, type Env, type State } from './names.ts';
 import { giveUp } from './values.ts';
@@ -11,7 +11,7 @@ import { giveUp } from './values.ts';
  */
 export function holdsOnLasso(
   interpreter: Interpreter,
-  formula: X,
+  formula: Expr,
   states: readonly State[],
   loop: number,
 ): boolean {
@@ -19,7 +19,7 @@ export function holdsOnLasso(
   const cycle = positions.slice(loop);
   const future = (i: number): readonly number[] => positions.slice(Math.min(i, loop));
 
-  const holds = (x: X, env: Env, i: number): boolean => {
+  const holds = (x: Expr, env: Env, i: number): boolean => {
     const step = { now: states[i], next: states[i + 1] ?? states[loop] };
     interpreter.u.spend();
     switch (x.k) {
@@ -36,8 +36,8 @@ export function holdsOnLasso(
           .instances(x, env, step)
           [x.q === 'A' ? 'every' : 'some']((term) => holds(term.x, term.env, i));
       case 'fairness': {
-        const taken: X = { ...x, k: 'angleAction' };
-        const enabled: X = { k: 'prim', op: 'ENABLED', args: [taken], own: x.own, loc: x.loc };
+        const taken: Expr = { ...x, k: 'angleAction' };
+        const enabled: Expr = { k: 'prim', op: 'ENABLED', args: [taken], own: x.own, loc: x.loc };
         return (
           !cycle[x.strong ? 'some' : 'every']((j) => holds(enabled, env, j)) ||
           cycle.some((j) => holds(taken, env, j))
@@ -50,7 +50,12 @@ export function holdsOnLasso(
     }
   };
 
-  const connective = (op: string, args: readonly X[], env: Env, i: number): boolean | undefined => {
+  const connective = (
+    op: string,
+    args: readonly Expr[],
+    env: Env,
+    i: number,
+  ): boolean | undefined => {
     const left = (j: number): boolean => holds(nth(args, 0), env, j);
     const right = (j: number): boolean => holds(nth(args, 1), env, j);
     switch (op) {

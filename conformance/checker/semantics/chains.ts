@@ -5,8 +5,8 @@
  */
 import { nth } from '../common/cast.ts';
 import type { Loc } from '../common/errors.ts';
-import type { Expr, ExprOf } from '../syntax/ast.ts';
-import type { X } from './ir.ts';
+import type { AstExpr, ExprOf } from '../syntax/ast.ts';
+import type { Expr } from './ir.ts';
 import type { Scope } from './scope.ts';
 
 /** Shorter chains stay as they are written, so that errors name the same expressions as in TLC. */
@@ -20,13 +20,13 @@ const ASSOCIATIVE: ReadonlySet<string> = new Set([
   'Sequences!\\o',
 ]);
 
-const written = new WeakMap<X, X>();
+const written = new WeakMap<Expr, Expr>();
 
 /**
  * Returns an expression with the grouping of its source text. Subexpression names and operator
  * replacements in a configuration depend on that grouping.
  */
-export function asWritten(x: X): X {
+export function asWritten(x: Expr): Expr {
   return written.get(x) ?? x;
 }
 
@@ -44,20 +44,20 @@ export function balanced<T>(items: readonly T[], join: (left: T, right: T) => T)
 export function resolveChain(
   e: ExprOf<'apply'>,
   scope: Scope,
-  resolve: (operand: Expr) => X,
-): X | undefined {
+  resolve: (operand: AstExpr) => Expr,
+): Expr | undefined {
   const { name } = e;
   if (!isLink(e.args[0], name)) return undefined;
   const entry = ASSOCIATIVE.has(name) ? undefined : scope.lookup(name);
   const op = entry?.k === 'op' ? entry.op : undefined;
   if (!ASSOCIATIVE.has(op?.native ?? name)) return undefined;
   const links: ExprOf<'apply'>[] = [];
-  for (let at: Expr | undefined = e; isLink(at, name); at = at.args[0]) links.push(at);
+  for (let at: AstExpr | undefined = e; isLink(at, name); at = at.args[0]) links.push(at);
   if (links.length + 1 < MIN_OPERANDS) return undefined;
   links.reverse();
   const sources = [nth(nth(links, 0).args, 0), ...links.map(({ args }) => nth(args, 1))];
   const operands = sources.map((source) => ({ x: resolve(source), loc: source.loc }));
-  const node = (args: readonly X[], loc: Loc): X =>
+  const node = (args: readonly Expr[], loc: Loc): Expr =>
     op === undefined ? { k: 'prim', op: name, args, loc } : { k: 'call', op, args, loc };
   const join = (left: Operand, right: Operand): Operand => {
     const loc = { ...left.loc, endLine: right.loc.endLine, endCol: right.loc.endCol };
@@ -77,10 +77,10 @@ export function resolveChain(
 
 /** `loc` is the place in the chain; `x` may come from a substitution elsewhere. */
 interface Operand {
-  readonly x: X;
+  readonly x: Expr;
   readonly loc: Loc;
 }
 
-function isLink(e: Expr | undefined, name: string): e is ExprOf<'apply'> {
+function isLink(e: AstExpr | undefined, name: string): e is ExprOf<'apply'> {
   return e?.k === 'apply' && e.name === name && e.args.length === 2;
 }

@@ -1,5 +1,5 @@
 /** Splits a temporal formula into conjuncts, looking through definitions, LET and arguments. */
-import type { Named, X, XOf } from './ir.ts';
+import type { Expr, ExprOf, Named } from './ir.ts';
 import { levelOf } from './levels.ts';
 import { closed, entered, levelIn, operatorIn, renamed, type Scope } from './unfolding.ts';
 
@@ -11,7 +11,7 @@ export interface Conjunct extends Named {
    * Wraps a part of the conjunct in the definitions and quantifiers around it, so that it can be
    * evaluated alone.
    */
-  close(part: X): X;
+  close(part: Expr): Expr;
 }
 
 /**
@@ -28,12 +28,12 @@ export function kindOf({ x, close }: Pick<Conjunct, 'x' | 'close'>): Kind {
 }
 
 /** Returns `P` if the expression is `[]P`. */
-export function alwaysOf(x: X): X | undefined {
+export function alwaysOf(x: Expr): Expr | undefined {
   return x.k === 'prim' && x.op === '[]' ? x.args[0] : undefined;
 }
 
 /** Returns `[A]_v` if the conjunct is `[][A]_v`. */
-export function stepsOf({ x }: Conjunct): XOf<'boxAction'> | undefined {
+export function stepsOf({ x }: Conjunct): ExprOf<'boxAction'> | undefined {
   const always = alwaysOf(x);
   return always?.k === 'boxAction' ? always : undefined;
 }
@@ -50,14 +50,14 @@ const NAMELESS: ReadonlySet<string> = new Set(['LAMBDA', 'Spec']);
  */
 export function conjunctsOf({ name, x }: Named, throughSets: boolean): readonly Conjunct[] {
   const visit = (
-    part: X,
+    part: Expr,
     scope: Scope,
-    quantifiers: readonly XOf<'quant'>[],
+    quantifiers: readonly ExprOf<'quant'>[],
     via: string,
   ): readonly Conjunct[] => {
     if (part.k === 'prim' && part.op === '/\\')
       return part.args.flatMap((a) => visit(a, scope, quantifiers, via));
-    const close = (y: X): X =>
+    const close = (y: Expr): Expr =>
       quantifiers.reduceRight((body, q) => ({ ...q, body }), closed(y, scope));
     const whole: Conjunct = { name: via, x: part, isOfMany: quantifiers.length > 0, close };
     if (part.k !== 'ref' && levelIn(part, scope) <= 1) return [whole];

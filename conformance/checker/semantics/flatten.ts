@@ -9,6 +9,8 @@ import {
   type ConstSym,
   calledBy,
   definition,
+  type Expr,
+  type ExprOf,
   forEachChild,
   freeIn,
   mappedVariables,
@@ -16,8 +18,6 @@ import {
   type ResolvedModule,
   type VarSym,
   variableIn,
-  type X,
-  type XOf,
 } from './ir.ts';
 import { checkPrimes } from './level-checks.ts';
 import { levelOfOperator } from './levels.ts';
@@ -79,7 +79,7 @@ class Copier {
   private readonly inner: Map<Instance, Copier> = new Map();
   private readonly operators: Map<Callee, OpSym> = new Map();
   private readonly copies: Map<OpSym, OpSym> = new Map();
-  private readonly expressions: Map<X, X> = new Map();
+  private readonly expressions: Map<Expr, Expr> = new Map();
   /** Bodies are copied later, so that a long chain of definitions needs no deep stack. */
   private readonly pending: (() => void)[];
 
@@ -128,7 +128,7 @@ class Copier {
     return copy;
   }
 
-  expression(x: X): X {
+  expression(x: Expr): Expr {
     const known = this.expressions.get(x);
     if (known !== undefined) return known;
     const copy =
@@ -139,7 +139,7 @@ class Copier {
     return copy;
   }
 
-  private withParts(x: X): X {
+  private withParts(x: Expr): Expr {
     // LET and `self` name a definition, and do not use it.
     return mapParts(x, {
       part: (y) => this.expression(y),
@@ -147,7 +147,7 @@ class Copier {
     });
   }
 
-  private reference(x: XOf<'ref'>): X {
+  private reference(x: ExprOf<'ref'>): Expr {
     const { sym, loc } = x;
     const substitute = sym.k === 'param' ? undefined : this.substituteOf(sym);
     if (substitute !== undefined && !isCallee(substitute)) return this.root.expression(substitute);
@@ -161,7 +161,7 @@ class Copier {
     return substitute !== undefined && isCallee(substitute) ? substitute : op;
   }
 
-  private call(x: XOf<'call'>): X {
+  private call(x: ExprOf<'call'>): Expr {
     const op = this.substituted(x.op);
     const { loc } = x;
     const by = op.k === 'param' ? undefined : this.overrides.of(op);
@@ -206,7 +206,7 @@ class Copier {
     return this.within(instance);
   }
 
-  private substituteOf(sym: ConstSym | VarSym): X | Callee | undefined {
+  private substituteOf(sym: ConstSym | VarSym): Expr | Callee | undefined {
     const substitute = substituteIn(this.instance, sym);
     if (substitute === undefined || isClosedSubstitute(substitute, sym.loc)) return substitute;
     const message = `A replacement in the configuration reads ${sym.name} within an instance that computes ${sym.name} from its parameters`;
@@ -233,11 +233,11 @@ class Copier {
   }
 }
 
-function isCallee(substitute: X | Callee): substitute is Callee {
+function isCallee(substitute: Expr | Callee): substitute is Callee {
   return substitute.k === 'op' || substitute.k === 'param' || substitute.k === 'const';
 }
 
-function isClosedSubstitute(substitute: X | Callee, loc: Loc): boolean {
+function isClosedSubstitute(substitute: Expr | Callee, loc: Loc): boolean {
   return (
     freeIn(isCallee(substitute) ? { k: 'call', op: substitute, args: [], loc } : substitute)
       .size === 0
@@ -251,7 +251,7 @@ function isClosedSubstitute(substitute: X | Callee, loc: Loc): boolean {
 function substituteIn(
   instance: Instance | undefined,
   sym: ConstSym | VarSym,
-): X | Callee | undefined {
+): Expr | Callee | undefined {
   const found = instance?.substitutes.get(sym.loc);
   if (found === undefined) return instance && substituteIn(instance.outer, sym);
   return (found.k === 'ref' ? found.sym : found) === sym ? undefined : found;

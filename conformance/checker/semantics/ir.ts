@@ -44,7 +44,7 @@ export interface OpSym {
   readonly params: readonly ParamSym[];
   /** How many leading `params` come from a parametrised INSTANCE. */
   readonly instanceParams: number;
-  body: X | undefined;
+  body: Expr | undefined;
   native: string | undefined;
   /**
    * Computes a native operator that a tool has added to a formula. Its arguments may be lazy sets.
@@ -71,23 +71,23 @@ export interface OpArg {
   readonly loc: Loc;
   readonly replaces?: Callee;
 }
-export type Arg = X | OpArg;
+export type Arg = Expr | OpArg;
 
 /** `x \in S` (one symbol) or `<<x, y>> \in S` (tuple: several). */
 export interface Binder {
   readonly syms: readonly ParamSym[];
   readonly tuple: boolean;
-  readonly set: X;
+  readonly set: Expr;
 }
 
 export interface ExceptUpdate {
   readonly path: readonly (
-    | { readonly k: 'index'; readonly arg: X }
+    | { readonly k: 'index'; readonly arg: Expr }
     | { readonly k: 'field'; readonly name: string }
   )[];
   /** The symbol that stands for `@` in `value`. */
   readonly at: ParamSym;
-  readonly value: X;
+  readonly value: Expr;
   readonly loc: Loc;
 }
 
@@ -97,15 +97,15 @@ export interface ExceptUpdate {
  * Systems, 17.8).
  */
 export interface OwnAction {
-  readonly action: X;
+  readonly action: Expr;
   /** The subscript, for fairness. */
-  readonly sub: X | undefined;
+  readonly sub: Expr | undefined;
   readonly variables: readonly VarSym[];
   /**
    * The expressions that are substituted for the variables. Each use of a variable is this very
    * node.
    */
-  readonly values: readonly X[];
+  readonly values: readonly Expr[];
 }
 
 /**
@@ -116,7 +116,7 @@ export interface OwnAction {
 export function ownVariable(
   { variables, values }: OwnAction,
   renamed: readonly (VarSym | undefined)[],
-  x: X,
+  x: Expr,
 ): VarSym | undefined {
   return (
     variables[values.indexOf(x)] ??
@@ -127,12 +127,12 @@ export function ownVariable(
 /**
  * The substitutes that an ENABLED, WF or SF may evaluate, even if only an argument mentions them.
  */
-export function substitutesOf(x: X): readonly X[] {
+export function substitutesOf(x: Expr): readonly Expr[] {
   return (x.k === 'prim' || x.k === 'fairness' ? x.own?.values : undefined) ?? [];
 }
 
 /** The action whose steps an ENABLED looks for. */
-export function searched({ action, sub }: OwnAction): X {
+export function searched({ action, sub }: OwnAction): Expr {
   return sub === undefined ? action : { k: 'angleAction', action, sub, loc: action.loc };
 }
 
@@ -142,7 +142,7 @@ export function searched({ action, sub }: OwnAction): X {
  * text has. It never changes a value, but it names actions and properties, so reports, bindings and
  * `validate` depend on it.
  */
-export type X = { readonly loc: Loc; readonly replaces?: Callee } & (
+export type Expr = { readonly loc: Loc; readonly replaces?: Callee } & (
   | { readonly k: 'num'; readonly value: bigint }
   | { readonly k: 'str'; readonly value: string }
   | { readonly k: 'bool'; readonly value: boolean }
@@ -160,67 +160,67 @@ export type X = { readonly loc: Loc; readonly replaces?: Callee } & (
   | {
       readonly k: 'prim';
       readonly op: string;
-      readonly args: readonly X[];
+      readonly args: readonly Expr[];
       readonly own?: OwnAction | undefined;
     }
-  | { readonly k: 'fcnApply'; readonly fn: X; readonly arg: X }
-  | { readonly k: 'dot'; readonly rec: X; readonly field: string }
-  | { readonly k: 'tuple'; readonly items: readonly X[] }
-  | { readonly k: 'times'; readonly items: readonly X[] }
-  | { readonly k: 'setEnum'; readonly items: readonly X[] }
-  | { readonly k: 'setFilter'; readonly bound: Binder; readonly body: X }
-  | { readonly k: 'setMap'; readonly bounds: readonly Binder[]; readonly body: X }
+  | { readonly k: 'fcnApply'; readonly fn: Expr; readonly arg: Expr }
+  | { readonly k: 'dot'; readonly rec: Expr; readonly field: string }
+  | { readonly k: 'tuple'; readonly items: readonly Expr[] }
+  | { readonly k: 'times'; readonly items: readonly Expr[] }
+  | { readonly k: 'setEnum'; readonly items: readonly Expr[] }
+  | { readonly k: 'setFilter'; readonly bound: Binder; readonly body: Expr }
+  | { readonly k: 'setMap'; readonly bounds: readonly Binder[]; readonly body: Expr }
   | {
       readonly k: 'fcn';
       readonly bounds: readonly Binder[];
-      readonly body: X;
+      readonly body: Expr;
       readonly self: OpSym | undefined;
     }
-  | { readonly k: 'fcnSet'; readonly from: X; readonly to: X }
+  | { readonly k: 'fcnSet'; readonly from: Expr; readonly to: Expr }
   | {
       readonly k: 'record';
-      readonly fields: readonly { readonly name: string; readonly value: X }[];
+      readonly fields: readonly { readonly name: string; readonly value: Expr }[];
     }
   | {
       readonly k: 'recordSet';
-      readonly fields: readonly { readonly name: string; readonly value: X }[];
+      readonly fields: readonly { readonly name: string; readonly value: Expr }[];
     }
-  | { readonly k: 'except'; readonly fn: X; readonly updates: readonly ExceptUpdate[] }
+  | { readonly k: 'except'; readonly fn: Expr; readonly updates: readonly ExceptUpdate[] }
   | {
       readonly k: 'quant';
       readonly q: 'A' | 'E';
       readonly bounds: readonly Binder[];
-      readonly body: X;
+      readonly body: Expr;
     }
   | {
       readonly k: 'unboundedQuant';
       readonly q: 'A' | 'E' | 'AA' | 'EE';
       readonly syms: readonly ParamSym[];
-      readonly body: X;
+      readonly body: Expr;
     }
   | {
       readonly k: 'choose';
       readonly syms: readonly ParamSym[];
       readonly tuple: boolean;
-      readonly set: X | undefined;
-      readonly body: X;
+      readonly set: Expr | undefined;
+      readonly body: Expr;
     }
-  | { readonly k: 'if'; readonly cond: X; readonly then: X; readonly else: X }
+  | { readonly k: 'if'; readonly cond: Expr; readonly then: Expr; readonly else: Expr }
   | {
       readonly k: 'case';
-      readonly arms: readonly { readonly guard: X; readonly value: X }[];
-      readonly other: X | undefined;
+      readonly arms: readonly { readonly guard: Expr; readonly value: Expr }[];
+      readonly other: Expr | undefined;
       /** The error message if no arm applies. */
       readonly none?: string;
     }
-  | { readonly k: 'let'; readonly defs: readonly OpSym[]; readonly body: X }
-  | { readonly k: 'boxAction'; readonly action: X; readonly sub: X }
-  | { readonly k: 'angleAction'; readonly action: X; readonly sub: X }
+  | { readonly k: 'let'; readonly defs: readonly OpSym[]; readonly body: Expr }
+  | { readonly k: 'boxAction'; readonly action: Expr; readonly sub: Expr }
+  | { readonly k: 'angleAction'; readonly action: Expr; readonly sub: Expr }
   | {
       readonly k: 'fairness';
       readonly strong: boolean;
-      readonly action: X;
-      readonly sub: X;
+      readonly action: Expr;
+      readonly sub: Expr;
       readonly own?: OwnAction | undefined;
     }
 );
@@ -228,22 +228,22 @@ export type X = { readonly loc: Loc; readonly replaces?: Callee } & (
 /** A formula with the name that reports use. */
 export interface Named {
   readonly name: string;
-  readonly x: X;
+  readonly x: Expr;
 }
 
 /**
  * The expressions that an INSTANCE substitutes for variables, with the names of those variables.
  * Only explanations need them.
  */
-export const mappedVariables: WeakMap<X, string> = new WeakMap();
+export const mappedVariables: WeakMap<Expr, string> = new WeakMap();
 
-export type XOf<K extends X['k']> = Extract<X, { readonly k: K }>;
+export type ExprOf<K extends Expr['k']> = Extract<Expr, { readonly k: K }>;
 
 /** A definition that the checker makes, and the user did not write. */
 export function definition(
   name: string,
   params: readonly ParamSym[],
-  body: X | undefined,
+  body: Expr | undefined,
   loc: Loc,
 ): OpSym {
   return {
@@ -266,7 +266,7 @@ export function passedOn(sym: ParamSym, loc: Loc): Arg {
 }
 
 /** The body of a definition. Must not be called for a built-in operator without a body. */
-export function bodyOf(op: OpSym): X {
+export function bodyOf(op: OpSym): Expr {
   if (op.body === undefined) throw new Error(`internal: ${op.name} has no body`);
   return op.body;
 }
@@ -276,7 +276,7 @@ export interface ResolvedModule {
   readonly name: string;
   readonly constants: readonly ConstSym[];
   readonly variables: readonly VarSym[];
-  readonly assumes: readonly { readonly name: string | undefined; readonly body: X }[];
+  readonly assumes: readonly { readonly name: string | undefined; readonly body: Expr }[];
   /**
    * Names visible in the module (its own, extended, instantiated without a name); `Inst!Op` under
    * that text.
@@ -324,7 +324,7 @@ export interface Duplicate {
  * Calls `f` on each direct subexpression (bodies of called operators are not entered; LET
  * definitions and LAMBDAs are).
  */
-export function forEachChild(x: X, f: (child: X) => void): void {
+export function forEachChild(x: Expr, f: (child: Expr) => void): void {
   const children = childrenOf(x);
   // An index is much faster than an iterator until V8 has optimized the code.
   for (let i = 0; i < children.length; i++) {
@@ -334,11 +334,11 @@ export function forEachChild(x: X, f: (child: X) => void): void {
 }
 
 /** The expressions that `forEachChild` visits. */
-export function subexpressionsOf(x: X): readonly X[] {
+export function subexpressionsOf(x: Expr): readonly Expr[] {
   return childrenOf(x).filter((child) => child !== undefined);
 }
 
-function childrenOf(x: X): readonly (X | undefined)[] {
+function childrenOf(x: Expr): readonly (Expr | undefined)[] {
   switch (x.k) {
     case 'num':
     case 'str':
@@ -396,12 +396,12 @@ function childrenOf(x: X): readonly (X | undefined)[] {
 }
 
 /** The body of the definition that an expression calls, if it is such a call. */
-export function calledBody(x: X): X | undefined {
+export function calledBody(x: Expr): Expr | undefined {
   return x.k === 'call' && x.op.k === 'op' ? x.op.body : undefined;
 }
 
 /** An expression, its subexpressions and the bodies that they call, depth first and each once. */
-export function reachedFrom(x: X, seen: Set<X> = new Set()): ReadonlySet<X> {
+export function reachedFrom(x: Expr, seen: Set<Expr> = new Set()): ReadonlySet<Expr> {
   seen.add(x);
   for (const part of [...childrenOf(x), calledBody(x)])
     if (part !== undefined && !seen.has(part)) reachedFrom(part, seen);
@@ -409,7 +409,7 @@ export function reachedFrom(x: X, seen: Set<X> = new Set()): ReadonlySet<X> {
 }
 
 /** The operators that a node calls or passes on. */
-export function calledBy(x: X): readonly Callee[] {
+export function calledBy(x: Expr): readonly Callee[] {
   if (x.k !== 'call') return [];
   return x.args.some((a) => a.k === 'opArg')
     ? [x.op, ...x.args.flatMap((a) => (a.k === 'opArg' ? [a.op] : []))]
@@ -417,7 +417,7 @@ export function calledBy(x: X): readonly Callee[] {
 }
 
 /** The symbols that a node binds. */
-export function boundBy(x: X): readonly (ParamSym | OpSym)[] {
+export function boundBy(x: Expr): readonly (ParamSym | OpSym)[] {
   switch (x.k) {
     case 'setFilter':
       return x.bound.syms;
@@ -454,9 +454,9 @@ export function isLocal(op: Callee): boolean {
  * The parameters, bound variables and LET definitions of its surroundings that an expression
  * mentions.
  */
-export function freeIn(x: X): ReadonlySet<ParamSym | OpSym> {
+export function freeIn(x: Expr): ReadonlySet<ParamSym | OpSym> {
   const free = new Set<ParamSym | OpSym>();
-  const add = (part: X | undefined, bound: readonly Callee[] = []): void => {
+  const add = (part: Expr | undefined, bound: readonly Callee[] = []): void => {
     if (part !== undefined) for (const sym of freeIn(part)) if (!bound.includes(sym)) free.add(sym);
   };
   if (x.k === 'ref' && x.sym.k === 'param') free.add(x.sym);
@@ -482,15 +482,15 @@ export function freeIn(x: X): ReadonlySet<ParamSym | OpSym> {
  * Whether an expression binds every parameter and local definition that it uses, so that it means
  * the same in any scope.
  */
-export function isClosed(x: X): boolean {
+export function isClosed(x: Expr): boolean {
   return freeIn(x).size === 0;
 }
 
 /** Wraps an expression in the LET definitions that it uses, if `isKnown` accepts them. */
-export function withDefinitions(x: X, isKnown: (op: OpSym) => boolean = () => true): X {
+export function withDefinitions(x: Expr, isKnown: (op: OpSym) => boolean = () => true): Expr {
   const defs = new Set<OpSym>();
   const seen = new Set<OpSym>();
-  const visit = (y: X): void => {
+  const visit = (y: Expr): void => {
     for (const sym of freeIn(y)) {
       if (sym.k !== 'op' || sym.body === undefined || seen.has(sym) || !isKnown(sym)) continue;
       seen.add(sym);
@@ -507,7 +507,7 @@ export function withDefinitions(x: X, isKnown: (op: OpSym) => boolean = () => tr
  * Substitutes arguments for parameters, by wrapping the expression in a new definition and calling
  * that. Parameters without an argument are unchanged.
  */
-export function withArguments(x: X, argumentOf: (sym: ParamSym) => Arg | undefined): X {
+export function withArguments(x: Expr, argumentOf: (sym: ParamSym) => Arg | undefined): Expr {
   const params = [...freeIn(x)].filter((sym) => sym.k === 'param');
   const given = params.map(argumentOf);
   if (given.every((a) => a === undefined)) return x;
@@ -533,7 +533,7 @@ export function withoutValue({ name, loc }: Pick<VarSym, 'name' | 'loc'>): TlaEr
 }
 
 /** The first variable in an expression or in the definitions that it calls, with its location. */
-export function variableIn(x: X): { readonly name: string; readonly loc: Loc } | undefined {
+export function variableIn(x: Expr): { readonly name: string; readonly loc: Loc } | undefined {
   for (const part of reachedFrom(x))
     if (part.k === 'ref' && part.sym.k === 'var') return { name: part.sym.name, loc: part.loc };
   return undefined;
@@ -543,7 +543,7 @@ export function variableIn(x: X): { readonly name: string; readonly loc: Loc } |
  * Wraps a set or function that is substituted for a variable in a hidden definition. The expression
  * appears at each use of the variable, and a definition's value is computed only once per state.
  */
-export function asDefinition(body: X): X {
+export function asDefinition(body: Expr): Expr {
   if (!isCollection(body) || !isClosed(body)) return body;
   const { loc } = body;
   return {
@@ -555,7 +555,7 @@ export function asDefinition(body: X): X {
 }
 
 /** Is it written as a set or a function? */
-function isCollection(x: X): boolean {
+function isCollection(x: Expr): boolean {
   if (x.k === 'prim')
     return x.op === '\\cup' || x.op === '\\cap' || x.op === '\\' || x.op === 'UNION';
   if (x.k === 'let') return isCollection(x.body);

@@ -6,12 +6,12 @@ import type { Loc } from '../common/errors.ts';
 import {
   type ConstSym,
   calledBy,
+  type Expr,
+  type ExprOf,
   forEachChild,
   type OpSym,
   reachedFrom,
   type VarSym,
-  type X,
-  type XOf,
 } from './ir.ts';
 import { levelOf, levelOfOperator, primes } from './levels.ts';
 import { type Entry, LevelError, type Mistakes } from './scope.ts';
@@ -30,10 +30,10 @@ const SUBSCRIPTED = {
 /** Checks the levels of resolved definitions and assumptions. @throws TlaError `parse` */
 export function checkLevels(
   definitions: Iterable<Pick<OpSym, 'body'>>,
-  assumptions: readonly { readonly body: X }[],
+  assumptions: readonly { readonly body: Expr }[],
   mistakes: Mistakes | undefined,
 ): void {
-  const check = (x: X): void => {
+  const check = (x: Expr): void => {
     if (x.k === 'prim') checkPrimitive(x);
     else if (x.k === 'call') checkCall(x);
     else if (x.k === 'boxAction' || x.k === 'angleAction' || x.k === 'fairness') {
@@ -48,7 +48,7 @@ export function checkLevels(
   };
   const kept = (f: () => void): void =>
     mistakes === undefined ? f() : mistakes.keeping(f, undefined);
-  const visit = (x: X): void => {
+  const visit = (x: Expr): void => {
     kept(() => check(x));
     forEachChild(x, visit);
   };
@@ -83,7 +83,7 @@ export function checkPrimes(definitions: readonly OpSym[]): void {
 export function checkSubstitutions(
   module: string,
   declared: ReadonlyMap<ConstSym | VarSym, Entry>,
-  assumptions: readonly { readonly body: X }[],
+  assumptions: readonly { readonly body: Expr }[],
   loc: Loc,
 ): void {
   const isConstant = [...declared.keys()].every((sym) => sym.k === 'const');
@@ -108,7 +108,7 @@ export function checkSubstitutions(
  * Whether it calls an operator of module TLC, whose arguments may not affect its level, as with
  * Print.
  */
-function asksTlc(x: X): boolean {
+function asksTlc(x: Expr): boolean {
   return [...reachedFrom(x)].some(
     (part) => part.k === 'call' && part.op.k === 'op' && part.op.native?.startsWith('TLC'),
   );
@@ -118,7 +118,7 @@ function fail(message: string, loc: Loc): never {
   throw new LevelError(message, loc);
 }
 
-function checkPrimitive({ op, args, loc }: XOf<'prim'>): void {
+function checkPrimitive({ op, args, loc }: ExprOf<'prim'>): void {
   if ((op === 'ENABLED' || op === '\\cdot') && args.some((a) => levelOf(a) === 3))
     fail(`${op} is applied to a temporal formula`, loc);
   const isPrime = op === "'" || op === 'UNCHANGED';
@@ -136,7 +136,7 @@ function checkPrimitive({ op, args, loc }: XOf<'prim'>): void {
     fail(`${op} joins an action and a temporal formula`, loc);
 }
 
-function checkCall({ op, args, loc }: XOf<'call'>): void {
+function checkCall({ op, args, loc }: ExprOf<'call'>): void {
   if (op.k !== 'op') return;
   op.params.forEach((param, i) => {
     const arg = args[i];

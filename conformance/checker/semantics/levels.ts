@@ -7,11 +7,11 @@ import { RecursiveMemo } from '../common/memo.ts';
 import {
   boundBy,
   type Callee,
+  type Expr,
+  type ExprOf,
   forEachChild,
   type OpSym,
   type ParamSym,
-  type X,
-  type XOf,
 } from './ir.ts';
 
 /**
@@ -33,14 +33,14 @@ const LEAST_LEVELS: ReadonlyMap<string, number> = new Map([
   ...['[]', '<>', '~>', '-+->', 'fairness', 'AA', 'EE'].map((op) => [op, 3] as const),
 ]);
 
-const levels = new WeakMap<X, Level>();
+const levels = new WeakMap<Expr, Level>();
 let memo = new RecursiveMemo(compute, CONSTANT, levels);
 
 /**
  * The level of an expression.
  * @param ofParameter the level of a free parameter's argument, which is otherwise constant
  */
-export function levelOf(x: X, ofParameter?: (sym: ParamSym) => number): number {
+export function levelOf(x: Expr, ofParameter?: (sym: ParamSym) => number): number {
   const { level, params } = whole(x);
   return ofParameter === undefined
     ? level
@@ -57,7 +57,7 @@ export function primes(op: OpSym, param: ParamSym): boolean {
   return op.body !== undefined && whole(op.body).primed.includes(param);
 }
 
-function whole(x: X): Level {
+function whole(x: Expr): Level {
   // A stack overflow leaves a computation open.
   if (!memo.isIdle) memo = new RecursiveMemo(compute, CONSTANT, levels);
   return memo.of(x);
@@ -82,7 +82,7 @@ function without(of: Level, bound: readonly Callee[]): Level {
     : { level: of.level, params: free(of.params), primed: free(of.primed) };
 }
 
-function compute(x: X): Level {
+function compute(x: Expr): Level {
   if (x.k === 'ref') return x.sym.k === 'var' ? STATE : ofOperator(x.sym);
   // A LET definition counts only where it is used.
   if (x.k === 'let') return memo.of(x.body);
@@ -102,7 +102,7 @@ function compute(x: X): Level {
   return join(without(parts, boundBy(x)), level === undefined ? CONSTANT : { ...CONSTANT, level });
 }
 
-function ofCall({ op, args }: XOf<'call'>): Level {
+function ofCall({ op, args }: ExprOf<'call'>): Level {
   const own = ofOperator(op);
   // Every argument counts if the body is unknown, built in, or still open because it is recursive.
   const body =

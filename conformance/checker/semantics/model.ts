@@ -4,7 +4,7 @@ import type { CfgName, CfgValue, Config } from '../syntax/ast.ts';
 import type { Heap } from '../values/heap.ts';
 import { alwaysOf, type Conjunct, conjunctsOf, kindOf, stepsOf } from './conjuncts.ts';
 import { flatten } from './flatten.ts';
-import type { Callee, ConstSym, Named, OpSym, ResolvedModule, X } from './ir.ts';
+import type { Callee, ConstSym, Expr, Named, OpSym, ResolvedModule } from './ir.ts';
 import { levelOf } from './levels.ts';
 import { configPlace, Overrides } from './overrides.ts';
 import { counted, Run, witnessed } from './run.ts';
@@ -14,8 +14,8 @@ export type { Named } from './ir.ts';
 /** `[A]_v` to be checked on every step, for a property of this name. */
 export interface ImpliedAction {
   readonly name: string;
-  readonly action: X;
-  readonly sub: X;
+  readonly action: Expr;
+  readonly sub: Expr;
 }
 
 export interface Model {
@@ -43,8 +43,8 @@ export interface Model {
   readonly init: Named | undefined;
   readonly next: Named | undefined;
   /** The subscript of `[][Next]_vars`, where there is a SPECIFICATION. */
-  readonly vars: X | undefined;
-  readonly fairness: readonly X[];
+  readonly vars: Expr | undefined;
+  readonly fairness: readonly Expr[];
   readonly invariants: readonly Named[];
   readonly impliedInits: readonly Named[];
   readonly impliedActions: readonly ImpliedAction[];
@@ -167,7 +167,7 @@ export function hasBehaviour({ init }: Model): boolean {
   return init !== undefined && !isFalse(init.x);
 }
 
-function isFalse(x: X, seen: Set<X> = new Set()): boolean {
+function isFalse(x: Expr, seen: Set<Expr> = new Set()): boolean {
   if (seen.has(x)) return false;
   seen.add(x);
   if (x.k === 'call')
@@ -195,7 +195,7 @@ function registerNames(module: ResolvedModule, config: Config, heap: Heap): void
 }
 
 /** The expression that a configuration entry names: a definition without arguments. */
-function operator(module: ResolvedModule, n: CfgName, what: string): X {
+function operator(module: ResolvedModule, n: CfgName, what: string): Expr {
   const sym = module.lookup(n.name);
   if (sym === undefined)
     throw new TlaError(
@@ -237,11 +237,11 @@ function behaviourOf(module: ResolvedModule, config: Config): Behaviour {
 }
 
 /** Splits `Init /\ [][Next]_vars /\ Fairness`. */
-function specificationOf(name: CfgName, spec: X, hasVariables: boolean): Behaviour {
-  const inits: X[] = [];
-  const fairness: X[] = [];
+function specificationOf(name: CfgName, spec: Expr, hasVariables: boolean): Behaviour {
+  const inits: Expr[] = [];
+  const fairness: Expr[] = [];
   let next: Named | undefined;
-  let vars: X | undefined;
+  let vars: Expr | undefined;
   for (const conjunct of conjunctsOf({ name: name.name, x: spec }, false)) {
     const { x, close } = conjunct;
     const step = stepsOf(conjunct);
@@ -284,7 +284,7 @@ function specificationOf(name: CfgName, spec: X, hasVariables: boolean): Behavio
       name.loc,
     );
   const [first] = inits;
-  const init: X =
+  const init: Expr =
     inits.length === 1 && first !== undefined
       ? first
       : { k: 'prim', op: '/\\', args: inits, loc: spec.loc };
@@ -332,7 +332,7 @@ export function impliedBy({ variables }: ResolvedModule, properties: readonly Na
       into.impliedActions.push({ name, action: close(step.action), sub: close(step.sub) });
     else {
       // A step that changes no variable leaves every subscript alone.
-      const sub: X = {
+      const sub: Expr = {
         k: 'tuple',
         items: variables.map((sym) => ({ k: 'ref', sym, loc: x.loc })),
         loc: x.loc,

@@ -17,13 +17,13 @@ import {
   asDefinition,
   type ConstSym,
   type Duplicate,
+  type Expr,
   mappedVariables,
   type OpSym,
   type OwnAction,
   type ParamSym,
   type ResolvedModule,
   type VarSym,
-  type X,
 } from './ir.ts';
 import { checkLevels, checkSubstitutions } from './level-checks.ts';
 import { namesInOrder } from './names.ts';
@@ -64,9 +64,9 @@ interface Context {
   readonly variables: VarSym[];
   /** The constants and variables, by kind and name. */
   readonly declared: Map<string, ConstSym | VarSym>;
-  readonly assumes: { name: string | undefined; body: X }[];
+  readonly assumes: { name: string | undefined; body: Expr }[];
   /** In an instance: its variables with their substitutes. */
-  readonly replaced: { readonly sym: VarSym; readonly value: X }[];
+  readonly replaced: { readonly sym: VarSym; readonly value: Expr }[];
 }
 
 function newContext(parts: Partial<Context>): Context {
@@ -544,7 +544,7 @@ class Loader {
 /** The name of an assumption or theorem stands for its formula. */
 function defineFact(
   { name, loc }: Extract<Unit, { k: 'assume' | 'theorem' }>,
-  body: X,
+  body: Expr,
   scope: Scope,
   ctx: ResolveContext,
 ): void {
@@ -600,7 +600,7 @@ function replacedBy({ replaced }: Context, entry: Entry, sym: ConstSym | VarSym)
   if (known !== undefined) return { ...entry, value: known.value };
   // Two variables with one substitute still need a node each.
   const isTaken = replaced.some(({ value }) => value === entry.value);
-  const value: X = isTaken
+  const value: Expr = isTaken
     ? { k: 'let', defs: [], body: entry.value, loc: entry.value.loc }
     : asDefinition(entry.value);
   mappedVariables.set(value, sym.name);
@@ -608,7 +608,11 @@ function replacedBy({ replaced }: Context, entry: Entry, sym: ConstSym | VarSym)
   return { ...entry, value };
 }
 
-function ownAction({ replaced }: Context, action: X, sub: X | undefined): OwnAction | undefined {
+function ownAction(
+  { replaced }: Context,
+  action: Expr,
+  sub: Expr | undefined,
+): OwnAction | undefined {
   const renamed = new Set(
     replaced.flatMap(({ value }) =>
       value.k === 'ref' && value.sym.k === 'var' ? [value.sym] : [],

@@ -4,13 +4,13 @@
  * statement that copies it. TLC's overrides apply to those nodes.
  */
 import { formatLoc, type Loc } from '../common/errors.ts';
-import type { Callee, OpSym, X } from './ir.ts';
+import type { Callee, Expr, OpSym } from './ir.ts';
 
 /**
  * An instance, with the substitutes for its declarations. The key is the place of the declaration.
  */
 export interface Instance {
-  readonly substitutes: Map<Loc, X | Callee>;
+  readonly substitutes: Map<Loc, Expr | Callee>;
   readonly outer: Instance | undefined;
 }
 
@@ -38,7 +38,7 @@ const origins = new WeakMap<Callee, Origin>();
  * For the call of a constant operator or a built-in one, the instance that contains it. Such an
  * operator has one symbol for all instances.
  */
-export const callers: WeakMap<X, Instance> = new WeakMap();
+export const callers: WeakMap<Expr, Instance> = new WeakMap();
 
 export function originOf(op: Callee): Origin | undefined {
   return origins.get(op);

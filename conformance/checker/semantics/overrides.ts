@@ -8,10 +8,10 @@ import type { Heap } from '../values/heap.ts';
 import {
   type ConstSym,
   definition,
+  type Expr,
   type OpSym,
   type ParamSym,
   type ResolvedModule,
-  type X,
 } from './ir.ts';
 import { originOf } from './origins.ts';
 import { argumentCount } from './substitutions.ts';
@@ -163,7 +163,7 @@ export class Overrides {
   private table(first: Assignment, rows: readonly Assignment[]): OpSym {
     const { name, loc } = first;
     const params = parameters(first.args?.length ?? 0, loc);
-    const value = (given: CfgValue): X => ({
+    const value = (given: CfgValue): Expr => ({
       k: 'ref',
       sym: this.constant(first, this.valueOf(given)),
       loc,
@@ -175,7 +175,7 @@ export class Overrides {
           `${name} has values for different numbers of arguments`,
           place,
         );
-      const isEqual = (arg: CfgValue, sym: ParamSym): X => ({
+      const isEqual = (arg: CfgValue, sym: ParamSym): Expr => ({
         k: 'prim',
         op: '=',
         args: [value(arg), { k: 'ref', sym, loc }],
@@ -240,7 +240,7 @@ function builtIn(
 ): OpSym | undefined {
   const isTruth = by === 'TRUE' || by === 'FALSE';
   if (!isTruth && by !== 'BOOLEAN' && by !== 'STRING') return undefined;
-  const body: X = isTruth
+  const body: Expr = isTruth
     ? { k: 'bool', value: by === 'TRUE', loc }
     : { k: 'prim', op: by, args: [], loc };
   return definition(by, sym === undefined ? [] : ownParameters(sym), body, loc);

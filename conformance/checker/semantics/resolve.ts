@@ -1,18 +1,18 @@
 /** Resolution of expressions: names to symbols, with the arity checks that SANY makes. */
 import { nth } from '../common/cast.ts';
 import { type Loc, TlaError } from '../common/errors.ts';
-import type { Bound, Expr, ExprOf, PathStep, Pattern, Unit } from '../syntax/ast.ts';
+import type { AstExpr, Bound, ExprOf, PathStep, Pattern, Unit } from '../syntax/ast.ts';
 import { resolveChain } from './chains.ts';
 import {
   type Arg,
   type Binder,
   type Callee,
   type ExceptUpdate,
+  type Expr,
   type OpSym,
   type OwnAction,
   type ParamSym,
   passedOn,
-  type X,
 } from './ir.ts';
 import { callers, type Instance } from './origins.ts';
 import {
@@ -44,7 +44,7 @@ export interface ResolveContext {
    */
   readonly instanceParams: readonly ParamSym[];
   /** Describes the action of ENABLED, WF or SF, if the instance does more than rename variables. */
-  own(action: X, sub: X | undefined): OwnAction | undefined;
+  own(action: Expr, sub: Expr | undefined): OwnAction | undefined;
   /** Defines an `INSTANCE` in a LET. */
   instantiate(unit: Extract<Unit, { k: 'moduleDef' }>, scope: Scope): void;
 }
@@ -111,13 +111,13 @@ export class Resolver {
     return target;
   }
 
-  expr(e: Expr, s: Scope): X {
+  expr(e: AstExpr, s: Scope): Expr {
     return s.mistakes === undefined
       ? this.plain(e, s)
       : s.mistakes.keeping(() => this.plain(e, s), nothing(e.loc));
   }
 
-  private plain(e: Expr, s: Scope): X {
+  private plain(e: AstExpr, s: Scope): Expr {
     const { loc } = e;
     switch (e.k) {
       case 'num':
@@ -260,7 +260,7 @@ export class Resolver {
   }
 
   /** `f[a, b]` is `f[<<a, b>>]`. */
-  private index(args: readonly Expr[], s: Scope, loc: Loc): X {
+  private index(args: readonly AstExpr[], s: Scope, loc: Loc): Expr {
     const [first] = args;
     if (args.length === 1 && first !== undefined) return this.expr(first, s);
     return { k: 'tuple', items: args.map((a) => this.expr(a, s)), loc };
@@ -299,7 +299,7 @@ export class Resolver {
     return { bounds: out, scope };
   }
 
-  private letIn(e: ExprOf<'let'>, s: Scope): X {
+  private letIn(e: ExprOf<'let'>, s: Scope): Expr {
     const scope = new Scope(s);
     const declared = new Map<string, OpSym>();
     const defs: OpSym[] = [];
@@ -325,7 +325,7 @@ export class Resolver {
     return { k: 'let', defs, body: this.expr(e.body, scope), loc: e.loc };
   }
 
-  private apply(e: ExprOf<'apply'>, s: Scope): X {
+  private apply(e: ExprOf<'apply'>, s: Scope): Expr {
     const arity = PRIMITIVES.get(e.name);
     if (arity === undefined) return this.name(e.name, e.args, s, e.loc);
     if (e.args.length !== arity) throw arityError(e.name, arity, e.args.length, e.loc);
@@ -340,7 +340,7 @@ export class Resolver {
   }
 
   /** A name with its arguments. */
-  private name(name: string, args: readonly Expr[], s: Scope, loc: Loc): X {
+  private name(name: string, args: readonly AstExpr[], s: Scope, loc: Loc): Expr {
     const entry = s.lookup(name);
     // `[A]_TRUE`: a subscript is read as a name.
     if (entry === undefined && (name === 'TRUE' || name === 'FALSE'))
@@ -353,10 +353,10 @@ export class Resolver {
     name: string,
     entry: Entry,
     given: readonly Arg[],
-    args: readonly Expr[],
+    args: readonly AstExpr[],
     s: Scope,
     loc: Loc,
-  ): X {
+  ): Expr {
     switch (entry.k) {
       case 'sym':
         if (entry.sym.k !== 'var' && entry.sym.arity > 0)
@@ -378,14 +378,14 @@ export class Resolver {
     }
   }
 
-  private callee(op: Callee, name: string, args: readonly Expr[], s: Scope, loc: Loc): X {
+  private callee(op: Callee, name: string, args: readonly AstExpr[], s: Scope, loc: Loc): Expr {
     const params =
       op.k === 'op' ? op.params : Array.from({ length: op.arity }, () => ({ arity: 0 }));
     return this.call(op, this.args(name, params, args, s, loc), loc);
   }
 
-  private call(op: Callee, args: readonly Arg[], loc: Loc): X {
-    const x: X = { k: 'call', op, args, loc };
+  private call(op: Callee, args: readonly Arg[], loc: Loc): Expr {
+    const x: Expr = { k: 'call', op, args, loc };
     const { instance } = this.ctx;
     if (instance !== undefined && (op.k === 'const' || (op.k === 'op' && op.body === undefined)))
       callers.set(x, instance);
@@ -395,7 +395,7 @@ export class Resolver {
   private args(
     name: string,
     params: readonly { readonly arity: number }[],
-    args: readonly Expr[],
+    args: readonly AstExpr[],
     s: Scope,
     loc: Loc,
   ): readonly Arg[] {
@@ -403,7 +403,7 @@ export class Resolver {
     return args.map((a, i) => this.argument(a, nth(params, i).arity, s));
   }
 
-  private argument(a: Expr, arity: number, s: Scope): Arg {
+  private argument(a: AstExpr, arity: number, s: Scope): Arg {
     const { loc } = a;
     if (arity === 0) {
       if (a.k === 'lambda')
@@ -426,7 +426,7 @@ export class Resolver {
   /**
    * The operator that an argument or a substitute stands for, or undefined if it is an expression.
    */
-  operator(e: Expr, s: Scope): Callee | undefined {
+  operator(e: AstExpr, s: Scope): Callee | undefined {
     if (e.k === 'path') return this.operatorOf(e.steps, s);
     if (e.k === 'id') {
       const arity = PRIMITIVES.get(e.name);
@@ -442,7 +442,7 @@ export class Resolver {
   }
 
   /** `A!B(x)!C`: walks the name spaces, collecting the instances' arguments. */
-  private path(steps: readonly PathStep[], s: Scope, loc: Loc): X {
+  private path(steps: readonly PathStep[], s: Scope, loc: Loc): Expr {
     const at = this.selectorsOf(steps, s);
     if (at < steps.length) return this.subexpression(steps, at, s, loc);
     const { entry, given } = this.walk(steps, s);
@@ -474,7 +474,7 @@ export class Resolver {
     return steps.length;
   }
 
-  private subexpression(steps: readonly PathStep[], at: number, s: Scope, loc: Loc): X {
+  private subexpression(steps: readonly PathStep[], at: number, s: Scope, loc: Loc): Expr {
     const first = nth(steps, 0);
     const whole =
       at === 1 ? this.name(first.name, first.args, s, loc) : this.path(steps.slice(0, at), s, loc);

@@ -7,21 +7,21 @@ import {
   type Binder,
   type Callee,
   calledBy,
+  type Expr,
   type OpSym,
   type OwnAction,
   subexpressionsOf,
-  type X,
 } from './ir.ts';
 
 /** Returns the replacement of an expression, or undefined to keep it. */
-export type Edit = (x: X) => X | undefined;
+export type Edit = (x: Expr) => Expr | undefined;
 
 /** Returns the definition that a call runs, or undefined if it must not be edited. */
-export type DefinitionOf = (callee: Callee) => (OpSym & { readonly body: X }) | undefined;
+export type DefinitionOf = (callee: Callee) => (OpSym & { readonly body: Expr }) | undefined;
 
 export const anyDefinition: DefinitionOf = (op) => (op.k === 'op' && hasBody(op) ? op : undefined);
 
-function hasBody(op: OpSym): op is OpSym & { readonly body: X } {
+function hasBody(op: OpSym): op is OpSym & { readonly body: Expr } {
   return op.body !== undefined && op.native === undefined;
 }
 
@@ -33,7 +33,7 @@ export class Rewriter {
   private readonly definitionOf: DefinitionOf;
   private readonly edit: Edit;
   private readonly copies: Map<OpSym, OpSym> = new Map();
-  private readonly rewritten: Map<X, X> = new Map();
+  private readonly rewritten: Map<Expr, Expr> = new Map();
   private readonly affected: Map<OpSym, boolean> = new Map();
 
   constructor(edit: Edit, definitionOf: DefinitionOf = anyDefinition) {
@@ -41,7 +41,7 @@ export class Rewriter {
     this.edit = edit;
   }
 
-  expression(x: X): X {
+  expression(x: Expr): Expr {
     const result = this.rewritten.get(x) ?? this.edit(x) ?? this.withParts(x);
     this.rewritten.set(x, result);
     return result;
@@ -77,7 +77,7 @@ export class Rewriter {
       seen.add(op);
       return this.affected.get(op) ?? containsEdit(op.body);
     };
-    const containsEdit = (x: X): boolean =>
+    const containsEdit = (x: Expr): boolean =>
       this.edit(x) !== undefined ||
       calledBy(x).some(leadsToEdit) ||
       subexpressionsOf(x).some(containsEdit);
@@ -86,7 +86,7 @@ export class Rewriter {
     return result;
   }
 
-  private withParts(x: X): X {
+  private withParts(x: Expr): Expr {
     let isChanged = false;
     const noted = <T>(before: T, after: T): T => {
       isChanged ||= after !== before;
@@ -101,12 +101,12 @@ export class Rewriter {
 }
 
 interface Mapping {
-  part(x: X): X;
+  part(x: Expr): Expr;
   callee<T extends Callee>(op: T): T | OpSym;
 }
 
 /** Copies an expression, and maps its direct parts and the definitions that it names. */
-export function mapParts(x: X, { part, callee }: Mapping): X {
+export function mapParts(x: Expr, { part, callee }: Mapping): Expr {
   const bound = (b: Binder): Binder => ({ ...b, set: part(b.set) });
   const argument = (a: Arg): Arg => (a.k === 'opArg' ? { ...a, op: callee(a.op) } : part(a));
   const own = (o: OwnAction): OwnAction => ({

@@ -3,8 +3,8 @@
  * random numbers. All generated code of a model shares one Run.
  */
 import { type Loc, TlaError } from '../common/errors.ts';
-import { Chance } from '../values/chance.ts';
-import { definition, type Named, type OpSym, type ParamSym, type X } from './ir.ts';
+import { TlcRandom } from '../values/chance.ts';
+import { definition, type Expr, type Named, type OpSym, type ParamSym } from './ir.ts';
 import { levelOf } from './levels.ts';
 
 /** The progress of a run. */
@@ -117,13 +117,13 @@ export class Run {
    * The random values of parameterless definitions and of TLCEval expressions, which are drawn only
    * once.
    */
-  readonly drawn: Map<OpSym | X, number | undefined> = new Map();
+  readonly drawn: Map<OpSym | Expr, number | undefined> = new Map();
   /**
    * The values of parameterless definitions that print, so that they print only once. The value is
    * undefined if evaluation failed.
    */
-  readonly printed: Map<OpSym | X, number | undefined> = new Map();
-  chance: Chance = new Chance(0n);
+  readonly printed: Map<OpSym | Expr, number | undefined> = new Map();
+  chance: TlcRandom = new TlcRandom(0n);
   /** The level of the current state; 0 where there is none. */
   level = 0;
   /** The step that led to the current state, in a simulation. */
@@ -154,8 +154,8 @@ export class Run {
   readonly warnings: Map<string, string> = new Map();
   private started = 0;
   /** The random generator as it was before the initial states. */
-  private first: Chance | undefined;
-  private saved: { readonly registers: Run['registers']; readonly chance: Chance } | undefined;
+  private first: TlcRandom | undefined;
+  private saved: { readonly registers: Run['registers']; readonly chance: TlcRandom } | undefined;
 
   /** Resets everything for a new run. */
   start(options: RunOptions): void {
@@ -164,7 +164,7 @@ export class Run {
     this.drawn.clear();
     this.possible.clear();
     this.warnings.clear();
-    this.chance = new Chance(BigInt(options.seed));
+    this.chance = new TlcRandom(BigInt(options.seed));
     this.started = performance.now();
     this.saved = undefined;
     this.leave();
@@ -185,7 +185,7 @@ export class Run {
   restore(): void {
     this.registers = new Map(this.saved?.registers);
     this.possible.clear();
-    this.chance = this.saved?.chance.copy() ?? new Chance(BigInt(this.options.seed));
+    this.chance = this.saved?.chance.copy() ?? new TlcRandom(BigInt(this.options.seed));
     this.leave();
   }
 
@@ -267,7 +267,7 @@ export function witnessed(predicates: readonly Named[]): readonly Named[] {
 }
 
 /** The call of an operator of module _Possible, which the specification need not extend. */
-function computed(name: string, first: X, loc: X['loc'], ...others: readonly X[]): X {
+function computed(name: string, first: Expr, loc: Expr['loc'], ...others: readonly Expr[]): Expr {
   const args = [first, ...others];
   const params = args.map((_, i): ParamSym => ({ k: 'param', name: `a${i + 1}`, arity: 0, loc }));
   const op: OpSym = {

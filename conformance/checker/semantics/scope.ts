@@ -8,11 +8,11 @@ import {
   type Callee,
   type ConstSym,
   definition,
+  type Expr,
   type OpSym,
   type ParamSym,
   passedOn,
   type VarSym,
-  type X,
 } from './ir.ts';
 import { isSameDefinition, written } from './origins.ts';
 
@@ -95,16 +95,16 @@ export function primitiveAsOperator(name: string, arity: number, loc: Loc): OpSy
     { length: arity },
     (_, i): ParamSym => ({ k: 'param', name: `p${i}`, arity: 0, loc }),
   );
-  const body: X = {
+  const body: Expr = {
     k: 'prim',
     op: name,
-    args: params.map((sym): X => ({ k: 'ref', sym, loc })),
+    args: params.map((sym): Expr => ({ k: 'ref', sym, loc })),
     loc,
   };
   return definition(name, params, body, loc);
 }
 
-export function lambda(module: string, params: readonly ParamSym[], body: X, loc: Loc): OpSym {
+export function lambda(module: string, params: readonly ParamSym[], body: Expr, loc: Loc): OpSym {
   return { ...definition('LAMBDA', params, body, loc), module, captures: true };
 }
 
@@ -143,7 +143,7 @@ export type Entry =
    * A constant or variable of an instantiated module: the expression or operator that is put in its
    * place.
    */
-  | { readonly k: 'subst'; readonly value: X; readonly local: boolean }
+  | { readonly k: 'subst'; readonly value: Expr; readonly local: boolean }
   | { readonly k: 'substOp'; readonly op: Callee; readonly local: boolean }
   /**
    * `I(p) == INSTANCE M`: a name space. `prefix`: the parameters of the instance that it stands in.
@@ -224,7 +224,7 @@ export function checkFields(
 }
 
 /** A placeholder for an expression that has an error, so that resolution can continue. */
-export function nothing(loc: Loc): X {
+export function nothing(loc: Loc): Expr {
   return { k: 'bool', value: true, loc };
 }
 
@@ -365,7 +365,7 @@ export function operatorIn(entry: Entry | undefined, loc: Loc): Callee | undefin
 export function withPrefix(op: OpSym, prefix: readonly Arg[]): OpSym {
   if (prefix.length === 0) return op;
   const params = op.params.slice(prefix.length).map((p): ParamSym => ({ ...p }));
-  const body: X = {
+  const body: Expr = {
     k: 'call',
     op,
     args: [...prefix, ...params.map((sym) => passedOn(sym, sym.loc))],

@@ -4,17 +4,17 @@
  * whole definition and those that are bound on the way to the part.
  */
 import { TlaError } from '../common/errors.ts';
-import type { Expr, PathStep } from '../syntax/ast.ts';
+import type { AstExpr, PathStep } from '../syntax/ast.ts';
 import { asWritten } from './chains.ts';
 import {
   type Arg,
   type Binder,
+  type Expr,
+  type ExprOf,
   forEachChild,
   type OpSym,
   type ParamSym,
   subexpressionsOf,
-  type X,
-  type XOf,
 } from './ir.ts';
 import { arityError } from './scope.ts';
 
@@ -25,10 +25,10 @@ interface Label {
   readonly params: readonly ParamSym[];
 }
 
-const labels = new WeakMap<X, Label>();
+const labels = new WeakMap<Expr, Label>();
 
 /** Attaches a label to a copy of an expression, and returns the copy. */
-export function labelled(x: X, name: string, params: readonly ParamSym[]): X {
+export function labelled(x: Expr, name: string, params: readonly ParamSym[]): Expr {
   const own = { ...asWritten(x) };
   labels.set(own, { name, params });
   return own;
@@ -36,9 +36,9 @@ export function labelled(x: X, name: string, params: readonly ParamSym[]): X {
 
 /** A subexpression with the context that it needs. */
 interface Part {
-  readonly x: X;
+  readonly x: Expr;
   /** LETs whose definitions the part may use, the outermost first. */
-  readonly lets: readonly XOf<'let'>[];
+  readonly lets: readonly ExprOf<'let'>[];
   readonly params: readonly ParamSym[];
   readonly args: readonly Arg[];
   /** The label that led to it. */
@@ -51,7 +51,7 @@ interface Part {
  * Resolves the arguments along the path. Undefined if the name is used as an operator, which takes
  * them later.
  */
-type Resolve = ((arg: Expr, param: ParamSym) => Arg) | undefined;
+type Resolve = ((arg: AstExpr, param: ParamSym) => Arg) | undefined;
 
 /**
  * Makes a definition of the subexpression that `steps` select, and returns it with the arguments
@@ -65,7 +65,7 @@ export function selected(
   name: string,
   resolve: Resolve,
 ): { readonly op: OpSym; readonly args: readonly Arg[] } {
-  const nothing = (loc: X['loc']): TlaError =>
+  const nothing = (loc: Expr['loc']): TlaError =>
     new TlaError('parse', `${name} names no part of a definition`, loc);
   if (op.body === undefined) throw unsupportedName(name, steps[0]?.loc ?? op.loc);
   let part: Part = { x: op.body, lets: [], params: [], args: [] };
@@ -75,14 +75,14 @@ export function selected(
     part = next;
   }
   if (part.isArm) throw nothing(part.x.loc);
-  const body = part.lets.reduceRight<X>(
+  const body = part.lets.reduceRight<Expr>(
     (inner, { defs, loc }) => ({ k: 'let', defs, body: inner, loc }),
     part.x,
   );
   return { op: { ...op, name, params: [...op.params, ...part.params], body }, args: part.args };
 }
 
-export function unsupportedName(name: string, loc: X['loc']): TlaError {
+export function unsupportedName(name: string, loc: Expr['loc']): TlaError {
   return new TlaError(
     'unsupported',
     `The subexpression name ${name} is not supported yet`,
@@ -162,12 +162,12 @@ function given(
   return { ...part, params: [...part.params, ...params], args: [...part.args, ...values] };
 }
 
-function bindersOf(x: X): readonly Binder[] {
+function bindersOf(x: Expr): readonly Binder[] {
   return 'bounds' in x ? x.bounds : x.k === 'setFilter' ? [x.bound] : [];
 }
 
 /** The arms of a CASE, each as its guard and its value. */
-function armsOf({ arms, other, loc }: XOf<'case'>): readonly X[] {
+function armsOf({ arms, other, loc }: ExprOf<'case'>): readonly Expr[] {
   const last =
     other === undefined ? [] : [{ guard: { k: 'bool', value: true, loc } as const, value: other }];
   return [...arms, ...last].map(({ guard, value }) => ({
@@ -181,7 +181,7 @@ function armsOf({ arms, other, loc }: XOf<'case'>): readonly X[] {
  * The operands of an expression, in the order of their selectors. The operands of a binder are its
  * sets.
  */
-function operands(x: X): readonly X[] {
+function operands(x: Expr): readonly Expr[] {
   switch (x.k) {
     case 'call':
       return x.args.every((a) => a.k !== 'opArg') ? x.args : [];
@@ -212,10 +212,10 @@ function operands(x: X): readonly X[] {
 
 /** Looks for a label, but not below another one. */
 function find(
-  x: X,
+  x: Expr,
   name: string,
   lets: Part['lets'],
-): { x: X; label: Label; lets: Part['lets'] } | undefined {
+): { x: Expr; label: Label; lets: Part['lets'] } | undefined {
   let found: ReturnType<typeof find>;
   forEachChild(x, (child) => {
     if (found !== undefined) return;

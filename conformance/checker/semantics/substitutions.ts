@@ -1,14 +1,14 @@
 /** The substitutions of an INSTANCE, whether they follow WITH or are implicit. */
 import { type Loc, TlaError } from '../common/errors.ts';
-import type { Expr, InstanceOf } from '../syntax/ast.ts';
+import type { AstExpr, InstanceOf } from '../syntax/ast.ts';
 import {
   type ConstSym,
+  type Expr,
   freeIn,
   type ParamSym,
   passedOn,
   type VarSym,
   withDefinitions,
-  type X,
 } from './ir.ts';
 import { type ResolveContext, Resolver } from './resolve.ts';
 import {
@@ -55,7 +55,7 @@ export class Substitutions {
    */
   private portable(entry: Entry): Entry {
     const { loc } = this.instance;
-    const whole = (x: X, bound: readonly ParamSym[]): X => {
+    const whole = (x: Expr, bound: readonly ParamSym[]): Expr => {
       const body = withDefinitions(x);
       for (const sym of freeIn(body))
         if (sym.k === 'param' && !bound.includes(sym)) this.uses.add(sym);
@@ -66,7 +66,12 @@ export class Substitutions {
     const params = Array.from({ length: arityOf(entry.op) }, (_, i) =>
       paramSym({ name: `_${i + 1}`, arity: 0, loc }),
     );
-    const call: X = { k: 'call', op: entry.op, args: params.map((sym) => passedOn(sym, loc)), loc };
+    const call: Expr = {
+      k: 'call',
+      op: entry.op,
+      args: params.map((sym) => passedOn(sym, loc)),
+      loc,
+    };
     const body = whole(call, params);
     return body === call ? entry : { ...entry, op: lambda('', params, body, loc) };
   }
@@ -146,7 +151,7 @@ function asSubstitution(entry: Entry, loc: Loc): Entry {
   return { k: 'subst', value: { k: 'call', op: entry.op, args, loc }, local: false };
 }
 
-function resolveSubstitute(value: Expr, scope: Scope, resolver: Resolver): Entry {
+function resolveSubstitute(value: AstExpr, scope: Scope, resolver: Resolver): Entry {
   const op = resolver.operator(value, scope);
   return op === undefined
     ? { k: 'subst', value: resolver.expr(value, scope), local: true }

@@ -4,14 +4,14 @@ import {
   type Arg,
   bodyOf,
   type Callee,
+  type Expr,
+  type ExprOf,
   isClosed,
   isLocal,
   type ParamSym,
   passedOn,
   withArguments,
   withDefinitions,
-  type X,
-  type XOf,
 } from './ir.ts';
 import { levelOf } from './levels.ts';
 import { lambda } from './scope.ts';
@@ -39,7 +39,7 @@ export type Scope =
   | undefined
   | Bound
   | Argument
-  | { readonly k: 'let'; readonly x: XOf<'let'>; readonly outer: Scope };
+  | { readonly k: 'let'; readonly x: ExprOf<'let'>; readonly outer: Scope };
 
 export function bindingOf(scope: Scope, sym: ParamSym): Bound | Argument | undefined {
   for (let s = scope; s !== undefined; s = s.outer) if (s.k !== 'let' && s.sym === sym) return s;
@@ -47,7 +47,7 @@ export function bindingOf(scope: Scope, sym: ParamSym): Bound | Argument | undef
 }
 
 /** The level of an expression, with the arguments that its parameters stand for. */
-export function levelIn(x: X, scope: Scope): number {
+export function levelIn(x: Expr, scope: Scope): number {
   return levelOf(x, (sym) => {
     const found = bindingOf(scope, sym);
     if (found?.k !== 'argument') return 0;
@@ -61,7 +61,10 @@ export function levelIn(x: X, scope: Scope): number {
  * The body of a LET or of a called definition, or the argument of a parameter, with its scope. It
  * is undefined for other expressions.
  */
-export function entered(x: X, scope: Scope): { readonly x: X; readonly scope: Scope } | undefined {
+export function entered(
+  x: Expr,
+  scope: Scope,
+): { readonly x: Expr; readonly scope: Scope } | undefined {
   if (x.k === 'let') return { x: x.body, scope: { k: 'let', x, outer: scope } };
   if (x.k === 'ref') {
     const found = x.sym.k === 'param' ? bindingOf(scope, x.sym) : undefined;
@@ -120,7 +123,7 @@ export function operatorIn(
 }
 
 /** The argument that a parameter stands for, or else the expression itself. */
-export function meaningOf(x: X, scope: Scope): X {
+export function meaningOf(x: Expr, scope: Scope): Expr {
   const found = x.k === 'ref' && x.sym.k === 'param' ? bindingOf(scope, x.sym) : undefined;
   return found?.k === 'argument' && found.arg.k !== 'opArg'
     ? meaningOf(found.arg, found.within)
@@ -128,7 +131,7 @@ export function meaningOf(x: X, scope: Scope): X {
 }
 
 /** For analyses, an operator argument counts as a call. */
-export function asExpression(arg: Arg): X {
+export function asExpression(arg: Arg): Expr {
   return arg.k === 'opArg' ? { k: 'call', op: arg.op, args: [], loc: arg.loc } : arg;
 }
 
@@ -136,7 +139,7 @@ export function asExpression(arg: Arg): X {
  * Wraps an expression in the definitions and arguments that it uses, so that it needs no scope.
  * Names from `renamed` stay free.
  */
-export function closed(x: X, scope: Scope): X {
+export function closed(x: Expr, scope: Scope): Expr {
   if (scope === undefined || isClosed(x)) return x;
   if (x.k === 'call' && x.op.k === 'op' && !x.op.captures)
     return { ...x, args: x.args.map((arg) => closedArgument(arg, scope)) };
@@ -156,7 +159,7 @@ function closedArgument(arg: Arg, scope: Scope): Arg {
   if (op.k === 'param') return argumentOf(op, scope) ?? arg;
   if (op.k === 'const' || !op.captures) return arg;
   const params = op.params.map((sym) => ({ ...sym }));
-  const body: X = isLocal(op)
+  const body: Expr = isLocal(op)
     ? { k: 'call', op, args: params.map((sym) => passedOn(sym, loc)), loc }
     : bodyOf(op);
   return {

@@ -25,12 +25,12 @@ export type Pattern =
  */
 export interface Bound {
   readonly pattern: Pattern;
-  readonly set: Expr;
+  readonly set: AstExpr;
 }
 
 /** One element of an EXCEPT path: `[e1, e2]` (several are a tuple) or `.field`. */
 export type Selector =
-  | { readonly k: 'index'; readonly args: readonly Expr[]; readonly loc: Loc }
+  | { readonly k: 'index'; readonly args: readonly AstExpr[]; readonly loc: Loc }
   | { readonly k: 'field'; readonly name: string; readonly loc: Loc };
 
 /**
@@ -39,7 +39,7 @@ export type Selector =
  */
 export interface PathStep {
   readonly name: string;
-  readonly args: readonly Expr[];
+  readonly args: readonly AstExpr[];
   readonly loc: Loc;
 }
 
@@ -52,39 +52,39 @@ export interface PathStep {
  * (also `\circ`), `@@`, `:>`, `(+)` (also `\oplus`), ... Unicode forms are mapped to them too. `\X`
  * is the node `times`.
  */
-export type Expr = { readonly loc: Loc } & (
+export type AstExpr = { readonly loc: Loc } & (
   | { readonly k: 'num'; readonly value: bigint } // decimal, \b, \o, \h
   | { readonly k: 'real'; readonly text: string }
   | { readonly k: 'str'; readonly value: string } // escapes decoded
   | { readonly k: 'bool'; readonly value: boolean }
   | { readonly k: 'builtinSet'; readonly name: 'BOOLEAN' | 'STRING' }
   | { readonly k: 'id'; readonly name: string } // a name without arguments; also an operator passed as argument, symbol included
-  | { readonly k: 'apply'; readonly name: string; readonly args: readonly Expr[] } // Op(a, b) and every infix, prefix, postfix operator
+  | { readonly k: 'apply'; readonly name: string; readonly args: readonly AstExpr[] } // Op(a, b) and every infix, prefix, postfix operator
   | { readonly k: 'path'; readonly steps: readonly PathStep[] } // Inst!Op(x), Op!1, Inst(a)!Op; at least two steps
   | { readonly k: 'at' } // @ inside EXCEPT
-  | { readonly k: 'fcnApply'; readonly fn: Expr; readonly args: readonly Expr[] }
-  | { readonly k: 'dot'; readonly rec: Expr; readonly field: string }
-  | { readonly k: 'tuple'; readonly items: readonly Expr[] }
-  | { readonly k: 'times'; readonly items: readonly Expr[] } // S \X T \X U, one node
-  | { readonly k: 'setEnum'; readonly items: readonly Expr[] }
-  | { readonly k: 'setFilter'; readonly bound: Bound; readonly body: Expr }
-  | { readonly k: 'setMap'; readonly bounds: readonly Bound[]; readonly body: Expr }
-  | { readonly k: 'fcn'; readonly bounds: readonly Bound[]; readonly body: Expr }
-  | { readonly k: 'fcnSet'; readonly from: Expr; readonly to: Expr }
+  | { readonly k: 'fcnApply'; readonly fn: AstExpr; readonly args: readonly AstExpr[] }
+  | { readonly k: 'dot'; readonly rec: AstExpr; readonly field: string }
+  | { readonly k: 'tuple'; readonly items: readonly AstExpr[] }
+  | { readonly k: 'times'; readonly items: readonly AstExpr[] } // S \X T \X U, one node
+  | { readonly k: 'setEnum'; readonly items: readonly AstExpr[] }
+  | { readonly k: 'setFilter'; readonly bound: Bound; readonly body: AstExpr }
+  | { readonly k: 'setMap'; readonly bounds: readonly Bound[]; readonly body: AstExpr }
+  | { readonly k: 'fcn'; readonly bounds: readonly Bound[]; readonly body: AstExpr }
+  | { readonly k: 'fcnSet'; readonly from: AstExpr; readonly to: AstExpr }
   | {
       readonly k: 'record';
-      readonly fields: readonly { readonly name: string; readonly value: Expr }[];
+      readonly fields: readonly { readonly name: string; readonly value: AstExpr }[];
     }
   | {
       readonly k: 'recordSet';
-      readonly fields: readonly { readonly name: string; readonly value: Expr }[];
+      readonly fields: readonly { readonly name: string; readonly value: AstExpr }[];
     }
   | {
       readonly k: 'except';
-      readonly fn: Expr;
+      readonly fn: AstExpr;
       readonly updates: readonly {
         readonly path: readonly Selector[];
-        readonly value: Expr;
+        readonly value: AstExpr;
         readonly loc: Loc;
       }[];
     }
@@ -92,46 +92,51 @@ export type Expr = { readonly loc: Loc } & (
       readonly k: 'quant';
       readonly q: 'A' | 'E';
       readonly bounds: readonly Bound[];
-      readonly body: Expr;
+      readonly body: AstExpr;
     }
   | {
       readonly k: 'unboundedQuant';
       readonly q: 'A' | 'E' | 'AA' | 'EE';
       readonly names: readonly PlacedName[];
-      readonly body: Expr;
+      readonly body: AstExpr;
     }
   | {
       readonly k: 'choose';
       readonly pattern: Pattern;
-      readonly set: Expr | undefined;
-      readonly body: Expr;
+      readonly set: AstExpr | undefined;
+      readonly body: AstExpr;
     }
-  | { readonly k: 'if'; readonly cond: Expr; readonly then: Expr; readonly else: Expr }
+  | { readonly k: 'if'; readonly cond: AstExpr; readonly then: AstExpr; readonly else: AstExpr }
   | {
       readonly k: 'case';
-      readonly arms: readonly { readonly guard: Expr; readonly value: Expr }[];
-      readonly other: Expr | undefined;
+      readonly arms: readonly { readonly guard: AstExpr; readonly value: AstExpr }[];
+      readonly other: AstExpr | undefined;
     }
-  | { readonly k: 'let'; readonly defs: readonly Unit[]; readonly body: Expr }
-  | { readonly k: 'junction'; readonly op: '/\\' | '\\/'; readonly items: readonly Expr[] } // a bulleted list
-  | { readonly k: 'lambda'; readonly params: readonly Param[]; readonly body: Expr }
-  | { readonly k: 'boxAction'; readonly action: Expr; readonly sub: Expr } // [A]_v
-  | { readonly k: 'angleAction'; readonly action: Expr; readonly sub: Expr } // <<A>>_v
-  | { readonly k: 'fairness'; readonly strong: boolean; readonly sub: Expr; readonly action: Expr } // WF_v(A), SF_v(A)
+  | { readonly k: 'let'; readonly defs: readonly Unit[]; readonly body: AstExpr }
+  | { readonly k: 'junction'; readonly op: '/\\' | '\\/'; readonly items: readonly AstExpr[] } // a bulleted list
+  | { readonly k: 'lambda'; readonly params: readonly Param[]; readonly body: AstExpr }
+  | { readonly k: 'boxAction'; readonly action: AstExpr; readonly sub: AstExpr } // [A]_v
+  | { readonly k: 'angleAction'; readonly action: AstExpr; readonly sub: AstExpr } // <<A>>_v
+  | {
+      readonly k: 'fairness';
+      readonly strong: boolean;
+      readonly sub: AstExpr;
+      readonly action: AstExpr;
+    } // WF_v(A), SF_v(A)
   | {
       readonly k: 'label';
       readonly name: string;
       readonly params: readonly string[];
-      readonly body: Expr;
+      readonly body: AstExpr;
     }
 );
 
-export type ExprOf<K extends Expr['k']> = Extract<Expr, { readonly k: K }>;
+export type ExprOf<K extends AstExpr['k']> = Extract<AstExpr, { readonly k: K }>;
 
 /** `x <- e` of INSTANCE ... WITH; `name` may be an operator symbol. */
 export interface Substitution {
   readonly name: string;
-  readonly value: Expr;
+  readonly value: AstExpr;
   readonly loc: Loc;
 }
 
@@ -156,16 +161,16 @@ export type Unit = { readonly loc: Loc } & (
   | { readonly k: 'constants'; readonly decls: readonly Param[] }
   | { readonly k: 'variables'; readonly decls: readonly PlacedName[] }
   | { readonly k: 'recursive'; readonly decls: readonly Param[] }
-  | (Head & { readonly k: 'opDef'; readonly params: readonly Param[]; readonly body: Expr }) // also `a (+) b == e`, named "(+)"
-  | (Head & { readonly k: 'fcnDef'; readonly bounds: readonly Bound[]; readonly body: Expr }) // f[x \in S] == e
+  | (Head & { readonly k: 'opDef'; readonly params: readonly Param[]; readonly body: AstExpr }) // also `a (+) b == e`, named "(+)"
+  | (Head & { readonly k: 'fcnDef'; readonly bounds: readonly Bound[]; readonly body: AstExpr }) // f[x \in S] == e
   | (Head & {
       readonly k: 'moduleDef';
       readonly params: readonly Param[];
       readonly instance: InstanceOf;
     }) // I(x) == INSTANCE M WITH ...
   | { readonly k: 'instance'; readonly local: boolean; readonly instance: InstanceOf } // INSTANCE M WITH ...
-  | { readonly k: 'assume'; readonly name: string | undefined; readonly body: Expr | undefined } // body undefined: ASSUME ... PROVE
-  | { readonly k: 'theorem'; readonly name: string | undefined; readonly body: Expr | undefined }
+  | { readonly k: 'assume'; readonly name: string | undefined; readonly body: AstExpr | undefined } // body undefined: ASSUME ... PROVE
+  | { readonly k: 'theorem'; readonly name: string | undefined; readonly body: AstExpr | undefined }
   | { readonly k: 'module'; readonly module: Module }
 );
 

@@ -2,7 +2,7 @@
  * Parses the text after an opening bracket: sets, functions, records, tuples, and actions with
  * subscripts.
  */
-import type { Bound, Expr, ExprOf, PathStep, Pattern, Selector } from './ast.ts';
+import type { AstExpr, Bound, ExprOf, PathStep, Pattern, Selector } from './ast.ts';
 import { readArguments, readBounds, readNamed, takeName, takeWord } from './names.ts';
 import {
   close,
@@ -21,7 +21,7 @@ import {
 import type { Token } from './tokens.ts';
 
 /** `{}`, `{a, b}`, `{x \in S : P}`, `{e : x \in S}` */
-function readBrace(r: Reader, open: Token): Expr {
+function readBrace(r: Reader, open: Token): AstExpr {
   if (takes(r, '}')) return { k: 'setEnum', items: [], loc: placeFrom(r, open) };
   const start = tokenAt(r);
   const first = r.expr(r);
@@ -44,7 +44,7 @@ function readBrace(r: Reader, open: Token): Expr {
 }
 
 /** `<<>>`, `<<a, b>>`, `<<A>>_v` */
-function readTuple(r: Reader, open: Token): Expr {
+function readTuple(r: Reader, open: Token): AstExpr {
   if (takes(r, '>>')) return { k: 'tuple', items: [], loc: placeFrom(r, open) };
   const items = commaList(r, r.expr);
   const [action] = items;
@@ -55,7 +55,7 @@ function readTuple(r: Reader, open: Token): Expr {
 }
 
 /** `[x \in S |-> e]`, `[S -> T]`, `[a |-> 1]`, `[a : S]`, `[f EXCEPT ![1] = 2]`, `[A]_v` */
-function readBracket(r: Reader, open: Token): Expr {
+function readBracket(r: Reader, open: Token): AstExpr {
   const start = tokenAt(r);
   const next = tokenAt(r, 1);
   if (start.kind === 'word') {
@@ -84,14 +84,14 @@ function readBracket(r: Reader, open: Token): Expr {
   return fail(r, `->, |->, EXCEPT or ]_ for the [ in line ${open.line}`);
 }
 
-function readFunction(r: Reader, open: Token, bounds: readonly Bound[]): Expr {
+function readFunction(r: Reader, open: Token, bounds: readonly Bound[]): AstExpr {
   expect(r, '|->');
   const body = r.expr(r);
   close(r, open, ']');
   return { k: 'fcn', bounds, body, loc: placeFrom(r, open) };
 }
 
-function readFields(r: Reader, open: Token, k: 'record' | 'recordSet', between: string): Expr {
+function readFields(r: Reader, open: Token, k: 'record' | 'recordSet', between: string): AstExpr {
   const fields = commaList(r, () => {
     const name = takeWord(r, 'the name of a field').text;
     expect(r, between);
@@ -105,14 +105,14 @@ function readFields(r: Reader, open: Token, k: 'record' | 'recordSet', between: 
  * Reinterprets `x \in S` or `<<x, y>> \in S` as a bound.
  * @param start the first token, because a bound cannot be in parentheses
  */
-function asBound(e: Expr, start: Token): Bound | undefined {
+function asBound(e: AstExpr, start: Token): Bound | undefined {
   if (e.k !== 'apply' || e.name !== '\\in' || start.text === '(') return undefined;
   const [left, set] = e.args;
   const pattern = left === undefined ? undefined : asPattern(left);
   return pattern === undefined || set === undefined ? undefined : { pattern, set };
 }
 
-function asPattern(e: Expr): Pattern | undefined {
+function asPattern(e: AstExpr): Pattern | undefined {
   if (e.k === 'id') return { k: 'name', name: e.name, loc: e.loc };
   if (e.k !== 'tuple' || e.items.length === 0) return undefined;
   const names = e.items.flatMap((item) =>
@@ -141,28 +141,28 @@ function readSelector(r: Reader): Selector {
   return { k: 'index', args, loc: placeFrom(r, first) };
 }
 
-export const BRACKETS: ReadonlyMap<string, (r: Reader, open: Token) => Expr> = new Map([
+export const BRACKETS: ReadonlyMap<string, (r: Reader, open: Token) => AstExpr> = new Map([
   ['(', readParentheses],
   ['[', readBracket],
   ['{', readBrace],
   ['<<', readTuple],
 ]);
 
-function readParentheses(r: Reader, open: Token): Expr {
+function readParentheses(r: Reader, open: Token): AstExpr {
   const inner = r.expr(r);
   close(r, open, ')');
   return inner;
 }
 
 /** Reads the subscript after `]_` or `>>_`, which is a name or a bracketed expression. */
-function readSubscript(r: Reader): Expr {
+function readSubscript(r: Reader): AstExpr {
   return (
     readBracketed(r) ??
     (tokenAt(r).kind === 'word' ? readNamed(r) : fail(r, 'a name or something in brackets'))
   );
 }
 
-function readBracketed(r: Reader): Expr | undefined {
+function readBracketed(r: Reader): AstExpr | undefined {
   const open = tokenAt(r);
   const read =
     open.kind === 'symbol' && open.column > r.bullet ? BRACKETS.get(open.text) : undefined;
@@ -172,7 +172,7 @@ function readBracketed(r: Reader): Expr | undefined {
 }
 
 /** Reads `WF_v(A)` or `SF_<<x, y>>(A)`. The caller has already consumed the first token. */
-export function readFairness(r: Reader, first: Token): Expr {
+export function readFairness(r: Reader, first: Token): AstExpr {
   const strong = first.text === 'SF_';
   const bracketed = readBracketed(r);
   const { sub, action } =
@@ -180,12 +180,15 @@ export function readFairness(r: Reader, first: Token): Expr {
   return { k: 'fairness', strong, sub, action: action ?? readAction(r), loc: placeFrom(r, first) };
 }
 
-function readAction(r: Reader): Expr {
+function readAction(r: Reader): AstExpr {
   return readParentheses(r, expect(r, '('));
 }
 
 /** In `WF_v(A)` the parentheses hold the action, in `WF_v(x)(A)` the arguments of `v`. */
-function readNamedSubscript(r: Reader): { readonly sub: Expr; readonly action: Expr | undefined } {
+function readNamedSubscript(r: Reader): {
+  readonly sub: AstExpr;
+  readonly action: AstExpr | undefined;
+} {
   const first = tokenAt(r);
   const steps: PathStep[] = [];
   for (;;) {
@@ -201,11 +204,11 @@ function readNamedSubscript(r: Reader): { readonly sub: Expr; readonly action: E
     steps.push(step);
     if (takes(r, '!')) continue;
     const loc = spanOf(r, first, last);
-    const single: Expr =
+    const single: AstExpr =
       step.args.length === 0
         ? { k: 'id', name: step.name, loc }
         : { k: 'apply', name: step.name, args: step.args, loc };
-    const sub: Expr = steps.length === 1 ? single : { k: 'path', steps, loc };
+    const sub: AstExpr = steps.length === 1 ? single : { k: 'path', steps, loc };
     const [action] = args;
     if (isInner || action === undefined) return { sub, action: undefined };
     return {

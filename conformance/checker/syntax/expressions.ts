@@ -3,7 +3,7 @@
  * between them.
  */
 import { type Loc, TlaError } from '../common/errors.ts';
-import type { Expr, ExprOf, Unit } from './ast.ts';
+import type { AstExpr, ExprOf, Unit } from './ast.ts';
 import { BRACKETS, readFairness } from './brackets.ts';
 import {
   afterNames,
@@ -66,7 +66,7 @@ function valueOfString(r: Reader, token: Token): string {
 
 /** An operand from its first to its last token, parentheses included. */
 interface Operand {
-  readonly expr: Expr;
+  readonly expr: AstExpr;
   readonly first: Token;
   readonly last: Token;
 }
@@ -81,7 +81,7 @@ interface Chain {
   readonly operands: Operand[];
   readonly operators: Pending[];
   /** The products that can take more factors, because they are not in parentheses. */
-  readonly products: Set<Expr>;
+  readonly products: Set<AstExpr>;
 }
 
 /** A postfix operator is applied at once. */
@@ -148,7 +148,7 @@ function reduce(r: Reader, chain: Chain): void {
   }
   const left = popOperand(chain);
   const loc = spanOf(r, left.first, right.last);
-  const expr: Expr =
+  const expr: AstExpr =
     symbol === '\\X'
       ? product(chain, left.expr, right.expr, loc)
       : { k: 'apply', name: symbol, args: [left.expr, right.expr], loc };
@@ -156,16 +156,16 @@ function reduce(r: Reader, chain: Chain): void {
 }
 
 /** `S \X T \X U` without parentheses is one product of three. */
-function product(chain: Chain, left: Expr, right: Expr, loc: Loc): Expr {
+function product(chain: Chain, left: AstExpr, right: AstExpr, loc: Loc): AstExpr {
   const items =
     left.k === 'times' && chain.products.has(left) ? [...left.items, right] : [left, right];
-  const result: Expr = { k: 'times', items, loc };
+  const result: AstExpr = { k: 'times', items, loc };
   chain.products.add(result);
   return result;
 }
 
 /** Reads the longest possible expression. */
-export function readExpr(r: Reader): Expr {
+export function readExpr(r: Reader): AstExpr {
   const chain: Chain = { operands: [], operators: [], products: new Set() };
   for (;;) {
     readPrefixes(r, chain);
@@ -235,7 +235,7 @@ function readSuffixes(r: Reader, chain: Chain): void {
 }
 
 /** Reads the rest of `f[x, y]` or `r.a` after the bracket or dot. */
-function readPart(r: Reader, whole: Expr, first: Token, opening: Token): Expr {
+function readPart(r: Reader, whole: AstExpr, first: Token, opening: Token): AstExpr {
   if (opening.text === '.') {
     const field = takeWord(r, 'the name of a field').text;
     return { k: 'dot', rec: whole, field, loc: placeFrom(r, first) };
@@ -245,7 +245,7 @@ function readPart(r: Reader, whole: Expr, first: Token, opening: Token): Expr {
   return { k: 'fcnApply', fn: whole, args, loc: placeFrom(r, first) };
 }
 
-type Opening = (r: Reader, first: Token) => Expr;
+type Opening = (r: Reader, first: Token) => AstExpr;
 
 /** The parsers of operands, by their first token, which is already consumed. */
 const openings: ReadonlyMap<string, Opening> = new Map<string, Opening>([
@@ -267,7 +267,7 @@ const openings: ReadonlyMap<string, Opening> = new Map<string, Opening>([
   ['STRING', (r, first) => ({ k: 'builtinSet', name: 'STRING', loc: placeFrom(r, first) })],
 ]);
 
-function readOperand(r: Reader, chain: Chain): Expr {
+function readOperand(r: Reader, chain: Chain): AstExpr {
   const token = tokenAt(r);
   if (token.column > r.bullet) {
     const { kind, text } = token;
@@ -299,9 +299,9 @@ function readOperand(r: Reader, chain: Chain): Expr {
 }
 
 /** Reads a bulleted list. An item ends at a token in or left of its bullet's column. */
-function readJunction(r: Reader, first: Token, op: ExprOf<'junction'>['op']): Expr {
+function readJunction(r: Reader, first: Token, op: ExprOf<'junction'>['op']): AstExpr {
   const outer = r.bullet;
-  const items: Expr[] = [];
+  const items: AstExpr[] = [];
   while (tokenAt(r).column === first.column && sees(r, op)) {
     r.at++;
     r.bullet = first.column;
@@ -311,7 +311,7 @@ function readJunction(r: Reader, first: Token, op: ExprOf<'junction'>['op']): Ex
   return { k: 'junction', op, items, loc: placeFrom(r, first) };
 }
 
-function readQuantifier(r: Reader, first: Token, q: 'A' | 'E'): Expr {
+function readQuantifier(r: Reader, first: Token, q: 'A' | 'E'): AstExpr {
   // Without a set, a colon follows the names.
   if (isToken(afterNames(r), ':')) return readUnbounded(r, first, q);
   const bounds = readBounds(r);
@@ -319,20 +319,20 @@ function readQuantifier(r: Reader, first: Token, q: 'A' | 'E'): Expr {
   return { k: 'quant', q, bounds, body: readExpr(r), loc: placeFrom(r, first) };
 }
 
-function readUnbounded(r: Reader, first: Token, q: ExprOf<'unboundedQuant'>['q']): Expr {
+function readUnbounded(r: Reader, first: Token, q: ExprOf<'unboundedQuant'>['q']): AstExpr {
   const names = commaList(r, readPlacedName);
   expect(r, ':');
   return { k: 'unboundedQuant', q, names, body: readExpr(r), loc: placeFrom(r, first) };
 }
 
-function readChoose(r: Reader, first: Token): Expr {
+function readChoose(r: Reader, first: Token): AstExpr {
   const pattern = readPattern(r);
   const set = takes(r, '\\in') ? readExpr(r) : undefined;
   expect(r, ':');
   return { k: 'choose', pattern, set, body: readExpr(r), loc: placeFrom(r, first) };
 }
 
-function readIf(r: Reader, first: Token): Expr {
+function readIf(r: Reader, first: Token): AstExpr {
   const cond = readExpr(r);
   expect(r, 'THEN', ` for the IF in line ${first.line}`);
   const then = readExpr(r);
@@ -340,9 +340,9 @@ function readIf(r: Reader, first: Token): Expr {
   return { k: 'if', cond, then, else: readExpr(r), loc: placeFrom(r, first) };
 }
 
-function readCase(r: Reader, first: Token): Expr {
-  const arms: { readonly guard: Expr; readonly value: Expr }[] = [];
-  let other: Expr | undefined;
+function readCase(r: Reader, first: Token): AstExpr {
+  const arms: { readonly guard: AstExpr; readonly value: AstExpr }[] = [];
+  let other: AstExpr | undefined;
   do {
     if (arms.length > 0 && takes(r, 'OTHER')) {
       expect(r, '->');
@@ -356,7 +356,7 @@ function readCase(r: Reader, first: Token): Expr {
   return { k: 'case', arms, other, loc: placeFrom(r, first) };
 }
 
-function readLet(r: Reader, first: Token): Expr {
+function readLet(r: Reader, first: Token): AstExpr {
   const defs: Unit[] = [];
   do {
     if (sees(r, 'INSTANCE')) fail(r, 'a definition (in LET an instance has a name)');

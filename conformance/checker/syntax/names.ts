@@ -3,7 +3,7 @@
  * such as `Inst!Op(x)` and `Op!1!<<`.
  */
 import { TlaError } from '../common/errors.ts';
-import type { Bound, Expr, Param, PathStep, Pattern } from './ast.ts';
+import type { AstExpr, Bound, Param, PathStep, Pattern } from './ast.ts';
 import { operatorOfSymbol } from './operators.ts';
 import {
   afterBrackets,
@@ -173,7 +173,7 @@ function readGroup(r: Reader): readonly Bound[] {
  * Reads an argument or the right side of a substitution: an expression, an operator symbol or a
  * LAMBDA.
  */
-export function readArgument(r: Reader): Expr {
+export function readArgument(r: Reader): AstExpr {
   const first = tokenAt(r);
   if (takes(r, 'LAMBDA')) {
     const params = commaList(r, readValueParam);
@@ -201,7 +201,7 @@ function standsAlone(r: Reader, { text }: Token): boolean {
 }
 
 /** Reads arguments in parentheses. Returns an empty list if no parenthesis follows. */
-export function readArguments(r: Reader): readonly Expr[] {
+export function readArguments(r: Reader): readonly AstExpr[] {
   const open = tokenAt(r);
   if (!takes(r, '(')) return [];
   const args = commaList(r, readArgument);
@@ -213,7 +213,7 @@ export function readArguments(r: Reader): readonly Expr[] {
  * Reads `x`, `Op(a)`, `Inst(a)!Op(b)` or `lab(x) :: e`. The number of a proof step also counts as a
  * name.
  */
-export function readNamed(r: Reader): Expr {
+export function readNamed(r: Reader): AstExpr {
   const first = tokenAt(r);
   r.at++;
   const args = readArguments(r);
@@ -230,7 +230,7 @@ export function readNamed(r: Reader): Expr {
 }
 
 /** `+(a, b)` */
-export function readSymbolCall(r: Reader): Expr {
+export function readSymbolCall(r: Reader): AstExpr {
   const first = tokenAt(r);
   r.at++;
   const args = readArguments(r);
@@ -240,7 +240,7 @@ export function readSymbolCall(r: Reader): Expr {
     : { k: 'apply', name: first.text, args, loc };
 }
 
-function readSteps(r: Reader, first: Token, start: PathStep): Expr {
+function readSteps(r: Reader, first: Token, start: PathStep): AstExpr {
   const steps = [start];
   while (takes(r, '!')) steps.push(readStep(r));
   return { k: 'path', steps, loc: placeFrom(r, first) };

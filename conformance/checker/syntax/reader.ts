@@ -4,7 +4,7 @@
  */
 import type { Loc, Source } from '../common/errors.ts';
 import { TlaError } from '../common/errors.ts';
-import type { Expr, Unit } from './ast.ts';
+import type { AstExpr, Unit } from './ast.ts';
 import { operatorOfSymbol } from './operators.ts';
 import type { Token } from './tokens.ts';
 
@@ -22,7 +22,7 @@ export interface Reader {
   /**
    * The parsers for expressions and definitions. They are passed in here to avoid circular imports.
    */
-  readonly expr: (r: Reader) => Expr;
+  readonly expr: (r: Reader) => AstExpr;
   readonly definition: (r: Reader, local: Token | undefined) => Unit;
 }
 

@@ -3,7 +3,7 @@
  * their proofs.
  */
 import { TlaError } from '../common/errors.ts';
-import type { Expr, Head, InstanceOf, Module, Param, Substitution, Unit } from './ast.ts';
+import type { AstExpr, Head, InstanceOf, Module, Param, Substitution, Unit } from './ast.ts';
 import {
   afterNames,
   beginsDefinition,
@@ -254,7 +254,7 @@ function readSteps(r: Reader, withWord: boolean): void {
  * Reads the facts and definitions of BY, USE or HIDE. `check` is called for each fact that is not a
  * module.
  */
-function readFacts(r: Reader, check: (fact: Expr) => void = () => {}): void {
+function readFacts(r: Reader, check: (fact: AstExpr) => void = () => {}): void {
   const fact = (): void => {
     if (takes(r, 'MODULE')) takeWord(r, 'the name of a module');
     else check(readArgument(r));

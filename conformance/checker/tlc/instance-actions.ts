@@ -4,7 +4,13 @@
  */
 import { type Loc, orUndefined } from '../common/errors.ts';
 import type { ActionInstance } from '../compile/actions/split.ts';
-import { calledBody, type OpSym, reachedFrom, subexpressionsOf, type X } from '../semantics/ir.ts';
+import {
+  calledBody,
+  type Expr,
+  type OpSym,
+  reachedFrom,
+  subexpressionsOf,
+} from '../semantics/ir.ts';
 import { levelOf } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Unit } from '../syntax/ast.ts';
@@ -41,7 +47,7 @@ export class InstanceActions {
   }
 
   /** The INSTANCE statement that the whole specification comes from, as in `Spec == Inner!Spec`. */
-  private ofSpecification(next: X): Unit | undefined {
+  private ofSpecification(next: Expr): Unit | undefined {
     const { module, vars } = this.model;
     if (
       vars === undefined ||
@@ -63,7 +69,7 @@ export class InstanceActions {
   }
 
   /** Finds the outermost call that goes through an instance and contains the action. */
-  private find(x: X, action: ActionInstance, seen: Set<X>): Found | undefined {
+  private find(x: Expr, action: ActionInstance, seen: Set<Expr>): Found | undefined {
     if (seen.has(x)) return undefined;
     seen.add(x);
     const from = x.k === 'call' && x.op.k === 'op' ? this.unitOf(x.op) : undefined;

@@ -4,14 +4,14 @@
  */
 import type { Loc } from '../common/errors.ts';
 import {
+  type Expr,
+  type ExprOf,
   forEachChild,
   type ResolvedModule,
   subexpressionsOf,
-  type X,
-  type XOf,
 } from '../semantics/ir.ts';
 
-type RecordExpression = XOf<'record' | 'recordSet'>;
+type RecordExpression = ExprOf<'record' | 'recordSet'>;
 
 /**
  * Returns the fields that have the same name as a definition or declaration. A record is skipped if
@@ -22,7 +22,7 @@ export function misleadingFields(
   module: ResolvedModule,
 ): readonly { readonly name: string; readonly loc: Loc }[] {
   const records: RecordExpression[] = [];
-  const collect = (x: X): void => {
+  const collect = (x: Expr): void => {
     forEachChild(x, collect);
     if (x.k === 'record' || x.k === 'recordSet') records.push(x);
   };
@@ -45,7 +45,7 @@ export function misleadingFields(
  * Whether an expression uses a constant, a variable, a parameter or an operator that the engine
  * implements.
  */
-function hasInputs(x: X, seen: Set<X>): boolean {
+function hasInputs(x: Expr, seen: Set<Expr>): boolean {
   if (seen.has(x)) return false;
   seen.add(x);
   if (x.k === 'ref') return true;

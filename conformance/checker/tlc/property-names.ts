@@ -1,5 +1,5 @@
 /** Gives the conjuncts of a PROPERTY the names that TLC prints in its verdict. */
-import type { X } from '../semantics/ir.ts';
+import type { Expr } from '../semantics/ir.ts';
 import { levelOf } from '../semantics/levels.ts';
 import { impliedBy, type Model } from '../semantics/model.ts';
 import { placeOf } from './places.ts';
@@ -71,7 +71,7 @@ function withUnopened(model: Model, properties: readonly string[]): Model {
 
 const NOTHING = { invariants: [], impliedInits: [], impliedActions: [] } as const;
 
-function isUnopened(x: X, isWithin: boolean): boolean {
+function isUnopened(x: Expr, isWithin: boolean): boolean {
   if (x.k !== 'call' || x.op.k !== 'op' || x.op.body === undefined || x.op.recursive) return false;
   if (x.args.length > 0 && isWithin) return levelOf(x) === 3;
   return isUnopened(x.op.body, isWithin || x.op.outside === true);
@@ -81,7 +81,7 @@ function isUnopened(x: X, isWithin: boolean): boolean {
  * Adds the names of the conjuncts of `x` to `into`.
  * @param property the name in the configuration
  */
-function classify(name: string, property: string, x: X, into: Names): void {
+function classify(name: string, property: string, x: Expr, into: Names): void {
   if (x.k === 'let') return classify(name, property, x.body, into);
   if (
     x.k === 'call' &&
@@ -110,6 +110,6 @@ function classify(name: string, property: string, x: X, into: Names): void {
   );
 }
 
-function nameOf(x: X): string | undefined {
+function nameOf(x: Expr): string | undefined {
   return x.k === 'call' && x.args.length === 0 ? (x.replaces ?? x.op).name : x.replaces?.name;
 }

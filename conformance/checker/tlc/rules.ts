@@ -6,7 +6,7 @@ import { type Loc, orUndefined, TlaError } from '../common/errors.ts';
 import { Analysis } from '../compile/analysis/analysis.ts';
 import { judged } from '../explore/check.ts';
 import { evaluated } from '../explore/stepper.ts';
-import type { OpSym, X } from '../semantics/ir.ts';
+import type { Expr, OpSym } from '../semantics/ir.ts';
 import { levelOf } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
 import type { CfgName, Config } from '../syntax/ast.ts';
@@ -101,7 +101,7 @@ function isAxiom({ source, line, col }: Loc): boolean {
   return (before.match(/\b(?:ASSUME|ASSUMPTION|AXIOM)\b/g) ?? []).at(-1) === 'AXIOM';
 }
 
-function bodyNamed({ module }: Model, name: string): X | undefined {
+function bodyNamed({ module }: Model, name: string): Expr | undefined {
   const op = module.lookup(name);
   return op?.k === 'op' ? op.body : undefined;
 }
@@ -148,7 +148,7 @@ function valueNamed(model: Model, name: string): string | undefined {
 }
 
 /** Returns undefined if the expression is not constant or cannot be evaluated. */
-function constantText(model: Model, x: X): string | undefined {
+function constantText(model: Model, x: Expr): string | undefined {
   const varies = levelOf(x) > 0 || new Analysis(model).dependsOnRun(x);
   const value = varies ? undefined : orUndefined(() => evaluated(model, x));
   return value === undefined ? undefined : model.heap.toText(value);
@@ -194,7 +194,7 @@ function checkBehaviour(model: Model, { specification, init, next }: Config): bo
  * Rejects a conjunct that names a constant other than TRUE.
  * @returns whether some conjunct is a state predicate
  */
-function checkConjuncts(model: Model, x: X, role: 'specification' | 'property'): boolean {
+function checkConjuncts(model: Model, x: Expr, role: 'specification' | 'property'): boolean {
   if (x.k === 'let') return checkConjuncts(model, x.body, role);
   if (x.k === 'prim' && x.op === '/\\')
     return x.args.map((part) => checkConjuncts(model, part, role)).includes(true);
@@ -247,7 +247,7 @@ function withoutConstantInvariants(
 }
 
 /** The v in [][Next]_v should be a tuple of all variables. */
-function checkSubscript({ module }: Model, subscript: X, warn: Warn): void {
+function checkSubscript({ module }: Model, subscript: Expr, warn: Warn): void {
   if (isCircular(subscript, []))
     throw new RuleViolation(
       'stackOverflow',
@@ -265,7 +265,7 @@ function checkSubscript({ module }: Model, subscript: X, warn: Warn): void {
       warn('subscript', `The variable ${name} is missing from the v in [][Next]_v`);
 }
 
-function isCircular(x: X, callers: readonly OpSym[]): boolean {
+function isCircular(x: Expr, callers: readonly OpSym[]): boolean {
   if (x.k === 'tuple') return x.items.some((item) => isCircular(item, callers));
   const op = x.k === 'call' && x.op.k === 'op' ? x.op : undefined;
   return op?.body !== undefined && (callers.includes(op) || isCircular(op.body, [...callers, op]));
@@ -275,7 +275,7 @@ function isCircular(x: X, callers: readonly OpSym[]): boolean {
  * Collects the variables of nested tuples.
  * @returns false if they contain a parameter, a number or a string
  */
-function collectVariables(x: X, into: Set<string>): boolean {
+function collectVariables(x: Expr, into: Set<string>): boolean {
   switch (x.k) {
     case 'ref':
       if (x.sym.k === 'var') into.add(x.sym.name);
@@ -316,7 +316,7 @@ function checkProperties(model: Model, { specification, properties }: Config, wa
   )
     return;
   const definition = model.module.lookup(property.name);
-  const hasNoOtherFairness = (x: X): boolean => {
+  const hasNoOtherFairness = (x: Expr): boolean => {
     if (x.k === 'prim' && x.op === '/\\') return x.args.every(hasNoOtherFairness);
     if (x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined)
       return x.op === definition || hasNoOtherFairness(x.op.body);

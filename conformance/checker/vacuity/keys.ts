@@ -9,9 +9,9 @@ import {
   type Arg,
   boundBy,
   type Callee,
+  type Expr,
+  type ExprOf,
   type ParamSym,
-  type X,
-  type XOf,
 } from '../semantics/ir.ts';
 import { bindingOf, entered, type Scope } from '../semantics/unfolding.ts';
 
@@ -26,25 +26,25 @@ export class Keys {
     this.g = g;
   }
 
-  of(x: X, scope: Scope, bound: Bound = []): string {
+  of(x: Expr, scope: Scope, bound: Bound = []): string {
     // Numbering keeps the keys short.
     return String(this.number(this.text(x, scope, bound)));
   }
 
   /** The key of `<<A>>_v`. */
-  ofStep({ action, sub }: { readonly action: X; readonly sub: X }, scope: Scope): string {
+  ofStep({ action, sub }: { readonly action: Expr; readonly sub: Expr }, scope: Scope): string {
     return `${this.of(action, scope)} ${this.ofSubscript(sub, scope).sort().join()}`;
   }
 
   /** The order and nesting of a subscript's tuples do not matter. */
-  private ofSubscript(x: X, scope: Scope): string[] {
+  private ofSubscript(x: Expr, scope: Scope): string[] {
     if (x.k === 'tuple') return x.items.flatMap((item) => this.ofSubscript(item, scope));
     const inner = entered(x, scope);
     return inner === undefined ? [this.of(x, scope)] : this.ofSubscript(inner.x, inner.scope);
   }
 
-  private text(x: X, scope: Scope, bound: Bound): string {
-    const list = (xs: readonly X[], inner: Bound = bound): string =>
+  private text(x: Expr, scope: Scope, bound: Bound): string {
+    const list = (xs: readonly Expr[], inner: Bound = bound): string =>
       xs.map((y) => this.of(y, scope, inner)).join();
     switch (x.k) {
       case 'num':
@@ -76,7 +76,7 @@ export class Keys {
     }
   }
 
-  private call(x: XOf<'call'>, scope: Scope, bound: Bound): string {
+  private call(x: ExprOf<'call'>, scope: Scope, bound: Bound): string {
     const { op } = x;
     const inner = entered(x, scope);
     if (inner !== undefined && (inner.x.k === 'call' || inner.x.k === 'ref'))
@@ -85,13 +85,13 @@ export class Keys {
     return `call ${this.number(op)} ${x.args.map((arg) => this.argument(arg, scope, bound)).join()}`;
   }
 
-  private constant(x: X): string {
+  private constant(x: Expr): string {
     const value = this.g.constantOf(x);
     return value === undefined ? `node ${this.number(x)}` : `value ${value}`;
   }
 
   /** The same node has the same value if its parameters do. */
-  private node(x: X, scope: Scope, bound: Bound): string {
+  private node(x: Expr, scope: Scope, bound: Bound): string {
     const parameters = this.g.analysis
       .parameters(x)
       .map((sym) => (sym.k === 'param' ? this.number(this.parameter(sym, scope, bound)) : ''));

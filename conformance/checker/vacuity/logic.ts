@@ -16,7 +16,7 @@ import {
   TemporalCompiler,
 } from '../compile/program/temporal.ts';
 import { constantIn, someArgument } from '../compile/program/temporal-scope.ts';
-import type { X, XOf } from '../semantics/ir.ts';
+import type { Expr, ExprOf } from '../semantics/ir.ts';
 import { bindingOf, entered, type Scope } from '../semantics/unfolding.ts';
 import { FALSE, TRUE } from '../values/heap.ts';
 import { Keys } from './keys.ts';
@@ -27,7 +27,7 @@ const MAX_PARTS = 2000;
 const REFLEXIVE: ReadonlySet<string> = new Set(['=', '\\subseteq', 'Naturals!<=', 'Naturals!>=']);
 const OPPOSITES: Readonly<Record<string, string>> = { '/=': '=', '\\notin': '\\in' };
 
-type Subscripted = XOf<'angleAction'> | XOf<'fairness'>;
+type Subscripted = ExprOf<'angleAction'> | ExprOf<'fairness'>;
 
 const constant = (value: boolean): Formula => ({ k: 'const', value });
 
@@ -35,14 +35,14 @@ export class Logic {
   private readonly g: Gen;
   private readonly keys: Keys;
   private readonly atoms: Map<string, number> = new Map();
-  private readonly alwaysEnabled: ReadonlySet<X>;
+  private readonly alwaysEnabled: ReadonlySet<Expr>;
   private readonly enabledKeys: Set<string> = new Set();
   private parts = 0;
 
   /**
    * @param alwaysEnabled the expressions `<<A>>_v` that may be assumed to be enabled in every state
    */
-  constructor(g: Gen, alwaysEnabled: ReadonlySet<X>) {
+  constructor(g: Gen, alwaysEnabled: ReadonlySet<Expr>) {
     this.g = g;
     this.keys = new Keys(g);
     this.alwaysEnabled = alwaysEnabled;
@@ -52,7 +52,7 @@ export class Logic {
    * Whether `test` holds for the negation of each conjunct of a state predicate or an action. It
    * stops at the first failure.
    */
-  everyNegatedConjunct(x: X, scope: Scope, test: (negated: Formula) => boolean): boolean {
+  everyNegatedConjunct(x: Expr, scope: Scope, test: (negated: Formula) => boolean): boolean {
     if (++this.parts > MAX_PARTS) return false;
     if (!this.isConstant(x, scope)) {
       if (x.k === 'prim' && x.op === '/\\')
@@ -67,7 +67,7 @@ export class Logic {
   }
 
   /** @throws TlaError for a formula that cannot be checked */
-  temporal(x: X, negated: boolean): Formula {
+  temporal(x: Expr, negated: boolean): Formula {
     // The compiler only numbers its atoms, so each one is translated afterwards.
     const meanings: ((negated: boolean) => Formula)[] = [];
     const add = (meaning: (negated: boolean) => Formula): number => meanings.push(meaning) - 1;
@@ -112,7 +112,7 @@ export class Logic {
     return negated ? either(parts) : both(parts);
   }
 
-  private predicate(x: X, scope: Scope, negated: boolean): Formula {
+  private predicate(x: Expr, scope: Scope, negated: boolean): Formula {
     const value = this.valueOf(x, scope);
     if (value === TRUE || value === FALSE) return constant((value === TRUE) !== negated);
     const split = ++this.parts > MAX_PARTS ? undefined : this.split(x, scope, negated);
@@ -120,7 +120,7 @@ export class Logic {
   }
 
   /** The logical structure of a predicate, if it has any. */
-  private split(x: X, scope: Scope, negated: boolean): Formula | undefined {
+  private split(x: Expr, scope: Scope, negated: boolean): Formula | undefined {
     if (x.k === 'quant')
       return this.hasEmptyBound(x, scope) ? constant((x.q === 'A') !== negated) : undefined;
     if (x.k === 'if')
@@ -136,7 +136,7 @@ export class Logic {
     return inner && this.predicate(inner.x, inner.scope, negated);
   }
 
-  private primitive(x: XOf<'prim'>, scope: Scope, negated: boolean): Formula | undefined {
+  private primitive(x: ExprOf<'prim'>, scope: Scope, negated: boolean): Formula | undefined {
     const part = (i: number, not: boolean): Formula => this.predicate(nth(x.args, i), scope, not);
     const join = (isAnd: boolean, parts: readonly Formula[]): Formula =>
       isAnd === negated ? either(parts) : both(parts);
@@ -166,14 +166,14 @@ export class Logic {
     }
   }
 
-  private choice(condition: X, scope: Scope, yes: Formula, no: Formula): Formula {
+  private choice(condition: Expr, scope: Scope, yes: Formula, no: Formula): Formula {
     return either([
       both([this.predicate(condition, scope, false), yes]),
       both([this.predicate(condition, scope, true), no]),
     ]);
   }
 
-  private isReflexive(x: X, scope: Scope): boolean {
+  private isReflexive(x: Expr, scope: Scope): boolean {
     if (x.k !== 'prim' && x.k !== 'call') return false;
     const name = x.k === 'prim' ? x.op : nativeOf(x);
     const [a, b] = x.args;
@@ -188,19 +188,19 @@ export class Logic {
     return this.keys.of(a, scope) === this.keys.of(b, scope);
   }
 
-  private hasEmptyBound({ bounds }: XOf<'quant'>, scope: Scope): boolean {
+  private hasEmptyBound({ bounds }: ExprOf<'quant'>, scope: Scope): boolean {
     return bounds.some(({ set }) => this.valueOf(set, scope) === this.g.heap.emptySet);
   }
 
-  private valueOf(x: X, scope: Scope): number | undefined {
+  private valueOf(x: Expr, scope: Scope): number | undefined {
     if (this.g.analysis.isClosedConstant(x)) return this.g.constantOf(x);
     return this.isConstant(x, scope) ? constantIn(this.g, x, scope) : undefined;
   }
 
   /** Whether an expression reads neither a variable nor a bound variable without a value. */
-  private isConstant(x: X, scope: Scope): boolean {
+  private isConstant(x: Expr, scope: Scope): boolean {
     const { analysis } = this.g;
-    const isOpen = (y: X, at: Scope): boolean =>
+    const isOpen = (y: Expr, at: Scope): boolean =>
       !analysis.isStable(y) ||
       analysis.parameters(y).some((sym) => sym.k === 'param' && bindingOf(at, sym) === undefined);
     return !someArgument(analysis, x, scope, isOpen);

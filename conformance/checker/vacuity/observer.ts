@@ -9,7 +9,7 @@ import { unchangedOf } from '../compile/analysis/forms.ts';
 import type { Program } from '../compile/program/program.ts';
 import { LayoutMismatch } from '../compile/runtime/layout.ts';
 import { attempt } from '../compile/runtime/tentative.ts';
-import type { X } from '../semantics/ir.ts';
+import type { Expr } from '../semantics/ir.ts';
 import { Heap, NONE } from '../values/heap.ts';
 import type { Time, Witness } from './witnesses.ts';
 
@@ -50,7 +50,7 @@ export class Observer {
   private steps: readonly Sought[] = [];
   private readonly optimizeAt: number;
   /** The compiled tests for `UNCHANGED v`, by subscript. */
-  private readonly stutters: Map<X, () => boolean> = new Map();
+  private readonly stutters: Map<Expr, () => boolean> = new Map();
 
   constructor(program: Program, witnesses: readonly Witness[], statuses: Uint8Array) {
     this.program = program;

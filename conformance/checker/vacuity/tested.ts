@@ -4,7 +4,7 @@
  */
 import { formatLoc } from '../common/errors.ts';
 import { analysisOf } from '../compile/analysis/analysis.ts';
-import type { X } from '../semantics/ir.ts';
+import type { Expr } from '../semantics/ir.ts';
 import { levelOfOperator } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Watch } from './watch.ts';
@@ -18,7 +18,7 @@ import type { Subformula, Witness } from './witnesses.ts';
 export function partIdIn(model: Model): (witness: Witness) => string {
   const analysis = analysisOf(model);
   /** The overrides of formulas about the variables that a node uses. */
-  const overridesAt = (x: X): readonly string[] =>
+  const overridesAt = (x: Expr): readonly string[] =>
     [x, ...(x.k === 'call' ? x.args.filter((a) => a.k === 'opArg') : [])].flatMap((use) => {
       const { replaces } = use;
       if (replaces?.k !== 'op' || levelOfOperator(replaces) === 0) return [];
@@ -27,8 +27,8 @@ export function partIdIn(model: Model): (witness: Witness) => string {
       const { loc } = use.k === 'call' || use.k === 'opArg' ? use.op : use;
       return `${replaces.name} <- ${value === undefined ? formatLoc(loc) : model.heap.toText(value)}`;
     });
-  const known = new WeakMap<X, boolean>();
-  const overridesIn = (x: X): readonly string[] => {
+  const known = new WeakMap<Expr, boolean>();
+  const overridesIn = (x: Expr): readonly string[] => {
     if (!analysis.deep(x, known, (y) => overridesAt(y).length > 0)) return [];
     const found = new Set<string>();
     analysis.deep(x, new WeakMap(), (y) => {

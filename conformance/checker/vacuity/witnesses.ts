@@ -9,7 +9,7 @@ import type { Analysis } from '../compile/analysis/analysis.ts';
 import { prim, unchangedOf } from '../compile/analysis/forms.ts';
 import { someArgument } from '../compile/program/temporal-scope.ts';
 import { isStandardText } from '../modules/index.ts';
-import type { Named, OpSym, X, XOf } from '../semantics/ir.ts';
+import type { Expr, ExprOf, Named, OpSym } from '../semantics/ir.ts';
 import { levelOf } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
 import { entered, levelIn, meaningOf, type Scope } from '../semantics/unfolding.ts';
@@ -26,14 +26,14 @@ export interface Witness {
   readonly kind: '=>' | '~>' | 'set' | 'subscript' | 'branch' | 'disabled';
   readonly property: string;
   /** The premise, the set, the subscript or the action. */
-  readonly part: X;
+  readonly part: Expr;
   /** A closed formula that is false where the witness is found. */
-  readonly absent: X;
+  readonly absent: Expr;
   readonly time: Time;
   /**
    * For a step, the subscript of the action property. A step that does not change it is no witness.
    */
-  readonly subscript: X | undefined;
+  readonly subscript: Expr | undefined;
   /**
    * Whether it belongs to a temporal property, which sees only the states within the constraints.
    */
@@ -45,7 +45,7 @@ export interface Witness {
   /** Whether the part is only evaluated under a condition. */
   readonly isGuarded: boolean;
   /** The calls that lead from the property to the part. */
-  readonly calls: readonly X[];
+  readonly calls: readonly Expr[];
 }
 
 /** A subformula of a property, with the witnesses that it needs in order to be tested. */
@@ -69,7 +69,7 @@ const MAX_WITNESSES = 500;
 
 /** A quantifier, definition or condition around a part. */
 interface Frame {
-  readonly wrap: (x: X) => X;
+  readonly wrap: (x: Expr) => Expr;
   /** Set for a condition. */
   readonly guard?: 'constant' | 'varying';
 }
@@ -103,8 +103,8 @@ export function witnessesOf(model: Model, analysis: Analysis): Witnesses {
   return finder;
 }
 
-const not = (x: X): X => prim('~', [x]);
-const never = ({ loc }: X): X => ({ k: 'bool', value: false, loc });
+const not = (x: Expr): Expr => prim('~', [x]);
+const never = ({ loc }: Expr): Expr => ({ k: 'bool', value: false, loc });
 
 class Finder implements Witnesses {
   readonly all: Witness[] = [];
@@ -118,7 +118,7 @@ class Finder implements Witnesses {
     this.analysis = analysis;
   }
 
-  property({ name, x }: Named, time: Time, isTemporal: boolean, subscript?: X): void {
+  property({ name, x }: Named, time: Time, isTemporal: boolean, subscript?: Expr): void {
     this.visits = 0;
     this.first = this.all.length;
     const outside = {
@@ -145,7 +145,7 @@ class Finder implements Witnesses {
     );
   }
 
-  private visit(x: X, place: Place): void {
+  private visit(x: Expr, place: Place): void {
     const at: Place = { ...place, operands: [] };
     if (++this.visits > MAX_VISITS || this.all.length - this.first > MAX_WITNESSES)
       return void this.truncated.add(at.property);
@@ -174,7 +174,7 @@ class Finder implements Witnesses {
     }
   }
 
-  private primitive(x: XOf<'prim'>, at: Place): void {
+  private primitive(x: ExprOf<'prim'>, at: Place): void {
     const [a, b] = x.args;
     if (a === undefined) return;
     if (x.op === '~') return this.visit(a, { ...at, isNegated: !at.isNegated });
@@ -186,7 +186,7 @@ class Finder implements Witnesses {
   }
 
   /** An operand is only evaluated if the earlier ones have not decided the result. */
-  private chain(x: XOf<'prim'>, at: Place): void {
+  private chain(x: ExprOf<'prim'>, at: Place): void {
     const isAnd = x.op === '/\\';
     // The alternatives of an action are abstract actions, which a refinement need not take.
     if (isChoice(x, at) && at.time === 'step') return;
@@ -197,7 +197,7 @@ class Finder implements Witnesses {
     }
   }
 
-  private arms(arms: XOf<'case'>['arms'], other: X | undefined, at: Place): void {
+  private arms(arms: ExprOf<'case'>['arms'], other: Expr | undefined, at: Place): void {
     let rest = at;
     for (const { guard, value } of arms) {
       this.visit(value, this.branch(rest, guard));
@@ -206,11 +206,11 @@ class Finder implements Witnesses {
     if (other !== undefined) this.visit(other, rest);
   }
 
-  private quantifier(x: XOf<'quant'>, at: Place): void {
+  private quantifier(x: ExprOf<'quant'>, at: Place): void {
     const isForAll = (x.q === 'A') !== at.isNegated;
     // `~\E x \in S : TRUE` only states that S is empty.
     if (x.body.k === 'bool' || (!isForAll && at.time === 'step')) return;
-    const frames = [...at.frames, { wrap: (body: X): X => ({ ...x, q: 'A', body }) }];
+    const frames = [...at.frames, { wrap: (body: Expr): Expr => ({ ...x, q: 'A', body }) }];
     if (!isForAll)
       return this.visit(x.body, { ...at, frames, isAlternative: true, isInBranch: true });
     // `P => ~\E x \in S : Q` often says that S has been cleared by then, so an empty S is the
@@ -219,14 +219,14 @@ class Finder implements Witnesses {
       return this.visit(x.body, { ...at, frames, isInBranch: true });
     const place = this.reached(at, x);
     const sets = x.bounds.map((bound) => {
-      const absent: X = { ...x, q: 'A', bounds: [bound], body: never(x) };
+      const absent: Expr = { ...x, q: 'A', bounds: [bound], body: never(x) };
       return this.add('set', meaningOf(bound.set, at.scope), absent, place);
     });
     this.visit(x.body, { ...inside(place, sets), frames });
   }
 
   /** Enters a LET, the argument of a parameter, or the definition that is called. */
-  private enter(x: X, at: Place): void {
+  private enter(x: Expr, at: Place): void {
     // A witness cannot bind the parameters of an operator that was passed as an argument.
     const inner = x.k === 'call' && x.op.k === 'param' ? undefined : entered(x, at.scope);
     if (inner === undefined || isStandardText(inner.x.loc.source.text)) return;
@@ -240,7 +240,7 @@ class Finder implements Witnesses {
   }
 
   /** Binds the names that a part takes from the LET or the call around it. */
-  private bound(part: X, around: X): X {
+  private bound(part: Expr, around: Expr): Expr {
     const free = this.analysis.free(part);
     if (around.k === 'let')
       return around.defs.some((d) => free.includes(d)) ? { ...around, body: part } : part;
@@ -253,7 +253,7 @@ class Finder implements Witnesses {
     return { k: 'let', defs: [copy], body: { ...around, op: copy }, loc: around.loc };
   }
 
-  private boxAction({ action, sub }: XOf<'boxAction'>, at: Place): void {
+  private boxAction({ action, sub }: ExprOf<'boxAction'>, at: Place): void {
     if (at.time !== 'step' || at.isNegated) return;
     const place = this.reached(at, sub);
     const same = unchangedOf(sub);
@@ -264,7 +264,7 @@ class Finder implements Witnesses {
   }
 
   /** `[]<><<A>>_v` restates `WF_v(A)` if A has no guard and always changes v. */
-  private angleAction(x: XOf<'angleAction'>, at: Place): void {
+  private angleAction(x: ExprOf<'angleAction'>, at: Place): void {
     if (!at.isTemporal || at.isNegated || decisiveVariables(this.analysis, x.action)?.length !== 0)
       return;
     const frames = at.frames.filter(({ guard }) => guard === undefined);
@@ -272,7 +272,7 @@ class Finder implements Witnesses {
   }
 
   /** Adds the witness of a premise. @returns the place of the conclusion */
-  private premise(kind: '=>' | '~>', x: X, at: Place): Place {
+  private premise(kind: '=>' | '~>', x: Expr, at: Place): Place {
     const part = meaningOf(x, at.scope);
     // A literal argument switches a helper on or off on purpose.
     if (part !== x && part.k === 'bool') return this.branch(at, x);
@@ -284,18 +284,18 @@ class Finder implements Witnesses {
   }
 
   /** Strips `[]` and `<>`, because such a formula is false if its operand is never true. */
-  private predicateIn(x: X): X {
+  private predicateIn(x: Expr): Expr {
     if (levelOf(x) < 3) return x;
     const operand = x.k === 'prim' && (x.op === '[]' || x.op === '<>') ? x.args[0] : undefined;
     const inner = x.k === 'call' && x.args.length === 0 ? this.analysis.inlined(x.op) : operand;
     return inner === undefined ? x : this.predicateIn(inner);
   }
 
-  private isTemporal(x: X, { scope, time }: Place): boolean {
+  private isTemporal(x: Expr, { scope, time }: Place): boolean {
     return time !== 'step' && levelIn(x, scope) > 1;
   }
 
-  private guarded(at: Place, condition: X): Place {
+  private guarded(at: Place, condition: Expr): Place {
     const varies = someArgument(this.analysis, condition, at.scope, (y) => this.analysis.varies(y));
     return {
       ...at,
@@ -306,7 +306,7 @@ class Finder implements Witnesses {
     };
   }
 
-  private branch(at: Place, condition: X): Place {
+  private branch(at: Place, condition: Expr): Place {
     return this.isTemporal(condition, at)
       ? at
       : { ...this.guarded(at, condition), isInBranch: true };
@@ -316,14 +316,14 @@ class Finder implements Witnesses {
    * Adds the witness of a branch. The parts of a branch that is never reached are not reported,
    * because the fault is not in them.
    */
-  private reached(at: Place, part: X): Place {
+  private reached(at: Place, part: Expr): Place {
     return at.isInBranch
       ? { ...inside(at, [this.add('branch', part, never(part), at)]), isInBranch: false }
       : at;
   }
 
   /** Adds a witness. @returns its number */
-  private add(kind: Witness['kind'], part: X, formula: X, at: Place): number {
+  private add(kind: Witness['kind'], part: Expr, formula: Expr, at: Place): number {
     const { property, time, subscript, isTemporal, outer, implied, calls, frames } = at;
     const absent = frames.reduceRight((body, { wrap }) => wrap(body), formula);
     return (
@@ -344,7 +344,7 @@ class Finder implements Witnesses {
   }
 }
 
-function isChoice(x: X, { isNegated }: Place): boolean {
+function isChoice(x: Expr, { isNegated }: Place): boolean {
   return x.k === 'prim' && x.op === (isNegated ? '/\\' : '\\/');
 }
 

@@ -1,5 +1,5 @@
 /**
- * Seeded random numbers. `Chance` matches TLC for operators such as RandomElement, and `Random`
+ * Seeded random numbers. `TlcRandom` matches TLC for operators such as RandomElement, and `Random`
  * picks the steps of simulations. A seed's sequence must never change, because reports quote seeds.
  */
 import { getOrCompute } from '../common/memo.ts';
@@ -9,7 +9,7 @@ const INCREMENT = 0xbn;
 const MASK = (1n << 48n) - 1n;
 
 /** A sequence of random numbers. */
-export class Chance {
+export class TlcRandom {
   private readonly seed: bigint;
   private state: bigint;
   /** Whether the next draw must first reseed from the state's fingerprint. */
@@ -55,8 +55,8 @@ export class Chance {
   }
 
   /** A generator that goes on from the same point. */
-  copy(): Chance {
-    const out = new Chance(this.seed);
+  copy(): TlcRandom {
+    const out = new TlcRandom(this.seed);
     out.state = this.state;
     if (this.fresh) out.forState(this.key);
     return out;
@@ -84,7 +84,7 @@ function factorsOf(n: number): readonly number[] {
  * Draws the indexes of `k` elements from a set of `n`. It uses a full-period linear congruential
  * generator, as TLC's RandomSubset does (tlc2.value.impl.EnumerableValue).
  */
-export function someOf(chance: Chance, k: number, n: number): readonly number[] {
+export function someOf(chance: TlcRandom, k: number, n: number): readonly number[] {
   if (n === 0) return [];
   let modulus = Math.max(n, 9);
   let factors = factorsOf(modulus);

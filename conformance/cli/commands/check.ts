@@ -362,7 +362,7 @@ async function ask(
   let spoken = 0;
   // The embedded engine blocks its thread, so the output for a forced stop has to be prepared in
   // advance.
-  const setLastWords = (progress: Progress | undefined): void => {
+  const updateOutputOnAbort = (progress: Progress | undefined): void => {
     if (engine.name !== 'embedded') return;
     const stdout = outputOf(
       host,
@@ -373,16 +373,16 @@ async function ask(
     );
     // Saving a large search takes a while. A second Ctrl-C skips it.
     const patience = flags.checkpoint === undefined ? {} : { patience: 10 * 60_000 };
-    io.lastWords({ stdout, stderr: '', exitCode: EXIT.incomplete, ...patience });
+    io.setOutputOnAbort({ stdout, stderr: '', exitCode: EXIT.incomplete, ...patience });
   };
-  setLastWords(undefined);
+  updateOutputOnAbort(undefined);
   try {
     const answer = await engine.check({
       ...question,
       onProgress(progress) {
         if (progress.seconds - spoken > 1) {
           spoken = progress.seconds;
-          setLastWords(progress);
+          updateOutputOnAbort(progress);
         }
         line.update(progress);
       },

@@ -122,7 +122,7 @@ class Session {
    */
   async run(): Promise<number> {
     const { io } = this;
-    io.lastWords({
+    io.setOutputOnAbort({
       stdout: '',
       stderr: 'the nodes were killed\n',
       exitCode: EXIT.internal,
@@ -198,7 +198,7 @@ class Session {
       return { name, pid, respPort: resp, httpPort: http };
     });
     const down = this.rows.flatMap(({ name, life }) =>
-      life.is === 'down' ? [{ name, why: life.why, said: this.lastWords(name) }] : [],
+      life.is === 'down' ? [{ name, why: life.why, said: this.setOutputOnAbort(name) }] : [],
     );
     if (this.json) {
       const document = {
@@ -245,7 +245,7 @@ class Session {
   /** Prints the error of each node, after all of them have failed to start. */
   private failed(): number {
     for (const { name } of this.cluster.members.places)
-      this.io.err(`${name}: ${this.lastWords(name)}\n`);
+      this.io.err(`${name}: ${this.setOutputOnAbort(name)}\n`);
     return EXIT.internal;
   }
 
@@ -253,7 +253,7 @@ class Session {
    * The error with which a node exited: the text after its last timestamped line (plain or JSON),
    * or else the end of its log.
    */
-  private lastWords(name: string): string {
+  private setOutputOnAbort(name: string): string {
     const said = readFileSync(join(this.cluster.folder.path, `${name}.log`), 'utf8').trimEnd();
     const lines = said.split('\n');
     const end = lines

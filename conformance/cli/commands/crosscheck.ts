@@ -163,13 +163,13 @@ async function run(host: Host, names: readonly string[], flags: CrosscheckFlags)
     flags.json === true
       ? `${JSON.stringify(crosscheckDocument(s))}\n`
       : crosscheckText(s, io.colors);
-  const setLastWords = (): void =>
-    io.lastWords({
+  const updateOutputOnAbort = (): void =>
+    io.setOutputOnAbort({
       stdout: text(summary(soFar, 'incomplete')),
       stderr: '',
       exitCode: EXIT.incomplete,
     });
-  setLastWords();
+  updateOutputOnAbort();
   let head = '';
   let rest = '';
   const line = statusLine(io, (left) => [head, ...left(partDone(subjects, soFar.length)), rest]);
@@ -190,7 +190,7 @@ async function run(host: Host, names: readonly string[], flags: CrosscheckFlags)
       soFar.push(report);
       line.clear();
       if (!io.live) io.err(`${report.subject.name}: ${report.verdict}\n`);
-      setLastWords();
+      updateOutputOnAbort();
     },
   }).finally(() => line.end());
   const lacking = flags.engines !== undefined && absent.length > 0;

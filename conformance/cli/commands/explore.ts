@@ -254,7 +254,7 @@ async function run(host: Host, subjects: readonly string[], flags: Flags): Promi
     return EXIT.ok;
   }
   const { address, close } = await serve(folder, made, flags.port);
-  io.lastWords({ stdout: '', stderr: '', exitCode: EXIT.ok });
+  io.setOutputOnAbort({ stdout: '', stderr: '', exitCode: EXIT.ok });
   io.out(`${address}${link}\n`);
   io.err('Press Ctrl-C to stop.\n');
   if (flags.open === true) openBrowser(`${address}${link}`, (text) => io.err(text));

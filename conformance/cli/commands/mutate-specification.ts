@@ -128,7 +128,7 @@ export async function specificationJob(
         { files: read.files.map((file) => file.replace(/\.tla$/, '.survivors.json')), unknown: [] },
       ];
     },
-    async run(setLastWords) {
+    async run(updateOutputOnAbort) {
       let latest: { readonly activity: string; readonly soFar: () => SpecResult } | undefined;
       const line = statusLine(io, (left) => {
         const reports = latest?.soFar().reports ?? [];
@@ -144,7 +144,7 @@ export async function specificationJob(
       const onProgress = (activity: string, soFar: () => SpecResult): void => {
         // The check of the original blocks this thread, so the output for a forced stop has to be
         // ready in advance.
-        if (latest === undefined) setLastWords({ ...soFar(), kind: 'specification' });
+        if (latest === undefined) updateOutputOnAbort({ ...soFar(), kind: 'specification' });
         latest = { activity, soFar };
         line.update();
       };

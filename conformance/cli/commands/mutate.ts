@@ -171,7 +171,7 @@ async function mutate(host: Host, target: string, flags: MutateFlags): Promise<n
       flags,
       'incomplete',
     );
-    host.io.lastWords({ stdout: text, stderr: '', exitCode: EXIT.incomplete });
+    host.io.setOutputOnAbort({ stdout: text, stderr: '', exitCode: EXIT.incomplete });
   });
   const found = { ...result, seconds: elapsed(), minScore };
   keepShare(found, { of: 'mutants', items: divided });

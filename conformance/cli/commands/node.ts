@@ -241,7 +241,7 @@ function optionsOf({ io }: Host, flags: Flags, signal: AbortSignal): NodeOptions
 
 async function serve(host: Host, flags: Flags): Promise<number> {
   const { io } = host;
-  io.lastWords({
+  io.setOutputOnAbort({
     stdout: '',
     stderr: 'the server did not stop in time\n',
     exitCode: EXIT.internal,

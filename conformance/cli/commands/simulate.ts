@@ -14,6 +14,7 @@ import { usageError } from '../../checker/index.ts';
 import {
   addTally,
   emptyTally,
+  type FailureReport,
   jobsOf,
   type LogOptions,
   loadMachine,
@@ -24,7 +25,6 @@ import {
   SITUATIONS,
   type SimulationResult,
   type SimulationVerdict,
-  type Story,
   simulateAll,
   storyOf,
   type Tally,
@@ -236,7 +236,7 @@ async function run(host: Host, argument: string, flags: Flags): Promise<number> 
   const tallies = new Map<string, Tally>(
     firsts.map(({ protocol }) => [protocol, emptyTally(protocol)]),
   );
-  const resultOf = (complete: boolean, story?: Story): SimulationResult => {
+  const resultOf = (complete: boolean, story?: FailureReport): SimulationResult => {
     const all = [...tallies.values()];
     const { requireCoverage: requiresCoverage = false, requirePairs: requiresPairs = false } =
       flags;
@@ -266,7 +266,7 @@ async function run(host: Host, argument: string, flags: Flags): Promise<number> 
   const onTally = (tally: Tally): void => {
     addTally(tallies, tally);
     line.show();
-    io.lastWords({
+    io.setOutputOnAbort({
       stdout: outputOf(host, resultOf(false), flags),
       stderr: '',
       exitCode: EXIT.incomplete,
@@ -374,7 +374,7 @@ function simulationText(result: SimulationResult, colors: Colors): string {
 }
 
 function storyText(
-  { failure, command, explorer, account }: Story,
+  { failure, command, explorer, account }: FailureReport,
   colors: Colors,
 ): readonly string[] {
   const { property, message, seed, steps } = failure;

@@ -5,7 +5,7 @@
 
 import { terminalText } from '../../support/index.ts';
 import { withPlainCommands } from '../../support/index-node.ts';
-import type { Io, LastWords } from '../shared/host.ts';
+import type { Io, OutputOnAbort } from '../shared/host.ts';
 
 const ESCAPE = '\u001b';
 /**
@@ -21,7 +21,7 @@ const REDRAW = new RegExp(`^(?:\\r${ESCAPE}\\[2K|${ESCAPE}\\[\\d+A\\r${ESCAPE}\\
 export function escaping(
   io: Io,
   isJson = false,
-): Pick<Io, 'out' | 'err'> & { words(words: LastWords): LastWords } {
+): Pick<Io, 'out' | 'err'> & { words(words: OutputOnAbort): OutputOnAbort } {
   const safe = (text: string): string => terminalText(text, io.colors ? STYLE : undefined);
   const safeOut = (text: string): string => safe(isJson ? withPlainCommands(text) : text);
   return {

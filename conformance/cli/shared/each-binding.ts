@@ -42,7 +42,11 @@ export async function forEachBinding(
   for (const file of files) {
     if (io.interrupted()) break;
     const argv = argvFor(file);
-    io.lastWords({ stdout: '', stderr: 'incomplete: interrupted\n', exitCode: EXIT.incomplete });
+    io.setOutputOnAbort({
+      stdout: '',
+      stderr: 'incomplete: interrupted\n',
+      exitCode: EXIT.incomplete,
+    });
     io.out(`$ ${shellLine(argv)}\n`);
     try {
       codes.push(await run({ ...host, argv, report: (report) => reports.push(report) }, file));

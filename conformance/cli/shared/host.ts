@@ -60,7 +60,7 @@ export function errorDocument(error: TlaError): object {
 }
 
 /** The output and exit code to use if the command is terminated before it finishes. */
-export interface LastWords {
+export interface OutputOnAbort {
   readonly stdout: string;
   readonly stderr: string;
   readonly exitCode: number;
@@ -92,7 +92,7 @@ export interface Io {
    * a partial result.
    */
   interrupted(): boolean;
-  lastWords(words: LastWords): void;
+  setOutputOnAbort(words: OutputOnAbort): void;
   /**
    * Runs a long computation with pauses for signals. Without it, the computation runs in one piece.
    */

@@ -32,7 +32,7 @@ import {
   shellLine,
   writeWhole,
 } from '../../support/index-node.ts';
-import { EXIT, type Io, type LastWords } from './host.ts';
+import { EXIT, type Io, type OutputOnAbort } from './host.ts';
 
 /** The environment variables of GitHub Actions. */
 interface Actions {
@@ -42,7 +42,7 @@ interface Actions {
   readonly summary: string | undefined;
 }
 
-type Output = Pick<Io, 'cwd' | 'out' | 'err' | 'lastWords'>;
+type Output = Pick<Io, 'cwd' | 'out' | 'err' | 'setOutputOnAbort'>;
 
 /** A problem of the run itself. */
 export type Failure = Pick<Problem, 'rule' | 'message'> & Partial<Problem>;
@@ -95,13 +95,18 @@ export class Reporting {
     if (twice !== undefined)
       throw usageError(`Two reporters cannot write to the same file, ${twice}`);
     this.begun = true;
-    const { stdout, exitCode } = this.lastWords({
+    const { stdout, exitCode } = this.setOutputOnAbort({
       stdout: '',
       stderr: '',
       exitCode: EXIT.incomplete,
     });
     if (this.ownsStdout)
-      this.io.lastWords({ stdout, stderr: 'incomplete: interrupted\n', exitCode, unended: stdout });
+      this.io.setOutputOnAbort({
+        stdout,
+        stderr: 'incomplete: interrupted\n',
+        exitCode,
+        unended: stdout,
+      });
     for (const { reporter, file } of this.wanted) {
       if (file === undefined) continue;
       if (REPORT_FILES.some((name) => name === reporter)) makeFolder(this.io.cwd, dirname(file));
@@ -118,7 +123,7 @@ export class Reporting {
    * If a reporter uses stdout, this puts its document there and moves the command's last words to
    * stderr.
    */
-  lastWords(words: LastWords): LastWords {
+  setOutputOnAbort(words: OutputOnAbort): OutputOnAbort {
     if (!this.begun || this.printed === undefined) return words;
     const stdout = RENDER[this.printed.reporter](this.unended());
     return { ...words, stdout, stderr: `${words.stdout}${words.stderr}`, unended: stdout };

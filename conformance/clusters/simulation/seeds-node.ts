@@ -206,7 +206,7 @@ export async function storyOf(
   firsts: readonly RunOptions[],
   tallies: readonly Tally[],
   smaller: boolean,
-): Promise<Story | undefined> {
+): Promise<FailureReport | undefined> {
   const failures = tallies.flatMap(({ protocol, failures: own }) =>
     own.map((failure) => ({ protocol, failure })),
   );
@@ -258,7 +258,7 @@ function commandOf(
 export type SimulationVerdict = 'ok' | 'safety' | 'divergent' | 'liveness' | 'incomplete';
 
 /** The details of the first failed run. */
-export interface Story {
+export interface FailureReport {
   readonly failure: Failure;
   /** The command that repeats the failed run. */
   readonly command: string;
@@ -279,7 +279,7 @@ export interface SimulationResult {
   readonly requiresPairs: boolean;
   readonly seconds: number;
   readonly command: string;
-  readonly story: Story | undefined;
+  readonly story: FailureReport | undefined;
 }
 
 /**

@@ -6,11 +6,11 @@
 
 import {
   Analysis,
+  type Expr,
   type Model,
   usageError,
   usesChance,
   usesRegisters,
-  type X,
 } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
 import { lockstepCommand } from '../../support/index-node.ts';
@@ -81,8 +81,8 @@ function unsupportedParts(model: Model): readonly string[] {
 
 function usesLevel(model: Model): boolean {
   const analysis = new Analysis(model);
-  const known = new WeakMap<X, boolean>();
-  const isGet = (x: X): boolean =>
+  const known = new WeakMap<Expr, boolean>();
+  const isGet = (x: Expr): boolean =>
     x.k === 'call' && x.op.k === 'op' && x.op.native === 'TLC!TLCGet';
   const formulas = [model.next, model.view, ...model.invariants, ...model.constraints];
   return formulas.some(

@@ -3,11 +3,11 @@
 import { availableParallelism } from 'node:os';
 import { INTERRUPTED, stopwatch, sumOf } from '../../support/index.ts';
 import { POLL_MS, type PoolWorker, runInPool } from '../../support/index-node.ts';
-import type { Mutant, Story } from '../catalogue.ts';
+import type { BugScenario, Mutant } from '../catalogue.ts';
 import { type MutantReport, MutationSetupError, untriedReport } from '../verdict.ts';
 import type { MutantCache } from './cache-node.ts';
 import type { Finding } from './judge.ts';
-import type { Together } from './shadows.ts';
+import type { MutantBatch } from './shadows.ts';
 import { type Copy, compileMutant, type Sources, writeCopy } from './sources-node.ts';
 
 export interface MutationOptions {
@@ -29,7 +29,7 @@ export interface MutationOptions {
    * Given if the mutants are schemata. It is called before each run to get the generated mutants
    * that are still alive.
    */
-  readonly together?: () => Together;
+  readonly together?: () => MutantBatch;
   readonly cache?: MutantCache | undefined;
   readonly signal: AbortSignal;
   /** The number of mutants to check at once. The default is the number of processors. */
@@ -143,7 +143,7 @@ export interface Job {
   /** The names of the models. They are checked in order until one finds a difference. */
   readonly models: readonly string[];
   readonly breaks: string;
-  readonly story: Story | undefined;
+  readonly story: BugScenario | undefined;
   /** The id of a catalogued mutant. A generated mutant has none here. */
   readonly id: string | undefined;
   readonly root: string;
@@ -152,7 +152,7 @@ export interface Job {
    * Given if the modules are schemata. One search of each model then shows which of these mutants
    * it reaches.
    */
-  readonly together: Together | undefined;
+  readonly together: MutantBatch | undefined;
 }
 
 interface ChildProgress {

@@ -31,7 +31,7 @@ import { differenceText, type Finding, findingOf } from './judge.ts';
  * The mutants to check together, by number. `sites` gives each one's site, `ofMemory` lists those
  * that change a cache, and `alive` the uncaught ones.
  */
-export interface Together {
+export interface MutantBatch {
   readonly sites: readonly number[];
   readonly ofMemory: readonly number[];
   readonly alive: readonly number[];
@@ -135,7 +135,7 @@ export class Shadows {
   /** True while a call of a mutant is running. */
   private isInMutant = false;
 
-  constructor({ sites, ofMemory, alive }: Together) {
+  constructor({ sites, ofMemory, alive }: MutantBatch) {
     this.sites = sites;
     this.alive = new Set(alive);
     for (const mutant of ofMemory) if (this.alive.delete(mutant)) this.fixed.add(mutant);

@@ -6,13 +6,13 @@ import {
   type ConstSym,
   type DefinitionOf,
   type Edit,
+  type Expr,
   type Loc,
   levelOfOperator,
   type Model,
   Rewriter,
   type Source,
   writtenText,
-  type X,
 } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { changeHash } from '../verdict.ts';
@@ -96,18 +96,18 @@ export class Mutants {
     const site = this.sites.get(id);
     if (site === undefined) throw new Error(`internal: the model has no mutant ${id}`);
     const values = new Map(model.values);
-    const starts = (v: number, loc: Loc): readonly X[] =>
+    const starts = (v: number, loc: Loc): readonly Expr[] =>
       valuesOf(v).map((value) => constantOf(value, loc, values));
-    const isSite = (x: X): boolean =>
+    const isSite = (x: Expr): boolean =>
       isSame(x, site.x) || (site.k === 'fairness' && standsFor(x, site.x, definitionOf));
     // Each replacement is made once, because one for Init adds constants.
-    const replaced = new Map<X, X>();
+    const replaced = new Map<Expr, Expr>();
     const edit: Edit = (x) =>
       isSite(x)
         ? getOrCompute(replaced, x, () => replacementOf(x, site, model, starts))
         : undefined;
     const mutated = new Rewriter(edit, definitionOf);
-    const inFormula = <T extends { readonly x: X }>(formula: T): T => ({
+    const inFormula = <T extends { readonly x: Expr }>(formula: T): T => ({
       ...formula,
       x: mutated.expression(formula.x),
     });
@@ -133,7 +133,7 @@ function withActions(model: Model, definitionOf: DefinitionOf, mutated: Rewriter
     return copy && { ...x, op: copy };
   };
   const properties = new Rewriter(edit, definitionOf);
-  const all = <T extends { readonly x: X }>(formulas: readonly T[]): readonly T[] =>
+  const all = <T extends { readonly x: Expr }>(formulas: readonly T[]): readonly T[] =>
     formulas.map((formula) => ({ ...formula, x: properties.expression(formula.x) }));
   return {
     ...model,
@@ -151,7 +151,7 @@ function withActions(model: Model, definitionOf: DefinitionOf, mutated: Rewriter
  * Each instance of a module has its own copy of an expression. A mutant changes all copies, as an
  * edit of the text would.
  */
-function isSame(a: X, b: X): boolean {
+function isSame(a: Expr, b: Expr): boolean {
   const p = a.loc;
   const q = b.loc;
   const isThere =
@@ -168,7 +168,7 @@ function isSame(a: X, b: X): boolean {
  * Whether `x` only wraps `inner`. The checker refuses what is left of `Fair(A)` if `Fair` is no
  * longer a temporal formula.
  */
-function standsFor(x: X, inner: X, definitionOf: DefinitionOf): boolean {
+function standsFor(x: Expr, inner: Expr, definitionOf: DefinitionOf): boolean {
   const op = x.k === 'call' ? definitionOf(x.op) : undefined;
   const body = x.k === 'let' ? x.body : op?.recursive === false ? op.body : undefined;
   return body !== undefined && (isSame(body, inner) || standsFor(body, inner, definitionOf));
@@ -231,7 +231,7 @@ function changeText(site: Site, text: string, { module }: Model): string {
 }
 
 /** The `v` of `v = e` or `v' = e`, as it is written. */
-function assignedName(x: X): string | undefined {
+function assignedName(x: Expr): string | undefined {
   return x.k === 'prim' ? /\w+/.exec(writtenText(x.loc))?.[0] : undefined;
 }
 
@@ -266,21 +266,26 @@ function asSummand(text: string): string {
  * @param starts gives a variable's further initial values
  */
 function replacementOf(
-  x: X,
+  x: Expr,
   site: Site,
   model: Model,
-  starts: (variable: number, loc: Loc) => readonly X[],
-): X {
+  starts: (variable: number, loc: Loc) => readonly Expr[],
+): Expr {
   const { loc } = x;
-  const equal = (left: X, right: X): X => ({ k: 'prim', op: '=', args: [left, right], loc });
+  const equal = (left: Expr, right: Expr): Expr => ({
+    k: 'prim',
+    op: '=',
+    args: [left, right],
+    loc,
+  });
   const [left, right] = x.k === 'prim' ? x.args : [];
-  const always: X = { k: 'bool', value: true, loc };
+  const always: Expr = { k: 'bool', value: true, loc };
   if (site.conjunct !== undefined && x.k === 'prim')
     return { ...x, args: x.args.map((arg, i) => (i === site.conjunct ? always : arg)) };
   if (site.k === 'comparison' && x.k === 'call') {
     const plus = model.module.definitionIn('Naturals', '+');
     if (plus === undefined) throw new Error('internal: a comparison without the module Naturals');
-    const one: X = { k: 'num', value: 1n, loc };
+    const one: Expr = { k: 'num', value: 1n, loc };
     return {
       ...x,
       args: x.args.map((arg, i) =>
@@ -316,7 +321,7 @@ function replacementOf(
 }
 
 /** An expression for a value of the heap. It adds the value to `values`. */
-function constantOf(value: number, loc: Loc, values: Map<ConstSym, number>): X {
+function constantOf(value: number, loc: Loc, values: Map<ConstSym, number>): Expr {
   const sym: ConstSym = { k: 'const', name: 'value', arity: 0, loc };
   values.set(sym, value);
   return { k: 'ref', sym, loc };

@@ -5,13 +5,13 @@ import {
   type Callee,
   calledBy,
   type DefinitionOf,
+  type Expr,
+  type ExprOf,
   forEachChild,
   levelOf,
   type Model,
   neverDecides,
   type OpSym,
-  type X,
-  type XOf,
 } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { contains } from './written.ts';
@@ -21,12 +21,12 @@ import { contains } from './written.ts';
  * `conjunct`, `x` is a conjunction and only that conjunct changes: it is a name that INSTANCE
  * substitutes, and all uses of such a name share one expression.
  */
-export type Site = { readonly x: X; readonly within: string; readonly conjunct?: number } & (
+export type Site = { readonly x: Expr; readonly within: string; readonly conjunct?: number } & (
   | { readonly k: 'guard' | 'condition' | 'fairness' }
   /** `isWeakened` is false below a negation, where a stronger comparison makes the guard weaker. */
   | {
       readonly k: 'comparison';
-      readonly x: XOf<'call'>;
+      readonly x: ExprOf<'call'>;
       readonly operator: string;
       readonly isWeakened: boolean;
     }
@@ -52,7 +52,7 @@ interface Position {
 
 /** The variables that have their values at a point of an action. */
 type Assigned = ReadonlySet<Name>;
-type Name = XOf<'ref'>['sym'];
+type Name = ExprOf<'ref'>['sym'];
 
 const COMPARISON = /^Naturals!([<>]=?)$/;
 /** The resolver gives these names to definitions that the user did not write. */
@@ -80,7 +80,7 @@ export function sitesOf(model: Model, definitionOf: DefinitionOf): readonly Site
  * The model keeps the parts of its SPECIFICATION without the names of the definitions that they
  * came from.
  */
-function nameAt({ module }: Model, x: X, otherwise: string): string {
+function nameAt({ module }: Model, x: Expr, otherwise: string): string {
   return (
     module.allDefinitions.find(({ body }) => body !== undefined && contains(body.loc, x.loc))
       ?.name ?? otherwise
@@ -93,7 +93,7 @@ class SiteFinder {
    * The formulas that may assign a variable in some call. Without one, the action would only fail
    * for lack of a value.
    */
-  readonly assigning: Set<X> = new Set();
+  readonly assigning: Set<Expr> = new Set();
   private readonly model: Model;
   private readonly analysis: Analysis;
   private readonly definitionOf: DefinitionOf;
@@ -112,7 +112,7 @@ class SiteFinder {
    * Visits a part of the next-state relation.
    * @returns the variables that are assigned afterwards
    */
-  action(x: X, within: string, assigned: Assigned, isConjunct: boolean): Assigned {
+  action(x: Expr, within: string, assigned: Assigned, isConjunct: boolean): Assigned {
     const guard: Position = { within, polarity: 1, isConjunct, isGuard: true };
     if (neverDecides(x)) return assigned;
     if (!this.hasPrime(x)) {
@@ -153,7 +153,7 @@ class SiteFinder {
    * this adds its site.
    */
   private isWritten(
-    conjunction: X,
+    conjunction: Expr,
     conjunct: number,
     k: 'guard' | 'condition' | 'init',
     within: string,
@@ -170,7 +170,7 @@ class SiteFinder {
     return false;
   }
 
-  private calledAction(x: XOf<'call'>, within: string, assigned: Assigned): Assigned {
+  private calledAction(x: ExprOf<'call'>, within: string, assigned: Assigned): Assigned {
     const op = this.definitionOf(x.op);
     const primed: number[] = [];
     x.args.forEach((arg, i) => {
@@ -194,7 +194,7 @@ class SiteFinder {
     this.primedParameters.add(parameter);
   }
 
-  private assignment(x: X, target: X, within: string): void {
+  private assignment(x: Expr, target: Expr, within: string): void {
     const value = x.k === 'prim' ? x.args[1] : undefined;
     if (
       value === undefined ||
@@ -209,12 +209,12 @@ class SiteFinder {
   }
 
   /** Visits an expression whose value is used, and not only tested. */
-  private value(x: X, within: string): void {
+  private value(x: Expr, within: string): void {
     this.condition(x, { within, polarity: 0, isConjunct: false, isGuard: false });
   }
 
   /** Visits an expression that assigns nothing. */
-  private condition(x: X, at: Position): void {
+  private condition(x: Expr, at: Position): void {
     const { within, polarity, isGuard } = at;
     if (neverDecides(x)) return;
     if (x.k === 'let')
@@ -246,7 +246,7 @@ class SiteFinder {
     });
   }
 
-  private calledCondition(x: XOf<'call'>, at: Position): void {
+  private calledCondition(x: ExprOf<'call'>, at: Position): void {
     const { within, polarity } = at;
     const [, operator] = COMPARISON.exec(nativeOf(x)) ?? [];
     if (operator !== undefined)
@@ -266,13 +266,13 @@ class SiteFinder {
    * @returns those that have them afterwards
    */
   initial(
-    x: X,
+    x: Expr,
     within: string,
     known: ReadonlySet<number>,
     isConjunct: boolean,
   ): ReadonlySet<number> {
     if (neverDecides(x)) return known;
-    const unknownIn = (y: X): readonly number[] =>
+    const unknownIn = (y: Expr): readonly number[] =>
       this.analysis.variables(y).filter((v) => !known.has(v));
     const unknown = unknownIn(x);
     const [variable] = unknown;
@@ -283,7 +283,7 @@ class SiteFinder {
     const isPassed =
       x.k === 'call' && x.args.some((arg) => arg.k !== 'opArg' && unknownIn(arg).length > 0);
     if (parts?.isConjunction === true) {
-      const owner = (part: X): string =>
+      const owner = (part: Expr): string =>
         x === this.model.init?.x ? nameAt(this.model, part, within) : within;
       parts.branches.reduce(
         (before, part, i) =>
@@ -303,7 +303,7 @@ class SiteFinder {
   }
 
   /** Visits a temporal conjunct of the specification. */
-  fairness(x: X, within: string): void {
+  fairness(x: Expr, within: string): void {
     if (levelOf(x) < 3) return;
     const op = x.k === 'call' ? this.definitionOf(x.op) : undefined;
     const isCompound =
@@ -327,7 +327,7 @@ class SiteFinder {
   }
 
   /** Whether an expression speaks of the next state. `ENABLED` does not. */
-  private hasPrime(x: X): boolean {
+  private hasPrime(x: Expr): boolean {
     const seen = new Set<OpSym>();
     const found = this.findsPrime(x, seen);
     // Of recursive definitions, it is known only now that they have none.
@@ -335,7 +335,7 @@ class SiteFinder {
     return found;
   }
 
-  private findsPrime(x: X, seen: Set<OpSym>): boolean {
+  private findsPrime(x: Expr, seen: Set<OpSym>): boolean {
     if (x.k === 'ref') return this.primedParameters.has(x.sym);
     if (x.k === 'let') return this.findsPrime(x.body, seen);
     if (x.k === 'prim' && x.op === 'ENABLED') return false;
@@ -361,7 +361,7 @@ class SiteFinder {
   }
 
   /** Whether a formula may give a variable its next value. */
-  private mayAssign(x: X, seen: Set<OpSym> = new Set()): boolean {
+  private mayAssign(x: Expr, seen: Set<OpSym> = new Set()): boolean {
     if (!this.hasPrime(x) || (x.k === 'call' && COMPARISON.test(nativeOf(x)))) return false;
     if (x.k === 'ref' || x.k === 'boxAction') return true;
     if (x.k === 'call') {
@@ -389,13 +389,13 @@ class SiteFinder {
 const ASSIGNING: ReadonlySet<string> = new Set(['=', '\\in', '\\subseteq']);
 
 /** The `v` of `v = e`, `v \in S` or `v \subseteq S`, or of the same with `v'`. */
-function targetOf(x: X, isPrimed: boolean): X | undefined {
+function targetOf(x: Expr, isPrimed: boolean): Expr | undefined {
   const left = x.k === 'prim' && ASSIGNING.has(x.op) ? x.args[0] : undefined;
   if (!isPrimed) return left;
   return left?.k === 'prim' && left.op === "'" ? left.args[0] : undefined;
 }
 
-function nativeOf({ op }: XOf<'call'>): string {
+function nativeOf({ op }: ExprOf<'call'>): string {
   return (op.k === 'op' ? op.native : undefined) ?? '';
 }
 
@@ -412,12 +412,12 @@ function common(sets: readonly Assigned[]): Assigned {
  * branches.
  */
 interface Branches {
-  readonly branches: readonly X[];
-  readonly values?: readonly X[];
+  readonly branches: readonly Expr[];
+  readonly values?: readonly Expr[];
   readonly isConjunction?: true;
 }
 
-function branchesOf(x: X): Branches | undefined {
+function branchesOf(x: Expr): Branches | undefined {
   switch (x.k) {
     case 'prim':
       if (x.op === '/\\') return { branches: x.args, isConjunction: true };
@@ -443,8 +443,8 @@ function branchesOf(x: X): Branches | undefined {
 }
 
 /** The parts of a formula whose truth decides its own, each with its polarity. */
-function testedPartsOf(x: X): ReadonlyMap<X, Polarity> {
-  const positive = (branchesOf(x)?.branches ?? []).map((part): [X, Polarity] => [part, 1]);
+function testedPartsOf(x: Expr): ReadonlyMap<Expr, Polarity> {
+  const positive = (branchesOf(x)?.branches ?? []).map((part): [Expr, Polarity] => [part, 1]);
   const negated = x.k === 'prim' && (x.op === '~' || x.op === '=>') ? x.args[0] : undefined;
   return new Map(negated === undefined ? positive : [...positive, [negated, -1]]);
 }

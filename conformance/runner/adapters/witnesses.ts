@@ -6,12 +6,12 @@
 import {
   Analysis,
   compileProgram,
+  type Expr,
   type Model,
   type Program,
   plainLayout,
   successorsOf,
   withoutProperties,
-  type X,
 } from '../../checker/index.ts';
 import { onEachBranch } from '../compare/called.ts';
 import { evaluate } from '../compare/collector.ts';
@@ -98,10 +98,10 @@ export class Witnesses {
     const extra = names.map(
       (name, i): Variable => ({ k: 'var', name, index: module.variables.length + i, loc }),
     );
-    const isAction = (x: X): boolean =>
+    const isAction = (x: Expr): boolean =>
       action === next.name ? x === next.x : x.k === 'call' && x.op.name === action;
     const bound = new Set<string>();
-    const recorded = (call: X): X =>
+    const recorded = (call: Expr): Expr =>
       extra.reduce((all, variable) => {
         const found = this.recording(all, call, variable);
         if (found !== undefined) bound.add(variable.name);
@@ -129,7 +129,7 @@ export class Witnesses {
    * Makes `x` store the argument of `call`, or the outermost witness, that has the variable's name.
    * Undefined if there is neither.
    */
-  private recording(x: X, call: X, variable: Variable): X | undefined {
+  private recording(x: Expr, call: Expr, variable: Variable): Expr | undefined {
     const { loc, name } = variable;
     const op = call.k === 'call' ? call.op : undefined;
     const argument =
@@ -140,7 +140,7 @@ export class Witnesses {
     // An argument such as Head(queue) may have a value only after the action's guards.
     if (argument !== undefined && argument.k !== 'opArg')
       return both(x, stored(variable, argument));
-    const bound = (part: X): X | undefined => {
+    const bound = (part: Expr): Expr | undefined => {
       if (part.k !== 'quant' || part.q !== 'E') return undefined;
       const sym = part.bounds
         .flatMap(({ syms }) => syms)
@@ -151,14 +151,14 @@ export class Witnesses {
   }
 }
 
-function both(a: X, b: X): X {
+function both(a: Expr, b: Expr): Expr {
   return { k: 'prim', op: '/\\', args: [a, b], loc: b.loc };
 }
 
 /** The formula `variable' = <<items>>`. The empty tuple stands for no value. */
-function stored(variable: Variable, ...items: readonly X[]): X {
+function stored(variable: Variable, ...items: readonly Expr[]): Expr {
   const { loc } = variable;
-  const next: X = { k: 'prim', op: "'", args: [{ k: 'ref', sym: variable, loc }], loc };
+  const next: Expr = { k: 'prim', op: "'", args: [{ k: 'ref', sym: variable, loc }], loc };
   return { k: 'prim', op: '=', args: [next, { k: 'tuple', items, loc }], loc };
 }
 

@@ -1,10 +1,10 @@
 /** Follows the calls and branches in a specification. */
-import { type Analysis, forEachChild, type OpSym, type X } from '../../checker/index.ts';
+import { type Analysis, type Expr, forEachChild, type OpSym } from '../../checker/index.ts';
 
 /** The definitions that these formulas call, directly or indirectly, in depth-first order. */
-export function calledDefinitions(formulas: readonly X[]): ReadonlySet<OpSym> {
+export function calledDefinitions(formulas: readonly Expr[]): ReadonlySet<OpSym> {
   const called = new Set<OpSym>();
-  const visit = (x: X): void => {
+  const visit = (x: Expr): void => {
     if (x.k === 'call' && x.op.k === 'op' && !called.has(x.op)) {
       called.add(x.op);
       if (x.op.body !== undefined) visit(x.op.body);
@@ -18,9 +18,12 @@ export function calledDefinitions(formulas: readonly X[]): ReadonlySet<OpSym> {
 /**
  * The actions that a formula consists of. `rebuild` copies the formula with each of them replaced.
  */
-type Subactions = { readonly parts: readonly X[]; readonly rebuild: (f: (part: X) => X) => X };
+type Subactions = {
+  readonly parts: readonly Expr[];
+  readonly rebuild: (f: (part: Expr) => Expr) => Expr;
+};
 
-export function subactionsOf(x: X): Subactions {
+export function subactionsOf(x: Expr): Subactions {
   if (x.k === 'prim' && (x.op === '/\\' || x.op === '\\/'))
     return { parts: x.args, rebuild: (f) => ({ ...x, args: x.args.map(f) }) };
   if (x.k === 'let' || (x.k === 'quant' && x.q === 'E'))
@@ -48,10 +51,10 @@ export function subactionsOf(x: X): Subactions {
  */
 export function onEachBranch(
   analysis: Analysis,
-  x: X,
-  hit: (x: X) => X | undefined,
-  miss: (x: X) => X = (part) => part,
-): X | undefined {
+  x: Expr,
+  hit: (x: Expr) => Expr | undefined,
+  miss: (x: Expr) => Expr = (part) => part,
+): Expr | undefined {
   if (!analysis.hasPrime(x)) return undefined;
   const own = hit(x);
   if (own !== undefined) return own;
@@ -65,12 +68,12 @@ export function onEachBranch(
 }
 
 /** Like `subactionsOf`, but also enters a definition. */
-function partsOf(x: X): Subactions {
+function partsOf(x: Expr): Subactions {
   const op = x.k === 'call' ? x.op : undefined;
   if (x.k !== 'call' || op?.k !== 'op' || op.body === undefined || op.recursive)
     return subactionsOf(x);
   const { body } = op;
-  const rebuild = (f: (part: X) => X): X => {
+  const rebuild = (f: (part: Expr) => Expr): Expr => {
     const copy = { ...op, body: f(body) };
     return op.captures
       ? { k: 'let', defs: [copy], body: { ...x, op: copy }, loc: x.loc }

@@ -7,6 +7,7 @@ import {
   type Audit,
   actionProperties,
   compileProgram,
+  type Expr,
   loadValues,
   type Model,
   type Program,
@@ -14,7 +15,6 @@ import {
   TlaError,
   withoutProperties,
   withPlace,
-  type X,
 } from '../../checker/index.ts';
 import type { Relation } from '../compare/binding.ts';
 import type { PropertySummary, Violation } from '../compare/result.ts';
@@ -26,7 +26,7 @@ interface Property {
   readonly name: string;
   /** Where it must hold. A property of whole behaviours needs the model checker. */
   readonly scope: 'start' | 'state' | 'step' | 'behaviour';
-  readonly x: X;
+  readonly x: Expr;
 }
 
 function configuredProperties(model: Model): readonly Property[] {

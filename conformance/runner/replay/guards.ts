@@ -7,6 +7,7 @@ import {
   type ActionLabel,
   type Callee,
   compileProgram,
+  type Expr,
   forEachChild,
   formatLoc,
   type GuardCoverage,
@@ -15,7 +16,6 @@ import {
   type Model,
   plainLayout,
   withoutProperties,
-  type X,
 } from '../../checker/index.ts';
 import { settingText } from '../project/subject.ts';
 
@@ -84,10 +84,10 @@ export function falseGuards(
  * `Quorum <- Majorities`.
  * @param only restricts the search to the subformula at this `file:line:column`
  */
-export function constantsIn(model: Model, formula: X, only?: string): readonly string[] {
+export function constantsIn(model: Model, formula: Expr, only?: string): readonly string[] {
   const found = new Set<string>();
   const entered = [new Set<Callee>(), new Set<Callee>()] as const;
-  const visit = (x: X, outer: boolean): void => {
+  const visit = (x: Expr, outer: boolean): void => {
     const counts = outer || formatLoc(x.loc) === only;
     const value = x.k === 'ref' && x.sym.k === 'const' ? model.values.get(x.sym) : undefined;
     const setting =

@@ -107,7 +107,7 @@ export interface NamedTrace {
 }
 
 /** How to follow a trace. A hidden step is a step of the code that changes no variable. */
-export interface Following {
+export interface ReplayOptions {
   /**
    * If true, the code takes one hidden step wherever the trace repeats a state. Otherwise it takes
    * any number of them anywhere.
@@ -117,7 +117,7 @@ export interface Following {
   readonly limit: number;
 }
 
-export const FREELY: Following = { isExact: false, limit: 10_000 };
+export const DEFAULT_OPTIONS: ReplayOptions = { isExact: false, limit: 10_000 };
 
 /** The cache is limited by its number of successors, because they use most of the memory. */
 const MAX_CACHED = 1 << 19;
@@ -145,7 +145,10 @@ export class Replayer<S, A extends Tagged> {
   }
 
   /** Replays the traces. The iterable may read them lazily. @throws LayoutMismatch, TlaError */
-  *run(traces: Iterable<NamedTrace>, following: Following = FREELY): Waiting<ReplayResult> {
+  *run(
+    traces: Iterable<NamedTrace>,
+    following: ReplayOptions = DEFAULT_OPTIONS,
+  ): Waiting<ReplayResult> {
     const { sides } = this;
     const seconds = stopwatch();
     if (sides.running !== undefined) yield* sides.running.prepare([]);
@@ -286,7 +289,7 @@ class Replay<S, A extends Tagged> {
   private readonly replayer: Replayer<S, A>;
   /** How often the traces took each action. */
   private readonly taken: Map<string, number>;
-  private readonly following: Following;
+  private readonly following: ReplayOptions;
   /** The first candidate for the last state of the trace that was reached. */
   private at: Reached<S, A> | undefined;
   private position = -1;
@@ -298,7 +301,7 @@ class Replay<S, A extends Tagged> {
     replayer: Replayer<S, A>,
     taken: Map<string, number>,
     named: NamedTrace,
-    following: Following,
+    following: ReplayOptions,
   ) {
     this.following = following;
     this.sides = replayer.sides;

@@ -22,10 +22,10 @@ import { isAboutAllPaths } from '../adapters/stuck.ts';
 import { uncalledActions } from '../adapters/uncalled.ts';
 import { finished, type Waiting } from '../compare/waiting.ts';
 import {
-  type Following,
-  FREELY,
+  DEFAULT_OPTIONS,
   type NamedTrace,
   Replayer,
+  type ReplayOptions,
   type ReplayResult,
   summary,
 } from './index.ts';
@@ -107,8 +107,9 @@ export class LiveReplayer {
     const { merged } = this;
     // The trace of a race lists every step. Following it exactly finds the same divergence, and not
     // another one nearby.
-    const exact = yield* replayed(merged, trace, { ...FREELY, isExact: true });
-    const last = exact.divergence === undefined ? yield* replayed(merged, trace, FREELY) : exact;
+    const exact = yield* replayed(merged, trace, { ...DEFAULT_OPTIONS, isExact: true });
+    const last =
+      exact.divergence === undefined ? yield* replayed(merged, trace, DEFAULT_OPTIONS) : exact;
     if (last.divergence === undefined) return last;
     // A model tests owed steps only once, so the next trace would miss this divergence.
     this.merged = undefined;
@@ -174,7 +175,7 @@ interface Started {
 function* replayed(
   { model, replayer }: Started,
   trace: NamedTrace,
-  following: Following,
+  following: ReplayOptions,
 ): Waiting<ReplayResult> {
   const result = yield* replayer.run([trace], following);
   const doubts = [model.graph.options.driver.pending, model.uncompared].filter(

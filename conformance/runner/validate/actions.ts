@@ -8,6 +8,7 @@ import {
   type ConstSym,
   compileProgram,
   definition,
+  type Expr,
   formatLoc,
   initUpTo,
   type Loc,
@@ -20,7 +21,6 @@ import {
   plainLayout,
   usageError,
   withoutProperties,
-  type X,
 } from '../../checker/index.ts';
 import { getOrCompute, groupBy } from '../../support/index.ts';
 import type { Fields, Json } from '../adapters/contract.ts';
@@ -293,7 +293,7 @@ export class Actions {
     const { model, loc, mark: sym, choices } = this;
     const names = Object.keys(parameters);
     const values = new Map(model.values);
-    const withChoices = (body: X): X =>
+    const withChoices = (body: Expr): Expr =>
       Object.keys(chosen).reduce(
         (x, name) => choices.restrict(x, name, (one) => one.name === name),
         body,
@@ -304,7 +304,7 @@ export class Actions {
         action === undefined ? actions.at(-1) : actions.find(({ name }) => name === action)
       )?.op;
       if (op === undefined) return [];
-      const prim = (name: string, ...args: readonly X[]): X => ({
+      const prim = (name: string, ...args: readonly Expr[]): Expr => ({
         k: 'prim',
         op: name,
         args,
@@ -312,7 +312,7 @@ export class Actions {
       });
       const args = names
         .flatMap((name) => op.params.findLast((p) => p.name === name) ?? [])
-        .map((p): X => ({ k: 'ref', sym: p, loc }));
+        .map((p): Expr => ({ k: 'ref', sym: p, loc }));
       const pins = args.slice(0, pinned.length).map((arg, i) => {
         const constant: ConstSym = { k: 'const', name: '$logged', arity: 0, loc };
         values.set(constant, pinned[i] ?? 0);

@@ -7,10 +7,10 @@ import {
   type Arg,
   bodyOf,
   calledBy,
+  type Expr,
   forEachChild,
   levelOf,
   type OpSym,
-  type X,
 } from '../../checker/index.ts';
 import { subactionsOf } from '../compare/called.ts';
 
@@ -30,15 +30,15 @@ export interface Branch {
    * The next-state relation without its other branches. `edit` may change the body of each
    * definition on the way.
    */
-  formula(edit: (op: OpSym, body: X) => X): X;
+  formula(edit: (op: OpSym, body: Expr) => Expr): Expr;
 }
 
 /**
  * @param hidden receives the definitions that are also used where no branch follows them, such as
  *   below `\A`
  */
-export function branchesOf(x: X, hidden: Set<OpSym>): readonly Branch[] {
-  const inside = (part: X, around: (part: X) => X): readonly Branch[] =>
+export function branchesOf(x: Expr, hidden: Set<OpSym>): readonly Branch[] {
+  const inside = (part: Expr, around: (part: Expr) => Expr): readonly Branch[] =>
     branchesOf(part, hidden).map((branch) => ({
       ...branch,
       formula: (edit) => around(branch.formula(edit)),
@@ -88,10 +88,10 @@ function isNamed({ actions }: Branch): boolean {
 }
 
 function partsOf(
-  x: X,
-  inside: (part: X, around: (part: X) => X) => readonly Branch[],
+  x: Expr,
+  inside: (part: Expr, around: (part: Expr) => Expr) => readonly Branch[],
 ): readonly Branch[] {
-  const never: X = { k: 'bool', value: false, loc: x.loc };
+  const never: Expr = { k: 'bool', value: false, loc: x.loc };
   if (x.k === 'prim' && x.op === '\\/') return x.args.flatMap((arg) => inside(arg, (part) => part));
   if (x.k === 'prim' && x.op === '/\\') {
     // The branches of any one conjunct cover all steps, so only conjuncts that contribute a name
@@ -113,7 +113,7 @@ function partsOf(
   );
 }
 
-function hide(x: X, hidden: Set<OpSym>): void {
+function hide(x: Expr, hidden: Set<OpSym>): void {
   if (x.k === 'prim' && x.op === 'ENABLED') return;
   for (const op of calledBy(x)) {
     if (op.k !== 'op' || op.body === undefined || hidden.has(op)) continue;

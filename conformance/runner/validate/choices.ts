@@ -6,6 +6,8 @@
 import {
   type Analysis,
   definition,
+  type Expr,
+  type ExprOf,
   formatLoc,
   type Heap,
   K_SET,
@@ -13,8 +15,6 @@ import {
   orUndefined,
   setOf,
   writtenText,
-  type X,
-  type XOf,
 } from '../../checker/index.ts';
 import { scalarOf } from '../../traces/index.ts';
 import type { Fields, Json } from '../adapters/contract.ts';
@@ -22,14 +22,14 @@ import { onEachBranch } from '../compare/called.ts';
 import { fromJson, matches } from './json.ts';
 import type { FalseGuard } from './result.ts';
 
-type Binder = XOf<'quant'>['bounds'][number];
+type Binder = ExprOf<'quant'>['bounds'][number];
 type BoundName = Binder['syms'][number];
 
 /** In a larger set, a scalar is looked up rather than searched. */
 const SMALL_SET = 16;
 
 /** The names that `\E` binds in an action, each with true if all branches of the action bind it. */
-export function chosenNames(analysis: Analysis, action: X): ReadonlyMap<string, boolean> {
+export function chosenNames(analysis: Analysis, action: Expr): ReadonlyMap<string, boolean> {
   const all = new Set<string>();
   onEachBranch(analysis, action, (x) => {
     for (const { name } of namesBoundBy(x)) all.add(name);
@@ -38,9 +38,9 @@ export function chosenNames(analysis: Analysis, action: X): ReadonlyMap<string, 
   const found = new Map<string, boolean>();
   for (const name of all) {
     let isEverywhere = true;
-    const hit = (x: X): X | undefined =>
+    const hit = (x: Expr): Expr | undefined =>
       namesBoundBy(x).some((sym) => sym.name === name) ? x : undefined;
-    const miss = (x: X): X => {
+    const miss = (x: Expr): Expr => {
       isEverywhere = false;
       return x;
     };
@@ -49,7 +49,7 @@ export function chosenNames(analysis: Analysis, action: X): ReadonlyMap<string, 
   return found;
 }
 
-function namesBoundBy(x: X): readonly BoundName[] {
+function namesBoundBy(x: Expr): readonly BoundName[] {
   return x.k === 'quant' && x.q === 'E' ? x.bounds.flatMap(({ syms }) => syms) : [];
 }
 
@@ -70,9 +70,9 @@ export class Choices {
   private readonly model: Model;
   private readonly analysis: Analysis;
   /** Mentioning a variable keeps the compiler from evaluating a restricted set only once. */
-  private readonly variable: X;
+  private readonly variable: Expr;
 
-  constructor(model: Model, analysis: Analysis, variable: X, unrelated: Set<string>) {
+  constructor(model: Model, analysis: Analysis, variable: Expr, unrelated: Set<string>) {
     this.model = model;
     this.analysis = analysis;
     this.variable = variable;
@@ -83,7 +83,7 @@ export class Choices {
    * Restricts the outermost `\E` with a wanted name, on each branch of an action, to the value of a
    * field.
    */
-  restrict(action: X, field: string, isWanted: (name: BoundName) => boolean): X {
+  restrict(action: Expr, field: string, isWanted: (name: BoundName) => boolean): Expr {
     const restricted = ({ syms, tuple, set }: Binder): readonly Binder[] => {
       if (!syms.some(isWanted)) return [{ syms, tuple, set }];
       if (tuple)
@@ -94,7 +94,7 @@ export class Choices {
         set: isWanted(sym) ? this.subset(set, field) : set,
       }));
     };
-    const hit = (x: X): X | undefined =>
+    const hit = (x: Expr): Expr | undefined =>
       x.k === 'quant' && namesBoundBy(x).some(isWanted)
         ? { ...x, bounds: x.bounds.flatMap(restricted) }
         : undefined;
@@ -102,7 +102,7 @@ export class Choices {
   }
 
   /** @param position the field's place in each element, for `\E <<x, y>> \in S` */
-  private subset(set: X, field: string, position?: number): X {
+  private subset(set: Expr, field: string, position?: number): Expr {
     const { loc } = set;
     const guard = {
       at: formatLoc(loc),

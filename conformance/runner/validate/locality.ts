@@ -13,10 +13,10 @@
 import {
   type Arg,
   calledBy,
+  type Expr,
+  type ExprOf,
   forEachChild,
   type OpSym,
-  type X,
-  type XOf,
 } from '../../checker/index.ts';
 import type { Branch } from './branches.ts';
 
@@ -48,7 +48,7 @@ function unfolded(x: Arg, scope: Scope): Scoped {
   );
 }
 
-function isPrim(x: Arg, op: string): x is XOf<'prim'> {
+function isPrim(x: Arg, op: string): x is ExprOf<'prim'> {
   return x.k === 'prim' && x.op === op;
 }
 
@@ -76,17 +76,17 @@ export class Locality {
       const { loc } = op;
       const items = op.params
         .filter(({ arity }) => arity === 0)
-        .map((sym): X => ({ k: 'ref', sym, loc }));
+        .map((sym): Expr => ({ k: 'ref', sym, loc }));
       return { k: 'prim', op: '/\\', args: [body, { k: 'tuple', items, loc }], loc };
     });
     return this.isAction(formula, new Map());
   }
 
   /** For a formula that is not negated, so that more messages can only help it. */
-  private isAction(formula: X, outer: Scope): boolean {
+  private isAction(formula: Expr, outer: Scope): boolean {
     const { x, scope } = unfolded(formula, outer);
-    const isAction = (part: X): boolean => this.isAction(part, scope);
-    const isSet = (set: X): boolean => this.isReceived(set, scope) || this.isValue(set, scope);
+    const isAction = (part: Expr): boolean => this.isAction(part, scope);
+    const isSet = (set: Expr): boolean => this.isReceived(set, scope) || this.isValue(set, scope);
     if (x.k === 'quant')
       return (
         x.bounds.every(({ set }) => (x.q === 'E' ? isSet(set) : this.isValue(set, scope))) &&
@@ -104,22 +104,22 @@ export class Locality {
     );
   }
 
-  private isUnchanged(formula: X, outer: Scope): boolean {
+  private isUnchanged(formula: Expr, outer: Scope): boolean {
     const { x, scope } = unfolded(formula, outer);
     if (x.k === 'tuple') return x.items.every((item) => this.isUnchanged(item, scope));
     return this.variableOf(x, scope) !== undefined || this.isValue(x, scope);
   }
 
-  private isAssignment(left: X, right: X, outer: Scope): boolean {
+  private isAssignment(left: Expr, right: Expr, outer: Scope): boolean {
     const { x, scope } = unfolded(left, outer);
     const variable = isPrim(x, "'") && x.args[0] ? this.variableOf(x.args[0], scope) : undefined;
     return variable !== undefined && this.isUpdate(variable, right, outer);
   }
 
-  private isUpdate(variable: number, formula: X, outer: Scope): boolean {
+  private isUpdate(variable: number, formula: Expr, outer: Scope): boolean {
     const { x, scope } = unfolded(formula, outer);
-    const isUpdate = (part: X): boolean => this.isUpdate(variable, part, scope);
-    const isValue = (part: X): boolean => this.isValue(part, scope);
+    const isUpdate = (part: Expr): boolean => this.isUpdate(variable, part, scope);
+    const isValue = (part: Expr): boolean => this.isValue(part, scope);
     if (x.k === 'if') return isValue(x.cond) && isUpdate(x.then) && isUpdate(x.else);
     if (x.k === 'except') {
       const isOwn = ({ path: [first, ...rest], value }: (typeof x.updates)[number]): boolean =>
@@ -135,7 +135,7 @@ export class Locality {
   }
 
   /** For a set that can only grow with the messages. */
-  private isReceived(formula: X, outer: Scope): boolean {
+  private isReceived(formula: Expr, outer: Scope): boolean {
     const { x, scope } = unfolded(formula, outer);
     if (x.k === 'setFilter')
       return this.isReceived(x.bound.set, scope) && this.isValue(x.body, scope);
@@ -180,7 +180,7 @@ export class Locality {
     return holds;
   }
 
-  private isServer(formula: X, scope: Scope): boolean {
+  private isServer(formula: Expr, scope: Scope): boolean {
     const { x } = unfolded(formula, scope);
     return x.k === 'ref' && x.sym === this.server;
   }

@@ -1,5 +1,6 @@
 /** Advice for the author of a binding about how the specification's actions are written. */
 import {
+  type Expr,
   forEachChild,
   levelOf,
   type Model,
@@ -7,7 +8,6 @@ import {
   withoutProperties,
   withProgram,
   writtenText,
-  type X,
 } from '../../checker/index.ts';
 import { alternatives } from '../tla-to-ts/choices.ts';
 import type { Learned } from '../tla-to-ts/learn.ts';
@@ -49,7 +49,7 @@ export function unnamedSteps(
 /** The variables that an action binds with an existential quantifier around a primed expression. */
 export function choicesOf(op: OpSym): readonly string[] {
   const names: string[] = [];
-  const visit = (x: X): void => {
+  const visit = (x: Expr): void => {
     if (x.k === 'quant' && x.q === 'E' && levelOf(x.body) >= 2)
       names.push(...x.bounds.flatMap((b) => b.syms.map((s) => s.name)));
     forEachChild(x, visit);

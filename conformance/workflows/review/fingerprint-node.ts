@@ -3,7 +3,7 @@
  * substitutions and every definition in use.
  */
 import { createHash } from 'node:crypto';
-import { levelOf, type X } from '../../checker/index.ts';
+import { type Expr, levelOf } from '../../checker/index.ts';
 
 /**
  * These fields only say where something is written. Every other field counts, so a new kind of
@@ -44,8 +44,8 @@ export function fingerprintOf(
  * Identifies the fairness conditions of a specification, if it has any. Its actions count by name,
  * because their steps are compared.
  */
-export function fairnessOf(specification: X): string | undefined {
-  const conjuncts = (x: X): readonly X[] => {
+export function fairnessOf(specification: Expr): string | undefined {
+  const conjuncts = (x: Expr): readonly Expr[] => {
     if (levelOf(x) < 3) return [];
     if (x.k === 'prim' && x.op === '/\\') return x.args.flatMap(conjuncts);
     return x.k === 'call' &&
@@ -56,7 +56,8 @@ export function fairnessOf(specification: X): string | undefined {
       ? conjuncts(x.op.body)
       : [x];
   };
-  const isNext = (x: X): boolean => x.k === 'prim' && x.op === '[]' && x.args[0]?.k === 'boxAction';
+  const isNext = (x: Expr): boolean =>
+    x.k === 'prim' && x.op === '[]' && x.args[0]?.k === 'boxAction';
   const all = conjuncts(specification);
   const fairness = all.filter((x) => !isNext(x));
   return fairness.length === 0

@@ -36,7 +36,7 @@ export interface Slip {
 /** The maximum number of mutants. A longer list would not be read. */
 const MAX_SLIPS = 60;
 
-export interface Slips {
+export interface ReviewMutants {
   readonly slips: readonly Slip[];
   /** The number of mutants beyond the maximum. */
   readonly moreSlips: number;
@@ -44,15 +44,15 @@ export interface Slips {
   readonly notes: readonly string[];
 }
 
-const NO_SLIPS: Slips = { slips: [], moreSlips: 0, notes: [] };
+const NO_SLIPS: ReviewMutants = { slips: [], moreSlips: 0, notes: [] };
 
 /** Generates mutants in the changed lines, and tries them. */
-export async function slipsOf(
+export async function reviewMutants(
   request: ReviewRequest,
   watcher: ReviewWatcher,
   plan: Plan,
   models: readonly ModelReview[],
-): Promise<Slips> {
+): Promise<ReviewMutants> {
   const { slipSeconds, workers, known, program } = request;
   const { after: version, isChanged, changed } = plan;
   if (slipSeconds === 0) return NO_SLIPS;

@@ -9,11 +9,11 @@ import {
   type CfgValue,
   type Config,
   codeOf,
+  type Expr,
   forEachChild,
   type OpSym,
   parseConfig,
   type ResolvedModule,
-  type X,
 } from '../../checker/index.ts';
 import { definitionPlace } from '../../explorer/index.ts';
 import type { Changed } from '../../mutation/index-node.ts';
@@ -121,7 +121,7 @@ export function definitionsOf(
 
 function constantNames(definitions: Iterable<OpSym>): ReadonlySet<string> {
   const found = new Set<string>();
-  const visit = (x: X): void => {
+  const visit = (x: Expr): void => {
     if (x.k === 'ref' && x.sym.k === 'const') found.add(x.sym.name);
     forEachChild(x, visit);
   };
@@ -388,7 +388,7 @@ function rulesOf(root: string, spec: string, name: string, isChanged: Changed): 
  * A feature that the change touches, and the features that no model combines with it. A feature is
  * a constant that only some models switch on.
  */
-export interface Apart {
+export interface UntestedPairs {
   readonly binding: string;
   readonly feature: string;
   /** The changed definition that mentions the feature, or the changed action that needs it. */
@@ -415,7 +415,7 @@ export function apartOf(
   home: string,
   reviewed: readonly ModelReview[],
   counterparts: readonly Counterpart[],
-): readonly Apart[] {
+): readonly UntestedPairs[] {
   const title = titleOf(binding);
   if (binding.relation === 'refines' || !reviewed.some((model) => model.binding === title))
     return [];
@@ -437,7 +437,7 @@ export function apartOf(
   );
   const areTogether = (a: string, b: string): boolean =>
     [...on.values()].some((one) => one.has(a) && one.has(b));
-  return features.flatMap((feature): readonly Apart[] => {
+  return features.flatMap((feature): readonly UntestedPairs[] => {
     const mentions = (line: string): boolean => new RegExp(`\\b${feature}\\b`).test(line);
     const takes = (action: string, hasIt: boolean): boolean =>
       reviewed.some(

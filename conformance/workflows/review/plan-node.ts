@@ -22,7 +22,6 @@ import {
 } from './declarations-node.ts';
 import type { Method, ModelJob, ModelReview } from './job.ts';
 import {
-  type Apart,
   apartOf,
   type Counterpart,
   counterparts,
@@ -33,6 +32,7 @@ import {
   type Pairing,
   piecesOf,
   touchedSteps,
+  type UntestedPairs,
 } from './places-node.ts';
 import type { Repository } from './repository-node.ts';
 import { type PlannedJob, Scope, type ScopeOptions } from './scope-node.ts';
@@ -66,7 +66,7 @@ export interface Plan {
   readonly counterparts: readonly Counterpart[];
   /** An action's rule and code, and the changed helpers that they use. */
   counterpartsFor(binding: string, action: string): readonly Counterpart[];
-  apart(reviewed: readonly ModelReview[]): readonly Apart[];
+  apart(reviewed: readonly ModelReview[]): readonly UntestedPairs[];
   /** The changed files that certainly no binding runs. */
   readonly besides: readonly string[];
   readonly isChanged: Changed;

@@ -14,22 +14,22 @@ import { pathIn } from '../../support/index-node.ts';
 import { isOfBinding } from './checks-node.ts';
 import { compareModels } from './compare-node.ts';
 import { emptyReview, type ModelChange, type ModelReview } from './job.ts';
-import { type Slips, slipsOf } from './mutants-node.ts';
-import type { Apart, Counterpart, Side } from './places-node.ts';
+import { type ReviewMutants, reviewMutants } from './mutants-node.ts';
+import type { Counterpart, Side, UntestedPairs } from './places-node.ts';
 import { type Plan, planned } from './plan-node.ts';
 import { Repository } from './repository-node.ts';
 import type { ReviewRequest, ReviewWatcher } from './request.ts';
 import type { Ready } from './versions-node.ts';
 
 export interface Review
-  extends Slips,
+  extends ReviewMutants,
     Pick<Plan, 'checks' | 'notRun' | 'counterparts' | 'besides'> {
   /** The two versions, as the user named them. */
   readonly names: readonly [before: string, after: string];
   readonly models: readonly ModelReview[];
   /** The rule and the code of a model's action, followed by the changed helpers that they use. */
   counterpartsFor(model: string, action: string): readonly Counterpart[];
-  readonly apart: readonly Apart[];
+  readonly apart: readonly UntestedPairs[];
   /**
    * Locates a check or a definition of a model. Without either, it returns the model's
    * configuration.
@@ -130,7 +130,7 @@ export async function runReview(
       code: here(one.code),
       specification: here(one.specification),
     });
-    const { slips, moreSlips, notes } = await slipsOf(request, watcher, plan, models);
+    const { slips, moreSlips, notes } = await reviewMutants(request, watcher, plan, models);
     return {
       names: range.names,
       models: [...models, ...uncompared(plan, model)],

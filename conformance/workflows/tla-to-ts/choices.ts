@@ -2,10 +2,10 @@
  * Finds the parameters that a step's label lacks, because they are chosen from a set that depends
  * on the state, as in `\E m \in msgs`.
  */
-import { forEachChild, levelOf, type OpSym, type X } from '../../checker/index.ts';
+import { type Expr, forEachChild, levelOf, type OpSym } from '../../checker/index.ts';
 import { groupBy } from '../../support/index.ts';
 
-type Binder = Extract<X, { readonly k: 'quant' }>['bounds'][number];
+type Binder = Extract<Expr, { readonly k: 'quant' }>['bounds'][number];
 
 export interface Choice {
   readonly name: string;
@@ -13,7 +13,7 @@ export interface Choice {
    * The set that the value comes from, once for each place that binds it. Undefined if the value is
    * not a whole element of a set.
    */
-  readonly sets: readonly (X | undefined)[];
+  readonly sets: readonly (Expr | undefined)[];
   /** True if some branch of the action does not make this choice. */
   readonly isOptional: boolean;
 }
@@ -21,11 +21,11 @@ export interface Choice {
 /** A part of the next-state relation, with the name of its steps. */
 export interface Part {
   readonly name: string;
-  readonly x: X;
+  readonly x: Expr;
 }
 
 /** Returns the definition that an expression calls. */
-export const callee = (x: X): OpSym | undefined =>
+export const callee = (x: Expr): OpSym | undefined =>
   x.k === 'call' && x.op.k === 'op' ? x.op : undefined;
 
 /**
@@ -67,9 +67,9 @@ export function choicesByAction(
 
 /** Splits a formula at disjunctions, and collects the existential quantifiers around each part. */
 export function alternatives(
-  x: X,
+  x: Expr,
   binders: readonly Binder[],
-): readonly { readonly x: X; readonly binders: readonly Binder[] }[] {
+): readonly { readonly x: Expr; readonly binders: readonly Binder[] }[] {
   if (x.k === 'prim' && x.op === '\\/')
     return x.args.flatMap((part) => alternatives(part, binders));
   if (x.k === 'quant' && x.q === 'E') return alternatives(x.body, [...binders, ...x.bounds]);
@@ -77,7 +77,7 @@ export function alternatives(
 }
 
 /** Looks only where the check of a live binding looks, so that every field can be compared. */
-function choicesIn(x: X | undefined): readonly Choice[] {
+function choicesIn(x: Expr | undefined): readonly Choice[] {
   if (x === undefined || levelOf(x) < 2) return [];
   if (x.k === 'quant' && x.q === 'E') return together([...boundBy(x.bounds), ...choicesIn(x.body)]);
   if (x.k === 'prim' && x.op === '/\\') return together(x.args.flatMap(choicesIn));
@@ -106,9 +106,9 @@ function boundBy(binders: readonly Binder[]): readonly Choice[] {
 }
 
 function setOf(
-  argument: X | { readonly k: 'opArg' } | undefined,
+  argument: Expr | { readonly k: 'opArg' } | undefined,
   binders: readonly Binder[],
-): X | undefined {
+): Expr | undefined {
   return binders.find(
     ({ syms, tuple }) =>
       !tuple && syms.some((sym) => argument?.k === 'ref' && argument.sym === sym),
@@ -129,7 +129,7 @@ function either(branches: readonly (readonly Choice[])[]): readonly Choice[] {
 }
 
 /** The names of the variables that an expression mentions itself. */
-export function variablesIn(x: X | undefined): readonly string[] {
+export function variablesIn(x: Expr | undefined): readonly string[] {
   const names = x?.k === 'ref' && x.sym.k === 'var' ? [x.sym.name] : [];
   if (x !== undefined) forEachChild(x, (child) => names.push(...variablesIn(child)));
   return names;

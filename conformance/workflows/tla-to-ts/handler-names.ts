@@ -3,7 +3,7 @@
  * Next to a step. This takes the outermost one that is not a mere list of other actions, because
  * that is the operation that a caller of the code knows.
  */
-import type { ActionInstance, Program, X } from '../../checker/index.ts';
+import type { ActionInstance, Expr, Program } from '../../checker/index.ts';
 import { isOverEmptySet, possibleLabels } from '../../runner/index.ts';
 import { alternatives, callee } from './choices.ts';
 
@@ -27,8 +27,8 @@ export function handledInstances({ instances, model }: Program): readonly Action
  * The definitions below `next` that list alternatives. This reads the text, so that the size of a
  * constant set cannot change a name.
  */
-function groupsIn(next: X | undefined): Set<string> {
-  const calledBy = (body: X | undefined) =>
+function groupsIn(next: Expr | undefined): Set<string> {
+  const calledBy = (body: Expr | undefined) =>
     body === undefined ? [] : alternatives(body, []).flatMap(({ x }) => callee(x) ?? []);
   const definitions = new Set(calledBy(next));
   for (const { body } of definitions) for (const op of calledBy(body)) definitions.add(op);
@@ -36,7 +36,7 @@ function groupsIn(next: X | undefined): Set<string> {
 }
 
 /** True for a disjunction or an \E, and for a call that only passes its parameters on to one. */
-function isGroup(body: X | undefined): boolean {
+function isGroup(body: Expr | undefined): boolean {
   if (body === undefined) return false;
   if (alternatives(body, [])[0]?.x !== body) return true;
   const op = callee(body);

@@ -7,6 +7,7 @@ import {
   bodyOf,
   compileProgram,
   constantValue,
+  type Expr,
   elementsOf,
   type Heap,
   K_BOOL,
@@ -27,7 +28,6 @@ import {
   Search,
   TlaError,
   usageError,
-  type X,
 } from '../../checker/index.ts';
 import { fieldName, Witnesses } from '../../runner/index.ts';
 import { getOrCompute, groupBy } from '../../support/index.ts';
@@ -670,7 +670,7 @@ interface NamedAction {
  */
 export function actionsOf(next: OpSym, onPart?: (part: Part) => void): readonly NamedAction[] {
   const found = new Map<string, NamedAction>();
-  const visit = (x: X, at: NamedAction): void => {
+  const visit = (x: Expr, at: NamedAction): void => {
     if (x.k === 'prim' && x.op === '\\/') return x.args.forEach((a) => visit(a, at));
     if (x.k === 'quant' && x.q === 'E' && x.bounds.every((b) => !b.tuple && levelOf(b.set) === 0))
       return visit(x.body, at);
@@ -688,7 +688,7 @@ export function actionsOf(next: OpSym, onPart?: (part: Part) => void): readonly 
     }
     leaf(x, at);
   };
-  const leaf = (x: X, action: NamedAction): void => {
+  const leaf = (x: Expr, action: NamedAction): void => {
     onPart?.({ name: action.name, x });
     const parameters = parametersOf(action).map((p) => p.name);
     const key = JSON.stringify([action.name, ...parameters]);

@@ -1,11 +1,11 @@
 /** Prints the progress, the final counts and the coverage of a search. */
 import {
   type CheckResult,
+  type Expr,
   type Loc,
   type Model,
   type OpSym,
   placeOf,
-  type X,
 } from '../../checker/index.ts';
 import { CODE } from './codes.ts';
 import { type Messages, moment } from './messages.ts';
@@ -88,7 +88,7 @@ export function tellCoverage(
   messages.say(CODE.coverageEnd, 'End of statistics.');
 }
 
-function declaredBy(x: X | undefined): OpSym | undefined {
+function declaredBy(x: Expr | undefined): OpSym | undefined {
   return x?.k === 'call' && x.op.k === 'op' ? x.op : undefined;
 }
 

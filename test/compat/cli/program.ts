@@ -16,7 +16,7 @@ export async function commandLine(): Promise<CommandLine> {
     out: refuse,
     err: refuse,
     interrupted: refuse,
-    lastWords: refuse,
+    setOutputOnAbort: refuse,
   };
   const program = new Command('lockstep');
   await addAllCommands(program, { io, argv: [], exit: refuse, report: refuse });

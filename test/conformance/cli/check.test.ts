@@ -500,13 +500,13 @@ describe('Ctrl-C', () => {
   it('`check` prepares an "interrupted" result to print in case Ctrl-C has to end the process by force', async () => {
     folder.write(endless);
     const json = await folder.run(['check', 'M.tla', '--json'], { interrupted: () => true });
-    expect(json.lastWords?.exitCode).toBe(21);
-    expect(JSON.parse(json.lastWords?.stdout ?? '')).toMatchObject({
+    expect(json.setOutputOnAbort?.exitCode).toBe(21);
+    expect(JSON.parse(json.setOutputOnAbort?.stdout ?? '')).toMatchObject({
       verdict: 'incomplete',
       message: 'interrupted',
     });
     const text = await folder.run(['check', 'M.tla'], { interrupted: () => true });
-    expect(text.lastWords?.stdout).toMatch(/^INCOMPLETE interrupted/);
+    expect(text.setOutputOnAbort?.stdout).toMatch(/^INCOMPLETE interrupted/);
   });
 });
 
@@ -549,7 +549,7 @@ describe('progress', () => {
           out: () => {},
           err,
           interrupted: () => false,
-          lastWords: () => {},
+          setOutputOnAbort: () => {},
         },
         true,
       ),

@@ -67,7 +67,7 @@ describe('completion candidates', () => {
       out: nothing,
       err: nothing,
       interrupted: () => false,
-      lastWords: nothing,
+      setOutputOnAbort: nothing,
     };
     await addAllCommands(program, { io, argv: [], exit: nothing, report: nothing });
     const takers = program.commands.flatMap((command) =>

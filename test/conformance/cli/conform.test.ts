@@ -261,7 +261,7 @@ describe('incomplete runs', () => {
   test('`conform` exits with code 21 instead of passing if Ctrl-C interrupts it', async () => {
     let asked = 0;
     const interrupted = (): boolean => ++asked > 1;
-    const { code, out, lastWords } = await folder.run(
+    const { code, out, setOutputOnAbort } = await folder.run(
       ['conform', write(), '--mode', 'simulate', '--walks', '100', '--json'],
       {
         interrupted,
@@ -272,8 +272,8 @@ describe('incomplete runs', () => {
       verdict: 'incomplete',
       models: [{ message: 'interrupted' }],
     });
-    expect(JSON.parse(lastWords?.stdout ?? '')).toMatchObject({ verdict: 'incomplete' });
-    expect(lastWords?.exitCode).toBe(21);
+    expect(JSON.parse(setOutputOnAbort?.stdout ?? '')).toMatchObject({ verdict: 'incomplete' });
+    expect(setOutputOnAbort?.exitCode).toBe(21);
   });
 });
 

@@ -205,14 +205,14 @@ describe('lockstep crosscheck', () => {
     expect(stopped.out).toMatch(
       /^model .*\nS\.tla {2}agree .*\n\nRepeat: lockstep crosscheck S\.tla T\.tla\nNot shown: 1 of 2 models were not compared/,
     );
-    expect(stopped.lastWords).toMatchObject({ stderr: '', exitCode: 21 });
-    expect(stopped.lastWords?.stdout.split('\n').slice(0, -2)).toEqual(
+    expect(stopped.setOutputOnAbort).toMatchObject({ stderr: '', exitCode: 21 });
+    expect(stopped.setOutputOnAbort?.stdout.split('\n').slice(0, -2)).toEqual(
       stopped.out.split('\n').slice(0, -2),
     );
     const json = await folder.run(['crosscheck', 'S.tla', 'T.tla', '--json'], {
       interrupted: () => asked === 4,
     });
-    expect(JSON.parse(json.lastWords?.stdout ?? '')).toMatchObject({
+    expect(JSON.parse(json.setOutputOnAbort?.stdout ?? '')).toMatchObject({
       verdict: 'incomplete',
       models: [{ name: 'S.tla', verdict: 'agree' }],
       planned: 2,

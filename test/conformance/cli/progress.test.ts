@@ -21,7 +21,7 @@ const io = (live: boolean): Io => ({
   out: () => {},
   err: (text) => void said.push(text),
   interrupted: () => false,
-  lastWords: () => {},
+  setOutputOnAbort: () => {},
 });
 
 describe('without a terminal', () => {

@@ -474,12 +474,12 @@ describe('errors and interrupts', () => {
       'all reachable states: incomplete',
       'no deadlock: incomplete',
     ]);
-    expect(ran.lastWords?.stdout).toMatch(
+    expect(ran.setOutputOnAbort?.stdout).toMatch(
       /^::error title=lockstep check%3A incomplete%3A lockstep check%3A the run::the run did not end/,
     );
-    expect(ran.lastWords?.unended).toBe(ran.lastWords?.stdout);
-    expect(ran.lastWords?.stderr).toMatch(/^INCOMPLETE interrupted/);
-    expect(ran.lastWords?.exitCode).toBe(21);
+    expect(ran.setOutputOnAbort?.unended).toBe(ran.setOutputOnAbort?.stdout);
+    expect(ran.setOutputOnAbort?.stderr).toMatch(/^INCOMPLETE interrupted/);
+    expect(ran.setOutputOnAbort?.exitCode).toBe(21);
   });
 });
 
@@ -545,7 +545,7 @@ describe('a report that does not fit the exit code', () => {
       },
       err: () => {},
       interrupted: () => false,
-      lastWords: () => {},
+      setOutputOnAbort: () => {},
     };
     const reporting = new Reporting(['check', '--reporter', 'junit'], io, '1.0.0', {
       workspace: undefined,

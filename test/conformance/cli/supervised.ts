@@ -3,14 +3,14 @@
  * to a stop request.
  */
 import { Worker } from 'node:worker_threads';
-import type { LastWords } from '../../../conformance/cli/shared/host.ts';
+import type { OutputOnAbort } from '../../../conformance/cli/shared/host.ts';
 import { supervise } from '../../../conformance/cli/start.ts';
 
 const [manner = ''] = process.argv.slice(2);
 const stop = new Int32Array(new SharedArrayBuffer(4));
 /** The number of SIGTERMs so far. */
 const terms = new Int32Array(new SharedArrayBuffer(4));
-const words: LastWords = {
+const words: OutputOnAbort = {
   stdout: 'last words\n',
   stderr: '',
   exitCode: 21,
@@ -21,7 +21,7 @@ const words: LastWords = {
 const thread = `
 const { parentPort, workerData: { stop, terms, words, manner } } = require('node:worker_threads');
 const rest = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
-parentPort.postMessage({ k: 'lastWords', words });
+parentPort.postMessage({ k: 'outputOnAbort', words });
 parentPort.postMessage({ k: 'err', text: 'one model is done\\n' });
 if (manner === 'lingers') setInterval(() => {}, 1000);
 else while (manner === 'deaf' || Atomics.load(stop, 0) === 0) rest(20);

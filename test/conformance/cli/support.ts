@@ -3,14 +3,14 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { run } from '../../../conformance/cli/run.ts';
-import type { LastWords } from '../../../conformance/cli/shared/host.ts';
+import type { OutputOnAbort } from '../../../conformance/cli/shared/host.ts';
 
 export interface Ran {
   readonly code: number;
   readonly out: string;
   readonly err: string;
   /** The fallback output for a forced stop, as last set by the command. */
-  readonly lastWords: LastWords | undefined;
+  readonly setOutputOnAbort: OutputOnAbort | undefined;
 }
 
 export interface Surroundings {
@@ -53,7 +53,7 @@ export class Folder {
   async run(argv: readonly string[], around: Surroundings = {}): Promise<Ran> {
     let out = '';
     let err = '';
-    let lastWords: LastWords | undefined;
+    let setOutputOnAbort: OutputOnAbort | undefined;
     const code = await run(argv, {
       cwd: this.path,
       columns: around.columns ?? 100,
@@ -69,11 +69,11 @@ export class Folder {
       },
       ...(around.ask && { ask: around.ask }),
       interrupted: around.interrupted ?? (() => false),
-      lastWords: (words) => {
-        lastWords = words;
+      setOutputOnAbort: (words) => {
+        setOutputOnAbort = words;
       },
     });
-    return { code, out, err, lastWords };
+    return { code, out, err, setOutputOnAbort };
   }
 }
 

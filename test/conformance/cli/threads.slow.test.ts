@@ -163,7 +163,7 @@ describe('several models', () => {
   test('an interrupt stops all running models and reports them as incomplete', async () => {
     let asked = 0;
     const interrupted = (): boolean => ++asked > 30;
-    const { code, out, lastWords } = await conform(
+    const { code, out, setOutputOnAbort } = await conform(
       "one('a', 'Endless.cfg'), one('b', 'Endless.cfg'), short('c')",
       // An explicit limit replaces the default limit for infinite state spaces.
       ['--workers', '2', '--json', '--max-states', '1000000000'],
@@ -174,7 +174,7 @@ describe('several models', () => {
       verdict: 'incomplete',
       models: [{ message: 'interrupted' }, { message: 'interrupted' }],
     });
-    expect(JSON.parse(lastWords?.stdout ?? '')).toMatchObject({ verdict: 'incomplete' });
+    expect(JSON.parse(setOutputOnAbort?.stdout ?? '')).toMatchObject({ verdict: 'incomplete' });
   });
 
   test('the progress line on a terminal lists the running models', async () => {

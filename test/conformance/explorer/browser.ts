@@ -73,7 +73,7 @@ export class Explorer {
           said += text;
         },
         interrupted: () => this.isOver,
-        lastWords: () => {},
+        setOutputOnAbort: () => {},
       };
       this.ended = run(['explore', ...this.argv, '--port', '0'], io);
       this.ended.then(() => reject(new Error(said)), reject);

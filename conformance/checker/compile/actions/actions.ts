@@ -6,7 +6,7 @@
  */
 import { nth } from '../../common/cast.ts';
 import { type Loc, TlaError } from '../../common/errors.ts';
-import type { Binder, OpSym, VarSym, X, XOf } from '../../semantics/ir.ts';
+import type { Binder, Expr, ExprOf, OpSym, VarSym } from '../../semantics/ir.ts';
 import { changedOf, prim, unchangedOf } from '../analysis/forms.ts';
 import {
   bindElement,
@@ -91,14 +91,14 @@ export class ActionCompiler {
   }
 
   /** Compiles `x` into the block of `ctx`. */
-  compile(x: X, ctx: Ctx): void {
+  compile(x: Expr, ctx: Ctx): void {
     this.large = new LargeActions(this.g, ctx, this);
     if (x === this.counters?.root) this.counted(x, ctx, undefined);
     else this.item(x, ctx, undefined);
   }
 
   /** Compiles an alternative whose steps coverage counts. */
-  private counted(x: X, ctx: Ctx, rest: Rest): void {
+  private counted(x: Expr, ctx: Ctx, rest: Rest): void {
     if (this.counters === undefined) this.item(x, ctx, rest);
     else this.counters.alternative(x, ctx, () => this.item(x, ctx, rest));
   }
@@ -141,7 +141,7 @@ export class ActionCompiler {
   }
 
   /** Compiles an unprimed formula that may branch, but counts as one guard. */
-  private whole(x: X, ctx: Ctx, rest: Rest, counters: ActionCounters): void {
+  private whole(x: Expr, ctx: Ctx, rest: Rest, counters: ActionCounters): void {
     const counter = counters.of(x, ctx, 'guard');
     if (counter === undefined) return this.item(x, counters.within(ctx), rest);
     const t = this.g.name('t');
@@ -152,7 +152,7 @@ export class ActionCompiler {
     counter.after(this.g, t, ctx, (c) => this.rest(go, c));
   }
 
-  item(x: X, ctx: Ctx, rest: Rest): void {
+  item(x: Expr, ctx: Ctx, rest: Rest): void {
     const { counters } = this;
     if (counters !== undefined && isWholeGuard(this.g.analysis, x, ctx))
       return this.whole(x, ctx, rest, counters);
@@ -194,7 +194,7 @@ export class ActionCompiler {
     }
   }
 
-  private predicate(x: X, ctx: Ctx, rest: Rest): void {
+  private predicate(x: Expr, ctx: Ctx, rest: Rest): void {
     this.test(this.g.bool(x, ctx), ctx, rest, this.counters?.of(x, ctx, 'guard'));
   }
 
@@ -215,7 +215,7 @@ export class ActionCompiler {
    * Opens a disjunct, or the body of `\E`. The cache of steps may record a large one apart from the
    * others.
    */
-  private alternative(x: X, ctx: Ctx): Ctx {
+  private alternative(x: Expr, ctx: Ctx): Ctx {
     const { g } = this;
     const isLarge =
       this.hasParts(ctx) &&
@@ -249,7 +249,7 @@ export class ActionCompiler {
   }
 
   private cases(x: Arms, from: number, ctx: Ctx, rest: Rest, loc: Loc): void {
-    const take = (value: X | undefined, c: Ctx): void => {
+    const take = (value: Expr | undefined, c: Ctx): void => {
       if (value === undefined)
         this.g.fail(c, 'No condition of this CASE is true, and it has no OTHER', loc);
       else this.counted(value, c, rest);
@@ -267,7 +267,7 @@ export class ActionCompiler {
     );
   }
 
-  private primitive(x: XOf<'prim'>, ctx: Ctx, rest: Rest): void {
+  private primitive(x: ExprOf<'prim'>, ctx: Ctx, rest: Rest): void {
     const [a, b] = x.args;
     if (a === undefined) return this.predicate(x, ctx, rest);
     switch (x.op) {
@@ -316,7 +316,7 @@ export class ActionCompiler {
    * Compiles `A \cdot B`. Each outcome assigns the unassigned variables, and is compared with the
    * assigned ones.
    */
-  private composed(x: XOf<'prim'>, ctx: Ctx, rest: Rest): void {
+  private composed(x: ExprOf<'prim'>, ctx: Ctx, rest: Rest): void {
     const { g } = this;
     const { js, fixes } = genComposition(g, x, ctx, compileAction);
     if (this.steps) ctx.block.out.line(`W.passed(${js}.between);`);
@@ -337,14 +337,14 @@ export class ActionCompiler {
     return { ...ctx, assigned: ctx.assigned.with(v.index, where) };
   }
 
-  private assign(v: VarSym, value: X, ctx: Ctx, rest: Rest): void {
+  private assign(v: VarSym, value: Expr, ctx: Ctx, rest: Rest): void {
     const same = this.init ? undefined : variableOf(this.g, value, ctx);
     if (same === v && ctx.mode === 'S') return this.rest(rest, this.with(ctx, v, 'S'));
     genStore(this.g, v, value, ctx);
     this.rest(rest, this.with(ctx, v, 'T'));
   }
 
-  private choose(v: VarSym, set: X, ctx: Ctx, rest: Rest): void {
+  private choose(v: VarSym, set: Expr, ctx: Ctx, rest: Rest): void {
     // There may be millions of initial states. V8 optimizes a function that is called often sooner
     // than a loop that is entered once.
     const go = this.init ? this.continuations.shared(rest, ctx) : rest;
@@ -355,7 +355,7 @@ export class ActionCompiler {
     });
   }
 
-  private unchanged(x: X, ctx: Ctx, rest: Rest): void {
+  private unchanged(x: Expr, ctx: Ctx, rest: Rest): void {
     if (x.k === 'tuple') {
       const [first, ...more] = x.items;
       if (first === undefined) return this.rest(rest, ctx);
@@ -376,7 +376,7 @@ export class ActionCompiler {
     this.predicate(unchangedOf(x, x.loc), ctx, rest);
   }
 
-  private call(x: XOf<'call'>, from: Ctx, rest: Rest): void {
+  private call(x: ExprOf<'call'>, from: Ctx, rest: Rest): void {
     const { g } = this;
     const ctx = this.counters?.called(x, from) ?? from;
     const { op } = x;
@@ -422,7 +422,7 @@ export class ActionCompiler {
    * `x` names an argument or a LET definition. `ctx` is `from` with the call added to the path of
    * guards.
    */
-  private closure(x: X, c: Closure, from: Ctx, ctx: Ctx, rest: Rest): void {
+  private closure(x: Expr, c: Closure, from: Ctx, ctx: Ctx, rest: Rest): void {
     if (this.isRepeatedTest(x, c.x, ctx)) return this.predicate(x, from, rest);
     if (this.g.isLarge(c.x) && !this.recursion.isOpen && this.large?.isRepeated(c.x) === true)
       return this.repeated(closureCall(c), from, rest);
@@ -433,7 +433,7 @@ export class ActionCompiler {
    * Whether a repeated definition can be compiled as a plain predicate. With coverage, it must also
    * be large.
    */
-  private isRepeatedTest(x: X, body: X, ctx: Ctx): boolean {
+  private isRepeatedTest(x: Expr, body: Expr, ctx: Ctx): boolean {
     return (
       (this.counters === undefined || this.g.isLarge(body)) &&
       onlyTests(this.g, x, ctx) &&
@@ -450,7 +450,7 @@ export class ActionCompiler {
    * A RECURSIVE operator as a conjunct: TLC follows its definition, so each of its disjuncts leads
    * to a state of its own.
    */
-  private recursive(op: OpSym, x: XOf<'call'>, ctx: Ctx, rest: Rest): void {
+  private recursive(op: OpSym, x: ExprOf<'call'>, ctx: Ctx, rest: Rest): void {
     const { g } = this;
     const { body } = op;
     const local = op.captures ? lookup(ctx.env, op) : undefined;
@@ -470,7 +470,7 @@ export class ActionCompiler {
    * A function application as a conjunct, `f[e]` or `[x \in S |-> P][e]`. TLC follows the
    * function's body too.
    */
-  private application(x: XOf<'fcnApply'>, ctx: Ctx, rest: Rest): void {
+  private application(x: ExprOf<'fcnApply'>, ctx: Ctx, rest: Rest): void {
     const { g } = this;
     const found = functionBehind(g, x.fn, ctx);
     const bound = found?.fn.bounds.length === 1 ? found.fn.bounds[0] : undefined;
@@ -491,7 +491,7 @@ export class ActionCompiler {
     );
   }
 
-  private exists(x: XOf<'quant'>, ctx: Ctx, rest: Rest): void {
+  private exists(x: ExprOf<'quant'>, ctx: Ctx, rest: Rest): void {
     let reached = false;
     const isOfConstants = x.bounds.every(({ set }) => this.g.analysis.isStable(set));
     const each = (inner: Ctx): void => {
@@ -506,7 +506,7 @@ export class ActionCompiler {
   }
 
   /** A quantifier over a set that is known to be empty. */
-  private empty(x: XOf<'quant'>, ctx: Ctx, rest: Rest): void {
+  private empty(x: ExprOf<'quant'>, ctx: Ctx, rest: Rest): void {
     const bound = x.bounds
       .flatMap((b) => b.syms)
       .reduce((at, sym) => this.g.bind(at, sym, id('0')), ctx);
@@ -514,11 +514,11 @@ export class ActionCompiler {
   }
 
   /** `\A x \in S : P` as a conjunct: P for each element in turn, so that P may branch or assign. */
-  private forall(x: XOf<'quant'>, ctx: Ctx, rest: Rest): void {
+  private forall(x: ExprOf<'quant'>, ctx: Ctx, rest: Rest): void {
     if (!branchesOrAssigns(this.g, x.body, ctx)) return this.predicate(x, ctx, rest);
     const [first, ...more] = x.bounds;
     if (first === undefined) return this.item(x.body, ctx, rest);
-    const body: X = more.length === 0 ? x.body : { ...x, bounds: more };
+    const body: Expr = more.length === 0 ? x.body : { ...x, bounds: more };
     const known = this.g.constantOf(first.set);
     if (known !== undefined && this.g.heap.isEnumerable(known)) {
       const set = this.g.heap.norm(known);
@@ -542,7 +542,7 @@ export class ActionCompiler {
    * one element continues with the next element. There is one function for each set of assigned
    * variables.
    */
-  private overElements(bound: Binder, body: X, ctx: Ctx, rest: Rest): void {
+  private overElements(bound: Binder, body: Expr, ctx: Ctx, rest: Rest): void {
     const { g } = this;
     const set = g.tmpJs(ctx, `SET(${g.any(bound.set, ctx)}, ${g.loc(bound.set.loc)})`);
     const i = g.name('i');

@@ -9,12 +9,12 @@ import {
   type Arg,
   bodyOf,
   calledBy,
+  type Expr,
+  type ExprOf,
   type ParamSym,
   type VarSym,
   withArguments,
   withDefinitions,
-  type X,
-  type XOf,
 } from '../../semantics/ir.ts';
 import { someChild } from '../analysis/forms.ts';
 import { GrowingMap } from '../analysis/growing-map.ts';
@@ -37,7 +37,7 @@ import { copyCode, linkSeparately, type Separate, stateCode } from './state-code
  * Compiles an action into the block of `ctx` (see actions.ts). `emit` is called wherever a step is
  * complete.
  */
-export type CompileAction = (g: Gen, action: X, ctx: Ctx, emit: (ctx: Ctx) => void) => void;
+export type CompileAction = (g: Gen, action: Expr, ctx: Ctx, emit: (ctx: Ctx) => void) => void;
 
 /**
  * One of the two actions, as a program of its own. It calls `each` with the result of every step.
@@ -54,7 +54,7 @@ type Half<Result> = Separate<
  */
 export function genComposition(
   g: Gen,
-  x: XOf<'prim'>,
+  x: ExprOf<'prim'>,
   from: Ctx,
   compile: CompileAction,
 ): { js: string; fixes: readonly VarSym[] } {
@@ -69,7 +69,7 @@ export function genComposition(
   const fixed = ctx.frozen ? [] : ctx.assigned.keys().sort((v, w) => v - w);
   const { variables } = g.model.module;
   const half = <Result>(
-    action: X,
+    action: Expr,
     kept: readonly number[],
     emit: (inner: Gen, at: Ctx) => void,
   ): Half<Result> => {
@@ -136,7 +136,7 @@ export function nextValue(g: Gen, v: VarSym, ctx: Ctx): string {
 }
 
 /** Compiles `A \cdot B` as a predicate, for a step whose two states are both known. */
-export function genComposed(g: Gen, x: XOf<'prim'>, ctx: Ctx, compile: CompileAction): Code {
+export function genComposed(g: Gen, x: ExprOf<'prim'>, ctx: Ctx, compile: CompileAction): Code {
   const { js, fixes } = genComposition(g, x, ctx, compile);
   const values = fixes.map((v) => g.tmpJs(ctx, nextValue(g, v, ctx)));
   const same = values.map((v, i) => `u[${i}] === ${v}`).join(' && ') || 'true';
@@ -156,7 +156,7 @@ export const WITHIN_ITSELF =
  * Wraps an action in the definitions and arguments that it needs. With `everywhere`, that includes
  * the ones that are not read in the next state.
  */
-export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): At {
+export function enclosed(g: Gen, action: Expr, ctx: Ctx, everywhere: boolean): At {
   let { env } = ctx;
   const keep = (sym: ParamSym, from: Env | undefined): void => {
     const found = lookup(from, sym);
@@ -166,7 +166,7 @@ export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): At {
     env = { sym, binding: found.binding, outer: env };
   };
   const argumentOf = (
-    body: X,
+    body: Expr,
     sym: ParamSym,
     from: Env | undefined,
     all: boolean,
@@ -190,7 +190,7 @@ export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): At {
     keep(sym, from);
     return undefined;
   };
-  const close = (x: X, from: Env | undefined, all: boolean): X => {
+  const close = (x: Expr, from: Env | undefined, all: boolean): Expr => {
     const body = withLocals(g, x, from);
     return withArguments(body, (sym) => argumentOf(body, sym, from, all));
   };
@@ -198,7 +198,7 @@ export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): At {
 }
 
 /** Wraps an expression in the enclosing LET definitions that it uses. */
-function withLocals(g: Gen, x: X, env: Env | undefined): X {
+function withLocals(g: Gen, x: Expr, env: Env | undefined): Expr {
   return withDefinitions(x, (op) => {
     const kind = lookup(env, op)?.binding.k;
     if (kind === 'recursive' && g.analysis.searches(bodyOf(op)))
@@ -208,7 +208,7 @@ function withLocals(g: Gen, x: X, env: Env | undefined): X {
 }
 
 /** Whether the parameter is primed, explicitly or by an operator such as UNCHANGED. */
-function isReadNext(g: Gen, x: X, sym: ParamSym): boolean {
+function isReadNext(g: Gen, x: Expr, sym: ParamSym): boolean {
   if (!g.analysis.mentions(x, sym)) return false;
   if (x.k === 'prim' && (x.op === "'" || x.op === 'UNCHANGED')) return true;
   if ((x.k === 'boxAction' || x.k === 'angleAction') && g.analysis.mentions(x.sub, sym))

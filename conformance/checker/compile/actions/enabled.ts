@@ -5,12 +5,12 @@
 import { type Loc, TlaError } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
 import {
+  type Expr,
+  type ExprOf,
   type OwnAction,
   ownVariable,
   searched,
   type VarSym,
-  type X,
-  type XOf,
 } from '../../semantics/ir.ts';
 import { Rewriter } from '../../semantics/rewrite.ts';
 import { changedOf } from '../analysis/forms.ts';
@@ -32,14 +32,14 @@ import { linkSeparately, type Separate, stateCode } from './state-code.ts';
  * The searches that are being compiled. Each is a new program, so a recursion through ENABLED would
  * never end.
  */
-const open: X[] = [];
+const open: Expr[] = [];
 const MAX_NESTED = 3;
 
 /**
  * Compiles `ENABLED A`. The parameters and bound variables that A uses are passed to it as
  * arguments.
  */
-export function genEnabled(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
+export function genEnabled(g: Gen, x: ExprOf<'prim'>, from: Ctx): Code {
   if (open.filter((outer) => outer === x).length >= MAX_NESTED)
     return g.refuse(from, WITHIN_ITSELF, x.loc);
   open.push(x);
@@ -50,7 +50,7 @@ export function genEnabled(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
   }
 }
 
-function genSearch(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
+function genSearch(g: Gen, x: ExprOf<'prim'>, from: Ctx): Code {
   const [given] = x.args;
   const isOpen = from.mode === 'T' && !from.frozen;
   if (given === undefined || (isOpen && !isComplete(g, from)))
@@ -104,11 +104,15 @@ export function genOwnEnabled(g: Gen, own: OwnAction, from: Ctx, loc: Loc): Code
  * variables, which join their state.
  */
 function inOwnTerms(
-  x: X,
+  x: Expr,
   own: OwnAction,
   renamed: readonly (VarSym | undefined)[],
-): { readonly action: X; readonly variables: readonly VarSym[]; readonly current: readonly X[] } {
-  const found = new Map<VarSym, { readonly sym: VarSym; readonly value: X }>();
+): {
+  readonly action: Expr;
+  readonly variables: readonly VarSym[];
+  readonly current: readonly Expr[];
+} {
+  const found = new Map<VarSym, { readonly sym: VarSym; readonly value: Expr }>();
   const action = new Rewriter((y) => {
     const variable =
       ownVariable(own, renamed, y) ?? (y.k === 'ref' && y.sym.k === 'var' ? y.sym : undefined);
@@ -129,7 +133,7 @@ function inOwnTerms(
 /** A separate program that searches for a step of one action. */
 function finderOf(
   inner: Gen,
-  action: X,
+  action: Expr,
   symbols: Passed['symbols'],
   outer: Ctx,
 ): Separate<readonly number[], boolean> {
@@ -168,7 +172,7 @@ export function refusal(e: unknown, loc: Loc): unknown {
  * overwrites the next state's buffers.
  * @returns the name of a boolean variable that holds the result
  */
-export function compileEnabled(g: Gen, action: X, sub: X | undefined, ctx: Ctx): string {
+export function compileEnabled(g: Gen, action: Expr, sub: Expr | undefined, ctx: Ctx): string {
   const flag = g.name('en');
   ctx.block.out.line(`let ${flag} = false;`);
   const emit = (at: Ctx): void => {

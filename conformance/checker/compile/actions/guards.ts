@@ -13,7 +13,7 @@
 import { evaluationError, formatLoc, type Loc, TlaError } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
 import { writtenText } from '../../common/source-text.ts';
-import type { X } from '../../semantics/ir.ts';
+import type { Expr } from '../../semantics/ir.ts';
 import type { Analysis } from '../analysis/analysis.ts';
 import { nativeOf } from '../analysis/forms.ts';
 import { primed } from '../generator/arguments.ts';
@@ -120,7 +120,7 @@ export class GuardTable {
   }
 
   /** The counters of an action; `root` is where its code starts. */
-  action(name: string, root: X): ActionCounters {
+  action(name: string, root: Expr): ActionCounters {
     const create = (): ActionEntry => ({
       fired: this.allot(1),
       guards: new Map(),
@@ -189,7 +189,7 @@ function described({ loc, calls }: Place): Pick<GuardCoverage, 'at' | 'via' | 't
 }
 
 /** A branch such as `ELSE FALSE` or `OTHER -> Assert(FALSE, ...)` is not meant to fire. */
-function isDeadEnd(x: X): boolean {
+function isDeadEnd(x: Expr): boolean {
   return x.k !== 'prim' && neverDecides(x);
 }
 
@@ -197,17 +197,17 @@ function isDeadEnd(x: X): boolean {
  * An alternative must have the same location in all models, whether or not its \E is split into
  * action instances.
  */
-function belowExists(x: X): X {
+function belowExists(x: Expr): Expr {
   return x.k === 'quant' && x.q === 'E' ? belowExists(x.body) : x;
 }
 
 /** The coverage counters that the action compiler uses for one action. */
 export class ActionCounters {
-  readonly root: X;
+  readonly root: Expr;
   private readonly table: GuardTable;
   private readonly entry: ActionEntry;
 
-  constructor(table: GuardTable, entry: ActionEntry, root: X) {
+  constructor(table: GuardTable, entry: ActionEntry, root: Expr) {
     this.table = table;
     this.entry = entry;
     this.root = root;
@@ -226,7 +226,7 @@ export class ActionCounters {
   }
 
   /** Counts the successors of an alternative, whose code `write` emits. */
-  alternative(x: X, ctx: Ctx, write: () => void): void {
+  alternative(x: Expr, ctx: Ctx, write: () => void): void {
     const { table, entry } = this;
     const { calls, whole } = ctx.path ?? DIRECT;
     const body = belowExists(x);
@@ -247,7 +247,7 @@ export class ActionCounters {
   }
 
   /** The counter of an expression, or undefined if it is not a guard or is inside one. */
-  of(x: X, ctx: Ctx, kind: GuardCoverage['kind']): Counter | undefined {
+  of(x: Expr, ctx: Ctx, kind: GuardCoverage['kind']): Counter | undefined {
     const { table } = this;
     const { calls, whole } = ctx.path ?? DIRECT;
     if (whole || neverDecides(x)) return undefined;
@@ -265,7 +265,7 @@ export class ActionCounters {
   }
 
   /** The context of the body of a definition that the action calls. */
-  called(x: X, ctx: Ctx): Ctx {
+  called(x: Expr, ctx: Ctx): Ctx {
     const path = ctx.path ?? DIRECT;
     return x === this.root ? ctx : { ...ctx, path: { ...path, calls: [...path.calls, x.loc] } };
   }
@@ -282,7 +282,7 @@ const ALWAYS_TRUE = new Set(['Assert', 'Print', 'PrintT', 'TLCSet'].map((name) =
 /**
  * Whether a conjunct is a literal, UNCHANGED, or an operator that is used only for its side effect.
  */
-export function neverDecides(x: X): boolean {
+export function neverDecides(x: Expr): boolean {
   if (x.k === 'call') return ALWAYS_TRUE.has(nativeOf(x));
   return x.k === 'bool' || (x.k === 'prim' && x.op === 'UNCHANGED');
 }
@@ -293,14 +293,14 @@ const COMPOUND: ReadonlySet<string> = new Set(['quant', 'if', 'case', 'fcnApply'
  * Whether coverage counts an expression as a single guard, even if the compiler splits it into
  * parts.
  */
-export function isWholeGuard(analysis: Analysis, x: X, ctx: Ctx): boolean {
+export function isWholeGuard(analysis: Analysis, x: Expr, ctx: Ctx): boolean {
   if (ctx.path?.whole === true) return false;
   const isCompound = x.k === 'call' ? !isConjunction(x) : COMPOUND.has(x.k === 'prim' ? x.op : x.k);
   return isCompound && !primed(analysis, x, ctx.env);
 }
 
 /** Whether the expression is a conjunction after unfolding definitions. */
-function isConjunction(x: X): boolean {
+function isConjunction(x: Expr): boolean {
   if (x.k === 'let') return isConjunction(x.body);
   if (x.k !== 'call') return x.k === 'prim' && x.op === '/\\';
   const { op } = x;

@@ -4,7 +4,7 @@
  */
 
 import { getOrCompute } from '../../common/memo.ts';
-import type { X } from '../../semantics/ir.ts';
+import type { Expr } from '../../semantics/ir.ts';
 import { branches, primed, readsState } from '../generator/arguments.ts';
 import { type Assigned, assignedKey, type Ctx, type Home } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
@@ -15,7 +15,7 @@ import { type ConjunctCompiler, callBack, type Rest } from './rest.ts';
  * Whether an expression, including its arguments, only tests known values: it neither branches nor
  * assigns.
  */
-export function onlyTests(g: Gen, x: X, ctx: Ctx): boolean {
+export function onlyTests(g: Gen, x: Expr, ctx: Ctx): boolean {
   const { analysis } = g;
   const mayAssign =
     ctx.initial === true ? readsState(analysis, x, ctx.env) : primed(analysis, x, ctx.env);
@@ -37,7 +37,7 @@ export class LargeActions {
   private readonly compiler: ConjunctCompiler;
   /** The start of the action's code. */
   private readonly home: Home;
-  private readonly uses: Map<X, number> = new Map();
+  private readonly uses: Map<Expr, number> = new Map();
   private readonly functions: Map<string, ActionFunction> = new Map();
 
   constructor(g: Gen, start: Ctx, compiler: ConjunctCompiler) {
@@ -47,7 +47,7 @@ export class LargeActions {
   }
 
   /** Counts a use of a definition. The first uses are inlined, because that code is faster. */
-  isRepeated(body: X): boolean {
+  isRepeated(body: Expr): boolean {
     const uses = (this.uses.get(body) ?? 0) + 1;
     this.uses.set(body, uses);
     return uses > this.g.thresholds.inlinedAction;

@@ -2,7 +2,7 @@
  * Static analysis of an action: which variables decide whether it is enabled, and which conjuncts
  * may branch.
  */
-import type { OpSym, X, XOf } from '../../semantics/ir.ts';
+import type { Expr, ExprOf, OpSym } from '../../semantics/ir.ts';
 import type { Analysis } from '../analysis/analysis.ts';
 import { branches, primed, readsState } from '../generator/arguments.ts';
 import type { Ctx } from '../generator/code.ts';
@@ -13,7 +13,7 @@ import type { Gen } from '../generator/gen.ts';
  * determined or depends on more than variables. Assignments do not count, because
  * `msgs' = msgs \cup {m}` always succeeds.
  */
-export function decisiveVariables(analysis: Analysis, x: X): readonly number[] | undefined {
+export function decisiveVariables(analysis: Analysis, x: Expr): readonly number[] | undefined {
   const reader = new Reader(analysis);
   reader.action(x);
   return reader.isKnown ? [...reader.read] : undefined;
@@ -23,7 +23,7 @@ export function decisiveVariables(analysis: Analysis, x: X): readonly number[] |
 class Reader {
   readonly read: Set<number> = new Set();
   isKnown = true;
-  private readonly definitions: Map<X, readonly number[]> = new Map();
+  private readonly definitions: Map<Expr, readonly number[]> = new Map();
   private readonly analysis: Analysis;
 
   constructor(analysis: Analysis) {
@@ -31,7 +31,7 @@ class Reader {
   }
 
   /** @returns the variables that this part of the action assigns on some path */
-  action(x: X): readonly number[] {
+  action(x: Expr): readonly number[] {
     switch (x.k) {
       case 'prim':
         return this.primitive(x);
@@ -62,13 +62,13 @@ class Reader {
    * Records the variables of a condition. The analysis gives up on a primed condition, because that
    * depends on the assigned values.
    */
-  private guard(x: X): readonly number[] {
+  private guard(x: Expr): readonly number[] {
     if (this.analysis.hasPrime(x) || this.analysis.dependsOnRun(x)) this.isKnown = false;
     for (const variable of this.analysis.variables(x)) this.read.add(variable);
     return [];
   }
 
-  private primitive(x: XOf<'prim'>): readonly number[] {
+  private primitive(x: ExprOf<'prim'>): readonly number[] {
     const [a, b] = x.args;
     if (x.op === '/\\') return this.inTurn(x.args.map((y) => this.action(y)));
     if (x.op === '\\/') return x.args.flatMap((y) => this.action(y));
@@ -93,7 +93,7 @@ class Reader {
     return [...all];
   }
 
-  private unchanged(x: X): readonly number[] {
+  private unchanged(x: Expr): readonly number[] {
     if (x.k === 'tuple') return this.inTurn(x.items.map((y) => this.unchanged(y)));
     if (x.k === 'ref' && x.sym.k === 'var') return [x.sym.index];
     const body = x.k === 'call' && x.args.length === 0 ? this.bodyOf(x) : undefined;
@@ -103,13 +103,13 @@ class Reader {
   }
 
   /** The body of the called definition, if it can be inlined. */
-  private bodyOf(x: XOf<'call'>): X | undefined {
+  private bodyOf(x: ExprOf<'call'>): Expr | undefined {
     return x.args.some((arg) => arg.k === 'opArg') ? undefined : this.analysis.inlined(x.op);
   }
 }
 
 /** Whether a conjunct may branch or assign a variable, as opposed to only testing known values. */
-export function branchesOrAssigns({ analysis, layout }: Gen, x: X, ctx: Ctx): boolean {
+export function branchesOrAssigns({ analysis, layout }: Gen, x: Expr, ctx: Ctx): boolean {
   if (branches(analysis, x, ctx.env) && mayBranch(analysis, x)) return true;
   if (ctx.initial === true) return readsState(analysis, x, ctx.env);
   return ctx.assigned.size < layout.shapes.length && primed(analysis, x, ctx.env);
@@ -119,9 +119,9 @@ export function branchesOrAssigns({ analysis, layout }: Gen, x: X, ctx: Ctx): bo
  * Whether a conjunct may lead to more than one state. `seen` contains the definitions that were
  * already visited.
  */
-function mayBranch(analysis: Analysis, x: X, seen: Set<OpSym> = new Set()): boolean {
-  const into = (y: X): boolean => mayBranch(analysis, y, seen);
-  const intoDefinition = (op: OpSym, body: X): boolean => {
+function mayBranch(analysis: Analysis, x: Expr, seen: Set<OpSym> = new Set()): boolean {
+  const into = (y: Expr): boolean => mayBranch(analysis, y, seen);
+  const intoDefinition = (op: OpSym, body: Expr): boolean => {
     if (seen.has(op)) return false;
     seen.add(op);
     return into(body);

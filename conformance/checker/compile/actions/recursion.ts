@@ -8,10 +8,10 @@ import { nth } from '../../common/cast.ts';
 import {
   type Arg,
   bodyOf,
+  type Expr,
   type OpSym,
   type ParamSym,
   type VarSym,
-  type X,
 } from '../../semantics/ir.ts';
 import { someChild } from '../analysis/forms.ts';
 import { type Passing, receive } from '../expressions/recursive-definitions.ts';
@@ -60,7 +60,7 @@ interface Written {
 
 interface RecursiveCall {
   readonly op: OpSym;
-  readonly body: X;
+  readonly body: Expr;
   /** The parameters that are passed at run time. */
   readonly params: readonly ParamSym[];
   readonly args: readonly string[];
@@ -239,7 +239,7 @@ export function actionsGiven(
  * Whether each call of `op` in `x`, and in the definitions that `x` uses, passes parameter `i` on
  * as it is.
  */
-function passesOn(x: X, op: OpSym, i: number, seen: Set<OpSym> = new Set([op])): boolean {
+function passesOn(x: Expr, op: OpSym, i: number, seen: Set<OpSym> = new Set([op])): boolean {
   if (someChild(x, (child) => !passesOn(child, op, i, seen))) return false;
   if (x.k !== 'call' || x.op.k !== 'op') return true;
   const a = x.args[i];
@@ -257,7 +257,7 @@ const FORMULAS: ReadonlySet<string> = new Set([
   '\\cdot',
 ]);
 
-function isFormula(g: Gen, x: X, inner: Ctx): boolean {
+function isFormula(g: Gen, x: Expr, inner: Ctx): boolean {
   const named = x.k === 'let' ? undefined : follow(g, x, inner);
   if (named !== undefined) return isFormula(g, named.x, named.ctx);
   switch (x.k) {

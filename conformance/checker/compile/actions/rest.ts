@@ -1,5 +1,5 @@
 /** The rest of an action: the conjuncts that remain to be satisfied at a point of it. */
-import type { X } from '../../semantics/ir.ts';
+import type { Expr } from '../../semantics/ir.ts';
 import { type Assigned, assignedKey, type Ctx, type Env, Out } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { copyCode } from './state-code.ts';
@@ -9,7 +9,7 @@ import { copyCode } from './state-code.ts';
  * line to emit.
  */
 export type Item =
-  | { readonly k: 'x'; readonly x: X; readonly env: Env | undefined; readonly path: Ctx['path'] }
+  | { readonly k: 'x'; readonly x: Expr; readonly env: Env | undefined; readonly path: Ctx['path'] }
   | { readonly k: 'jump'; readonly to: (ctx: Ctx) => string }
   | { readonly k: 'line'; readonly text: string };
 
@@ -17,7 +17,7 @@ export type Item =
 export type Rest = { readonly head: Item; readonly tail: Rest } | undefined;
 
 /** Puts conjuncts in front of the rest. */
-export function later(conjuncts: readonly X[], { env, path }: Ctx, rest: Rest): Rest {
+export function later(conjuncts: readonly Expr[], { env, path }: Ctx, rest: Rest): Rest {
   return conjuncts.reduceRight<Rest>((tail, x) => ({ head: { k: 'x', x, env, path }, tail }), rest);
 }
 
@@ -27,7 +27,7 @@ export function jump(to: (ctx: Ctx) => string): Rest {
 
 /** The methods of `ActionCompiler` that its helpers call. */
 export interface ConjunctCompiler {
-  item(x: X, ctx: Ctx, rest: Rest): void;
+  item(x: Expr, ctx: Ctx, rest: Rest): void;
   rest(rest: Rest, ctx: Ctx): void;
 }
 

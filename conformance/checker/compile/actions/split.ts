@@ -8,10 +8,10 @@ import { getOrCompute } from '../../common/memo.ts';
 import {
   type Binder,
   bodyOf,
+  type Expr,
+  type ExprOf,
   type OpSym,
   type ParamSym,
-  type X,
-  type XOf,
 } from '../../semantics/ir.ts';
 import type { Heap } from '../../values/heap.ts';
 import { type Env, konst } from '../generator/code.ts';
@@ -21,12 +21,12 @@ export interface ActionInstance {
   readonly name: string;
   /** Names and values of the parameters of the definition. */
   readonly parameters: readonly { readonly name: string; readonly value: number }[];
-  readonly x: X;
+  readonly x: Expr;
   /**
    * The part of `x` that is the action itself. This is all of `x`, unless the call is inside an \E
    * over an empty set.
    */
-  readonly root: X;
+  readonly root: Expr;
   /** The constant values of parameters and bound variables, outermost first. */
   readonly bindings: readonly { readonly sym: ParamSym; readonly value: number }[];
   readonly loc: Loc;
@@ -62,7 +62,7 @@ export function placeOfAction({
 }
 
 /** Evaluates an expression under constant bindings; undefined where it is not constant or fails. */
-export type EvaluateIn = (x: X, env: Env | undefined) => number | undefined;
+export type EvaluateIn = (x: Expr, env: Env | undefined) => number | undefined;
 
 function envOf(bindings: ActionInstance['bindings']): Env | undefined {
   return bindings.reduce<Env | undefined>(
@@ -74,17 +74,17 @@ function envOf(bindings: ActionInstance['bindings']): Env | undefined {
 /** @param outer the values of the parameters that `next` mentions */
 export function splitActions(
   g: Gen,
-  next: { name: string; x: X },
+  next: { name: string; x: Expr },
   evaluate: EvaluateIn,
   outer: ActionInstance['bindings'] = [],
 ): readonly ActionInstance[] {
   const out: ActionInstance[] = [];
-  const known = new Map<X, readonly Disjunct[]>();
+  const known = new Map<Expr, readonly Disjunct[]>();
   type At = Call & Pick<ActionInstance, 'bindings' | 'callers' | 'helper'> & { calledAt?: Loc };
-  const leaf = (x: X, { calledAt: _, ...at }: At, opaqueCall?: Loc): void =>
+  const leaf = (x: Expr, { calledAt: _, ...at }: At, opaqueCall?: Loc): void =>
     void out.push({ ...at, x, root: x, loc: x.loc, ...(opaqueCall && { opaqueCall }) });
 
-  const visit = (x: X, at: At): void => {
+  const visit = (x: Expr, at: At): void => {
     if (x.k === 'prim' && x.op === '\\/') return x.args.forEach((a) => visit(a, at));
     if (x.k === 'quant' && x.q === 'E') return exists(x, at);
     if (
@@ -97,7 +97,7 @@ export function splitActions(
     leaf(x, at);
   };
 
-  const call = (x: XOf<'call'>, op: OpSym, at: At): void => {
+  const call = (x: ExprOf<'call'>, op: OpSym, at: At): void => {
     const env = envOf(at.bindings);
     const values = x.args.map((a) =>
       a.k === 'opArg' || g.analysis.varies(a) ? undefined : evaluate(a, env),
@@ -127,7 +127,7 @@ export function splitActions(
     });
   };
 
-  const exists = (x: XOf<'quant'>, at: At): void => {
+  const exists = (x: ExprOf<'quant'>, at: At): void => {
     // As in TLC the first name changes fastest.
     const names = x.bounds.toReversed();
     let empty = false;
@@ -159,7 +159,7 @@ export function splitActions(
    * As in TLC, a quantifier over an empty set is an action that never fires. It is named after the
    * actions in its body.
    */
-  const nothing = (x: X, { calledAt: _, ...at }: At): void => {
+  const nothing = (x: Expr, { calledAt: _, ...at }: At): void => {
     for (const { x: part, call } of getOrCompute(known, x, () => disjuncts(x))) {
       const op = call === undefined ? undefined : call.op;
       const named = call !== undefined && op?.k === 'op' && op.body !== undefined;
@@ -190,12 +190,12 @@ export function boundTo(
 
 /** A disjunct under \E. `call` is set if the disjunct is a call. */
 interface Disjunct {
-  readonly x: X;
-  readonly call: XOf<'call'> | undefined;
+  readonly x: Expr;
+  readonly call: ExprOf<'call'> | undefined;
 }
 
 /** Splits a disjunction, and repeats the enclosing quantifiers around each disjunct. */
-function disjuncts(x: X): readonly Disjunct[] {
+function disjuncts(x: Expr): readonly Disjunct[] {
   if (x.k === 'prim' && x.op === '\\/') return x.args.flatMap(disjuncts);
   if (x.k === 'quant' && x.q === 'E')
     return disjuncts(x.body).map((d) => ({ ...d, x: { ...x, body: d.x } }));

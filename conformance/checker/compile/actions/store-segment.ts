@@ -3,7 +3,7 @@
  * builds no set.
  */
 import { nth } from '../../common/cast.ts';
-import type { VarSym, X, XOf } from '../../semantics/ir.ts';
+import type { Expr, ExprOf, VarSym } from '../../semantics/ir.ts';
 import { nativeOf, parameterAt } from '../analysis/forms.ts';
 import { genUpdate, ifInDomain, keyOf } from '../collections/functions.ts';
 import { bindLet } from '../expressions/expr.ts';
@@ -32,22 +32,22 @@ const ON_FUNCTIONS: Readonly<Record<string, Methods>> = {
 /** Emits a choice between two blocks. */
 export function storeBranches(
   g: Gen,
-  e: XOf<'if'>,
+  e: ExprOf<'if'>,
   ctx: Ctx,
-  store: (x: X, ctx: Ctx) => void,
+  store: (x: Expr, ctx: Ctx) => void,
 ): void {
   store(e.then, g.openBranch(ctx, `if (${g.bool(e.cond, ctx)}) {`));
   store(e.else, g.openBranch(ctx, 'else {'));
 }
 
 /** Writes the value of `x` to the segment of `v` in the next state. */
-export function storeSegment(g: Gen, v: VarSym, x: X, ctx: Ctx): void {
+export function storeSegment(g: Gen, v: VarSym, x: Expr, ctx: Ctx): void {
   const isRead = ctx.mode === 'S' && variablesRead(g.analysis, x, ctx.env).includes(v.index);
   if (!isRead || !storeChanges(g, v, x, ctx))
     ctx.block.out.line(`${segmentName(v.index)}.replace(${g.part(x, ctx)});`);
 }
 
-function storeChanges(g: Gen, v: VarSym, x: X, from: Ctx): boolean {
+function storeChanges(g: Gen, v: VarSym, x: Expr, from: Ctx): boolean {
   const { x: e, ctx } = unfold(g, x, from);
   const shape = nth(g.layout.shapes, v.index);
   const isFunction = shape.k === 'set' && shape.pairs === true;
@@ -68,7 +68,7 @@ function storeChanges(g: Gen, v: VarSym, x: X, from: Ctx): boolean {
 function storeOperator(
   g: Gen,
   v: VarSym,
-  e: XOf<'prim'> | XOf<'call'>,
+  e: ExprOf<'prim'> | ExprOf<'call'>,
   methods: Methods | undefined,
   ctx: Ctx,
 ): boolean {
@@ -106,7 +106,7 @@ function storeOperator(
  * Whether an expression starts from the variable, as `(v \ a) \cup b` does, and does not only read
  * it. If in doubt, it is taken to do so.
  */
-function isBuiltOn(g: Gen, v: VarSym, x: X, ctx: Ctx): boolean {
+function isBuiltOn(g: Gen, v: VarSym, x: Expr, ctx: Ctx): boolean {
   const { x: e, ctx: at } = unfold(g, x, ctx);
   const isNew =
     ['setEnum', 'setMap', 'setFilter', 'record'].includes(e.k) ||
@@ -114,7 +114,7 @@ function isBuiltOn(g: Gen, v: VarSym, x: X, ctx: Ctx): boolean {
   return !isNew && variablesRead(g.analysis, e, at.env).includes(v.index);
 }
 
-function storeExcept(g: Gen, v: VarSym, e: XOf<'except'>, ctx: Ctx): void {
+function storeExcept(g: Gen, v: VarSym, e: ExprOf<'except'>, ctx: Ctx): void {
   const segment = segmentName(v.index);
   storeSegment(g, v, e.fn, ctx);
   for (const u of e.updates) {
@@ -126,7 +126,7 @@ function storeExcept(g: Gen, v: VarSym, e: XOf<'except'>, ctx: Ctx): void {
 }
 
 /** `[m \in DOMAIN v \ S |-> v[m]]`, the usual way to take a message out of a bag. */
-function storeRestriction(g: Gen, v: VarSym, e: XOf<'fcn'>, ctx: Ctx): boolean {
+function storeRestriction(g: Gen, v: VarSym, e: ExprOf<'fcn'>, ctx: Ctx): boolean {
   const [bound, more] = e.bounds;
   const { body } = e;
   if (bound === undefined || more !== undefined || bound.tuple || body.k !== 'fcnApply')
@@ -148,7 +148,7 @@ function storeRestriction(g: Gen, v: VarSym, e: XOf<'fcn'>, ctx: Ctx): boolean {
   return true;
 }
 
-function operand(g: Gen, x: X, ctx: Ctx): Code {
+function operand(g: Gen, x: Expr, ctx: Ctx): Code {
   const code = g.gen(x, ctx);
   return g.tmp(ctx, code.rep === 'id' ? code : { js: g.toId(code), rep: 'id' });
 }
@@ -165,11 +165,11 @@ function orReplace(g: Gen, v: VarSym, change: string, ctx: Ctx, whole: (ctx: Ctx
 /** Binds computed values to fresh parameters, so that expressions can refer to them. */
 function bindValues(
   g: Gen,
-  places: readonly X[],
+  places: readonly Expr[],
   values: readonly Code[],
   from: Ctx,
-): { readonly refs: readonly X[]; readonly ctx: Ctx } {
+): { readonly refs: readonly Expr[]; readonly ctx: Ctx } {
   const syms = places.map(({ loc }) => parameterAt(loc));
   const ctx = syms.reduce((at, sym, i) => g.bind(at, sym, nth(values, i)), from);
-  return { refs: syms.map((sym): X => ({ k: 'ref', sym, loc: sym.loc })), ctx };
+  return { refs: syms.map((sym): Expr => ({ k: 'ref', sym, loc: sym.loc })), ctx };
 }

@@ -2,7 +2,7 @@
  * Assignments in generated code. A value goes into its slots without being built, where its shape
  * allows.
  */
-import type { ExceptUpdate, VarSym, X, XOf } from '../../semantics/ir.ts';
+import type { ExceptUpdate, Expr, ExprOf, VarSym } from '../../semantics/ir.ts';
 import { K_STR } from '../../values/heap.ts';
 import { genUpdate, selectorKey } from '../collections/functions.ts';
 import { bindElement } from '../collections/sets.ts';
@@ -25,7 +25,7 @@ import { LayoutMismatch, shapeKey } from '../runtime/layout.ts';
 import { storeBranches, storeSegment } from './store-segment.ts';
 
 /** Writes the value of `x` to the variable `v` of the next state. */
-export function genStore(g: Gen, v: VarSym, x: X, ctx: Ctx): void {
+export function genStore(g: Gen, v: VarSym, x: Expr, ctx: Ctx): void {
   const to = slotsOfVariable(g, v, 'T', ctx);
   if (to.shape.k === 'set') storeSegment(g, v, x, ctx);
   else storeSlots(g, to, x, ctx);
@@ -43,13 +43,13 @@ function storeWhole(g: Gen, { v, shape, offset }: Path, js: string): string {
     : `${spreadFunction(g, shape)}(T, ${offset}, ${js}, ${v.index});`;
 }
 
-function storeSlots(g: Gen, to: Path, x: X, ctx: Ctx): void {
+function storeSlots(g: Gen, to: Path, x: Expr, ctx: Ctx): void {
   if (to.shape.k === 'atom' || !storeParts(g, to, x, ctx))
     ctx.block.out.line(storeWhole(g, to, g.part(x, ctx)));
 }
 
 /** @returns false if the value has to be built */
-function storeParts(g: Gen, to: Path, x: X, from: Ctx): boolean {
+function storeParts(g: Gen, to: Path, x: Expr, from: Ctx): boolean {
   const { x: e, ctx } = unfold(g, x, from);
   if (copySlots(g, e, to, ctx)) return true;
   switch (e.k) {
@@ -76,7 +76,7 @@ function storeParts(g: Gen, to: Path, x: X, from: Ctx): boolean {
 }
 
 /** @returns false unless `x` is a part of the state with the same shape */
-function copySlots(g: Gen, x: X, to: Path, ctx: Ctx): boolean {
+function copySlots(g: Gen, x: Expr, to: Path, ctx: Ctx): boolean {
   const from = pathOf(g, x, ctx);
   if (from === undefined || shapeKey(from.shape) !== shapeKey(to.shape)) return false;
   if (from.offset !== to.offset)
@@ -86,7 +86,7 @@ function copySlots(g: Gen, x: X, to: Path, ctx: Ctx): boolean {
 }
 
 /** `[i \in D |-> e]` over the constant domain of the shape: element by element. */
-function storeFunction(g: Gen, to: Path, e: XOf<'fcn'>, ctx: Ctx): boolean {
+function storeFunction(g: Gen, to: Path, e: ExprOf<'fcn'>, ctx: Ctx): boolean {
   const [b] = e.bounds;
   const { shape } = to;
   if (
@@ -113,7 +113,7 @@ function storeFunction(g: Gen, to: Path, e: XOf<'fcn'>, ctx: Ctx): boolean {
   return true;
 }
 
-function storeRecord(g: Gen, to: Path, e: XOf<'record'>, ctx: Ctx): boolean {
+function storeRecord(g: Gen, to: Path, e: ExprOf<'record'>, ctx: Ctx): boolean {
   const { shape } = to;
   if (shape.k !== 'rec' || shape.fields.length !== e.fields.length) return false;
   const values = new Map(e.fields.map((f) => [g.heap.str(f.name), f.value] as const));

@@ -7,13 +7,13 @@ import {
   boundBy,
   type Callee,
   calledBy,
+  type Expr,
+  type ExprOf,
   forEachChild,
   isLocal,
   type OpSym,
   type ParamSym,
   substitutesOf,
-  type X,
-  type XOf,
 } from '../../semantics/ir.ts';
 import type { Model } from '../../semantics/model.ts';
 import type { Effects, RunOptions } from '../../semantics/run.ts';
@@ -118,17 +118,17 @@ const NOTHING: Info = {
 export class Analysis {
   private readonly model: Model;
   private readonly effects: Effects | undefined;
-  private readonly infos: RecursiveMemo<X, Info> = new RecursiveMemo(
+  private readonly infos: RecursiveMemo<Expr, Info> = new RecursiveMemo(
     (x) => this.compute(x),
     NOTHING,
   );
-  private readonly sizes: WeakMap<X, number> = new WeakMap();
-  private readonly primes: WeakMap<X, boolean> = new WeakMap();
-  private readonly searching: WeakMap<X, boolean> = new WeakMap();
-  private readonly choices: WeakMap<X, boolean> = new WeakMap();
-  private readonly recursions: WeakMap<X, boolean> = new WeakMap();
-  private readonly intervals: WeakMap<X, boolean> = new WeakMap();
-  private readonly loopSets: WeakMap<X, boolean> = new WeakMap();
+  private readonly sizes: WeakMap<Expr, number> = new WeakMap();
+  private readonly primes: WeakMap<Expr, boolean> = new WeakMap();
+  private readonly searching: WeakMap<Expr, boolean> = new WeakMap();
+  private readonly choices: WeakMap<Expr, boolean> = new WeakMap();
+  private readonly recursions: WeakMap<Expr, boolean> = new WeakMap();
+  private readonly intervals: WeakMap<Expr, boolean> = new WeakMap();
+  private readonly loopSets: WeakMap<Expr, boolean> = new WeakMap();
   private readonly strict: Map<OpSym, ReadonlySet<number>> = new Map();
   private readonly selfRecursive: Map<OpSym, boolean> = new Map();
 
@@ -155,24 +155,24 @@ export class Analysis {
    * Whether it is a constant expression without free parameters, so that it has the same value
    * everywhere.
    */
-  isClosedConstant(x: X): boolean {
+  isClosedConstant(x: Expr): boolean {
     const info = this.info(x);
     return !info.varies && !info.impure && isClosed(info);
   }
 
   /** Whether its value depends only on its parameters and local definitions. */
-  isStable(x: X): boolean {
+  isStable(x: Expr): boolean {
     const i = this.info(x);
     return !i.varies && !i.impure;
   }
 
   /** Whether it has no side effects and does not depend on the run. */
-  isPure(x: X): boolean {
+  isPure(x: Expr): boolean {
     return !this.info(x).impure;
   }
 
   /** Whether it reads a variable or contains a prime. */
-  varies(x: X): boolean {
+  varies(x: Expr): boolean {
     return this.info(x).varies;
   }
 
@@ -180,7 +180,7 @@ export class Analysis {
    * Whether its value depends on registers, counters or random operators, and not only on the
    * state.
    */
-  dependsOnRun(x: X): boolean {
+  dependsOnRun(x: Expr): boolean {
     return this.info(x).run;
   }
 
@@ -188,26 +188,26 @@ export class Analysis {
    * Whether an extra evaluation would be visible, because it prints, draws a random value, or
    * changes a register or counter.
    */
-  shows(x: X): boolean {
+  shows(x: Expr): boolean {
     return this.info(x).shows;
   }
 
   /** Whether its value depends on this parameter. */
-  mentions(x: X, p: ParamSym): boolean {
+  mentions(x: Expr, p: ParamSym): boolean {
     return this.info(x).params.has(p);
   }
 
   /** The parameters and local definitions that the value depends on. */
-  free(x: X): readonly (ParamSym | OpSym)[] {
+  free(x: Expr): readonly (ParamSym | OpSym)[] {
     const { params, locals } = this.info(x);
     return [...params.keys(), ...locals.keys()];
   }
 
-  private info(x: X): Info {
+  private info(x: Expr): Info {
     return x.k === 'num' || x.k === 'str' || x.k === 'bool' ? NOTHING : this.infos.of(x);
   }
 
-  private compute(x: X): Info {
+  private compute(x: Expr): Info {
     const out: Gathering = { ...NOTHING };
     forEachChild(x, (c) => merge(out, this.info(c)));
     for (const value of substitutesOf(x)) out.params = out.params.union(this.info(value).params);
@@ -255,7 +255,7 @@ export class Analysis {
   }
 
   /** Whether it reads no variable, but may still have a different value at each evaluation. */
-  isChance(x: X): boolean {
+  isChance(x: Expr): boolean {
     const info = this.info(x);
     return info.run && !info.varies && isClosed(info);
   }
@@ -272,12 +272,12 @@ export class Analysis {
   }
 
   /** Contains a prime, UNCHANGED or ENABLED, in called operators too. */
-  hasPrime(x: X): boolean {
+  hasPrime(x: Expr): boolean {
     return this.deep(x, this.primes, isAction);
   }
 
   /** Whether it contains ENABLED or a composition, which search for other states. */
-  searches(x: X): boolean {
+  searches(x: Expr): boolean {
     return this.deep(
       x,
       this.searching,
@@ -286,7 +286,7 @@ export class Analysis {
   }
 
   /** Whether evaluating it iterates over a set. */
-  loops(x: X): boolean {
+  loops(x: Expr): boolean {
     return this.deep(x, this.loopSets, (y) => {
       if (y.k === 'call' && y.op.k === 'op' && y.op.recursive) return true;
       return (
@@ -300,7 +300,7 @@ export class Analysis {
   }
 
   /** Whether it contains a disjunction or an `\E`. */
-  hasChoice(x: X): boolean {
+  hasChoice(x: Expr): boolean {
     return this.deep(
       x,
       this.choices,
@@ -309,7 +309,7 @@ export class Analysis {
   }
 
   /** Whether it calls a RECURSIVE operator. */
-  recurses(x: X): boolean {
+  recurses(x: Expr): boolean {
     return this.deep(
       x,
       this.recursions,
@@ -318,12 +318,12 @@ export class Analysis {
   }
 
   /** The body of a called operator, or undefined if the compiler may not inline it. */
-  inlined(op: Callee): X | undefined {
+  inlined(op: Callee): Expr | undefined {
     return op.k !== 'op' || op.native !== undefined || op.recursive ? undefined : op.body;
   }
 
   /** Whether the expression, or an operator that it calls, contains an interval a..b. */
-  hasInterval(x: X): boolean {
+  hasInterval(x: Expr): boolean {
     return this.deep(x, this.intervals, (y) =>
       calledBy(y).some((op) => op.k === 'op' && op.native === 'Naturals!..'),
     );
@@ -333,14 +333,14 @@ export class Analysis {
    * Whether `test` holds for the expression, one of its parts, or the body of an operator that it
    * calls.
    */
-  deep(root: X, known: WeakMap<X, boolean>, test: (x: X) => boolean): boolean {
+  deep(root: Expr, known: WeakMap<Expr, boolean>, test: (x: Expr) => boolean): boolean {
     const before = known.get(root);
     if (before !== undefined) return before;
-    const open = new Set<X>();
+    const open = new Set<Expr>();
     // After a recursive call has met an open expression, FALSE is only certain if it is also the
     // answer for the root.
-    let uncertain: X[] | undefined;
-    const visit = (x: X): boolean => {
+    let uncertain: Expr[] | undefined;
+    const visit = (x: Expr): boolean => {
       const answer = known.get(x);
       if (open.has(x)) uncertain ??= [];
       if (answer !== undefined) return answer;
@@ -363,7 +363,7 @@ export class Analysis {
   }
 
   /** Number of nodes. */
-  size(x: X): number {
+  size(x: Expr): number {
     const known = this.sizes.get(x);
     if (known !== undefined) return known;
     let n = 1;
@@ -375,14 +375,14 @@ export class Analysis {
   }
 
   /** Indices of the variables that the value may depend on. */
-  variables(x: X): readonly number[] {
+  variables(x: Expr): readonly number[] {
     return this.info(x)
       .variables.keys()
       .sort((a, b) => a - b);
   }
 
   /** The parameters among the free symbols. */
-  parameters(x: X): readonly (ParamSym | OpSym)[] {
+  parameters(x: Expr): readonly (ParamSym | OpSym)[] {
     return this.info(x).params.keys();
   }
 
@@ -415,8 +415,8 @@ export class Analysis {
   }
 
   /** Does evaluating `x` always evaluate the parameter `p`? */
-  private forces(x: X, p: ParamSym): boolean {
-    const any = (xs: readonly X[]): boolean => xs.some((y) => this.forces(y, p));
+  private forces(x: Expr, p: ParamSym): boolean {
+    const any = (xs: readonly Expr[]): boolean => xs.some((y) => this.forces(y, p));
     switch (x.k) {
       case 'ref':
         return x.sym === p;
@@ -455,7 +455,7 @@ export class Analysis {
     }
   }
 
-  private callForces(x: XOf<'call'>, p: ParamSym): boolean {
+  private callForces(x: ExprOf<'call'>, p: ParamSym): boolean {
     const t = x.op;
     if (t.k !== 'op' || t.native?.startsWith('TLC!') === true) return false;
     const strict = t.native === undefined ? this.strictParams(t) : undefined;
@@ -466,7 +466,7 @@ export class Analysis {
 
   /** Whether `f[x \in S] == e` uses f in e. */
   isSelfRecursive(op: OpSym): boolean {
-    const callsIt = (x: X): boolean => (x.k === 'call' && x.op === op) || someChild(x, callsIt);
+    const callsIt = (x: Expr): boolean => (x.k === 'call' && x.op === op) || someChild(x, callsIt);
     return getOrCompute(
       this.selfRecursive,
       op,
@@ -518,7 +518,7 @@ function isClosed({ params, locals }: Info): boolean {
   return params.size + locals.size === 0;
 }
 
-export function isAction(x: X): boolean {
+export function isAction(x: Expr): boolean {
   if (x.k === 'prim')
     return x.op === "'" || x.op === 'UNCHANGED' || x.op === 'ENABLED' || x.op === '\\cdot';
   return x.k === 'boxAction' || x.k === 'angleAction' || x.k === 'fairness';
@@ -566,20 +566,20 @@ export function constraintsShow(model: Model): boolean {
 
 const effectful = new WeakMap<Model['run'], boolean>();
 
-function isLevel(x: X): boolean {
+function isLevel(x: Expr): boolean {
   const [key] = x.k === 'call' ? x.args : [];
   return key?.k === 'str' && key.value === 'level';
 }
 
-function uses(model: Model, wanted: (x: X, native: string) => boolean): boolean {
+function uses(model: Model, wanted: (x: Expr, native: string) => boolean): boolean {
   const analysis = analysisOf(model);
-  const test = (x: X): boolean =>
+  const test = (x: Expr): boolean =>
     calledBy(x).some((op) => op.k === 'op' && op.native !== undefined && wanted(x, op.native));
-  const known = new WeakMap<X, boolean>();
+  const known = new WeakMap<Expr, boolean>();
   return formulas(model).some((x) => analysis.deep(x, known, test));
 }
 
-function formulas(model: Model): readonly X[] {
+function formulas(model: Model): readonly Expr[] {
   const { init, next, view, vars, symmetry } = model;
   const named = [
     ...[init, next, view, symmetry].filter((n) => n !== undefined),

@@ -4,7 +4,13 @@
  */
 
 import { getOrCompute } from '../../common/memo.ts';
-import { forEachChild, type OpSym, type ParamSym, type X, type XOf } from '../../semantics/ir.ts';
+import {
+  type Expr,
+  type ExprOf,
+  forEachChild,
+  type OpSym,
+  type ParamSym,
+} from '../../semantics/ir.ts';
 import { type Analysis, isAction } from './analysis.ts';
 
 /** Weights grow exponentially along a chain of definitions, and must stay finite. */
@@ -22,15 +28,15 @@ const UNUSED: Use = { count: 0, isPrimed: false };
 
 export class Weights {
   private readonly analysis: Analysis;
-  private readonly weights: Map<X, number> = new Map();
-  private readonly uses: Map<ParamSym, Map<X, Use>> = new Map();
+  private readonly weights: Map<Expr, number> = new Map();
+  private readonly uses: Map<ParamSym, Map<Expr, Use>> = new Map();
 
   constructor(analysis: Analysis) {
     this.analysis = analysis;
   }
 
   /** The number of nodes after inlining. */
-  of(x: X): number {
+  of(x: Expr): number {
     const known = this.weights.get(x);
     if (known !== undefined) return known;
     // This placeholder ends the recursion for a function that refers to itself.
@@ -46,7 +52,7 @@ export class Weights {
     return Math.min(n, MAX);
   }
 
-  private ofCall(x: XOf<'call'>): number {
+  private ofCall(x: ExprOf<'call'>): number {
     const body = this.analysis.inlined(x.op);
     // A constant, such as a large table, is replaced by its value.
     if (
@@ -71,7 +77,7 @@ export class Weights {
   private argumentsOf({
     op,
     args,
-  }: XOf<'call'>): readonly { readonly arg: X; readonly use: Use }[] {
+  }: ExprOf<'call'>): readonly { readonly arg: Expr; readonly use: Use }[] {
     const isInlined = this.analysis.inlined(op) !== undefined;
     const other: Use = {
       count: 1,
@@ -91,7 +97,7 @@ export class Weights {
     });
   }
 
-  private useIn(x: X, param: ParamSym): Use {
+  private useIn(x: Expr, param: ParamSym): Use {
     if (!this.analysis.mentions(x, param)) return UNUSED;
     const known = getOrCompute(this.uses, param, () => new Map());
     const before = known.get(x);
@@ -102,11 +108,11 @@ export class Weights {
     return use;
   }
 
-  private compute(x: X, param: ParamSym): Use {
+  private compute(x: Expr, param: ParamSym): Use {
     if (x.k === 'let') return this.useIn(x.body, param);
     let count = x.k === 'ref' ? 1 : 0;
     let isPrimed = isAction(x);
-    const add = (part: X, outer: Use = { count: 1, isPrimed: false }): void => {
+    const add = (part: Expr, outer: Use = { count: 1, isPrimed: false }): void => {
       const inner = this.useIn(part, param);
       count += outer.count * inner.count;
       isPrimed ||= inner.isPrimed || (inner !== UNUSED && outer.isPrimed);

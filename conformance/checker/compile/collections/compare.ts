@@ -3,7 +3,7 @@
  * values have equal ids.
  */
 import type { Loc } from '../../common/errors.ts';
-import type { ExceptUpdate, X } from '../../semantics/ir.ts';
+import type { ExceptUpdate, Expr } from '../../semantics/ir.ts';
 import type { Ctx } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { unfold } from '../generator/names.ts';
@@ -21,7 +21,7 @@ import { shapeKey } from '../runtime/layout.ts';
 import { genUpdate, selectorKey } from './functions.ts';
 
 /** @returns JavaScript for `a = b`, or undefined if the values have to be built */
-export function equalInPlace(g: Gen, a: X, b: X, ctx: Ctx, loc: Loc): string | undefined {
+export function equalInPlace(g: Gen, a: Expr, b: Expr, ctx: Ctx, loc: Loc): string | undefined {
   const p = pathOf(g, a, ctx);
   const inSlots =
     p === undefined || p.shape.k === 'atom'
@@ -30,7 +30,7 @@ export function equalInPlace(g: Gen, a: X, b: X, ctx: Ctx, loc: Loc): string | u
   return inSlots ?? sameSizeFirst(g, a, b, ctx, loc) ?? sameSizeFirst(g, b, a, ctx, loc, true);
 }
 
-function samePaths(g: Gen, p: Path, b: X, ctx: Ctx): string | undefined {
+function samePaths(g: Gen, p: Path, b: Expr, ctx: Ctx): string | undefined {
   const q = pathOf(g, b, ctx);
   if (q === undefined || shapeKey(p.shape) !== shapeKey(q.shape)) return undefined;
   if (p.shape.k === 'set')
@@ -49,7 +49,7 @@ function samePaths(g: Gen, p: Path, b: X, ctx: Ctx): string | undefined {
  * Compares `f' = [f EXCEPT ![i] = e]` in place, because refinements and fairness conditions mostly
  * consist of such equations.
  */
-function sameAsExcept(g: Gen, next: Path, b: X, from: Ctx, loc: Loc): string | undefined {
+function sameAsExcept(g: Gen, next: Path, b: Expr, from: Ctx, loc: Loc): string | undefined {
   if (next.shape.k !== 'fn' || next.buffer !== 'T' || !from.frozen) return undefined;
   const { x, ctx } = unfold(g, b, from);
   const [update, more] = x.k === 'except' ? x.updates : [];
@@ -110,8 +110,8 @@ function sameAsUpdate(
  */
 function sameSizeFirst(
   g: Gen,
-  variable: X,
-  other: X,
+  variable: Expr,
+  other: Expr,
   ctx: Ctx,
   loc: Loc,
   isSwapped = false,

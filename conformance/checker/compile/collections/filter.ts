@@ -5,7 +5,7 @@
  * on the others.
  */
 import { objectAt } from '../../common/cast.ts';
-import type { ParamSym, X } from '../../semantics/ir.ts';
+import type { Expr, ParamSym } from '../../semantics/ir.ts';
 import type { Model } from '../../semantics/model.ts';
 import { Heap } from '../../values/heap.ts';
 import { readsState } from '../generator/arguments.ts';
@@ -158,7 +158,7 @@ class Filter {
  */
 export interface Wanted {
   readonly sym: ParamSym;
-  readonly formula: X;
+  readonly formula: Expr;
   readonly ctx: Ctx;
   readonly isPremise?: boolean | undefined;
 }

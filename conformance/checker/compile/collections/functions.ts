@@ -1,7 +1,7 @@
 /** Functions, records, tuples and EXCEPT. */
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
-import type { Binder, ExceptUpdate, X, XOf } from '../../semantics/ir.ts';
+import type { Binder, ExceptUpdate, Expr, ExprOf } from '../../semantics/ir.ts';
 import { FALSE, L_FILTER, L_FUNCTION, TRUE } from '../../values/heap.ts';
 import { type Code, type Ctx, id, konst } from '../generator/code.ts';
 import type { Gen, Handlers } from '../generator/gen.ts';
@@ -10,7 +10,7 @@ import { isBag, pathOf, readPath, segmentMethod } from '../generator/state.ts';
 import { bindElement, fromParts, memberOf, requireInDomain } from './sets.ts';
 
 /** `f[e]`. */
-function genApply(g: Gen, x: XOf<'fcnApply'>, ctx: Ctx): Code {
+function genApply(g: Gen, x: ExprOf<'fcnApply'>, ctx: Ctx): Code {
   const path = pathOf(g, x, ctx);
   if (path !== undefined) return readPath(g, path);
   const bag = g.analysis.size(x.fn) <= 2 ? pathOf(g, x.fn, ctx) : undefined;
@@ -29,7 +29,7 @@ function genApply(g: Gen, x: XOf<'fcnApply'>, ctx: Ctx): Code {
 }
 
 /** Compiles a function value, which may be lazy. */
-function functionValue(g: Gen, x: X, ctx: Ctx): Code {
+function functionValue(g: Gen, x: Expr, ctx: Ctx): Code {
   const c = g.gen(x, ctx);
   return c.lazy === true ? g.tmp(ctx, c) : { js: g.tmpJs(ctx, g.toId(c)), rep: 'id' };
 }
@@ -38,7 +38,7 @@ function functionValue(g: Gen, x: X, ctx: Ctx): Code {
  * `[x \in S |-> e][a]` is computed without the function where it is cheap, or where S cannot be
  * enumerated.
  */
-function isBeta(g: Gen, fn: XOf<'fcn'>): boolean {
+function isBeta(g: Gen, fn: ExprOf<'fcn'>): boolean {
   if (fn.bounds.length !== 1 || fn.bounds[0]?.tuple === true) return false;
   const domain = g.constantOf(nth(fn.bounds, 0).set);
   return (
@@ -47,7 +47,7 @@ function isBeta(g: Gen, fn: XOf<'fcn'>): boolean {
   );
 }
 
-function beta(g: Gen, fn: XOf<'fcn'>, at: Ctx, x: XOf<'fcnApply'>, ctx: Ctx): Code {
+function beta(g: Gen, fn: ExprOf<'fcn'>, at: Ctx, x: ExprOf<'fcnApply'>, ctx: Ctx): Code {
   const b = nth(fn.bounds, 0);
   const a = g.tmp(ctx, g.gen(x.arg, ctx));
   // An argument of the wrong kind is an error in the application, not in the definition of the
@@ -104,7 +104,7 @@ function domainOf(g: Gen, bounds: readonly Binder[], ctx: Ctx): string {
   return sets.length === 1 ? nth(sets, 0) : fromParts(g, sets, ctx, (base) => `H.prod(${base})`).js;
 }
 
-function genExcept(g: Gen, x: XOf<'except'>, ctx: Ctx): Code {
+function genExcept(g: Gen, x: ExprOf<'except'>, ctx: Ctx): Code {
   const { js, lazy } = functionValue(g, x.fn, ctx);
   if (lazy !== true && x.updates.length > g.thresholds.separateUpdates)
     return genManyUpdates(g, js, x.updates, ctx);
@@ -174,7 +174,7 @@ export function genUpdate(
   return result;
 }
 
-function genRecord(g: Gen, x: XOf<'record'>, ctx: Ctx): Code {
+function genRecord(g: Gen, x: ExprOf<'record'>, ctx: Ctx): Code {
   const shape = g.heap.shape(x.fields.map((f) => f.name));
   const values = new Map(
     x.fields.map((f) => [g.heap.str(f.name), g.tmpJs(ctx, g.part(f.value, ctx))] as const),
@@ -214,7 +214,7 @@ export function isEndless(g: Gen, bounds: readonly Binder[]): boolean {
 }
 
 /** Compiles a function with an infinite domain. Its body is evaluated at each application. */
-export function genEndlessFunction(g: Gen, fn: XOf<'fcn'>, ctx: Ctx): Code {
+export function genEndlessFunction(g: Gen, fn: ExprOf<'fcn'>, ctx: Ctx): Code {
   const a = g.name('a');
   const name = g.lambda(ctx, [a], (inner) =>
     g.any(fn.body, withArgument(g, fn.bounds, a, inner, fn.loc)),
@@ -232,7 +232,7 @@ export function deferFunction(g: Gen, bounds: readonly Binder[], name: string, c
 }
 
 /** Compiles a subset of an infinite set. Its predicate is evaluated at each membership test. */
-export function genEndlessSet(g: Gen, x: XOf<'setFilter'>, ctx: Ctx): Code {
+export function genEndlessSet(g: Gen, x: ExprOf<'setFilter'>, ctx: Ctx): Code {
   const { bound, body } = x;
   const constant = g.analysis.isClosedConstant(x) ? g.ref('kept', {}) : '{}';
   const e = g.name('e');

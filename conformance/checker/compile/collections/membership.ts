@@ -1,7 +1,7 @@
 /** Membership in a set that is known while compiling. */
 
 import { getOrCompute } from '../../common/memo.ts';
-import type { X } from '../../semantics/ir.ts';
+import type { Expr } from '../../semantics/ir.ts';
 import { type Heap, K_MODEL, K_SET, K_STR, L_INT, L_NAT, L_SUBSET } from '../../values/heap.ts';
 import { elementsOf } from '../../values/sets.ts';
 import { boundsOfInterval } from '../analysis/forms.ts';
@@ -10,7 +10,7 @@ import type { Gen } from '../generator/gen.ts';
 import { unfold } from '../generator/names.ts';
 
 /** Compiles `x \in a..b` for constant bounds, without listing the interval. */
-function memberOfInterval(g: Gen, e: Code, set: X, ctx: Ctx): Code | undefined {
+function memberOfInterval(g: Gen, e: Code, set: Expr, ctx: Ctx): Code | undefined {
   const [a, b] = boundsOfInterval(unfold(g, set, ctx).x)?.map((bound) => g.constantOf(bound)) ?? [];
   if (a === undefined || b === undefined || (a & b & 1) === 0) return undefined;
   if (e.rep === 'int') return bool(`(${e.js} >= ${a >> 1} && ${e.js} <= ${b >> 1})`);
@@ -24,7 +24,7 @@ function memberOfInterval(g: Gen, e: Code, set: X, ctx: Ctx): Code | undefined {
  * The elements of a set literal in source order. TLC compares them in that order, which decides
  * whether a type error occurs.
  */
-function written(g: Gen, set: X): string | undefined {
+function written(g: Gen, set: Expr): string | undefined {
   if (set.k !== 'setEnum') return undefined;
   const ids = set.items.flatMap((item) => g.constantOf(item) ?? []);
   return ids.length === set.items.length ? g.ref('K', Int32Array.from(ids)) : undefined;
@@ -61,7 +61,7 @@ function hasOtherType(heap: Heap, id: string, constant: number): string {
 }
 
 /** Compiles `e \in x` for a set whose value is known at compile time. */
-export function memberOfKnown(g: Gen, e: Code, set: number, x: X, ctx: Ctx): Code {
+export function memberOfKnown(g: Gen, e: Code, set: number, x: Expr, ctx: Ctx): Code {
   const interval = memberOfInterval(g, e, x, ctx);
   if (interval !== undefined) return interval;
   const { heap } = g;

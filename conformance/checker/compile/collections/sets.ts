@@ -1,7 +1,7 @@
 /** Sets: loops over them, membership, and the operators that build them. */
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
-import type { Binder, X, XOf } from '../../semantics/ir.ts';
+import type { Binder, Expr, ExprOf } from '../../semantics/ir.ts';
 import { K_SET, L_INTERVAL } from '../../values/heap.ts';
 import { boundsOfInterval, parameterAt } from '../analysis/forms.ts';
 import { bool, type Code, type Ctx, id, int, konst } from '../generator/code.ts';
@@ -37,7 +37,7 @@ export type Round = (element: Code, ctx: Ctx) => void;
  * Runs `body` for every element of a set, in TLC's order; the code of the loop goes to the block of
  * `ctx`.
  */
-export function forEach(g: Gen, set: X, ctx: Ctx, body: Round, loop: Loop = {}): void {
+export function forEach(g: Gen, set: Expr, ctx: Ctx, body: Round, loop: Loop = {}): void {
   const known = g.constantOf(set);
   if (known !== undefined) return overConstant(g, known, set.loc, ctx, body);
   const { x, ctx: at } = unfold(g, set, ctx);
@@ -91,7 +91,7 @@ function tryNorm(g: Gen, set: number): number | undefined {
     : undefined;
 }
 
-function overInterval(g: Gen, ends: readonly X[], at: Ctx, ctx: Ctx, body: Round): void {
+function overInterval(g: Gen, ends: readonly Expr[], at: Ctx, ctx: Ctx, body: Round): void {
   const [low, high] = ends.map((end) => g.tmpJs(ctx, g.int(end, at)));
   const i = g.name('n');
   body(int(i), g.openLoop(ctx, `for (let ${i} = ${low}; ${i} <= ${high}; ${i}++) {`));
@@ -100,7 +100,7 @@ function overInterval(g: Gen, ends: readonly X[], at: Ctx, ctx: Ctx, body: Round
 /** Iterates over `{x \in S : P}` without building the set. */
 function overFilter(
   g: Gen,
-  x: XOf<'setFilter'>,
+  x: ExprOf<'setFilter'>,
   at: Ctx,
   ctx: Ctx,
   body: Round,
@@ -157,14 +157,14 @@ export function overSegment(
 /** Hints that a loop may skip the elements that do not satisfy `formula`. */
 function wanting(
   { syms: [sym], tuple }: Pick<Binder, 'syms' | 'tuple'>,
-  formula: X,
+  formula: Expr,
   ctx: Ctx,
   isPremise = false,
 ): Loop {
   return sym === undefined || tuple ? {} : { wanted: { sym, formula, ctx, isPremise } };
 }
 
-function overValue(g: Gen, set: X, ctx: Ctx, body: Round): void {
+function overValue(g: Gen, set: Expr, ctx: Ctx, body: Round): void {
   const c = g.gen(set, ctx);
   const value = g.tmpJs(ctx, g.toAny(c));
   if (c.lazy === true) return overCursor(g, value, set.loc, ctx, body);
@@ -189,7 +189,7 @@ export function forEachBinding(
     isPremise,
     isOfSteps,
   }: {
-    readonly formula?: X | undefined;
+    readonly formula?: Expr | undefined;
     readonly isPremise?: boolean;
     readonly isOfSteps?: boolean;
   } = {},
@@ -255,7 +255,7 @@ export function quantified(
   return bool(t);
 }
 
-function genQuant(g: Gen, { q, bounds, body }: XOf<'quant'>, ctx: Ctx): Code {
+function genQuant(g: Gen, { q, bounds, body }: ExprOf<'quant'>, ctx: Ctx): Code {
   return quantified(g, q, ctx, (scope, test) =>
     forEachBinding(g, bounds, scope, (inner) => test(g.bool(body, inner), inner), {
       formula: body,
@@ -271,7 +271,7 @@ export function requireInDomain(g: Gen, test: Code, argument: Code, loc: Loc, ct
 }
 
 /** `x \in S`. */
-export function genMember(g: Gen, element: X, set: X, ctx: Ctx): Code {
+export function genMember(g: Gen, element: Expr, set: Expr, ctx: Ctx): Code {
   const path = pathOf(g, element, ctx);
   return (
     (path && pathMember(g, path, set, ctx)) ??
@@ -280,11 +280,11 @@ export function genMember(g: Gen, element: X, set: X, ctx: Ctx): Code {
 }
 
 /** Tests slot by slot whether a flattened value is in a set of functions or records. */
-function pathMember(g: Gen, p: Path, set: X, ctx: Ctx): Code | undefined {
+function pathMember(g: Gen, p: Path, set: Expr, ctx: Ctx): Code | undefined {
   if (p.shape.k === 'atom') return undefined;
   const { x, ctx: at } = unfold(g, set, ctx);
   const parts = [...partsOfPath(p)];
-  const allIn = (setOf: (key: number) => X): Code =>
+  const allIn = (setOf: (key: number) => Expr): Code =>
     quantified(g, 'A', at, (scope, test) => {
       for (const [key, part] of parts) {
         const sub = g.openBranch(scope, '{');
@@ -310,7 +310,7 @@ function pathMember(g: Gen, p: Path, set: X, ctx: Ctx): Code | undefined {
 }
 
 /** Membership of a value that has been computed. */
-export function memberOf(g: Gen, e: Code, set: X, ctx: Ctx): Code {
+export function memberOf(g: Gen, e: Code, set: Expr, ctx: Ctx): Code {
   const known = g.constantOf(set);
   if (known !== undefined) return memberOfKnown(g, e, known, set, ctx);
   const { x, ctx: at } = unfoldCalls(g, set, ctx);
@@ -326,7 +326,7 @@ export function memberOf(g: Gen, e: Code, set: X, ctx: Ctx): Code {
  * Tests membership without building the set.
  * @returns undefined if the form of the set does not allow that
  */
-function memberByForm(g: Gen, e: Code, x: X, loc: Loc, ctx: Ctx): Code | undefined {
+function memberByForm(g: Gen, e: Code, x: Expr, loc: Loc, ctx: Ctx): Code | undefined {
   const sub = g.branch(ctx);
   if (x.k === 'setFilter' && !x.bound.tuple) {
     const base = memberOf(g, e, x.bound.set, ctx);
@@ -368,7 +368,7 @@ function memberByForm(g: Gen, e: Code, x: X, loc: Loc, ctx: Ctx): Code | undefin
  * Whether membership is tested by structure, as for `[a : S]`. As in TLC, a union tests its other
  * operand first.
  */
-function isFormed(g: Gen, set: X, ctx: Ctx): boolean {
+function isFormed(g: Gen, set: Expr, ctx: Ctx): boolean {
   const known = g.constantOf(set);
   if (known !== undefined) return ![K_SET, L_INTERVAL].includes(g.heap.kind(known));
   const { x, ctx: at } = unfold(g, set, ctx);
@@ -377,7 +377,7 @@ function isFormed(g: Gen, set: X, ctx: Ctx): boolean {
 }
 
 /** `f \in [S -> {x \in T : P(x)}]`: value by value, as T may be infinite. */
-function memberOfFunctions(g: Gen, e: Code, set: XOf<'fcnSet'>, ctx: Ctx): Code | undefined {
+function memberOfFunctions(g: Gen, e: Code, set: ExprOf<'fcnSet'>, ctx: Ctx): Code | undefined {
   if (unfold(g, set.to, ctx).x.k !== 'setFilter') return undefined;
   const f = g.tmpJs(ctx, g.toId(e));
   const t = g.name('q');
@@ -398,7 +398,7 @@ function memberOfFunctions(g: Gen, e: Code, set: XOf<'fcnSet'>, ctx: Ctx): Code 
  * `e \in UNION {S, T}` and `e \in UNION {S(x) : x \in D}`: member by member, as the members may be
  * too large to enumerate.
  */
-function memberOfUnion(g: Gen, e: Code, sets: X, ctx: Ctx): Code | undefined {
+function memberOfUnion(g: Gen, e: Code, sets: Expr, ctx: Ctx): Code | undefined {
   const { x, ctx: at } = unfold(g, sets, ctx);
   if (x.k !== 'setEnum' && x.k !== 'setMap') return undefined;
   return quantified(g, 'E', at, (scope, test) => {
@@ -456,7 +456,7 @@ export function fromParts(
  * Compiles `UNION {S(x) : x \in D}` lazily if S(x) has a form that may be too large to list.
  * Returns undefined for other operands.
  */
-export function genUnionOfPowers(g: Gen, sets: X, ctx: Ctx): Code | undefined {
+export function genUnionOfPowers(g: Gen, sets: Expr, ctx: Ctx): Code | undefined {
   const { x, ctx: at } = unfold(g, sets, ctx);
   if (
     x.k !== 'setMap' ||
@@ -530,7 +530,7 @@ export const SETS: Handlers<
   },
 };
 
-function lazySet(g: Gen, sets: readonly X[], ctx: Ctx, make: (base: string) => string): Code {
+function lazySet(g: Gen, sets: readonly Expr[], ctx: Ctx, make: (base: string) => string): Code {
   const ids = sets.map((s) => g.tmpJs(ctx, g.any(s, ctx)));
   return { ...fromParts(g, ids, ctx, make), lazy: true };
 }
@@ -538,7 +538,7 @@ function lazySet(g: Gen, sets: readonly X[], ctx: Ctx, make: (base: string) => s
 const UNBOUNDED_CHOOSE =
   'A CHOOSE without a set cannot be evaluated; add one, or give the definition a model value in the configuration';
 
-function genChoose(g: Gen, x: XOf<'choose'>, ctx: Ctx): Code {
+function genChoose(g: Gen, x: ExprOf<'choose'>, ctx: Ctx): Code {
   if (x.set === undefined) return g.fail(ctx, UNBOUNDED_CHOOSE, x.loc);
   const t = g.name('v');
   const label = g.name('L');

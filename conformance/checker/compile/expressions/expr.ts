@@ -5,7 +5,14 @@
 
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
-import { type Arg, bodyOf, type Callee, type OpSym, type X, type XOf } from '../../semantics/ir.ts';
+import {
+  type Arg,
+  bodyOf,
+  type Callee,
+  type Expr,
+  type ExprOf,
+  type OpSym,
+} from '../../semantics/ir.ts';
 import { NONE, TRUE } from '../../values/heap.ts';
 import { prim, unchangedOf } from '../analysis/forms.ts';
 import { equalInPlace } from '../collections/compare.ts';
@@ -45,7 +52,7 @@ import {
 /**
  * Conjunctions (`and`) and disjunctions, evaluated from left to right and no further than needed.
  */
-function genChain(g: Gen, args: readonly X[], ctx: Ctx, and: boolean): Code {
+function genChain(g: Gen, args: readonly Expr[], ctx: Ctx, and: boolean): Code {
   const unit = and ? 'true' : 'false';
   const zero = and ? 'false' : 'true';
   let acc = unit;
@@ -68,9 +75,9 @@ function meet(codes: readonly Code[]): Code['rep'] {
 }
 
 /** Compiles the value of an arm. It gets undefined if no arm applies. */
-type Take = (value: X | undefined, ctx: Ctx) => Code;
+type Take = (value: Expr | undefined, ctx: Ctx) => Code;
 
-function genCase(g: Gen, x: XOf<'if' | 'case'>, ctx: Ctx): Code {
+function genCase(g: Gen, x: ExprOf<'if' | 'case'>, ctx: Ctx): Code {
   const none =
     (x.k === 'case' ? x.none : undefined) ??
     'No condition of this CASE is true, and it has no OTHER';
@@ -116,7 +123,7 @@ function genArms(g: Gen, arms: Arms, take: Take, ctx: Ctx): Code {
 }
 
 /** Compiles `a = b`. As in TLC, comparing values of different types is an error. */
-export function genEq(g: Gen, a: X, b: X, ctx: Ctx, loc: Loc = a.loc): Code {
+export function genEq(g: Gen, a: Expr, b: Expr, ctx: Ctx, loc: Loc = a.loc): Code {
   const inPlace = equalInPlace(g, a, b, ctx, loc);
   if (inPlace !== undefined) return bool(inPlace);
   const ca = g.gen(a, ctx);
@@ -138,7 +145,7 @@ export function genEq(g: Gen, a: X, b: X, ctx: Ctx, loc: Loc = a.loc): Code {
   );
 }
 
-export function genNot(g: Gen, x: X, ctx: Ctx): Code {
+export function genNot(g: Gen, x: Expr, ctx: Ctx): Code {
   const c = g.bool(x, ctx);
   return bool(c === 'true' ? 'false' : c === 'false' ? 'true' : `!${c}`);
 }
@@ -147,7 +154,7 @@ export function genNot(g: Gen, x: X, ctx: Ctx): Code {
  * The handlers for the logical operators and `'`. Temporal operators are refused here, because they
  * cannot be evaluated on a state or step.
  */
-export const LOGIC: Readonly<Record<string, (g: Gen, x: XOf<'prim'>, ctx: Ctx) => Code>> = {
+export const LOGIC: Readonly<Record<string, (g: Gen, x: ExprOf<'prim'>, ctx: Ctx) => Code>> = {
   '/\\': (g, x, ctx) => genChain(g, x.args, ctx, true),
   '\\/': (g, x, ctx) => genChain(g, x.args, ctx, false),
   '~': (g, x, ctx) => genNot(g, arg(x, 0), ctx),
@@ -164,7 +171,7 @@ export const LOGIC: Readonly<Record<string, (g: Gen, x: XOf<'prim'>, ctx: Ctx) =
 };
 
 /** `UNCHANGED e` as a predicate. */
-export function genUnchanged(g: Gen, x: X, ctx: Ctx): Code {
+export function genUnchanged(g: Gen, x: Expr, ctx: Ctx): Code {
   const { x: e, ctx: here } = unfold(g, x, ctx);
   const next = prim("'", [e]);
   const slot = e.k === 'ref' && here.frozen && here.mode === 'S' ? pathOf(g, e, here) : undefined;
@@ -178,12 +185,12 @@ export function genUnchanged(g: Gen, x: X, ctx: Ctx): Code {
   return genChain(g, parts, here, true);
 }
 
-export function arg(x: XOf<'prim'>, i: number): X {
+export function arg(x: ExprOf<'prim'>, i: number): Expr {
   return nth(x.args, i);
 }
 
 /** Compiles a reference to a constant, a variable or a parameter. */
-export function genRef(g: Gen, x: XOf<'ref'>, ctx: Ctx): Code {
+export function genRef(g: Gen, x: ExprOf<'ref'>, ctx: Ctx): Code {
   const { sym } = x;
   if (sym.k === 'var') return readVariable(g, sym, ctx, x.loc);
   if (sym.k === 'const') {
@@ -205,7 +212,7 @@ export function genRef(g: Gen, x: XOf<'ref'>, ctx: Ctx): Code {
   return genCallee(g, binding.op, [], binding.env, ctx, x);
 }
 
-export function genCall(g: Gen, x: XOf<'call'>, ctx: Ctx): Code {
+export function genCall(g: Gen, x: ExprOf<'call'>, ctx: Ctx): Code {
   if (x.isRedrawn && x.op.k === 'op' && g.analysis.isDrawn(x.op))
     return g.gen(bodyOf(x.op), { ...ctx, env: undefined });
   return genCallee(g, x.op, x.args, ctx.env, ctx, x);
@@ -218,7 +225,7 @@ function genCallee(
   args: readonly Arg[],
   env: Env | undefined,
   ctx: Ctx,
-  x: X,
+  x: Expr,
 ): Code {
   if (op.k === 'const')
     return g.fail(ctx, `The constant operator ${op.name} has no definition`, x.loc);
@@ -306,7 +313,7 @@ function asQuestion(g: Gen, name: string, rep: Code['rep'], stamp: string): stri
  * Binds the definitions of a LET. RECURSIVE ones come first, because the others may use them before
  * their definition.
  */
-export function bindLet(g: Gen, x: XOf<'let'>, ctx: Ctx): Ctx {
+export function bindLet(g: Gen, x: ExprOf<'let'>, ctx: Ctx): Ctx {
   let { env } = ctx;
   const definitions = new Map<OpSym, Env>();
   const whole = { definitions, outer: env };
@@ -336,7 +343,7 @@ export const CONTROL: Handlers<'num' | 'str' | 'bool' | 'if' | 'case' | 'let' | 
 };
 
 /** Numbers beyond 32 bits are refused as TLC refuses them. */
-function genNumber(g: Gen, x: XOf<'num'>, ctx: Ctx): Code {
+function genNumber(g: Gen, x: ExprOf<'num'>, ctx: Ctx): Code {
   if (x.value > 2147483647n)
     return g.fail(
       ctx,

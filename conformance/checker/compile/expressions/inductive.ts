@@ -3,7 +3,7 @@
  * skipped if the step changed nothing that it reads. `P(m)` is skipped for an old message m if P
  * reads nothing else that changed.
  */
-import type { X, XOf } from '../../semantics/ir.ts';
+import type { Expr, ExprOf } from '../../semantics/ir.ts';
 import type { Wanted } from '../collections/filter.ts';
 import { bindElement, forEach, memberOf, overSegment } from '../collections/sets.ts';
 import { anyChanged } from '../generator/arguments.ts';
@@ -20,7 +20,7 @@ import { bindLet } from './expr.ts';
  * @param whole emits a function that evaluates `x` as it stands
  * @returns the name of the function
  */
-export function inductive(g: Gen, x: X, whole: () => string): string {
+export function inductive(g: Gen, x: Expr, whole: () => string): string {
   if (g.analysis.dependsOnRun(x)) return whole();
   const ctx = { ...g.root('T', true), unrecorded: true };
   // An invariant that prints does so as in TLC, at least in the initial states.
@@ -39,7 +39,7 @@ class Induction {
    * The large definitions that were taken apart. That is done once for each, because a chain of
    * them could be exponential.
    */
-  private readonly entered: Set<X> = new Set();
+  private readonly entered: Set<Expr> = new Set();
 
   /** The region outside of all loops. */
   private readonly region: number;
@@ -52,13 +52,13 @@ class Induction {
   }
 
   /** Checks `x` in full. */
-  private all(x: X, ctx: Ctx): void {
+  private all(x: Expr, ctx: Ctx): void {
     const js = this.g.bool(x, ctx);
     if (js !== 'true') ctx.block.out.line(`if (!${js}) return false;`);
   }
 
   /** Checks `x`, given that it held in the previous state for the same bound values. */
-  still(x: X, ctx: Ctx): void {
+  still(x: Expr, ctx: Ctx): void {
     const changed = anyChanged(this.g, x, ctx.env);
     if (changed === 'false') this.all(x, this.when('Z.isGiven', ctx));
     else if (this.copies < MAX_COPIES) this.parts(x, this.when(changed, ctx));
@@ -76,7 +76,7 @@ class Induction {
     this.copies -= 1;
   }
 
-  private parts(x: X, ctx: Ctx): void {
+  private parts(x: Expr, ctx: Ctx): void {
     if (x.k === 'prim') this.primitive(x, ctx);
     else if (x.k === 'quant' && x.q === 'A' && x.bounds.every((b) => !b.tuple)) this.forall(x, ctx);
     else if (x.k === 'let') this.still(x.body, bindLet(this.g, x, ctx));
@@ -84,7 +84,7 @@ class Induction {
     else this.all(x, ctx);
   }
 
-  private primitive(x: XOf<'prim'>, ctx: Ctx): void {
+  private primitive(x: ExprOf<'prim'>, ctx: Ctx): void {
     const [a, b] = x.args;
     if (x.op === '/\\') return x.args.forEach((y) => this.still(y, ctx));
     if (x.op === '=>' && a !== undefined && b !== undefined && this.divides(b, ctx)) {
@@ -100,7 +100,7 @@ class Induction {
   }
 
   /** Whether the formula has parts that could be skipped separately. */
-  private divides(x: X, ctx: Ctx): boolean {
+  private divides(x: Expr, ctx: Ctx): boolean {
     if (x.k === 'quant') return x.q === 'A';
     if (x.k === 'prim') return x.op === '/\\' || x.op === '=>' || x.op === '\\subseteq';
     if (x.k === 'let') return this.divides(x.body, ctx);
@@ -108,7 +108,7 @@ class Induction {
   }
 
   /** Checks `msgs \subseteq S`. If S is unchanged, only the new messages need a test. */
-  private subset(a: X, b: X, ctx: Ctx): boolean {
+  private subset(a: Expr, b: Expr, ctx: Ctx): boolean {
     const path = keysOf(this.g, a, ctx);
     if (path?.buffer !== 'T') return false;
     if (anyChanged(this.g, b, ctx.env) !== 'false') return false;
@@ -119,7 +119,7 @@ class Induction {
     return true;
   }
 
-  private named(x: XOf<'call'> | XOf<'ref'>, ctx: Ctx): void {
+  private named(x: ExprOf<'call'> | ExprOf<'ref'>, ctx: Ctx): void {
     const { g } = this;
     const next = follow(g, x, ctx);
     // As a whole it is evaluated once; its parts would be evaluated for each element of the loops
@@ -147,20 +147,20 @@ class Induction {
     this.still(op.body, { ...ctx, env: bindArgs(g, op, x.args, undefined, ctx) });
   }
 
-  private enters(body: X): boolean {
+  private enters(body: Expr): boolean {
     if (this.entered.has(body)) return false;
     if (this.g.isLarge(body)) this.entered.add(body);
     return true;
   }
 
   /** Checks `\A`, one binder at a time. */
-  private forall(x: XOf<'quant'>, ctx: Ctx): void {
+  private forall(x: ExprOf<'quant'>, ctx: Ctx): void {
     // As everywhere the last name is the outermost loop; bound sets do not see the other names.
     const bound = x.bounds.at(-1);
     if (bound === undefined) return this.still(x.body, ctx);
     const { g } = this;
     const more = x.bounds.slice(0, -1);
-    const rest: X = more.length === 0 ? x.body : { ...x, bounds: more };
+    const rest: Expr = more.length === 0 ? x.body : { ...x, bounds: more };
     const at = unfold(g, bound.set, ctx);
     const path = keysOf(g, at.x, at.ctx);
     const element = (e: Code, inner: Ctx): Ctx =>

@@ -8,11 +8,11 @@ import type { Loc } from '../../common/errors.ts';
 import {
   type Arg,
   bodyOf,
+  type Expr,
+  type ExprOf,
   type OpArg,
   type OpSym,
   type ParamSym,
-  type X,
-  type XOf,
 } from '../../semantics/ir.ts';
 import { asExpression } from '../../semantics/unfolding.ts';
 import { parameterAt } from '../analysis/forms.ts';
@@ -91,8 +91,8 @@ function variant(
 }
 
 /** Compiles `f[e]` if `f` names a recursive function. */
-export function genRecursiveApply(g: Gen, x: XOf<'fcnApply'>, ctx: Ctx): Code | undefined {
-  const behind = (fn: X, at: Ctx): Code | undefined => {
+export function genRecursiveApply(g: Gen, x: ExprOf<'fcnApply'>, ctx: Ctx): Code | undefined {
+  const behind = (fn: Expr, at: Ctx): Code | undefined => {
     const given = fn.k === 'ref' ? closureAt(at.env, fn.sym) : undefined;
     if (given !== undefined) return behind(given.x, { ...at, env: given.env });
     if (fn.k === 'prim' && fn.op === "'") return behind(nth(fn.args, 0), { ...at, mode: 'T' });
@@ -159,7 +159,7 @@ function functionCall(
   return (argument) => (startsEpoch ? `(EPOCH++, ${name}(${argument}))` : `${name}(${argument})`);
 }
 
-function functionOf(op: OpSym): XOf<'fcn'> {
+function functionOf(op: OpSym): ExprOf<'fcn'> {
   if (op.body?.k !== 'fcn') throw new Error(`internal: ${op.name} is not a function`);
   return op.body;
 }
@@ -345,7 +345,7 @@ function operatorFunction(g: Gen, { op, loc }: OpArg, how: Passing, ctx: Ctx): s
   const { names, env } = receive(g, params, passing, ctx.env);
   const inner = { ...g.loop(ctx), env };
   const js = g.any(
-    { k: 'call', op, args: params.map((sym): X => ({ k: 'ref', sym, loc })), loc },
+    { k: 'call', op, args: params.map((sym): Expr => ({ k: 'ref', sym, loc })), loc },
     inner,
   );
   return `(${names.join(', ')}) => {\n${inner.block.out}\nreturn ${js};\n}`;

@@ -2,11 +2,11 @@
  * Analyses of an expression that also follow its parameters to their arguments. Results are
  * memoized per argument.
  */
-import type { X } from '../../semantics/ir.ts';
+import type { Expr } from '../../semantics/ir.ts';
 import type { Analysis } from '../analysis/analysis.ts';
 import { type Binding, type Env, hasTwoStates, lookup } from './code.ts';
 
-type Question<T> = (analysis: Analysis, x: X, env: Env | undefined) => T;
+type Question<T> = (analysis: Analysis, x: Expr, env: Env | undefined) => T;
 
 /**
  * Makes a question from the answer for an expression alone, and a way to join it with the answer
@@ -14,7 +14,7 @@ type Question<T> = (analysis: Analysis, x: X, env: Env | undefined) => T;
  * @param ofPassed the answer for an argument that is passed at run time
  */
 function question<T>(
-  own: (analysis: Analysis, x: X) => T,
+  own: (analysis: Analysis, x: Expr) => T,
   join: (a: T, b: T) => T,
   ofPassed?: (binding: Binding) => T,
 ): Question<T> {
@@ -25,7 +25,7 @@ function question<T>(
       const binding = lookup(env, sym)?.binding;
       if (binding !== undefined && ofPassed !== undefined) answer = join(answer, ofPassed(binding));
       if (binding?.k !== 'closure' && binding?.k !== 'operator') continue;
-      const body: X =
+      const body: Expr =
         binding.k === 'closure' ? binding.x : { k: 'call', op: binding.op, args: [], loc: x.loc };
       const ofArgument = known.get(binding) ?? ask(analysis, body, binding.env);
       known.set(binding, ofArgument);
@@ -78,7 +78,11 @@ export const variablesRead: Question<readonly number[]> = question<readonly numb
  * Returns JavaScript that tests whether the step changed a variable that the expression reads,
  * directly or through its parameters.
  */
-export function anyChanged({ analysis }: { readonly analysis: Analysis }, x: X, env?: Env): string {
+export function anyChanged(
+  { analysis }: { readonly analysis: Analysis },
+  x: Expr,
+  env?: Env,
+): string {
   const read = variablesRead(analysis, x, env);
   return read.length === 0 ? 'false' : `(${read.map((v) => `C[${v}]`).join(' | ')}) !== 0`;
 }

@@ -1,6 +1,6 @@
 /** The building blocks of generated JavaScript. */
 import type { Loc } from '../../common/errors.ts';
-import type { Callee, OpSym, ParamSym, VarSym, X } from '../../semantics/ir.ts';
+import type { Callee, Expr, OpSym, ParamSym, VarSym } from '../../semantics/ir.ts';
 import { TRUE } from '../../values/heap.ts';
 import type { GrowingMap } from '../analysis/growing-map.ts';
 
@@ -141,7 +141,7 @@ export interface Block {
  */
 export interface Closure extends Home {
   readonly k: 'closure';
-  readonly x: X;
+  readonly x: Expr;
   readonly env: Env | undefined;
   readonly block: Block;
   /** The variables that were already assigned where the closure was declared. */
@@ -284,7 +284,7 @@ export interface Ctx {
 
 /** An expression with its context. */
 export interface At {
-  readonly x: X;
+  readonly x: Expr;
   readonly ctx: Ctx;
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { getOrCompute } from '../../common/memo.ts';
-import { type Binder, forEachChild, type X, type XOf } from '../../semantics/ir.ts';
+import { type Binder, type Expr, type ExprOf, forEachChild } from '../../semantics/ir.ts';
 import type { Gen } from './gen.ts';
 
 /** Making a set, a record or a sequence. */
@@ -35,9 +35,9 @@ const BUILDERS: ReadonlySet<string> = new Set([
 ]);
 const ARITHMETIC: ReadonlySet<string> = new Set(['Naturals', 'Integers']);
 
-const known = new WeakMap<Gen['analysis'], Map<X, number>>();
+const known = new WeakMap<Gen['analysis'], Map<Expr, number>>();
 
-export function costOf(g: Gen, x: X): number {
+export function costOf(g: Gen, x: Expr): number {
   const costs = getOrCompute(known, g.analysis, () => new Map());
   const before = costs.get(x);
   if (before !== undefined) return before;
@@ -48,7 +48,7 @@ export function costOf(g: Gen, x: X): number {
   return cost;
 }
 
-function compute(g: Gen, x: X): number {
+function compute(g: Gen, x: Expr): number {
   const own = BUILDERS.has(x.k === 'prim' ? x.op : x.k) ? BUILDING : 1;
   switch (x.k) {
     case 'ref':
@@ -76,18 +76,18 @@ function compute(g: Gen, x: X): number {
   }
 }
 
-function ofCallee(g: Gen, { op }: XOf<'call'>): number {
+function ofCallee(g: Gen, { op }: ExprOf<'call'>): number {
   if (op.k !== 'op') return BUILDING;
   if (op.native !== undefined) return ARITHMETIC.has(op.module) || op.name === 'Len' ? 1 : BUILDING;
   return op.recursive || op.body === undefined ? RECURSION : costOf(g, op.body);
 }
 
-function ofLoop(g: Gen, bounds: readonly Pick<Binder, 'set'>[], body: X): number {
+function ofLoop(g: Gen, bounds: readonly Pick<Binder, 'set'>[], body: Expr): number {
   const rounds = bounds.reduce((n, { set }) => n * sizeOf(g, set), 1);
   return bounds.reduce((cost, { set }) => cost + costOf(g, set), rounds * (1 + costOf(g, body)));
 }
 
-function sizeOf(g: Gen, set: X): number {
+function sizeOf(g: Gen, set: Expr): number {
   const value = g.constantOf(set);
   return value === undefined || !g.heap.isSet(value)
     ? SOME

@@ -2,16 +2,16 @@
  * Emits long chains of conditions as sequential tests, because V8 takes quadratic time to compile
  * nested blocks.
  */
-import type { X, XOf } from '../../semantics/ir.ts';
+import type { Expr, ExprOf } from '../../semantics/ir.ts';
 import type { Block, Ctx } from './code.ts';
 import type { Gen } from './gen.ts';
 
-export type Arms = Pick<XOf<'case'>, 'arms' | 'other'>;
+export type Arms = Pick<ExprOf<'case'>, 'arms' | 'other'>;
 
 /** Flattens a chain of IF ... ELSE IF into the arms of a CASE. */
-export function armsOf(x: XOf<'if'>, most: number = Infinity): Arms {
-  const arms: { guard: X; value: X }[] = [];
-  let other: X = x;
+export function armsOf(x: ExprOf<'if'>, most: number = Infinity): Arms {
+  const arms: { guard: Expr; value: Expr }[] = [];
+  let other: Expr = x;
   for (; other.k === 'if' && arms.length < most; other = other.else)
     arms.push({ guard: other.cond, value: other.then });
   return { arms, other };
@@ -25,11 +25,11 @@ export function overArms(
   g: Gen,
   { arms, other }: Arms,
   ctx: Ctx,
-  write: (value: X | undefined, ctx: Ctx) => void,
+  write: (value: Expr | undefined, ctx: Ctx) => void,
 ): void {
   const label = g.name('L');
   const scope = g.openBranch(ctx, `${label}: {`);
-  const arm = (cond: string, value: X | undefined): void =>
+  const arm = (cond: string, value: Expr | undefined): void =>
     write(value, g.openBranch(scope, `if (${cond}) {`, `break ${label};\n}`));
   const isDecided = arms.some(({ guard, value }) => {
     const cond = g.bool(guard, scope);

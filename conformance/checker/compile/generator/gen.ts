@@ -6,7 +6,7 @@ import { handlerFor } from '../../common/cast.ts';
 import { type Loc, TlaError } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
 import { isStandardText } from '../../modules/index.ts';
-import type { Callee, OpSym, ParamSym, VarSym, X, XOf } from '../../semantics/ir.ts';
+import type { Callee, Expr, ExprOf, OpSym, ParamSym, VarSym } from '../../semantics/ir.ts';
 import type { Model } from '../../semantics/model.ts';
 import { FALSE, Heap, K_LAZY, TRUE } from '../../values/heap.ts';
 import { elementsOf } from '../../values/sets.ts';
@@ -31,10 +31,10 @@ import {
 } from './code.ts';
 
 /** Compiles one kind of node. */
-export type Handler<K extends X['k']> = (g: Gen, x: XOf<K>, ctx: Ctx) => Code;
+export type Handler<K extends Expr['k']> = (g: Gen, x: ExprOf<K>, ctx: Ctx) => Code;
 
 /** Handlers for some kinds of nodes. program/evaluate.ts assembles the whole table. */
-export type Handlers<K extends X['k'] = X['k']> = { readonly [J in K]: Handler<J> };
+export type Handlers<K extends Expr['k'] = Expr['k']> = { readonly [J in K]: Handler<J> };
 
 /** Part of the error message for a primed variable that an action reads before assigning it. */
 export const NO_VALUE_YET = 'has no value in the next state yet';
@@ -65,8 +65,8 @@ export interface Budget {
 /** What a generator shares with its forks. */
 interface Compiler {
   readonly handlers: Handlers;
-  readonly evaluate: (g: Gen, x: X) => number | undefined;
-  readonly constants: WeakMap<X, { id: number | undefined }>;
+  readonly evaluate: (g: Gen, x: Expr) => number | undefined;
+  readonly constants: WeakMap<Expr, { id: number | undefined }>;
 }
 
 export class Gen {
@@ -140,7 +140,7 @@ export class Gen {
   }
 
   /** Compiles an expression in its cheapest representation. */
-  gen(x: X, ctx: Ctx): Code {
+  gen(x: Expr, ctx: Ctx): Code {
     const known =
       ctx.recursive === true && this.analysis.recurses(x)
         ? this.recursiveConstant(x)
@@ -149,7 +149,11 @@ export class Gen {
     this.site = this.usersPlace(x.loc);
     const code =
       known === undefined
-        ? handlerFor<X, (g: Gen, x: X, ctx: Ctx) => Code>(this.compiler.handlers, x)(this, x, ctx)
+        ? handlerFor<Expr, (g: Gen, x: Expr, ctx: Ctx) => Code>(this.compiler.handlers, x)(
+            this,
+            x,
+            ctx,
+          )
         : konst(known);
     this.site = outer;
     // Set `lazy` too, because `konst` can be lost later, as in a branch of IF.
@@ -162,7 +166,7 @@ export class Gen {
    * The value of a closed constant expression, computed once at compile time. It is undefined for
    * other expressions, or if evaluation fails.
    */
-  constantOf(x: X): number | undefined {
+  constantOf(x: Expr): number | undefined {
     if (x.k === 'ref' && x.sym.k !== 'const') return undefined;
     if (x.k === 'str') return this.heap.str(x.value);
     if (x.k === 'num' && x.value < 2 ** 31) return this.heap.int(Number(x.value));
@@ -181,7 +185,7 @@ export class Gen {
    * A constant call within a recursion. Evaluating it compiles the recursion again, so the
    * constants found in there are not evaluated in turn.
    */
-  private recursiveConstant(x: X): number | undefined {
+  private recursiveConstant(x: Expr): number | undefined {
     if (this.inRecursiveConstant) return this.compiler.constants.get(x)?.id;
     this.inRecursiveConstant = true;
     try {
@@ -195,7 +199,7 @@ export class Gen {
    * The value of an expression that is evaluated once per run and cached under `owner`, or
    * undefined if evaluation fails.
    */
-  drawn(owner: OpSym | X, x: X): number | undefined {
+  drawn(owner: OpSym | Expr, x: Expr): number | undefined {
     const { heap } = this;
     const { run } = this.model;
     const isChance = this.analysis.isChance(x);
@@ -208,12 +212,12 @@ export class Gen {
   }
 
   /** Compiles to an interned value that may be stored and compared. Lazy sets are enumerated. */
-  id(x: X, ctx: Ctx): string {
+  id(x: Expr, ctx: Ctx): string {
     return this.toId(this.gen(x, ctx), x.loc);
   }
 
   /** Like `id`, but the value is computed here, and may be used several times. */
-  computed(x: X, ctx: Ctx): string {
+  computed(x: Expr, ctx: Ctx): string {
     return this.tmpJs(ctx, this.id(x, ctx));
   }
 
@@ -221,20 +225,20 @@ export class Gen {
    * Like `id`, for a variable or a part of another value. Sets that cannot be enumerated, such as
    * Nat, are allowed.
    */
-  part(x: X, ctx: Ctx): string {
+  part(x: Expr, ctx: Ctx): string {
     return this.toPart(this.gen(x, ctx), x.loc);
   }
 
   /** An interned value, possibly a set in lazy form. */
-  any(x: X, ctx: Ctx): string {
+  any(x: Expr, ctx: Ctx): string {
     return this.toAny(this.gen(x, ctx));
   }
 
-  bool(x: X, ctx: Ctx): string {
+  bool(x: Expr, ctx: Ctx): string {
     return this.toBool(this.gen(x, ctx), x.loc);
   }
 
-  int(x: X, ctx: Ctx, operator?: string): string {
+  int(x: Expr, ctx: Ctx, operator?: string): string {
     return this.toInt(this.gen(x, ctx), x.loc, operator);
   }
 
@@ -360,7 +364,7 @@ export class Gen {
   }
 
   /** A closure over `env`, declared in the block of `ctx`. */
-  closure(x: X, env: Env | undefined, ctx: Ctx): Closure {
+  closure(x: Expr, env: Env | undefined, ctx: Ctx): Closure {
     const recurses = ctx.recursive === true && this.analysis.recurses(x);
     return {
       k: 'closure',
@@ -385,7 +389,7 @@ export class Gen {
   }
 
   /** Whether an expression is too large to inline at each use. */
-  isLarge(x: X): boolean {
+  isLarge(x: Expr): boolean {
     return this.weights.of(x) > this.thresholds.inlinedDefinition;
   }
 

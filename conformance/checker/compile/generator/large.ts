@@ -7,7 +7,7 @@
  * the next state is being built, an epoch that each outermost call starts anew.
  */
 import { nth } from '../../common/cast.ts';
-import { type Arg, bodyOf, type OpSym, type ParamSym, type X } from '../../semantics/ir.ts';
+import { type Arg, bodyOf, type Expr, type OpSym, type ParamSym } from '../../semantics/ir.ts';
 import { branches, primed, readsState, variablesRead } from './arguments.ts';
 import {
   assignedKey,
@@ -30,13 +30,13 @@ const IN_LARGE: Cached = { cost: Infinity, region: 0, depth: 1 };
 
 /** A call of a large definition, or the use of a large closure. */
 export interface LargeCall {
-  readonly body: X;
+  readonly body: Expr;
   /** Calls with the same key can share a function. */
   readonly key: string;
   /** Where the function must be declared, or undefined if that can be anywhere. */
   readonly home: Home | undefined;
   /** The arguments that are passed at run time, as a value or as a function that computes it. */
-  readonly passed: readonly { readonly arg: X; readonly isStrict: boolean }[];
+  readonly passed: readonly { readonly arg: Expr; readonly isStrict: boolean }[];
   /** The environment of the body, given the names of the function's parameters. */
   readonly env: (names: readonly string[], inner: Ctx) => Env | undefined;
 }
@@ -113,7 +113,14 @@ export function definitionCall(
   };
 }
 
-function isValue(g: Gen, op: OpSym, param: ParamSym, x: X, ctx: Ctx, isAction: boolean): boolean {
+function isValue(
+  g: Gen,
+  op: OpSym,
+  param: ParamSym,
+  x: Expr,
+  ctx: Ctx,
+  isAction: boolean,
+): boolean {
   const { analysis } = g;
   const { env } = ctx;
   if (isAction && branches(analysis, x, env)) return false;
@@ -135,7 +142,7 @@ export function passedArguments(g: Gen, { passed }: LargeCall, ctx: Ctx): readon
 }
 
 /** JavaScript for a value, or for a function that computes it. `FORCE` takes either. */
-export function lazily(g: Gen, x: X, ctx: Ctx): string {
+export function lazily(g: Gen, x: Expr, ctx: Ctx): string {
   const inner = g.loop(ctx);
   const js = g.any(x, inner);
   // A parameter that is passed on stays the same function, so that results can be found by it.
@@ -182,7 +189,7 @@ export function callLarge(
   ctx: Ctx,
 ): Code {
   const { analysis } = g;
-  const x: X = { k: 'call', op, args, loc: op.loc };
+  const x: Expr = { k: 'call', op, args, loc: op.loc };
   const call = definitionCall(g, op, args, local, ctx, false);
   const isPrimed = primed(analysis, x, ctx.env) || primed(analysis, call.body, local);
   const readsNext = ctx.mode === 'T' || isPrimed;

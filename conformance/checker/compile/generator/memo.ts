@@ -2,7 +2,7 @@
  * Caches the value of a costly expression by its arguments and the slots that it reads, as
  * runtime/step-cache.ts does for actions.
  */
-import type { X } from '../../semantics/ir.ts';
+import type { Expr } from '../../semantics/ir.ts';
 import { Heap } from '../../values/heap.ts';
 import { Credit, EDGE_COST, MISS_COST } from '../runtime/credit.ts';
 import { type DecisionTrees, MISS, UNCACHED } from '../runtime/decision-trees.ts';
@@ -102,7 +102,7 @@ function isApart({ cached, block }: Ctx, cost: number): boolean {
  * Compiles an expression with a cache.
  * @returns undefined if it is not worth one, or cannot have one
  */
-export function memoized(g: Gen, x: X, ctx: Ctx, compile: (ctx: Ctx) => Code): Code | undefined {
+export function memoized(g: Gen, x: Expr, ctx: Ctx, compile: (ctx: Ctx) => Code): Code | undefined {
   const { analysis } = g;
   if (
     g.cache === undefined ||
@@ -152,7 +152,7 @@ export function memoized(g: Gen, x: X, ctx: Ctx, compile: (ctx: Ctx) => Code): C
 }
 
 /** Gives a cache to the top-level function of a large definition. @returns the new function */
-export function memoizedFunction(g: Gen, f: Code, names: readonly string[], body: X): Code {
+export function memoizedFunction(g: Gen, f: Code, names: readonly string[], body: Expr): Code {
   if (
     g.cache === undefined ||
     names.length === 0 ||

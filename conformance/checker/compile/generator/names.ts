@@ -7,11 +7,11 @@ import {
   type Arg,
   bodyOf,
   type Callee,
+  type Expr,
+  type ExprOf,
   type OpSym,
   type ParamSym,
   type VarSym,
-  type X,
-  type XOf,
 } from '../../semantics/ir.ts';
 import { nativeOf } from '../analysis/forms.ts';
 import {
@@ -47,7 +47,7 @@ export function bindArgs(
 }
 
 /** The body of a called operator with its arguments bound, if the call can be inlined. */
-export function inlinedCall(g: Gen, e: X, ctx: Ctx): At | undefined {
+export function inlinedCall(g: Gen, e: Expr, ctx: Ctx): At | undefined {
   const op = e.k === 'call' ? e.op : undefined;
   const body = op && g.analysis.inlined(op);
   if (e.k !== 'call' || op?.k !== 'op' || body === undefined || op.captures || g.isLarge(body))
@@ -77,7 +77,7 @@ export function* conjunctsOf(
 }
 
 /** The closure for an expression argument. A forwarded parameter keeps its existing closure. */
-export function closureOf(g: Gen, arg: X, ctx: Ctx): Closure {
+export function closureOf(g: Gen, arg: Expr, ctx: Ctx): Closure {
   return (
     (arg.k === 'ref' ? closureAt(ctx.env, arg.sym) : undefined) ?? g.closure(arg, ctx.env, ctx)
   );
@@ -102,7 +102,7 @@ export interface Passed {
  * Returns the free parameters and bound variables of an action with their values, so that they can
  * be passed to a separate program.
  */
-export function passedSymbols(g: Gen, action: X, ctx: Ctx, what: string): Passed {
+export function passedSymbols(g: Gen, action: Expr, ctx: Ctx, what: string): Passed {
   const symbols = g.analysis.free(action);
   const values = symbols.map((sym) => {
     if (sym.k !== 'param' || sym.arity > 0)
@@ -133,7 +133,7 @@ export function parameterEnv(
 /**
  * Is a definition with this body evaluated as a whole, instead of being taken apart at each use?
  */
-function isOpaque(g: Gen, body: X): boolean {
+function isOpaque(g: Gen, body: Expr): boolean {
   return g.isLarge(body) && !isVast(g, body) && g.constantOf(body) === undefined;
 }
 
@@ -142,7 +142,7 @@ function isKept(g: Gen, { x, recurses }: Closure): boolean {
 }
 
 /** Is it a set that may be far too large to list, so that it must be tested element by element? */
-function isVast(g: Gen, x: X): boolean {
+function isVast(g: Gen, x: Expr): boolean {
   if (x.k !== 'setFilter')
     return isPower(x) || ['Sequences!Seq', 'Naturals!..'].includes(nativeOf(x));
   const known = g.constantOf(x.bound.set);
@@ -157,7 +157,7 @@ function isVast(g: Gen, x: X): boolean {
  * Follows parameters and parameterless definitions to the expression behind a name.
  * @param evenLarge also unfolds large definitions, for callers that depend on the expression's form
  */
-export function unfold(g: Gen, x: X, ctx: Ctx, evenLarge = false): At {
+export function unfold(g: Gen, x: Expr, ctx: Ctx, evenLarge = false): At {
   let named: ParamSym | OpSym | undefined =
     x.k === 'ref' && x.sym.k === 'param' ? x.sym : undefined;
   if (x.k === 'call' && x.args.length === 0) {
@@ -180,7 +180,7 @@ export function unfold(g: Gen, x: X, ctx: Ctx, evenLarge = false): At {
  * Whether the expression is a power set, a product, or a set of functions or records. Testing
  * membership in such a set is much cheaper than listing it.
  */
-export function isPower(set: X): boolean {
+export function isPower(set: Expr): boolean {
   return (
     set.k === 'fcnSet' ||
     set.k === 'recordSet' ||
@@ -193,7 +193,7 @@ export function isPower(set: X): boolean {
  * Like `unfold`, but also unfolds definitions with arguments. Then `x \in S(a)` does not have to
  * build S(a), which may be infinite or a subset of a very large set.
  */
-export function unfoldCalls(g: Gen, set: X, ctx: Ctx): At {
+export function unfoldCalls(g: Gen, set: Expr, ctx: Ctx): At {
   const { x, ctx: at } = unfold(g, set, ctx);
   if (x.k !== 'call') return { x, ctx: at };
   const { op } = x;
@@ -218,7 +218,7 @@ export function unfoldCalls(g: Gen, set: X, ctx: Ctx): At {
 }
 
 /** The variable that `x'` (or, in an initial predicate, `x`) names. */
-export function targetOf(g: Gen, init: boolean, x: X, ctx: Ctx): VarSym | undefined {
+export function targetOf(g: Gen, init: boolean, x: Expr, ctx: Ctx): VarSym | undefined {
   if (init) return variableOf(g, x, ctx);
   if (x.k === 'prim' && x.op === "'" && x.args[0] !== undefined)
     return variableOf(g, x.args[0], ctx);
@@ -230,7 +230,7 @@ export function targetOf(g: Gen, init: boolean, x: X, ctx: Ctx): VarSym | undefi
  * The variable of which `x` names a part in the state that is being built: `f'[i]`, `r.a'`, or
  * `f[i]` where `isBuilt`.
  */
-function ownerOf(g: Gen, isBuilt: boolean, x: X, ctx: Ctx, isPart = false): VarSym | undefined {
+function ownerOf(g: Gen, isBuilt: boolean, x: Expr, ctx: Ctx, isPart = false): VarSym | undefined {
   if (x.k === 'dot' || x.k === 'fcnApply')
     return ownerOf(g, isBuilt, x.k === 'dot' ? x.rec : x.fn, ctx, true);
   if (x.k === 'prim' && x.op === "'") return ownerOf(g, true, nth(x.args, 0), ctx, isPart);
@@ -240,7 +240,7 @@ function ownerOf(g: Gen, isBuilt: boolean, x: X, ctx: Ctx, isPart = false): VarS
 }
 
 /** Emits an error if a conjunct tries to assign only a part of a variable. */
-export function refusePart(g: Gen, isBuilt: boolean, x: X, ctx: Ctx): void {
+export function refusePart(g: Gen, isBuilt: boolean, x: Expr, ctx: Ctx): void {
   const v = ownerOf(g, isBuilt, x, ctx);
   if (v === undefined || ctx.assigned.has(v.index)) return;
   const { name } = v;
@@ -254,14 +254,14 @@ export function refusePart(g: Gen, isBuilt: boolean, x: X, ctx: Ctx): void {
 }
 
 /** The variable that an expression refers to, if it is just a variable. */
-export function variableOf(g: Gen, x: X, ctx: Ctx): VarSym | undefined {
+export function variableOf(g: Gen, x: Expr, ctx: Ctx): VarSym | undefined {
   if (x.k === 'ref' && x.sym.k === 'var') return x.sym;
   const next = follow(g, x, ctx);
   return next === undefined ? undefined : variableOf(g, next.x, next.ctx);
 }
 
 /** The expression that a parameter or a parameterless definition refers to. */
-export function follow(g: Gen, x: X, ctx: Ctx): At | undefined {
+export function follow(g: Gen, x: Expr, ctx: Ctx): At | undefined {
   const inside = (c: Closure | undefined): At | undefined =>
     c && { x: c.x, ctx: { ...ctx, env: c.env } };
   if (x.k === 'ref') return inside(closureAt(ctx.env, x.sym));
@@ -289,9 +289,9 @@ export function follow(g: Gen, x: X, ctx: Ctx): At | undefined {
 /** The function that an expression defines or refers to, with its environment. */
 export function functionBehind(
   g: Gen,
-  x: X,
+  x: Expr,
   ctx: Ctx,
-): { readonly fn: XOf<'fcn'>; readonly env: Env | undefined } | undefined {
+): { readonly fn: ExprOf<'fcn'>; readonly env: Env | undefined } | undefined {
   if (x.k === 'fcn') return { fn: x, env: ctx.env };
   const op = x.k === 'call' && x.args.length === 0 ? x.op : undefined;
   const local = op?.k === 'op' && op.captures ? lookup(ctx.env, op) : undefined;

@@ -1,5 +1,5 @@
 /** Compiles an expression as a top-level function that takes its free names as arguments. */
-import type { OpSym, ParamSym, X } from '../../semantics/ir.ts';
+import type { Expr, OpSym, ParamSym } from '../../semantics/ir.ts';
 import { primed } from './arguments.ts';
 import {
   type At,
@@ -25,7 +25,7 @@ export interface Outline {
    */
   readonly thunks: readonly string[];
   /** The outer arguments and definitions that the function evaluates itself. */
-  readonly borrowed: readonly X[];
+  readonly borrowed: readonly Expr[];
   /** Whether an argument may be a lazy set or function, which may read the state. */
   readonly hasLazyValues: boolean;
 }
@@ -34,7 +34,7 @@ export interface Outline {
  * Prepares the function for an expression.
  * @returns undefined if the expression needs something that cannot be passed
  */
-export function outline(g: Gen, x: X, outer: Ctx): Outline | undefined {
+export function outline(g: Gen, x: Expr, outer: Ctx): Outline | undefined {
   const part = outlineAll(g, [{ x, ctx: outer }], outer);
   return part && { ...part, ctx: { ...part.ctx, env: part.envs[0] } };
 }
@@ -79,7 +79,7 @@ export function declare(
  * optimize a function of thousands of lines.
  * @returns its call, or undefined if the disjunct stays in place
  */
-export function outlined(g: Gen, x: X, ctx: Ctx): string | undefined {
+export function outlined(g: Gen, x: Expr, ctx: Ctx): string | undefined {
   if (!ctx.frozen || ctx.path !== undefined || ctx.tabulating === true || g.weights.of(x) < g.heavy)
     return undefined;
   if (x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined && g.isLarge(x.op.body))
@@ -98,7 +98,7 @@ export function outlined(g: Gen, x: X, ctx: Ctx): string | undefined {
 class Surroundings {
   readonly names: string[] = [];
   readonly values: string[] = [];
-  readonly borrowed: X[] = [];
+  readonly borrowed: Expr[] = [];
   readonly thunks: string[] = [];
   hasLazyValues = false;
   private readonly g: Gen;

@@ -4,7 +4,7 @@
  */
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
-import type { OpSym, VarSym, X } from '../../semantics/ir.ts';
+import type { Expr, OpSym, VarSym } from '../../semantics/ir.ts';
 import { LayoutMismatch, type Shape, shapeKey } from '../runtime/layout.ts';
 import {
   type Closure,
@@ -45,7 +45,7 @@ export function isShared(g: Gen, op: OpSym, ctx: Ctx): boolean {
   return op.body.k !== 'fcn' || op.body.bounds.every((b) => enumerable(g, b.set));
 }
 
-function enumerable(g: Gen, set: X): boolean {
+function enumerable(g: Gen, set: Expr): boolean {
   const known = g.constantOf(set);
   return known === undefined || g.heap.isEnumerable(known);
 }
@@ -79,7 +79,7 @@ export function readPath(g: Gen, p: Path): Code {
 }
 
 /** The constant domain of a function or record that is stored in slots. */
-export function domainOfPath(g: Gen, x: X, ctx: Ctx): number | undefined {
+export function domainOfPath(g: Gen, x: Expr, ctx: Ctx): number | undefined {
   const p = pathOf(g, x, ctx);
   if (p?.shape.k !== 'fn' && p?.shape.k !== 'rec') return undefined;
   // An index on the way may be outside its own domain.
@@ -130,7 +130,7 @@ export function isBag(
 /**
  * The segment whose keys are the elements of `x`, if `x` is a set variable or the domain of a bag.
  */
-export function keysOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
+export function keysOf(g: Gen, x: Expr, ctx: Ctx): Path | undefined {
   const isDomain = x.k === 'prim' && x.op === 'DOMAIN';
   const p = pathOf(g, isDomain ? nth(x.args, 0) : x, ctx);
   return p?.shape.k === 'set' && isBag(p) === isDomain ? p : undefined;
@@ -146,7 +146,7 @@ export function keyAt(p: Path, position: string): string {
  * The path of an expression, if it is a variable or a part of one that the layout splits into
  * slots.
  */
-export function pathOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
+export function pathOf(g: Gen, x: Expr, ctx: Ctx): Path | undefined {
   const ofClosure = (c: Closure | undefined): Path | undefined =>
     c && pathOf(g, c.x, { ...ctx, env: c.env });
   switch (x.k) {

@@ -3,7 +3,7 @@
  * itself, in TLC's order.
  */
 import type { Loc } from '../../common/errors.ts';
-import type { Arg, X } from '../../semantics/ir.ts';
+import type { Arg, Expr } from '../../semantics/ir.ts';
 import { Heap, K_LONG, TRUE } from '../../values/heap.ts';
 import { fail } from '../../values/storage.ts';
 import { parameterAt } from '../analysis/forms.ts';
@@ -424,7 +424,7 @@ function foldSequence(name: string, side: 'left' | 'right', what: 'elements' | '
   const check = (heap: Heap, s: number): number =>
     heap.isSeq(s) ? s : wrongArgument(heap, isLeft ? 'third' : 'second', name, 'sequence', s);
   return folding(side, (g, args, ctx) => {
-    const sequence = (x: X): string =>
+    const sequence = (x: Expr): string =>
       g.tmpJs(ctx, callNative(g, x.loc, check, [g.computed(x, ctx)]));
     const before = isLeft ? undefined : sequence(value(args, 1));
     const base = g.computed(value(args, isLeft ? 1 : 2), ctx);

@@ -3,7 +3,13 @@
  * it that way. Our values do not, so the form is inferred from the expression that computed the
  * value.
  */
-import { forEachChild, type ParamSym, type VarSym, type X, type XOf } from '../../semantics/ir.ts';
+import {
+  type Expr,
+  type ExprOf,
+  forEachChild,
+  type ParamSym,
+  type VarSym,
+} from '../../semantics/ir.ts';
 import { type Heap, K_SET } from '../../values/heap.ts';
 import { type Env, lookup } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
@@ -20,7 +26,7 @@ type Form = 'interval' | 'listed' | 'unknown' | 'any';
 
 /** An expression with the arguments of the calls around it. */
 interface Scoped {
-  readonly x: X;
+  readonly x: Expr;
   readonly args: ReadonlyMap<ParamSym, Scoped>;
   readonly env: Env | undefined;
 }
@@ -34,7 +40,7 @@ const MAX_VISITS = 2000;
  */
 export function textWriter(
   g: Gen,
-  x: X,
+  x: Expr,
   env: Env | undefined,
   fallback: (heap: Heap, set: number) => string,
 ): (value: number) => string {
@@ -96,7 +102,7 @@ class Forms {
   of(at: Scoped, path: readonly Step[]): Form {
     if (++this.visits > MAX_VISITS) return 'unknown';
     const { x } = at;
-    const all = (parts: readonly X[], to: readonly Step[] = path): Form =>
+    const all = (parts: readonly Expr[], to: readonly Step[] = path): Form =>
       common(parts.map((part) => this.of({ ...at, x: part }, to)));
     switch (x.k) {
       case 'ref':
@@ -134,9 +140,9 @@ class Forms {
   }
 
   private ofConstructor(
-    x: X,
+    x: Expr,
     path: readonly Step[],
-    all: (parts: readonly X[], to: readonly Step[]) => Form,
+    all: (parts: readonly Expr[], to: readonly Step[]) => Form,
   ): Form {
     const { heap } = this.g;
     const [step, ...rest] = path;
@@ -190,7 +196,7 @@ class Forms {
       : 'unknown';
   }
 
-  private ofCall(x: XOf<'call'>, at: Scoped, path: readonly Step[]): Form {
+  private ofCall(x: ExprOf<'call'>, at: Scoped, path: readonly Step[]): Form {
     const { op } = x;
     if (op.k !== 'op') return 'unknown';
     if (op.native !== undefined) return this.ofNative(op.native, x, at, path);
@@ -205,7 +211,7 @@ class Forms {
 
   private ofNative(
     name: string,
-    { args }: XOf<'call'>,
+    { args }: ExprOf<'call'>,
     at: Scoped,
     [step, ...rest]: readonly Step[],
   ): Form {
@@ -244,12 +250,12 @@ class Forms {
 /** The right sides of `v = e` and `v \in e` in a formula and in the definitions that it calls. */
 export function assignments(
   v: VarSym,
-  formula: X | undefined,
+  formula: Expr | undefined,
   isPrimed: boolean,
-): readonly { readonly x: X; readonly isChoice: boolean }[] {
-  const found: { x: X; isChoice: boolean }[] = [];
-  const seen = new Set<X>();
-  const visit = (x: X | undefined): void => {
+): readonly { readonly x: Expr; readonly isChoice: boolean }[] {
+  const found: { x: Expr; isChoice: boolean }[] = [];
+  const seen = new Set<Expr>();
+  const visit = (x: Expr | undefined): void => {
     if (x === undefined || seen.has(x)) return;
     seen.add(x);
     if (x.k === 'prim' && (x.op === '=' || x.op === '\\in')) {

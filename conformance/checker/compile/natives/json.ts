@@ -1,6 +1,6 @@
 /** Values as JSON. */
 import { TlaError } from '../../common/errors.ts';
-import type { X, XOf } from '../../semantics/ir.ts';
+import type { Expr, ExprOf } from '../../semantics/ir.ts';
 import { type Heap, K_FN, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../../values/heap.ts';
 import { type Ctx, id } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
@@ -83,14 +83,14 @@ function jsonObject(heap: Heap, v: number, written: Written): string {
 }
 
 /** Infers the form at compile time. If the expression is a name, only `isFunction` is kept. */
-function writtenAs(g: Gen, given: X, ctx: Ctx): Written {
+function writtenAs(g: Gen, given: Expr, ctx: Ctx): Written {
   const { x, ctx: at } = unfold(g, given, ctx, true);
   const found = formOf(g, x, at);
   return x === given ? found : { ...PLAIN, isFunction: found.isFunction };
 }
 
-function formOf(g: Gen, x: X, ctx: Ctx): Written {
-  const parts = (of: readonly (readonly [string, X])[]): Written['parts'] =>
+function formOf(g: Gen, x: Expr, ctx: Ctx): Written {
+  const parts = (of: readonly (readonly [string, Expr])[]): Written['parts'] =>
     new Map(of.map(([name, e]) => [name, writtenAs(g, e, ctx)]));
   switch (x.k) {
     case 'record':
@@ -119,7 +119,7 @@ function formOf(g: Gen, x: X, ctx: Ctx): Written {
   }
 }
 
-function formOfCall(g: Gen, x: XOf<'call'>, ctx: Ctx): Written {
+function formOfCall(g: Gen, x: ExprOf<'call'>, ctx: Ctx): Written {
   const { op } = x;
   if (op.k !== 'op') return PLAIN;
   const argument = (i: number): Written => writtenAs(g, value(x.args, i), ctx);

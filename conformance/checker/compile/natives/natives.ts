@@ -5,7 +5,7 @@
  */
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
-import type { Arg, X } from '../../semantics/ir.ts';
+import type { Arg, Expr } from '../../semantics/ir.ts';
 import { L_INTERVAL } from '../../values/kinds.ts';
 import { boundsOfInterval } from '../analysis/forms.ts';
 import { forEach } from '../collections/sets.ts';
@@ -44,7 +44,7 @@ import { BITWISE, COMBINATORICS, IO_UTILS, SVG, TLC_EXT } from './values.ts';
  * Compiles a value for printing. It need not be enumerable, because TLC prints `Seq(Nat)`
  * symbolically.
  */
-function printed(g: Gen, x: X, ctx: Ctx): string {
+function printed(g: Gen, x: Expr, ctx: Ctx): string {
   const t = g.tmpJs(ctx, g.any(x, ctx));
   return g.tmpJs(
     ctx,
@@ -55,7 +55,7 @@ function printed(g: Gen, x: X, ctx: Ctx): string {
 /** JavaScript for the text of `js`, a value of `x`. */
 function textCode(
   g: Gen,
-  x: X,
+  x: Expr,
   js: string,
   ctx: Ctx,
   fallback: typeof shortText = shortText,
@@ -144,7 +144,7 @@ function cardinality(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
 }
 
 /** Formats a..b as TLC does. */
-function intervalText(g: Gen, ends: readonly X[], ctx: Ctx): Code {
+function intervalText(g: Gen, ends: readonly Expr[], ctx: Ctx): Code {
   const [a, b] = ends.map((x) => g.tmpJs(ctx, g.int(x, ctx)));
   return id(`H.str(${a} <= ${b} ? ${a} + '..' + ${b} : '{}')`);
 }

@@ -3,7 +3,7 @@
  * same values as in TLC.
  */
 import { TlaError } from '../../common/errors.ts';
-import { type Chance, someOf } from '../../values/chance.ts';
+import { someOf, type TlcRandom } from '../../values/chance.ts';
 import {
   Heap,
   type Id,
@@ -25,7 +25,7 @@ const LISTED = 1 << 16;
 const ATTEMPTS = 10_000;
 
 /** RandomElement(S). As in TLC, the parts of a function, record or tuple are drawn one by one. */
-export function randomElement(heap: Heap, chance: Chance, set: Id): Id {
+export function randomElement(heap: Heap, chance: TlcRandom, set: Id): Id {
   if (heap.sizeBound(set) === Infinity)
     throw new TlaError('evaluation', `RandomElement needs a finite set, not ${heap.toText(set)}`);
   const [first = set, ...others] = heap.kind(set) === K_SET ? [] : heap.parts(set);
@@ -48,7 +48,7 @@ export function randomElement(heap: Heap, chance: Chance, set: Id): Id {
   }
 }
 
-function fromList(heap: Heap, chance: Chance, set: Id): Id {
+function fromList(heap: Heap, chance: TlcRandom, set: Id): Id {
   if (heap.size(set) === 0)
     throw new TlaError('evaluation', 'RandomElement cannot choose from the empty set');
   return heap.elem(set, Math.floor(chance.double() * heap.size(set)));
@@ -58,7 +58,7 @@ function fromList(heap: Heap, chance: Chance, set: Id): Id {
  * An element of a large set, drawn from its operands. Undefined if too few of their elements belong
  * to the set.
  */
-function withoutListing(heap: Heap, chance: Chance, set: Id): Id | undefined {
+function withoutListing(heap: Heap, chance: TlcRandom, set: Id): Id | undefined {
   const kind = heap.kind(set);
   if (kind === K_SET) return undefined;
   const [a = set, b = set] = heap.parts(set);
@@ -85,7 +85,7 @@ function withoutListing(heap: Heap, chance: Chance, set: Id): Id | undefined {
 }
 
 /** RandomSubset(k, S): k elements, or all of S if it has no more. */
-export function randomSubset(heap: Heap, chance: Chance, k: Id, set: Id): Id {
+export function randomSubset(heap: Heap, chance: TlcRandom, k: Id, set: Id): Id {
   const size = natural(heap, k, 'first', 'RandomSubset');
   const n = heap.sizeBound(set);
   if (n === Infinity) return wrongArgument(heap, 'second', 'RandomSubset', 'finite set', set);
@@ -109,7 +109,7 @@ export function randomSubset(heap: Heap, chance: Chance, k: Id, set: Id): Id {
 }
 
 /** Draws until there are k different elements. Undefined if the set seems to have fewer. */
-function drawn(heap: Heap, chance: Chance, k: number, set: Id): Id | undefined {
+function drawn(heap: Heap, chance: TlcRandom, k: number, set: Id): Id | undefined {
   const found = new Set<Id>();
   for (let repeats = 0; found.size < k; ) {
     const x = randomElement(heap, chance, set);
@@ -124,7 +124,7 @@ function drawn(heap: Heap, chance: Chance, k: number, set: Id): Id | undefined {
  * RandomSetOfSubsets(k, n, S): draws k subsets, each of which contains an element with probability
  * n / |S|. Duplicates count once.
  */
-export function randomSetOfSubsets(heap: Heap, chance: Chance, k: Id, n: Id, set: Id): Id {
+export function randomSetOfSubsets(heap: Heap, chance: TlcRandom, k: Id, n: Id, set: Id): Id {
   const times = natural(heap, k, 'first', 'RandomSetOfSubsets');
   const mean = natural(heap, n, 'second', 'RandomSetOfSubsets');
   if (heap.sizeBound(set) === Infinity)

@@ -4,7 +4,7 @@
  */
 import { type Loc, TlaError, withTabs } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
-import type { Named, X } from '../../semantics/ir.ts';
+import type { Expr, Named } from '../../semantics/ir.ts';
 import { levelOf } from '../../semantics/levels.ts';
 import type { Model } from '../../semantics/model.ts';
 import { FIELDS } from '../../semantics/names.ts';
@@ -303,11 +303,11 @@ export function specificationOf(model: Model, actions: readonly StepTaken[]): nu
 
 const UNNAMED = 'UnnamedAction';
 
-function nameIn(x: X): string {
+function nameIn(x: Expr): string {
   return x.k === 'call' && x.op.k === 'op' ? x.op.name : UNNAMED;
 }
 
-function bodyIn(x: X): X {
+function bodyIn(x: Expr): Expr {
   return x.k === 'call' && x.args.length === 0 && x.op.k === 'op' && x.op.body !== undefined
     ? x.op.body
     : x;
@@ -365,7 +365,7 @@ export const TLC_RUN: NativeTable = {
 };
 
 /** The values of TLCCache, by its expression and then by its closure. */
-const CACHED: WeakMap<Run, Map<X, Map<Id, Id>>> = new WeakMap();
+const CACHED: WeakMap<Run, Map<Expr, Map<Id, Id>>> = new WeakMap();
 
 /**
  * TLCCache(expression, closure) evaluates once per value of the closure, which matters if the

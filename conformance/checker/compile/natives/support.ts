@@ -2,7 +2,7 @@
 
 import { nth } from '../../common/cast.ts';
 import { type Loc, TlaError } from '../../common/errors.ts';
-import type { Arg, X } from '../../semantics/ir.ts';
+import type { Arg, Expr } from '../../semantics/ir.ts';
 import { tooMany } from '../../values/enumerate.ts';
 import { Heap, K_SET } from '../../values/heap.ts';
 import { elementsOf } from '../../values/sets.ts';
@@ -25,7 +25,7 @@ export function table(
 }
 
 /** Argument `i`, an expression. */
-export function value(args: readonly Arg[], i: number): X {
+export function value(args: readonly Arg[], i: number): Expr {
   const a = args[i];
   if (a === undefined || a.k === 'opArg') throw new Error('internal: a value argument is missing');
   return a;
@@ -71,7 +71,7 @@ export function applyOperator(
   const params = codes.map(() => parameterAt(loc));
   const inner = codes.reduce((c, code, i) => g.bind(c, nth(params, i), code), ctx);
   return g.gen(
-    { k: 'call', op: op.op, args: params.map((sym): X => ({ k: 'ref', sym, loc })), loc },
+    { k: 'call', op: op.op, args: params.map((sym): Expr => ({ k: 'ref', sym, loc })), loc },
     inner,
   );
 }

@@ -1,7 +1,7 @@
 /** Native operators of GraphViz, Statistics, VectorClocks and TLCExt. */
 import { TlaError } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
-import type { X } from '../../semantics/ir.ts';
+import type { Expr } from '../../semantics/ir.ts';
 import type { Run } from '../../semantics/run.ts';
 import { type Heap, K_REC, K_STR } from '../../values/heap.ts';
 import { bool, type Code, id, int } from '../generator/code.ts';
@@ -287,7 +287,7 @@ function traceTo(run: Run, heap: Heap, variables: readonly string[], last?: numb
  */
 const trace: Native = (g, _args, ctx, loc): Code => {
   const { variables } = g.model.module;
-  const state: X = {
+  const state: Expr = {
     k: 'record',
     fields: variables.map((sym) => ({ name: sym.name, value: { k: 'ref', sym, loc } })),
     loc,

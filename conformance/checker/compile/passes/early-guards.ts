@@ -5,7 +5,7 @@
  * evaluates each name's guards for all its elements, and after an error the quantifier is evaluated
  * as it is written.
  */
-import type { Binder, X } from '../../semantics/ir.ts';
+import type { Binder, Expr } from '../../semantics/ir.ts';
 import { isCostly } from '../generator/arguments.ts';
 import type { At, Ctx } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
@@ -17,7 +17,7 @@ interface EarlyGuards {
   /** JavaScript: whether the trial has met no error. */
   readonly areSafe: string;
   /** The conjunction of the guards of each name that has any. */
-  readonly of: ReadonlyMap<Binder, X>;
+  readonly of: ReadonlyMap<Binder, Expr>;
 }
 
 /** With fewer loops, the trial costs about as much as it saves. */
@@ -29,7 +29,7 @@ function guardsByName(
   names: readonly Binder[],
   conjuncts: Iterable<At>,
 ): EarlyGuards['of'] {
-  const found = new Map<Binder, X>();
+  const found = new Map<Binder, Expr>();
   for (const { x: guard, ctx } of conjuncts) {
     const [name, other] = names.filter(({ syms }) =>
       syms.some((sym) => analysis.mentions(guard, sym)),

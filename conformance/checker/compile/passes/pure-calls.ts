@@ -4,7 +4,7 @@
  */
 import { nth } from '../../common/cast.ts';
 import { getOrCompute } from '../../common/memo.ts';
-import { type Arg, bodyOf, type OpSym, type X } from '../../semantics/ir.ts';
+import { type Arg, bodyOf, type Expr, type OpSym } from '../../semantics/ir.ts';
 import { NONE } from '../../values/heap.ts';
 import { isCostly } from '../generator/arguments.ts';
 import { type Code, type Ctx, fromId, isSimple, lookup, NO_CACHES } from '../generator/code.ts';
@@ -27,7 +27,7 @@ export function isPureOperator({ analysis }: Gen, op: OpSym): boolean {
  * Whether an argument may be evaluated before the call, and is a stored value that need not be
  * built.
  */
-function isAtHand(g: Gen, arg: X, isStrict: boolean, ctx: Ctx): boolean {
+function isAtHand(g: Gen, arg: Expr, isStrict: boolean, ctx: Ctx): boolean {
   if (g.constantOf(arg) !== undefined) return true;
   const { x, ctx: at } = unfold(g, arg, ctx);
   const binding = x.k === 'ref' && x.sym.k === 'param' ? lookup(at.env, x.sym)?.binding : undefined;
@@ -52,7 +52,9 @@ export function rememberedCall(
   )
     return undefined;
   const strict = g.analysis.strictParams(op);
-  if (!args.every((arg, i): arg is X => arg.k !== 'opArg' && isAtHand(g, arg, strict.has(i), ctx)))
+  if (
+    !args.every((arg, i): arg is Expr => arg.k !== 'opArg' && isAtHand(g, arg, strict.has(i), ctx))
+  )
     return undefined;
   const values = args.map((arg) => g.tmp(ctx, g.gen(arg, ctx)));
   const start: Ctx = { ...g.branch(ctx), env: undefined, cached: NO_CACHES };

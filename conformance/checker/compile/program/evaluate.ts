@@ -6,7 +6,7 @@ import { linked } from '../../common/cast.ts';
 import { isStackOverflow, TlaError } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
 import { balanced } from '../../semantics/chains.ts';
-import { bodyOf, type ParamSym, type X, type XOf } from '../../semantics/ir.ts';
+import { bodyOf, type Expr, type ExprOf, type ParamSym } from '../../semantics/ir.ts';
 import type { Model } from '../../semantics/model.ts';
 import { Heap } from '../../values/heap.ts';
 import { compileAction } from '../actions/actions.ts';
@@ -47,7 +47,7 @@ import { link } from '../generator/runtime.ts';
 import { domainOfPath, keysOf, segmentName } from '../generator/state.ts';
 import { type Layout, plainLayout } from '../runtime/layout.ts';
 
-type Primitive = (g: Gen, x: XOf<'prim'>, ctx: Ctx) => Code;
+type Primitive = (g: Gen, x: ExprOf<'prim'>, ctx: Ctx) => Code;
 
 /** A set operator of the heap; the result is lazy where an operand may be. */
 function setOperator(method: string): Primitive {
@@ -61,7 +61,7 @@ function setOperator(method: string): Primitive {
   };
 }
 
-function genSubseteq(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
+function genSubseteq(g: Gen, x: ExprOf<'prim'>, ctx: Ctx): Code {
   const a = arg(x, 0);
   const b = arg(x, 1);
   if (keysOf(g, a, ctx) === undefined && keysOf(g, b, ctx) === undefined)
@@ -71,7 +71,7 @@ function genSubseteq(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
   );
 }
 
-function genDomain(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
+function genDomain(g: Gen, x: ExprOf<'prim'>, ctx: Ctx): Code {
   const known = domainOfPath(g, arg(x, 0), ctx);
   if (known !== undefined) return konst(known);
   const f = g.gen(arg(x, 0), ctx);
@@ -80,12 +80,12 @@ function genDomain(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
   return { js: g.at(x.loc, `H.domain(${g.toId(f)})`), rep: 'id' };
 }
 
-function bigUnion(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
+function bigUnion(g: Gen, x: ExprOf<'prim'>, ctx: Ctx): Code {
   return { js: g.at(x.loc, `H.bigUnion(${g.any(arg(x, 0), ctx)})`), rep: 'id', lazy: true };
 }
 
 /** As in TLC, a temporal formula is an error only when it is evaluated, not when it is compiled. */
-function temporal(g: Gen, form: string, x: X, ctx: Ctx): Code {
+function temporal(g: Gen, form: string, x: Expr, ctx: Ctx): Code {
   return g.fail(ctx, `A temporal formula (${form}) has no value in a single state or step`, x.loc);
 }
 
@@ -120,7 +120,7 @@ const PRIMITIVES: Readonly<Record<string, Primitive>> = {
 };
 
 /** Compiles a primitive operator. */
-function genPrimitive(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
+function genPrimitive(g: Gen, x: ExprOf<'prim'>, ctx: Ctx): Code {
   const f = PRIMITIVES[x.op];
   if (f === undefined) throw g.unsupported(`The operator ${x.op}`, x.loc);
   return f(g, x, ctx);
@@ -145,12 +145,12 @@ interface Axes {
 }
 
 /** Wraps the handler of a costly kind of expression, so that it uses a table where possible. */
-function tabulating<K extends X['k']>(handler: Handler<K>): Handler<K> {
+function tabulating<K extends Expr['k']>(handler: Handler<K>): Handler<K> {
   return (g, x, ctx) => tabulated(g, x, ctx, (inner) => handler(g, x, inner)) ?? handler(g, x, ctx);
 }
 
 /** Compiles `x` as a table lookup. Undefined if a table is impossible or not worthwhile. */
-function tabulated(g: Gen, x: X, ctx: Ctx, compute: (ctx: Ctx) => Code): Code | undefined {
+function tabulated(g: Gen, x: Expr, ctx: Ctx, compute: (ctx: Ctx) => Code): Code | undefined {
   if (ctx.tabulating === true) return undefined;
   const axes: Axes = { constant: new Map(), member: undefined, seen: new Set() };
   if (!axesOf(g, x, ctx.env, axes)) return undefined;
@@ -192,7 +192,7 @@ function ordinal(g: Gen, member: Member): string {
  */
 function axesOf(
   g: Gen,
-  x: X,
+  x: Expr,
   env: Env | undefined,
   axes: Axes,
   own: readonly ParamSym[] = [],
@@ -245,7 +245,7 @@ const PLAIN: Handlers = {
     isEndless(g, [x.bound]) ? genEndlessSet(g, x, ctx) : SETS.setFilter(g, x, ctx),
   prim: genPrimitive,
   boxAction: (g, x, ctx) => {
-    const same: X = unchangedOf(x.sub, x.loc);
+    const same: Expr = unchangedOf(x.sub, x.loc);
     // Test for stuttering first, because that is cheaper. If A has visible effects, evaluate it
     // first, as TLC does.
     const args = g.analysis.shows(x.action) ? [x.action, same] : [same, x.action];
@@ -259,9 +259,9 @@ const PLAIN: Handlers = {
  * Wraps a handler with a cache where that pays off. `isPassedOver` is true if the subexpressions
  * should be cached instead.
  */
-function memoizing<K extends X['k']>(
+function memoizing<K extends Expr['k']>(
   handler: Handler<K>,
-  isPassedOver?: (g: Gen, x: XOf<K>, ctx: Ctx) => boolean,
+  isPassedOver?: (g: Gen, x: ExprOf<K>, ctx: Ctx) => boolean,
 ): Handler<K> {
   return (g, x, ctx) =>
     (isPassedOver?.(g, x, ctx) === true
@@ -302,7 +302,7 @@ const HANDLERS: Handlers = {
  * The values of constant expressions. The programs of one run share them, as they share the
  * analysis.
  */
-const constantsOf = new WeakMap<Analysis, WeakMap<X, { id: number | undefined }>>();
+const constantsOf = new WeakMap<Analysis, WeakMap<Expr, { id: number | undefined }>>();
 
 /** A generator for one program over `model`. */
 export function createGen(model: Model, layout: Layout, onPrint: Print = discard): Gen {
@@ -326,7 +326,7 @@ const discard: Print = () => {};
  */
 export function evaluateConstant(
   g: Gen,
-  x: X,
+  x: Expr,
   bind: Bind | undefined,
   onPrint: Print = discard,
 ): number | undefined {

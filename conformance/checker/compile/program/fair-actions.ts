@@ -4,7 +4,7 @@
  */
 
 import { getOrCompute } from '../../common/memo.ts';
-import type { X } from '../../semantics/ir.ts';
+import type { Expr } from '../../semantics/ir.ts';
 import { bindingOf, type Scope } from '../../semantics/unfolding.ts';
 import { type ActionInstance, type EvaluateIn, splitActions } from '../actions/split.ts';
 import type { Ctx } from '../generator/code.ts';
@@ -18,7 +18,7 @@ import { constantIn } from './temporal-scope.ts';
  */
 export interface PartOfNext {
   readonly instances: readonly number[];
-  readonly guard: X | undefined;
+  readonly guard: Expr | undefined;
 }
 
 /**
@@ -37,7 +37,7 @@ export class NextParts {
     this.instances = instances;
   }
 
-  find(action: X, scope: Scope): PartOfNext | undefined {
+  find(action: Expr, scope: Scope): PartOfNext | undefined {
     const { analysis } = this.g;
     const last = action.k === 'prim' && action.op === '/\\' ? action.args.at(-1) : undefined;
     const guards = action.k === 'prim' ? action.args.slice(0, -1) : [];
@@ -54,7 +54,7 @@ export class NextParts {
   }
 
   /** The values of the parameters that an action mentions, if all of them are constants. */
-  private constants(action: X, scope: Scope): ActionInstance['bindings'] | undefined {
+  private constants(action: Expr, scope: Scope): ActionInstance['bindings'] | undefined {
     const { g } = this;
     const bindings: ActionInstance['bindings'][number][] = [];
     for (const sym of g.analysis.free(action)) {
@@ -74,7 +74,10 @@ export class NextParts {
     return bindings;
   }
 
-  private matching(action: X, bindings: ActionInstance['bindings']): readonly number[] | undefined {
+  private matching(
+    action: Expr,
+    bindings: ActionInstance['bindings'],
+  ): readonly number[] | undefined {
     const { g, instances, byKey } = this;
     const next = g.model.next?.x;
     if (
@@ -119,7 +122,7 @@ export class NextParts {
  * The variables of a subscript that is a variable or a tuple of such subscripts. Otherwise
  * undefined.
  */
-export function variablesOfSubscript(g: Gen, x: X, ctx: Ctx): readonly number[] | undefined {
+export function variablesOfSubscript(g: Gen, x: Expr, ctx: Ctx): readonly number[] | undefined {
   if (x.k === 'ref' && x.sym.k === 'var') return [x.sym.index];
   if (x.k === 'tuple') {
     const items = x.items.map((item) => variablesOfSubscript(g, item, ctx));

@@ -7,11 +7,11 @@ import { type Loc, TlaError, withPlace } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
 import {
   bodyOf,
+  type Expr,
   type OpSym,
   type ParamSym,
   variableIn,
   withoutValue,
-  type X,
 } from '../../semantics/ir.ts';
 import { levelOf } from '../../semantics/levels.ts';
 import { actionProperties, type Model, type Named } from '../../semantics/model.ts';
@@ -38,7 +38,7 @@ export type { Sink };
 
 export interface Predicate {
   readonly name: string;
-  readonly x: X;
+  readonly x: Expr;
   readonly holds: () => boolean;
 }
 
@@ -99,12 +99,12 @@ export interface Program {
    * @param isOptimized adds caches. A predicate of the next state must then have held in the
    *   current state
    */
-  predicate(x: X, mode: Mode, isOptimized: boolean): () => boolean;
+  predicate(x: Expr, mode: Mode, isOptimized: boolean): () => boolean;
   /**
    * The value of a constant expression. It is undefined for other expressions, or if evaluation
    * fails.
    */
-  constant(x: X): number | undefined;
+  constant(x: Expr): number | undefined;
   /** The place of the expression that was being evaluated when an error came up. */
   position(): Loc | undefined;
   /**
@@ -424,7 +424,7 @@ function nextCode(
  * Whether the steps of an action may be replayed, which requires that it has no visible effects and
  * no exact coverage counts.
  */
-function isCached(g: Gen, action: X, guards: GuardTable | undefined): boolean {
+function isCached(g: Gen, action: Expr, guards: GuardTable | undefined): boolean {
   return (
     g.cache !== undefined &&
     (guards === undefined || guards.counted === 'outcomes') &&
@@ -485,7 +485,7 @@ function stepFunction(
  */
 function stateFunction(
   g: Gen,
-  x: X,
+  x: Expr,
   mode: Mode,
   form: 'bool' | 'id' | 'part',
   params: readonly ParamSym[] = [],
@@ -494,12 +494,12 @@ function stateFunction(
   return declare(g, 'value', head, g[form](x, head.ctx));
 }
 
-function predicate(g: Gen, x: X, mode: Mode): string {
+function predicate(g: Gen, x: Expr, mode: Mode): string {
   return stateFunction(g, x, mode, 'bool');
 }
 
 /** Compiles a predicate on the buffers of a program that is already linked. */
-function laterPredicate(outer: Gen, x: X, mode: Mode, isOptimized: boolean): () => boolean {
+function laterPredicate(outer: Gen, x: Expr, mode: Mode, isOptimized: boolean): () => boolean {
   const g = outer.fork();
   stateCode(g, outer.buffers);
   g.cache = isOptimized ? outer.cache : undefined;
@@ -517,7 +517,7 @@ function laterPredicate(outer: Gen, x: X, mode: Mode, isOptimized: boolean): () 
  */
 function stepwise(
   g: Gen,
-  boxed: X,
+  boxed: Expr,
   { action, sub }: Model['impliedActions'][number],
 ): { js: string; matters: string } {
   const pred = predicate(g, boxed, 'S');

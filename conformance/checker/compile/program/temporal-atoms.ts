@@ -6,7 +6,7 @@
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
-import type { X, XOf } from '../../semantics/ir.ts';
+import type { Expr, ExprOf } from '../../semantics/ir.ts';
 import type { Bound, Scope } from '../../semantics/unfolding.ts';
 import { K_LAZY } from '../../values/heap.ts';
 import { compileEnabled, genOwnEnabled, refusal } from '../actions/enabled.ts';
@@ -68,7 +68,7 @@ interface Shared {
 
 interface Body {
   /** The expressions that the code reads. */
-  readonly xs: readonly X[];
+  readonly xs: readonly Expr[];
   /** The location of the action, if the code looks for an enabled step. */
   readonly enabled?: Loc;
   /** Whether the code assigns the next state. */
@@ -78,14 +78,14 @@ interface Body {
 
 type Traits = Pick<Test, 'kind'> & Partial<Omit<Test, 'number' | 'holds' | 'index'>>;
 
-type StepFormula = XOf<'boxAction'> | XOf<'angleAction'>;
+type StepFormula = ExprOf<'boxAction'> | ExprOf<'angleAction'>;
 
 export class AtomCompiler {
   private readonly g: Gen;
   private readonly isExact: boolean;
   private readonly parts: NextParts;
   private readonly atoms: Map<
-    X,
+    Expr,
     { readonly scope: Scope; readonly what: string; readonly atom: number }[]
   > = new Map();
   private readonly testOf: number[] = [];
@@ -99,7 +99,7 @@ export class AtomCompiler {
 
   constructor(g: Gen, instances: readonly ActionInstance[], isSearch: boolean) {
     const { view, symmetry, fairness, liveness } = g.model;
-    const isPure = (x: X): boolean => !g.analysis.dependsOnRun(x) && !g.analysis.shows(x);
+    const isPure = (x: Expr): boolean => !g.analysis.dependsOnRun(x) && !g.analysis.shows(x);
     this.g = g;
     this.parts = new NextParts(g, instances);
     this.isExact =
@@ -110,7 +110,7 @@ export class AtomCompiler {
   }
 
   /** The atom for a state predicate. */
-  predicate(x: X, scope: Scope): number {
+  predicate(x: Expr, scope: Scope): number {
     return this.atom(x, scope, 'state', () => this.ofState(x, scope));
   }
 
@@ -122,7 +122,10 @@ export class AtomCompiler {
   }
 
   /** The atoms for `ENABLED <<A>>_v` and `<<A>>_v`. */
-  fairness(x: XOf<'fairness'>, scope: Scope): { readonly enabled: number; readonly taken: number } {
+  fairness(
+    x: ExprOf<'fairness'>,
+    scope: Scope,
+  ): { readonly enabled: number; readonly taken: number } {
     const sub = this.g.ordinal(x.sub);
     const enabled = this.atom(x.action, scope, `enabled ${sub}`, () => this.ofEnabled(x, scope));
     const test = nth(this.testOf, enabled);
@@ -166,7 +169,7 @@ export class AtomCompiler {
     return { tests, testOf: this.testOf, isExact: this.isExact };
   }
 
-  private ofState(x: X, scope: Scope): number {
+  private ofState(x: Expr, scope: Scope): number {
     return this.test('state', scope, { xs: [x], compile: (ctx) => this.g.bool(x, ctx) }, () => ({
       kind: 'state',
     }));
@@ -196,7 +199,7 @@ export class AtomCompiler {
     }));
   }
 
-  private ofEnabled(x: XOf<'fairness'>, scope: Scope): number {
+  private ofEnabled(x: ExprOf<'fairness'>, scope: Scope): number {
     const { g } = this;
     const { action, sub, own } = x;
     const derived = own === undefined ? this.derived('state', x, scope) : undefined;
@@ -221,7 +224,7 @@ export class AtomCompiler {
    */
   private derived(
     kind: Test['kind'],
-    { action, sub }: { readonly action: X; readonly sub: X },
+    { action, sub }: { readonly action: Expr; readonly sub: Expr },
     scope: Scope,
   ): number | undefined {
     const { g } = this;
@@ -247,7 +250,7 @@ export class AtomCompiler {
    * Numbers an atom. The automata, and so the counterexamples, depend on which atoms have the same
    * number.
    */
-  private atom(x: X, scope: Scope, what: string, test: () => number): number {
+  private atom(x: Expr, scope: Scope, what: string, test: () => number): number {
     const entries = getOrCompute(this.atoms, x, () => []);
     const found = entries.find((e) => e.what === what && isSameScope(e.scope, scope));
     if (found !== undefined) return found.atom;

@@ -1,5 +1,5 @@
 /** Compiles and compares the scopes within a temporal formula. */
-import type { X } from '../../semantics/ir.ts';
+import type { Expr } from '../../semantics/ir.ts';
 import {
   type Argument,
   asExpression,
@@ -41,7 +41,7 @@ export function environment(
 }
 
 /** The value of an expression, or undefined if it depends on the state. */
-export function constantIn(g: Gen, x: X, scope: Scope): number | undefined {
+export function constantIn(g: Gen, x: Expr, scope: Scope): number | undefined {
   return evaluateConstant(g, x, (inner, ctx) => environment(inner, scope, ctx));
 }
 
@@ -66,10 +66,10 @@ export interface Use {
 }
 
 /** @returns undefined if the expressions use an operator argument or a local definition */
-export function useOf(g: Gen, xs: readonly X[], scope: Scope): Use | undefined {
+export function useOf(g: Gen, xs: readonly Expr[], scope: Scope): Use | undefined {
   const seen: (Bound | Argument)[] = [];
   const shape: (number | string)[] = [];
-  const visit = (x: X, at: Scope): boolean => {
+  const visit = (x: Expr, at: Scope): boolean => {
     shape.push(`x${g.ordinal(x)}`);
     return g.analysis.free(x).every((sym) => {
       const found = sym.k === 'param' ? bindingOf(at, sym) : undefined;
@@ -87,9 +87,9 @@ export function useOf(g: Gen, xs: readonly X[], scope: Scope): Use | undefined {
 /** Whether `test` holds for the expression, or for an argument that it uses. */
 export function someArgument(
   analysis: Analysis,
-  x: X,
+  x: Expr,
   scope: Scope,
-  test: (x: X, scope: Scope) => boolean,
+  test: (x: Expr, scope: Scope) => boolean,
 ): boolean {
   if (test(x, scope)) return true;
   return analysis.parameters(x).some((sym) => {

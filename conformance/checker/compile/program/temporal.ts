@@ -4,7 +4,7 @@
  */
 
 import { type Loc, TlaError } from '../../common/errors.ts';
-import type { X, XOf } from '../../semantics/ir.ts';
+import type { Expr, ExprOf } from '../../semantics/ir.ts';
 import { entered, levelIn, type Scope } from '../../semantics/unfolding.ts';
 import { FALSE, TRUE } from '../../values/heap.ts';
 import { elementsOf } from '../../values/sets.ts';
@@ -84,7 +84,7 @@ export class TemporalCompiler {
   }
 
   /** @throws TlaError `unsupported` for a formula that TLC cannot check either */
-  formula(x: X, negated = false, scope: Scope = undefined): Formula {
+  formula(x: Expr, negated = false, scope: Scope = undefined): Formula {
     if (levelIn(x, scope) <= 1) return this.predicate(x, negated, scope);
     switch (x.k) {
       case 'prim':
@@ -123,7 +123,7 @@ export class TemporalCompiler {
     );
   }
 
-  private primitive(x: XOf<'prim'>, negated: boolean, scope: Scope): Formula {
+  private primitive(x: ExprOf<'prim'>, negated: boolean, scope: Scope): Formula {
     const part = (i: number, not: boolean): Formula => {
       const y = x.args[i];
       if (y === undefined) throw this.refused(x.loc);
@@ -160,7 +160,7 @@ export class TemporalCompiler {
     }
   }
 
-  private quantifier(x: XOf<'quant'>, negated: boolean, scope: Scope): Formula {
+  private quantifier(x: ExprOf<'quant'>, negated: boolean, scope: Scope): Formula {
     const parts: Formula[] = [];
     const go = (i: number, at: Scope): void => {
       const bound = x.bounds[i];
@@ -183,7 +183,7 @@ export class TemporalCompiler {
   }
 
   /** The elements of a constant set. */
-  private elements(x: X, scope: Scope): readonly number[] {
+  private elements(x: Expr, scope: Scope): readonly number[] {
     const { g } = this;
     const value = constantIn(g, x, scope);
     if (value === undefined || !g.heap.isEnumerable(value))
@@ -200,7 +200,7 @@ export class TemporalCompiler {
    * WF_v(A): infinitely often, A is disabled or taken. SF_v(A): from some point on A is disabled,
    * or it is taken infinitely often. (Specifying Systems, 8.4 to 8.6)
    */
-  private fairness(x: XOf<'fairness'>, negated: boolean, scope: Scope): Formula {
+  private fairness(x: ExprOf<'fairness'>, negated: boolean, scope: Scope): Formula {
     const { enabled, taken } = this.atoms.fairness(x, scope);
     const is = (atom: number, not: boolean): Formula => ({ k: 'atom', atom, negated: not });
     if (!x.strong) {
@@ -214,7 +214,7 @@ export class TemporalCompiler {
   }
 
   /** A state predicate; a constant one is decided at once. */
-  private predicate(x: X, negated: boolean, scope: Scope): Formula {
+  private predicate(x: Expr, negated: boolean, scope: Scope): Formula {
     const { g } = this;
     if (g.analysis.isStable(x) && levelIn(x, scope) === 0) {
       const value = scope === undefined ? g.constantOf(x) : constantIn(g, x, scope);

@@ -12,7 +12,7 @@ import {
   valueAt,
 } from './basic-operations.ts';
 import { TOO_LONG } from './commands/call.ts';
-import { Keys, Refusal } from './commands/keys.ts';
+import { CommandError, Keys } from './commands/keys.ts';
 import { withPart } from './commands/serialize.ts';
 import { calls } from './commands/table.ts';
 import { NEVER, Store, type Value, WrongType } from './data/store.ts';
@@ -160,7 +160,7 @@ function executeKeyOp(store: Store, op: StoreKeyOp): Executed<Store, KeyResponse
   try {
     return executeAllowed(store, op);
   } catch (reason) {
-    if (reason instanceof WrongType || reason instanceof Refusal)
+    if (reason instanceof WrongType || reason instanceof CommandError)
       return { value: store, response: error(reason.message) };
     throw reason;
   }

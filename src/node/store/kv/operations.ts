@@ -192,7 +192,7 @@ export type StoreKeyOp =
 
 /**
  * A command on structures, given as its words (commands/table.ts). `ask` is read-only, and `key` is
- * the command's first key. The response is a value that holds `Said` as JSON.
+ * the command's first key. The response is a value that holds `Reply` as JSON.
  */
 export interface CallOp {
   readonly type: 'ask' | 'call';

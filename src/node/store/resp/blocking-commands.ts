@@ -1,4 +1,4 @@
-import { isList, type KeyPlaces, keysIn, type Said, SYNTAX, TWO } from '../kv/commands/call.ts';
+import { isList, type KeyPlaces, keysIn, type Reply, SYNTAX, TWO } from '../kv/commands/call.ts';
 import { idText } from '../kv/commands/stream-ids.ts';
 import { readRequest, type StreamRequest } from '../kv/commands/stream-request.ts';
 import type { Store } from '../kv/data/store.ts';
@@ -21,7 +21,7 @@ function limitOf(text: string): number | string {
 const asIs = told();
 
 /** Flattens nested lists. */
-function flat(said: Said): readonly Said[] {
+function flat(said: Reply): readonly Reply[] {
   return isList(said) ? said.flatMap(flat) : [said];
 }
 

@@ -1,5 +1,5 @@
 import { categoriesOf } from '../access/categories.ts';
-import type { KeyPlaces, Said } from '../kv/commands/call.ts';
+import type { KeyPlaces, Reply } from '../kv/commands/call.ts';
 import { placesOf } from './access.ts';
 import type { KeyCommand, ServerCommand } from './plan.ts';
 
@@ -20,7 +20,7 @@ export function shapeOf([least, most, , parts]: ServerCommand): Shape {
   };
 }
 
-const words = (all: readonly string[]): Said => ({ set: all.map((ok) => ({ ok })) });
+const words = (all: readonly string[]): Reply => ({ set: all.map((ok) => ({ ok })) });
 
 /** The flags that follow from a category, in the order of Redis. */
 const FLAGS = [
@@ -31,18 +31,18 @@ const FLAGS = [
   ['@fast', 'fast'],
 ] as const;
 
-const step = (type: string, spec: readonly Said[]): Said => ({
+const step = (type: string, spec: readonly Reply[]): Reply => ({
   map: ['type', type, 'spec', { map: spec }],
 });
-const index = (at: number): Said => step('index', ['index', at]);
-const range = (last: number, distance: number, limit = 0): Said =>
+const index = (at: number): Reply => step('index', ['index', at]);
+const range = (last: number, distance: number, limit = 0): Reply =>
   step('range', ['lastkey', last, 'keystep', distance, 'limit', limit]);
 
 /** For each run of keys, describes where the search begins and how the keys are found. */
 function searchesOf(
   name: string,
   places: KeyPlaces,
-): readonly (readonly [begin: Said, find: Said])[] {
+): readonly (readonly [begin: Reply, find: Reply])[] {
   // The group or the consumer of XREADGROUP may be called STREAMS.
   if ('after' in places)
     return [
@@ -73,8 +73,8 @@ function fieldsOf(
   name: string,
   arity: number,
   places: KeyPlaces | undefined,
-  subcommands: readonly Said[],
-): Said {
+  subcommands: readonly Reply[],
+): Reply {
   const categories = categoriesOf(name) ?? [];
   const flags = name.endsWith('_ro')
     ? ['readonly']
@@ -85,7 +85,7 @@ function fieldsOf(
     flags.includes('readonly') || name === 'watch' ? ['RO', 'access'] : ['RW', 'access', 'update'],
   );
   const specs = (places === undefined ? [] : searchesOf(name, places)).map(
-    ([begin, find]): Said => ({ map: ['flags', use, 'begin_search', begin, 'find_keys', find] }),
+    ([begin, find]): Reply => ({ map: ['flags', use, 'begin_search', begin, 'find_keys', find] }),
   );
   // Tips tell a proxy how to spread a command over shards. Any node runs every command, so there
   // are none.
@@ -106,7 +106,7 @@ function fieldsOf(
  * Returns `null` for an unknown command.
  * @param name in lower case, with a subcommand written as `client|id`
  */
-export function description(name: string, all: ReadonlyMap<string, Shape>): Said {
+export function description(name: string, all: ReadonlyMap<string, Shape>): Reply {
   const [command = '', ...rest] = name.split('|');
   const { arity, parts } = all.get(command) ?? {};
   const own = rest.length === 0 ? arity : parts?.get(rest.join('|'));

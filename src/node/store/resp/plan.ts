@@ -1,5 +1,5 @@
 import type { Access, User } from '../access/users.ts';
-import { decodeSaid, type KeyPlaces, type Said } from '../kv/commands/call.ts';
+import { decodeReply, type KeyPlaces, type Reply } from '../kv/commands/call.ts';
 import { type KeyResponse, keysOf, MAX_KEY, refusalOf, type StoreKeyOp } from '../kv/operations.ts';
 import * as reply from './replies.ts';
 import type { ScriptStep, Scripts } from './script-transaction.ts';
@@ -199,10 +199,12 @@ export const plain: Read = (response, version) => {
  * Converts the JSON response of a command on structures to a reply.
  * @param show transforms it first
  */
-export function told(show: (said: Said) => Said = (said) => said): Read {
+export function told(show: (said: Reply) => Reply = (said) => said): Read {
   return (response, version) => {
     const said =
-      response.type === 'value' && response.value !== null ? decodeSaid(response.value) : undefined;
+      response.type === 'value' && response.value !== null
+        ? decodeReply(response.value)
+        : undefined;
     return said === undefined ? plain(response, version) : reply.said(show(said), version);
   };
 }

@@ -1,4 +1,4 @@
-import { isList, type Said } from '../kv/commands/call.ts';
+import { isList, type Reply } from '../kv/commands/call.ts';
 
 /** Encodes replies in RESP2 or RESP3, as strings with one character per byte (latin1). */
 
@@ -21,12 +21,12 @@ export function refused(message: string): string {
 }
 
 /** Encodes the reply of a command on structures. */
-export function said(value: Said, version: Version): string {
+export function said(value: Reply, version: Version): string {
   if (value === null) return nothing(version);
   if (typeof value === 'string') return bulk(value);
   if (typeof value === 'number') return integer(value);
   if (isList(value)) return array(value.map((one) => said(one, version)));
-  const all = (values: readonly Said[]): readonly string[] =>
+  const all = (values: readonly Reply[]): readonly string[] =>
     values.map((one) => said(one, version));
   if ('ok' in value) return simple(value.ok);
   if ('double' in value) return version === 3 ? `,${value.double}\r\n` : bulk(value.double);

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Result } from '../../server/contract/server.ts';
 import type { Cutting } from '../../server/create-server.ts';
-import { decodeSaid } from '../kv/commands/call.ts';
+import { decodeReply } from '../kv/commands/call.ts';
 import { NEVER, type Store, type Value } from '../kv/data/store.ts';
 import type { StructureType } from '../kv/data/types.ts';
 import { type StoreServer, submit } from '../kv/key-store.ts';
@@ -196,7 +196,7 @@ export class Waits {
     if (result.type !== 'done' || result.response.type !== 'pipeline') return result;
     const [response = NOTHING, found] = result.response.responses;
     const isOfType =
-      found?.type === 'value' && isDeepStrictEqual(decodeSaid(found.value ?? ''), { ok: type });
+      found?.type === 'value' && isDeepStrictEqual(decodeReply(found.value ?? ''), { ok: type });
     const isLost = response.type === 'error' && response.message.startsWith('NOGROUP ');
     if (isOfType && isLost) return { type: 'done', response: GROUP_GONE };
     // With a key of the right type, the error is about the destination of a move.

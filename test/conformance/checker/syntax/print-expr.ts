@@ -1,7 +1,7 @@
 /** Prints expressions, with the parentheses that TLA+ needs and not many more. */
 import type {
+  AstExpr,
   Bound,
-  Expr,
   ExprOf,
   Param,
   PathStep,
@@ -63,14 +63,14 @@ interface Printer {
 }
 
 /** Writes an expression at the writer's column. */
-export function putExpr(w: Writer, expr: Expr, putUnit: PutUnit): void {
+export function putExpr(w: Writer, expr: AstExpr, putUnit: PutUnit): void {
   putOpen({ w, putUnit }, expr);
 }
 
 /**
  * An expression where it may extend as far as it likes: a body, a list item, or between brackets.
  */
-function putOpen(p: Printer, e: Expr): void {
+function putOpen(p: Printer, e: AstExpr): void {
   const { w } = p;
   switch (e.k) {
     case 'quant':
@@ -123,9 +123,9 @@ type OpenKind =
   | 'junction'
   | 'lambda'
   | 'label';
-type SelfContained = Exclude<Expr, { readonly k: OpenKind }>;
+type SelfContained = Exclude<AstExpr, { readonly k: OpenKind }>;
 
-const openKinds: ReadonlySet<Expr['k']> = new Set<OpenKind>([
+const openKinds: ReadonlySet<AstExpr['k']> = new Set<OpenKind>([
   'quant',
   'unboundedQuant',
   'choose',
@@ -138,12 +138,12 @@ const openKinds: ReadonlySet<Expr['k']> = new Set<OpenKind>([
 ]);
 
 /** Prints an expression, in parentheses if it would otherwise absorb the text after it. */
-function putClosed(p: Printer, e: Expr): void {
+function putClosed(p: Printer, e: AstExpr): void {
   if (openKinds.has(e.k)) putParenthesised(p, e);
   else putOpen(p, e);
 }
 
-function putParenthesised(p: Printer, e: Expr): void {
+function putParenthesised(p: Printer, e: AstExpr): void {
   put(p.w, '(');
   putOpen(p, e);
   put(p.w, ')');
@@ -280,13 +280,13 @@ function putBracketed(p: Printer, e: Bracketed): void {
   }
 }
 
-function putTail(p: Printer, before: string, e: Expr, after: string): void {
+function putTail(p: Printer, before: string, e: AstExpr, after: string): void {
   put(p.w, before);
   putOpen(p, e);
   put(p.w, after);
 }
 
-function putItems(p: Printer, open: string, items: readonly Expr[], close: string): void {
+function putItems(p: Printer, open: string, items: readonly AstExpr[], close: string): void {
   put(p.w, open);
   const { column } = p.w;
   items.forEach((item, i) => {
@@ -309,7 +309,7 @@ function putComma(w: Writer, column: number): void {
 }
 
 /** Puts spaces around a symbol, because `(*` would start a comment and `(+)` is an operator. */
-function putArguments(p: Printer, args: readonly Expr[]): void {
+function putArguments(p: Printer, args: readonly AstExpr[]): void {
   const bare = args.some((a) => a.k === 'id' && operatorOfSymbol.has(a.name));
   putItems(p, bare ? '( ' : '(', args, bare ? ' )' : ')');
 }
@@ -349,7 +349,7 @@ function putExcept(p: Printer, e: ExprOf<'except'>): void {
   put(p.w, ']');
 }
 
-function putSubscript(p: Printer, e: Expr): void {
+function putSubscript(p: Printer, e: AstExpr): void {
   if (e.k === 'id' || e.k === 'tuple') putOpen(p, e);
   else putParenthesised(p, e);
 }
@@ -360,25 +360,25 @@ function putStep(p: Printer, step: PathStep): void {
 }
 
 /** Prints the expression before `[x]` or `.field`. */
-function putBase(p: Printer, e: Expr): void {
+function putBase(p: Printer, e: AstExpr): void {
   const number = e.k === 'num' || e.k === 'real';
   const plain = !number && (operatorOf(e) === undefined || operatorOf(e)?.fixity === 'postfix');
   putOperand(p, e, plain);
 }
 
-function putOperand(p: Printer, e: Expr, plain: boolean): void {
+function putOperand(p: Printer, e: AstExpr, plain: boolean): void {
   if (plain && !openKinds.has(e.k)) putOpen(p, e);
   else putParenthesised(p, e);
 }
 
 /** The outermost operator of an expression, if any. */
-function operatorOf(e: Expr): Operator | undefined {
+function operatorOf(e: AstExpr): Operator | undefined {
   if (e.k === 'times') return operatorOfSymbol.get('\\X');
   return e.k === 'apply' ? operatorOfSymbol.get(e.name) : undefined;
 }
 
 /** Whether the operand needs no parentheses next to this operator. */
-function bindsTighter(e: Expr, beside: Operator | undefined): boolean {
+function bindsTighter(e: AstExpr, beside: Operator | undefined): boolean {
   const inner = operatorOf(e);
   return inner === undefined || beside === undefined || inner.low > beside.high;
 }
@@ -415,7 +415,7 @@ function putApply(p: Printer, e: ExprOf<'apply'>): void {
  * `[]<>P` and `~x'` need no parentheses; `-(-x)` does, and so does every infix operator: `~(a = b)`
  * reads better.
  */
-function fitsPrefix(op: Operator, e: Expr): boolean {
+function fitsPrefix(op: Operator, e: AstExpr): boolean {
   if (e.k === 'real') return false; // -.5 would be the operator -. and 5
   const inner = operatorOf(e);
   if (inner === undefined) return true;

@@ -1,6 +1,6 @@
 /** Prints abstract syntax as TLA+. Parsing the output gives the same tree, except for locations. */
 import type {
-  Expr,
+  AstExpr,
   InstanceOf,
   Module,
   Param,
@@ -23,7 +23,7 @@ import {
  * An expression as TLA+ text; several lines only if it holds a junction list or a LET of several
  * definitions.
  */
-export function printExpr(expr: Expr): string {
+export function printExpr(expr: AstExpr): string {
   const w = newWriter();
   putExpr(w, expr, putUnit);
   return written(w);

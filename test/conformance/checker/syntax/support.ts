@@ -6,8 +6,8 @@
 import type { Source } from '../../../../conformance/checker/common/errors.ts';
 import { formatLoc, TlaError } from '../../../../conformance/checker/common/errors.ts';
 import type {
+  AstExpr,
   Bound,
-  Expr,
   Module,
   PathStep,
   Pattern,
@@ -33,7 +33,7 @@ export function unitOf(...lines: readonly string[]): Unit {
 }
 
 /** Parses the lines as the body of `d == `, keeping their indentation. */
-export function exprOf(...lines: readonly string[]): Expr {
+export function exprOf(...lines: readonly string[]): AstExpr {
   const unit = unitOf(`d == ${lines.join('\n')}`);
   if (unit.k !== 'opDef') throw new Error(unit.k);
   return unit.body;
@@ -51,8 +51,8 @@ export function errorOf(run: () => unknown): string {
 }
 
 /** The abstract syntax as nested brackets without places: `a + b * c` is `(+ a (* b c))`. */
-export function show(e: Expr): string {
-  const all = (items: readonly Expr[]): string => items.map(show).join(' ');
+export function show(e: AstExpr): string {
+  const all = (items: readonly AstExpr[]): string => items.map(show).join(' ');
   switch (e.k) {
     case 'num':
       return e.value.toString();
@@ -109,12 +109,12 @@ type Simple =
   | 'times'
   | 'setEnum';
 type Binder = Exclude<
-  Expr,
+  AstExpr,
   { readonly k: Simple | 'boxAction' | 'angleAction' | 'fairness' | 'junction' | 'if' }
 >;
 
 function showBinder(e: Binder): string {
-  const fields = (list: readonly { readonly name: string; readonly value: Expr }[]): string =>
+  const fields = (list: readonly { readonly name: string; readonly value: AstExpr }[]): string =>
     list.map((f) => ` ${f.name}:${show(f.value)}`).join('');
   switch (e.k) {
     case 'setFilter':

@@ -45,7 +45,7 @@ class Running {
         this.err += text;
       },
       interrupted: () => this.isOver,
-      lastWords: () => {},
+      setOutputOnAbort: () => {},
     });
   }
 

@@ -163,12 +163,12 @@ describe('lockstep mutate', () => {
   });
 
   it('an interrupted `lockstep mutate` exits with 21, the code for an inconclusive result', async () => {
-    const { code, out, lastWords } = await folder.run(['mutate', 'all', '--json'], {
+    const { code, out, setOutputOnAbort } = await folder.run(['mutate', 'all', '--json'], {
       interrupted: () => true,
     });
     expect(JSON.parse(out)).toMatchObject({ verdict: 'incomplete' });
     expect(code).toBe(21);
-    expect(lastWords?.exitCode).toBe(21);
+    expect(setOutputOnAbort?.exitCode).toBe(21);
   });
 
   it.each([

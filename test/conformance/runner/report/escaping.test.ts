@@ -229,7 +229,7 @@ describe('the commands', () => {
     const ran = await folder.run([...argv, ...REPORTS], { isRead: true, columns: 40 });
     expect(ran.code, ran.err).toBe(code);
     expect(ran.out + ran.err).toContain('evil');
-    for (const text of [ran.out, ran.err, ran.lastWords?.stdout ?? '']) expectQuietLog(text);
+    for (const text of [ran.out, ran.err, ran.setOutputOnAbort?.stdout ?? '']) expectQuietLog(text);
     for (const [name, check] of Object.entries(FORMATS)) check(folder.read(name));
     return ran.out;
   }

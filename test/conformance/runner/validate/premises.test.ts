@@ -3,19 +3,25 @@
  * message, and only add messages. More messages therefore never disable a step.
  */
 import { describe, expect, it } from 'vitest';
-import { forEachChild, type OpSym, type X } from '../../../../conformance/checker/index.ts';
+import { type Expr, forEachChild, type OpSym } from '../../../../conformance/checker/index.ts';
 import { loadModule } from '../../../../conformance/checker/published.ts';
 import { findModule } from '../../../../conformance/runner/project/spec-files.ts';
 
-const isMsgs = (x: X | undefined): boolean =>
+const isMsgs = (x: Expr | undefined): boolean =>
   x?.k === 'ref' && x.sym.k === 'var' && x.sym.name === 'msgs';
-const isNext = (x: X | undefined): boolean => x?.k === 'prim' && x.op === "'" && isMsgs(x.args[0]);
+const isNext = (x: Expr | undefined): boolean =>
+  x?.k === 'prim' && x.op === "'" && isMsgs(x.args[0]);
 
 /** The locations where a formula, or a definition that it calls, uses `msgs` in any other way. */
-function misuses(x: X, positive: boolean, open: ReadonlySet<OpSym> = new Set()): readonly string[] {
+function misuses(
+  x: Expr,
+  positive: boolean,
+  open: ReadonlySet<OpSym> = new Set(),
+): readonly string[] {
   const place = `${x.loc.line}:${x.loc.col}`;
   if (isMsgs(x) || isNext(x)) return [place];
-  const inside = (y: X, isPositive = positive): readonly string[] => misuses(y, isPositive, open);
+  const inside = (y: Expr, isPositive = positive): readonly string[] =>
+    misuses(y, isPositive, open);
   switch (x.k) {
     case 'prim': {
       const [a, b] = x.args;
@@ -53,7 +59,7 @@ function definition(
   path: string,
   name: string,
   change: (text: string) => string = (text) => text,
-): X {
+): Expr {
   const { spec, read } = findModule(process.cwd(), path, {});
   const op = loadModule({ ...spec, text: change(spec.text) }, read).lookup(name);
   if (op?.k !== 'op' || op.body === undefined) throw new Error(`${path} has no ${name}`);

@@ -31,7 +31,7 @@ class Nodes extends Cluster<Service> {
       isRead: false,
       out: ignore,
       err: ignore,
-      lastWords: ignore,
+      setOutputOnAbort: ignore,
     };
     const io = {
       ...terminal,

@@ -1,7 +1,7 @@
 import { propertiesOf } from '../../../../core/assert.ts';
 import { parsed } from '../../../../core/json.ts';
 import { integerOf, NO_INTEGER } from '../../parsing/numbers.ts';
-import { type Keys, Refusal } from './keys.ts';
+import { CommandError, type Keys } from './keys.ts';
 
 /** The types and helpers for commands on structures. */
 
@@ -10,32 +10,32 @@ import { type Keys, Refusal } from './keys.ts';
  * formatted number, `map` has alternating names and values, and `pairs` is a flat list that RESP3
  * groups in twos.
  */
-export type Said =
+export type Reply =
   | string
   | number
   | null
-  | readonly Said[]
+  | readonly Reply[]
   | { readonly ok: string }
   | { readonly double: string }
-  | { readonly map: readonly Said[] }
-  | { readonly set: readonly Said[] }
-  | { readonly pairs: readonly Said[] }
+  | { readonly map: readonly Reply[] }
+  | { readonly set: readonly Reply[] }
+  | { readonly pairs: readonly Reply[] }
   /** Alternating names and values. RESP3 gets a map, and RESP2 a list of pairs. */
-  | { readonly named: readonly Said[] }
+  | { readonly named: readonly Reply[] }
   /** A null in place of a list. */
   | { readonly none: 'list' };
 
-export function isList(value: Said): value is readonly Said[] {
+export function isList(value: Reply): value is readonly Reply[] {
   return Array.isArray(value);
 }
 
 /** Parses a reply from JSON. Returns `undefined` if it is invalid. */
-export function decodeSaid(text: string): Said | undefined {
+export function decodeReply(text: string): Reply | undefined {
   const x = parsed(text);
   return isSaid(x) ? x : undefined;
 }
 
-function isSaid(x: unknown): x is Said {
+function isSaid(x: unknown): x is Reply {
   if (x === null || typeof x === 'string' || typeof x === 'number') return true;
   if (Array.isArray(x)) return x.every(isSaid);
   const [[name, value] = [], ...more] = Object.entries(propertiesOf(x));
@@ -77,7 +77,7 @@ export interface Call {
    * @param args the words after the name, already checked against `arity`
    * @throws Refusal, WrongType
    */
-  run(keys: Keys, args: readonly string[]): Said;
+  run(keys: Keys, args: readonly string[]): Reply;
 }
 
 export const ONE: KeyPlaces = [1, 1, 1];
@@ -101,26 +101,26 @@ export const draws = (call: Call): Call => ({ ...call, isDrawn: true });
 export const MAX_ANSWER = 4_194_304;
 export const TOO_LONG: string = `the values are too long for one answer: at most ${MAX_ANSWER}`;
 
-export const OK: Said = { ok: 'OK' };
+export const OK: Reply = { ok: 'OK' };
 export const SYNTAX = 'syntax error';
 
 /** The error for an unknown subcommand or wrong arguments. */
-export const misread = (command: string, part: string): Refusal =>
-  new Refusal(
+export const misread = (command: string, part: string): CommandError =>
+  new CommandError(
     `unknown subcommand or wrong number of arguments for '${part.slice(0, 128)}'. Try ${command} HELP.`,
   );
 
 /** @throws Refusal if the text is not an integer */
 export function integer(text: string, otherwise: string = NO_INTEGER): number {
   const n = integerOf(text);
-  if (n === undefined) throw new Refusal(otherwise);
+  if (n === undefined) throw new CommandError(otherwise);
   return n;
 }
 
 /** @throws Refusal with `message` if the text is not an integer of at least `least` */
 export function atLeast(least: number, text: string, message: string): number {
   const n = integer(text, message);
-  if (n < least) throw new Refusal(message);
+  if (n < least) throw new CommandError(message);
   return n;
 }
 

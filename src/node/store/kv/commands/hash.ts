@@ -3,8 +3,8 @@ import { integerOf } from '../../parsing/numbers.ts';
 import { countOf, entriesOf, find, withEntry, withoutEntry } from '../data/hash-table.ts';
 import type { Entry as Field } from '../data/page.ts';
 import type { Hash } from '../data/types.ts';
-import { type Call, draws, integer, OK, reads, type Said, SYNTAX, writes } from './call.ts';
-import { type Keys, Refusal } from './keys.ts';
+import { type Call, draws, integer, OK, type Reply, reads, SYNTAX, writes } from './call.ts';
+import { CommandError, type Keys } from './keys.ts';
 import { drawn } from './random.ts';
 import { scanElements, scans } from './scan.ts';
 import { longDouble, summed } from './string.ts';
@@ -26,10 +26,10 @@ const valueIn = (hash: Hash | undefined, field: string): string | undefined =>
   find(hash?.fields, field);
 
 /** @param say builds the reply from the number of new fields */
-function set(command: string, say: (added: number) => Said): Call {
+function set(command: string, say: (added: number) => Reply): Call {
   return writes(-4, (keys, [key = '', ...words]) => {
     if (words.length % 2 === 1)
-      throw new Refusal(`wrong number of arguments for '${command}' command`);
+      throw new CommandError(`wrong number of arguments for '${command}' command`);
     const before = keys.get(key, 'hash');
     let hash = before;
     for (let n = 0; n < words.length; n += 2)
@@ -39,41 +39,41 @@ function set(command: string, say: (added: number) => Said): Call {
   });
 }
 
-function setNew(keys: Keys, [key = '', field = '', value = '']: readonly string[]): Said {
+function setNew(keys: Keys, [key = '', field = '', value = '']: readonly string[]): Reply {
   const hash = keys.get(key, 'hash');
   if (valueIn(hash, field) !== undefined) return 0;
   keys.put(key, withField(hash, field, value));
   return 1;
 }
 
-function remove(keys: Keys, [key = '', ...fields]: readonly string[]): Said {
+function remove(keys: Keys, [key = '', ...fields]: readonly string[]): Reply {
   const before = keys.get(key, 'hash');
   const hash = fields.reduce(withoutField, before);
   if (hash !== before) keys.put(key, hash);
   return sizeOf(before) - sizeOf(hash);
 }
 
-function increment(keys: Keys, [key = '', field = '', by = '']: readonly string[]): Said {
+function increment(keys: Keys, [key = '', field = '', by = '']: readonly string[]): Reply {
   const n = integer(by);
   const hash = keys.get(key, 'hash');
   const old = integerOf(valueIn(hash, field) ?? '0');
-  if (old === undefined) throw new Refusal('hash value is not an integer');
+  if (old === undefined) throw new CommandError('hash value is not an integer');
   const value = old + n;
-  if (!Number.isSafeInteger(value)) throw new Refusal('increment or decrement would overflow');
+  if (!Number.isSafeInteger(value)) throw new CommandError('increment or decrement would overflow');
   keys.put(key, withField(hash, field, String(value)));
   return value;
 }
 
-function incrementFloat(keys: Keys, [key = '', field = '', by = '']: readonly string[]): Said {
+function incrementFloat(keys: Keys, [key = '', field = '', by = '']: readonly string[]): Reply {
   const n = longDouble(by);
-  if (!isNumber(n)) throw new Refusal('value is NaN or Infinity');
+  if (!isNumber(n)) throw new CommandError('value is NaN or Infinity');
   const hash = keys.get(key, 'hash');
   const value = summed(longDouble(valueIn(hash, field) ?? '0', 'hash value is not a float'), n);
   keys.put(key, withField(hash, field, value));
   return value;
 }
 
-function draw(keys: Keys, [key = '', count, ...options]: readonly string[]): Said {
+function draw(keys: Keys, [key = '', count, ...options]: readonly string[]): Reply {
   const name = ({ key }: Field): readonly string[] => [key];
   if (count === undefined) {
     const hash = keys.get(key, 'hash');
@@ -82,7 +82,7 @@ function draw(keys: Keys, [key = '', count, ...options]: readonly string[]): Sai
   const n = integer(count);
   const [option] = options;
   if (options.length > 1 || (option !== undefined && option.toLowerCase() !== 'withvalues'))
-    throw new Refusal(SYNTAX);
+    throw new CommandError(SYNTAX);
   const hash = keys.get(key, 'hash');
   if (hash === undefined) return [];
   if (option === undefined) return drawn(hash.fields, n, keys.seed, name);
@@ -92,7 +92,7 @@ function draw(keys: Keys, [key = '', count, ...options]: readonly string[]): Sai
 /** Builds a command that lists all fields. */
 function all(
   show: (field: Field) => readonly string[],
-  say: (words: readonly string[]) => Said = (words) => words,
+  say: (words: readonly string[]) => Reply = (words) => words,
 ): Call {
   return reads(2, (keys, [key = '']) =>
     say([...entriesOf(keys.get(key, 'hash')?.fields)].flatMap(show)),
@@ -101,7 +101,7 @@ function all(
 
 const withValue = ({ key, value }: Field): readonly string[] => [key, value];
 
-function getMany(keys: Keys, [key = '', ...fields]: readonly string[]): Said {
+function getMany(keys: Keys, [key = '', ...fields]: readonly string[]): Reply {
   const hash = keys.get(key, 'hash');
   return fields.map((field) => valueIn(hash, field) ?? null);
 }

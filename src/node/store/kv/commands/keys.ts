@@ -2,7 +2,7 @@ import { type Store, WrongType } from '../data/store.ts';
 import { isOf, type Of, type Structure, type StructureType } from '../data/types.ts';
 
 /** A command's error, in Redis's words. The default error code is ERR. */
-export class Refusal extends Error {
+export class CommandError extends Error {
   override name = 'Refusal';
 }
 

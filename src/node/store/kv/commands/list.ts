@@ -17,13 +17,13 @@ import {
   OK,
   popCount,
   positive,
+  type Reply,
   reads,
-  type Said,
   SYNTAX,
   TWO,
   writes,
 } from './call.ts';
-import { type Keys, Refusal } from './keys.ts';
+import { CommandError, type Keys } from './keys.ts';
 
 /** The commands of Redis on lists. */
 
@@ -65,7 +65,7 @@ function take(keys: Keys, key: string, side: Side, count: number): readonly stri
 function pop(side: Side): Call['run'] {
   return (keys, [key = '', count, ...more]) => {
     if (more.length > 0)
-      throw new Refusal(
+      throw new CommandError(
         `wrong number of arguments for '${side === 'left' ? 'lpop' : 'rpop'}' command`,
       );
     if (count === undefined) return take(keys, key, side, 1)[0] ?? null;
@@ -90,27 +90,27 @@ export function rangeOf(
   return from >= to ? [0, 0] : [from, to];
 }
 
-function range(keys: Keys, [key = '', first = '', last = '']: readonly string[]): Said {
+function range(keys: Keys, [key = '', first = '', last = '']: readonly string[]): Reply {
   // As in Redis, the integers are validated before the key.
   rangeOf(first, last, 0);
   const items = itemsAt(keys, key);
   return [...itemsOf(slice(items, ...rangeOf(first, last, lengthOf(items))))];
 }
 
-function trim(keys: Keys, [key = '', first = '', last = '']: readonly string[]): Said {
+function trim(keys: Keys, [key = '', first = '', last = '']: readonly string[]): Reply {
   rangeOf(first, last, 0);
   const items = itemsAt(keys, key);
   if (items !== undefined) place(keys, key, slice(items, ...rangeOf(first, last, lengthOf(items))));
   return OK;
 }
 
-function set(keys: Keys, [key = '', index = '', value = '']: readonly string[]): Said {
+function set(keys: Keys, [key = '', index = '', value = '']: readonly string[]): Reply {
   const items = itemsAt(keys, key);
-  if (items === undefined) throw new Refusal('no such key');
+  if (items === undefined) throw new CommandError('no such key');
   const n = integer(index);
   const length = lengthOf(items);
   const at = n < 0 ? length + n : n;
-  if (at < 0 || at >= length) throw new Refusal('index out of range');
+  if (at < 0 || at >= length) throw new CommandError('index out of range');
   place(keys, key, replaced(items, at, value));
   return OK;
 }
@@ -129,7 +129,7 @@ function* placesOf(
   }
 }
 
-function remove(keys: Keys, [key = '', count = '', value = '']: readonly string[]): Said {
+function remove(keys: Keys, [key = '', count = '', value = '']: readonly string[]): Reply {
   const n = integer(count);
   const items = itemsAt(keys, key);
   const limit = n === 0 ? Number.POSITIVE_INFINITY : Math.abs(n);
@@ -147,9 +147,9 @@ function remove(keys: Keys, [key = '', count = '', value = '']: readonly string[
 function insert(
   keys: Keys,
   [key = '', where = '', pivot = '', value = '']: readonly string[],
-): Said {
+): Reply {
   const side = where.toLowerCase();
-  if (side !== 'before' && side !== 'after') throw new Refusal(SYNTAX);
+  if (side !== 'before' && side !== 'after') throw new CommandError(SYNTAX);
   const items = itemsAt(keys, key);
   if (items === undefined) return 0;
   const [at] = placesOf(items, pivot, false);
@@ -158,7 +158,7 @@ function insert(
   return lengthOf(items) + 1;
 }
 
-function index(keys: Keys, [key = '', text = '']: readonly string[]): Said {
+function index(keys: Keys, [key = '', text = '']: readonly string[]): Reply {
   const items = itemsAt(keys, key);
   if (items === undefined) return null;
   const n = integer(text);
@@ -177,21 +177,21 @@ function optionsOfPosition(words: readonly string[]): {
   for (let n = 0; n < words.length; n += 2) {
     const name = words[n]?.toUpperCase();
     const text = words[n + 1];
-    if (text === undefined) throw new Refusal(SYNTAX);
+    if (text === undefined) throw new CommandError(SYNTAX);
     if (name === 'RANK') {
       rank = integer(text);
       if (rank === 0)
-        throw new Refusal(
+        throw new CommandError(
           "RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list",
         );
     } else if (name === 'COUNT') count = atLeast(0, text, "COUNT can't be negative");
     else if (name === 'MAXLEN') most = atLeast(0, text, "MAXLEN can't be negative");
-    else throw new Refusal(SYNTAX);
+    else throw new CommandError(SYNTAX);
   }
   return { rank, most, ...(count !== undefined && { count }) };
 }
 
-function position(keys: Keys, [key = '', value = '', ...words]: readonly string[]): Said {
+function position(keys: Keys, [key = '', value = '', ...words]: readonly string[]): Reply {
   const { rank, count, most } = optionsOfPosition(words);
   const items = itemsAt(keys, key);
   const length = lengthOf(items);
@@ -208,7 +208,7 @@ function position(keys: Keys, [key = '', value = '', ...words]: readonly string[
 }
 
 /** Moves an item from one end of a list to one of another, or of the same. */
-function move(keys: Keys, from: string, to: string, side: Side, toSide: Side): Said {
+function move(keys: Keys, from: string, to: string, side: Side, toSide: Side): Reply {
   if (itemsAt(keys, from) === undefined) return null;
   itemsAt(keys, to);
   const [item = ''] = take(keys, from, side, 1);
@@ -218,12 +218,12 @@ function move(keys: Keys, from: string, to: string, side: Side, toSide: Side): S
 
 function sideOf(word: string): Side {
   const side = word.toLowerCase();
-  if (side !== 'left' && side !== 'right') throw new Refusal(SYNTAX);
+  if (side !== 'left' && side !== 'right') throw new CommandError(SYNTAX);
   return side;
 }
 
 /** Takes items from the first list that has some. */
-function popFirst(keys: Keys, [count = '', ...words]: readonly string[]): Said {
+function popFirst(keys: Keys, [count = '', ...words]: readonly string[]): Reply {
   const n = positive(count, 'numkeys');
   const [where, option, wanted, ...more] = words.slice(n);
   if (
@@ -231,7 +231,7 @@ function popFirst(keys: Keys, [count = '', ...words]: readonly string[]): Said {
     more.length > 0 ||
     (option !== undefined && (option.toUpperCase() !== 'COUNT' || wanted === undefined))
   )
-    throw new Refusal(SYNTAX);
+    throw new CommandError(SYNTAX);
   const side = sideOf(where);
   const most = wanted === undefined ? 1 : positive(wanted, 'count');
   const key = words.slice(0, n).find((one) => itemsAt(keys, one) !== undefined);

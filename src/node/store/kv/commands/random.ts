@@ -1,7 +1,7 @@
 import { countOf, entriesAt, entriesOf, type HashTable, hashAfter } from '../data/hash-table.ts';
 import type { Entry } from '../data/page.ts';
 import { MAX_ANSWER, TOO_LONG } from './call.ts';
-import { Refusal } from './keys.ts';
+import { CommandError } from './keys.ts';
 
 /** Random choices for commands. They depend only on a seed, so all servers choose the same. */
 
@@ -9,7 +9,7 @@ import { Refusal } from './keys.ts';
  * Seeded pseudo-random integers (a finalizer from Chris Wellons' hash-prospector, applied to a
  * counter).
  */
-class Chance {
+class Random {
   private state: number;
 
   constructor(seed: number) {
@@ -32,7 +32,7 @@ class Chance {
 const NEIGHBOURS = 64;
 
 /** Draws one entry. The choice is uniform for up to 64 entries, and nearly uniform for more. */
-function oneOf(table: HashTable, size: number, chance: Chance): Entry | undefined {
+function oneOf(table: HashTable, size: number, chance: Random): Entry | undefined {
   const hash = hashAfter(table, chance.below(2 ** 32), chance.below(Math.min(size, NEIGHBOURS)));
   if (hash === undefined) return undefined;
   // Choose among the few keys that share this hash.
@@ -45,7 +45,7 @@ function oneOf(table: HashTable, size: number, chance: Chance): Entry | undefine
 const PASSED = 50;
 
 /** Draws distinct entries. */
-function several(table: HashTable, size: number, count: number, chance: Chance): readonly Entry[] {
+function several(table: HashTable, size: number, count: number, chance: Random): readonly Entry[] {
   const found = new Map<string, Entry>();
   if (count >= size / PASSED) {
     let seen = 0;
@@ -70,7 +70,7 @@ function* repeated(
   table: HashTable,
   size: number,
   count: number,
-  chance: Chance,
+  chance: Random,
 ): Generator<Entry> {
   const all = count >= size / PASSED ? [...entriesOf(table)] : undefined;
   for (let n = 0; n < count; n++) {
@@ -90,7 +90,7 @@ export function drawn(
   seed: number,
   show: (entry: Entry) => readonly string[],
 ): readonly string[] {
-  const chance = new Chance(seed);
+  const chance = new Random(seed);
   const size = countOf(table);
   if (count >= 0) return several(table, size, count, chance).flatMap(show);
   const said: string[] = [];
@@ -98,7 +98,7 @@ export function drawn(
   for (const entry of repeated(table, size, -count, chance)) {
     const words = show(entry);
     for (const word of words) length += word.length + WORD;
-    if (length > MAX_ANSWER) throw new Refusal(TOO_LONG);
+    if (length > MAX_ANSWER) throw new CommandError(TOO_LONG);
     said.push(...words);
   }
   return said;

@@ -3,8 +3,8 @@ import { matcher } from '../../parsing/pattern.ts';
 import { countOf, type HashTable, scanned } from '../data/hash-table.ts';
 import type { Entry } from '../data/page.ts';
 import type { Of, StructureType } from '../data/types.ts';
-import { type Call, integer, reads, type Said, SYNTAX } from './call.ts';
-import { Refusal } from './keys.ts';
+import { type Call, integer, type Reply, reads, SYNTAX } from './call.ts';
+import { CommandError } from './keys.ts';
 
 /**
  * The shared part of HSCAN, SSCAN and ZSCAN. A scan finds every element that exists for its whole
@@ -18,7 +18,7 @@ const LONGEST = 2_097_152;
 /** Patterns are limited because matching time grows with their length. */
 const LONGEST_PATTERN = 4096;
 
-const NOTHING_LEFT: Said = ['0', []];
+const NOTHING_LEFT: Reply = ['0', []];
 
 /**
  * Parses a cursor. Like Redis, it reads an unsigned 64-bit number, and accepts a sign or an empty
@@ -31,7 +31,7 @@ function placeOf(cursor: string): number {
     undefined,
     'none',
   ];
-  if (digits === 'none' || BigInt(digits) >= 2n ** 64n) throw new Refusal('invalid cursor');
+  if (digits === 'none' || BigInt(digits) >= 2n ** 64n) throw new CommandError('invalid cursor');
   return Number(BigInt.asUintN(64, sign === '-' ? -BigInt(digits) : BigInt(digits)));
 }
 
@@ -45,16 +45,16 @@ function optionsOf(words: readonly string[]): Options {
   for (let n = 0; n < words.length; n += 2) {
     const name = words[n]?.toUpperCase();
     const value = words[n + 1];
-    if (value === undefined) throw new Refusal(SYNTAX);
+    if (value === undefined) throw new CommandError(SYNTAX);
     if (name === 'COUNT') {
       const count = integer(value, NO_INTEGER);
-      if (count < 1) throw new Refusal(SYNTAX);
+      if (count < 1) throw new CommandError(SYNTAX);
       options = { ...options, count };
     } else if (name === 'MATCH') {
       if (value.length > LONGEST_PATTERN)
-        throw new Refusal(`a pattern is too long: at most ${LONGEST_PATTERN} bytes`);
+        throw new CommandError(`a pattern is too long: at most ${LONGEST_PATTERN} bytes`);
       options = { ...options, isWanted: matcher(value) };
-    } else throw new Refusal(SYNTAX);
+    } else throw new CommandError(SYNTAX);
   }
   return options;
 }
@@ -68,7 +68,7 @@ export function scanElements(
   table: HashTable,
   [cursor = '', ...words]: readonly string[],
   show: (entry: Entry) => readonly string[],
-): Said {
+): Reply {
   const from = placeOf(cursor);
   const { count, isWanted } = optionsOf(words);
   const shown = (entry: Entry): readonly string[] => (isWanted(entry.key) ? show(entry) : []);
@@ -85,7 +85,7 @@ export function scanElements(
  */
 export function scans<T extends StructureType>(
   type: T,
-  scan: (value: Of<T>, words: readonly string[]) => Said,
+  scan: (value: Of<T>, words: readonly string[]) => Reply,
 ): Call {
   return reads(-3, (keys, [key = '', ...words]) => {
     placeOf(words[0] ?? '');

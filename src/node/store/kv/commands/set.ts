@@ -9,13 +9,13 @@ import {
   type KeyPlaces,
   popCount,
   positive,
+  type Reply,
   reads,
-  type Said,
   SYNTAX,
   TWO,
   writes,
 } from './call.ts';
-import { type Keys, Refusal } from './keys.ts';
+import { CommandError, type Keys } from './keys.ts';
 import { drawn } from './random.ts';
 import { scanElements, scans } from './scan.ts';
 
@@ -56,12 +56,12 @@ function changed(
   return Math.abs(sizeOf(set) - sizeOf(before));
 }
 
-function areMembers(keys: Keys, [key = '', ...members]: readonly string[]): Said {
+function areMembers(keys: Keys, [key = '', ...members]: readonly string[]): Reply {
   const set = keys.get(key, 'set');
   return members.map((member) => (has(set, member) ? 1 : 0));
 }
 
-function move(keys: Keys, [from = '', to = '', member = '']: readonly string[]): Said {
+function move(keys: Keys, [from = '', to = '', member = '']: readonly string[]): Reply {
   const source = keys.get(from, 'set');
   if (source === undefined) return 0;
   const target = keys.get(to, 'set');
@@ -72,8 +72,8 @@ function move(keys: Keys, [from = '', to = '', member = '']: readonly string[]):
   return 1;
 }
 
-function pop(keys: Keys, [key = '', count, ...more]: readonly string[]): Said {
-  if (more.length > 0) throw new Refusal(SYNTAX);
+function pop(keys: Keys, [key = '', count, ...more]: readonly string[]): Reply {
+  if (more.length > 0) throw new CommandError(SYNTAX);
   const n = count === undefined ? 1 : popCount(count);
   const set = keys.get(key, 'set');
   const members = set === undefined ? [] : drawn(set.members, n, keys.seed, nameOf);
@@ -82,8 +82,8 @@ function pop(keys: Keys, [key = '', count, ...more]: readonly string[]): Said {
   return count === undefined ? (members[0] ?? null) : { set: members };
 }
 
-function draw(keys: Keys, [key = '', count, ...more]: readonly string[]): Said {
-  if (more.length > 0) throw new Refusal(SYNTAX);
+function draw(keys: Keys, [key = '', count, ...more]: readonly string[]): Reply {
+  if (more.length > 0) throw new CommandError(SYNTAX);
   const n = count === undefined ? 1 : integer(count);
   const set = keys.get(key, 'set');
   const members = set === undefined ? [] : drawn(set.members, n, keys.seed, nameOf);
@@ -140,7 +140,7 @@ function told(combine: (sets: Sets) => Members | undefined): Call {
 }
 
 function stored(combine: (sets: Sets) => Members | undefined): Call {
-  const store = (keys: Keys, [to = '', ...names]: readonly string[]): Said => {
+  const store = (keys: Keys, [to = '', ...names]: readonly string[]): Reply => {
     const set = combine(setsAt(keys, names));
     keys.replace(to, set);
     return sizeOf(set);
@@ -148,13 +148,14 @@ function stored(combine: (sets: Sets) => Members | undefined): Call {
   return writes(-3, store, ALL);
 }
 
-function countCommon(keys: Keys, [count = '', ...words]: readonly string[]): Said {
+function countCommon(keys: Keys, [count = '', ...words]: readonly string[]): Reply {
   const n = positive(count, 'numkeys');
-  if (n > words.length) throw new Refusal("Number of keys can't be greater than number of args");
+  if (n > words.length)
+    throw new CommandError("Number of keys can't be greater than number of args");
   let limit = 0;
   for (let at = n; at < words.length; at += 2) {
     const value = words[at + 1];
-    if (words[at]?.toUpperCase() !== 'LIMIT' || value === undefined) throw new Refusal(SYNTAX);
+    if (words[at]?.toUpperCase() !== 'LIMIT' || value === undefined) throw new CommandError(SYNTAX);
     limit = atLeast(0, value, "LIMIT can't be negative");
   }
   let found = 0;

@@ -1,8 +1,8 @@
 import { nearestDoubleOf } from '../../parsing/numbers.ts';
 import { countWhile, itemAt, itemsOf, lengthOf, type Sequence, slice } from '../data/sequence.ts';
 import type { Scored, SortedSet } from '../data/types.ts';
-import { type Call, integer, reads, type Said, SYNTAX, TWO, writes } from './call.ts';
-import { type Keys, Refusal } from './keys.ts';
+import { type Call, integer, type Reply, reads, SYNTAX, TWO, writes } from './call.ts';
+import { CommandError, type Keys } from './keys.ts';
 import { rangeOf } from './list.ts';
 import { indexed, show, withoutPlaces } from './sorted-set.ts';
 
@@ -29,7 +29,7 @@ function scoreBound(word: string): Bound {
   // As in Redis, everything after a zero byte is ignored, and an empty string is 0.
   const [text = ''] = word.slice(isOpen ? 1 : 0).split('\0', 1);
   const bound = text === '' ? 0 : nearestDoubleOf(text.replace(/^[ \t-\r]+/, ''));
-  if (bound === undefined) throw new Refusal(NO_SCORES);
+  if (bound === undefined) throw new CommandError(NO_SCORES);
   return {
     isBelow: ({ score }) => score < bound || (isOpen && score === bound),
     isAbove: ({ score }) => score > bound || (isOpen && score === bound),
@@ -45,7 +45,7 @@ function nameBound(word: string): Bound {
   if (word === '+') return { isBelow: () => true, isAbove: () => false };
   const isOpen = word.startsWith('(');
   const name = word.slice(1);
-  if (!isOpen && !word.startsWith('[')) throw new Refusal(NO_NAMES);
+  if (!isOpen && !word.startsWith('[')) throw new CommandError(NO_NAMES);
   return {
     isBelow: ({ key }) => key < name || (isOpen && key === name),
     isAbove: ({ key }) => key > name || (isOpen && key === name),
@@ -145,14 +145,14 @@ function optionsOf(words: readonly string[], own: Ranging): Options {
     else if (option === 'REV' && isBackwards === undefined) isBackwards = true;
     else if (option === 'BYLEX' && by === undefined) by = 'name';
     else if (option === 'BYSCORE' && by === undefined) by = 'score';
-    else throw new Refusal(SYNTAX);
+    else throw new CommandError(SYNTAX);
   }
   if (limit !== -1 && (by ?? 'place') === 'place')
-    throw new Refusal(
+    throw new CommandError(
       'syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX',
     );
   if (hasScores && by === 'name')
-    throw new Refusal('syntax error, WITHSCORES not supported in combination with BYLEX');
+    throw new CommandError('syntax error, WITHSCORES not supported in combination with BYLEX');
   return { by: by ?? 'place', isBackwards: isBackwards ?? false, hasScores, offset, limit };
 }
 
@@ -200,7 +200,7 @@ export function sortedSetOf(order: Order): SortedSet | undefined {
   return order && { type: 'zset', members: indexed(undefined, itemsOf(order)), order };
 }
 
-function store(keys: Keys, [to = '', ...args]: readonly string[]): Said {
+function store(keys: Keys, [to = '', ...args]: readonly string[]): Reply {
   const [members] = membersIn(keys, args, { isStored: true });
   keys.replace(to, sortedSetOf(members));
   return lengthOf(members);

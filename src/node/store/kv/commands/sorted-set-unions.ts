@@ -7,12 +7,12 @@ import {
   type Call,
   integer,
   type KeyPlaces,
+  type Reply,
   reads,
-  type Said,
   SYNTAX,
   writes,
 } from './call.ts';
-import { type Keys, Refusal } from './keys.ts';
+import { CommandError, type Keys } from './keys.ts';
 import { double, isBefore, memberOf, show } from './sorted-set.ts';
 import { sortedSetOf } from './sorted-set-ranges.ts';
 
@@ -72,7 +72,7 @@ interface Known {
 
 function aggregateOf(word: string): Aggregate {
   const name = word.toUpperCase();
-  if (name !== 'SUM' && name !== 'MIN' && name !== 'MAX') throw new Refusal(SYNTAX);
+  if (name !== 'SUM' && name !== 'MIN' && name !== 'MAX') throw new CommandError(SYNTAX);
   return name;
 }
 
@@ -101,7 +101,7 @@ function optionsOf(
       options = { ...options, hasScores: true };
     else if (option === 'LIMIT' && isCounted && left > 0)
       options = { ...options, limit: atLeast(0, words[++n] ?? '', "LIMIT can't be negative") };
-    else throw new Refusal(SYNTAX);
+    else throw new CommandError(SYNTAX);
   }
   return options;
 }
@@ -156,8 +156,8 @@ function combined(
   known: Known,
 ): readonly [Iterable<Scored>, Options] {
   const n = integer(count);
-  if (n < 1) throw new Refusal(`at least 1 input key is needed for '${name}' command`);
-  if (n > words.length) throw new Refusal(SYNTAX);
+  if (n < 1) throw new CommandError(`at least 1 input key is needed for '${name}' command`);
+  if (n > words.length) throw new CommandError(SYNTAX);
   const sources = words.slice(0, n).map((key) => sourceOf(keys, key));
   const options = optionsOf(words.slice(n), n, operation, known);
   const { weights, aggregate } = options;
@@ -194,7 +194,7 @@ function stores(name: string, operation: Operation): readonly [string, Call] {
   return [name, writes(-4, run, { count: 2, first: 1 })];
 }
 
-function count(keys: Keys, args: readonly string[]): Said {
+function count(keys: Keys, args: readonly string[]): Reply {
   const [members, { limit }] = combined(keys, args, 'zintercard', 'inter', { isCounted: true });
   let found = 0;
   for (const _ of members) {

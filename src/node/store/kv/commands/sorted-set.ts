@@ -18,12 +18,12 @@ import {
   integer,
   popCount,
   positive,
+  type Reply,
   reads,
-  type Said,
   SYNTAX,
   writes,
 } from './call.ts';
-import { type Keys, Refusal } from './keys.ts';
+import { CommandError, type Keys } from './keys.ts';
 import { drawn } from './random.ts';
 import { scanElements, scans } from './scan.ts';
 
@@ -78,8 +78,8 @@ export function withoutPlaces(set: SortedSet, from: number, to: number): SortedS
 }
 
 /** Builds the reply for members, with or without their scores. */
-export function show(members: Iterable<Scored>, hasScores: boolean): Said {
-  const shown: Said[] = [];
+export function show(members: Iterable<Scored>, hasScores: boolean): Reply {
+  const shown: Reply[] = [];
   for (const { key, score } of members) {
     shown.push(key);
     if (hasScores) shown.push(said(score));
@@ -92,12 +92,12 @@ const shownInScan = ({ key, value }: Entry): readonly string[] => [
   doubleText(numberAt(value)),
 ];
 
-const said = (score: number): Said => ({ double: doubleText(score) });
+const said = (score: number): Reply => ({ double: doubleText(score) });
 
 /** @throws Refusal if the text is not a number */
 export function double(text: string, otherwise: string = NO_DOUBLE): number {
   const n = doubleOf(text);
-  if (n === undefined) throw new Refusal(otherwise);
+  if (n === undefined) throw new CommandError(otherwise);
   return n;
 }
 
@@ -121,11 +121,11 @@ function check(options: Options, count: number): void {
   const isGreater = options.has('GT');
   const isLess = options.has('LT');
   if (isNew && options.has('XX'))
-    throw new Refusal('XX and NX options at the same time are not compatible');
+    throw new CommandError('XX and NX options at the same time are not compatible');
   if ((isNew && (isGreater || isLess)) || (isGreater && isLess))
-    throw new Refusal('GT, LT, and/or NX options at the same time are not compatible');
+    throw new CommandError('GT, LT, and/or NX options at the same time are not compatible');
   if (options.has('INCR') && count > 1)
-    throw new Refusal('INCR option supports a single increment-element pair');
+    throw new CommandError('INCR option supports a single increment-element pair');
 }
 
 /** Returns a member's new score, or `undefined` if the options prevent the update. */
@@ -133,7 +133,7 @@ function scoreOf(old: number | undefined, given: number, options: Options): numb
   if (old === undefined) return options.has('XX') ? undefined : given;
   if (options.has('NX')) return undefined;
   const score = options.has('INCR') ? old + given : given;
-  if (Number.isNaN(score)) throw new Refusal('resulting score is not a number (NaN)');
+  if (Number.isNaN(score)) throw new CommandError('resulting score is not a number (NaN)');
   return (options.has('LT') && score >= old) || (options.has('GT') && score <= old)
     ? undefined
     : score;
@@ -143,10 +143,10 @@ function add(
   keys: Keys,
   [key = '', ...words]: readonly string[],
   own: readonly Option[] = [],
-): Said {
+): Reply {
   const found = optionsOf(words);
   const pairs = words.slice(found.length);
-  if (pairs.length === 0 || pairs.length % 2 === 1) throw new Refusal(SYNTAX);
+  if (pairs.length === 0 || pairs.length % 2 === 1) throw new CommandError(SYNTAX);
   const options: Options = new Set([...own, ...found]);
   check(options, pairs.length / 2);
   const scores = pairs.filter((_, n) => n % 2 === 0).map((text) => double(text));
@@ -167,7 +167,7 @@ function add(
   return options.has('CH') ? changed : lengthOf(set?.order) - lengthOf(before?.order);
 }
 
-function remove(keys: Keys, [key = '', ...members]: readonly string[]): Said {
+function remove(keys: Keys, [key = '', ...members]: readonly string[]): Reply {
   const before = keys.get(key, 'zset');
   let set = before;
   for (const member of members) {
@@ -180,7 +180,7 @@ function remove(keys: Keys, [key = '', ...members]: readonly string[]): Said {
   return lengthOf(before?.order) - lengthOf(set?.order);
 }
 
-function score(keys: Keys, key: string, members: readonly string[]): readonly Said[] {
+function score(keys: Keys, key: string, members: readonly string[]): readonly Reply[] {
   const set = keys.get(key, 'zset');
   return members.map((member) => {
     const found = memberOf(set, member);
@@ -188,7 +188,7 @@ function score(keys: Keys, key: string, members: readonly string[]): readonly Sa
   });
 }
 
-function rank(keys: Keys, [key = '', member = '']: readonly string[], isBackwards: boolean): Said {
+function rank(keys: Keys, [key = '', member = '']: readonly string[], isBackwards: boolean): Reply {
   const set = keys.get(key, 'zset');
   const found = memberOf(set, member);
   if (set === undefined || found === undefined) return null;
@@ -212,7 +212,7 @@ function take(keys: Keys, key: string, end: End, count: number): readonly Scored
 
 function pop(end: End): Call['run'] {
   return (keys, [key = '', count, ...more]) => {
-    if (more.length > 0) throw new Refusal(SYNTAX);
+    if (more.length > 0) throw new CommandError(SYNTAX);
     if (count === undefined)
       return take(keys, key, end, 1).flatMap((one) => [one.key, said(one.score)]);
     return show(take(keys, key, end, popCount(count)), true);
@@ -221,29 +221,29 @@ function pop(end: End): Call['run'] {
 
 function endOf(word: string): End {
   const end = word.toLowerCase();
-  if (end !== 'min' && end !== 'max') throw new Refusal(SYNTAX);
+  if (end !== 'min' && end !== 'max') throw new CommandError(SYNTAX);
   return end;
 }
 
 /** Takes members from the first sorted set that has some. */
-function popFirst(keys: Keys, [count = '', ...words]: readonly string[]): Said {
+function popFirst(keys: Keys, [count = '', ...words]: readonly string[]): Reply {
   const n = positive(count, 'numkeys');
   const [where, option, wanted, ...more] = words.slice(n);
-  if (where === undefined) throw new Refusal(SYNTAX);
+  if (where === undefined) throw new CommandError(SYNTAX);
   const end = endOf(where);
   if (option !== undefined && (option.toUpperCase() !== 'COUNT' || wanted === undefined))
-    throw new Refusal(SYNTAX);
+    throw new CommandError(SYNTAX);
   const most = wanted === undefined ? 1 : positive(wanted, 'count');
-  if (more.length > 0) throw new Refusal(SYNTAX);
+  if (more.length > 0) throw new CommandError(SYNTAX);
   const key = words.slice(0, n).find((one) => keys.get(one, 'zset') !== undefined);
   if (key === undefined) return { none: 'list' };
   return [key, take(keys, key, end, most).map((one) => [one.key, said(one.score)])];
 }
 
-function draw(keys: Keys, [key = '', count, option, ...more]: readonly string[]): Said {
+function draw(keys: Keys, [key = '', count, option, ...more]: readonly string[]): Reply {
   const n = count === undefined ? 1 : integer(count);
   if (more.length > 0 || (option !== undefined && option.toUpperCase() !== 'WITHSCORES'))
-    throw new Refusal(SYNTAX);
+    throw new CommandError(SYNTAX);
   const set = keys.get(key, 'zset');
   const names = set === undefined ? [] : drawn(set.members, n, keys.seed, (one) => [one.key]);
   if (count === undefined) return names[0] ?? null;

@@ -1,8 +1,8 @@
 import { itemAt, itemsOf, lengthOf, slice } from '../data/sequence.ts';
 import type { Group, Pending, Stream, StreamId } from '../data/types.ts';
-import { atLeast, type Call, integer, reads, type Said, SYNTAX, writes } from './call.ts';
-import { type Keys, Refusal } from './keys.ts';
-import { entryAt, entrySaid } from './stream-entries.ts';
+import { atLeast, type Call, integer, type Reply, reads, SYNTAX, writes } from './call.ts';
+import { CommandError, type Keys } from './keys.ts';
+import { entryAt, entryReply } from './stream-entries.ts';
 import { consumerOf, groupOf, owed, pendingAt, seen, settled, withGroup } from './stream-groups.ts';
 import {
   compareIds,
@@ -23,12 +23,12 @@ function groupAt(keys: Keys, key: string, name: string): readonly [Stream, Group
   const stream = keys.get(key, 'stream');
   const group = groupOf(stream, name);
   if (stream === undefined || group === undefined)
-    throw new Refusal(`NOGROUP No such key '${key}' or consumer group '${name}'`);
+    throw new CommandError(`NOGROUP No such key '${key}' or consumer group '${name}'`);
   return [stream, group];
 }
 
 /** The summary form of XPENDING: the count, the ID range and the count per consumer. */
-function summary({ pending, consumers }: Group): Said {
+function summary({ pending, consumers }: Group): Reply {
   const first = itemAt(pending, 0);
   const last = itemAt(pending, lengthOf(pending) - 1);
   if (first === undefined || last === undefined) return [0, null, null, { none: 'list' }];
@@ -49,22 +49,22 @@ interface Wanted {
 }
 
 function wantedIn(words: readonly string[]): Wanted {
-  if (words.length < 3 || words.length > 6) throw new Refusal(SYNTAX);
+  if (words.length < 3 || words.length > 6) throw new CommandError(SYNTAX);
   const hasIdle = words[0]?.toUpperCase() === 'IDLE';
   const idle = hasIdle ? integer(words[1] ?? '') : 0;
-  if (hasIdle && words.length < 5) throw new Refusal(SYNTAX);
+  if (hasIdle && words.length < 5) throw new CommandError(SYNTAX);
   const [first = '', last = '', count = '', consumer] = hasIdle ? words.slice(2) : words;
   return { idle, count: Math.max(0, integer(count)), range: rangeIn(first, last), consumer };
 }
 
 /** `XPENDING` */
-function pending(keys: Keys, [key = '', name = '', ...words]: readonly string[]): Said {
+function pending(keys: Keys, [key = '', name = '', ...words]: readonly string[]): Reply {
   const wanted = words.length === 0 ? undefined : wantedIn(words);
   const [, group] = groupAt(keys, key, name);
   if (wanted === undefined) return summary(group);
   const { idle, count, range, consumer } = wanted;
   const owned = consumer === undefined ? group.pending : consumerOf(group, consumer)?.pending;
-  const said: Said[] = [];
+  const said: Reply[] = [];
   if (count === 0) return said;
   for (const { id } of itemsOf(
     slice<{ readonly id: StreamId }>(owned, ...placesIn(owned, range)),
@@ -106,12 +106,12 @@ function claimIn(words: readonly string[], now: number): Claim {
     if (option === 'FORCE') claim.isForced = true;
     else if (option === 'JUSTID') claim.onlyIds = true;
     else {
-      if (next === undefined) throw new Refusal(`Unrecognized XCLAIM option '${word}'`);
+      if (next === undefined) throw new CommandError(`Unrecognized XCLAIM option '${word}'`);
       if (option === 'IDLE') claim.at = now - number();
       else if (option === 'TIME') claim.at = number();
       else if (option === 'RETRYCOUNT') claim.count = number();
       else if (option === 'LASTID') claim.last = exact(idIn(next));
-      else throw new Refusal(`Unrecognized XCLAIM option '${word}'`);
+      else throw new CommandError(`Unrecognized XCLAIM option '${word}'`);
       n += 1;
     }
   }
@@ -138,14 +138,14 @@ function taken(
 function claim(
   keys: Keys,
   [key = '', name = '', consumer = '', idle = '', ...words]: readonly string[],
-): Said {
+): Reply {
   const [stream, before] = groupAt(keys, key, name);
   const least = integer(idle, 'Invalid min-idle-time argument for XCLAIM');
   const end = words.findIndex((word) => !isId(word));
   const ids = (end < 0 ? words : words.slice(0, end)).map((word) => idIn(word));
   const wanted = claimIn(end < 0 ? [] : words.slice(end), keys.now);
   let group = compareIds(wanted.last, before.last) > 0 ? { ...before, last: wanted.last } : before;
-  const said: Said[] = [];
+  const said: Reply[] = [];
   for (const id of ids) {
     const entry = entryAt(stream.entries, id);
     const old = pendingAt(group, id);
@@ -153,7 +153,7 @@ function claim(
     else if (old === undefined ? wanted.isForced : least <= 0 || keys.now - old.at >= least) {
       const one = old ?? { id, consumer, at: keys.now, count: 1 };
       group = owed(seen(group, consumer, keys.now), taken(wanted, one, consumer, keys.now));
-      said.push(wanted.onlyIds ? idText(id) : entrySaid(entry));
+      said.push(wanted.onlyIds ? idText(id) : entryReply(entry));
     }
   }
   if (group !== before) keys.put(key, withGroup(stream, group));
@@ -170,7 +170,7 @@ function searchIn(words: readonly string[]): { readonly count: number; readonly 
       count = atLeast(1, next, 'COUNT must be > 0');
       n += 1;
     } else if (option === 'JUSTID') onlyIds = true;
-    else throw new Refusal(SYNTAX);
+    else throw new CommandError(SYNTAX);
   }
   return { count, onlyIds };
 }
@@ -182,14 +182,14 @@ const SCAN_FACTOR = 10;
 function claimNext(
   keys: Keys,
   [key = '', name = '', consumer = '', idle = '', start = '', ...words]: readonly string[],
-): Said {
+): Reply {
   const least = integer(idle, 'Invalid min-idle-time argument for XAUTOCLAIM');
   const range = rangeIn(start, '+');
   const { count: most, onlyIds } = searchIn(words);
   const [stream, before] = groupAt(keys, key, name);
   let group = before;
-  const said: Said[] = [];
-  const gone: Said[] = [];
+  const said: Reply[] = [];
+  const gone: Reply[] = [];
   const [from] = placesIn(before.pending, range);
   let next = from;
   for (const one of itemsOf(before.pending, from)) {
@@ -202,7 +202,7 @@ function claimNext(
     } else if (least <= 0 || keys.now - one.at >= least) {
       const count = onlyIds ? one.count : oneMore(one.count);
       group = owed(seen(group, consumer, keys.now), { id: one.id, consumer, at: keys.now, count });
-      said.push(onlyIds ? idText(one.id) : entrySaid(entry));
+      said.push(onlyIds ? idText(one.id) : entryReply(entry));
     }
   }
   if (group !== before) keys.put(key, withGroup(stream, group));

@@ -1,7 +1,7 @@
 import { itemAt, itemsOf, lengthOf, slice, withItem } from '../data/sequence.ts';
 import { type Stream, type StreamEntry, type StreamId, streamEntry } from '../data/types.ts';
-import { type Call, integer, OK, reads, type Said, SYNTAX, writes } from './call.ts';
-import { type Keys, Refusal } from './keys.ts';
+import { type Call, integer, OK, type Reply, reads, SYNTAX, writes } from './call.ts';
+import { CommandError, type Keys } from './keys.ts';
 import {
   addedId,
   byId,
@@ -32,14 +32,14 @@ export const EMPTY: Stream = {
   added: 0,
 };
 
-export const entrySaid = ({ id, fields }: StreamEntry): Said => [idText(id), fields];
+export const entryReply = ({ id, fields }: StreamEntry): Reply => [idText(id), fields];
 
-function add(keys: Keys, [key = '', ...words]: readonly string[]): Said {
+function add(keys: Keys, [key = '', ...words]: readonly string[]): Reply {
   const { trim, mustBe, id: wanted, rest: fields } = readOptions(words, true);
   if (wanted === undefined || fields.length === 0 || fields.length % 2 === 1)
-    throw new Refusal("wrong number of arguments for 'xadd' command");
+    throw new CommandError("wrong number of arguments for 'xadd' command");
   if (wanted[0] === 0 && wanted[1] === 0)
-    throw new Refusal('The ID specified in XADD must be greater than 0-0');
+    throw new CommandError('The ID specified in XADD must be greater than 0-0');
   const stream = keys.get(key, 'stream') ?? (mustBe ? undefined : EMPTY);
   if (stream === undefined) return null;
   const id = addedId(wanted, stream.last, keys.now);
@@ -49,7 +49,7 @@ function add(keys: Keys, [key = '', ...words]: readonly string[]): Said {
   return idText(id);
 }
 
-function trim(keys: Keys, [key = '', ...words]: readonly string[]): Said {
+function trim(keys: Keys, [key = '', ...words]: readonly string[]): Reply {
   const { trim: wanted } = readOptions(words, false);
   const stream = keys.get(key, 'stream');
   if (stream === undefined || wanted === undefined) return 0;
@@ -62,7 +62,7 @@ function trim(keys: Keys, [key = '', ...words]: readonly string[]): Said {
 export const entryAt = (entries: Stream['entries'], id: StreamId): StreamEntry | undefined =>
   found(entries, byId(id));
 
-function remove(keys: Keys, [key = '', ...words]: readonly string[]): Said {
+function remove(keys: Keys, [key = '', ...words]: readonly string[]): Reply {
   const stream = keys.get(key, 'stream');
   if (stream === undefined) return 0;
   let { entries, removed: highest } = stream;
@@ -81,7 +81,7 @@ function countIn(words: readonly string[]): number {
   for (let n = 0; n < words.length; n += 2) {
     const name = words[n]?.toUpperCase();
     const text = words[n + 1];
-    if (name !== 'COUNT' || text === undefined) throw new Refusal(SYNTAX);
+    if (name !== 'COUNT' || text === undefined) throw new CommandError(SYNTAX);
     count = Math.max(0, integer(text));
   }
   return count;
@@ -100,7 +100,7 @@ function range(isBackwards: boolean): Call['run'] {
       isBackwards ? Math.max(from, to - count) : from,
       isBackwards ? to : Math.min(to, from + count),
     );
-    const entries = [...itemsOf(some)].map(entrySaid);
+    const entries = [...itemsOf(some)].map(entryReply);
     return isBackwards ? entries.toReversed() : entries;
   };
 }
@@ -114,53 +114,53 @@ export function entriesAfter(
   return [...itemsOf(slice(entries, ...placesAfter(entries, id, count)))];
 }
 
-function read(keys: Keys, words: readonly string[]): Said {
+function read(keys: Keys, words: readonly string[]): Reply {
   const { count, streams } = readRequest('xread', words);
   const after = streams.map(([key, text]): StreamId => {
     const stream = keys.get(key, 'stream');
     if (text === '$') return stream?.last ?? NO_ID;
     if (text === '>')
-      throw new Refusal(
+      throw new CommandError(
         'The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
       );
     return idIn(text);
   });
-  const named = streams.flatMap(([key], n): readonly Said[] => {
+  const named = streams.flatMap(([key], n): readonly Reply[] => {
     const stream = keys.get(key, 'stream');
     const entries = stream === undefined ? [] : entriesAfter(stream, after[n] ?? NO_ID, count);
-    return entries.length === 0 ? [] : [key, entries.map(entrySaid)];
+    return entries.length === 0 ? [] : [key, entries.map(entryReply)];
   });
   return named.length === 0 ? { none: 'list' } : { named };
 }
 
 /** `XSETID` */
-function setId(keys: Keys, [key = '', text = '', ...words]: readonly string[]): Said {
+function setId(keys: Keys, [key = '', text = '', ...words]: readonly string[]): Reply {
   const id = idIn(text);
   let added: number | undefined;
   let removed: StreamId = NO_ID;
   for (let n = 0; n < words.length; n += 2) {
     const name = words[n]?.toUpperCase();
     const value = words[n + 1];
-    if (value === undefined) throw new Refusal(SYNTAX);
+    if (value === undefined) throw new CommandError(SYNTAX);
     if (name === 'ENTRIESADDED') {
       added = integer(value);
-      if (added < 0) throw new Refusal('entries_added must be positive');
+      if (added < 0) throw new CommandError('entries_added must be positive');
     } else if (name === 'MAXDELETEDID') {
       removed = idIn(value);
       if (compareIds(id, removed) < 0)
-        throw new Refusal(
+        throw new CommandError(
           'The ID specified in XSETID is smaller than the provided max_deleted_entry_id',
         );
-    } else throw new Refusal(SYNTAX);
+    } else throw new CommandError(SYNTAX);
   }
   const stream = keys.get(key, 'stream');
-  if (stream === undefined) throw new Refusal('no such key');
+  if (stream === undefined) throw new CommandError('no such key');
   const length = lengthOf(stream.entries);
   const top = itemAt(stream.entries, length - 1)?.id ?? NO_ID;
   if (compareIds(id, top) < 0)
-    throw new Refusal('The ID specified in XSETID is smaller than the target stream top item');
+    throw new CommandError('The ID specified in XSETID is smaller than the target stream top item');
   if (added !== undefined && added < length)
-    throw new Refusal(
+    throw new CommandError(
       'The entries_added specified in XSETID is smaller than the target stream length',
     );
   keys.put(key, {
@@ -201,14 +201,16 @@ interface Found {
 
 function least(text: string, name: string): number {
   const n = integer(text);
-  if (n < 0) throw new Refusal(`The ${name} argument must be >= 0.`);
+  if (n < 0) throw new CommandError(`The ${name} argument must be >= 0.`);
   return n;
 }
 
 /** Reads `MAXLEN` or `MINID`. Returns how many words it has. */
 function readKept(found: Found, [name = '', ...words]: readonly string[]): number {
   if (found.keep !== undefined)
-    throw new Refusal('syntax error, MAXLEN and MINID options at the same time are not compatible');
+    throw new CommandError(
+      'syntax error, MAXLEN and MINID options at the same time are not compatible',
+    );
   const [sign = '', next] = words;
   const hasSign = next !== undefined && (sign === '~' || sign === '=');
   const text = hasSign ? next : sign;
@@ -220,13 +222,14 @@ function readKept(found: Found, [name = '', ...words]: readonly string[]): numbe
 function trimOf({ keep, isAbout, limit }: Found, isAdding: boolean): Trim | undefined {
   if (keep === undefined) {
     if (limit)
-      throw new Refusal(
+      throw new CommandError(
         'syntax error, LIMIT cannot be used without specifying a trimming strategy',
       );
-    if (!isAdding) throw new Refusal('syntax error, XTRIM must be called with a trimming strategy');
+    if (!isAdding)
+      throw new CommandError('syntax error, XTRIM must be called with a trimming strategy');
   }
   if (limit !== undefined && !isAbout)
-    throw new Refusal('syntax error, LIMIT cannot be used without the special ~ option');
+    throw new CommandError('syntax error, LIMIT cannot be used without the special ~ option');
   return keep === undefined ? undefined : { keep, limit: limit || Number.POSITIVE_INFINITY };
 }
 
@@ -252,7 +255,7 @@ function readOptions(words: readonly string[], isAdding: boolean): Options {
       found.limit = least(next, 'LIMIT');
       at += 2;
     } else {
-      if (!isAdding) throw new Refusal(SYNTAX);
+      if (!isAdding) throw new CommandError(SYNTAX);
       if (option === 'NOMKSTREAM') found.mustBe = true;
       else found.id = wantedIn(word);
       at += 1;

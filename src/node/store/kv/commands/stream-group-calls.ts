@@ -1,8 +1,8 @@
 import { itemAt, itemsOf, lengthOf, type Sequence, slice } from '../data/sequence.ts';
 import type { Consumer, Group, Stream, StreamId } from '../data/types.ts';
-import { type Call, integer, misread, OK, reads, type Said, writes } from './call.ts';
-import { type Keys, Refusal } from './keys.ts';
-import { EMPTY, entriesAfter, entryAt, entrySaid } from './stream-entries.ts';
+import { type Call, integer, misread, OK, type Reply, reads, writes } from './call.ts';
+import { CommandError, type Keys } from './keys.ts';
+import { EMPTY, entriesAfter, entryAt, entryReply } from './stream-entries.ts';
 import {
   advanced,
   consumerOf,
@@ -21,8 +21,8 @@ import { readRequest, STREAMS } from './stream-request.ts';
 
 /** The Redis commands that manage consumer groups, read through them, and describe streams. */
 
-const noGroup = (key: string, name: string): Refusal =>
-  new Refusal(`NOGROUP No such consumer group '${name}' for key name '${key}'`);
+const noGroup = (key: string, name: string): CommandError =>
+  new CommandError(`NOGROUP No such consumer group '${name}' for key name '${key}'`);
 
 /** Parses the options of `XGROUP CREATE` and `XGROUP SETID`. */
 function optionsIn(
@@ -37,7 +37,7 @@ function optionsIn(
     if (option === 'MKSTREAM' && part.toLowerCase() === 'create') creates = true;
     else if (option === 'ENTRIESREAD' && next !== undefined) {
       const count = integer(next);
-      if (count < -1) throw new Refusal('value for ENTRIESREAD must be positive or -1');
+      if (count < -1) throw new CommandError('value for ENTRIESREAD must be positive or -1');
       read = count === -1 ? undefined : count;
       n += 1;
     } else throw misread('XGROUP', part);
@@ -49,14 +49,14 @@ function create(
   keys: Keys,
   part: string,
   [key = '', name = '', text = '', ...words]: readonly string[],
-): Said {
+): Reply {
   const { read, creates } = optionsIn(part, words);
   const stream = keys.get(key, 'stream') ?? (creates ? EMPTY : undefined);
-  if (stream === undefined) throw new Refusal(NO_STREAM);
+  if (stream === undefined) throw new CommandError(NO_STREAM);
   if (words.length > 3) throw misread('XGROUP', part);
   const last = text === '$' ? stream.last : exact(idIn(text));
   if (groupOf(stream, name) !== undefined)
-    throw new Refusal('BUSYGROUP Consumer Group name already exists');
+    throw new CommandError('BUSYGROUP Consumer Group name already exists');
   keys.put(key, withGroup(stream, { name, last, read, pending: undefined, consumers: undefined }));
   return OK;
 }
@@ -77,13 +77,13 @@ function setId(
 }
 
 /** `XGROUP` */
-function manage(keys: Keys, [part = '', ...words]: readonly string[]): Said {
+function manage(keys: Keys, [part = '', ...words]: readonly string[]): Reply {
   const [key = '', name = '', consumer = '', ...more] = words;
   const wanted = part.toLowerCase();
   if (wanted === 'create') return create(keys, part, words);
   if (wanted === 'setid') optionsIn(part, more);
   const stream = keys.get(key, 'stream');
-  if (stream === undefined) throw new Refusal(NO_STREAM);
+  if (stream === undefined) throw new CommandError(NO_STREAM);
   const group = groupOf(stream, name);
   if (group === undefined) {
     if (wanted === 'destroy') return 0;
@@ -116,14 +116,14 @@ function readNew(
   count: number,
   isDone: boolean,
   now: number,
-): readonly [Group, Said] {
+): readonly [Group, Reply] {
   let group = before;
   const entries = entriesAfter(stream, before.last, count);
   for (const { id } of entries) {
     group = advanced(stream, group, id);
     if (!isDone) group = owed(group, { id, consumer, at: now, count: 1 });
   }
-  return [group, entries.map(entrySaid)];
+  return [group, entries.map(entryReply)];
 }
 
 /** Delivers a consumer's pending entries again. For deleted entries it returns only the IDs. */
@@ -134,15 +134,15 @@ function readAgain(
   after: StreamId,
   count: number,
   now: number,
-): readonly [Group, Said] {
+): readonly [Group, Reply] {
   let group = before;
   const own = consumerOf(before, consumer)?.pending;
-  const found = [...itemsOf(slice(own, ...placesAfter(own, after, count)))].map(({ id }): Said => {
+  const found = [...itemsOf(slice(own, ...placesAfter(own, after, count)))].map(({ id }): Reply => {
     const entry = entryAt(stream.entries, id);
     const pending = pendingAt(group, id);
     if (entry === undefined || pending === undefined) return [idText(id), { none: 'list' }];
     group = owed(group, { ...pending, at: now, count: oneMore(pending.count) });
-    return entrySaid(entry);
+    return entryReply(entry);
   });
   return [group, found];
 }
@@ -151,19 +151,19 @@ const NO_END =
   'The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set.';
 
 /** `XREADGROUP` */
-function read(keys: Keys, words: readonly string[]): Said {
+function read(keys: Keys, words: readonly string[]): Reply {
   const { count, streams, isDone, group: [name, consumer] = [] } = readRequest('xreadgroup', words);
   if (name === undefined || consumer === undefined)
-    throw new Refusal('Missing GROUP option for XREADGROUP');
+    throw new CommandError('Missing GROUP option for XREADGROUP');
   const after = streams.map(([key, text]): StreamId | undefined => {
     if (groupOf(keys.get(key, 'stream'), name) === undefined)
-      throw new Refusal(
+      throw new CommandError(
         `NOGROUP No such key '${key}' or consumer group '${name}' in XREADGROUP with GROUP option`,
       );
-    if (text === '$') throw new Refusal(NO_END);
+    if (text === '$') throw new CommandError(NO_END);
     return text === '>' ? undefined : idIn(text);
   });
-  const named = streams.flatMap(([key], n): readonly Said[] => {
+  const named = streams.flatMap(([key], n): readonly Reply[] => {
     const id = after[n];
     const stream = keys.get(key, 'stream');
     const group = groupOf(stream, name);
@@ -181,7 +181,7 @@ function read(keys: Keys, words: readonly string[]): Said {
 }
 
 /** `XACK` */
-function acknowledge(keys: Keys, [key = '', name = '', ...words]: readonly string[]): Said {
+function acknowledge(keys: Keys, [key = '', name = '', ...words]: readonly string[]): Reply {
   const stream = keys.get(key, 'stream');
   const group = groupOf(stream, name);
   if (stream === undefined || group === undefined) return 0;
@@ -227,18 +227,18 @@ const first = <T>(items: Sequence<T>, count: number): readonly T[] => [
   ...itemsOf(slice(items, 0, Math.min(count, lengthOf(items)))),
 ];
 
-function consumerFully(group: Group, { name, seen, pending }: Consumer, count: number): Said {
-  const own = first(pending, count).map(({ id }): Said => {
+function consumerFully(group: Group, { name, seen, pending }: Consumer, count: number): Reply {
+  const own = first(pending, count).map(({ id }): Reply => {
     const one = pendingAt(group, id);
     return [idText(id), one?.at ?? 0, one?.count ?? 0];
   });
   return { map: ['name', name, 'seen-time', seen, 'pel-count', lengthOf(pending), 'pending', own] };
 }
 
-function groupFully(stream: Stream, group: Group, count: number): Said {
+function groupFully(stream: Stream, group: Group, count: number): Reply {
   const { name, last, read, pending, consumers } = group;
   const all = first(pending, count).map(
-    (one): Said => [idText(one.id), one.consumer, one.at, one.count],
+    (one): Reply => [idText(one.id), one.consumer, one.at, one.count],
   );
   return {
     map: [
@@ -258,7 +258,7 @@ function groupFully(stream: Stream, group: Group, count: number): Said {
   };
 }
 
-function streamSaid(stream: Stream, count: number | undefined): Said {
+function streamReply(stream: Stream, count: number | undefined): Reply {
   const { entries, last, removed, added, groups } = stream;
   const length = lengthOf(entries);
   const oldest = itemAt(entries, 0);
@@ -287,17 +287,17 @@ function streamSaid(stream: Stream, count: number | undefined): Said {
   if (count === undefined) {
     const ends = [
       'first-entry',
-      oldest ? entrySaid(oldest) : null,
+      oldest ? entryReply(oldest) : null,
       'last-entry',
-      newest ? entrySaid(newest) : null,
+      newest ? entryReply(newest) : null,
     ];
     return { map: [...head, 'groups', lengthOf(groups), ...ends] };
   }
   const all = [...itemsOf(groups)].map((group) => groupFully(stream, group, count));
-  return { map: [...head, 'entries', first(entries, count).map(entrySaid), 'groups', all] };
+  return { map: [...head, 'entries', first(entries, count).map(entryReply), 'groups', all] };
 }
 
-function groupSaid(stream: Stream, group: Group): Said {
+function groupReply(stream: Stream, group: Group): Reply {
   const { name, consumers, pending, last, read } = group;
   return {
     map: [
@@ -316,13 +316,13 @@ function groupSaid(stream: Stream, group: Group): Said {
   };
 }
 
-function info(keys: Keys, [part = '', key = '', ...words]: readonly string[]): Said {
+function info(keys: Keys, [part = '', key = '', ...words]: readonly string[]): Reply {
   const stream = keys.get(key, 'stream');
-  if (stream === undefined) throw new Refusal('no such key');
+  if (stream === undefined) throw new CommandError('no such key');
   const wanted = part.toLowerCase();
-  if (wanted === 'stream') return streamSaid(stream, countIn(part, words));
+  if (wanted === 'stream') return streamReply(stream, countIn(part, words));
   if (wanted === 'groups')
-    return [...itemsOf(stream.groups)].map((group) => groupSaid(stream, group));
+    return [...itemsOf(stream.groups)].map((group) => groupReply(stream, group));
   const [name = ''] = words;
   const group = groupOf(stream, name);
   if (group === undefined) throw noGroup(key, name);

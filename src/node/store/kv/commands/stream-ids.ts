@@ -8,7 +8,7 @@ import {
   without,
 } from '../data/sequence.ts';
 import type { StreamId } from '../data/types.ts';
-import { Refusal } from './keys.ts';
+import { CommandError } from './keys.ts';
 
 /** Parses and compares stream IDs, and searches sorted sequences. */
 
@@ -58,14 +58,14 @@ export function idIn(text: string, n: number = 0): StreamId {
     dash < 0
       ? [numberIn(text), n]
       : [numberIn(text.slice(0, dash)), numberIn(text.slice(dash + 1))];
-  if (text.length > 127 || time === undefined || own === undefined) throw new Refusal(INVALID);
+  if (text.length > 127 || time === undefined || own === undefined) throw new CommandError(INVALID);
   return [time, own];
 }
 
 /** @throws Refusal if the ID is too large to store */
 export function exact(id: StreamId): StreamId {
   if (!id.every(Number.isSafeInteger))
-    throw new Refusal('the numbers of a stream ID are at most 2^53 - 1 here');
+    throw new CommandError('the numbers of a stream ID are at most 2^53 - 1 here');
   return id;
 }
 
@@ -91,10 +91,10 @@ export interface IdRange {
 export function rangeIn(first: string, last: string): IdRange {
   const from = endIn(first, 0);
   if (from.isOut && compareIds(from.id, HIGHEST) === 0)
-    throw new Refusal('invalid start ID for the interval');
+    throw new CommandError('invalid start ID for the interval');
   const to = endIn(last, HIGHEST[1]);
   if (to.isOut && compareIds(to.id, NO_ID) === 0)
-    throw new Refusal('invalid end ID for the interval');
+    throw new CommandError('invalid end ID for the interval');
   return { from, to };
 }
 
@@ -136,10 +136,12 @@ export function addedId([time, n]: WantedId, last: StreamId, now: number): Strea
     if (now > end) return [now, 0];
     if (top < Number.MAX_SAFE_INTEGER) return [end, top + 1];
     if (end < Number.MAX_SAFE_INTEGER) return [end + 1, 0];
-    throw new Refusal('The stream has exhausted the last possible ID, unable to add more items');
+    throw new CommandError(
+      'The stream has exhausted the last possible ID, unable to add more items',
+    );
   }
   const id = exact([time, n ?? (time === end ? top + 1 : 0)]);
-  if (compareIds(id, last) <= 0) throw new Refusal(TOO_LOW);
+  if (compareIds(id, last) <= 0) throw new CommandError(TOO_LOW);
   return id;
 }
 

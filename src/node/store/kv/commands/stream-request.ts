@@ -1,5 +1,5 @@
 import { integer, type KeyPlaces, SYNTAX } from './call.ts';
-import { Refusal } from './keys.ts';
+import { CommandError } from './keys.ts';
 
 /** The parsed arguments of `XREAD` and `XREADGROUP`. */
 export interface StreamRequest {
@@ -21,14 +21,14 @@ export const STREAMS: KeyPlaces = {
 
 function timeoutIn(text: string): number {
   const time = integer(text, 'timeout is not an integer or out of range');
-  if (time < 0) throw new Refusal('timeout is negative');
+  if (time < 0) throw new CommandError('timeout is negative');
   return time;
 }
 
 function streamsIn(words: readonly string[]): StreamRequest['streams'] {
   const half = words.length / 2;
   if (!Number.isInteger(half))
-    throw new Refusal(
+    throw new CommandError(
       "Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.",
     );
   return words.slice(0, half).map((key, n) => [key, words[half + n] ?? '']);
@@ -42,7 +42,7 @@ export function readRequest(name: 'xread' | 'xreadgroup', words: readonly string
   };
   const only = (option: string): void => {
     if (name === 'xread')
-      throw new Refusal(
+      throw new CommandError(
         `The ${option} option is only supported by XREADGROUP. You called XREAD instead.`,
       );
   };
@@ -68,5 +68,5 @@ export function readRequest(name: 'xread' | 'xreadgroup', words: readonly string
       found.isDone = true;
     } else break;
   }
-  throw new Refusal(SYNTAX);
+  throw new CommandError(SYNTAX);
 }

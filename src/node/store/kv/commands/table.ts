@@ -1,7 +1,7 @@
 import type { Value } from '../data/store.ts';
-import { type Call, integer, OK, ONE, reads, type Said, SYNTAX, TWO, writes } from './call.ts';
+import { type Call, integer, OK, ONE, type Reply, reads, SYNTAX, TWO, writes } from './call.ts';
 import { hashCalls } from './hash.ts';
-import { type Keys, Refusal } from './keys.ts';
+import { CommandError, type Keys } from './keys.ts';
 import { listCalls } from './list.ts';
 import { setCalls } from './set.ts';
 import { sortedSetCalls } from './sorted-set.ts';
@@ -22,11 +22,11 @@ function typeOf(value: Value | undefined): string {
   return typeof value === 'string' ? 'string' : value.type;
 }
 
-function rename(keys: Keys, from: string, to: string, mustBeFree: boolean): Said {
+function rename(keys: Keys, from: string, to: string, mustBeFree: boolean): Reply {
   const { store } = keys;
   const value = store.value(from);
   const due = store.due(from);
-  if (value === undefined) throw new Refusal('no such key');
+  if (value === undefined) throw new CommandError('no such key');
   if (mustBeFree && store.has(to)) return 0;
   if (from !== to) {
     keys.replace(from, undefined);
@@ -35,16 +35,16 @@ function rename(keys: Keys, from: string, to: string, mustBeFree: boolean): Said
   return mustBeFree ? 1 : OK;
 }
 
-function copy(keys: Keys, [from = '', to = '', ...words]: readonly string[]): Said {
+function copy(keys: Keys, [from = '', to = '', ...words]: readonly string[]): Reply {
   let mustBeFree = true;
   for (let n = 0; n < words.length; n++) {
     const option = words[n]?.toUpperCase();
     if (option === 'REPLACE') mustBeFree = false;
-    else if (option !== 'DB' || n + 1 === words.length) throw new Refusal(SYNTAX);
+    else if (option !== 'DB' || n + 1 === words.length) throw new CommandError(SYNTAX);
     // There is one database.
-    else if (integer(words[++n] ?? '') !== 0) throw new Refusal('DB index is out of range');
+    else if (integer(words[++n] ?? '') !== 0) throw new CommandError('DB index is out of range');
   }
-  if (from === to) throw new Refusal('source and destination objects are the same');
+  if (from === to) throw new CommandError('source and destination objects are the same');
   const { store } = keys;
   const value = store.value(from);
   if (value === undefined || (mustBeFree && store.has(to))) return 0;

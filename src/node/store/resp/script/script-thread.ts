@@ -23,7 +23,7 @@ export interface Call {
 export type Ran = { readonly said: string } | { readonly why: string };
 
 /** A message from the thread. */
-export type Said = 'ready' | Ran;
+export type WorkerMessage = 'ready' | Ran;
 
 interface Waiting {
   readonly words: readonly string[];
@@ -110,7 +110,7 @@ export class ScriptThread {
       Atomics.add(signal, 0, 1);
       Atomics.notify(signal, 0);
     });
-    worker.on('message', (said: Said) => {
+    worker.on('message', (said: WorkerMessage) => {
       if (worker !== this.worker) return;
       if (said === 'ready') this.isReady = true;
       else this.settle(said);

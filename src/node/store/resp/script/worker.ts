@@ -2,7 +2,7 @@ import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_thread
 import { messageOf } from '../../../server/world/errors.ts';
 import type { Version } from '../replies.ts';
 import { Interpreter } from './interpreter.ts';
-import type { Call, Said, ThreadData } from './script-thread.ts';
+import type { Call, ThreadData, WorkerMessage } from './script-thread.ts';
 
 /**
  * The worker thread that runs slow scripts, one at a time. It blocks while the server executes a
@@ -29,7 +29,7 @@ function call(words: readonly string[], version: Version): string {
 }
 
 const interpreter = new Interpreter(call, false);
-const say = (said: Said): void => parentPort?.postMessage(said);
+const say = (said: WorkerMessage): void => parentPort?.postMessage(said);
 
 parentPort?.on('message', (words: readonly string[]) => {
   try {

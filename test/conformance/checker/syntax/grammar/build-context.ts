@@ -1,7 +1,7 @@
 /** The context and helpers that the builders of expressions and units share. */
 import type {
+  AstExpr,
   Bound,
-  Expr,
   Param,
   Pattern,
   Unit,
@@ -12,7 +12,7 @@ import { childOf, fieldOf, locOf, namedOf, need, parseError, textOf, unknownNode
 
 /** The context of one module. `expr` and `definition` let the two builders call each other. */
 export interface Build extends Context {
-  readonly expr: (node: Cst) => Expr;
+  readonly expr: (node: Cst) => AstExpr;
   readonly definition: (node: Cst) => Unit;
 }
 

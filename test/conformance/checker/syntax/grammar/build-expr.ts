@@ -1,5 +1,5 @@
 /** Builds expressions: one small function for each kind of grammar node. */
-import type { Expr, ExprOf, Selector } from '../../../../../conformance/checker/syntax/ast.ts';
+import type { AstExpr, ExprOf, Selector } from '../../../../../conformance/checker/syntax/ast.ts';
 import type { Build } from './build-context.ts';
 import {
   boundsOf,
@@ -17,7 +17,7 @@ import { buildNumber, buildString } from './literals.ts';
 import type { Cst } from './tree.ts';
 import { childOf, fieldOf, fieldsOf, locOf, namedOf, need, textOf, unknownNode } from './tree.ts';
 
-type Builder = (cx: Build, node: Cst) => Expr;
+type Builder = (cx: Build, node: Cst) => AstExpr;
 
 const builders: ReadonlyMap<string, Builder> = new Map<string, Builder>([
   ['nat_number', buildNumber],
@@ -113,7 +113,7 @@ const builders: ReadonlyMap<string, Builder> = new Map<string, Builder>([
 ]);
 
 /** Builds an expression or an operator argument (a symbol or a LAMBDA). */
-export function buildExpr(cx: Build, node: Cst): Expr {
+export function buildExpr(cx: Build, node: Cst): AstExpr {
   const builder = startsWithPrefix(node) ? buildOperators : builders.get(node.type);
   return builder === undefined ? unknownNode(cx, node) : builder(cx, node);
 }
@@ -122,30 +122,30 @@ function operand(cx: Build, node: Cst, index: number): Cst {
   return need(cx, node, operandsOf(node)[index]);
 }
 
-function operandExpr(cx: Build, node: Cst, index: number): Expr {
+function operandExpr(cx: Build, node: Cst, index: number): AstExpr {
   return cx.expr(operand(cx, node, index));
 }
 
-function fieldExpr(cx: Build, node: Cst, field: string): Expr {
+function fieldExpr(cx: Build, node: Cst, field: string): AstExpr {
   return cx.expr(need(cx, node, fieldOf(node, field)));
 }
 
-function buildName(cx: Build, node: Cst): Expr {
+function buildName(cx: Build, node: Cst): AstExpr {
   return { k: 'id', name: nameOf(cx, node), loc: locOf(cx, node) };
 }
 
-function buildSymbol(cx: Build, node: Cst): Expr {
+function buildSymbol(cx: Build, node: Cst): AstExpr {
   return { k: 'id', name: symbolOf(cx, node), loc: locOf(cx, node) };
 }
 
-function buildCall(cx: Build, node: Cst): Expr {
+function buildCall(cx: Build, node: Cst): AstExpr {
   const [head, ...args] = namedOf(node);
   const callee = need(cx, node, head);
   const name = callee.type.endsWith('_op_symbol') ? symbolOf(cx, callee) : nameOf(cx, callee);
   return { k: 'apply', name, args: args.map(cx.expr), loc: locOf(cx, node) };
 }
 
-function buildLabel(cx: Build, node: Cst): Expr {
+function buildLabel(cx: Build, node: Cst): AstExpr {
   const [name, ...params] = operandsOf(node).filter((c) => c.field !== 'expression');
   return {
     k: 'label',
@@ -156,7 +156,7 @@ function buildLabel(cx: Build, node: Cst): Expr {
   };
 }
 
-function buildLambda(cx: Build, node: Cst): Expr {
+function buildLambda(cx: Build, node: Cst): AstExpr {
   const parts = operandsOf(node);
   const params = parts
     .slice(0, -1)
@@ -180,14 +180,14 @@ function quantifierOf(cx: Build, node: Cst): ExprOf<'unboundedQuant'>['q'] {
   }
 }
 
-function buildQuantifier(cx: Build, node: Cst): Expr {
+function buildQuantifier(cx: Build, node: Cst): AstExpr {
   const q = quantifierOf(cx, node);
   if (q === 'AA' || q === 'EE') return unknownNode(cx, node);
   const bounds = fieldsOf(node, 'bound').flatMap((b) => boundsOf(cx, b));
   return { k: 'quant', q, bounds, body: fieldExpr(cx, node, 'expression'), loc: locOf(cx, node) };
 }
 
-function buildUnboundedQuantifier(cx: Build, node: Cst): Expr {
+function buildUnboundedQuantifier(cx: Build, node: Cst): AstExpr {
   const names = fieldsOf(node, 'intro').map((n) => namedPlace(cx, n));
   return {
     k: 'unboundedQuant',
@@ -198,7 +198,7 @@ function buildUnboundedQuantifier(cx: Build, node: Cst): Expr {
   };
 }
 
-function buildChoose(cx: Build, node: Cst): Expr {
+function buildChoose(cx: Build, node: Cst): AstExpr {
   const set = fieldOf(node, 'set');
   return {
     k: 'choose',
@@ -209,18 +209,18 @@ function buildChoose(cx: Build, node: Cst): Expr {
   };
 }
 
-function buildSetFilter(cx: Build, node: Cst): Expr {
+function buildSetFilter(cx: Build, node: Cst): AstExpr {
   const [bound] = boundsOf(cx, need(cx, node, fieldOf(node, 'generator')));
   if (bound === undefined) return unknownNode(cx, node);
   return { k: 'setFilter', bound, body: fieldExpr(cx, node, 'filter'), loc: locOf(cx, node) };
 }
 
-function buildSetMap(cx: Build, node: Cst): Expr {
+function buildSetMap(cx: Build, node: Cst): AstExpr {
   const bounds = fieldsOf(node, 'generator').flatMap((b) => boundsOf(cx, b));
   return { k: 'setMap', bounds, body: fieldExpr(cx, node, 'map'), loc: locOf(cx, node) };
 }
 
-function buildApplication(cx: Build, node: Cst): Expr {
+function buildApplication(cx: Build, node: Cst): AstExpr {
   const [fn, ...args] = operandsOf(node);
   return {
     k: 'fcnApply',
@@ -230,7 +230,7 @@ function buildApplication(cx: Build, node: Cst): Expr {
   };
 }
 
-function buildFunction(cx: Build, node: Cst): Expr {
+function buildFunction(cx: Build, node: Cst): AstExpr {
   const parts = operandsOf(node);
   const bounds = parts.slice(0, -1).flatMap((b) => boundsOf(cx, b));
   return { k: 'fcn', bounds, body: cx.expr(need(cx, node, parts.at(-1))), loc: locOf(cx, node) };
@@ -239,7 +239,7 @@ function buildFunction(cx: Build, node: Cst): Expr {
 /** `a |-> 1, b |-> 2` and `a : S, b : T`: names and values alternate. */
 function buildFields(cx: Build, node: Cst): ExprOf<'record'>['fields'] {
   const parts = operandsOf(node);
-  const fields: { readonly name: string; readonly value: Expr }[] = [];
+  const fields: { readonly name: string; readonly value: AstExpr }[] = [];
   for (let i = 0; i < parts.length; i += 2) {
     fields.push({
       name: fieldNameOf(cx, need(cx, node, parts[i])),
@@ -249,7 +249,7 @@ function buildFields(cx: Build, node: Cst): ExprOf<'record'>['fields'] {
   return fields;
 }
 
-function buildExcept(cx: Build, node: Cst): Expr {
+function buildExcept(cx: Build, node: Cst): AstExpr {
   const updates = node.children
     .filter((c) => c.type === 'except_update')
     .map((update) => ({
@@ -274,7 +274,7 @@ function buildSelector(cx: Build, node: Cst): Selector {
   }
 }
 
-function buildFairness(cx: Build, node: Cst): Expr {
+function buildFairness(cx: Build, node: Cst): AstExpr {
   const strong = cx.source.text.startsWith('SF_', node.start);
   return {
     k: 'fairness',
@@ -285,7 +285,7 @@ function buildFairness(cx: Build, node: Cst): Expr {
   };
 }
 
-function buildIf(cx: Build, node: Cst): Expr {
+function buildIf(cx: Build, node: Cst): AstExpr {
   return {
     k: 'if',
     cond: fieldExpr(cx, node, 'if'),
@@ -295,9 +295,9 @@ function buildIf(cx: Build, node: Cst): Expr {
   };
 }
 
-function buildCase(cx: Build, node: Cst): Expr {
-  const arms: { readonly guard: Expr; readonly value: Expr }[] = [];
-  let other: Expr | undefined;
+function buildCase(cx: Build, node: Cst): AstExpr {
+  const arms: { readonly guard: AstExpr; readonly value: AstExpr }[] = [];
+  let other: AstExpr | undefined;
   for (const arm of operandsOf(node)) {
     if (arm.type === 'other_arm') other = operandExpr(cx, arm, 0);
     else if (arm.type === 'case_arm')
@@ -307,12 +307,12 @@ function buildCase(cx: Build, node: Cst): Expr {
   return { k: 'case', arms, other, loc: locOf(cx, node) };
 }
 
-function buildLet(cx: Build, node: Cst): Expr {
+function buildLet(cx: Build, node: Cst): AstExpr {
   const defs = fieldsOf(node, 'definitions').map(cx.definition);
   return { k: 'let', defs, body: fieldExpr(cx, node, 'expression'), loc: locOf(cx, node) };
 }
 
-function buildJunction(cx: Build, node: Cst, op: ExprOf<'junction'>['op']): Expr {
+function buildJunction(cx: Build, node: Cst, op: ExprOf<'junction'>['op']): AstExpr {
   return {
     k: 'junction',
     op,

@@ -5,7 +5,7 @@
  */
 import type { Loc } from '../../../../../conformance/checker/common/errors.ts';
 import { TlaError } from '../../../../../conformance/checker/common/errors.ts';
-import type { Expr } from '../../../../../conformance/checker/syntax/ast.ts';
+import type { AstExpr } from '../../../../../conformance/checker/syntax/ast.ts';
 import type { Operator } from '../../../../../conformance/checker/syntax/operators.ts';
 import type { Build } from './build-context.ts';
 import { operatorOfKind } from './operators.ts';
@@ -28,7 +28,7 @@ const chains: ReadonlySet<string> = new Set([
 ]);
 
 /** Builds a chain of operators whose topmost node is `root`. */
-export function buildOperators(cx: Build, root: Cst): Expr {
+export function buildOperators(cx: Build, root: Cst): AstExpr {
   const machine: Machine = {
     operands: [],
     operators: [],
@@ -105,7 +105,7 @@ export function startsWithPrefix(node: Cst): boolean {
 }
 
 interface Operand {
-  readonly expr: Expr;
+  readonly expr: AstExpr;
   /** Includes the surrounding parentheses. */
   readonly loc: Loc;
 }
@@ -116,7 +116,7 @@ interface Machine {
   /** The previous token, if it was an operator. */
   previous: OperatorToken | undefined;
   /** The products that can take more factors, because they are not in parentheses. */
-  readonly products: Set<Expr>;
+  readonly products: Set<AstExpr>;
 }
 
 function feed(cx: Build, machine: Machine, token: Token): void {
@@ -193,7 +193,7 @@ function reduce(machine: Machine): void {
   const left = popOperand(machine, token);
   const loc = span(left.loc, right.loc);
   const { symbol } = token.op;
-  const expr: Expr =
+  const expr: AstExpr =
     symbol === '\\X'
       ? product(machine, left.expr, right.expr, loc)
       : { k: 'apply', name: symbol, args: [left.expr, right.expr], loc };
@@ -201,10 +201,10 @@ function reduce(machine: Machine): void {
 }
 
 /** `S \X T \X U` without parentheses is one product of three. */
-function product(machine: Machine, left: Expr, right: Expr, loc: Loc): Expr {
+function product(machine: Machine, left: AstExpr, right: AstExpr, loc: Loc): AstExpr {
   const items =
     left.k === 'times' && machine.products.has(left) ? [...left.items, right] : [left, right];
-  const result: Expr = { k: 'times', items, loc };
+  const result: AstExpr = { k: 'times', items, loc };
   machine.products.add(result);
   return result;
 }

@@ -2,14 +2,14 @@
  * Names of several steps: `Inst!Op(x)`, `Inst(a)!Op`, and selectors of subexpressions such as
  * `Op!1!<<`.
  */
-import type { Expr, PathStep } from '../../../../../conformance/checker/syntax/ast.ts';
+import type { AstExpr, PathStep } from '../../../../../conformance/checker/syntax/ast.ts';
 import type { Build } from './build-context.ts';
 import { nameOf, symbolOf } from './build-context.ts';
 import type { Cst } from './tree.ts';
 import { fieldOf, locOf, namedOf, need, textOf, unknownNode } from './tree.ts';
 
 /** `A!B(x)!C(y)`: the last step is an operator. */
-export function buildPrefixed(cx: Build, node: Cst): Expr {
+export function buildPrefixed(cx: Build, node: Cst): AstExpr {
   const prefix = need(cx, node, fieldOf(node, 'prefix'));
   const last = need(cx, node, fieldOf(node, 'op'));
   return {
@@ -20,7 +20,7 @@ export function buildPrefixed(cx: Build, node: Cst): Expr {
 }
 
 /** `A!B!1`, `A!B!<<`: the last step selects a part of a definition's body. */
-export function buildSubexpression(cx: Build, node: Cst): Expr {
+export function buildSubexpression(cx: Build, node: Cst): AstExpr {
   const [prefix, last] = namedOf(node);
   const steps = [
     ...prefixSteps(cx, need(cx, node, prefix)),
