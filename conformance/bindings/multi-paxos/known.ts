@@ -15,7 +15,7 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
         'The mutant builds a new log with the same contents, because a ballot has one value for each slot.',
         ['Put-no-operand-wcjgq', 'Put-compare-f0da7'],
       ),
-      { id: 'Put-one-added-l6dc1', reason: 'No votes exist beyond the end of the log.' },
+      { id: 'Put-one-added-5d4g1', reason: 'No votes exist beyond the end of the log.' },
       ...alike('Two votes with the same ballot and slot have the same value.', [
         'Higher-compare-4f38k',
         'Highest-compare-sg1w5',
@@ -105,7 +105,7 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
       ...alike('At most one of the two swapped stages takes an action.', [
         'handle-swap-stages-q2xo0',
         'handle-swap-stages-q98fo',
-        'read-swap-stages-gjnwc',
+        'read-swap-stages-hra4q',
         'actionsForEvent-swap-stages-d01wy',
       ]),
       ...alike(

@@ -55,7 +55,7 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
           'The guard only narrows the type, because a member with a cursor has a sync source.',
       },
       {
-        id: 'running-keep-field-ihbsh',
+        id: 'running-keep-field-7gvgf',
         reason:
           'Only the types need the field, because an action keeps the fields that it does not know.',
       },
@@ -99,9 +99,9 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       ...alike(
         'The two stages commute. Only the order of the sent messages differs, and the network may reorder them anyway.',
         [
-          'settle-swap-stages-hy80n',
+          'settle-swap-stages-qei9l',
           'receiveEntries-swap-stages-n7mmt',
-          'installSnapshot-swap-stages-suyy1',
+          'installSnapshot-swap-stages-grlht',
           'onHeartbeatTimeout-swap-stages-oiyuc',
         ],
       ),
@@ -150,7 +150,7 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
           'It matters if the caller passes the first voters after a change, as the server does to explain a refusal. The actions pass the current voters.',
       },
       {
-        id: 'settle-swap-stages-3b3k7',
+        id: 'settle-swap-stages-alvd1',
         reason:
           'It matters if one response both confirms a read and commits an entry. The read then gets the previous commit point, which is also linearizable.',
       },
@@ -165,12 +165,12 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
           'It matters if a change of voters lets the primary commit. Its heartbeats then carry the newer commit point, which is also allowed.',
       },
       {
-        id: 'receiveConfig-swap-stages-o64od',
+        id: 'receiveConfig-swap-stages-nirdd',
         reason:
           'It matters if a primary with the first configuration receives a newer one. Its response then names the stamped configuration, which is also allowed.',
       },
       {
-        id: 'step-swap-stages-tnzho',
+        id: 'step-swap-stages-7xz9y',
         reason:
           'It matters if one event both resends and changes the configuration, or ends the term of office. The specification allows either order.',
       },

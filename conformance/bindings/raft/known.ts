@@ -98,12 +98,12 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
         'raftExtendedStep-keep-field-diavw',
       ]),
       ...alike('At most one of the two stages is enabled, and neither enables the other.', [
-        'answerReads-swap-stages-hr7r7',
+        'answerReads-swap-stages-2cnov',
         'followUp-swap-stages-pplf8',
-        'receive-swap-stages-t74nn',
+        'receive-swap-stages-cc571',
         'read-swap-stages-mxxfy',
         'heartbeat-swap-stages-7j3i2',
-        'actionsForEvent-swap-stages-gq2ck',
+        'actionsForEvent-swap-stages-qxzgq',
       ]),
       ...alike(
         'The mutant only changes when the empty field `extended` is created. Reads and chunks create it when they need it.',
@@ -122,7 +122,7 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
         ['propose-swap-stages-9kd4e', 'receive-swap-stages-kvtr3'],
       ),
       {
-        id: 'settle-swap-stages-txhwp',
+        id: 'settle-swap-stages-s7k39',
         reason:
           'If one reply confirms a round and commits the removal of the leader, the reads are dropped. A leader may always drop reads when it steps down.',
       },
