@@ -13,7 +13,6 @@ export {
 } from './check/question.ts';
 export { checkTask, taskInputs } from './check/task.ts';
 export { vacuityProblem } from './check/vacuity.ts';
-export { claim, MAX_LISTED_MODELS, total, wordOf } from './conform/claim.ts';
 export { conformReport } from './conform/findings.ts';
 export {
   cacheEntries,
@@ -40,6 +39,8 @@ export {
   violationOf,
   warningsOf,
 } from './conform/model-report.ts';
+export { MAX_LISTED_MODELS, wordOf } from './conform/verdict/models.ts';
+export { conformVerdict } from './conform/verdict/overall.ts';
 export type { Difference, Field, Outcome } from './crosscheck/compare.ts';
 export {
   type Absent,

@@ -1,5 +1,6 @@
 /** Prints the result of `lockstep conform` as text and as JSON. */
 
+import { verdictFields, verdictText } from '../../runner/index.ts';
 import { type Colors, coverageLine, protocolTable } from '../../runner/index-node.ts';
 import {
   alignColumns,
@@ -14,23 +15,23 @@ import {
 import {
   type ConformReport,
   type ConformVerdict,
-  claim,
+  conformVerdict,
   detailsOf,
   isWide,
   MAX_LISTED_MODELS,
   type ModelReport,
   type Task,
   type TraceReport,
-  total,
   warningsOf,
   wordOf,
 } from '../../workflows/index.ts';
-import { filled, type PageStyle, paragraph, verdictLines } from './layout.ts';
+import { filled, type PageStyle, paragraph } from './layout.ts';
 
 export function conformDocument(report: ConformReport): unknown {
   const { verdict, message, models, task, command } = report;
   return {
     verdict,
+    ...verdictFields(conformVerdict(report)),
     models: models.map(
       ({
         name,
@@ -105,7 +106,7 @@ function traceDocument({
   return { file, verdict, steps, message: message ?? null, stateNumber, line, failure };
 }
 
-/** The level of detail for a successful run. A failed run prints more. */
+/** The level of detail. */
 export interface ConformStyle extends PageStyle {
   /** Print each model's bounds, and how often each action was taken. */
   readonly verbose: boolean;
@@ -113,35 +114,46 @@ export interface ConformStyle extends PageStyle {
   readonly guards: boolean;
 }
 
-/** The text report: failures, models, actions, and the claim. */
+/** The text report: the tables, then the failures, and the verdict last, where the cursor is. */
 export function conformText(
   report: ConformReport,
   { colors, columns, reading, verbose, guards }: ConformStyle,
 ): string {
-  const { models, command, task } = report;
-  const full = verbose || report.verdict !== 'identical';
-  const parts = [
-    ...models
-      .filter((m) => detailsOf(m) !== '')
-      .map((m) => `${colors.bold(colors.red(m.name))}\n${detailsOf(m).trimEnd()}`),
-    ...models.flatMap(warningsOf).map((text) => `${colors.bold(colors.yellow('WARNING'))} ${text}`),
-    full || models.length <= MAX_MODEL_ROWS
-      ? modelTable(report, colors)
-      : bindingTable(report, colors),
-    ...(verbose || (full && task.mode !== 'replay')
+  const { models, task } = report;
+  const title = ({ name }: ModelReport): string =>
+    models.length > 1 ? `${colors.bold(colors.red(name))}\n` : '';
+
+  return joinBlocks([
+    ...(verbose
       ? [
+          modelTable(report, colors),
           actionTable(report, columns, colors),
           ...models.map((m) => sequenceTable(m, columns, colors)),
         ]
-      : []),
-    coverageText(report, colors, full || guards),
+      : overview(report, colors)),
+    coverageText(report, colors, verbose || guards),
     leftOutText(task),
     verbose && models.length > MAX_LISTED_MODELS
       ? models.map((m) => paragraph(`${m.name}: ${m.bounds}`, reading)).join('\n')
       : '',
-    `${full ? '' : 'More: --verbose prints each model and action, and --report DIR writes a page.\n'}Repeat: ${command}\n${verdictLines(claim(report, colors), reading)}`,
+    ...models.flatMap(warningsOf).map((text) => `${colors.bold(colors.yellow('WARNING'))} ${text}`),
+    ...models.filter((m) => detailsOf(m) !== '').map((m) => `${title(m)}${detailsOf(m).trimEnd()}`),
+    verdictText(conformVerdict(report), { colors, reading }),
+  ]);
+}
+
+/** The tables of a run with several models. The verdict says everything about a single one. */
+function overview(report: ConformReport, colors: Colors): readonly string[] {
+  const { models } = report;
+  if (models.length <= 1) return [];
+  if (models.length <= MAX_MODEL_ROWS) return [modelTable(report, colors)];
+
+  const passed = models.filter(({ result }) => result.verdict === 'identical');
+  const others = models.filter(({ result }) => result.verdict !== 'identical');
+  return [
+    passed.length === 0 ? '' : bindingTable({ ...report, models: passed }, colors),
+    others.length === 0 ? '' : modelTable({ ...report, models: others }, colors),
   ];
-  return joinBlocks(parts);
 }
 
 function leftOutText(task: Task): string {
@@ -182,16 +194,19 @@ function modelTable({ models, task }: ConformReport, colors: Colors): string {
   return table(['model', 'verdict', 'states', stepsOf(task), 'depth', 'time'], rows, colors);
 }
 
-/** With more models than this, a successful run prints one row per binding. */
+/** With more models than this, those that passed share one row per binding. */
 const MAX_MODEL_ROWS = 12;
 
-/** One row for each binding. It is only used if all models passed. */
+/** One row for each binding, for models that passed. */
 function bindingTable({ models, task }: ConformReport, colors: Colors): string {
   const rows = [...groupBy(models, (m) => m.binding)].map(([binding, own]) => {
     const word = [...new Set(own.map(wordOf))].join(', ');
     const seconds = sumOf(own, (m) => (m.cached ? 0 : m.result.seconds));
     const cached = own.filter((m) => m.cached).length;
-    const counts = [total(own, (r) => r.states), total(own, (r) => r.transitions)];
+    const counts = [
+      sumOf(own, (m) => m.result.states),
+      sumOf(own, (m) => m.result.transitions),
+    ].map(grouped);
     const walked = own.filter((m) => m.walked !== undefined).length;
     const notes = { 'by random walks': walked, wide: own.filter(isWide).length, cached };
     const note = Object.entries(notes)

@@ -355,6 +355,6 @@ export function assumedBy({ hasAllForms }: Sameness): readonly string[] {
       : [
           `the proof assumes that ${FORM} does not matter, because only a sample of the orders was tried`,
         ]),
-    'the proof assumes that the code depends only on the data in a state, not on object identity, hidden fields or outer variables',
+    "the proof assumes that only a state's data matters, not object identity, hidden fields or outer variables",
   ];
 }

@@ -5,6 +5,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { type CoverageDemand, meetsDemand } from '../../checker/index.ts';
 import type { DivergenceDocument } from '../../runner/index.ts';
+import { verdictLine } from '../../runner/index.ts';
 import {
   colorsFor,
   coverageFinding,
@@ -18,8 +19,9 @@ import {
   type Report,
   type TraceStep,
 } from '../../runner/index-node.ts';
-import { claim, wordOf } from './claim.ts';
 import { type ConformReport, DIFFERS_BEYOND, detailsOf, type ModelReport } from './model-report.ts';
+import { wordOf } from './verdict/models.ts';
+import { conformVerdict } from './verdict/overall.ts';
 
 /** Converts a report to findings. @param coverageRequired the coverage below which the run fails */
 export function conformReport(report: ConformReport, coverageRequired: CoverageDemand): Report {
@@ -34,7 +36,8 @@ export function conformReport(report: ConformReport, coverageRequired: CoverageD
   ];
   return {
     findings,
-    claim: claim(report, colorsFor(false)),
+    claim: verdictLine(conformVerdict(report)),
+    verdict: conformVerdict(report),
     command: report.command,
     exhibits: () => exhibitsOf(report),
   };

@@ -220,6 +220,10 @@ export interface ConformReport {
   readonly outside?: readonly string[];
   /** The coverage of each protocol, if it was counted. */
   readonly coverage: readonly ProtocolCoverage[] | undefined;
+  /** The protocols whose guards lack the required coverage. They make a pass incomplete. */
+  readonly uncovered?: readonly string[] | undefined;
+  /** Whether this is only one shard of a run. */
+  readonly isShard?: boolean;
   /** The command that repeats the run. */
   readonly command: string;
 }
@@ -285,7 +289,7 @@ export function byModel(reports: readonly ModelReport[]): readonly ModelReport[]
  * The failed report that decides a verdict. A divergence between code and specification takes
  * precedence over a trace that both refuse.
  */
-function worstOf(reports: readonly ModelReport[]): ModelReport | undefined {
+export function worstOf(reports: readonly ModelReport[]): ModelReport | undefined {
   return (
     reports.find((r) => r.divergence !== undefined) ??
     reports.find((r) => r.result.verdict === 'divergent') ??

@@ -8,14 +8,9 @@ import type { Tagged } from '../../../src/core/index.ts';
 import { TlaError } from '../../checker/index.ts';
 import { withSchedule } from '../../clusters/index.ts';
 import type { AnyBinding, Binding } from '../../runner/index.ts';
-import {
-  colorsFor,
-  problemsOf,
-  protocolCoverage,
-  selectWithWide,
-} from '../../runner/index-node.ts';
+import { type VerdictFields, verdictFields, verdictLine, verdictText } from '../../runner/index.ts';
+import { problemsOf, protocolCoverage, selectWithWide } from '../../runner/index-node.ts';
 import { anySeed, DEPTH, sumOf } from '../../support/index.ts';
-import { claim } from '../conform/claim.ts';
 import { conformReport } from '../conform/findings.ts';
 import { compare } from '../conform/job.ts';
 import {
@@ -27,6 +22,7 @@ import {
   type Search,
   warningsOf,
 } from '../conform/model-report.ts';
+import { conformVerdict } from '../conform/verdict/overall.ts';
 import { catalogueOf } from './replay.ts';
 
 export { type LeftOut, readTraces, type TraceInFile } from '../../engines/index-node.ts';
@@ -71,12 +67,12 @@ export interface ExpectOptions {
 }
 
 /** The totals of a successful check, over all models. */
-export interface Compared {
+export interface Compared extends Partial<VerdictFields> {
   readonly states: number;
   readonly transitions: number;
   /** False if some model, other than a wide one, was only tested. `claim` then gives the reason. */
   readonly proved?: boolean;
-  /** A sentence that states the result and its bounds. */
+  /** The verdict on one line, with its bounds and limits. */
   readonly claim: string;
 }
 
@@ -120,21 +116,28 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
     throw error instanceof TlaError ? new Error(explained(error, options)) : error;
   }
   const never = coverage === 'none' ? [] : neverTaken(models);
+  const guards =
+    coverage === 'guards' ? protocolCoverage(models.filter((m) => !isWide(m))) : undefined;
   const report: ConformReport = {
     ...overallVerdict(models, never),
     models,
     task,
     never,
     outside: coverage === 'none' ? neverTaken(models) : [],
-    coverage:
-      coverage === 'guards' ? protocolCoverage(models.filter((m) => !isWide(m))) : undefined,
+    coverage: guards,
+    uncovered: guards?.filter(({ full }) => !full).map(({ protocol }) => protocol),
     command: '',
   };
+  const verdict = conformVerdict(report);
   const problem = problemText(report);
   const ofKit = models.flatMap(warningsOf);
   if (problem !== undefined)
     throw new Error(
-      [problem, ...[...warnings, ...ofKit].map((text) => `Warning: ${text}`)].join('\n\n'),
+      [
+        problem,
+        ...[...warnings, ...ofKit].map((text) => `Warning: ${text}`),
+        verdictText(verdict),
+      ].join('\n\n'),
     );
   // Few tests read the claim, so a possible bug or a saved schedule that no longer applies would go
   // unnoticed.
@@ -143,8 +146,9 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
   return {
     states: sumOf(models, (m) => m.result.states),
     transitions: sumOf(models, (m) => m.result.transitions),
-    proved: models.some((m) => !isWide(m)) && models.every((m) => m.result.complete || isWide(m)),
-    claim: claim(report, colorsFor(false)),
+    proved: verdict.outcome === 'exhaustive',
+    claim: verdictLine(verdict),
+    ...verdictFields(verdict),
   };
 }
 

@@ -21,13 +21,16 @@ import {
   type Guard,
   requireParts,
   typedAs,
+  type Verdict,
+  verdictLine,
+  verdictText,
 } from '../../runner/index.ts';
-import { type Catalogue, colorsFor, Session } from '../../runner/index-node.ts';
+import { type Catalogue, Session } from '../../runner/index-node.ts';
 import { once } from '../../support/index.ts';
-import { claim } from '../conform/claim.ts';
 import { traceReport } from '../conform/explain-trace.ts';
 import { catalogueFor } from '../conform/load.ts';
 import { byModel, detailsOf, type ModelReport, overallVerdict } from '../conform/model-report.ts';
+import { conformVerdict } from '../conform/verdict/overall.ts';
 import { rootOf } from './root.ts';
 
 /** A binding, or the name of one of Lockstep's protocols, such as `raft`. */
@@ -108,26 +111,14 @@ export function expectReplay<S, A extends Tagged, V extends string>(
   return plainErrors(async () => {
     const { traces, leftOut } = readTraces(paths);
     const reports = await (await replayerFor(binding, options))(traces);
-    fail([
-      ...reports.map(detailsOf),
-      ...leftOut.filter(({ holdsTrace }) => holdsTrace).map(leftOutText),
-    ]);
-    const task = { mode: 'replay', files: [], leftOut, config: undefined } as const;
-    const whole = {
-      ...overallVerdict(reports, []),
-      models: byModel(reports),
-      task,
-      never: [],
-      coverage: undefined,
-      command: '',
-    };
+    const verdict = requirePass(reports, leftOut);
     return {
       traces: reports.flatMap((report) =>
         report.traces.map(({ name, steps }) => ({ name, model: report.name, steps })),
       ),
       leftOut,
       ...(reports.some(({ tracesOnly }) => tracesOnly) && {
-        claim: claim(whole, colorsFor(false)),
+        claim: verdictLine(verdict),
       }),
     };
   });
@@ -237,11 +228,17 @@ export function replayTests<S, A extends Tagged, V extends string>(
     for (const file of files) {
       reading(file, () => {
         for (const trace of readTraceFile(process.cwd(), file))
-          define(trace.name, async () => fail((await (await replayer())([trace])).map(detailsOf)));
+          define(trace.name, async () => {
+            requirePass(await (await replayer())([trace]));
+          });
       });
     }
     for (const entry of leftOut)
-      define(leftOutText(entry), async () => fail([leftOutText(entry)]), !entry.holdsTrace);
+      define(
+        leftOutText(entry),
+        () => Promise.reject(new Error(leftOutText(entry))),
+        !entry.holdsTrace,
+      );
   });
 }
 
@@ -299,9 +296,22 @@ function leftOutText({ path, reason }: LeftOut): string {
   return `${path} is left out: ${reason}`;
 }
 
-function fail(problems: readonly string[]): void {
-  const text = problems.filter((problem) => problem !== '').join('\n');
-  if (text !== '') throw new Error(text);
+/** @throws the reports of the failed and unread traces, followed by the verdict */
+function requirePass(reports: readonly ModelReport[], leftOut: readonly LeftOut[] = []): Verdict {
+  const task = { mode: 'replay', files: [], leftOut, config: undefined } as const;
+  const verdict = conformVerdict({
+    ...overallVerdict(reports, [], task),
+    models: byModel(reports),
+    task,
+    never: [],
+    coverage: undefined,
+    command: '',
+  });
+
+  const unread = leftOut.filter(({ holdsTrace }) => holdsTrace).map(leftOutText);
+  const problems = [...reports.map(detailsOf), ...unread].filter((problem) => problem !== '');
+  if (problems.length === 0) return verdict;
+  throw new Error(`${problems.join('\n').trimEnd()}\n\n${verdictText(verdict)}`);
 }
 
 /**

@@ -7,14 +7,14 @@ import type {
 } from '../../../../conformance/runner/adapters/index.ts';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
 import { selectModels } from '../../../../conformance/runner/project/catalogue.ts';
-import { colorsFor } from '../../../../conformance/runner/report/colors.ts';
-import { claim } from '../../../../conformance/workflows/conform/claim.ts';
+import { verdictLine } from '../../../../conformance/runner/report/verdict.ts';
 import { compare } from '../../../../conformance/workflows/conform/job.ts';
 import {
   neverTaken,
   overallVerdict,
   type Search,
 } from '../../../../conformance/workflows/conform/model-report.ts';
+import { conformVerdict } from '../../../../conformance/workflows/conform/verdict/overall.ts';
 import { Folder } from '../../cli/support.ts';
 
 export function module(
@@ -136,9 +136,8 @@ export async function check<S>(
   if (report === undefined) throw new Error('no report');
   const never = neverTaken(models);
   const overall = overallVerdict(models, never);
-  const text = claim(
-    { ...overall, models, task, never, coverage: undefined, command: '' },
-    colorsFor(false),
+  const text = verdictLine(
+    conformVerdict({ ...overall, models, task, never, coverage: undefined, command: '' }),
   );
   return {
     ...report,

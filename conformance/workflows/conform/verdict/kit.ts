@@ -1,0 +1,80 @@
+/** Says what a passing run of the Raft kit has tested. */
+
+import { type Fact, fact } from '../../../runner/index.ts';
+import { counted, grouped } from '../../../support/index.ts';
+import type { KitReport, ModelReport } from '../model-report.ts';
+import { namedFacts } from './models.ts';
+
+/** The events that a verdict counts, each with its noun. */
+const EVENTS: Readonly<Record<string, string>> = {
+  'elections won': 'elected leader',
+  'commands committed': 'committed command',
+  'commands acknowledged': 'acknowledged command',
+  'reads answered': 'answered read',
+  transfer: 'handover request',
+  snapshots: 'snapshot',
+  'changes of members': 'membership change',
+};
+
+export function scheduleCount({ result: { actions } }: ModelReport): number {
+  return (actions.get('schedules') ?? 0) + (actions.get('long schedules') ?? 0);
+}
+
+/** @param hasSeveral whether the run has several models, so that each line must name its own */
+export function kitFacts({ name, kit, result }: ModelReport, hasSeveral: boolean): readonly Fact[] {
+  if (kit === undefined) return [];
+
+  const { actions, transitions } = result;
+  const count = (key: string, noun = 'schedule'): string => counted(actions.get(key) ?? 0, noun);
+  const broken = (prefix: string): string =>
+    [...actions.keys()]
+      .filter((key) => key.startsWith(prefix))
+      .map((key) => `${key.slice(prefix.length)} in ${count(key)}`)
+      .join(', ');
+
+  const accepted = broken('accepted ');
+  const unreported = broken('unreported ');
+  const long = actions.has('long schedules') ? ` and ${count('long schedules', 'long one')}` : '';
+  const events = Object.entries(EVENTS)
+    .filter(([key]) => actions.has(key))
+    .map(([key, noun]) => count(key, noun));
+
+  const facts = [
+    fact(
+      'Tested',
+      `${count('schedules')}${long}, with ${counted(transitions, 'step')}`,
+      events.join(', '),
+    ),
+    fact(
+      'Checked',
+      rulesOf(kit),
+      `progress after the faults, in ${count('recoveries')}`,
+      actions.has('held RecoversInTime') &&
+        `on one clock, RecoversInTime in ${count('held RecoversInTime')} and LeaderStays in ${grouped(actions.get('held LeaderStays') ?? 0)}`,
+    ),
+    fact(
+      'Audit',
+      `the specification confirmed the search's checks in ${count('schedules judged by the specification')}`,
+    ),
+    fact('Assumed', kit.assumption),
+    fact(
+      'Limits',
+      accepted && `accepted violations: ${accepted}`,
+      unreported &&
+        `the code broke rules for steps, which \`level: 'steps'\` reports: ${unreported}`,
+      kit.level === 'steps' &&
+        actions.has('schedules with races') &&
+        'the rules for steps were checked only up to the first race of a schedule',
+      ...kit.limits,
+    ),
+    fact('Warning', ...kit.warnings.map(({ message }) => message)),
+    fact('Not checked', 'all other schedules'),
+  ];
+  return hasSeveral ? namedFacts(name, facts) : facts;
+}
+
+function rulesOf({ hasHiddenLogs, level }: KitReport): string {
+  if (hasHiddenLogs) return 'the rules for leaders and applied commands';
+  const figure = "the safety properties of the Raft paper's Figure 3";
+  return level === 'steps' ? `${figure}, and the rules for steps` : figure;
+}

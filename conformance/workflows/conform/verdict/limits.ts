@@ -1,0 +1,124 @@
+/** Says what a passing comparison has assumed, and what it has left out. */
+
+import { type Fact, fact } from '../../../runner/index.ts';
+import { counted, groupBy, grouped, listOf, sumOf } from '../../../support/index.ts';
+import type { ConformReport, ModelReport } from '../model-report.ts';
+import { namedFacts } from './models.ts';
+
+/** A line shows this many properties or actions. The JSON lists them all. */
+const MAX_NAMES = 4;
+
+export function limitFacts({ models, outside = [] }: ConformReport): readonly Fact[] {
+  const results = models.map(({ result }) => result);
+  const complete = results.filter((result) => result.complete);
+  const assumed = complete.flatMap((result) => result.assumed ?? []);
+  const shared = [...new Set(results.flatMap(({ sharedSteps }) => sharedSteps ?? []))];
+  const sharedNames = shared.length > MAX_NAMES ? `${shared.length} actions` : listOf(shared);
+
+  return [
+    ...liveFacts(models),
+    fact('Never taken', actionNames(outside)),
+    fact(
+      'Assumed',
+      complete.some(({ live }) => live !== undefined) &&
+        'the key identifies all state, and there is none outside the system',
+      ...assumed.map((text) => text.replace(/^the proof assumes that /, '')),
+    ),
+    fact(
+      'Limits',
+      ...results.map(({ unproved }) => unproved),
+      ...results.flatMap(({ live }) => live?.limits ?? []),
+      results.some(({ oneWay }) => oneWay) &&
+        'the check is one-way: the binding lists no owed steps, so a skipped step is not detected',
+      shared.length > 0 && `the results of ${sharedNames} were compared as a set, not per choice`,
+    ),
+    fact('Not tried', ...results.flatMap(({ live }) => live?.notTried ?? [])),
+    ...propertyFacts(models),
+  ];
+}
+
+/** @param actions in the form `paxos: Learn` */
+export function actionNames(actions: readonly string[]): string {
+  const names = [...new Set(actions.map((action) => action.slice(action.indexOf(': ') + 2)))];
+  const more = names.length - MAX_NAMES;
+  return (more > 1 ? [...names.slice(0, MAX_NAMES), `and ${more} more`] : names).join(', ');
+}
+
+function propertyFacts(models: readonly ModelReport[]): readonly Fact[] {
+  const summaries = models.flatMap(({ result }) => result.properties ?? []);
+  const notChecked = [...new Set(summaries.flatMap((one) => one.notChecked))];
+  const checked = [...new Set(summaries.flatMap((one) => one.checked))].filter(
+    (title) => !notChecked.includes(title),
+  );
+  const isSubset = models.some(
+    ({ relation, result }) => relation === 'refines' || result.choices !== undefined,
+  );
+
+  const left = [
+    ...(isSubset && checked.length > 0
+      ? ['the properties in states that only the specification reaches']
+      : []),
+    ...propertyNames(notChecked),
+  ];
+  return [
+    fact(
+      'Checked',
+      checked.length > 0 && `${propertyNames(checked).join(', ')}, in the compared states`,
+    ),
+    fact('Not checked', left.length > 0 && `${left.join(', ')}; use \`lockstep check\``),
+  ];
+}
+
+const PLURALS: Readonly<Record<string, string>> = {
+  invariant: 'invariants',
+  property: 'properties',
+};
+
+/** Keeps a few titles such as `invariant Safe`, and counts many: `4 invariants`, `deadlock`. */
+function propertyNames(titles: readonly string[]): readonly string[] {
+  if (titles.length <= MAX_NAMES) return titles;
+  return [...groupBy(titles, (title) => PLURALS[title.replace(/ .*/, '')])].flatMap(
+    ([plural, own]) =>
+      plural === undefined || own.length === 1 ? own : [`${own.length} ${plural}`],
+  );
+}
+
+function liveFacts(models: readonly ModelReport[]): readonly Fact[] {
+  const byBinding = groupBy(
+    models.filter(({ result }) => result.live !== undefined),
+    ({ binding }) => binding,
+  );
+  return [...byBinding].flatMap(([title, own]) =>
+    byBinding.size > 1 ? namedFacts(title, bindingFacts(own)) : bindingFacts(own),
+  );
+}
+
+/** The facts about one live binding, over all of its models. */
+function bindingFacts(models: readonly ModelReport[]): readonly Fact[] {
+  const summaries = models.flatMap(({ result }) => result.live ?? []);
+  const [{ compared = [], notCompared = [], neverTaken = [], deviations = {} } = {}] = summaries;
+
+  const choices = models.flatMap(({ result }) => result.choices ?? []);
+  const untaken = [...groupBy(choices, ({ action }) => action)].map(([action, own]) => {
+    const count = sumOf(own, (choice) => choice.count);
+    return `${counted(count, 'result')} of ${action}, such as ${own[0]?.example}`;
+  });
+  const never = neverTaken.filter((name) =>
+    summaries.every((one) => one.neverTaken.includes(name)),
+  );
+  const deviated = Object.keys(deviations).map(
+    (name) => `${name} ${grouped(sumOf(summaries, (one) => one.deviations[name] ?? 0))}`,
+  );
+  const raced = sumOf(summaries, ({ races }) => races?.transitions ?? 0);
+
+  return [
+    fact('Tested', raced > 0 && `races, in ${counted(raced, 'further transition')}`),
+    fact('Variables', compared.join(', ')),
+    fact(
+      'Not compared',
+      notCompared.length > 0 && `${notCompared.join(', ')}, which \`read\` leaves out`,
+    ),
+    fact('Never taken', never.join(', '), ...untaken),
+    fact('Deviations', deviated.join(', ')),
+  ];
+}

@@ -1,0 +1,69 @@
+/** Names the models of a verdict, with their bounds and sizes. */
+
+import { type Fact, fact } from '../../../runner/index.ts';
+import { counted, groupBy, sumOf } from '../../../support/index.ts';
+import { isWide, type ModelReport } from '../model-report.ts';
+
+/** With up to this many models, the verdict lists each name and its bounds. */
+export const MAX_LISTED_MODELS = 4;
+
+/** Whether every reachable state was compared, with no difference and no reason for doubt. */
+export function isProved(model: ModelReport): boolean {
+  const { verdict, complete, unproved } = model.result;
+  return verdict === 'identical' && complete && unproved === undefined && !isWide(model);
+}
+
+/**
+ * The word for a model's result. A live system that leaves out choices of the specification only
+ * refines it.
+ */
+export function wordOf(model: ModelReport): string {
+  const { verdict, violation, choices } = model.result;
+  if (verdict !== 'identical') return violation === undefined ? verdict : 'violated';
+  if (!isProved(model)) return 'tested';
+  return choices === undefined ? model.relation : 'refines';
+}
+
+/** Lists the names of a few models. For many models, it counts them by binding. */
+export function namesOf(models: readonly ModelReport[], noun: string = 'model'): string {
+  if (models.length <= MAX_LISTED_MODELS) return models.map(({ name }) => name).join(', ');
+  return [...groupBy(models, ({ binding }) => binding)]
+    .map(([title, own]) => `${title} (${counted(own.length, noun)})`)
+    .join(', ');
+}
+
+/** For example, `5 states and 8 transitions`. */
+export function extentOf(models: readonly ModelReport[], noun: string = 'state'): string {
+  const states = sumOf(models, ({ result }) => result.states);
+  const transitions = sumOf(models, ({ result }) => result.transitions);
+  return `${counted(states, noun)} and ${counted(transitions, 'transition')}`;
+}
+
+export function modelFacts(models: readonly ModelReport[]): readonly Fact[] {
+  return [
+    fact(models.length > 1 ? 'Models' : 'Model', namesOf(models)),
+    fact(
+      'Bounds',
+      ...boundsOf(models.filter(({ tracesOnly, bounds }) => !tracesOnly && bounds !== '')),
+    ),
+    // Without a specification there are no bounds, and the field says so.
+    fact('Limits', ...models.filter(({ tracesOnly }) => tracesOnly).map(boundsPhrase)),
+  ];
+}
+
+function boundsOf(models: readonly ModelReport[]): readonly string[] {
+  if (models.length > MAX_LISTED_MODELS)
+    return [`--verbose lists them for each model, and --model ${models[0]?.name} checks one`];
+  if (models.length === 1) return models.map(boundsPhrase);
+  return models.map((model) => `${model.name}: ${boundsPhrase(model)}`);
+}
+
+/** The JSON and the results of shards store the bounds as a sentence. */
+function boundsPhrase({ bounds }: ModelReport): string {
+  return bounds.replace(/^Bounds: |\.$/g, '');
+}
+
+/** Begins each item with the name of the model or binding that it is about. */
+export function namedFacts(name: string, facts: readonly Fact[]): readonly Fact[] {
+  return facts.map(({ label, items }) => fact(label, ...items.map((item) => `${name}: ${item}`)));
+}

@@ -1,0 +1,171 @@
+/** The verdict of `conform`, `replay` and `lab`, and of the assertions that do the same checks. */
+
+import { commandFact, type Fact, fact, type Verdict, withFacts } from '../../../runner/index.ts';
+import { counted, grouped, sumOf } from '../../../support/index.ts';
+import {
+  type ConformReport,
+  isWide,
+  type ModelReport,
+  violationOf,
+  worstOf,
+} from '../model-report.ts';
+import { comparedFacts } from './compared.ts';
+import { kitFacts, scheduleCount } from './kit.ts';
+import { limitFacts } from './limits.ts';
+import { extentOf, isProved, modelFacts, namesOf, wordOf } from './models.ts';
+import { beyondFacts, wideFacts } from './wide.ts';
+
+/** First what was done, and then what was not. */
+const ORDER: readonly string[] = [
+  'Model',
+  'Models',
+  'Bounds',
+  'Compared',
+  'Tested',
+  'Sizes',
+  'Variables',
+  'Deviations',
+  'Checked',
+  'Audit',
+  'Never taken',
+  'Assumed',
+  'Limits',
+  'Warning',
+  'Not compared',
+  'Not tried',
+  'Not checked',
+];
+
+export function conformVerdict(report: ConformReport): Verdict {
+  const { models, command } = report;
+  const cached = models.filter((model) => model.cached).length;
+
+  return withFacts(
+    failure(report) ?? incomplete(report) ?? pass(report),
+    fact('Cached', cached > 0 && `${grouped(cached)} of ${counted(models.length, 'model')}`),
+    commandFact('Repeat', command),
+  );
+}
+
+function hasFailed({ divergence, result }: ModelReport): boolean {
+  return (
+    divergence !== undefined || result.verdict === 'divergent' || result.violation !== undefined
+  );
+}
+
+function failure(report: ConformReport): Verdict | undefined {
+  const worst = worstOf(report.models);
+  if (worst === undefined || !hasFailed(worst)) return undefined;
+
+  const isViolation = violationOf(report) !== undefined;
+  const isOfSpecification = isViolation && worst.kit === undefined;
+  const others = report.models.filter((model) => model !== worst && hasFailed(model));
+  const message = worst.result.message ?? worst.divergence?.message ?? 'a trace was rejected';
+  // In a message, "here" refers to the end of the path, which is far above the last line.
+  const cause = message.replace(/ here, (the \w+ does not)$/, ', but $1');
+
+  return {
+    outcome: 'failed',
+    label: isViolation ? 'VIOLATED' : 'DIVERGENT',
+    summary: sentence(cause),
+    facts: [
+      ...modelFacts([worst]),
+      fact('Where', isOfSpecification && 'in the specification, on a path that the code takes too'),
+      fact('Limits', worst.divergence?.mayBeUnreachable && 'the state may be unreachable'),
+      fact('Also failed', namesOf(others)),
+    ],
+  };
+}
+
+function incomplete({
+  verdict,
+  message,
+  models,
+  uncovered = [],
+}: ConformReport): Verdict | undefined {
+  if (verdict === 'identical' && uncovered.length === 0) return undefined;
+
+  const compared = models.filter(({ kit }) => kit === undefined);
+  const cause = message ?? `some guards of ${uncovered.join(', ')} lack the required coverage`;
+  return {
+    outcome: 'incomplete',
+    label: 'INCOMPLETE',
+    summary: sentence(`Not proved: ${cause}`),
+    facts: [
+      ...modelFacts(models),
+      fact('Compared', compared.length > 0 && `${extentOf(compared)}, without a difference`),
+    ],
+  };
+}
+
+function pass(report: ConformReport): Verdict {
+  const { models, isShard } = report;
+  const compared = { ...report, models: models.filter(({ kit }) => kit === undefined) };
+  const facts: readonly Fact[] = [
+    ...modelFacts(models),
+    ...comparedFacts(compared, models.length > 1),
+    ...wideFacts(models),
+    ...beyondFacts(models),
+    ...models.flatMap((model) => kitFacts(model, models.length > 1)),
+    ...limitFacts(compared),
+    fact(
+      'Not checked',
+      isShard && 'the other shards, and that every action is taken; use `lockstep merge`',
+    ),
+  ];
+
+  // A wide model adds tests to a proof, and takes nothing away from it.
+  const small = models.filter((model) => !isWide(model));
+  const isExhaustive = small.length > 0 && small.every(isProved);
+  const refines = small.some((model) => wordOf(model) === 'refines');
+  const proofLabel = refines ? 'REFINES' : 'IDENTICAL';
+  return {
+    outcome: isExhaustive ? 'exhaustive' : 'tested',
+    label: isExhaustive ? proofLabel : 'TESTED',
+    summary: isExhaustive ? proofSummary(models, refines) : testSummary(report),
+    facts: facts.toSorted((a, b) => ORDER.indexOf(a.label) - ORDER.indexOf(b.label)),
+  };
+}
+
+function proofSummary(models: readonly ModelReport[], refines: boolean): string {
+  const wide = models.filter(isWide).length;
+  if (wide > 0)
+    return `Proved within the bounds of ${counted(models.length - wide, 'model')}, and only tested in ${counted(wide, 'wide model')}.`;
+  return refines
+    ? 'Proved within these bounds: the specification allows every step of the code.'
+    : 'Proved within these bounds: code and specification take the same steps.';
+}
+
+function testSummary(report: ConformReport): string {
+  const { models } = report;
+  const proved = models.filter(isProved).length;
+  if (proved > 0)
+    return `No difference: ${counted(proved, 'model')} proved within bounds, and ${grouped(models.length - proved)} only tested.`;
+  if (models.some(({ kit }) => kit === undefined))
+    return `No difference in ${sampleOf(report)}. This is not a proof.`;
+
+  const warnings = sumOf(models, ({ kit }) => kit?.warnings.length ?? 0);
+  const despite = warnings === 0 ? '' : `, with ${counted(warnings, 'warning')}`;
+  return `The Raft passed ${counted(sumOf(models, scheduleCount), 'schedule')}${despite}. This is not a proof.`;
+}
+
+function sampleOf({ task, models }: ConformReport): string {
+  if (task.mode === 'replay')
+    return counted(
+      sumOf(models, ({ traces }) => traces.length),
+      'trace',
+    );
+  if (task.mode === 'simulate')
+    return `${counted(task.walks, 'random walk')}${models.length > 1 ? ' of each model' : ''}`;
+  return counted(
+    sumOf(models, ({ result }) => result.states),
+    'state',
+  );
+}
+
+/** Only our own first words get a capital, because a message may also begin with a file's name. */
+function sentence(text: string): string {
+  const start = /^(the|an?|after|in|invariant|property|assumption) /;
+  const capitalized = text.replace(start, (word) => word.charAt(0).toUpperCase() + word.slice(1));
+  return /[.!?]$/.test(text) ? capitalized : `${capitalized}.`;
+}

@@ -1,0 +1,58 @@
+/** Says what far runs and generated states have tested. */
+
+import { type Fact, fact, MEASURES, type WideSummary } from '../../../runner/index.ts';
+import { counted, grouped, listOf, sumOf } from '../../../support/index.ts';
+import { isWide, type ModelReport, neverTaken } from '../model-report.ts';
+import { actionNames } from './limits.ts';
+import { namesOf } from './models.ts';
+
+export function wideFacts(all: readonly ModelReport[]): readonly Fact[] {
+  const models = all.filter(isWide);
+  if (models.length === 0) return [];
+
+  const summaries = models.flatMap(({ result }) => result.wide ?? []);
+  const sum = (field: 'runs' | 'farStates' | 'generatedStates'): number =>
+    sumOf(summaries, (one) => one[field]);
+  const far = `${counted(sum('farStates'), 'state')} of ${counted(sum('runs'), 'far run')}`;
+  const kinds = [
+    ...(sum('runs') > 0 ? [far] : []),
+    ...(sum('generatedStates') > 0 ? [counted(sum('generatedStates'), 'generated state')] : []),
+  ];
+  const transitions = sumOf(models, ({ result }) => result.transitions);
+  const extent = `${kinds.join(' and ')}, ${counted(transitions, 'transition')}`;
+  const untaken = actionNames(neverTaken(models));
+
+  return [
+    fact('Tested', `${namesOf(models, 'wide model')}: ${extent} (seed ${summaries[0]?.seed})`),
+    fact('Sizes', sizesText(summaries)),
+    fact('Never taken', untaken && `in wide models: ${untaken}`),
+  ];
+}
+
+const LARGEST = { sequence: 'sequences of', set: 'sets of', number: 'numbers up to' } as const;
+
+/** For example, `Server of 1 to 9, sequences of 70 (log) and numbers up to 65,540 (term)`. */
+function sizesText(summaries: readonly WideSummary[]): string {
+  const reaches = summaries.map(({ reach }) => reach);
+  const domains = [...new Set(reaches.flatMap(({ domains }) => Object.keys(domains)))].map(
+    (name) => {
+      const sizes = reaches.flatMap(({ domains }) => domains[name] ?? []);
+      return `${name} of ${[...new Set([Math.min(...sizes), Math.max(...sizes)])].join(' to ')}`;
+    },
+  );
+  const largest = MEASURES.flatMap((measure) => {
+    const [most] = reaches.flatMap((reach) => reach[measure] ?? []).sort((a, b) => b.size - a.size);
+    return most === undefined || most.size < 2
+      ? []
+      : [`${LARGEST[measure]} ${grouped(most.size)} (${most.variable})`];
+  });
+  return listOf([...domains, ...largest]);
+}
+
+/** The far runs of bindings without wide models. */
+export function beyondFacts(models: readonly ModelReport[]): readonly Fact[] {
+  if (models.every(({ beyond }) => beyond === undefined)) return [];
+  return models.some(({ beyond }) => beyond?.divergence !== undefined)
+    ? [fact('Warning', 'a far run found a difference beyond the constraints')]
+    : [fact('Tested', 'short runs without the constraints')];
+}
