@@ -96,11 +96,11 @@ export const FULL_BUGS: readonly (readonly [bug: string, rule: RaftRule, edits: 
   [
     'starts a second change of members too early',
     'OneChangeAtATime',
-    { ' && now === this.membersAt(this.commitIndex)': '' },
+    { 'now === this.membersAt(this.commitIndex)': 'true' },
   ],
   [
     'changes members before it commits in its term',
     'CommitsBeforeChange',
-    { ' && this.hasCommitted()': '' },
+    { 'this.hasCommitted() &&': '' },
   ],
 ];

@@ -33,7 +33,8 @@ export const BUGS = {
       'if (isCurrent) { this.follow(); this.disk.votedFor = undefined; }',
   },
   'votes for the longer log, whatever its last term': {
-    'request.lastTerm > lastTerm || (request.lastTerm === lastTerm && ': '(',
+    'request.lastTerm > lastTerm ||': '',
+    'request.lastTerm === lastTerm && ': '',
   },
   'votes for a shorter log with the same last term': { ' && request.lastIndex >= log.length': '' },
   'takes half of the nodes for a majority': { '2 * count >': '2 * count >=' },

@@ -54,7 +54,7 @@ function isVariable(node: Node): boolean {
 
 /** Checks the imports from the same folder, because a mutant may add some. */
 function missingExports({ fileName, text }: SourceFile): readonly string[] {
-  return [...text.matchAll(/^import \{ ([\w, ]+) \} from '(\.\/.*)';/gm)].flatMap(
+  return [...text.matchAll(/^import \{([\w,\s]+)\} from '(\.\/.*)';/gm)].flatMap(
     ([, names = '', from = '']) => {
       const module = read(posix.join(posix.dirname(fileName), from));
       const missing = (names.match(/\b(?<!type |as )(?!type |as )\w+/g) ?? []).filter(
