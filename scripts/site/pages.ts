@@ -14,7 +14,7 @@ const PAGES: readonly (readonly [from: RegExp, to: string])[] = [
   [/^SECURITY\.md$/, 'security.md'],
   [/^docs\/((?:[\w-]+\/)*)README\.md$/, '$1index.md'],
   [/^docs\/((?:[\w-]+\/)*[\w-]+\.md)$/, '$1'],
-  [/^spec\/([\w-]+)\/README\.md$/, 'spec/$1/index.md'],
+  [/^spec\/((?:[\w-]+\/)?)README\.md$/, 'spec/$1index.md'],
   [/^(spec\/[\w-]+\/[\w-]+\.md)$/, '$1'],
 ];
 
@@ -157,6 +157,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
   ],
   'Learn the protocols': [
     ['docs/stories.md'],
+    ['spec/README.md'],
     ['spec/basic/README.md'],
     ['spec/consensus/README.md', 'What the protocols share'],
     ['docs/explorer.md'],

@@ -25,6 +25,7 @@ describe('siteLink', () => {
       '/spec/paxos/index.md#duelling-proposers',
     ],
     ['spec/raft/README.md', '../../README.md', '/index.md'],
+    ['spec/raft/README.md', '../README.md', '/spec/index.md'],
     ['spec/raft/README.md', 'Raft.tla#L12', '/source/spec/raft/Raft.tla.html#L12'],
     ['README.md', 'src/raft', '/source/src/raft/index.html'],
     ['docs/cli.md', '#exit-codes', '#exit-codes'],
