@@ -68,13 +68,13 @@ test('the example tests in docs/library.md pass, as do the tests of a project cr
   const vitest = join(project.path, 'node_modules/vitest/vitest.mjs');
   const { stdout, stderr } = spawnSync(
     process.execPath,
-    [vitest, 'run', '--reporter=json', 'upgrade', 'my-list'],
+    [vitest, 'run', '--reporter=json', 'upgrade', 'retry', 'my-list'],
     {
       cwd: project.path,
       encoding: 'utf8',
     },
   );
-  expect(JSON.parse(stdout), stdout + stderr).toMatchObject({ success: true, numPassedTests: 10 });
+  expect(JSON.parse(stdout), stdout + stderr).toMatchObject({ success: true, numPassedTests: 11 });
 });
 
 test("the README's example prints the documented output and exits", async () => {
