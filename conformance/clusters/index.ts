@@ -10,8 +10,7 @@ export { isLiveness, isStepRule } from './raft-kit/rules.ts';
 export { explorerLink } from './raft-kit/run-module.ts';
 export { Search as RaftSearch } from './raft-kit/search.ts';
 export {
-  clockWarnings,
-  overlapWarnings,
+  conditionalWarnings,
   type RaftWarning,
   refusalWarnings,
 } from './raft-kit/warnings.ts';

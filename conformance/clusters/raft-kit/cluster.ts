@@ -2,15 +2,18 @@
  * One run of a cluster: the user's nodes, the network between them, and the rules that each step
  * has broken.
  */
+
 import { TlaError } from '../../checker/index.ts';
 import type { Failure, Fields, Waiting } from '../../runner/index.ts';
 import { Clients, isRead } from './clients.ts';
 import type { Event, Goal, Message } from './events.ts';
+import { deliveredBy, prepare } from './inputs.ts';
 import { Monitor, type Observation } from './monitor.ts';
 import type { Feature, Input, Nodes, Output } from './nodes.ts';
 import { isInvariant, isStepRule, PROPERTIES, type RaftRule, WITHOUT_LOGS } from './rules.ts';
 import { hasOverlap, positionOf, type Step } from './schedule.ts';
-import { type Entry, isUpToDate, UNSTARTED, type View, ViewReader } from './view.ts';
+import { Tracked } from './tracked.ts';
+import { type Entry, isUpToDate, type View, ViewReader } from './view.ts';
 
 export interface Faults {
   readonly isOrdered: boolean;
@@ -41,38 +44,7 @@ export interface Setup {
 /** A timer step ticks until the node sends or changes something, but at most this often. */
 const MAX_TICKS = 1000;
 
-/**
- * A lone voter could append, commit and compact an entry in one step, and the kit would never see
- * the entry.
- */
-const MIN_VOTERS = 2;
-
 const NONE: readonly never[] = [];
-
-/** What the kit knows about one node. */
-class Tracked {
-  view: View = UNSTARTED;
-  /** The JSON from which `view` was made. */
-  variables: Fields | undefined;
-  /**
-   * The last view outside a pause. Only this view is judged, because a paused node may be half
-   * updated.
-   */
-  settled: View = UNSTARTED;
-  /** If the log is guessed, the last judged view. */
-  certain: View = UNSTARTED;
-  replicated = 0;
-  paused = 0;
-  isOverlapping = false;
-  nextTimer: number = Number.POSITIVE_INFINITY;
-  supports: readonly Feature[] = NONE;
-  /** The messages to this node, from each sender. */
-  readonly inboxes: readonly Message[][];
-
-  constructor(names: readonly string[]) {
-    this.inboxes = names.map(() => []);
-  }
-}
 
 export class Cluster {
   readonly setup: Setup;
@@ -209,7 +181,7 @@ export class Cluster {
       return yield* this.take({ ...step, after: undefined });
     if (this.setup.splitsWaits && (step.after ?? 0) > this.nextTimer(node))
       return yield* this.takeInParts(step);
-    const plain = this.isOver ? undefined : this.prepare(step);
+    const plain = this.isOver ? undefined : prepare(this, this.node(step.node), step);
     if (plain === undefined) return undefined;
     const input = step.hold === undefined ? plain : this.withHold(plain, step);
     this.node(node).isOverlapping = input.overlaps === true;
@@ -283,7 +255,7 @@ export class Cluster {
     if (hold !== undefined || (after !== undefined && !this.supports('time'))) return false;
     if (type === 'wait') return after !== undefined;
     if (type === 'timer') return this.supports('clock');
-    if (this.messageOf(step) === undefined) return type === 'compact';
+    if (deliveredBy(this, step) === undefined) return type === 'compact';
     return (
       after === undefined ||
       (after < this.nextTimer(node) && batch.every((earlier) => earlier.node !== node))
@@ -295,7 +267,7 @@ export class Cluster {
     if (this.isOver || nodes.stepAll === undefined) return;
     const batch = [];
     for (const step of steps) {
-      const input = this.prepare(step);
+      const input = prepare(this, this.node(step.node), step);
       if (input !== undefined) batch.push({ step, name: step.node, input });
     }
     const outputs = yield* nodes.stepAll(batch);
@@ -318,10 +290,6 @@ export class Cluster {
       last = yield* this.take({ ...wait, after });
     }
     return last && { ...last, sent: this.messages.slice(count) };
-  }
-
-  private messageOf(step: Step): Message | undefined {
-    return step.type === 'deliver' ? this.link(step.from, step.node)[step.number - 1] : undefined;
   }
 
   /**
@@ -375,7 +343,7 @@ export class Cluster {
     const isNew = type === 'restart' || view !== settled || confirmed.length > 0;
     const event: Event = {
       step: isHeld || step.hold === undefined ? step : { ...step, hold: undefined },
-      received: this.messageOf(step),
+      received: deliveredBy(this, step),
       sent,
       request:
         input.type === 'Submit' ? input.command : input.type === 'Query' ? input.id : undefined,
@@ -405,64 +373,6 @@ export class Cluster {
     // An acknowledgement cannot contradict the earlier reads.
     if (confirmed.length < answers.length) this.checkReads();
     return event;
-  }
-
-  /**
-   * Updates the network and the clients for a step.
-   * @returns undefined if the step is not possible
-   */
-  private prepare(step: Step): Input | undefined {
-    const { faults, names } = this.setup;
-    const { type, node, after } = step;
-    const { view, paused, isOverlapping } = this.node(node);
-    // An overlapping message may depose the leader first.
-    const leads = view.state === 'Leader' && !isOverlapping;
-    const voters = view.members[0];
-    switch (type) {
-      case 'timer':
-        return { type: 'Tick' };
-      case 'wait':
-        return after !== undefined || this.isDue(node) || isOverlapping
-          ? { type: 'Wait', after }
-          : undefined;
-      case 'resume':
-        return paused > 0 ? { type: 'Resume' } : undefined;
-      case 'submit':
-        return leads || this.supports('acknowledges')
-          ? { type: 'Submit', command: this.clients.ask(type, this.events.length) }
-          : undefined;
-      case 'query':
-        return this.supports(type)
-          ? { type: 'Query', id: this.clients.ask(type, this.events.length) }
-          : undefined;
-      case 'compact':
-        return this.supports(type) ? { type: 'Compact' } : undefined;
-      case 'transfer':
-        return this.supports(type) && leads && step.other !== node && voters.includes(step.other)
-          ? { type: 'Transfer', to: step.other }
-          : undefined;
-      case 'add':
-      case 'remove': {
-        const members = names.filter((name) =>
-          name === step.other ? type === 'add' : voters.includes(name),
-        );
-        const isChange = members.length !== voters.length && members.length >= MIN_VOTERS;
-        return this.supports('reconfigure') && leads && isChange
-          ? { type: 'Reconfigure', change: type, member: step.other, members }
-          : undefined;
-      }
-      case 'restart':
-        if (!faults.restarts) return undefined;
-        if (faults.isOrdered) for (const from of names) lose(this.link(from, node));
-        return { type: 'Restart' };
-      case 'deliver': {
-        const received = this.messageOf(step);
-        if (received === undefined || !this.canDeliver(received)) return undefined;
-        received.status = 'delivered';
-        if (faults.isOrdered) lose(this.link(received.from, node).slice(0, received.number));
-        return { type: 'Deliver', from: received.from, message: received.body, after };
-      }
-    }
   }
 
   private absorb(name: string, output: Output, cause: number): readonly Message[] {
@@ -580,8 +490,4 @@ function isLeftUnfinished(
   const isReached =
     (pause !== undefined && pauses >= pause) || (stall !== undefined && stalls >= stall);
   return overlaps === true || (isReached && paused > 0);
-}
-
-function lose(messages: readonly Message[]): void {
-  for (const message of messages) if (message.status === 'sent') message.status = 'lost';
 }

@@ -1,8 +1,10 @@
 /**
  * Keeps one short run for each broken rule, and decides whether it fails the check or only warns.
  */
+
 import type { Waiting } from '../../runner/index.ts';
 import type { Cluster } from './cluster.ts';
+import type { Event } from './events.ts';
 import type { Harness } from './harness.ts';
 import { isLiveness, isStepRule, isTimed, type RaftRule } from './rules.ts';
 import { hasOverlap, type Schedule, withoutOverlaps } from './schedule.ts';
@@ -39,6 +41,14 @@ export function scheduleOf(run: Cluster, rule: RaftRule): Schedule {
 /** Each repetition of a stuck step would take another time limit. */
 function isStuck({ failure }: Cluster): boolean {
   return failure !== undefined && / within [\d.]+ s/.test(failure.error);
+}
+
+/** Whether a run has left each node as these events of another run did. */
+function endAlike(events: readonly Event[], run: Cluster): boolean {
+  const views = new Map(events.map(({ step, after }) => [step.node, after]));
+  return [...views].every(
+    ([node, view]) => JSON.stringify(view) === JSON.stringify(run.view(node)),
+  );
 }
 
 export class Findings {
@@ -81,9 +91,7 @@ export class Findings {
     const { kit } = this.harness;
     tally.add(whole, kind === 'long');
     for (const rule of whole.broken.keys()) {
-      const run = this.needsCloserLook(whole, rule)
-        ? yield* this.harness.replay(scheduleOf(whole, rule), rule)
-        : whole;
+      const run = this.needsCloserLook(whole, rule) ? yield* this.lookCloser(whole, rule) : whole;
       if (!run.broken.has(rule) || this.foundOnClock.has(rule)) continue;
       if (kit.accept.includes(rule)) tally.count(`accepted ${rule}`);
       else if (!this.harness.isReported(rule)) tally.count(`unreported ${rule}`);
@@ -108,6 +116,30 @@ export class Findings {
       this.harness.isDeterministic &&
       eventsUpTo(run, rule).some(({ step }) => step.after !== undefined)
     );
+  }
+
+  /**
+   * Repeats a run timer by timer, up to its first race, and returns the run to believe. The
+   * repetition clears the code only if it reaches the same states. Otherwise the code has behaved
+   * differently this time, which says nothing about the first time.
+   */
+  private *lookCloser(whole: Cluster, rule: RaftRule): Waiting<Cluster> {
+    const { names } = whole.setup;
+    const race = whole.events.findIndex(({ step }) => step.hold !== undefined);
+    const events = race < 0 ? whole.events : whole.events.slice(0, race);
+    const violation = eventsUpTo(whole, rule).length;
+    const steps = events.map(({ step }) => step);
+
+    const split = yield* this.harness.replay(
+      { size: names.length, steps: steps.slice(0, violation) },
+      rule,
+    );
+    if (split.broken.has(rule)) return split;
+    if (!endAlike(events.slice(0, violation), split)) return whole;
+
+    // A run records only the first violation of a rule, so a false one may hide a real one.
+    yield* split.takeAll(steps.slice(violation));
+    return split;
   }
 
   /** Long runs shrink badly, so a later run may give a much shorter report. */

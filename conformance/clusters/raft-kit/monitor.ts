@@ -10,8 +10,8 @@
  * This finds the step that first breaks each rule, and may overlook that the rule is still broken
  * later.
  *
- * The specification stays the authority: `Judge.confirm` evaluates it on every finding and on a
- * sample of the other runs, and it must name the same first step for each rule.
+ * The specification stays the authority on these rules: `Judge.confirm` evaluates it on every run
+ * with a finding and on a sample of the others, and it must name the same first step for each rule.
  * monitor.slow.test.ts compares the two on generated histories.
  */
 import type { RaftRule } from './rules.ts';

@@ -4,8 +4,9 @@
  * not reported, because the harm is then only a few moves away.
  *
  * Two kinds of schedules take turns: short planned ones (adversary.ts), and long ones on the shared
- * clock (long-run.ts). monitor.ts checks every step of both, and the specification confirms each
- * finding and a sample of the other runs.
+ * clock (long-run.ts). monitor.ts checks the specification's safety rules on every step of both.
+ * The specification confirms these checks in each run with a finding, and in a sample of the
+ * others. Deadlines, exceptions and reads are judged only by TypeScript code.
  */
 import { type AuditMode, Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';

@@ -13,40 +13,34 @@ export interface RaftWarning {
   readonly finding?: RaftFinding;
 }
 
-const ADVICE =
-  'If your transport can start a handler before the previous one has finished, this is a bug: set `overlaps: true` in the binding, and it fails the check. Otherwise set `overlaps: false`.';
+/** The conditions that a binding may leave open. A violation that needs one only warns. */
+const CONDITIONS = {
+  overlaps: {
+    phrase: 'if handlers overlap',
+    advice:
+      'If your transport can start a handler before the previous one has finished, this is a bug: set `overlaps: true` in the binding, and it fails the check. Otherwise set `overlaps: false`.',
+  },
+  sharedClock: {
+    phrase: 'when all nodes share one clock',
+    advice:
+      'If the binding keeps the timeouts of real use, this is a bug: set `sharedClock: true` in the binding, and it fails the check. Otherwise set `sharedClock: false`.',
+  },
+} as const;
 
-export function overlapWarnings(
-  { found, foundWithOverlaps }: Findings,
+export function conditionalWarnings(
+  condition: keyof typeof CONDITIONS,
+  { found, foundWithOverlaps, foundOnClock }: Findings,
   isChild: boolean,
   cwd: string,
 ): readonly RaftWarning[] {
-  return [...foundWithOverlaps]
+  const { phrase, advice } = CONDITIONS[condition];
+  return [...(condition === 'overlaps' ? foundWithOverlaps : foundOnClock)]
     .filter(([rule]) => !found.has(rule))
     .map(([rule, one]) => {
       const finding = findingOf(rule, one, explorerLink(one.run, rule, cwd));
-      const details = `${ADVICE}\n\n${findingText(finding, one.run, isChild)}`;
-      return { message: `the code violates ${rule} if handlers overlap`, details, finding };
+      const details = `${advice}\n\n${findingText(finding, one.run, isChild)}`;
+      return { message: `the code violates ${rule} ${phrase}`, details, finding };
     });
-}
-
-const CLOCK_ADVICE =
-  'If the binding keeps the timeouts of real use, this is a bug: set `sharedClock: true` in the binding, and it fails the check. Otherwise set `sharedClock: false`.';
-
-export function clockWarnings(
-  { foundOnClock }: Findings,
-  isChild: boolean,
-  cwd: string,
-): readonly RaftWarning[] {
-  return [...foundOnClock].map(([rule, one]) => {
-    const finding = findingOf(rule, one, explorerLink(one.run, rule, cwd));
-    const details = `${CLOCK_ADVICE}\n\n${findingText(finding, one.run, isChild)}`;
-    return {
-      message: `the code violates ${rule} when all nodes share one clock`,
-      details,
-      finding,
-    };
-  });
 }
 
 export function refusalWarnings({ suspectRefusals }: Nodes): readonly RaftWarning[] {

@@ -1,13 +1,12 @@
 /** Runs a binding of the Raft kit as a job of `lockstep conform`. */
 import {
-  clockWarnings,
+  conditionalWarnings,
   explorerLink,
   findingOf,
   findingText,
   isLiveness,
   isStepRule,
   type Kit,
-  overlapWarnings,
   type RaftNodes,
   RaftSearch,
   refusalWarnings,
@@ -99,7 +98,7 @@ export async function runKit(
       ]
     : [];
   const notes = first === undefined ? [] : limits.map((limit) => `note: ${limit}`);
-  const ofOverlaps = overlapWarnings(search.findings, kit.isChild, cwd);
+  const ofOverlaps = conditionalWarnings('overlaps', search.findings, kit.isChild, cwd);
   const assumption = ofOverlaps.length === 0 ? undefined : 'handlers never overlap';
   return {
     ...base,
@@ -115,7 +114,7 @@ export async function runKit(
       limits,
       warnings: [
         ...ofOverlaps,
-        ...clockWarnings(search.findings, kit.isChild, cwd),
+        ...conditionalWarnings('sharedClock', search.findings, kit.isChild, cwd),
         ...refusalWarnings(nodes),
       ],
       assumption,

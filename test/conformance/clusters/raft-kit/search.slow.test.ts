@@ -5,7 +5,7 @@ import type { RaftBinding } from '../../../../conformance/clusters/raft-kit/inde
 import type { Extension, Nodes } from '../../../../conformance/clusters/raft-kit/nodes.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { fullBinding } from './full-planted.ts';
-import { BUGS, bindingOf, type Options, reportOf, stateOf } from './planted.ts';
+import { BUGS, bindingOf, edited, type Options, reportOf, stateOf } from './planted.ts';
 
 const IGNORES_HEARTBEATS = BUGS['ignores empty heartbeats when it resets its timer'];
 
@@ -45,7 +45,7 @@ describe('the rules about time', () => {
     const { claim } = await expectLockstep(bindingOf({}), {
       schedule: 'nodes 3; heal on one clock',
     });
-    expect(claim).toContain('RecoversInTime held in 1 schedule, and LeaderStays in 1.');
+    expect(claim).toContain('RecoversInTime in 1 schedule and LeaderStays in 1.');
   });
 
   it('are refused for nodes without timers of their own', async () => {
@@ -79,6 +79,18 @@ it('a wait that fires several timers is not taken for one wrong step', async () 
     withSchedule(bindingOf({}, { deliver: queued, level: 'steps' }), schedule),
   );
   expect([rules, limits]).toEqual([[], []]);
+});
+
+it('a wrong step is reported even if the code does not repeat it', async () => {
+  let restarts = 0;
+  const Node = edited({});
+  const restart: Options['restart'] = (old, { node, peers, send }) =>
+    new Node(node, peers, send, restarts++ === 0 ? undefined : old.disk);
+  const schedule = 'nodes 3; wait n2 for 8; timer n1; restart n1';
+  const { rules } = await reportOf(
+    withSchedule(bindingOf({}, { restart, level: 'steps' }), schedule),
+  );
+  expect(rules).not.toEqual([]);
 });
 
 it('a message that cannot be copied is an error of the binding, even if the node catches it', async () => {
