@@ -90,7 +90,7 @@ test('a binding without wide models keeps its exit code, and is warned of a diff
     /WARNING mail\/default: specification and code differ beyond the constraints.*The path there, 15 steps/s,
   );
   expect(out).toMatch(
-    /IDENTICAL Proved .* Warning: a far run found a difference beyond the constraints/,
+    /Warning +a far run found a difference beyond the constraints.*\nIDENTICAL /s,
   );
   expect(JSON.parse((await conform('--json')).out).models[0].beyond.divergence.step).toBe('Close');
   expect((await conform('--mode', 'wide')).code).toBe(20);

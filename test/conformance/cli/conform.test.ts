@@ -124,23 +124,28 @@ describe('conforming code', () => {
     });
   });
 
-  test('when the code matches the specification, `conform` ends with a line that gives the number of states compared', async () => {
+  test('when the code matches the specification, `conform` gives the bounds and the number of states compared', async () => {
     const { code, out } = await folder.run(['conform', write()]);
     expect(code).toBe(0);
-    expect(out).toContain('count/default  identical       5           11      3');
-    expect(out.trimEnd().split('\n').at(-1)).toBe(
-      'IDENTICAL Proved for count/default: specification and code take the same steps in all 5 reachable states, 11 transitions. Limits: the proof assumes that the code depends only on the data in a state, not on object identity, hidden fields or outer variables. Not checked (use `lockstep check`): deadlock. Audited 5 states. Bounds: Max = 4.',
-    );
+    expect(out.trimEnd().split('\n')).toEqual([
+      'Model        count/default',
+      'Bounds       Max = 4',
+      'Compared     all 5 reachable states and 11 transitions',
+      expect.stringMatching(/^Audit .* 5 states/),
+      "Assumed      only a state's data matters, not object identity, hidden fields or outer variables",
+      'Not checked  deadlock; use `lockstep check`',
+      expect.stringMatching(/^Repeat +lockstep conform/),
+      '',
+      'IDENTICAL  Proved within these bounds: code and specification take the same steps.',
+    ]);
   });
 
   test('conform prints how often each action was taken only with --verbose', async () => {
     const binding = write();
     const short = await folder.run(['conform', binding, '--workers', '1']);
-    expect(short.out.split('\n')).toHaveLength(7);
-    expect(short.out).toContain('\nMore: --verbose ');
+    expect(short.out).not.toMatch(/^action/m);
     const long = await folder.run(['conform', binding, '--workers', '1', '--verbose']);
     expect(long.out).toMatch(/\naction +count\/default\nUp +7\nDown +4\n/);
-    expect(long.out).not.toContain('More: ');
   });
 
   test('conform summarizes many models in one line per protocol, unless --verbose is given', async () => {
@@ -181,7 +186,7 @@ describe('divergent code', () => {
       `code: code${runs}.mjs:2\n`,
       'trace: d.itf.json\n',
       `replay: lockstep conform ${binding} --model default --mode replay --traces d.itf.json\n`,
-      `Repeat: lockstep conform ${binding} --trace-out d.itf.json\nDIVERGENT `,
+      `Repeat  lockstep conform ${binding} --trace-out d.itf.json\n\nDIVERGENT  Down leads to different states.`,
     ])
       expect(out).toContain(part);
     const again = await folder.run([
@@ -255,7 +260,7 @@ describe('incomplete runs', () => {
     const { code, out } = await folder.run(['conform', file]);
     expect(code).toBe(21);
     expect(out).toContain('never taken');
-    expect(out).toContain('INCOMPLETE Not proved: never taken, so not compared: count: Down;');
+    expect(out).toContain('INCOMPLETE  Not proved: never taken, so not compared: count: Down.');
   });
 
   test('`conform` exits with code 21 instead of passing if Ctrl-C interrupts it', async () => {
@@ -338,7 +343,7 @@ describe('replay', () => {
       'traces/behaviour-2.itf.json',
     ]);
     expect(out.trimEnd().split('\n').at(-1)).toMatch(
-      /^IDENTICAL 2 traces, 18 steps: .* Bounds: Max = 4\.$/,
+      /^TESTED {2}No difference in 2 traces\. This is not a proof\.$/,
     );
   });
 

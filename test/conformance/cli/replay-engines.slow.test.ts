@@ -26,7 +26,7 @@ it.for(['paxos', 'multi-paxos', 'raft', 'pull-raft'])(
       '--seed',
       '1',
     ]);
-    expect(out).toMatch(/^IDENTICAL 3 traces/m);
+    expect(out).toMatch(/^Tested +3 traces/m);
     expect(code).toBe(0);
   },
 );
@@ -45,7 +45,7 @@ it.for(['paxos', 'multi-paxos', 'raft', 'pull-raft'])(
       '--depth',
       '4',
     ]);
-    expect(out).toMatch(/^IDENTICAL 1 trace/m);
+    expect(out).toMatch(/^Tested +1 trace/m);
     expect(code).toBe(0);
   },
 );

@@ -343,7 +343,7 @@ describe('the command', () => {
     const { code, out } = await folder.run(['replay', '--walks', '5', '--trace-out', 'new']);
     expect(code).toBe(0);
     expect(out).toMatch(
-      /Repeat: lockstep replay --walks 5 --trace-out new --seed (\d+)\nIDENTICAL 5 traces from embedded \S+ \(seed \1\)/,
+      /5 traces from embedded \S+ \(seed (\d+)\).*\nRepeat +lockstep replay --walks 5 --trace-out new --seed \1\n/s,
     );
     expect((await expectReplay(await binding(), 'new')).traces).toHaveLength(5);
     expect((await folder.run(['replay', '--trace-out', 'new'])).err).toContain('new is not empty');

@@ -147,7 +147,7 @@ describe("TLC's trace formats", () => {
       '\nDifferences between the trace and ReceivePromise(p1, a1, 1):\n  maxBal[a1]: the trace 2, ReceivePromise(p1, a1, 1) 1\n',
     );
     expect(out).toContain('\nSpecification and code take the same steps up to this state.\n');
-    expect(out).toMatch(/\nDIVERGENT A trace was rejected: paxos\/small: bad\.txt: Receive/);
+    expect(out).toMatch(/\nDIVERGENT {2}bad\.txt: Receive/);
   });
 
   test("replay infers each step's action if the trace has no action names", async () => {
@@ -157,7 +157,7 @@ describe("TLC's trace formats", () => {
     );
     folder.write({ 'unnamed.txt': text });
     const { out } = await conform('--traces', 'unnamed.txt', '--verbose');
-    expect(out).toMatch(/^IDENTICAL 1 trace, 9 steps/m);
+    expect(out).toMatch(/^Tested +1 trace, 9 steps/m);
     expect(out).toMatch(/^Phase1b +2$/m);
   });
 });
@@ -230,7 +230,7 @@ describe('many traces', () => {
     const { code, out } = await conform('--traces', 'mixed');
     expect(code).toBe(0);
     expect(out).toMatch(/\nLeft out:\n {2}mixed\/M\.tla: .*\n {2}mixed\/notes\.md: .*\n/);
-    expect(out).toContain('IDENTICAL 1 trace, 9 steps (2 other files left out)');
+    expect(out).toContain('1 trace, 9 steps (2 other files left out)');
     folder.write({ 'mixed/b.txt': '' });
     expect(await conform('--traces', 'mixed')).toMatchObject({
       code: 1,

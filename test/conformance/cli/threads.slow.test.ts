@@ -1,6 +1,8 @@
 /** `lockstep conform` with several models gives the same output in parallel and in sequence. */
+
 import { existsSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { unwrapped } from '../../unwrapped.ts';
 import { Folder, type Ran, type Surroundings } from './support.ts';
 
 let folder: Folder;
@@ -68,9 +70,6 @@ async function conform(list: string, argv: readonly string[], around?: Surroundi
 function said({ out }: Ran): string {
   return out.replace(/\d+\.\d+ s/g, 'T').replace(/^Repeat: .*$/m, '');
 }
-
-const LIMITS =
-  'Limits: the proof assumes that the code depends only on the data in a state, not on object identity, hidden fields or outer variables. ';
 
 describe('several models', () => {
   test('conform reports models in the order in which the binding file lists them, with one worker or several', async () => {
@@ -215,13 +214,14 @@ describe('a binding that maps one code step to several specification steps', () 
     expect(out).toMatch(
       /steps of the specification in one step of the code {2}a\/step\/m\n\(none\) +3\nUp; Up +2\n/,
     );
-    expect(out.trimEnd().split('\n').at(-1)).toBe(
-      'IDENTICAL Proved for a/m: specification and code take the same steps in all 5 reachable states, 8 transitions. ' +
-        'REFINES Proved for a/step/m: every step of the code is a sequence of steps of the specification, in all 3 reachable states, ' +
-        '5 steps of the code. The check is one-way: the binding lists no owed steps, so a skipped step is not detected. ' +
-        LIMITS +
-        'Not checked (use `lockstep check`): deadlock. Audited 8 states. a/m: Bounds: Max = 4. a/step/m: Bounds: Max = 4.',
-    );
+    for (const part of [
+      'Bounds a/m: Max = 4 a/step/m: Max = 4',
+      'Compared a/m: all 5 reachable states and 8 transitions',
+      'a/step/m: all 3 reachable states and 5 transitions; every step of the code is a sequence',
+      'the check is one-way',
+      'REFINES Proved within these bounds',
+    ])
+      expect(unwrapped(out)).toContain(part);
     const { out: json } = await folder.run([
       'conform',
       `b${runs}.mjs`,
@@ -259,9 +259,7 @@ describe('a binding that maps one code step to several specification steps', () 
     expect(out).toContain(
       `replay: lockstep conform b${runs}.mjs --model a/step/m --mode replay --traces d.itf.json\n`,
     );
-    expect(out.trimEnd().split('\n').at(-1)).toMatch(
-      /^DIVERGENT The code does not refine the specification: a\/step\/m: the code's Jump/,
-    );
+    expect(out.trimEnd().split('\n').at(-1)).toMatch(/^DIVERGENT {2}The code's Jump/);
     const again = await folder.run([
       'conform',
       `b${runs}.mjs`,
@@ -289,9 +287,7 @@ describe('a binding that maps one code step to several specification steps', () 
     expect((await run('--traces', 'two.itf.json')).code).toBe(20);
     const named = await run('--traces', 'two.itf.json', '--model', 'a/step/m');
     expect(named.code).toBe(0);
-    expect(named.out).toContain(
-      'REFINES 1 trace, 1 step: every step of the code is a sequence of steps',
-    );
+    expect(named.out).toContain('1 trace, 1 step; every step of the code is a sequence of steps');
   });
 });
 
@@ -302,12 +298,7 @@ describe('many models', () => {
       ['--workers', '1'],
     );
     expect(code).toBe(0);
-    expect(out.trimEnd().split('\n').at(-1)).toBe(
-      'IDENTICAL Proved for a (1 model), b (1 model), c (1 model), d (1 model), e (1 model): specification and ' +
-        'code take the same steps in all 25 reachable states, 40 transitions. ' +
-        LIMITS +
-        'Not checked (use `lockstep check`): deadlock. ' +
-        'Audited 25 states. --verbose prints the bounds of each model. To check one model, add --model a/m',
-    );
+    expect(unwrapped(out)).toContain('e (1 model): all 25 reachable states and 40 transitions');
+    expect(unwrapped(out)).toContain('Bounds --verbose lists them for each model, and --model a/m');
   });
 });

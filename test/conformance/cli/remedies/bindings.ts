@@ -122,7 +122,7 @@ export const OF_BINDINGS: readonly Remedy[] = [
     before: run(handles(failsAtCall500)),
     advice: 'a `key` that leaves out',
     after: run(handles(failsAtCall500, { key: ({ x }) => x })),
-    loses: 'the proof assumes that the key identifies all state',
+    loses: 'Assumed: the key identifies all state',
   },
   {
     name: 'variants',
@@ -230,7 +230,7 @@ export const OF_BINDINGS: readonly Remedy[] = [
     name: 'no coverage',
     // `init --from` suggests it.
     after: run(acts(lacksReset, { spec: 'Idle.tla' }), { coverage: 'none' }),
-    loses: 'Never taken, so not compared: Reset',
+    loses: 'Never taken: Reset',
   },
   {
     name: 'a trace binding with actions',

@@ -58,7 +58,7 @@ export const OF_RAFT_KIT: readonly Remedy[] = [
     before: run(FIGURE_8, { level: 'steps' }),
     advice: "add its name to the binding's `accept`",
     after: run(FIGURE_8, { level: 'steps', longRatio: 0, accept: ['CommitsOwnTerm'] }),
-    loses: 'except: accepted CommitsOwnTerm',
+    loses: 'accepted violations: CommitsOwnTerm',
   },
   {
     name: 'overlaps: false',
@@ -85,7 +85,7 @@ export const OF_RAFT_KIT: readonly Remedy[] = [
     before: run(FORGETS_VOTE, {}, 10),
     advice: 'Set `runs`',
     after: run(FORGETS_VOTE, { runs: 2, longRatio: 0 }),
-    loses: 'in 2 schedules',
+    loses: 'Tested: 2 schedules',
   },
   {
     name: 'a plain Error for a refusal',

@@ -17,7 +17,7 @@ const run = async (schedule: string, options: Options = {}, edits: Edits = {}) =
 it('a passing schedule counts as tested, not proved', async () => {
   expect(await run(`${ELECTION}; heal`)).toMatchObject({
     proved: false,
-    claim: expect.stringContaining('Progress after the faults was seen in 1 schedule'),
+    claim: expect.stringContaining('progress after the faults, in 1 schedule'),
   });
 });
 
@@ -34,7 +34,7 @@ it('a rule for steps fails the check only at the second level, and only if it is
     { level: 'steps', accept: ['RestartKeepsLog'] },
     FORGETS_LOG,
   );
-  expect(claim).toContain('except: accepted RestartKeepsLog in 1 schedule');
+  expect(claim).toContain('accepted violations: RestartKeepsLog in 1 schedule');
 });
 
 it('an ordered network does not deliver a message after a later one, and the result counts the skipped step', async () => {

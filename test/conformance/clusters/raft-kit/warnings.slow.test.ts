@@ -78,7 +78,7 @@ describe('a violation that needs an overlap', () => {
   it('lets the assertion pass, with a process warning and the assumption in its claim', async () => {
     const emitted = emittedWarnings();
     expect((await expectLockstep(serial(fail))).claim).toMatch(
-      /assuming that handlers never overlap: .* Warning: .*NoExceptions/,
+      /Assumed: handlers never overlap.* Warning: .*NoExceptions/,
     );
     expect(emitted()).toMatch(
       /NoExceptions if handlers overlap.*`overlaps: true`.*schedule: 'nodes 3;.* overlap/s,
@@ -129,7 +129,9 @@ describe('a violation that needs an overlap', () => {
     const text = await folder.run(['conform', '--workers', '1', '--reporter', 'junit=junit.xml']);
     expect(text).toMatchObject({
       code: 0,
-      out: expect.stringMatching(/^WARNING .*schedule: 'nodes 3;.*TESTED .*assuming that/s),
+      out: expect.stringMatching(
+        /^WARNING .*schedule: 'nodes 3;.*Assumed +handlers never overlap.*\nTESTED .*warning/s,
+      ),
     });
     expect(folder.read('junit.xml')).toMatch(
       /<system-out>the code violates NoExceptions if handlers overlap.*nodes 3;/s,
@@ -227,7 +229,7 @@ describe('a refusal', () => {
       expect(claim).toContain(
         `\`submit\` refused a request with an error that looks like a bug (${error.name}: no route)`,
       );
-      expect(claim).not.toContain('assuming');
+      expect(claim).not.toContain('Assumed');
       expect(emitted()).toContain('warnings.slow.test.ts');
     },
   );

@@ -58,7 +58,7 @@ test('checking correct voting code over a simulated network visits as many state
   );
   expect(result).toMatchObject({ complete: true, states: distinct });
   expect(claim).toMatch(
-    /^REFINES Proved .* no owed step is skipped.* Variables compared: vote, msgs. Deviations taken: Answer \d+\./,
+    /^REFINES Proved .* no owed step is skipped.* Variables: vote, msgs. Deviations: Answer \d+\./,
   );
 });
 
@@ -106,7 +106,7 @@ test('a node that votes twice fails the check even if its code never says which 
     });
   };
   expect((await silent(undefined)).claim).toMatch(
-    /^TESTED .* the field message of Receive was not compared.* The check is one-way/,
+    /^TESTED .* the field message of Receive was not compared.* the check is one-way/,
   );
   expect((await silent('votes twice')).verdict).toBe('divergent');
 });

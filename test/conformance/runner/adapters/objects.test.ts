@@ -10,9 +10,9 @@ describe('a class with state', () => {
   test('a class that matches its specification is reported as proved, with the list of compared variables', async () => {
     const { claim, result } = await check(folder, counter);
     expect(claim).toContain(
-      'IDENTICAL Proved for Counter/default: specification and code take the same steps in all 4 reachable states',
+      'IDENTICAL Proved within these bounds: code and specification take the same steps. Model: Counter/default.',
     );
-    expect(claim).toContain('Variables compared: x.');
+    expect(claim).toContain('Variables: x.');
     expect(result).toMatchObject({ complete: true, states: 4, transitions: 4 });
   });
 
@@ -172,7 +172,7 @@ describe('hidden state', () => {
   test('an object that stores a function in a field is "tested", not "proved", unless the user fingerprints its state', async () => {
     const create = () => Object.assign(new Counter(), { log: () => {} });
     const { claim, result } = await check(folder, { ...counter, create });
-    expect(claim).toMatch(/^TESTED Tested, not proved, .* the field log is a function/);
+    expect(claim).toMatch(/^TESTED .* the field log is a function/);
     expect(claim).not.toContain('Proved');
     expect(result.complete).toBe(false);
     expect((await check(folder, { ...counter, create, key: (c) => c.x })).claim).toContain(
@@ -276,14 +276,10 @@ describe("the specification's choices", () => {
 
   test('if the specification may pick x = 2 but the code always picks 1, the check passes and lists x = 2 as never chosen', async () => {
     const { claim } = await picker(() => 1);
-    expect(claim).toMatch(
-      /^REFINES Proved for Pick\/default: the code takes exactly the enabled actions/,
-    );
+    expect(claim).toMatch(/^REFINES Proved .* the code takes exactly the enabled actions/);
+    expect(claim).toContain('Not compared: picks, which `read` leaves out.');
     expect(claim).toContain(
-      'Variables compared: x. Not compared, because `read` leaves them out: picks.',
-    );
-    expect(claim).toContain(
-      'never takes: 1 result of Init, such as Init with x = 9; 4 results of Pick, such as Pick with x = 2.',
+      'Never taken: 1 result of Init, such as Init with x = 9; 4 results of Pick, such as Pick with x = 2.',
     );
   });
 

@@ -89,9 +89,7 @@ test.each(Object.entries(CORRECT))(
   'race-free async code passes with a note that at most two overlapping calls were tried (code: %s)',
   async (_, make) => {
     const { claim, result } = await bank(make);
-    expect(claim).toMatch(
-      /^TESTED Tested, not proved, .* only groups of up to 2 overlapping calls were tried/,
-    );
+    expect(claim).toMatch(/^TESTED .* only groups of up to 2 overlapping calls were tried/);
     expect(result.sequences?.map(({ steps }) => steps.join())).toContain('Deposit,Deposit');
   },
 );

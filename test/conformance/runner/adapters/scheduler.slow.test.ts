@@ -123,7 +123,7 @@ test.each(Object.entries(WAITS))(
     expect((await update(false)).divergence?.message).toBe(
       'in a race, Flip and Flip leave a state that no serial order gives',
     );
-    expect((await update(true)).claim).toMatch(/^TESTED .* Races: no difference/);
+    expect((await update(true)).claim).toMatch(/^TESTED .* races, in \d/);
     expect((await update(false, { concurrency: 1 })).claim).toMatch(
       /^TESTED .* Not tried: overlapping calls/,
     );

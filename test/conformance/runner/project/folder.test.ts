@@ -12,7 +12,7 @@ describe('without an argument', () => {
   test('conform checks the binding in the current folder', async () => {
     const { code, out } = await doorProject().run(['conform']);
     expect(code).toBe(0);
-    expect(out).toContain('Proved for door/key:');
+    expect(out).toMatch(/door\/key.*IDENTICAL +Proved/s);
   });
 
   test('conform loads a binding in TypeScript on every supported Node', () => {
@@ -22,7 +22,7 @@ describe('without an argument', () => {
       cwd: folder.path,
       encoding: 'utf8',
     });
-    expect(stdout).toContain('Proved for door/key:');
+    expect(stdout).toMatch(/door\/key.*IDENTICAL +Proved/s);
   });
 
   test.for([
@@ -140,7 +140,7 @@ describe('a named model', () => {
     ]);
     expect(code).toBe(0);
     expect(out.split('\n').filter((line) => line.includes('Lock'))).toEqual([
-      expect.stringMatching(/^IDENTICAL .* Never taken, so not compared: Lock\./),
+      expect.stringMatching(/^Never taken +Lock$/),
     ]);
     expect(folder.read('out.xml')).not.toContain('every action is taken');
     const document = JSON.parse((await folder.run(['conform', '--model', 'no_key', '--json'])).out);

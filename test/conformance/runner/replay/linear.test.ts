@@ -210,7 +210,7 @@ describe('a trace binding', () => {
         });
       const trace = quintTrace(folder, states);
       expect((await expectReplay(bindingWith(-1), trace)).claim).toMatch(
-        /25 steps.*leaves them out: s\.note\./,
+        /25 steps.*Not compared: s\.note,/,
       );
       await expect(expectReplay(bindingWith(bugAt), trace)).rejects.toThrow(
         `to state ${bugAt + 1} of the trace`,
@@ -307,7 +307,7 @@ Next == Drop \\/ \\E c \\in Client : Take(c)`;
     const { calls, binding } = lock();
     const { claim } = await expectReplay(binding, turns(300), { root });
     expect(claim).toMatch(
-      /^TESTED 1 trace, 600 steps.*Not checked:.*whether the code refuses.*Only the recorded steps were run/,
+      /^TESTED .*1 trace, 600 steps.*Only the recorded steps were run.*Not checked:.*whether the code refuses/,
     );
     expect(calls.act).toBe(1800);
   });

@@ -58,7 +58,7 @@ test.each<[string, unknown[], unknown[], string]>([
   'read may leave out a field of %s, and the verdict names it',
   async (_, recorded, shown, name) => {
     expect((await replay(recorded, shown)).claim).toContain(
-      `Variables compared: v. Not compared, because \`read\` leaves them out: ${name}.`,
+      `Not compared: ${name}, which \`read\` leaves out.`,
     );
   },
 );

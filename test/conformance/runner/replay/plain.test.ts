@@ -56,7 +56,7 @@ function counts(values: readonly unknown[], more: object = {}): string {
 test("correct code passes Quint's --mbt trace, and the claim names the variables that were left out", async () => {
   const { claim } = await expectReplay(traceBinding(bank()), recorded('bank-mbt'));
   expect(claim).toMatch(
-    /^TESTED 1 trace, 4 steps.*compared: balances, seen\..*leaves them out: last, log\..*No specification was/,
+    /^TESTED .*1 trace, 4 steps.*Variables: balances, seen\..*No specification was.*Not compared: last, log,/,
   );
 });
 

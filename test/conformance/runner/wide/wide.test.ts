@@ -37,10 +37,10 @@ describe('far runs', () => {
   test('the verdict separates the proved from the tested, and gives the sizes', async () => {
     const { claim, proved } = await expectLockstep(mail({}, { models: [model()] }), { root });
     expect(claim).toMatch(
-      /^IDENTICAL Proved for mail\/default: .* Tested, not proved, for mail\/wide: no difference in \d+ states of 3 far runs/,
+      /^IDENTICAL Proved .* Compared: mail\/default: .* Tested: mail\/wide: \d+ states of 3 far runs/,
     );
-    expect(claim).toMatch(/Sizes reached: sets of \d\d \(msgs\) and numbers up to \d+ \(\w+\)/);
-    expect(claim).toContain('Checked in the compared states: assumptions, invariant HasVoted');
+    expect(claim).toMatch(/Sizes: sets of \d\d \(msgs\) and numbers up to \d+ \(\w+\)/);
+    expect(claim).toContain('Checked: assumptions, invariant HasVoted');
     expect(proved).toBe(true);
     expect(await check({}, { models: [model()] })).toMatchObject({
       proved: false,
@@ -135,7 +135,7 @@ describe('generated states', () => {
 
   test('correct code passes, although the states violate an invariant, and the result repeats', async () => {
     const first = await check({}, generated());
-    expect(first.claim).toMatch(/no difference in 200 generated states/);
+    expect(first.claim).toMatch(/: 200 generated states/);
     expect(await check({}, generated())).toEqual(first);
   });
 

@@ -34,7 +34,7 @@ describe('default walks', () => {
   test('`lockstep conform` says "proved" after an exhaustive search, but only "tested" after random walks', async () => {
     const { claim } = await check([...toyBinding().models, walked()]);
     expect(claim).toMatch(
-      /^IDENTICAL Proved for toy\/default: .* in all 144 reachable states, 768 transitions\. Tested, not proved, for toy\/w: .* 5 random walks/,
+      /^TESTED .* 1 model proved .* toy\/default: all 144 reachable states and 768 transitions\. Tested: toy\/w: 5 random walks/,
     );
     expect((await check([walked()])).claim).not.toMatch(/Proved|IDENTICAL/);
   });

@@ -68,9 +68,8 @@ describe.each([
   test("conform's result says which of the configured properties it checked and which it did not", async () => {
     write('INVARIANT Natural PROPERTY Rising Ends');
     const { claim, proved } = await expectLockstep(binding, { root, ...options });
-    expect(claim).toContain(
-      'states: invariant Natural, property Rising. Not checked (use `lockstep check`): property Ends, deadlock.',
-    );
+    expect(claim).toContain('Checked: invariant Natural, property Rising, in the compared states');
+    expect(claim).toMatch(/Not checked: .*property Ends, deadlock; use `lockstep check`/);
     expect(proved).toBe(!('walks' in options));
   });
 });
@@ -92,7 +91,7 @@ test('the verdict is "tested", not "proved", if the code reaches the right next 
     { root },
   );
   expect(claim).toMatch(
-    /^TESTED .* Add\(1\) has the result that Add gives for another n.* compared as a set, not per choice: Add\./,
+    /^TESTED .* Add\(1\) has the result that Add gives for another n.* Add were compared as a set/,
   );
 });
 
@@ -104,7 +103,7 @@ export const m = liveBinding({ spec: 'M.tla', create: () => ({ x: 0 }), act: (s)
   write('INVARIANT Small');
   expect(await folder.run(['conform'])).toMatchObject({
     code: 12,
-    out: expect.stringContaining('VIOLATED M/default: invariant Small'),
+    out: expect.stringContaining('VIOLATED  Invariant Small'),
   });
   expect(JSON.parse((await folder.run(['conform', '--json'])).out)).toMatchObject({
     verdict: 'incomplete',

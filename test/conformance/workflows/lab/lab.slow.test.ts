@@ -153,7 +153,7 @@ it('a reader adds the rules about logs, and the verdict names an accepted rule',
   const accepted = await folder.run([...argv, '--accept', 'RestartKeepsLog']);
   expect(accepted).toMatchObject({
     code: 0,
-    out: expect.stringContaining('except: accepted RestartKeepsLog'),
+    out: expect.stringContaining('accepted violations: RestartKeepsLog'),
   });
 });
 
