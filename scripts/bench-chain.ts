@@ -1,5 +1,5 @@
 /**
- * Measures chained replication with five processes of `lockstep node`: `npm run bench-chain`. It
+ * Measures chained replication with five processes of `lockstep node`: `npm run bench chain`. It
  * fails unless a chain halves the primary's traffic, and every acknowledged write survives when the
  * middle of the chain is killed.
  */

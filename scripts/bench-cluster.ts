@@ -1,5 +1,5 @@
 /**
- * `npm run bench-cluster` compares a local three-node cluster with etcd, using the same clients.
+ * `npm run bench cluster` compares a local three-node cluster with etcd, using the same clients.
  * docs/benchmarks.md describes the method, and `--write` updates its table.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -229,7 +229,7 @@ async function main(scratch: string): Promise<void> {
   const text = figuresText(await measure(plan, scratch), plan, conditions);
   console.log(text);
   if (values.write)
-    writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text, 'bench-cluster'));
+    writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text, 'bench cluster'));
 }
 
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-bench-cluster-'));

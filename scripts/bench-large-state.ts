@@ -1,6 +1,6 @@
 /**
  * Runs the library with a large state, and prints each member's longest pause:
- * `npm run bench-large-state`. One member is away while the state grows, and then returns. A new
+ * `npm run bench large-state`. One member is away while the state grows, and then returns. A new
  * member joins, and one restarts. The run fails unless all members end with the same state.
  */
 import assert from 'node:assert/strict';

@@ -1,5 +1,5 @@
 /**
- * `npm run bench-library` compares `replicate` with SET on the store, with the same keys and load.
+ * `npm run bench library` compares `replicate` with SET on the store, with the same keys and load.
  * `--write` updates the table in docs/benchmarks.md. It needs Linux.
  */
 import assert from 'node:assert/strict';
@@ -204,4 +204,4 @@ const text = [
 ].join('\n');
 console.log(text);
 if (values.write)
-  writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text, 'bench-library'));
+  writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text, 'bench library'));

@@ -1,6 +1,6 @@
 /**
  * Measures memory, disk space, restarts and catching up with a large data set:
- * `npm run bench-restart`. docs/operating.md gives the method.
+ * `npm run bench restart`. docs/operating.md gives the method.
  */
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';

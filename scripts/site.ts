@@ -1,5 +1,5 @@
 /**
- * Builds the documentation site into dist/site (`npm run docs`), or serves it (`npm run docs:dev`).
+ * Builds the documentation site into dist/site (`npm run docs`), or serves it (`npm run docs dev`).
  * The source pages, the TypeDoc API and the explorer, if built, go first into a folder that
  * VitePress copies unchanged.
  *

@@ -13,7 +13,7 @@ name: lockstep-consensus
 description: Writes a TLA+ specification for existing code, model-checks it, and compares it with the code on every transition, with Lockstep. Use it to specify or verify a state machine, lock, queue, workflow or protocol in TypeScript, JavaScript, Python, Go or Rust.
 ---
 
-<!-- Generated from ${PAGE} by \`npm run skill\`. Do not edit. -->
+<!-- Generated from ${PAGE} by \`npm run generate skill\`. Do not edit. -->
 
 Links are relative to the package, which is usually in \`node_modules/lockstep-consensus\`.
 

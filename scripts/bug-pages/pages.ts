@@ -80,7 +80,7 @@ async function libraryFor(
  */
 function warn({ key }: ReportedBug, reason: string): undefined {
   console.error(
-    `The page of ${key} cannot show its broken state. ${reason} Run npm run bug-pages.`,
+    `The page of ${key} cannot show its broken state. ${reason} Run npm run generate bug-pages.`,
   );
 }
 

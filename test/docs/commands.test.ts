@@ -76,13 +76,13 @@ describe('the commands of the documents', () => {
 });
 
 describe('SKILL.md', () => {
-  it('SKILL.md matches the output of npm run skill', () => {
+  it('SKILL.md matches the output of npm run generate skill', () => {
     expect(read('SKILL.md')).toBe(skill());
   });
 });
 
 describe('docs/cli.md', () => {
-  it('docs/cli.md matches the output of npm run cli-reference', async () => {
+  it('docs/cli.md matches the output of npm run generate cli-reference', async () => {
     expect(read('docs/cli.md')).toBe(await reference());
   });
 });

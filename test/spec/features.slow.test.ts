@@ -66,7 +66,7 @@ it('leases during a change of members are a gap if all servers of those models h
 });
 
 it.each([...modelPages(all)].map(([path, text]) => [relative('.', path), text]))(
-  'the generated page %s matches the output of npm run model-pages',
+  'the generated page %s matches the output of npm run generate model-pages',
   (path, text) => {
     expect(readFileSync(path, 'utf8')).toBe(text);
   },

@@ -1,6 +1,6 @@
 /**
- * Checks that links in the manual point to the lines that they quote. `npm run readme-links`
- * repairs them.
+ * Checks that links in the manual point to the lines that they quote.
+ * `npm run generate readme-links` repairs them.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';

@@ -1,7 +1,7 @@
 /**
  * Deep initial states. A search from the empty state never gets to a log of eleven entries, so
- * these models start at the end of a scripted run. `npm run deep-starts` checks each run against
- * the specification, and records its last state in a TLA+ module.
+ * these models start at the end of a scripted run. `npm run generate deep-starts` checks each run
+ * against the specification, and records its last state in a TLA+ module.
  */
 import { compare, type Model, type Tagged } from '../../../src/core/index.ts';
 import { TlaError } from '../../checker/index.ts';

@@ -91,7 +91,7 @@ export async function openBug(library: Library, bug: BugPage, hash: string): Pro
   if (link === undefined) throw new Error(`${hash} names no state`);
   const opened = await openLink(library, link, undefined);
   const stale =
-    'The protocol has changed, so this path no longer shows the bug. Run npm run bug-pages to find a new path.';
+    'The protocol has changed, so this path no longer shows the bug. Run npm run generate bug-pages to find a new path.';
   return { ...opened, bug, notice: bug.isStale ? stale : opened.notice };
 }
 

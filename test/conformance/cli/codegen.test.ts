@@ -205,6 +205,8 @@ describe('the generated files of this repository', () => {
     const path = fileURLToPath(
       new URL('../../../conformance/bindings/paxos/generated.ts', import.meta.url),
     );
-    expect(readFileSync(path, 'utf8')).toContain('`npm run codegen` from spec/paxos/MCPaxos.tla');
+    expect(readFileSync(path, 'utf8')).toContain(
+      '`npm run generate codegen` from spec/paxos/MCPaxos.tla',
+    );
   });
 });

@@ -39,7 +39,7 @@ import { harmIn } from './harm.ts';
 
 const HOSTED = 'https://example.org/explorer/';
 const PATH = 'some/path/';
-const AGAIN = 'run npm run bug-pages';
+const AGAIN = 'run npm run generate bug-pages';
 const reports = reportedBugs.flatMap((bug) => bug.reports);
 const folder = new Folder();
 let server: Awaited<ReturnType<typeof serve>>;
