@@ -24,6 +24,7 @@ export {
   bindingsIn,
   type Catalogue,
   expectedStates,
+  hasName,
   modelsOf,
   pathsOf,
   type Selected,

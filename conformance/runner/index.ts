@@ -24,6 +24,7 @@ export {
   type DefaultWalks,
   type HelperCall,
   isDefault,
+  isNamed,
   isNotWritten,
   notWritten,
   type OfPart,

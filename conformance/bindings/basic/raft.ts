@@ -57,7 +57,9 @@ export function basicRaftBinding(
       'again',
       'conflict',
       'stale',
-    ]),
+    ]).map((model) =>
+      model.name === 'again' ? { ...model, name: 'two-terms', formerName: 'again' } : model,
+    ),
     code: (constant) => cluster(code, inputs, constant),
     refinement: (t, constant) => {
       const servers = asNames(constant('Server'));

@@ -119,7 +119,7 @@ const load = (): Promise<typeof import('./completion-names.ts')> => import('./co
 
 /** The names to offer, by command and argument or option. Each list is loaded on demand. */
 export const NAMES: Readonly<Record<string, (before: Operands) => Promise<readonly string[]>>> = {
-  'conform protocol': async () => ['all', ...(await load()).protocols()],
+  'conform binding': async () => ['all', ...(await load()).protocols()],
   'conform --model': async ([protocol]) => (await load()).models(protocol),
   'replay binding': async () => ['all', ...(await load()).protocols()],
   'replay --model': async ([protocol]) => (await load()).models(protocol),
@@ -151,7 +151,7 @@ function filesFor(taker: Argument | Option): string | undefined {
   if (/^(dir|folder)\b/.test(placeholder)) return ':dir';
   if (/^(spec|subject|models)$/.test(placeholder) || name === '--spec') return ':file tla';
   if (name === '--config') return ':file cfg';
-  return /^(file|logs|protocol|target)\b/.test(placeholder) ? ':file' : undefined;
+  return /^(file|logs|binding|protocol|target)\b/.test(placeholder) ? ':file' : undefined;
 }
 
 /**

@@ -179,11 +179,14 @@ async function runBindingFile(
     code,
     shown: (source: string) => typedPath(realpathSync(cwd), resolve(root, source)),
   };
-  const result = await runGenerated([target], request, JUDGE, watcher);
+  const files = request.files?.map((one) => resolve(realpathSync(cwd), one));
+  const result = await runGenerated([target], { ...request, files }, JUDGE, watcher);
   const skipped = foreign.map(
     (binding) =>
       `Left out: the binding ${titleOf(binding)}, which runs its code as another program.`,
   );
+  if (request.files !== undefined)
+    skipped.push(`Left out: all code outside ${request.files.join(', ')}.`);
   return { ...result, notes: [...skipped, ...(result.notes ?? [])] };
 }
 

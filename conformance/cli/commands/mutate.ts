@@ -15,6 +15,7 @@ import {
 } from '../../runner/index-node.ts';
 import { stopwatch } from '../../support/index.ts';
 import { foundIn, lockstepCommand, type Shares, shellLine } from '../../support/index-node.ts';
+import { isBindingFile } from '../../workflows/index.ts';
 import { pageStyle } from '../print/layout.ts';
 import {
   generatedDocument,
@@ -25,8 +26,15 @@ import {
 } from '../print/mutation.ts';
 import { specDocument, specReport, specText } from '../print/spec-mutation.ts';
 import { cacheOption, withCache } from '../shared/cache.ts';
-import { EXIT, type Host } from '../shared/host.ts';
-import { type JsonFlag, jsonOption, percentage, positiveInteger } from '../shared/options.ts';
+import { onlyBinding } from '../shared/find-binding.ts';
+import { EXIT, type Host, type Io } from '../shared/host.ts';
+import {
+  type JsonFlag,
+  jsonOption,
+  percentage,
+  positiveInteger,
+  repeated,
+} from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { beginShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
 import { type CodeFlags, type CodeResult, codeJob, mergedCode } from './mutate-code.ts';
@@ -52,9 +60,14 @@ export function registerMutate(program: Command, host: Host): void {
     )
     .argument(
       '[target]',
-      `a specification, SPEC.tla; a file that exports bindings (default: binding.ts, .mts, .js or .mjs in the current folder), or one of Lockstep's protocols: ${catalogues.map((c) => c.protocol).join(', ')}, or all (the default in Lockstep's repository)`,
+      `a specification, SPEC.tla; a file that exports bindings (default: the project's binding), or one of Lockstep's protocols: ${catalogues.map((c) => c.protocol).join(', ')}, or all (the default in Lockstep's repository)`,
     )
     .option('--only <ids>', 'plant only these mutants, such as X1,X2', ids)
+    .option(
+      '--files <paths>',
+      'for a binding: mutate only these files, with commas between them (default: the binding and all code that it imports)',
+      repeated((text) => text.split(',')),
+    )
     .option('--model <name>', 'check only this model')
     .option(
       '--generated',
@@ -96,7 +109,7 @@ export function registerMutate(program: Command, host: Host): void {
         subject: string | undefined,
         flags: Omit<MutateFlags, 'cache'> & { readonly cache?: string },
       ) => {
-        const target = subject ?? defaultTarget(host.io.cwd, flags.only);
+        const target = subject ?? defaultTarget(host.io, flags.only);
         if (flags.specification === true && flags.generated === true)
           throw usageError('--generated and --specification cannot be used together');
         if (flags.trustKnown === true && flags.generated !== true)
@@ -104,6 +117,10 @@ export function registerMutate(program: Command, host: Host): void {
         const specification = flags.specification === true || isSpecification(host.io.cwd, target);
         if (specification && flags.generated === true)
           throw usageError('--generated applies only to code');
+        if (flags.files !== undefined && (specification || !isBindingFile(target)))
+          throw usageError(
+            '--files applies only to the code of a binding; a specification has --modules',
+          );
         const misplaced = forSpecifications.find(
           (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
         );
@@ -146,11 +163,15 @@ type Found = (CodeResult | SpecificationResult) & {
  * mistaken for the project's.
  * @throws TlaError `usage`
  */
-function defaultTarget(cwd: string, only: MutateFlags['only']): string {
+function defaultTarget(io: Io, only: MutateFlags['only']): string {
+  const { cwd } = io;
   const file = bindingFileIn(cwd);
   if (file !== undefined) return `./${file}`;
   // Without a binding, the ids of --only can only name Lockstep's own mutants.
   if (only !== undefined || isInLockstep(cwd)) return 'all';
+
+  const found = onlyBinding(io);
+  if (found !== undefined) return found;
   throw usageError(
     `There is no ${BINDING_FILES.join(', ')} here. Name a specification, or the file that exports your bindings: ${lockstepCommand()} mutate FILE. To mutate Lockstep's own protocols: ${lockstepCommand()} mutate all`,
   );

@@ -13,6 +13,7 @@ import { lockstepCommand } from '../../support/index-node.ts';
 import { catalogueFor } from '../../workflows/index.ts';
 import { engineFailed } from '../print/check.ts';
 import { statusLine } from '../print/progress.ts';
+import { findBindingOf, isSpecFile } from '../shared/find-binding.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
@@ -96,7 +97,11 @@ export function registerReplay(program: Command, host: Host): void {
 async function replay(host: Host, args: readonly string[], flags: ReplayFlags): Promise<number> {
   const { io } = host;
   const { engine, walks, depth, seed, traceOut, ...common } = flags;
-  const binding = bindingIn(io.cwd, args, engine !== undefined);
+  const [first] = args;
+  // A .tla file without a binding may be a trace.
+  const binding = isSpecFile(first)
+    ? await findBindingOf(io, first)
+    : bindingIn(io.cwd, args, engine !== undefined);
   const traces = args.slice(binding === undefined ? 0 : 1);
   if (traces.length > 0) {
     const options = {

@@ -1,14 +1,16 @@
 /** `lockstep review` shows what a change does to the protocols, before it is merged. */
 
 import { availableParallelism } from 'node:os';
+import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { known } from '../../bindings/index.ts';
 import { protocolNames } from '../../explorer/index.ts';
 import { bindingsBelow, hostedExplorer, isInLockstep } from '../../runner/index-node.ts';
 import { counted, duration, stopwatch } from '../../support/index.ts';
-import { shellLine, writeWhole } from '../../support/index-node.ts';
+import { isRegularFile, shellLine, writeWhole } from '../../support/index-node.ts';
 import {
   defaultEntryIn,
+  isBindingFile,
   type Review,
   type ReviewVerdict,
   type ReviewWatcher,
@@ -25,6 +27,7 @@ import {
   reviewText,
 } from '../print/review.ts';
 import { forEachBinding } from '../shared/each-binding.ts';
+import { isSpecFile, requireBindingOf } from '../shared/find-binding.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
@@ -116,7 +119,8 @@ export function registerReview(program: Command, host: Host): void {
     )
     .addOption(reporterOption())
     .addOption(reportOption())
-    .action(async (change: string | undefined, flags: ReviewFlags) => {
+    .action(async (argument: string | undefined, given: ReviewFlags) => {
+      const { change, flags } = await withBinding(host.io, argument, given);
       const files = flags.binding === undefined ? projectFiles(host.io) : [];
       const each = (one: Host, binding: string): Promise<number> =>
         review(one, change, { ...flags, binding });
@@ -126,6 +130,24 @@ export function registerReview(program: Command, host: Host): void {
           : forEachBinding(host, files, ['--binding'], each)),
       );
     });
+}
+
+/** Accepts a file in place of the change, as `conform` does, and a specification as the binding. */
+async function withBinding(
+  io: Io,
+  argument: string | undefined,
+  flags: ReviewFlags,
+): Promise<{ readonly change: string | undefined; readonly flags: ReviewFlags }> {
+  const isFile =
+    argument !== undefined &&
+    flags.binding === undefined &&
+    (isBindingFile(argument) || isSpecFile(argument)) &&
+    isRegularFile(resolve(io.cwd, argument));
+  const named = isFile ? argument : flags.binding;
+  if (named === undefined) return { change: argument, flags };
+
+  const binding = isSpecFile(named) ? await requireBindingOf(io, named) : named;
+  return { change: isFile ? undefined : argument, flags: { ...flags, binding } };
 }
 
 /** Searches the project, unless the folder has a file with a default name. */

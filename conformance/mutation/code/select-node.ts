@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
-import { isDefault } from '../../runner/index.ts';
+import { isDefault, isNamed } from '../../runner/index.ts';
 import { type Place, packageRoot } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED } from '../../support/index.ts';
 import { type Inputs, type ResultCache, type Shard, shareOf } from '../../support/index-node.ts';
@@ -36,6 +36,8 @@ import {
 
 /** The options of `lockstep mutate`, and the mutants to choose from. */
 export interface Request {
+  /** Limits generated mutants to these files. */
+  readonly files?: readonly string[] | undefined;
   readonly catalogues: readonly Catalogue[];
   /** The mutants that no model catches, by protocol. */
   readonly known: Readonly<Record<string, KnownMutants>>;
@@ -102,6 +104,20 @@ function chosenOf(
     ({ id, file, line, lastLine }) =>
       (only?.includes(id) ?? true) && (changed?.(file, line, lastLine) ?? true),
   );
+}
+
+/** @throws TlaError `usage` for a file without mutants, which would otherwise seem tested */
+function inFiles(
+  all: readonly GeneratedMutant[],
+  files: Request['files'],
+  root: string,
+): readonly GeneratedMutant[] {
+  if (files === undefined) return all;
+  const mutated = [...new Set(all.map(({ file }) => file))];
+  const missing = files.find((path) => !mutated.some((file) => resolve(root, file) === path));
+  if (missing !== undefined)
+    throw usageError(`${missing} has no mutants; these files have some: ${mutated.join(', ')}`);
+  return all.filter(({ file }) => files.includes(resolve(root, file)));
 }
 
 /**
@@ -213,7 +229,7 @@ export async function runGenerated(
     });
   }
   const all = made.flatMap(({ generated }) => generated.mutants);
-  const wanted = chosenOf(all, request, root);
+  const wanted = chosenOf(inFiles(all, request.files, root), request, root);
   const chosen = new Set(shareOf(wanted, request.shard));
   watcher.onSelected(chosen.size);
   const reports: MutantReport[] = [];
@@ -274,7 +290,8 @@ export function usualModels(
     return [...models.filter((m) => m.size === 'small'), ...models.filter(isDefault)].map(
       (m) => m.name,
     );
-  if (models.some((m) => m.name === name)) return [name];
+  const named = models.find((m) => isNamed(m, name));
+  if (named !== undefined) return [named.name];
   throw usageError(
     `${protocol} has no model ${name}; it has: ${models.map((m) => m.name).join(', ')}`,
   );
@@ -289,7 +306,7 @@ function askedOf(catalogue: Catalogue, name: string | undefined): readonly Asked
   const used =
     name === undefined
       ? all
-      : [all.find((b) => b.models.some((m) => m.name === name)) ?? catalogue];
+      : [all.find((b) => b.models.some((m) => isNamed(m, name))) ?? catalogue];
   return used.map((bound) => {
     const { protocol } = bound;
     return {

@@ -4,7 +4,13 @@ import { dirname, join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { isRegularFile, readTextFile } from '../../support/index-node.ts';
 import { isTraceBinding } from '../adapters/trace-binding.ts';
-import { type AnyBinding, type BoundModel, isDefault, titleOf } from '../compare/binding.ts';
+import {
+  type AnyBinding,
+  type BoundModel,
+  isDefault,
+  isNamed,
+  titleOf,
+} from '../compare/binding.ts';
 import type { WideModel } from '../compare/wide.ts';
 import { typedPath } from './folder.ts';
 import { recordOf } from './manifest.ts';
@@ -38,7 +44,6 @@ export function selectModels(
   wide: readonly Selected[] = [],
 ): readonly Selected[] {
   const all = [...modelsOf(catalogue), ...wide];
-  const hasName = (s: Selected, name: string): boolean => s.model.name === name || s.name === name;
   const exists = (name: string): boolean => all.some((s) => hasName(s, name));
   // A model's own name may contain a comma.
   const names =
@@ -62,6 +67,16 @@ export function selectModels(
   const known = all.map((s) => s.name);
   throw usageError(
     `There is no ${missing === undefined ? 'default model' : `model ${missing}`}; there are: ${known.join(', ')}`,
+  );
+}
+
+/** Whether a value of `--model`, such as `small` or `raft/small`, selects this model. */
+export function hasName({ name, binding, model }: Selected, asked: string): boolean {
+  const prefix = `${titleOf(binding)}/`;
+  return (
+    name === asked ||
+    isNamed(model, asked) ||
+    (asked.startsWith(prefix) && model.formerName === asked.slice(prefix.length))
   );
 }
 

@@ -8,6 +8,7 @@ import { requireParts, titleOf } from '../../runner/index.ts';
 import {
   bindingsIn,
   type Catalogue,
+  hasName,
   importBindings,
   modelsOf,
   packageRoot,
@@ -25,9 +26,9 @@ async function ownBindings(): Promise<Catalogue['bindings']> {
 
 /** Whether a name such as `raft/small` is a model of one of Lockstep's own protocols. */
 export async function isOwnModel(name: string | undefined): Promise<boolean> {
-  if (name === undefined) return false;
+  if (name === undefined || !name.includes('/')) return false;
   const catalogue = { bindings: await ownBindings(), root: '' };
-  return [...modelsOf(catalogue), ...wideModelsOf(catalogue)].some((model) => model.name === name);
+  return [...modelsOf(catalogue), ...wideModelsOf(catalogue)].some((model) => hasName(model, name));
 }
 
 /** Whether an argument has the extension of a file of bindings. */

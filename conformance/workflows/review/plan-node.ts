@@ -7,7 +7,13 @@ import { fileURLToPath } from 'node:url';
 import { usageError } from '../../checker/index.ts';
 import { type Changed, changedLines, loadCompiler } from '../../mutation/index-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/index.ts';
-import { bindingsIn, importBindings, isChild, type Selected } from '../../runner/index-node.ts';
+import {
+  bindingsIn,
+  hasName,
+  importBindings,
+  isChild,
+  type Selected,
+} from '../../runner/index-node.ts';
 import { groupBy, messageOf } from '../../support/index.ts';
 import { isFile, readTextFile } from '../../support/index-node.ts';
 import { allModelsOf, type CheckChange, checksOf } from './checks-node.ts';
@@ -105,7 +111,12 @@ export async function planned(
   const names = allModelsOf(second.bindings).map(({ name }) => name);
   if (allModelsOf(first.bindings).length + names.length === 0)
     throw usageError(`${entry} exports no binding with a model`);
-  if (model !== undefined && !names.some((name) => name === model || name.endsWith(`/${model}`)))
+  if (
+    model !== undefined &&
+    !allModelsOf(second.bindings).some(
+      (one) => hasName(one, model) || one.name.endsWith(`/${model}`),
+    )
+  )
     throw usageError(`There is no model ${model}; there are: ${names.join(', ')}`);
   const isChanged = changedLines(repository.root, range.base, range.head);
   const parsed = new Map<string, Module>();

@@ -5,7 +5,13 @@ import { join } from 'node:path';
 import { isRaftBinding } from '../../clusters/index.ts';
 import type { Compiler } from '../../mutation/index-node.ts';
 import { type AnyBinding, isDefault, titleOf } from '../../runner/index.ts';
-import { bindingsAmong, expectedStates, isChild, type Selected } from '../../runner/index-node.ts';
+import {
+  bindingsAmong,
+  expectedStates,
+  hasName,
+  isChild,
+  type Selected,
+} from '../../runner/index-node.ts';
 import { isFile, pathIn } from '../../support/index-node.ts';
 import { allModelsOf, type CheckChange, changedChecks, generatedIn } from './checks-node.ts';
 import { changedDependencies, ranWithInstalled } from './dependencies-node.ts';
@@ -125,11 +131,11 @@ export class Scope {
     const affected = allModelsOf([binding])
       .map((one) => ({ ...one, compares: { code, ...this.specificationOf(one.name) } }))
       .filter(({ compares }) => mayDiffer || compares.spec || compares.checks);
-    const isChosen = ({ name, model, wide }: Selected): boolean =>
+    const isChosen = (one: Selected): boolean =>
       !isRaftBinding(binding) &&
       (options.model === undefined
-        ? isDefault(model) || wide !== undefined
-        : [name, model.name].includes(options.model));
+        ? isDefault(one.model) || one.wide !== undefined
+        : hasName(one, options.model));
     // Each of Lockstep's specifications is compared only once, preferably by a binding that matches
     // it step for step.
     const isCovered =
