@@ -198,7 +198,7 @@ export { parseModules } from './syntax/parser.ts';
 export { failureIn, isInitialSet } from './tlc/failure.ts';
 export { InstanceActions, UNNAMED_ACTION } from './tlc/instance-actions.ts';
 export { misleadingFields } from './tlc/lint.ts';
-export { placeOf, spanOf } from './tlc/places.ts';
+export { spanOf, tlcLocation } from './tlc/places.ts';
 export { withTlcNames } from './tlc/property-names.ts';
 export { RuleViolation, withoutNext, withTlcRules } from './tlc/rules.ts';
 export { variableWriter } from './tlc/state-values.ts';

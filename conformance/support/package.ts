@@ -36,7 +36,7 @@ function readPackage(): Package {
         root: dirname(file),
         version: String(found.version),
         bugs: issuesOf(found.repository),
-        parts: partsOf(found.exports),
+        parts: entryPointSources(found.exports),
       };
   }
   return { root: '', version: 'unknown', bugs: undefined, parts: new Map() };
@@ -49,7 +49,7 @@ interface Manifest {
   readonly exports?: Readonly<Record<string, string | { readonly default: string }>>;
 }
 
-function partsOf(exports: Manifest['exports'] = {}): Package['parts'] {
+function entryPointSources(exports: Manifest['exports'] = {}): Package['parts'] {
   const parts = Object.entries(exports).flatMap(([path, target]) =>
     typeof target === 'string'
       ? []

@@ -127,7 +127,7 @@ interface Head {
 }
 
 /** Reads a message that has exactly the common fields and the fields in `rest`. */
-function partsOf(
+function readHeadAndRest(
   x: unknown,
   rest: readonly string[],
 ): { readonly head: Head; readonly rest: readonly unknown[] } | undefined {
@@ -140,7 +140,11 @@ function partsOf(
 
 function requestVoteRequest(x: unknown): PullRaftMessage | undefined {
   const hasConfig = peek(x, 'config') !== undefined;
-  const { head, rest } = partsOf(x, ['dryRun', 'position', ...(hasConfig ? ['config'] : [])]) ?? {
+  const { head, rest } = readHeadAndRest(x, [
+    'dryRun',
+    'position',
+    ...(hasConfig ? ['config'] : []),
+  ]) ?? {
     rest: [],
   };
   const found = [flag(rest[0]), position(rest[1])] as const;
@@ -156,7 +160,7 @@ function requestVoteRequest(x: unknown): PullRaftMessage | undefined {
 }
 
 function requestVoteResponse(x: unknown): PullRaftMessage | undefined {
-  const { head, rest } = partsOf(x, ['dryRun', 'voteGranted']) ?? { rest: [] };
+  const { head, rest } = readHeadAndRest(x, ['dryRun', 'voteGranted']) ?? { rest: [] };
   const found = [flag(rest[0]), flag(rest[1])] as const;
   if (head === undefined || !all(found)) return undefined;
   return { type: 'RequestVoteResponse', ...head, dryRun: found[0], voteGranted: found[1] };
@@ -164,7 +168,7 @@ function requestVoteResponse(x: unknown): PullRaftMessage | undefined {
 
 /** A query carries no term, so its `term` must be 0. */
 function pullEntriesRequest(x: unknown): PullRaftMessage | undefined {
-  const { head, rest } = partsOf(x, ['index', 'exclusive']) ?? { rest: [] };
+  const { head, rest } = readHeadAndRest(x, ['index', 'exclusive']) ?? { rest: [] };
   const found = [index(rest[0]), flag(rest[1])] as const;
   if (head === undefined || head.term !== 0 || !all(found)) return undefined;
   return { type: 'PullEntriesRequest', ...head, term: 0, index: found[0], exclusive: found[1] };
@@ -183,7 +187,7 @@ function pullEntriesResponse(x: unknown): PullRaftMessage | undefined {
     'primary',
   ];
   const more = [...(hasSource ? ['syncSource'] : []), ...(hasSnapshot ? ['snapshot'] : [])];
-  const { head, rest } = partsOf(x, [...keys, ...more]) ?? { rest: [] };
+  const { head, rest } = readHeadAndRest(x, [...keys, ...more]) ?? { rest: [] };
   const answer = [index(rest[0]), flag(rest[1]), entries(rest[2])] as const;
   const metadata = [position(rest[3]), position(rest[4]), index(rest[5]), flag(rest[6])] as const;
   if (head === undefined || !all(answer) || !all(metadata)) return undefined;
@@ -212,7 +216,7 @@ function pullEntriesResponse(x: unknown): PullRaftMessage | undefined {
 }
 
 function updatePositionRequest(x: unknown): PullRaftMessage | undefined {
-  const { head, rest } = partsOf(x, ['positions']) ?? { rest: [] };
+  const { head, rest } = readHeadAndRest(x, ['positions']) ?? { rest: [] };
   const found = record(position)(rest[0]);
   if (head === undefined || found === undefined) return undefined;
   return { type: 'UpdatePositionRequest', ...head, positions: found };
@@ -222,7 +226,7 @@ function heartbeat(
   x: unknown,
   type: 'HeartbeatRequest' | 'HeartbeatResponse',
 ): PullRaftMessage | undefined {
-  const { head, rest } = partsOf(x, ['position', 'commitPoint', 'round']) ?? { rest: [] };
+  const { head, rest } = readHeadAndRest(x, ['position', 'commitPoint', 'round']) ?? { rest: [] };
   const found = [position(rest[0]), position(rest[1]), index(rest[2])] as const;
   if (head === undefined || !all(found)) return undefined;
   const known = { ...head, position: found[0], commitPoint: found[1], round: found[2] };
@@ -230,7 +234,7 @@ function heartbeat(
 }
 
 function stepUpRequest(x: unknown): PullRaftMessage | undefined {
-  const parts = partsOf(x, []);
+  const parts = readHeadAndRest(x, []);
   return parts === undefined ? undefined : { type: 'StepUpRequest', ...parts.head };
 }
 
@@ -242,13 +246,13 @@ function readResponse(x: unknown): PullRaftMessage | undefined {
 }
 
 function configRequest(x: unknown): PullRaftMessage | undefined {
-  const { head, rest } = partsOf(x, ['config']) ?? { rest: [] };
+  const { head, rest } = readHeadAndRest(x, ['config']) ?? { rest: [] };
   const config = memberConfig(rest[0]);
   return head && config && { type: 'ConfigRequest', ...head, config };
 }
 
 function configResponse(x: unknown): PullRaftMessage | undefined {
-  const { head, rest } = partsOf(x, ['config']) ?? { rest: [] };
+  const { head, rest } = readHeadAndRest(x, ['config']) ?? { rest: [] };
   const config = configId(rest[0]);
   return head && config && { type: 'ConfigResponse', ...head, config };
 }

@@ -141,7 +141,7 @@ function stored(
  * Each action reads only one member, so a term may have several primaries here. That gives a large
  * cluster more than one decision about a majority in each state.
  */
-function placeOf(draw: Draw, past: Past, i: string): Standing<Entry> {
+function drawStanding(draw: Draw, past: Past, i: string): Standing<Entry> {
   const mayLead = past.c.bounds.wanted !== undefined || past.c.voters.includes(i);
   if (mayLead && draw.oneIn(3))
     return { ...draw.pick(past.reigns.slice(-2).toReversed()), leader: i, leads: true };
@@ -160,7 +160,7 @@ function logOfPrimary(draw: Draw, log: Log, term: number, isRunning: boolean): L
  */
 export function memberOf(draw: Draw, past: Past, i: string, isRunning: boolean): Member {
   const { c } = past;
-  const { term, leader, leads, log: inherited } = placeOf(draw, past, i);
+  const { term, leader, leads, log: inherited } = drawStanding(draw, past, i);
   const log = leads ? logOfPrimary(draw, inherited, term, isRunning) : inherited;
   const state = leads ? 'Primary' : roleOf(draw, past);
   const currentTerm = term + Number(!leads && draw.oneIn(2));

@@ -88,7 +88,7 @@ function confirmCounterexample(
     return opinion.unevaluated;
   }
   // A property may have several parts, and one of them must be false.
-  const partsOf = (formulas: readonly Named[], holds: (formula: Named) => boolean) =>
+  const propertyParts = (formulas: readonly Named[], holds: (formula: Named) => boolean) =>
     formulas
       .filter(({ name }) => name === property)
       .map((formula) => ({ formula, holds: () => holds(formula) }));
@@ -98,9 +98,9 @@ function confirmCounterexample(
       interpreter.holds(x, undefined, step);
   const step = states.length > 1 ? { now: states.at(-2), next: last.now } : last;
   const parts = [
-    ...partsOf(model.invariants, at(last)),
-    ...partsOf(states.length > 1 ? actionProperties(model) : model.impliedInits, at(step)),
-    ...partsOf(model.liveness, ({ x }) => holdsOnLasso(interpreter, x, states, loop)),
+    ...propertyParts(model.invariants, at(last)),
+    ...propertyParts(states.length > 1 ? actionProperties(model) : model.impliedInits, at(step)),
+    ...propertyParts(model.liveness, ({ x }) => holdsOnLasso(interpreter, x, states, loop)),
   ];
   const formula = parts[0]?.formula ?? next;
   if (isClosed) demand(formula, false, step, () => parts.every(({ holds }) => holds()));

@@ -412,7 +412,7 @@ function memberships(
   whole: Misfit,
 ): readonly { readonly parts: readonly Part[]; readonly set: Expr }[] {
   const { path, set } = whole;
-  const parts = partsOf(heap, whole);
+  const parts = childValues(heap, whole);
   switch (set.k) {
     case 'fcnSet':
       return [{ parts, set: set.to }];
@@ -435,7 +435,7 @@ function memberships(
 }
 
 /** The values of a function, a record or a sequence. */
-function partsOf(heap: Heap, { path, keys, value }: Part): readonly Part[] {
+function childValues(heap: Heap, { path, keys, value }: Part): readonly Part[] {
   const kind = heap.kind(value);
   if (kind === K_SEQ || kind === K_LONG)
     return Array.from({ length: heap.len(value) }, (_, i) => ({

@@ -59,12 +59,12 @@ export function falsePartOf(
   );
   if (violated === undefined) return undefined;
   const culprits: Culprit[] = [];
-  attempt(() => {
+  unlessItThrows(() => {
     for (const culprit of violated.explainer.culprits(violated.x)) culprits.push(culprit);
   });
   // A part that reads no variable, such as the FALSE of an IF, says nothing about the state.
   for (let n = culprits.length; n > 0; n--) {
-    const part = attempt(() => partOf(model, violated.explainer, culprits.slice(0, n)));
+    const part = unlessItThrows(() => partOf(model, violated.explainer, culprits.slice(0, n)));
     if (part !== undefined && part.entries.length > 0) return part;
   }
   return wholePartOf(model, violated.x);
@@ -128,7 +128,7 @@ function partOf(
  * A part may fail by itself although the whole formula does not, and the explanation must not hide
  * the violation.
  */
-function attempt<T>(run: () => T): T | undefined {
+function unlessItThrows<T>(run: () => T): T | undefined {
   try {
     return run();
   } catch {

@@ -179,7 +179,7 @@ export interface Progress {
 export function mergeCoverage(
   runs: readonly (readonly ActionCoverage[])[],
 ): readonly ActionCoverage[] {
-  const placeOf = ({ via = [], at }: GuardCoverage | AlternativeCoverage): string =>
+  const locationKey = ({ via = [], at }: GuardCoverage | AlternativeCoverage): string =>
     [...via, at].join(' ');
   const both = (a: ActionCoverage, b: ActionCoverage): ActionCoverage => {
     const all = [...(a.alternatives ?? []), ...(b.alternatives ?? [])];
@@ -189,12 +189,17 @@ export function mergeCoverage(
       ...((a.lowerBounds ?? b.lowerBounds) && { lowerBounds: true }),
       guards: mergedBy(
         [...a.guards, ...b.guards],
-        (guard) => `${placeOf(guard)} ${guard.kind}`,
+        (guard) => `${locationKey(guard)} ${guard.kind}`,
         sum,
       ),
       ...(all.length === 0
         ? {}
-        : { alternatives: mergedBy(all, placeOf, (p, q) => ({ ...q, fired: p.fired + q.fired })) }),
+        : {
+            alternatives: mergedBy(all, locationKey, (p, q) => ({
+              ...q,
+              fired: p.fired + q.fired,
+            })),
+          }),
     };
   };
   return mergedBy(runs.flat(), ({ name }) => name, both);

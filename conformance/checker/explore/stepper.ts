@@ -281,7 +281,7 @@ type Evaluate = (
 ) => number | string;
 
 function evaluator(model: Model, alias: Named): Evaluate {
-  const attempt = <T>(f: () => T): T | string => {
+  const resultOrMessage = <T>(f: () => T): T | string => {
     try {
       return f();
     } catch (error) {
@@ -290,7 +290,7 @@ function evaluator(model: Model, alias: Named): Evaluate {
     }
   };
   const options = { calls: { actions: [], values: [alias.name], next: [] } };
-  const program: Program | string = attempt(() =>
+  const program: Program | string = resultOrMessage(() =>
     compileProgram(onlyDefinitions(model), plainLayout(model.module), options),
   );
   if (typeof program === 'string') return () => program;
@@ -298,7 +298,7 @@ function evaluator(model: Model, alias: Named): Evaluate {
     loadValues(program, values);
     program.assign(next);
     model.run.level = level;
-    return attempt(() => program.value(alias.name));
+    return resultOrMessage(() => program.value(alias.name));
   };
 }
 

@@ -34,11 +34,11 @@ export class Reader {
 
   /** The place of the last word that was taken. */
   get place(): Place {
-    return placeOf(this.last);
+    return tokenPlace(this.last);
   }
 
   get nextPlace(): Place {
-    return placeOf(this.peek());
+    return tokenPlace(this.peek());
   }
 
   peek(ahead: number = 0): Token {
@@ -114,17 +114,17 @@ export class Reader {
       const isSign = depth === 0 && ((text === ',' && !isBinding) || text === ')' || text === '}');
       if (!isText && (isWord || isSign)) {
         if (depth > 0)
-          throw new Mistake(`A bracket is still open before "${text}"`, placeOf(token));
+          throw new Mistake(`A bracket is still open before "${text}"`, tokenPlace(token));
         if (isBinding)
           throw new Mistake(
             `A quantifier without its colon stands before "${text}"`,
-            placeOf(token),
+            tokenPlace(token),
           );
         return Expression.fromTokens(tokens);
       }
       if (!isText && OPENING.has(text)) depth++;
       if (!isText && CLOSING.has(text)) depth--;
-      if (depth < 0) throw new Mistake(`"${text}" closes nothing`, placeOf(token));
+      if (depth < 0) throw new Mistake(`"${text}" closes nothing`, tokenPlace(token));
       if (!isText && depth === 0 && QUANTIFIER.has(text)) isBinding = true;
       if (!isText && depth === 0 && text === ':') isBinding = false;
       before = isText ? '' : text;
@@ -146,6 +146,6 @@ export class Reader {
   }
 }
 
-function placeOf({ line, column }: Token): Place {
+function tokenPlace({ line, column }: Token): Place {
   return { line: line + 1, col: column + 1 };
 }

@@ -81,7 +81,7 @@ export class MemoizingInterpreter extends Interpreter {
    */
   private readsOf(x: Expr): Reads | undefined {
     if (!this.reads.has(x)) {
-      const parts = [...this.names.partsOf(x)];
+      const parts = [...this.names.reachableExpressions(x)];
       const symbols = new Set(parts.map((part) => part.k === 'ref' && part.sym));
       const now = this.variables.filter((variable) => symbols.has(variable));
       this.reads.set(

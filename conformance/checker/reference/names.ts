@@ -220,12 +220,13 @@ export class Names {
   }
 
   private readsVariable(x: Expr): boolean {
-    for (const part of this.partsOf(x)) if (part.k === 'ref' && part.sym.k === 'var') return true;
+    for (const part of this.reachableExpressions(x))
+      if (part.k === 'ref' && part.sym.k === 'var') return true;
     return false;
   }
 
   /** All parts of an expression and of the definitions that it uses, starting with the nearest. */
-  *partsOf(x: Expr): Iterable<Expr> {
+  *reachableExpressions(x: Expr): Iterable<Expr> {
     const parts = new Set([x]);
     // A loop over a set also visits the elements that are added meanwhile.
     for (const part of parts) {

@@ -168,7 +168,7 @@ export class LevelError extends TlaError {
 }
 
 export function redefinition(name: string, loc: Loc, old: Entry): TlaError {
-  const first = placeOf(old);
+  const first = declarationLoc(old);
   return new TlaError(
     'parse',
     `${name} has been introduced before${first === undefined ? '' : ` at ${formatLoc(first)}`}`,
@@ -342,7 +342,7 @@ function ownArity(e: Extract<Entry, { k: 'op' }>): number {
   return e.op.params.length - e.prefix.length;
 }
 
-function placeOf(e: Entry): Loc | undefined {
+function declarationLoc(e: Entry): Loc | undefined {
   if (e.k === 'op') return e.op.native === undefined ? e.op.loc : undefined;
   if (e.k === 'sym') return e.sym.loc;
   return undefined;

@@ -51,26 +51,30 @@ const lexemes: readonly (readonly [CfgToken['kind'] | 'blank', RegExp])[] = [
 
 /** Splits a `.cfg` file into tokens and drops comments. The last token has the kind `end`. */
 export function cfgTokens(source: Source): readonly CfgToken[] {
-  const placeOf = placer(source);
+  const locBetween = placer(source);
   const { text } = source;
   const tokens: CfgToken[] = [];
   let at = 0;
   while (at < text.length) {
     if (text.startsWith('(*', at)) {
-      at = endOfComment(text, at) ?? fail(placeOf(at, at + 2), 'this comment is never closed');
+      at = endOfComment(text, at) ?? fail(locBetween(at, at + 2), 'this comment is never closed');
       continue;
     }
     const token = lexemeAt(text, at);
     const character = String.fromCodePoint(text.codePointAt(at) ?? 0);
     if (token === undefined || token.kind === 'string')
-      refuseInvalidBytes(token?.text ?? character, 'config', placeOf(at, at + 1));
+      refuseInvalidBytes(token?.text ?? character, 'config', locBetween(at, at + 1));
     if (token === undefined)
-      return fail(placeOf(at, at + character.length), `${character} does not begin a token`);
+      return fail(locBetween(at, at + character.length), `${character} does not begin a token`);
     if (token.kind !== 'blank')
-      tokens.push({ kind: token.kind, text: token.text, loc: placeOf(at, at + token.text.length) });
+      tokens.push({
+        kind: token.kind,
+        text: token.text,
+        loc: locBetween(at, at + token.text.length),
+      });
     at += token.text.length;
   }
-  tokens.push({ kind: 'end', text: '', loc: placeOf(text.length, text.length) });
+  tokens.push({ kind: 'end', text: '', loc: locBetween(text.length, text.length) });
   return tokens;
 }
 

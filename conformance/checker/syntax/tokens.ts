@@ -146,7 +146,7 @@ function skipBlank(lexer: Lexer): void {
 function skipComment(lexer: Lexer): void {
   const end = endOfComment(lexer.text, lexer.at);
   if (end === undefined)
-    throw new TlaError('parse', 'this comment is never closed', placeOf(lexer, 2));
+    throw new TlaError('parse', 'this comment is never closed', tokenLoc(lexer, 2));
   // Only the tabs on its last line matter.
   for (
     let at = lexer.text.indexOf('\n', lexer.at);
@@ -171,7 +171,7 @@ export function endOfComment(text: string, from: number): number | undefined {
   return undefined;
 }
 
-function placeOf({ source, at, line, lineStart }: Lexer, length: number): Loc {
+function tokenLoc({ source, at, line, lineStart }: Lexer, length: number): Loc {
   const col = at - lineStart + 1;
   return { source, line, col, endLine: line, endCol: col + length };
 }
@@ -204,13 +204,13 @@ function nextToken(lexer: Lexer): Token {
   if (found !== undefined) return take(lexer, 'symbol', found.text.length, found.symbol);
   const character = String.fromCodePoint(text.codePointAt(at) ?? 0);
   if (character in NUMBER_SETS) return take(lexer, 'word', 1, NUMBER_SETS[character]);
-  refuseInvalidBytes(character, 'parse', placeOf(lexer, 1));
+  refuseInvalidBytes(character, 'parse', tokenLoc(lexer, 1));
   return take(lexer, 'strange', character.length);
 }
 
 function stringAt(lexer: Lexer): Token {
   const length = lengthOf(string, lexer.text, lexer.at) ?? unclosed(lexer);
-  const place = placeOf(lexer, length);
+  const place = tokenLoc(lexer, length);
   const token = take(lexer, 'string', length);
   refuseInvalidBytes(token.text, 'parse', place);
   return token;
@@ -230,7 +230,7 @@ export function refuseInvalidBytes(text: string, errorClass: ErrorClass, loc: Lo
 }
 
 function unclosed(lexer: Lexer): never {
-  throw new TlaError('parse', 'this string has no closing quote', placeOf(lexer, 1));
+  throw new TlaError('parse', 'this string has no closing quote', tokenLoc(lexer, 1));
 }
 
 /** The length of the match of a sticky pattern at an offset. */

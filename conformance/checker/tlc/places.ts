@@ -18,7 +18,7 @@ export function spanOf(loc: Loc): Span {
 }
 
 /** Formats a location, for example `line 5, col 8 to line 5, col 73 of module Counter`. */
-export function placeOf(loc: Loc): string {
+export function tlcLocation(loc: Loc): string {
   const { line, col, endLine, endCol, module } = spanOf(loc);
   return `line ${line}, col ${col} to line ${endLine}, col ${endCol} of module ${module}`;
 }

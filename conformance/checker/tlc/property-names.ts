@@ -2,7 +2,7 @@
 import type { Expr } from '../semantics/ir.ts';
 import { levelOf } from '../semantics/levels.ts';
 import { impliedBy, type Model } from '../semantics/model.ts';
-import { placeOf } from './places.ts';
+import { tlcLocation } from './places.ts';
 import { RuleViolation } from './rules.ts';
 
 type Names = Record<keyof ReturnType<typeof impliedBy>, string[]>;
@@ -94,7 +94,7 @@ function classify(name: string, property: string, x: Expr, into: Names): void {
   // A conjunct without a name is named after its location.
   if (x.k === 'prim' && x.op === '/\\')
     return x.args.forEach((part) =>
-      classify(nameOf(part) ?? placeOf(part.loc), property, part, into),
+      classify(nameOf(part) ?? tlcLocation(part.loc), property, part, into),
     );
   const box = x.k === 'prim' && x.op === '[]' ? x.args[0] : undefined;
   if (box?.k === 'boxAction') return void into.impliedActions.push(name);

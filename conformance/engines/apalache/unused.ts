@@ -27,7 +27,7 @@ export function withoutUnused(
   sources: readonly Source[],
   wanted: readonly string[],
 ): readonly Source[] {
-  const files = sources.map((source) => ({ source, parts: partsOf(source) }));
+  const files = sources.map((source) => ({ source, parts: moduleUnits(source) }));
   const fixed = files.map(({ source, parts }) =>
     parts.filter(({ name }) => name !== undefined).reduce(blanked, source.text),
   );
@@ -51,13 +51,14 @@ export function withoutUnused(
       text: parts.filter((part) => !isKept(part)).reduce(blanked, source.text),
     };
     // A leftover could join the previous definition and change its meaning.
-    if (orUndefined(() => extents(partsOf(copy))) !== extents(parts.filter(isKept))) return sources;
+    if (orUndefined(() => extents(moduleUnits(copy))) !== extents(parts.filter(isKept)))
+      return sources;
     reduced.push(copy);
   }
   return reduced;
 }
 
-function partsOf(source: Source): readonly Part[] {
+function moduleUnits(source: Source): readonly Part[] {
   const lines = [0, ...[...source.text.matchAll(/\n/g)].map(({ index }) => index + 1)];
   const offset = (line: number, col: number): number => (lines[line - 1] ?? 0) + col - 1;
   const parts: Part[] = [];

@@ -15,7 +15,7 @@ import {
   InstallError,
   isRunning,
   mismatch,
-  sha256,
+  sha256OfFile,
 } from './download.ts';
 import {
   type Environment,
@@ -266,7 +266,7 @@ export async function damageOf(folder: string, tool: PinnedTool): Promise<string
     const path = join(folder, file);
     if (!isRegularFile(path)) return `there is no ${file}`;
     try {
-      const found = await sha256(path);
+      const found = await sha256OfFile(path);
       if (found !== digest) return `the SHA-256 of ${file} is ${found} and must be ${digest}`;
     } catch (error) {
       return `${file} cannot be read: ${reason(error)}`;

@@ -75,12 +75,12 @@ export async function mismatch(path: string, tool: PinnedTool): Promise<string |
   const { size } = statSync(path);
   if (tool.size !== undefined && size !== tool.size)
     return `it has ${size} bytes and must have ${tool.size}`;
-  const found = await sha256(path);
+  const found = await sha256OfFile(path);
   return found === tool.sha256 ? undefined : `its SHA-256 is ${found} and must be ${tool.sha256}`;
 }
 
 /** The SHA-256 of a file, in lower-case hexadecimal digits. */
-export async function sha256(path: string): Promise<string> {
+export async function sha256OfFile(path: string): Promise<string> {
   const hash = createHash('sha256');
   for await (const chunk of createReadStream(path)) hash.update(chunk);
   return hash.digest('hex');

@@ -18,13 +18,13 @@ import {
   firstOf,
   history,
   holds,
+  indexLabel,
   isSame,
   leads,
   type Moment,
   mark,
   nameOf,
   ofStep,
-  placeOf,
   read,
   serverIn,
   wronglyCommitted,
@@ -244,7 +244,7 @@ export const committedTwice: Explain = (now) =>
       const which = a === b ? `, from terms ${first.term} and ${second.term}` : `: ${a} and ${b}`;
       const notes = inOrder(now, [...commitOf(now, first), ...commitOf(now, second)]);
       return {
-        sentence: `Two different entries were committed at ${placeOf(scene, first.index)}${which}`,
+        sentence: `Two different entries were committed at ${indexLabel(scene, first.index)}${which}`,
         detail: `Only one entry may ever be committed at each ${scene.axis?.name ?? 'index'}.`,
         servers: [...new Set(notes.map(({ server }) => server))],
         notes,
@@ -267,7 +267,7 @@ export const wrongCommit: Explain = (now) =>
         const own = entryAt(server, index);
         const right = committedOf(now).find((entry) => entry.index === index);
         if (own !== undefined && right !== undefined && isSame(own, right)) continue;
-        const place = placeOf(now.scene, index);
+        const place = indexLabel(now.scene, index);
         const detail =
           'A server may treat an entry as committed only if a leader has committed that very entry, because it then applies it.';
         const sentence = wrongCommitText(now, name, place, own, right);
@@ -279,7 +279,7 @@ export const wrongCommit: Explain = (now) =>
           name,
           sentence,
           detail,
-          `treats its log up to ${placeOf(now.scene, commitIndex)} as committed`,
+          `treats its log up to ${indexLabel(now.scene, commitIndex)} as committed`,
           entries,
         );
       }

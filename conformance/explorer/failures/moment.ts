@@ -114,7 +114,7 @@ export function wronglyCommitted(server: string, entry: Entry): MarkedEntry {
 }
 
 /** Such as `index 2` or `slot 2`. */
-export function placeOf({ axis }: Scene, index: number): string {
+export function indexLabel({ axis }: Scene, index: number): string {
   return `${axis?.name ?? 'index'} ${index}`;
 }
 
@@ -132,10 +132,10 @@ export function nameOf(scene: Scene, entry: Entry): string {
   if (entry.text !== '' && captionOf(scene, entry) !== entry.text)
     return `entry “${captionOf(scene, entry)}”`;
   if (entry.text.startsWith('members '))
-    return `membership change at ${placeOf(scene, entry.index)}`;
+    return `membership change at ${indexLabel(scene, entry.index)}`;
   return isCommand(entry) && isUnique
     ? `entry ${entry.text}`
-    : `entry at ${placeOf(scene, entry.index)}`;
+    : `entry at ${indexLabel(scene, entry.index)}`;
 }
 
 /** Tells apart two entries at one index: by their commands, or else by their terms. */

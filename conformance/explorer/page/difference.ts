@@ -37,7 +37,9 @@ export function tlaText(value: Value): string {
  * The parts of a container. A sequence counts from 1, as in TLA+, and the members of a set have no
  * label.
  */
-export function partsOf(value: Exclude<Value, { readonly kind: 'atom' }>): readonly Part[] {
+export function labelledChildren(
+  value: Exclude<Value, { readonly kind: 'atom' }>,
+): readonly Part[] {
   if (value.kind === 'record') return value.fields;
   if (value.kind === 'function') return value.entries.map(([key, entry]) => [tlaText(key), entry]);
   return value.items.map((item, n) => [
@@ -55,8 +57,8 @@ export function difference(before: Value | undefined, after: Value): Changed {
     return { kind: 'same', value: after };
   if (before.kind === 'atom' || after.kind === 'atom' || before.kind !== after.kind)
     return { kind: 'replaced', before, after };
-  const old = partsOf(before);
-  const now = partsOf(after);
+  const old = labelledChildren(before);
+  const now = labelledChildren(after);
   // Records with different fields are unrelated, such as two kinds of message.
   if (after.kind === 'record' && old.map(idOf).join() !== now.map(idOf).join())
     return { kind: 'replaced', before, after };

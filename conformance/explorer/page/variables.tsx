@@ -5,7 +5,13 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Value, View } from '../api/types.ts';
-import { type Changed, type ChangedPart, difference, partsOf, tlaText } from './difference.ts';
+import {
+  type Changed,
+  type ChangedPart,
+  difference,
+  labelledChildren,
+  tlaText,
+} from './difference.ts';
 import { Scroll } from './parts.tsx';
 
 const SIGNS = { added: '+', removed: '−' } as const;
@@ -47,7 +53,7 @@ function Plain({
   const isShort =
     text.length <= SHORT && value.kind !== 'function' && marks.every((keys) => keys.length === 0);
   if (whole || value.kind === 'atom' || isShort) return <span class="value">{text}</span>;
-  const parts: readonly ChangedPart[] = partsOf(value).map(([label, part]) => ({
+  const parts: readonly ChangedPart[] = labelledChildren(value).map(([label, part]) => ({
     label,
     change: { kind: 'same', value: part },
   }));

@@ -136,15 +136,18 @@ function behavesAlike<S, A extends Tagged>(
   const hash = new CodeHash();
   const behaviour = (code: CodeModel<S, A>): string =>
     at === undefined
-      ? hash.keyOf(attempt(() => code.init()))
+      ? hash.keyOf(resultOrMessage(() => code.init()))
       : hash.keyOf(
-          [...code.actions(at)].map((action) => [action, attempt(() => code.next(at, action))]),
+          [...code.actions(at)].map((action) => [
+            action,
+            resultOrMessage(() => code.next(at, action)),
+          ]),
         );
   return behaviour(mutant) === behaviour(original);
 }
 
 /** Turns an exception into a value, so that it can be compared like any other result. */
-function attempt<T>(f: () => T): T | string {
+function resultOrMessage<T>(f: () => T): T | string {
   try {
     return f();
   } catch (error) {
@@ -164,7 +167,7 @@ function findViolation<S, A extends Tagged>(
 ): Violation | undefined {
   const constant = constantReader(kept.model);
   const mutant = subject.mutant.code(constant);
-  const initial = attempt(() => mutant.init());
+  const initial = resultOrMessage(() => mutant.init());
   const starts = typeof initial === 'string' ? [] : initial.map((state) => ({ state, depth: 0 }));
   if (start !== undefined) starts.unshift(start);
   return kept.run((program) => {

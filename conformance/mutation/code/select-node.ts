@@ -177,7 +177,7 @@ export async function runCatalogued(
     });
     reports.push(...found);
   }
-  return { reports, generated: [], places: all.map((mutant) => [mutant.id, placeOf(mutant)]) };
+  return { reports, generated: [], places: all.map((mutant) => [mutant.id, mutatedLine(mutant)]) };
 }
 
 /**
@@ -275,7 +275,7 @@ export async function runGenerated(
 }
 
 /** The line that a bug of a catalogue changes. */
-function placeOf(mutant: Mutant): Place {
+function mutatedLine(mutant: Mutant): Place {
   const file = join(packageRoot(), mutant.file);
   const text = readFileSync(file, 'utf8');
   return { file, line: text.slice(0, locate(mutant, mutant, text).start).split('\n').length };

@@ -89,7 +89,7 @@ class Suspicion {
 
   /**
    * Returns whether the difference can show in the state that was expanded last. `parts` comes from
-   * `partsOf`.
+   * `objectsInState`.
    */
   concerns(parts: ReadonlySet<unknown>): boolean {
     for (const args of this.recent) {
@@ -110,7 +110,7 @@ class Suspicion {
  * Returns a state and the objects in it, two levels deep. Equal processes and messages are the same
  * object, so identity is enough.
  */
-export function partsOf(state: unknown): ReadonlySet<unknown> {
+export function objectsInState(state: unknown): ReadonlySet<unknown> {
   const within = (x: unknown): readonly unknown[] =>
     typeof x === 'object' && x !== null
       ? Object.values(x).filter((part) => typeof part === 'object' && part !== null)
@@ -358,7 +358,7 @@ export class SharedWalk<S, A extends Tagged> {
     const { shadows } = this;
     this.pairs += 1;
     if (shadows.suspects.size === 0) return;
-    const parts = partsOf(pair.state);
+    const parts = objectsInState(pair.state);
     let path: PairPath<S, A> | undefined;
     for (const [mutant, suspicion] of [...shadows.suspects]) {
       const kind = suspicion.isFresh ? 'fresh' : 'repeated';

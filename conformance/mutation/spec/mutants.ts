@@ -74,7 +74,7 @@ export class Mutants {
     );
     const seen = new Map<string, number>();
     const all = sites.flatMap((site) => {
-      const loc = placeOf(site);
+      const loc = siteLoc(site);
       const place = algorithms.get(loc.source.path)?.(loc) ?? loc;
       if (place === 'generated') return [];
       const mutant = describe(site, place, model, seen);
@@ -181,7 +181,7 @@ function standsFor(x: Expr, inner: Expr, definitionOf: DefinitionOf): boolean {
 function distinct(sites: readonly Site[]): readonly Site[] {
   const byChange = new Map<string, Site>();
   for (const site of sites) {
-    const { source, line, col, endLine, endCol } = placeOf(site);
+    const { source, line, col, endLine, endCol } = siteLoc(site);
     const kind = site.k === 'condition' ? 'guard' : site.k;
     const how = site.k === 'comparison' ? site.isWeakened : kind;
     const key = [source.path, line, col, endLine, endCol, how].join(' ');
@@ -192,7 +192,7 @@ function distinct(sites: readonly Site[]): readonly Site[] {
   );
 }
 
-function placeOf(site: Site): Loc {
+function siteLoc(site: Site): Loc {
   if (site.conjunct !== undefined && site.x.k === 'prim')
     return operandPlaces(site.x)[site.conjunct] ?? site.x.loc;
   const value = site.k === 'assignment' && site.x.k === 'prim' ? site.x.args[1] : undefined;
@@ -203,7 +203,7 @@ function placeOf(site: Site): Loc {
 
 function describe(site: Site, place: Loc, model: Model, seen: Map<string, number>): SpecMutant {
   const { within, k: kind } = site;
-  const text = writtenText(placeOf(site));
+  const text = writtenText(siteLoc(site));
   const module = place.source.path.replace(/^.*[/\\]|\.tla$/gi, '');
   const title = `${within} ${changeText(site, text, model)}`;
   const id = `${within}-${changeHash(seen, [module, within, text, ...(kind === 'guard' ? [] : [title])])}`;

@@ -58,7 +58,7 @@ export function onEachBranch(
   if (!analysis.hasPrime(x)) return undefined;
   const own = hit(x);
   if (own !== undefined) return own;
-  const { parts, rebuild } = partsOf(x);
+  const { parts, rebuild } = subactionsOrBody(x);
   const found = new Map(parts.map((part) => [part, onEachBranch(analysis, part, hit, miss)]));
   const count = [...found.values()].filter((part) => part !== undefined).length;
   const isConjunction = x.k === 'prim' && x.op === '/\\';
@@ -68,7 +68,7 @@ export function onEachBranch(
 }
 
 /** Like `subactionsOf`, but also enters a definition. */
-function partsOf(x: Expr): Subactions {
+function subactionsOrBody(x: Expr): Subactions {
   const op = x.k === 'call' ? x.op : undefined;
   if (x.k !== 'call' || op?.k !== 'op' || op.body === undefined || op.recursive)
     return subactionsOf(x);

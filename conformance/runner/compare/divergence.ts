@@ -144,7 +144,7 @@ function reportOf<S, A extends Tagged>(
         : { label: step, action: label < 0 ? undefined : sides.action(label) },
     spec,
     code,
-    source: { spec: placeOf(sides, label), action },
+    source: { spec: actionLocation(sides, label), action },
   };
 }
 
@@ -212,7 +212,10 @@ function mismatchText(
  * Returns the location of the action's definition in the specification, or of its conjunction if it
  * has no definition.
  */
-function placeOf<S, A extends Tagged>(sides: Sides<S, A>, label: number): string | undefined {
+function actionLocation<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  label: number,
+): string | undefined {
   const { program } = sides;
   const inst = program.instances[sides.instanceOfLabel[label] ?? -1];
   if (inst === undefined) return undefined;
@@ -243,7 +246,7 @@ function noSequence<S, A extends Tagged>(
       refused: sides.action(steps[at]?.label ?? STUTTER),
     },
     source: {
-      spec: placeOf(sides, (steps[at] ?? steps.at(-1))?.label ?? STUTTER),
+      spec: actionLocation(sides, (steps[at] ?? steps.at(-1))?.label ?? STUTTER),
       action: successor.action.type,
     },
   };
@@ -260,7 +263,7 @@ function leftOut<S, A extends Tagged>(sides: Sides<S, A>, m: LeftOut<S, A>): Des
     spec: leads.map((s) => s.values),
     code: [judged.values],
     omitted: { step: step.text, taken: taken.map((s) => s.text), reached: reached.values },
-    source: { spec: placeOf(sides, step.label), action: action.type },
+    source: { spec: actionLocation(sides, step.label), action: action.type },
   };
 }
 

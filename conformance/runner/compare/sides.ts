@@ -339,10 +339,10 @@ export class Sides<S, A extends Tagged> extends Labels {
 
   /** Builds the pair for a state of the code. May overwrite the program's next state. */
   pair(state: S): Pair<S> {
-    return new Pair(this.abstractions, state, this.partsOf(state), this.hash.of(state));
+    return new Pair(this.abstractions, state, this.abstractParts(state), this.hash.of(state));
   }
 
-  private partsOf(state: S, from?: Pair<S>): readonly PartValue[] {
+  private abstractParts(state: S, from?: Pair<S>): readonly PartValue[] {
     try {
       return this.abstractions.parts(state, from);
     } catch (error) {
@@ -522,7 +522,7 @@ export class Sides<S, A extends Tagged> extends Labels {
       try {
         state = purity.next(from, action);
         // If the step returned the same object, the parts of the previous state can be reused.
-        if (state !== undefined && state !== from.state) parts = this.partsOf(state, from);
+        if (state !== undefined && state !== from.state) parts = this.abstractParts(state, from);
       } catch (error) {
         // The caller starts again with another layout.
         if (error instanceof LayoutMismatch) throw error;

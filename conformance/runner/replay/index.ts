@@ -432,7 +432,11 @@ class Replay<S, A extends Tagged> {
         const divergence = divergenceOf(sides, one.pair, this.pathTo(one), mismatches, taken);
         const message = `${divergence.message}; this is ${this.stateText(position)}`;
         return {
-          outcome: { ...this.outcome('divergent', message), divergence, ...this.placeOf(position) },
+          outcome: {
+            ...this.outcome('divergent', message),
+            divergence,
+            ...this.tracePosition(position),
+          },
         };
       }
       for (const pair of found) {
@@ -573,7 +577,7 @@ class Replay<S, A extends Tagged> {
   /** Names a state in a message, with its 1-based number and its location in the file. */
   private stateText(position: number): string {
     const { trace, isItf } = this.named;
-    const { line } = this.placeOf(position);
+    const { line } = this.tracePosition(position);
     const index = isItf === true ? trace.states[position]?.index : undefined;
     const places = [
       ...(line === undefined ? [] : [`line ${line}`]),
@@ -582,7 +586,7 @@ class Replay<S, A extends Tagged> {
     return `state ${position + 1} of the trace${places.length === 0 ? '' : ` (${places.join(', ')})`}`;
   }
 
-  private placeOf(position: number): Pick<TraceOutcome, 'stateNumber' | 'line'> {
+  private tracePosition(position: number): Pick<TraceOutcome, 'stateNumber' | 'line'> {
     const { lines, loop } = this.named.trace;
     const line = lines?.[position] ?? lines?.[loop ?? -1];
     return { stateNumber: position + 1, ...(line === undefined ? {} : { line }) };
@@ -634,7 +638,7 @@ class Replay<S, A extends Tagged> {
   }
 
   private failed(message: string, failure: ReplayFailure): TraceOutcome {
-    return { ...this.outcome('divergent', message), failure, ...this.placeOf(failure.state) };
+    return { ...this.outcome('divergent', message), failure, ...this.tracePosition(failure.state) };
   }
 
   /** The code has done nothing wrong, but the rest of the trace cannot be compared. */

@@ -113,11 +113,11 @@ function ofSets(
     const alike = byText.get(JSON.stringify(toJson(element, path), fields));
     return !unmatched.delete(alike?.find(isMatch) ?? [...unmatched].find(isMatch) ?? -1);
   });
-  const placeOf = (i: number): string =>
+  const extraItemPath = (i: number): string =>
     `${elements.some((element) => fits(element, i)) ? 'a duplicate' : 'an'} element of ${path}`;
   return [
     ...missing.flatMap((element) => differences(element, undefined, `an element of ${path}`)),
-    ...[...unmatched].flatMap((i) => differences(undefined, items[i], placeOf(i))),
+    ...[...unmatched].flatMap((i) => differences(undefined, items[i], extraItemPath(i))),
   ];
 }
 

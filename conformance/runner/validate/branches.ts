@@ -61,7 +61,7 @@ export function branchesOf(x: Expr, hidden: Set<OpSym>): readonly Branch[] {
       formula: (edit) => ({ ...x, op: { ...op, body: edit(op, formula(edit)) } }),
     }));
   }
-  const parts = partsOf(x, inside);
+  const parts = innerBranches(x, inside);
   if (parts.length === 0) hide(x, hidden);
   return parts.some(isNamed) ? parts : [{ actions: [], alongside: [], formula: () => x }];
 }
@@ -87,7 +87,7 @@ function isNamed({ actions }: Branch): boolean {
   return actions.length > 0;
 }
 
-function partsOf(
+function innerBranches(
   x: Expr,
   inside: (part: Expr, around: (part: Expr) => Expr) => readonly Branch[],
 ): readonly Branch[] {

@@ -115,7 +115,7 @@ export class Search {
     const all = this.withOldMessages(oldest.entry);
     const [first] = all;
     if (first === undefined && beam !== undefined)
-      throw new Undecided({ ...placeOf(oldest.entry), event: undefined }, 'ends the beam');
+      throw new Undecided({ ...fileAndLine(oldest.entry), event: undefined }, 'ends the beam');
     if (first === undefined) throw this.stuck(this.afterUnlogged(this.candidates, oldest.entry));
     if (first.violation !== undefined && !all.some(({ isClean }) => isClean)) {
       const { property: violated, at = oldest.entry } = first.violation;
@@ -225,7 +225,10 @@ export class Search {
     all.set(key, { cut, state, isClean, violation });
     if (error !== undefined) throw unknownAt(at, `cannot be checked, because ${error}`);
     if (all.size > this.pass.maxStates && this.beam === undefined)
-      throw new Undecided({ ...placeOf(at), event: undefined }, this.tooMany([...all.values()]));
+      throw new Undecided(
+        { ...fileAndLine(at), event: undefined },
+        this.tooMany([...all.values()]),
+      );
     return known === undefined || isClean !== known.isClean || violation !== known.violation;
   }
 
@@ -268,7 +271,7 @@ function keyOf(cut: Cut): string {
   return cut.map(({ index }) => index).join();
 }
 
-function placeOf({ file, line }: Place): Place {
+function fileAndLine({ file, line }: Place): Place {
   return { file, line };
 }
 

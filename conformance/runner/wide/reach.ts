@@ -9,7 +9,7 @@ import type { Largest, Reach } from '../compare/wide.ts';
 export const MEASURES = ['sequence', 'set', 'number'] as const;
 type Measure = (typeof MEASURES)[number];
 
-function partsOf(heap: Heap, value: number): readonly number[] {
+function childValues(heap: Heap, value: number): readonly number[] {
   const kind = heap.kind(value);
   if (kind === K_SET)
     return Array.from({ length: heap.size(value) }, (_, i) => heap.elem(value, i));
@@ -56,7 +56,7 @@ export class Sizes {
     if (kind === K_INT) this.record('number', heap.intVal(value), variable);
     if (kind === K_SEQ) this.record('sequence', heap.len(value), variable);
     if (kind === K_SET) this.record('set', heap.size(value), variable);
-    for (const part of partsOf(heap, value)) this.measure(part, variable);
+    for (const part of childValues(heap, value)) this.measure(part, variable);
   }
 
   private record(measure: Measure, size: number, variable: string): void {

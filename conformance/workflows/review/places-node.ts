@@ -173,7 +173,10 @@ const shortName = (name: string): string => name.slice(name.indexOf('.') + 1);
  * Finds the functions with a name in any spelling: `TryAcquire` also finds `Lock.tryAcquire` and
  * `try_acquire`.
  */
-function spelled<T extends Pick<Piece, 'name'>>(all: readonly T[], wanted: string): readonly T[] {
+function findByAnySpelling<T extends Pick<Piece, 'name'>>(
+  all: readonly T[],
+  wanted: string,
+): readonly T[] {
   const letters = (name: string): string => name.replace(/[#_.:]/g, '').toLowerCase();
   const asked = letters(wanted);
   return all.filter(({ name }) => letters(name) === asked || letters(shortName(name)) === asked);
@@ -186,7 +189,7 @@ function located<T extends Pick<Piece, 'name' | 'file'>>(
 ): T | undefined {
   return (
     source &&
-    spelled(
+    findByAnySpelling(
       all.filter(({ file }) => file === source.file),
       source.name,
     ).at(-1)
@@ -208,7 +211,7 @@ export function piecesOf(
   const all = [...declarations.flatMap((one) => one.members ?? one), ...functions];
   const members = [...declarations.flatMap((one) => one.members?.slice(1) ?? []), ...functions];
   const implementation = (name: string): Declaration | undefined => {
-    const [only, ...others] = spelled(members, name);
+    const [only, ...others] = findByAnySpelling(members, name);
     return located(all, locate(name)) ?? (others.length === 0 ? only : undefined);
   };
   const implemented = groupBy([...defined], implementation);

@@ -7,10 +7,10 @@ import {
   isInitialSet,
   isViolatedByCycles,
   type Model,
-  placeOf,
   spanOf,
   type TlaError,
   type Trace,
+  tlcLocation,
 } from '../../checker/index.ts';
 import type { ReadModel } from '../../engines/index.ts';
 import type { Behaviours } from './behaviour.ts';
@@ -127,7 +127,7 @@ export function tellFormula(
       ? x.op
       : model.module.lookup(property);
   const loc = isPost && op?.k === 'op' ? op.body?.loc : x?.loc;
-  const place = loc === undefined ? property : placeOf(loc);
+  const place = loc === undefined ? property : tlcLocation(loc);
   const [title, falseCode, failedCode] = isPost
     ? ['Postcondition', CODE.postconditionFalse, CODE.postconditionFailed]
     : ['Assumption', CODE.assumptionFalse, CODE.assumptionFailed];

@@ -7,10 +7,10 @@ import {
   inTlcOrder,
   levelOf,
   type Model,
-  placeOf,
   placeOfAction,
   Steps,
   type Trace,
+  tlcLocation,
   UNNAMED_ACTION,
   variableWriter,
 } from '../../checker/index.ts';
@@ -117,7 +117,7 @@ export class Behaviours {
       name: this.signature(action),
       loc: placeOfAction(action),
     };
-    return `<${name} ${placeOf(loc)}>`;
+    return `<${name} ${tlcLocation(loc)}>`;
   }
 
   /** The name of an action with its arguments, as in `Arrive(red)`. */
@@ -161,7 +161,7 @@ export class Behaviours {
         : whole;
     if (x === undefined) return '<Initial predicate>';
     const op = x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined ? x.op : undefined;
-    return `<${op?.name ?? 'Initial predicate'} ${placeOf((op?.body ?? x).loc)}>`;
+    return `<${op?.name ?? 'Initial predicate'} ${tlcLocation((op?.body ?? x).loc)}>`;
   }
 }
 

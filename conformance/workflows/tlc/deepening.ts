@@ -4,7 +4,7 @@ import { type CheckResult, checkModel } from '../../checker/index.ts';
 import { type TlcRun, tellVerdict } from './answer.ts';
 import { CODE, exitOf } from './codes.ts';
 import { Refused } from './messages.ts';
-import { attempt, judgingTraces, withPostconditions } from './search.ts';
+import { judgingTraces, resultOrExitCode, withPostconditions } from './search.ts';
 
 /** TLC exits with an error if the last level is lower than this. */
 const MIN_LEVELS = 2;
@@ -18,10 +18,10 @@ export function deepenAsTlc(run: TlcRun, most: number): number {
       CODE.general,
       '-dfid cannot check temporal properties. Leave it out to check them.',
     );
-  const rounds = attempt(() => deepen(run, most), messages);
+  const rounds = resultOrExitCode(() => deepen(run, most), messages);
   if (typeof rounds === 'number') return rounds;
   const { last, level, generated } = rounds;
-  const result = attempt(() => withPostconditions(last, run), messages);
+  const result = resultOrExitCode(() => withPostconditions(last, run), messages);
   if (typeof result === 'number') return result;
   // TLC reports success only at the start of a further level.
   const isSilent = last.verdict === 'incomplete' || (last.verdict === 'ok' && level === most);

@@ -3,7 +3,7 @@
  * marker lines that give its code and class.
  */
 
-import { type Loc, placeOf } from '../../checker/index.ts';
+import { type Loc, tlcLocation } from '../../checker/index.ts';
 import { CLASS } from '../../engines/index.ts';
 import { CODE } from './codes.ts';
 import type { TlcCommand } from './options.ts';
@@ -32,7 +32,7 @@ export function located({
   readonly loc: Loc | undefined;
 }): string {
   if (loc === undefined) return message;
-  return `${message}\n${loc.source.path.endsWith('.tla') ? placeOf(loc) : `in the configuration file at line ${loc.line}`}`;
+  return `${message}\n${loc.source.path.endsWith('.tla') ? tlcLocation(loc) : `in the configuration file at line ${loc.line}`}`;
 }
 
 export class Messages {

@@ -11,9 +11,9 @@ import {
   misleadingFields,
   orUndefined,
   parseModules,
-  placeOf,
   type Source,
   TlaError,
+  tlcLocation,
   translationState,
 } from '../../checker/index.ts';
 import { shellLine } from '../../support/index-node.ts';
@@ -46,14 +46,14 @@ export function parserWarnings(
   });
   const duplicates = (module.duplicates ?? []).map(({ name, loc, statement }) => ({
     code: statement === 'extends' ? CODE.duplicateByExtends : CODE.duplicate,
-    place: placeOf(loc),
+    place: tlcLocation(loc),
     text: `This introduces ${name} a second time. The first one is used.`,
   }));
   const fields = misleadingFields(module)
     .filter(({ loc }) => files.some(({ path }) => path === loc.source.path))
     .map(({ name, loc }) => ({
       code: CODE.misleadingField,
-      place: placeOf(loc),
+      place: tlcLocation(loc),
       text: `The field ${name} is the string "${name}". It is unrelated to the ${name} that the module defines or declares.`,
     }));
   return [...outdated, ...duplicates, ...fields];
@@ -83,7 +83,7 @@ export function parserLines(
   const [, ...others] =
     error === undefined ? [] : allOf(error.cause instanceof TlaError ? error.cause : error);
   const errors = (error === undefined ? [] : [error, ...others]).map(({ loc, message }) => ({
-    place: loc === undefined ? 'Unknown location' : placeOf(loc),
+    place: loc === undefined ? 'Unknown location' : tlcLocation(loc),
     text: message.replace(LIBRARY_ADVICE, 'add -DTLA-Library=FOLDER to JAVA_TOOL_OPTIONS'),
   }));
   return [

@@ -63,7 +63,7 @@ export function searchAsTlc(run: TlcRun): number {
     violated ??= exit;
   };
   const options = { ...optionsOf(run, start), ...(command.goesOn ? { onViolation } : {}) };
-  const searched = attempt(
+  const searched = resultOrExitCode(
     () => search(run, states === undefined ? options : { ...options, witness: states }),
     messages,
   );
@@ -83,7 +83,7 @@ export function searchAsTlc(run: TlcRun): number {
   const findsCycles = command.cycles !== 'never';
   if (hasTemporal) tellTemporal(searched, findsCycles ? branches : undefined, messages);
   if (hasTemporal && findsCycles && !isViolated) tellTemporalEnd(messages);
-  const result = attempt(() => withPostconditions(searched, run), messages);
+  const result = resultOrExitCode(() => withPostconditions(searched, run), messages);
   if (typeof result === 'number') return result;
   const isCut = searched.verdict === 'ok' && !searched.complete && run.isLate();
   if (isCut)
@@ -137,7 +137,7 @@ export function judgingTraces(found: CheckResult, run: TlcRun): TlcRun {
     const failed = postconditionsAfter(model, { ...found, trace }, options.onPrint);
     if (failed !== undefined) tellFormula({ ...found, ...failed }, model, messages);
   };
-  return { ...run, onTrace: (trace) => attempt(() => judge(trace), messages) };
+  return { ...run, onTrace: (trace) => resultOrExitCode(() => judge(trace), messages) };
 }
 
 /**
@@ -175,7 +175,7 @@ function refuseKnown(error: TlaError): void {
  * Runs `work`. If it throws an error in the model or runs out of memory or stack, this prints the
  * error and returns an exit code.
  */
-export function attempt<T>(work: () => T, messages: Messages): T | number {
+export function resultOrExitCode<T>(work: () => T, messages: Messages): T | number {
   try {
     return work();
   } catch (error) {

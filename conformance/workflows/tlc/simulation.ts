@@ -10,7 +10,7 @@ import { type TlcRun, tellVerdict } from './answer.ts';
 import { CODE } from './codes.ts';
 import { type Messages, moment } from './messages.ts';
 import type { Simulation } from './options.ts';
-import { attempt, PROGRESS_PERIOD } from './search.ts';
+import { PROGRESS_PERIOD, resultOrExitCode } from './search.ts';
 
 /** @returns the exit code */
 export function simulateAsTlc(run: TlcRun, simulation: Simulation): number {
@@ -33,7 +33,7 @@ export function simulateAsTlc(run: TlcRun, simulation: Simulation): number {
     seconds: command.seconds,
     onProgress,
   };
-  const result = attempt(() => simulateInParallel(model, sources, options), messages);
+  const result = resultOrExitCode(() => simulateInParallel(model, sources, options), messages);
   if (typeof result === 'number') return result;
   if (simulation.file !== undefined)
     result.behaviours.forEach((trace, n) =>

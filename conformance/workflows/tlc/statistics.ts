@@ -5,7 +5,7 @@ import {
   type Loc,
   type Model,
   type OpSym,
-  placeOf,
+  tlcLocation,
 } from '../../checker/index.ts';
 import { CODE } from './codes.ts';
 import { type Messages, moment } from './messages.ts';
@@ -95,5 +95,5 @@ function declaredBy(x: Expr | undefined): OpSym | undefined {
 /** A definition's name and the location of its left-hand side, in angle brackets. */
 function headOf({ name, loc, params }: OpSym): string {
   const last = params.at(-1)?.loc;
-  return `<${name} ${placeOf(last === undefined ? loc : { ...loc, endLine: last.endLine, endCol: last.endCol + 1 })}>`;
+  return `<${name} ${tlcLocation(last === undefined ? loc : { ...loc, endLine: last.endLine, endCol: last.endCol + 1 })}>`;
 }

@@ -249,10 +249,10 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
    *   entry
    */
   private compare(members: readonly Member<S, C, R>[], options?: ErrorOptions): void {
-    const placeOf = (member: Member<S, C, R>): string =>
+    const progressKey = (member: Member<S, C, R>): string =>
       `${this.versionOf(member)} ${this.runs.get(member.name)?.server.status().groups[0]?.applied}`;
     for (const member of members) {
-      const first = members.find((other) => placeOf(other) === placeOf(member)) ?? member;
+      const first = members.find((other) => progressKey(other) === progressKey(member)) ?? member;
       const path =
         anyDifference(first.state, member.state, 'state') &&
         anyDifference(this.withDefaults(first), this.withDefaults(member), 'state');

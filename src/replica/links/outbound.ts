@@ -5,7 +5,7 @@
 import type { Payload } from '../contract/runnable.ts';
 import { lengthOf } from './length.ts';
 import { type Packet, type Probe, type Receipt, type Sizes, TICKS } from './signals.ts';
-import { partsOf, textOf } from './text.ts';
+import { splitText, textOf } from './text.ts';
 
 export interface OutboundOptions<T> {
   readonly sizes: Sizes;
@@ -246,7 +246,7 @@ export class Outbound<T extends object> {
     if (length <= packet || only === undefined)
       return [{ kind: 'bundle', number: this.numbers++, queuedAt, length, messages }];
     const whole = textOf(only);
-    const parts = partsOf(whole, packet);
+    const parts = splitText(whole, packet);
     const name = `${this.options.originOf(whole)} ${this.numbers}`;
     const count = parts.length;
     return parts.map((text, index) => ({

@@ -63,7 +63,7 @@ export function messageOf(text: string): unknown {
  * Cuts a text into parts. It never splits a surrogate pair, because a transport that uses UTF-8
  * would damage the halves.
  */
-export function partsOf(text: string, length: number): readonly string[] {
+export function splitText(text: string, length: number): readonly string[] {
   const parts: string[] = [];
   for (let start = 0; start < text.length; ) {
     const splitsPair = (text.codePointAt(start + length - 1) ?? 0) > 0xffff;

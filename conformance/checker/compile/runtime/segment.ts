@@ -143,7 +143,7 @@ export class Segment {
     if (this.reads.isOn) return this.reads.ask(this.sources.inCurrent, key);
     const element = this.element(key);
     // A key that cannot be compared with the others is an error.
-    if (element === NONE) this.placeOf(this.current.items, this.current.count, key);
+    if (element === NONE) this.insertionIndex(this.current.items, this.current.count, key);
     return this.valueOf(element);
   }
 
@@ -325,7 +325,7 @@ export class Segment {
       const old = this.element(changes[c] as number);
       const element = changes[c + 1] as number;
       if (old === element) continue;
-      let at = old === NONE ? this.placeOf(next, n, changes[c] as number) : 0;
+      let at = old === NONE ? this.insertionIndex(next, n, changes[c] as number) : 0;
       if (old === NONE) for (let i = n++; i > at; i--) next[i] = next[i - 1] as number;
       else while (next[at] !== old) at++;
       if (element !== NONE) next[at] = element;
@@ -444,7 +444,7 @@ export class Segment {
   }
 
   /** Where an absent key belongs among ordered elements. */
-  private placeOf(elements: Int32Array, n: number, key: number): number {
+  private insertionIndex(elements: Int32Array, n: number, key: number): number {
     let low = 0;
     let high = n;
     while (low < high) {

@@ -6,7 +6,7 @@ import type { Loop } from '../../../replica/loop.ts';
 import type { Replica } from '../../../replica/replica.ts';
 import { type EmbeddedApplication, UnreadableError } from '../contract/application.ts';
 import type { Settings, SnapshotStatus } from '../contract/server.ts';
-import { linesOf, partsOf, SnapshotTexts } from '../state/snapshot-format.ts';
+import { linesOf, SnapshotTexts, splitSnapshot } from '../state/snapshot-format.ts';
 import type { Replicated } from '../state/state-machine.ts';
 import type { ChunkEnvelope, FetchEnvelope, OfferEnvelope } from '../world/envelope.ts';
 import type { Cancel, ChunkStore, World } from '../world/world.ts';
@@ -389,7 +389,7 @@ export class Snapshots<V, O, R> {
   private look(): void {
     const at = this.p.replica.machineAt();
     if (at?.index === this.held.at?.index) return;
-    this.held = { at, base: partsOf(at?.machine ?? [])?.count ?? 0 };
+    this.held = { at, base: splitSnapshot(at?.machine ?? [])?.count ?? 0 };
     this.hasGarbage = true;
     if (at === undefined || !isManifest(at.machine)) return;
     const manifest = decodeManifest(at.machine);
@@ -407,7 +407,7 @@ export class Snapshots<V, O, R> {
     if (at.index !== this.firstIndex) this.owner.received();
     if (this.isLoading || this.owner.isBusy()) return;
     if (manifest !== undefined && this.disk !== undefined) return this.load(this.disk, manifest);
-    const parts = app.executeInSteps && partsOf(at.machine);
+    const parts = app.executeInSteps && splitSnapshot(at.machine);
     if (parts === undefined || this.disk === undefined) {
       machine.install(at);
       return this.installed(at);

@@ -93,7 +93,7 @@ function headLength([head]: readonly string[]): number {
  * Divides a whole snapshot into its base, the position of that base, and the batches after it.
  * Returns `undefined` if it has no complete base.
  */
-export function partsOf(texts: readonly string[]):
+export function splitSnapshot(texts: readonly string[]):
   | {
       readonly base: readonly string[];
       readonly count: number;
@@ -203,7 +203,7 @@ export function readTexts<V, O, R>(
   const [head] = texts;
   if (!isHead(head)) return { batches: texts };
   const reader = new BaseReader(app, head);
-  const { base, batches } = partsOf(texts) ?? unreadable();
+  const { base, batches } = splitSnapshot(texts) ?? unreadable();
   for (const piece of base.slice(1)) reader.add(piece);
   return { start: reader.finish(), batches };
 }

@@ -28,7 +28,7 @@ function configOf<V, O, R>(app: Application<V, O, R>, timeout: number): SessionC
   return { machine: app.machine, timeout, filters: true };
 }
 
-function placeOf(index: number | undefined): string {
+function originText(index: number | undefined): string {
   return index === undefined ? 'a snapshot' : `committed entry ${index}`;
 }
 
@@ -43,7 +43,7 @@ function entriesOf<V, O, R>(
 ): readonly Entry<O>[] {
   const entries = decodeBatch(value, app.decode);
   if (entries !== undefined) return entries;
-  throw new UnreadableError(`${placeOf(index)} has a command that this version cannot decode`);
+  throw new UnreadableError(`${originText(index)} has a command that this version cannot decode`);
 }
 
 /** Makes a command's session exist. The client's serial numbers still filter duplicates. */
@@ -229,7 +229,7 @@ export class Replicated<V, O, R> {
     } catch (error) {
       throw error instanceof DivergenceError || error instanceof UnreadableError
         ? error
-        : new ApplyError(placeOf(index), error);
+        : new ApplyError(originText(index), error);
     }
     return { machine, count };
   }

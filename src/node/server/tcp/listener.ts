@@ -29,7 +29,7 @@ interface Stranger {
 }
 
 /** Identifies a connection. It is the same for the TLS socket and the one below. */
-function placeOf(socket: Socket): string {
+function connectionKey(socket: Socket): string {
   return `${socket.remoteAddress} ${socket.remotePort}`;
 }
 
@@ -86,7 +86,7 @@ export class Listener {
 
   private enter(socket: Socket): void {
     socket.setNoDelay(true);
-    const place = placeOf(socket);
+    const place = connectionKey(socket);
     this.sockets.add(socket);
     this.strangers.set(place, { socket, since: performance.now() });
     socket.on('error', () => {});
@@ -129,7 +129,7 @@ export class Listener {
   }
 
   private know(socket: Socket, name: string, connection: Connection): void {
-    this.strangers.delete(placeOf(socket));
+    this.strangers.delete(connectionKey(socket));
     this.known.get(name)?.end();
     this.known.set(name, connection);
     this.options.met(name);

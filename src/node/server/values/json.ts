@@ -300,7 +300,7 @@ export function jsonFault(x: unknown, root: string): Fault | undefined {
 }
 
 /** The parts of a container by their keys; `undefined` for any other value. */
-function partsOf(x: object): ReadonlyMap<unknown, unknown> | undefined {
+function childrenByKey(x: object): ReadonlyMap<unknown, unknown> | undefined {
   if (ArrayBuffer.isView(x)) return undefined;
   const { get, entries } = asRecord(x);
   if (typeof get === 'function' && typeof entries === 'function') return new Map(entries.call(x));
@@ -331,8 +331,8 @@ export function firstDifference(
   // Persistent collections may have equal contents, and differ inside.
   const { equals } = asRecord(before);
   if (typeof equals === 'function' && equals.call(before, after) === true) return undefined;
-  const ours = partsOf(before);
-  const theirs = partsOf(after);
+  const ours = childrenByKey(before);
+  const theirs = childrenByKey(after);
   const isSameKind = isPlain(before)
     ? isPlain(after)
     : before.constructor?.name === after.constructor?.name;

@@ -43,7 +43,7 @@ function firstKey({ keys }: Tree): string {
 }
 
 /** The place of the last key that is not above this key, or -1. */
-function placeOf({ keys }: Tree, key: string): number {
+function floorIndex({ keys }: Tree, key: string): number {
   let low = 0;
   for (let high = keys.length; low < high; ) {
     const middle = (low + high) >>> 1;
@@ -54,7 +54,7 @@ function placeOf({ keys }: Tree, key: string): number {
 }
 
 export function valueAt(tree: Tree, key: string): unknown {
-  const place = placeOf(tree, key);
+  const place = floorIndex(tree, key);
   if (place < 0) return undefined;
   if (!tree.isLeaf) return valueAt(childOf(tree, place), key);
   return tree.keys[place] === key ? tree.items[place] : undefined;
@@ -82,7 +82,7 @@ function spliced(
 }
 
 function rebuilt(tree: Tree, key: string, value: unknown): readonly Tree[] {
-  const place = placeOf(tree, key);
+  const place = floorIndex(tree, key);
   if (tree.isLeaf) {
     const count = Number(tree.keys[place] === key);
     const from = place + 1 - count;
@@ -123,7 +123,7 @@ export function* entriesOf(tree: Tree, from: string): Generator<[string, unknown
   const stack = [tree];
   for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
     const { isLeaf, keys, items } = node;
-    const place = placeOf(node, from);
+    const place = floorIndex(node, from);
     if (isLeaf)
       for (let n = keys[place] === from ? place : place + 1; n < keys.length; n++)
         yield [keys[n] ?? '', items[n]];

@@ -1,4 +1,4 @@
-import { partsOf } from '../kv/commands/serialize.ts';
+import { splitStructure } from '../kv/commands/serialize.ts';
 import { NEVER, type Store } from '../kv/data/store.ts';
 import type { Row } from './backup.ts';
 
@@ -23,6 +23,6 @@ export function* rowsOf(stores: readonly Store[]): Generator<Row | undefined> {
       }
       const expires = due === NEVER ? {} : { expires: due };
       if (typeof value === 'string') yield { key, value, ...expires };
-      else for (const part of partsOf(value, PART)) yield { key, part, ...expires };
+      else for (const part of splitStructure(value, PART)) yield { key, part, ...expires };
     }
 }

@@ -1,6 +1,6 @@
 import { propertiesOf } from '../../../core/assert.ts';
 import type { Loader } from '../../server/contract/application.ts';
-import { decodePart, partsOf, withPart } from './commands/serialize.ts';
+import { decodePart, splitStructure, withPart } from './commands/serialize.ts';
 import { StoreBuilder } from './data/builder.ts';
 import { entriesInPage, type FlatPage, flattened, type Page, unflattened } from './data/page.ts';
 import { NEVER, type Store } from './data/store.ts';
@@ -99,7 +99,7 @@ function* piecesOf(
       if (typeof value === 'string') saver.addString(key, value, due);
       else {
         yield* saver.takePages();
-        for (const part of partsOf(value, PART))
+        for (const part of splitStructure(value, PART))
           yield due === NEVER ? { key, revision, part } : { key, revision, part, until: due };
       }
       if (saver.isFull) yield* saver.takeAll();

@@ -32,7 +32,7 @@ function setAt(pattern: string, from: number): readonly [part: Part, end: number
   return [(c) => ranges.some(([low, high]) => c >= low && c <= high) !== isNot, at + 1];
 }
 
-function partsOf(pattern: string): readonly Part[] {
+function parsePattern(pattern: string): readonly Part[] {
   const parts: Part[] = [];
   for (let at = 0; at < pattern.length; ) {
     const c = pattern.charAt(at);
@@ -52,7 +52,7 @@ function partsOf(pattern: string): readonly Part[] {
 
 /** Compiles a pattern. Matching takes at most the name's length times the pattern's length. */
 export function matcher(pattern: string): (name: string) => boolean {
-  const parts = partsOf(pattern);
+  const parts = parsePattern(pattern);
   return (name) => {
     let at = 0;
     let n = 0;

@@ -85,7 +85,7 @@ interface Task {
 }
 
 /** Splits a command into one part per group. */
-function partsOf(
+function splitByGroup(
   command: Command,
   plan: Plan,
   { server, waits }: Shared,
@@ -333,7 +333,7 @@ export class Connection {
         : wanted;
     const command = new Command(plan, this.client.version);
     this.commands.push(command);
-    this.parts.push(...partsOf(command, plan, this.shared));
+    this.parts.push(...splitByGroup(command, plan, this.shared));
   }
 
   /** Sends the ready answers, starts the next round, and pauses or resumes reading. */

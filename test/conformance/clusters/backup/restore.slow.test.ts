@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { Listening } from '../../../../src/node/store/access/port.ts';
 import { serveHttp } from '../../../../src/node/store/http/index.ts';
-import { partsOf } from '../../../../src/node/store/kv/commands/serialize.ts';
+import { splitStructure } from '../../../../src/node/store/kv/commands/serialize.ts';
 import { Store } from '../../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../../src/node/store/kv/key-store.ts';
 import type { StoreOp } from '../../../../src/node/store/kv/operations.ts';
@@ -221,7 +221,7 @@ it('a failed restore reports which keys were written', async () => {
     typeof value === 'string' ? [] : [{ key, value, n }],
   );
   const { key, value, n } = structures[2] ?? expect.unreachable();
-  const [, second] = partsOf(value, 65_536);
+  const [, second] = splitStructure(value, 65_536);
   const submit = to.submit.bind(to);
   const isBroken = (op: StoreOp): boolean =>
     'ops' in op

@@ -5,7 +5,7 @@
 import { afterEach, expect, it } from 'vitest';
 import { catalogues } from '../../../../conformance/bindings/mutants.ts';
 import { SWITCH, schemataOf } from '../../../../conformance/mutation/code/schemata.ts';
-import { partsOf, Shadows } from '../../../../conformance/mutation/code/shadows.ts';
+import { objectsInState, Shadows } from '../../../../conformance/mutation/code/shadows.ts';
 import {
   compileMutant,
   loadCompiler,
@@ -135,10 +135,10 @@ it("if a mutant gives a wrong result for one server's state, it is selected for 
   const s = { term: 1, log: 0 };
   code.Step(s, 2);
   const [suspicion] = shadows.suspects.values();
-  expect(suspicion?.concerns(partsOf({ processes: { a: s } }))).toBe(true);
-  expect(suspicion?.concerns(partsOf({ processes: { a: { ...s } } }))).toBe(false);
+  expect(suspicion?.concerns(objectsInState({ processes: { a: s } }))).toBe(true);
+  expect(suspicion?.concerns(objectsInState({ processes: { a: { ...s } } }))).toBe(false);
   code.Step({ ...s }, 2);
-  expect(suspicion?.concerns(partsOf({ processes: {} }))).toBe(true);
+  expect(suspicion?.concerns(objectsInState({ processes: {} }))).toBe(true);
 });
 
 it("a mutant inside a closure is selected for a conformance check if it changes the closure's result", async () => {

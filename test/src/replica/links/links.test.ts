@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Links } from '../../../../src/replica/links/links.ts';
 import { isSignal } from '../../../../src/replica/links/signals.ts';
-import { hashOf, messageOf, partsOf, textOf } from '../../../../src/replica/links/text.ts';
+import { hashOf, messageOf, splitText, textOf } from '../../../../src/replica/links/text.ts';
 import { randomOf } from '../../../../src/replica/random.ts';
 
 type Note = { readonly id: string; readonly text: string };
@@ -57,7 +57,7 @@ it('any message survives being cut into parts that travel as UTF-8', () => {
   );
   fc.assert(
     fc.property(fields, fc.integer({ min: 50, max: 500 }), (message, length) => {
-      const parts = partsOf(textOf(message), length).map((part) => Buffer.from(part).toString());
+      const parts = splitText(textOf(message), length).map((part) => Buffer.from(part).toString());
       expect(JSON.stringify(messageOf(parts.join('')))).toBe(JSON.stringify(message));
     }),
     { numRuns: 50 },

@@ -75,7 +75,7 @@ export interface Call {
   readonly parts?: ReadonlyMap<string, number>;
   /**
    * @param args the words after the name, already checked against `arity`
-   * @throws Refusal, WrongType
+   * @throws CommandError, WrongType
    */
   run(keys: Keys, args: readonly string[]): Reply;
 }
@@ -110,25 +110,25 @@ export const misread = (command: string, part: string): CommandError =>
     `unknown subcommand or wrong number of arguments for '${part.slice(0, 128)}'. Try ${command} HELP.`,
   );
 
-/** @throws Refusal if the text is not an integer */
+/** @throws CommandError if the text is not an integer */
 export function integer(text: string, otherwise: string = NO_INTEGER): number {
   const n = integerOf(text);
   if (n === undefined) throw new CommandError(otherwise);
   return n;
 }
 
-/** @throws Refusal with `message` if the text is not an integer of at least `least` */
+/** @throws CommandError with `message` if the text is not an integer of at least `least` */
 export function atLeast(least: number, text: string, message: string): number {
   const n = integer(text, message);
   if (n < least) throw new CommandError(message);
   return n;
 }
 
-/** Parses an argument such as `numkeys`. @throws Refusal */
+/** Parses an argument such as `numkeys`. @throws CommandError */
 export const positive = (text: string, name: string): number =>
   atLeast(1, text, `${name} should be greater than 0`);
 
-/** Parses the count of a pop command. @throws Refusal */
+/** Parses the count of a pop command. @throws CommandError */
 export const popCount = (text: string): number =>
   atLeast(0, text, 'value is out of range, must be positive');
 

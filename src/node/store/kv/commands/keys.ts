@@ -3,7 +3,7 @@ import { isOf, type Of, type Structure, type StructureType } from '../data/types
 
 /** A command's error, in Redis's words. The default error code is ERR. */
 export class CommandError extends Error {
-  override name = 'Refusal';
+  override name = 'CommandError';
 }
 
 /**

@@ -23,9 +23,9 @@ const NOTHING_LEFT: Reply = ['0', []];
 /**
  * Parses a cursor. Like Redis, it reads an unsigned 64-bit number, and accepts a sign or an empty
  * string.
- * @throws Refusal
+ * @throws CommandError
  */
-function placeOf(cursor: string): number {
+function parseCursor(cursor: string): number {
   const [, sign, digits = ''] = /^(?:([+-]?)(\d+))?$/.exec(cursor) ?? [
     undefined,
     undefined,
@@ -69,7 +69,7 @@ export function scanElements(
   [cursor = '', ...words]: readonly string[],
   show: (entry: Entry) => readonly string[],
 ): Reply {
-  const from = placeOf(cursor);
+  const from = parseCursor(cursor);
   const { count, isWanted } = optionsOf(words);
   const shown = (entry: Entry): readonly string[] => (isWanted(entry.key) ? show(entry) : []);
   const all = countOf(table) <= SMALL ? scanned(table, 0, SMALL, LONGEST, shown) : undefined;
@@ -88,7 +88,7 @@ export function scans<T extends StructureType>(
   scan: (value: Of<T>, words: readonly string[]) => Reply,
 ): Call {
   return reads(-3, (keys, [key = '', ...words]) => {
-    placeOf(words[0] ?? '');
+    parseCursor(words[0] ?? '');
     const value = keys.get(key, type);
     return value === undefined ? NOTHING_LEFT : scan(value, words);
   });

@@ -194,7 +194,7 @@ function sizeOf(x: unknown): number {
 }
 
 /** Splits a structure into parts of about `length` characters. */
-export function* partsOf(value: Structure, length: number): Generator<Part> {
+export function* splitStructure(value: Structure, length: number): Generator<Part> {
   const { items, head }: Form<Structure> = FORMS[value.type];
   let part: unknown[] = [];
   let from: number = 0;

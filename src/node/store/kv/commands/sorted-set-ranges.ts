@@ -92,7 +92,7 @@ function betweenNames(min: Bound, max: Bound): Range {
   };
 }
 
-/** @throws Refusal if the bounds are invalid */
+/** @throws CommandError if the bounds are invalid */
 function parsedRange(by: By, min: string, max: string): Range {
   if (by === 'score') return between(scoreBound(min), scoreBound(max));
   if (by === 'name') return betweenNames(nameBound(min), nameBound(max));

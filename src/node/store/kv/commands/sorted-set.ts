@@ -35,7 +35,7 @@ export function isBefore(a: Scored, b: Scored): boolean {
 }
 
 /** Returns a member's rank. */
-function placeOf(order: Sequence<Scored>, one: Scored): number {
+function rankInOrder(order: Sequence<Scored>, one: Scored): number {
   return countWhile(order, (other) => isBefore(other, one));
 }
 
@@ -60,11 +60,11 @@ export function withScore(set: SortedSet | undefined, key: string, score: number
   if (set !== undefined && old?.score === score) return set;
   // Adding 0 turns -0 into 0.
   const one: Scored = { key, score: score + 0 };
-  const rest = old === undefined ? set?.order : without(set?.order, placeOf(set?.order, old));
+  const rest = old === undefined ? set?.order : without(set?.order, rankInOrder(set?.order, old));
   return {
     type: 'zset',
     members: withEntry(set?.members, key, packedNumber(one.score)),
-    order: withItem(rest, placeOf(rest, one), one),
+    order: withItem(rest, rankInOrder(rest, one), one),
   };
 }
 
@@ -94,7 +94,7 @@ const shownInScan = ({ key, value }: Entry): readonly string[] => [
 
 const said = (score: number): Reply => ({ double: doubleText(score) });
 
-/** @throws Refusal if the text is not a number */
+/** @throws CommandError if the text is not a number */
 export function double(text: string, otherwise: string = NO_DOUBLE): number {
   const n = doubleOf(text);
   if (n === undefined) throw new CommandError(otherwise);
@@ -173,7 +173,7 @@ function remove(keys: Keys, [key = '', ...members]: readonly string[]): Reply {
   for (const member of members) {
     const old = memberOf(set, member);
     if (set === undefined || old === undefined) continue;
-    const place = placeOf(set.order, old);
+    const place = rankInOrder(set.order, old);
     set = withoutPlaces(set, place, place + 1);
   }
   if (set !== before) keys.put(key, set);
@@ -192,7 +192,7 @@ function rank(keys: Keys, [key = '', member = '']: readonly string[], isBackward
   const set = keys.get(key, 'zset');
   const found = memberOf(set, member);
   if (set === undefined || found === undefined) return null;
-  const place = placeOf(set.order, found);
+  const place = rankInOrder(set.order, found);
   return isBackwards ? lengthOf(set.order) - 1 - place : place;
 }
 

@@ -18,7 +18,7 @@ import {
 
 /** The Redis commands on a consumer group's pending entries: XPENDING, XCLAIM and XAUTOCLAIM. */
 
-/** @throws Refusal, WrongType */
+/** @throws CommandError, WrongType */
 function groupAt(keys: Keys, key: string, name: string): readonly [Stream, Group] {
   const stream = keys.get(key, 'stream');
   const group = groupOf(stream, name);

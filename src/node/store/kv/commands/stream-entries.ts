@@ -6,13 +6,13 @@ import {
   addedId,
   byId,
   compareIds,
+  countBelowId,
   exact,
   found,
   idIn,
   idText,
   NO_ID,
   oneMore,
-  placeOf,
   placesAfter,
   placesIn,
   rangeIn,
@@ -242,7 +242,7 @@ interface Options {
   readonly rest: readonly string[];
 }
 
-/** @param isAdding whether it is for `XADD`, where an ID ends the options @throws Refusal */
+/** @param isAdding whether it is for `XADD`, where an ID ends the options @throws CommandError */
 function readOptions(words: readonly string[], isAdding: boolean): Options {
   const found: Found = { isAbout: false, mustBe: false };
   let at = 0;
@@ -272,7 +272,7 @@ function readOptions(words: readonly string[], isAdding: boolean): Options {
 /** Removes a stream's oldest entries. Unlike XDEL, this does not update `removed`. */
 function trimmed(stream: Stream, { keep, limit }: Trim): Stream {
   const length = lengthOf(stream.entries);
-  const unwanted = typeof keep === 'number' ? length - keep : placeOf(stream.entries, keep);
+  const unwanted = typeof keep === 'number' ? length - keep : countBelowId(stream.entries, keep);
   return unwanted <= 0
     ? stream
     : { ...stream, entries: slice(stream.entries, Math.min(unwanted, limit), length) };

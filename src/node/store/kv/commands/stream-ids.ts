@@ -36,7 +36,7 @@ export const byId =
     compareIds(item.id, id);
 
 /** Counts the items with a lower ID. */
-export function placeOf<T extends { readonly id: StreamId }>(
+export function countBelowId<T extends { readonly id: StreamId }>(
   items: Sequence<T>,
   id: StreamId,
 ): number {
@@ -51,7 +51,7 @@ function numberIn(text: string): number | undefined {
 
 const INVALID = 'Invalid stream ID specified as stream command argument';
 
-/** Parses an ID. @param n the default for its second number @throws Refusal */
+/** Parses an ID. @param n the default for its second number @throws CommandError */
 export function idIn(text: string, n: number = 0): StreamId {
   const dash = text.indexOf('-');
   const [time, own] =
@@ -62,7 +62,7 @@ export function idIn(text: string, n: number = 0): StreamId {
   return [time, own];
 }
 
-/** @throws Refusal if the ID is too large to store */
+/** @throws CommandError if the ID is too large to store */
 export function exact(id: StreamId): StreamId {
   if (!id.every(Number.isSafeInteger))
     throw new CommandError('the numbers of a stream ID are at most 2^53 - 1 here');
@@ -75,7 +75,7 @@ interface End {
   readonly isOut: boolean;
 }
 
-/** A leading `(` makes the bound exclusive. @throws Refusal */
+/** A leading `(` makes the bound exclusive. @throws CommandError */
 function endIn(text: string, n: number): End {
   if (text.length > 1 && text.startsWith('(')) return { id: idIn(text.slice(1), n), isOut: true };
   if (text === '-') return { id: NO_ID, isOut: false };
@@ -87,7 +87,7 @@ export interface IdRange {
   readonly to: End;
 }
 
-/** @throws Refusal */
+/** @throws CommandError */
 export function rangeIn(first: string, last: string): IdRange {
   const from = endIn(first, 0);
   if (from.isOut && compareIds(from.id, HIGHEST) === 0)
@@ -121,7 +121,7 @@ export function placesAfter<T extends { readonly id: StreamId }>(
 /** The ID argument of XADD. Omitted parts are generated. */
 export type WantedId = readonly [time?: number, n?: number];
 
-/** @throws Refusal */
+/** @throws CommandError */
 export function wantedIn(text: string): WantedId {
   if (text === '*') return [];
   return text.endsWith('-*') ? [idIn(text.slice(0, -2))[0]] : idIn(text);
@@ -129,7 +129,7 @@ export function wantedIn(text: string): WantedId {
 
 const TOO_LOW = 'The ID specified in XADD is equal or smaller than the target stream top item';
 
-/** Returns the ID for a new entry, which must be above the last one. @throws Refusal */
+/** Returns the ID for a new entry, which must be above the last one. @throws CommandError */
 export function addedId([time, n]: WantedId, last: StreamId, now: number): StreamId {
   const [end, top] = last;
   if (time === undefined) {

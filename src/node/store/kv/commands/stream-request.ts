@@ -34,7 +34,7 @@ function streamsIn(words: readonly string[]): StreamRequest['streams'] {
   return words.slice(0, half).map((key, n) => [key, words[half + n] ?? '']);
 }
 
-/** @param name of the command, in lower case @throws Refusal */
+/** @param name of the command, in lower case @throws CommandError */
 export function readRequest(name: 'xread' | 'xreadgroup', words: readonly string[]): StreamRequest {
   const found: { -readonly [K in keyof Omit<StreamRequest, 'streams'>]: StreamRequest[K] } = {
     count: Number.POSITIVE_INFINITY,

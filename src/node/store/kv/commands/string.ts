@@ -5,14 +5,14 @@ import { CommandError, type Keys } from './keys.ts';
 
 /** The Redis commands on strings that have no dedicated operation in the log. */
 
-/** @throws Refusal if the text is not a number */
+/** @throws CommandError if the text is not a number */
 export function longDouble(text: string, otherwise: string = NO_DOUBLE): LongDouble {
   const n = longDoubleOf(text);
   if (n === undefined) throw new CommandError(otherwise);
   return n;
 }
 
-/** @throws Refusal if the sum is not finite */
+/** @throws CommandError if the sum is not finite */
 export function summed(a: LongDouble, b: LongDouble): string {
   const value = sum(a, b);
   if (value === undefined) throw new CommandError('increment would produce NaN or Infinity');

@@ -175,7 +175,7 @@ export function countBelow(page: Page<unknown>, hash: number): number {
  * Returns the index of a key. For a missing key, it returns the bitwise complement of the index at
  * which the key belongs.
  */
-function placeOf(page: Page<unknown>, hash: number, key: string): number {
+function searchPage(page: Page<unknown>, hash: number, key: string): number {
   let place = countBelow(page, hash);
   for (; place < page.count && hashAt(page, place) === hash; place++) {
     const other = keyOf(itemAt(page, place));
@@ -186,7 +186,7 @@ function placeOf(page: Page<unknown>, hash: number, key: string): number {
 }
 
 export function valueInPage<V>(page: Page<V>, hash: number, key: string): string | V | undefined {
-  const place = placeOf(page, hash, key);
+  const place = searchPage(page, hash, key);
   return place < 0 ? undefined : valueOfItem(itemAt(page, place));
 }
 
@@ -233,7 +233,7 @@ export function pageWith<V extends Weighed>(
 ): Page<V> | Split<Page<V>> {
   if (page === undefined) return packed([entry]);
   const { hashes, items, weight } = page;
-  const place = placeOf(page, entry.hash, entry.key);
+  const place = searchPage(page, entry.hash, entry.key);
   if (place < 0 && page.count >= MAX_COUNT)
     return pagesOf(entriesInPage(page).toSpliced(~place, 0, entry));
   const item = itemOf(entry);
@@ -259,7 +259,7 @@ export function pageWithout<V extends Weighed>(
   key: string,
 ): Page<V> | undefined {
   const { hashes, items, weight } = page;
-  const place = placeOf(page, hash, key);
+  const place = searchPage(page, hash, key);
   if (place < 0) return page;
   if (page.count === 1) return undefined;
   const shorter = [hashes.slice(0, WORD * place), hashes.slice(WORD * (place + 1))].join('');

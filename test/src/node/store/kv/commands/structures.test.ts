@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { backupOf, type Row, readBackup } from '../../../../../../src/node/store/backup/backup.ts';
-import { partsOf } from '../../../../../../src/node/store/kv/commands/serialize.ts';
+import { splitStructure } from '../../../../../../src/node/store/kv/commands/serialize.ts';
 import { calls } from '../../../../../../src/node/store/kv/commands/table.ts';
 import { NEVER, type Store } from '../../../../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../../../../src/node/store/kv/key-store.ts';
@@ -142,7 +142,8 @@ describe('structures', () => {
             const expires = due === NEVER ? {} : { expires: due };
             if (typeof value === 'string') rows.push({ key: name, value, ...expires });
             else
-              for (const part of partsOf(value, length)) rows.push({ key: name, part, ...expires });
+              for (const part of splitStructure(value, length))
+                rows.push({ key: name, part, ...expires });
           }
           const head = {
             keys: [...store].length,
@@ -177,7 +178,7 @@ describe('structures', () => {
           const content = (s: Store): unknown =>
             [...s].map(([name, value, due]) => [
               name,
-              typeof value === 'string' ? value : [...partsOf(value, 1e9)],
+              typeof value === 'string' ? value : [...splitStructure(value, 1e9)],
               due,
             ]);
           expect(content(restored)).toEqual(content(store));
