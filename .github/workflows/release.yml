@@ -1,4 +1,4 @@
-# A tag such as v0.3.0 becomes a release with the package as a tarball, which npm installs from its URL. Where the variable NPM_PUBLISH of the
+# A tag such as v0.4.0 becomes a release with the package as a tarball, which npm installs from its URL. Where the variable NPM_PUBLISH of the
 # repository is true, the same tarball is published on npm, with its provenance (docs/development.md#releases).
 name: release
 
