@@ -160,6 +160,13 @@ export {
   type StateValues,
 } from './report/documents.ts';
 export {
+  definitionEnd,
+  definitionExcerpt,
+  excerptLines,
+  lineExcerpt,
+  type SourceExcerpt,
+} from './report/excerpt.ts';
+export {
   type Arrow,
   type Moment,
   type SpaceTime,

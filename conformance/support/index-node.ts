@@ -56,6 +56,7 @@ export {
   shareOf,
   writeShare,
 } from './shards.ts';
+export { framesIn, frameText, messageWithLine, userFrames, userLine } from './stack.ts';
 export {
   ALONE,
   CONFORM_FLAGS,

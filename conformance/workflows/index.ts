@@ -24,6 +24,7 @@ export {
 } from './conform/jobs.ts';
 export { catalogueFor, isBindingFile, isBindingPath, isOwnModel } from './conform/load.ts';
 export {
+  briefOf,
   byModel,
   type ConformReport,
   type ConformVerdict,

@@ -13,6 +13,7 @@ import {
   sumOf,
 } from '../../support/index.ts';
 import {
+  briefOf,
   type ConformReport,
   type ConformVerdict,
   conformVerdict,
@@ -102,8 +103,9 @@ function traceDocument({
   stateNumber,
   line,
   failure,
+  stack,
 }: TraceReport): unknown {
-  return { file, verdict, steps, message: message ?? null, stateNumber, line, failure };
+  return { file, verdict, steps, message: message ?? null, stateNumber, line, failure, stack };
 }
 
 /** The level of detail. */
@@ -137,7 +139,7 @@ export function conformText(
       ? models.map((m) => paragraph(`${m.name}: ${m.bounds}`, reading)).join('\n')
       : '',
     ...models.flatMap(warningsOf).map((text) => `${colors.bold(colors.yellow('WARNING'))} ${text}`),
-    ...models.filter((m) => detailsOf(m) !== '').map((m) => `${title(m)}${detailsOf(m).trimEnd()}`),
+    ...models.filter((m) => detailsOf(m) !== '').map((m) => `${title(m)}${(verbose ? detailsOf(m) : briefOf(m)).trimEnd()}`),
     verdictText(conformVerdict(report), { colors, reading }),
   ]);
 }

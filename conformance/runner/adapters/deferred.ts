@@ -11,8 +11,7 @@ import {
 } from 'node:async_hooks';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { TlaError } from '../../checker/index.ts';
-import { messageOf } from '../../support/index.ts';
-import { nodeGlobal } from '../../support/index-node.ts';
+import { messageWithLine, nodeGlobal } from '../../support/index-node.ts';
 import { awaited, type Waiting } from '../compare/waiting.ts';
 import type { Clock } from './clock.ts';
 import { releaseGlobals, withClock } from './clock-globals.ts';
@@ -130,7 +129,7 @@ export class Tracker {
     else
       this.stray ??= new TlaError(
         'config',
-        `The code threw an error after its action had ended: ${messageOf(error)}. ${adviceFor(work)}`,
+        `The code threw an error after its action had ended: ${messageWithLine(error)}. ${adviceFor(work)}`,
       );
   };
 

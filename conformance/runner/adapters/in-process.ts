@@ -2,6 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Random, TlaError, usageError } from '../../checker/index.ts';
 import { getOrCompute, groupBy, messageOf, truncate } from '../../support/index.ts';
+import { messageWithLine } from '../../support/index-node.ts';
 import type { Waiting } from '../compare/waiting.ts';
 import { type AnyAdapter, dispatch, requireHandler, schedulingOf } from './adapter.ts';
 import { Timer } from './clock.ts';
@@ -294,7 +295,7 @@ export class InProcess implements Driver {
         if (!hasFailed)
           throw new TlaError(
             'config',
-            `\`teardown\` must work in every state, but it failed: ${messageOf(error)}`,
+            `\`teardown\` must work in every state, but it failed: ${messageWithLine(error)}`,
           );
       }
     }

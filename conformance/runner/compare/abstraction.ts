@@ -153,10 +153,16 @@ export class Abstractions<S> {
     return this.groups.flatMap(({ read, variables }) =>
       read.flatMap((f, i) => {
         const name = names[variables[i] ?? -1] ?? '';
-        const text = readError(f, state, isUnknownToSpec);
-        return text === undefined
+        const found = readError(f, state, isUnknownToSpec);
+        return found === undefined
           ? []
-          : [{ at: ['refinement', 'variables', name], text: `variables.${name}${text}` }];
+          : [
+              {
+                ...found,
+                at: ['refinement', 'variables', name],
+                text: `variables.${name}${found.text}`,
+              },
+            ];
       }),
     );
   }
@@ -249,15 +255,17 @@ function readError<S>(
   read: (s: S) => unknown,
   state: S,
   isUnknownToSpec: boolean,
-): string | undefined {
+): Omit<Misfit, 'at'> | undefined {
   let value: unknown;
   try {
     value = read(state);
   } catch (error) {
-    return ` cannot be read: ${messageOf(error)}${misread(read, state)}`;
+    return { text: ` cannot be read: ${messageOf(error)}${misread(read, state)}`, cause: error };
   }
   if (typeof value === 'number' && (!isUnknownToSpec || rawProperty(read, '=> *') === undefined))
     return undefined;
   const found = typeof value === 'object' ? 'an object' : quoted(value);
-  return ` must return a value built with t, such as t.int(...) or t.set([...]); it returns ${found}${misread(read, state)}`;
+  return {
+    text: ` must return a value built with t, such as t.int(...) or t.set([...]); it returns ${found}${misread(read, state)}`,
+  };
 }

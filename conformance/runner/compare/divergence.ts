@@ -138,6 +138,7 @@ function reportOf<S, A extends Tagged>(
     kind: m.kind,
     message,
     ...(output === undefined ? {} : { output }),
+    ...(m.kind === 'code-failed' && { error: m.error }),
     step:
       step === undefined
         ? undefined

@@ -367,7 +367,7 @@ export class Claims<S, A extends Tagged> {
     } catch (error) {
       return say(
         `actions.${type} fails: ${messageOf(error)}${misread((a) => entry({ ...action, ...a }, from), action)}`,
-      );
+      ).map((misfit) => ({ ...misfit, cause: error }));
     }
     if (!isSteps(steps))
       return say(

@@ -57,7 +57,7 @@ function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: States): Initial<
   } catch (error) {
     if (sides.running !== undefined && error instanceof TlaError) throw error;
     const message = `${isNotWritten(error) ? '' : 'the code raised an error in its initial state: '}${messageOf(error)}`;
-    return { divergence: { ...NOTHING, message, spec: [...spec.values()] } };
+    return { divergence: { ...NOTHING, message, error, spec: [...spec.values()] } };
   }
   const [first] = states;
   if (first !== undefined) sides.tryVariables(first, false);

@@ -11,6 +11,8 @@ export interface Misfit {
   readonly at: readonly string[];
   /** Describes the error and how to fix it. */
   readonly text: string;
+  /** The exception that the binding's function threw. */
+  readonly cause?: unknown;
 }
 
 /** Returns the source location of a misfit, such as `binding.ts:12`, if it is known. */

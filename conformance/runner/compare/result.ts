@@ -55,6 +55,8 @@ export interface Divergence {
   readonly message: string;
   /** What a live system printed before it failed. */
   readonly output?: string;
+  /** The exception that the code threw. */
+  readonly error?: unknown;
   /** The path from an initial state to the state where the sides differ. */
   readonly path: readonly PathStep[];
   /**

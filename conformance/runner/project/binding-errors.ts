@@ -2,23 +2,30 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { readTextFile } from '../../support/index-node.ts';
-import type { AnyBinding } from '../compare/binding.ts';
+import { TlaError } from '../../checker/index.ts';
+import { framesIn, messageWithLine, readTextFile, userLine } from '../../support/index-node.ts';
+import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { BindingError, type Locate } from '../compare/misfit.ts';
 import { packageRoot, typedPath } from './folder.ts';
 
 /**
- * Adds source locations to a `BindingError`, if its file can be found. Other errors are returned
- * unchanged.
+ * Adds source locations to a `BindingError`, and to an exception that the user's code threw outside
+ * a step, as in `code` or `actions`. Other errors are returned unchanged.
  */
 export function withPlaces(error: unknown, binding: AnyBinding, cwd: string): unknown {
+  if (!(error instanceof TlaError) && userLine(error, cwd) !== undefined)
+    return new TlaError(
+      'config',
+      `The binding of ${titleOf(binding)} raised an error: ${messageWithLine(error, cwd)}`,
+    );
   if (!(error instanceof BindingError)) return error;
+
   const [place] = callersOf(binding);
   if (place === undefined) return error;
   const text = readTextFile(place.file);
   const start = text.split('\n', place.line - 1).join('\n').length;
-  const locate: Locate = ({ at }) =>
+  const locate: Locate = ({ at, cause }) =>
+    userLine(cause, cwd) ??
     `${typedPath(cwd, place.file)}:${text.slice(0, found(text, start, at)).split('\n').length}`;
   return error.located(locate);
 }
@@ -30,22 +37,16 @@ export function withPlaces(error: unknown, binding: AnyBinding, cwd: string): un
 const BINDING_FACTORIES =
   /conformance[\\/]((runner[\\/](compare|adapters)|clusters[\\/]raft-kit)[\\/](trace-)?binding|workflows[\\/]vitest[\\/]\w+)\.[jt]s$/;
 
-/** Matches `at PATH:1:2` and `at name (PATH:1:2)`. The path may contain spaces and parentheses. */
-const FRAME =
-  /^\s*at (?:async )?(?:.*? \()??((?:file:\/\/|\/|\\\\|[A-Za-z]:[\\/]).*):(\d+):\d+\)?$/;
-
 /** The calls outside this package that led to a binding's creation, innermost first. */
 export function callersOf({
   madeAt = '',
 }: AnyBinding): readonly { readonly file: string; readonly line: number }[] {
   const built = join(packageRoot(), 'dist');
-  return madeAt.split('\n').flatMap((frame) => {
-    const [, path = '', line] = FRAME.exec(frame) ?? [];
-    const file = path.startsWith('file:') ? fileURLToPath(path) : path;
-    return BINDING_FACTORIES.test(file) || file.startsWith(built) || !existsSync(file)
-      ? []
-      : [{ file, line: Number(line) }];
-  });
+  return framesIn(madeAt)
+    .filter(
+      ({ file }) => !BINDING_FACTORIES.test(file) && !file.startsWith(built) && existsSync(file),
+    )
+    .map(({ file, line }) => ({ file, line }));
 }
 
 /**

@@ -5,7 +5,8 @@
  */
 import { TlaError, usageError } from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
-import { messageOf, stopwatch, uniqueBy } from '../../support/index.ts';
+import { stopwatch, uniqueBy } from '../../support/index.ts';
+import { messageWithLine } from '../../support/index-node.ts';
 import type { ItfRecord, PlainState, PlainTrace } from '../../traces/index.ts';
 import type { LiveBinding } from '../adapters/binding.ts';
 import {
@@ -28,6 +29,8 @@ import { differences, isSequence, jsonText, type PlainDifference } from './plain
 
 /** How a replay ended. */
 interface Ending extends Pick<TraceOutcome, 'verdict' | 'message' | 'stateNumber' | 'line'> {
+  /** The exception that the code threw. */
+  readonly error?: unknown;
   /** The action whose result is nearest to a state that the code does not reach. */
   readonly nearest?: {
     readonly step: string | undefined;
@@ -330,7 +333,7 @@ export class PlainReplay {
     } catch (error) {
       throw new TlaError(
         'config',
-        `${this.file.name}: \`actionOf\` fails for state ${i + 1}: ${messageOf(error)}`,
+        `${this.file.name}: \`actionOf\` fails for state ${i + 1}: ${messageWithLine(error)}`,
       );
     }
   }
@@ -388,12 +391,13 @@ export class PlainReplay {
     );
   }
 
-  private failed(step: Step, { error }: Failure): Ending {
-    return this.endAt(
+  private failed(step: Step, { error, cause }: Failure): Ending {
+    const ending = this.endAt(
       step.target,
       'divergent',
       `${stepText(step) ?? 'create'} fails (${error}) on the way to`,
     );
+    return { ...ending, error: cause };
   }
 
   private unreached(results: readonly Reached[], i: number): Ending {

@@ -3,6 +3,7 @@
 import { formatLoc, type Model } from '../../checker/index.ts';
 import type { Divergence } from '../compare/result.ts';
 import { stateDifferences } from './diff.ts';
+import type { SourceExcerpt } from './excerpt.ts';
 import { closestOutcomes, reportModel } from './text.ts';
 
 /** The variables of a state, with values in TLA+ notation. */
@@ -85,6 +86,13 @@ export interface DivergenceDocument {
    * The false guards of the specification, with their locations, if only the code takes the step.
    */
   readonly guards?: readonly string[];
+  /** For each false guard, the lines that explain its value. */
+  readonly guardValues?: readonly (readonly string[])[];
+  /** The user's frames of an exception, innermost first. `codeSource` is then the first frame. */
+  readonly stack?: readonly string[];
+  /** The lines of the action on each side. */
+  readonly specExcerpt?: SourceExcerpt | undefined;
+  readonly codeExcerpt?: SourceExcerpt | undefined;
   /**
    * The guard of the code that refuses a step of the specification, with its location. It is only
    * set in a replay.

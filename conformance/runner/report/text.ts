@@ -1,10 +1,11 @@
 /** Formats a divergence as a text report, or as a trace for other tools. */
 
 import { elementsOf, type Heap, K_SET, type Model } from '../../checker/index.ts';
-import { joinBlocks } from '../../support/index.ts';
+import { counted, joinBlocks } from '../../support/index.ts';
 import type { ItfState, ItfTrace } from '../../traces/index.ts';
 import type { Divergence, OmittedStep, PathStep } from '../compare/result.ts';
 import { type Difference, messageText, stateDifferences } from './diff.ts';
+import { excerptLines, type SourceExcerpt } from './excerpt.ts';
 
 /**
  * Functions that style the parts of a report, for example with colours. The default, `PLAIN`, adds
@@ -42,6 +43,14 @@ export interface ReportPlaces {
    * takes.
    */
   readonly guards?: readonly string[];
+  /** For each false guard, the lines that explain its value. */
+  readonly guardValues?: readonly (readonly string[])[];
+  /** The user's frames of an exception, innermost first. */
+  readonly stack?: readonly string[];
+  /** The lines at `code`. */
+  readonly codeExcerpt?: SourceExcerpt | undefined;
+  /** Leaves out the changes along the path and the state at its end, if they are long. */
+  readonly isBrief?: boolean;
   /**
    * The code's false guard, with its location, if it refuses a step that the specification takes.
    */
@@ -52,7 +61,12 @@ export interface ReportPlaces {
 
 const UNREACHABLE = 'In this state, which may be unreachable:';
 
-/** Formats the report of a divergence. */
+/** A brief report shows the changes and the state only if the path then fits in this many lines. */
+const MAX_PATH_LINES = 24;
+/** A brief report lists a longer path in two columns. */
+const MAX_ROWS = 12;
+
+/** Formats the report of a divergence. The cause comes last, because a terminal shows the end. */
 export function divergenceText(
   model: ReportModel,
   divergence: Divergence,
@@ -62,17 +76,13 @@ export function divergenceText(
   const parts = [
     style.heading(sentence(divergence.message)),
     divergence.output?.replace(/^/gm, '  ') ?? '',
-    divergence.mayBeUnreachable ? '' : pathText(model, divergence.path, places.shortest, style),
-    stateText(
-      model,
-      divergence.path.at(-1)?.values,
-      style.label(divergence.mayBeUnreachable ? UNREACHABLE : 'The state there:'),
-    ),
+    pathText(model, divergence, places, style),
     ...(divergence.omitted === undefined
       ? [sequenceText(model, divergence, style), outcomeText(model, divergence, style)]
       : omittedText(model, divergence, divergence.omitted, style)),
     helperText(model, divergence, style),
     guardsText(places, style),
+    stackText(places, style),
     placesText(divergence, places),
   ];
   return joinBlocks(parts);
@@ -82,27 +92,59 @@ function sentence(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
-/** Lists the steps of a path with the changes that each makes. */
+/** Lists the steps of the path with their changes, the wrong step, and the state before it. */
 function pathText(
   model: ReportModel,
-  path: readonly PathStep[],
-  shortest: boolean,
+  divergence: Divergence,
+  { shortest, isBrief }: ReportPlaces,
   style: ReportStyle,
 ): string {
-  const [first, ...steps] = path;
-  if (first === undefined) return '';
-  if (steps.length === 0) return style.label('In the initial state:');
-  const title = `${shortest ? 'A shortest path there' : 'The path there'}, ${steps.length} step${steps.length === 1 ? '' : 's'}:`;
-  const width = String(steps.length).length;
-  const lines = steps.flatMap((step, i) => {
-    const changes =
-      step.isBusy === true
-        ? []
-        : changeLines(model, path[i]?.values ?? [], step.values, step.action?.parameters[0]?.value);
-    const name = `${String(i + 1).padStart(width + 2)}  ${step.label ?? 'an internal step of the code'}`;
-    return [name, ...changes.map((l) => style.minor(`${' '.repeat(width + 2)}${l}`))];
+  const { path, step, mayBeUnreachable } = divergence;
+  const state = (title: string): string =>
+    stateText(model, path.at(-1)?.values, style.label(title));
+  if (path.length === 0) return '';
+  if (mayBeUnreachable) return state(UNREACHABLE);
+
+  const steps = path.slice(1);
+  const wrong =
+    step === undefined
+      ? []
+      : [style.heading(`> ${path.length}  ${step.label}  <- ${markOf(divergence)}`)];
+  if (steps.length === 0) return [state('In the initial state:'), ...wrong].join('\n\n');
+
+  const title = `${shortest ? 'A shortest path there' : 'The path there'}, ${counted(steps.length, 'step')}:`;
+  const indent = String(steps.length + wrong.length).length + 2;
+  const nameOf = ({ label = 'an internal step of the code' }: PathStep, i: number): string =>
+    `${String(i + 1).padStart(indent)}  ${label}`;
+  const lines = steps.flatMap((one, i) => {
+    const actor = one.action?.parameters[0]?.value;
+    const changes = one.isBusy ? [] : changeLines(model, path[i]?.values ?? [], one.values, actor);
+    return [nameOf(one, i), ...changes.map((line) => style.minor(' '.repeat(indent) + line))];
   });
-  return [style.label(title), ...lines].join('\n');
+  const end = state(
+    step === undefined ? 'The state there:' : `The state before step ${path.length}:`,
+  );
+  const whole = [style.label(title), ...lines, ...wrong, '', end].join('\n');
+  if (isBrief !== true || whole.split('\n').length <= MAX_PATH_LINES) return whole;
+
+  const hint = style.minor("(--verbose adds each step's changes, and the state)");
+  return [`${style.label(title)} ${hint}`, ...inColumns(steps.map(nameOf)), ...wrong].join('\n');
+}
+
+function markOf({ kind, code }: Divergence): string {
+  if (kind === 'code-failed') return 'the code fails in this step';
+  return kind === 'spec-only' && code.length === 0 ? 'the missing step' : 'the wrong step';
+}
+
+/** Arranges a long list in two columns, if they fit. */
+function inColumns(lines: readonly string[]): readonly string[] {
+  const width = lines.reduce((most, { length }) => Math.max(most, length), 0);
+  if (lines.length <= MAX_ROWS || 2 * width > WIDTH) return lines;
+
+  const rows = Math.ceil(lines.length / 2);
+  return lines
+    .slice(0, rows)
+    .map((left, i) => `${left.padEnd(width)}${lines[rows + i] ?? ''}`.trimEnd());
 }
 
 function stateText(
@@ -220,15 +262,28 @@ function helperText({ heap }: ReportModel, { helper }: Divergence, style: Report
   return [style.label(`The difference arises in ${name} (${source}):`), results].join('\n');
 }
 
-function guardsText({ guards = [], codeGuard }: ReportPlaces, style: ReportStyle): string {
+function guardsText(
+  { guards = [], guardValues = [], codeGuard }: ReportPlaces,
+  style: ReportStyle,
+): string {
   if (codeGuard !== undefined)
     return `${style.label('The code rejects the step here:')}\n  ${codeGuard}`;
   return guards.length === 0
     ? ''
     : [
         style.label('The specification rejects the step, because this guard is false:'),
-        ...guards.map((g) => `  ${g}`),
+        ...guards.flatMap((guard, i) => [
+          `  ${guard}`,
+          ...(guardValues[i] ?? []).map((line) => `    ${line}`),
+        ]),
       ].join('\n');
+}
+
+function stackText({ stack = [] }: ReportPlaces, style: ReportStyle): string {
+  if (stack.length === 0) return '';
+  return [style.label('The error was thrown here:'), ...stack.map((frame) => `  at ${frame}`)].join(
+    '\n',
+  );
 }
 
 function placesText(divergence: Divergence, places: ReportPlaces): string {
@@ -236,9 +291,10 @@ function placesText(divergence: Divergence, places: ReportPlaces): string {
   const lines = [
     ...(source?.spec === undefined ? [] : [`spec: ${source.spec}`]),
     ...(places.code === undefined ? [] : [`code: ${places.code}`]),
+    ...(places.codeExcerpt === undefined ? [] : [...excerptLines(places.codeExcerpt), '']),
     ...places.notes,
   ];
-  return lines.join('\n');
+  return lines.join('\n').trimEnd();
 }
 
 /**

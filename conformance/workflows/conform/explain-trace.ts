@@ -36,6 +36,7 @@ import {
   sourceReader,
 } from '../../runner/index-node.ts';
 import { groupBy } from '../../support/index.ts';
+import { frameText, userFrames } from '../../support/index-node.ts';
 import type { ModelReport, TraceFailureDocument, TraceReport } from './model-report.ts';
 import { type Context, emptyReport, explain, explorerOf, reportOf, styleFor } from './run.ts';
 
@@ -48,7 +49,7 @@ export function traceReport(
   replayed: Replayed | PlainReplayed,
   inFull: boolean,
 ): ModelReport {
-  if (!('on' in replayed)) return plainReport(replayed);
+  if (!('on' in replayed)) return plainReport(replayed, run.cwd);
   const { on } = replayed;
   const { selected, spec, model } = on.about;
   const context = { ...run, selected, model };
@@ -77,20 +78,17 @@ export function traceReport(
 
 const MAX_DIFFERENCES = 20;
 
-function plainReport({
-  binding,
-  taken,
-  live,
-  seconds,
-  nearest,
-  isFollowed,
-  ...outcome
-}: PlainReplayed): ModelReport {
+function plainReport(
+  { binding, taken, live, seconds, nearest, isFollowed, error, ...outcome }: PlainReplayed,
+  cwd: string,
+): ModelReport {
   const { name, verdict, stateNumber = 0 } = outcome;
   const { step, differences = [] } = nearest ?? {};
   const message = outcome.message && `${name}: ${outcome.message}`;
+  const stack = userFrames(error, cwd).map(frameText);
   const lines = [
     message,
+    ...stack.map((frame) => `  at ${frame}`),
     ...(nearest === undefined ? [] : [`Differences after ${step ?? 'create'}:`]),
     ...differences
       .slice(0, MAX_DIFFERENCES)
@@ -133,7 +131,13 @@ function plainReport({
       live,
     },
     traces: [
-      { ...outcome, steps, failure, details: message === undefined ? '' : `${lines.join('\n')}\n` },
+      {
+        ...outcome,
+        ...(stack.length > 0 && { stack }),
+        steps,
+        failure,
+        details: message === undefined ? '' : `${lines.join('\n')}\n`,
+      },
     ],
   };
 }

@@ -223,8 +223,14 @@ function withTraces(
     const replay = shellLine([...trace.replay, file]);
     // The trace line follows the source locations directly, or a blank line if there are none.
     const gap = divergence.specSource === null && divergence.codeSource === null ? '\n\n' : '\n';
-    const details = `${report.details.trimEnd()}${gap}trace: ${file}\nreplay: ${replay}\n`;
-    return { ...report, details, divergence: { ...divergence, trace: file, replay } };
+    const withTrace = (text: string): string =>
+      `${text.trimEnd()}${gap}trace: ${file}\nreplay: ${replay}\n`;
+    return {
+      ...report,
+      details: withTrace(report.details),
+      brief: report.brief && withTrace(report.brief),
+      divergence: { ...divergence, trace: file, replay },
+    };
   });
 }
 

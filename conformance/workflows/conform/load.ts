@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
-import { usageError } from '../../checker/index.ts';
+import { TlaError, usageError } from '../../checker/index.ts';
 import { raftBinding } from '../../clusters/index.ts';
 import { requireParts, titleOf } from '../../runner/index.ts';
 import {
@@ -14,7 +14,7 @@ import {
   packageRoot,
   wideModelsOf,
 } from '../../runner/index-node.ts';
-import { messageOf } from '../../support/index.ts';
+import { messageWithLine } from '../../support/index-node.ts';
 
 /**
  * Lockstep's own protocols load on demand, because they are a quarter of the command's code and a
@@ -69,8 +69,9 @@ async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
     throw usageError(`The binding ${path} cannot be read: there is no such file or folder`);
   const exported = await importBindings(cwd, path, raftBinding).catch((error: unknown) => {
     if (file.endsWith('.json')) throw error;
+    const reason = error instanceof TlaError ? error.message : messageWithLine(error, cwd);
     throw usageError(
-      `The binding ${path} cannot be loaded: ${messageOf(error).replaceAll(`${cwd}${sep}`, '')}`,
+      `The binding ${path} cannot be loaded: ${reason.replaceAll(`${cwd}${sep}`, '')}`,
     );
   });
   const found = bindingsIn(exported);

@@ -141,6 +141,8 @@ export interface ModelReport {
   readonly divergence: DivergenceDocument | undefined;
   /** The text report of the divergence, or an empty string. */
   readonly details: string;
+  /** The same report for a terminal, where a long path has only the names of its steps. */
+  readonly brief?: string | undefined;
   /** A diagram of the path to the divergence, including the step on which the sides differ. */
   readonly way?: SpaceTime | undefined;
   readonly kit?: KitReport;
@@ -184,6 +186,8 @@ export function warningsOf({ name, kit, beyond }: ModelReport): readonly string[
 export interface TraceReport
   extends Pick<TraceResult, 'name' | 'verdict' | 'steps' | 'message' | 'stateNumber' | 'line'> {
   readonly failure: TraceFailureDocument | undefined;
+  /** The user's frames, if the code threw in a replay without a specification. */
+  readonly stack?: readonly string[];
   /** The text report of a failure. Only the first few failures of a model have one. */
   readonly details: string;
 }
@@ -203,6 +207,11 @@ export function detailsOf({ traces, details }: ModelReport): string {
   ]
     .filter((part) => part !== '')
     .join('\n');
+}
+
+/** Like `detailsOf`, for a terminal without `--verbose`. */
+export function briefOf(model: ModelReport): string {
+  return detailsOf({ ...model, details: model.brief ?? model.details });
 }
 
 /** The result of a whole run. */

@@ -31,13 +31,10 @@ import {
   atOnce,
   type Binding,
   boundsText,
-  codePlace,
   type Divergence,
   divergenceDocument,
   divergenceText,
   divergenceTrace,
-  falseGuards,
-  guardText,
   type LockstepProgress,
   type LockstepResult,
   lockstepWaiting,
@@ -47,7 +44,6 @@ import {
   type ReportStyle,
   reportModel,
   type SpaceTime,
-  sourceProblem,
   spaceTime,
   stoppedResult,
   titleOf,
@@ -70,13 +66,12 @@ import {
   pathsOf,
   type Selected,
   seeText,
-  shownPath,
-  sourceReader,
   unambiguous,
 } from '../../runner/index-node.ts';
 import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted, outOfMemory, stackOverflow } from '../../support/index-node.ts';
 import { writeItfTrace } from '../../traces/index.ts';
+import { causeInCode, causeInSpecification } from './cause.ts';
 import { Inspection } from './inspection.ts';
 import type { ModelReport, Search, Task, Widening } from './model-report.ts';
 /** The message of a result when memory has run out. */
@@ -302,7 +297,7 @@ export interface TraceDraft {
   readonly replay: readonly string[];
 }
 
-type Explanation = Pick<ModelReport, 'details' | 'divergence' | 'way'> & {
+type Explanation = Pick<ModelReport, 'details' | 'brief' | 'divergence' | 'way'> & {
   readonly trace?: TraceDraft | undefined;
 };
 
@@ -326,9 +321,10 @@ export function explain(
     };
   }
   if (divergence === undefined) return { details: '', divergence: undefined };
-  const { code, problem } = placeInCode(context, divergence.source?.action);
+
+  const { code, problem, ...inCode } = causeInCode(context, divergence);
   const explorer = explorerOf(context, divergence.path, stepDifference(shown, divergence));
-  const guards = refusingGuards(context.model, divergence);
+  const { guards, guardValues, specExcerpt } = causeInSpecification(context.model, divergence);
   const places = {
     code,
     notes: [
@@ -337,16 +333,22 @@ export function explain(
       ),
       ...seeText(explorer),
     ],
+    ...inCode,
     guards,
+    guardValues,
     codeGuard,
     shortest: task.mode === 'exhaustive' && live?.isPathLonger !== true,
   };
+
   return {
     details: divergenceText(shown, divergence, places, style),
+    brief: divergenceText(shown, divergence, { ...places, isBrief: true }, style),
     divergence: {
       ...divergenceDocument(context.model, divergence, code),
       ...(divergence.output === undefined ? {} : { output: divergence.output }),
-      ...(guards.length === 0 ? {} : { guards }),
+      ...(guards.length === 0 ? {} : { guards, guardValues }),
+      ...inCode,
+      specExcerpt,
       ...(codeGuard === undefined ? {} : { codeGuard }),
       ...(explorer === undefined ? {} : { explorer }),
     },
@@ -356,25 +358,6 @@ export function explain(
         : draftOf(context, divergence),
     way: divergence.mayBeUnreachable ? undefined : wayOf(context.model, divergence),
   };
-}
-
-/** The false guards of the specification, for a step that only the code takes. */
-function refusingGuards(
-  model: Model,
-  { kind, path, step, spec, sequence }: Divergence,
-): readonly string[] {
-  const [reached] = sequence?.reached ?? [];
-  if (reached !== undefined && sequence?.refused !== undefined)
-    return falseGuards(model, reached, sequence.refused).map(guardText);
-  const last = path.at(-1);
-  if (
-    (kind !== 'code-only' && kind !== 'code-failed') ||
-    spec.length > 0 ||
-    last === undefined ||
-    step?.action === undefined
-  )
-    return [];
-  return falseGuards(model, last.values, step.action).map(guardText);
 }
 
 /**
@@ -435,21 +418,6 @@ function wayOf(model: Model, { path, step, spec, code, omitted }: Divergence): S
   const last =
     step === undefined || values === undefined || path.length === 0 ? [] : [{ ...step, values }];
   return spaceTime(heap, variables, [...moments, ...last]);
-}
-
-/** Locates an action. `problem` says why the report has no line for it. */
-function placeInCode(
-  { cwd, catalogue, selected }: Context,
-  action?: string,
-): Partial<Record<'code' | 'problem', string | undefined>> {
-  if (action === undefined) return {};
-  const source = selected.binding.open((binding) => binding.source(action));
-  const read = sourceReader(catalogue);
-  const place = codePlace(source, read, action);
-  return {
-    code: place === '' ? undefined : shownPath(catalogue, place, cwd),
-    problem: action && sourceProblem(source, read, action),
-  };
 }
 
 function draftOf(

@@ -1,0 +1,196 @@
+/**
+ * Finds the cause of a divergence on both sides: the specification's false guards with their
+ * values, and the user's function or the line that threw.
+ */
+import { resolve } from 'node:path';
+import {
+  Accounts,
+  type ActionLabel,
+  formatLoc,
+  type Loc,
+  type Model,
+  type Objection,
+} from '../../checker/index.ts';
+import {
+  codePlace,
+  type Divergence,
+  definitionEnd,
+  definitionExcerpt,
+  definitionsIn,
+  falseGuards,
+  type Guard,
+  guardText,
+  lineExcerpt,
+  type SourceExcerpt,
+  sourceProblem,
+} from '../../runner/index.ts';
+import {
+  type Catalogue,
+  callersOf,
+  isLive,
+  type Place,
+  parsePlace,
+  type Selected,
+  shownPath,
+  sourceReader,
+} from '../../runner/index-node.ts';
+import { attempt } from '../../support/index.ts';
+import { frameText, userFrames } from '../../support/index-node.ts';
+
+interface InSpecification {
+  readonly guards: readonly string[];
+  /** For each guard, the lines that explain its value. */
+  readonly guardValues: readonly (readonly string[])[];
+  readonly specExcerpt: SourceExcerpt | undefined;
+}
+
+export function causeInSpecification(model: Model, divergence: Divergence): InSpecification {
+  const refused = refusedStep(divergence);
+  const guards = refused === undefined ? [] : explainedGuards(model, refused);
+
+  const action = refused?.action ?? divergence.step?.action;
+  const loc = action && model.module.lookup(action.name)?.loc;
+  const marked = guards.find(({ file }) => file === loc?.source.path)?.line;
+  return {
+    guards: guards.map(guardText),
+    guardValues: guards.map(({ values }) => values),
+    specExcerpt: loc && definitionExcerpt(loc.source.path, loc.source.text, loc.line, marked),
+  };
+}
+
+interface RefusedStep {
+  readonly action: ActionLabel;
+  readonly before: readonly number[];
+  readonly after: readonly number[];
+}
+
+/** The step that only the code takes, if the divergence has one. */
+function refusedStep({
+  kind,
+  path,
+  step,
+  spec,
+  code,
+  sequence,
+}: Divergence): RefusedStep | undefined {
+  const [reached] = sequence?.reached ?? [];
+  if (reached !== undefined && sequence?.refused !== undefined)
+    return { action: sequence.refused, before: reached, after: code[0] ?? reached };
+
+  const before = path.at(-1)?.values;
+  const isRefused = (kind === 'code-only' || kind === 'code-failed') && spec.length === 0;
+  if (!isRefused || before === undefined || step?.action === undefined) return undefined;
+  return { action: step.action, before, after: code[0] ?? before };
+}
+
+/**
+ * The compiled specification decides which guards are false. The values come from the objection
+ * that the explorer shows too, for the choice below an `\E` that is nearest to the code's step.
+ */
+function explainedGuards(
+  model: Model,
+  { action, before, after }: RefusedStep,
+): readonly (Guard & { readonly values: readonly string[] })[] {
+  const step = {
+    before,
+    after,
+    name: action.name,
+    parameters: action.parameters.map(({ value }) => value),
+  };
+  // The divergence must be reported even if its values cannot be evaluated.
+  const objection = attempt(() => new Accounts(model).objection(step));
+  const misses = (objection?.misses ?? []).filter(({ grounds }) => grounds[0]?.holds === false);
+
+  return falseGuards(model, before, action).map((guard) => {
+    const miss =
+      misses.find(({ loc }) => formatLoc(loc) === guard.at) ??
+      misses.find(
+        ({ loc }) => contains(loc, guard) || contains(loc, parsePlace(guard.usedAt ?? '')),
+      );
+    return { ...guard, values: miss === undefined ? [] : valueLines(guard, miss) };
+  });
+}
+
+function contains(loc: Loc, { file, line = 0 }: Place): boolean {
+  return file === loc.source.path && loc.line <= line && line <= loc.endLine;
+}
+
+/** The grounds have values in place of parameters, as in `TermAt(s1, 1) = currentTerm[s1]`. */
+function valueLines(guard: Guard, { grounds }: Objection['misses'][number]): readonly string[] {
+  return grounds.flatMap(({ within, formula, holds, facts }) => {
+    const values = facts.length === 0 ? [] : [`with ${facts.join('; ')}`];
+    if (formula === guard.text) return values;
+    if (holds === undefined) return [];
+    const where = within === undefined ? '' : `in ${within}, `;
+    return [`${where}${formula} is ${holds}`, ...values].join(', ');
+  });
+}
+
+interface Project {
+  readonly cwd: string;
+  readonly catalogue: Catalogue;
+  readonly selected: Selected;
+}
+
+interface InCode {
+  /** `file:line`, or only the file if the function was not found. */
+  readonly code: string | undefined;
+  readonly codeExcerpt?: SourceExcerpt | undefined;
+  readonly stack?: readonly string[];
+  /** Says why the report does not show the action's own function. */
+  readonly problem?: string | undefined;
+}
+
+export function causeInCode(project: Project, { error, source }: Divergence): InCode {
+  const { cwd, catalogue } = project;
+  const textOf = (file: string): string | undefined => sourceReader(catalogue)(resolve(cwd, file));
+
+  const frames = userFrames(error, cwd);
+  const [top] = frames;
+  if (top !== undefined) {
+    const text = textOf(top.file);
+    return {
+      code: `${top.file}:${top.line}`,
+      codeExcerpt: text === undefined ? undefined : lineExcerpt(top.file, text, top.line),
+      stack: frames.map(frameText),
+    };
+  }
+
+  if (source?.action === undefined) return { code: undefined };
+  const found = functionOf(project, source.action);
+  const { file, line } = parsePlace(found.code ?? '');
+  if (line === undefined) return found;
+  return { ...found, codeExcerpt: definitionExcerpt(file, textOf(file) ?? '', line) };
+}
+
+function functionOf(project: Project, action: string): InCode {
+  const { cwd, catalogue, selected } = project;
+  const source = selected.binding.open((binding) => binding.source(action));
+  if (source.file === '') return handlerOf(project, action);
+
+  const read = sourceReader(catalogue);
+  return {
+    code: shownPath(catalogue, codePlace(source, read, action), cwd),
+    problem: action && sourceProblem(source, read, action),
+  };
+}
+
+/** Without a `source`, the nearest known code is the binding's function that takes the step. */
+function handlerOf({ cwd, catalogue, selected: { binding } }: Project, action: string): InCode {
+  const [call] = callersOf(binding);
+  if (call === undefined) return { code: undefined };
+
+  const text = sourceReader(catalogue)(call.file) ?? '';
+  const names = isLive(binding) ? [action, 'act'] : ['next'];
+  // The file may contain other bindings.
+  const end = definitionEnd(text, call.line);
+  const line = definitionsIn(text, call.file)
+    .filter(({ name }) => names.includes(name))
+    .map(({ start }) => text.slice(0, start).split('\n').length)
+    .find((found) => call.line <= found && found <= end);
+  if (line === undefined) return { code: undefined };
+  return {
+    code: `${shownPath(catalogue, call.file, cwd)}:${line}`,
+    problem: "to see the code's own function here, name its file in the binding's `source`",
+  };
+}
