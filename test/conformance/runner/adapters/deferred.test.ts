@@ -178,7 +178,8 @@ test.each<[string, object, string]>([
       ...options,
     });
     await expect(result).rejects.toThrow(
-      `The code threw an error after its action had ended: too late. ${advice}`,
+      /The code threw an error after its action had ended: too late \(at .*deferred.test.ts:\d+\)/,
     );
+    await expect(result).rejects.toThrow(`). ${advice}`);
   },
 );

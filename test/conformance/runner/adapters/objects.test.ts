@@ -24,7 +24,7 @@ describe('a class with state', () => {
     expect(details).toContain('The code takes Reset here, the specification does not.');
     expect(details).toContain('A shortest path there, 1 step');
     expect(details).toMatch(
-      /guard is false:\n {2}Counter.tla:6: x = 3\n\nspec: Counter.tla:6:1\ncode: counter.ts:3\n/,
+      /guard is false:\n {2}Counter.tla:6: x = 3\n {4}with x = 1\n\nspec: Counter.tla:6:1\ncode: counter.ts:3\n/,
     );
   });
 

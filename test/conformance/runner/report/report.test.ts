@@ -109,8 +109,9 @@ A shortest path there, 2 steps:
      count[n1]: 0 -> 1
   2  Increment(n1)
      count[n1]: 1 -> 2
+> 3  Announce(n1)  <- the wrong step
 
-The state there:
+The state before step 3:
   count = (n1 :> 2 @@ n2 :> 0)
   msgs  = {}
 
