@@ -5,6 +5,7 @@
 
 import { Command, CommanderError, Help } from 'commander';
 import { exitCodeOf, TlaError } from '../checker/index.ts';
+import { verdictFields } from '../runner/index.ts';
 import { colorsFor, placeAt } from '../runner/index-node.ts';
 import {
   dropShare,
@@ -18,7 +19,7 @@ import {
 import { escaping } from './print/terminal.ts';
 import { EXIT, errorDocument, type Host, type Io } from './shared/host.ts';
 import { warnOfUnusedOptions } from './shared/no-effect.ts';
-import { type Failure, Reporting } from './shared/reporting.ts';
+import { type Failure, failureVerdict, Reporting } from './shared/reporting.ts';
 
 /** Runs a command line (without the program's name). Never throws. @returns the exit code */
 export async function run(argv: readonly string[], io: Io): Promise<number> {
@@ -71,8 +72,12 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     const failure = explain(error, argv, counting);
     const { rule, message } = failure.problem;
     const details = error instanceof TlaError ? errorDocument(error) : { class: rule, message };
-    const document =
-      rule === 'incomplete' ? { verdict: rule, message } : { verdict: 'error', error: details };
+    const document = {
+      ...(rule === 'incomplete'
+        ? { verdict: rule, message }
+        : { verdict: 'error', error: details }),
+      ...verdictFields(failureVerdict(failure.problem)),
+    };
     if (argv.includes('--json') && !answered) safe.out(`${JSON.stringify(document)}\n`);
     reporting.fail(failure.problem, failure.code);
     return failure.code;

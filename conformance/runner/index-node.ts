@@ -119,6 +119,7 @@ export {
   protocolTable,
 } from './report/coverage.ts';
 export {
+  cachedFact,
   cachedText,
   coverageFinding,
   type Exhibits,
@@ -137,7 +138,7 @@ export {
   seeText,
   type TraceStep,
 } from './report/finding.ts';
-export { github, githubSummary, seeMarkdown } from './report/github.ts';
+export { factsMarkdown, github, githubSummary, seeMarkdown } from './report/github.ts';
 export { junit } from './report/junit.ts';
 export { page, summary } from './report/page-node.ts';
 export { sarif } from './report/sarif-node.ts';

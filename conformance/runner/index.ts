@@ -110,9 +110,9 @@ export {
   type WideSummary,
 } from './compare/wide.ts';
 export {
+  auditFact,
   auditText,
-  claimsOf,
-  claimText,
+  checkVerdict,
   covers,
   ENGINE_TITLES,
   inAlgorithm,
@@ -133,6 +133,7 @@ export { hasOverrides, type Overrides, refuseMisspelledOverrides } from './proje
 export { Properties, propertyTitle, uncheckedProperties } from './project/properties.ts';
 export {
   allowsDeadlock,
+  boundsFact,
   boundsText,
   namedSubject,
   type Subject,
@@ -187,11 +188,14 @@ export {
   reportModel,
 } from './report/text.ts';
 export {
+  combinedVerdict,
   commandFact,
   type Fact,
   fact,
   factsOf,
+  type Headline,
   type Outcome,
+  stoppedVerdict,
   type Verdict,
   type VerdictFields,
   verdictFields,

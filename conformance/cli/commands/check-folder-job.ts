@@ -5,8 +5,12 @@ import { answerDocument } from '../print/check.ts';
 import { checkReport } from '../print/check-findings.ts';
 
 export function work(job: FolderJob, context: JobContext<number>): Promise<Row> {
-  return checkFolderJob(job, context, (answer, { subject, command }) => ({
-    report: checkReport(answer, subject, { bounded: false, coverageRequired: false, command }),
-    document: answerDocument(answer, undefined, command),
-  }));
+  return checkFolderJob(job, context, (answer, { subject, command }) => {
+    const report = checkReport(answer, subject, {
+      bounded: false,
+      coverageRequired: false,
+      command,
+    });
+    return { report, document: answerDocument(answer, report.verdict, undefined, command) };
+  });
 }

@@ -7,15 +7,24 @@ import { basename, dirname } from 'node:path';
 import type { Option } from 'commander';
 import { exitCodeOf, usageError } from '../../checker/index.ts';
 import {
+  fact,
+  stoppedVerdict,
+  type Verdict,
+  verdictFields,
+  verdictLine,
+  verdictText,
+} from '../../runner/index.ts';
+import {
   type Finding,
   modelsBelow,
   modulesBelow,
   placeAt,
   problemFinding,
 } from '../../runner/index-node.ts';
-import { counted, grouped, joinBlocks, oneLine } from '../../support/index.ts';
+import { counted, grouped, joinBlocks } from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
 import { type CheckFlags, type Parsed, parseEach } from '../../workflows/index.ts';
+import { pageStyle } from '../print/layout.ts';
 import { EXIT, errorDocument, type Host } from '../shared/host.ts';
 
 /** `--cache` is here because the action adds it to every check. */
@@ -50,9 +59,7 @@ export function checkParsing(
   );
   const errors = modules.flatMap(({ error }) => error ?? []);
   const isEmpty = modules.length === 0;
-  const claim = isEmpty
-    ? `Nothing was checked: there is no module in ${oneLine(path)}.`
-    : `Parsed ${grouped(modules.length - errors.length)} of ${counted(modules.length, 'module')} in ${oneLine(path)}. No property was checked.`;
+  const verdict = parseVerdict(path, modules);
   const command = shellLine(host.argv);
   const withoutErrors = isEmpty ? 'incomplete' : 'ok';
   if (flags.json === true) {
@@ -60,16 +67,33 @@ export function checkParsing(
       path: one.path,
       error: one.error && errorDocument(one.error),
     }));
-    io.out(
-      `${JSON.stringify({ verdict: errors.length > 0 ? 'error' : withoutErrors, modules: listed, message: claim, command })}\n`,
-    );
+    const document = {
+      verdict: errors.length > 0 ? 'error' : withoutErrors,
+      ...verdictFields(verdict),
+      modules: listed,
+      message: verdictLine(verdict),
+      command,
+    };
+    io.out(`${JSON.stringify(document)}\n`);
   } else {
     // An error in a shared module occurs once for each module that imports it.
     const texts = new Set(errors.map((error) => error.render()));
-    io.out(joinBlocks([...texts, claim].map((text) => [text])));
+    io.out(joinBlocks([...texts, verdictText(verdict, pageStyle(io))]));
   }
-  host.report({ findings: modules.map(findingOf), claim, command });
+  host.report({ findings: modules.map(findingOf), verdict, command });
   return errors[0] === undefined ? EXIT[withoutErrors] : exitCodeOf(errors[0].errorClass);
+}
+
+function parseVerdict(path: string, modules: readonly Parsed[]): Verdict {
+  if (modules.length === 0) return stoppedVerdict('INCOMPLETE', `there is no module in ${path}`);
+
+  const errors = modules.flatMap(({ error }) => error ?? []);
+  const count = `${grouped(modules.length - errors.length)} of ${counted(modules.length, 'module')}`;
+  const facts = [fact('Parsed', `${count} in ${path}`)];
+  if (errors[0] !== undefined) return { ...stoppedVerdict('ERROR', errors[0].message), facts };
+  const summary =
+    'No error in syntax, names or levels. No property was checked, so this is not a proof.';
+  return { outcome: 'tested', label: 'OK', summary, facts };
 }
 
 function findingOf({ path, error }: Parsed): Finding {

@@ -13,9 +13,15 @@ import {
 } from '../../checker/index.ts';
 import { type Answer, ENGINE_NAMES, EngineFailure } from '../../engines/index.ts';
 import { stoppedAnswer } from '../../engines/index-node.ts';
-import { hasOverrides, vacuityOf } from '../../runner/index.ts';
+import {
+  hasOverrides,
+  stoppedVerdict,
+  vacuityOf,
+  verdictFields,
+  verdictText,
+} from '../../runner/index.ts';
 import { hostedExplorer, joined, type Report } from '../../runner/index-node.ts';
-import { anySeed, counted, DEPTH } from '../../support/index.ts';
+import { anySeed, counted, DEPTH, joinBlocks } from '../../support/index.ts';
 import {
   checkFolder,
   checkOutput,
@@ -38,7 +44,7 @@ import {
   taskInputs,
   withInnerNames,
 } from '../../workflows/index.ts';
-import { answerDocument, answerText, engineFailed } from '../print/check.ts';
+import { answerDocument, answerText, answerVerdict, engineFailed } from '../print/check.ts';
 import { checkReport, failureReport } from '../print/check-findings.ts';
 import { expectedNote, workersNote } from '../print/check-notes.ts';
 import { pageStyle } from '../print/layout.ts';
@@ -333,9 +339,13 @@ async function check(
       const command =
         task?.command ?? seededCommand(host.argv, flags.seed ?? 0, flags.simulate !== undefined);
       const nothing = stoppedAnswer('', error.message, undefined);
-      io.out(
-        `${JSON.stringify(answerDocument({ ...nothing, verdict: 'error', error }, undefined, command))}\n`,
+      const document = answerDocument(
+        { ...nothing, verdict: 'error', error },
+        stoppedVerdict('ERROR', error.message),
+        undefined,
+        command,
       );
+      io.out(`${JSON.stringify(document)}\n`);
     }
     throw error;
   } finally {
@@ -431,12 +441,18 @@ export function mergeBehaviours(host: Host, shares: Shares, { json }: JsonFlag):
     found.find(({ exit }) => exit !== EXIT.ok && exit !== EXIT.incomplete) ??
     found.find(({ exit }) => exit !== EXIT.ok);
   const shown = bad === undefined ? found : [bad];
-  host.io.out(
-    json === true
-      ? `{"shares":[${shown.map(({ document }) => document.trim()).join(',')}]}\n`
-      : shown.map(({ text }) => text).join(''),
-  );
-  host.report(joined(found.map(({ report }) => report)));
+  const report = joined(found.map((one) => one.report));
+
+  if (json === true) {
+    const documents = shown.map(({ document }) => JSON.parse(document));
+    host.io.out(`${JSON.stringify({ shares: documents, ...verdictFields(report.verdict) })}\n`);
+  } else {
+    const whole = verdictText({ ...report.verdict, facts: [] }, pageStyle(host.io));
+    host.io.out(
+      joinBlocks([...shown.map(({ text }) => text.trimEnd()), shown.length > 1 ? whole : '']),
+    );
+  }
+  host.report(report);
   return bad?.exit ?? EXIT.ok;
 }
 
@@ -515,16 +531,16 @@ function outputOf(
   // The comment is about the model as the configuration has it.
   const isConfigured = !hasOverrides(flags) && flags.deadlock && flags.simulate === undefined;
   const expected = isConfigured ? expectedNote(files.config, subject, answer) : undefined;
+  const options = { ...flags, coverageRequired: demandOf(flags), command, explorer };
   if (flags.json === true) {
+    const verdict = answerVerdict(answer, subject, options);
+    const document = answerDocument(answer, verdict, subject.steps, command, explorer);
     const warnings = [...task.warnings, ...(answer.warnings ?? [])];
-    return `${JSON.stringify({ ...answerDocument(answer, subject.steps, command, explorer), expected, ...(warnings.length === 0 ? {} : { warnings }) })}\n`;
+    return `${JSON.stringify({ ...document, expected, ...(warnings.length === 0 ? {} : { warnings }) })}\n`;
   }
   return answerText(withInnerNames(answer, files), subject, {
     ...pageStyle(io),
-    ...flags,
-    coverageRequired: demandOf(flags),
-    command,
-    explorer,
+    ...options,
     notes:
       expected === undefined || (expected.met === true && flags.quiet === true)
         ? notes

@@ -3,7 +3,15 @@
 import { type Command, Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
 import { ENGINE_NAMES, type Engine, type EngineName } from '../../engines/index.ts';
-import { colorsFor, isUserProject } from '../../runner/index-node.ts';
+import {
+  commandFact,
+  fact,
+  type Headline,
+  type Verdict,
+  verdictFields,
+  verdictText,
+} from '../../runner/index.ts';
+import { isUserProject } from '../../runner/index-node.ts';
 import {
   alignColumns,
   counted,
@@ -31,10 +39,11 @@ import {
   type Size,
   type Subject,
 } from '../../workflows/index.ts';
+import { type PageStyle, pageStyle } from '../print/layout.ts';
 import { progressText, statusLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, libraryOption, positiveInteger, threadCount } from '../shared/options.ts';
-import { shardOption } from '../shared/shards.ts';
+import { otherSharesFact, shardOption } from '../shared/shards.ts';
 
 interface CrosscheckFlags {
   readonly engines?: readonly EngineName[];
@@ -155,6 +164,7 @@ async function run(host: Host, names: readonly string[], flags: CrosscheckFlags)
     planned: subjects.length,
     workers: flags.workers,
     bound: flags.bound,
+    shard: flags.shard,
     seconds: seconds(),
     command: shellLine(host.argv),
     repeat: (subject, engine) => repeatCommand(io.cwd, subject, engine, flags),
@@ -162,7 +172,7 @@ async function run(host: Host, names: readonly string[], flags: CrosscheckFlags)
   const text = (s: Summary): string =>
     flags.json === true
       ? `${JSON.stringify(crosscheckDocument(s))}\n`
-      : crosscheckText(s, io.colors);
+      : crosscheckText(s, pageStyle(io));
   const updateOutputOnAbort = (): void =>
     io.setOutputOnAbort({
       stdout: text(summary(soFar, 'incomplete')),
@@ -206,11 +216,15 @@ function exitCode(
   absent: readonly Absent[],
 ): number {
   if (verdict === 'disagree') return EXIT.divergence;
-  const failed =
-    absent.some((a) => a.failed) ||
-    reports.some((r) => Object.values(r.outcomes).some(({ kind }) => kind === 'failed'));
-  if (failed) return EXIT.internal;
+  if (hasFailedEngine(reports, absent)) return EXIT.internal;
   return verdict === 'agree' ? EXIT.ok : EXIT.incomplete;
+}
+
+function hasFailedEngine(reports: readonly Report[], absent: readonly Absent[]): boolean {
+  return (
+    absent.some((a) => a.failed) ||
+    reports.some((r) => Object.values(r.outcomes).some(({ kind }) => kind === 'failed'))
+  );
 }
 
 /** The command that repeats one engine's check of one model. */
@@ -242,6 +256,7 @@ interface Summary extends Pick<CrosscheckFlags, 'workers' | 'bound'> {
   readonly absent: readonly Absent[];
   /** The number of selected models. */
   readonly planned: number;
+  readonly shard: Shard | undefined;
   readonly seconds: number;
   readonly command: string;
   readonly repeat: (subject: Subject, engine: EngineName) => string;
@@ -252,6 +267,7 @@ function crosscheckDocument(summary: Summary): unknown {
     summary;
   return {
     verdict,
+    ...verdictFields(crosscheckVerdict(summary)),
     engines: Object.fromEntries([
       ...engines.map(({ name, version, unsound }) => [name, { version, unsound }]),
       ...absent.map(({ name, why, failed }) => [
@@ -321,10 +337,10 @@ function outcomeDocument(outcome: Outcome): unknown {
   };
 }
 
-/** The text report: a table, remarks on failures and differences, and the claim. */
-function crosscheckText(summary: Summary, color: boolean): string {
-  const colors = colorsFor(color);
-  const { reports, engines, command } = summary;
+/** The text report: a table, remarks on failures and differences, and the verdict. */
+function crosscheckText(summary: Summary, style: PageStyle): string {
+  const { colors } = style;
+  const { reports, engines } = summary;
   const names = engines.map(({ name }) => name);
   const head = ['model', 'result', ...names.flatMap((name) => [name, 'distinct', 'depth', 'time'])];
   const rows = reports.map((report) => [
@@ -342,7 +358,7 @@ function crosscheckText(summary: Summary, color: boolean): string {
       ? []
       : [colors.bold(title), ...reports.map(({ verdict }, i) => paint[verdict](lines[i] ?? ''))],
     reports.flatMap((report) => remarks(report, summary)),
-    [`Repeat: ${command}`, `${claim(summary)} (${duration(summary.seconds)})`],
+    verdictText(crosscheckVerdict(summary), style),
   ]);
 }
 
@@ -434,16 +450,14 @@ function indented(text: string): readonly string[] {
   return text === '' ? [] : [text.trimEnd().replace(/^/gm, '    ')];
 }
 
-function agreement(reports: readonly Report[]): string {
+/** The agreements that go beyond the answers of two engines. */
+function furtherAgreements(reports: readonly Report[]): readonly string[] {
   const runs = reports.filter(({ subject }) => subject.run !== undefined).length;
   const graphs = reports.flatMap(({ graph }) =>
     graph === undefined || 'why' in graph ? [] : [graph],
   );
   const sum = (f: (graph: (typeof graphs)[number]) => number): string => grouped(sumOf(graphs, f));
   return [
-    ...(runs < reports.length || runs === 0
-      ? [`the engines agree on ${counted(reports.length - runs, 'model')}`]
-      : []),
     ...(runs === 0
       ? []
       : [`Apalache repeats the recorded answers of ${counted(runs, 'run')} that only it can make`]),
@@ -452,40 +466,63 @@ function agreement(reports: readonly Report[]): string {
       : [
           `the graphs of ${counted(graphs.length, 'model')} are the same, ${sum((g) => g.states)} states and ${sum((g) => g.steps)} steps`,
         ]),
-  ].join(', ');
+  ];
 }
 
-function deadlockLimit(reports: readonly Report[]): string {
-  const { length } = reports.filter(({ subject }) => subject.expected?.verdict === 'deadlock');
-  return length === 0
-    ? ''
-    : ` Not checked: the states past the expected deadlock of ${counted(length, 'model')}.`;
-}
-
-function claim(summary: Summary): string {
+function crosscheckVerdict(summary: Summary): Verdict {
   const { verdict, reports, engines, absent, planned, workers, bound } = summary;
-  const count = (wanted: CrosscheckVerdict): number =>
-    reports.filter((r) => r.verdict === wanted).length;
   const told = engines.map(({ name, version, unsound, capabilities }) => {
     const answered = reports.filter((r) => r.compared.includes(name)).length;
     const within = capabilities.check === 'bounded' ? ` within ${counted(bound, 'step')}` : '';
     return `${name} ${version} (${answered} of ${counted(planned, 'model')}${within}${unsound === undefined ? '' : '; this version can miss violations'})`;
   });
-  const missing =
-    absent.length === 0 ? '' : ` Not installed: ${absent.map(({ name }) => name).join(', ')}.`;
-  const threads =
-    workers === 1
-      ? ''
-      : ` With ${counted(workers, 'thread')} the depth, and counts at a violation, vary and were not compared.`;
-  const who = `compared: ${told.join(', ')}.${missing}${threads}`;
-  switch (verdict) {
-    case 'agree':
-      return `Shown: ${agreement(reports)}; ${who}${deadlockLimit(reports)}`;
-    case 'disagree':
-      return `Not shown: the engines or the record disagree on ${counted(count('disagree'), 'model')} of ${planned}; ${who}`;
-    case 'incomplete':
-      if (engines.length < 2)
-        return `Not shown: nothing was compared, because there is only one engine, ${engines.map(({ name }) => name).join()}.${missing}`;
-      return `Not shown: ${planned - count('agree')} of ${counted(planned, 'model')} were not compared, or an engine failed on them; ${who}`;
+  const headline = crosscheckHeadline(summary);
+  const deadlocks = reports.filter(
+    ({ subject }) => subject.expected?.verdict === 'deadlock',
+  ).length;
+
+  const facts = [
+    fact('Compared', ...told, ...(verdict === 'agree' ? furtherAgreements(reports) : [])),
+    fact('Not installed', absent.map(({ name }) => name).join(', ')),
+    fact('Not shown', headline.outcome !== 'tested' && 'that the engines give the same answers'),
+    fact(
+      'Not checked',
+      workers > 1 &&
+        `the depth, and counts at a violation, which vary with ${counted(workers, 'thread')}`,
+      deadlocks > 0 && `the states past the expected deadlock of ${counted(deadlocks, 'model')}`,
+    ),
+    otherSharesFact(summary.shard),
+    fact('Time', duration(summary.seconds)),
+    commandFact('Repeat', summary.command),
+  ];
+  return { ...headline, facts };
+}
+
+function crosscheckHeadline({ verdict, reports, engines, absent, planned }: Summary): Headline {
+  const count = (wanted: CrosscheckVerdict): number =>
+    reports.filter((r) => r.verdict === wanted).length;
+  const models = counted(planned, 'model');
+  if (verdict === 'disagree') {
+    const summary = `The engines or the record disagree on ${count('disagree')} of ${models}.`;
+    return { outcome: 'failed', label: 'FAILED', summary };
   }
+  if (verdict === 'agree' && !hasFailedEngine(reports, absent)) {
+    // The engines may also agree on a violation.
+    const summary = `The answers agree on ${models}. This is not a proof that the properties hold.`;
+    return { outcome: 'tested', label: 'TESTED', summary };
+  }
+
+  const incomplete = (summary: string): Headline => ({
+    outcome: 'incomplete',
+    label: 'INCOMPLETE',
+    summary,
+  });
+  if (engines.length === 1)
+    return incomplete(
+      `Nothing was compared, because there is only one engine, ${engines[0]?.name}.`,
+    );
+  const open = planned - count('agree');
+  return open === 0
+    ? incomplete('An engine is missing or has failed.')
+    : incomplete(`${open} of ${models} were not compared, or an engine failed on them.`);
 }

@@ -1,8 +1,10 @@
 /** `lockstep merge` reports the shards from several machines as one run. */
 import type { Command } from 'commander';
 import { usageError } from '../../checker/index.ts';
+import { fact, verdictText } from '../../runner/index.ts';
 import { joined, type Report } from '../../runner/index-node.ts';
 import { readShares, SHARDS, type Shares } from '../../support/index-node.ts';
+import { pageStyle } from '../print/layout.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import type { JsonFlag } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
@@ -47,6 +49,7 @@ async function merge(host: Host, folder: string, flags: JsonFlag): Promise<numbe
       throw usageError(
         `${folder} contains a shard of lockstep ${argv[0]}, which does not support --shard`,
       );
+    if (reports.length > 0 && flags.json !== true) host.io.out('\n');
     const code = (await load(argv))(
       { ...host, argv, report: (found) => void reports.push(found) },
       shares,
@@ -56,7 +59,17 @@ async function merge(host: Host, folder: string, flags: JsonFlag): Promise<numbe
       host.io.err(`Not compared between the shards: ${input}\n`);
     if (exit === EXIT.ok) exit = code;
   }
+
   const [first, ...others] = reports;
-  if (first !== undefined) host.report(others.length === 0 ? first : joined(reports));
+  const whole = first !== undefined && others.length === 0 ? first : joined(reports);
+  host.report(whole);
+  // Otherwise a pass of the last run would be the last line, even after a failure of another run.
+  if (others.length > 0 && flags.json !== true) {
+    const runs = fact(
+      'Runs',
+      ...reports.map(({ command, verdict }) => `${verdict.label}: ${command}`),
+    );
+    host.io.out(`\n${verdictText({ ...whole.verdict, facts: [runs] }, pageStyle(host.io))}\n`);
+  }
   return exit;
 }

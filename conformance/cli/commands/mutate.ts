@@ -232,7 +232,7 @@ function verdictOf(found: Found): MutationVerdict {
   return scoreOf(reports) === undefined || isInterrupted(found) ? 'incomplete' : verdict;
 }
 
-type Style = Pick<MutateFlags, 'json' | 'wholeStates'>;
+type Style = Pick<MutateFlags, 'json' | 'wholeStates' | 'shard'>;
 
 /** @param forced replaces the verdict of the mutants */
 function outputOf(
@@ -242,23 +242,23 @@ function outputOf(
   forced?: MutationVerdict,
 ): { readonly text: string; report(): Report } {
   const style = { ...pageStyle(io), wholeStates: flags.wholeStates === true };
-  const command = shellLine(argv);
+  const decision = forced ?? verdictOf(found);
+  const judged = { command: shellLine(argv), shard: flags.shard, decision };
   const shown = <Run>(
     run: Run,
     asJson: (run: Run) => object,
     asText: (run: Run, page: typeof style) => string,
   ): string => (flags.json === true ? `${JSON.stringify(asJson(run))}\n` : asText(run, style));
   if (found.kind === 'specification') {
-    const run = { ...found, command, verdict: forced ?? verdictOf(found) };
+    const run = { ...found, ...judged, verdict: decision };
     return { text: shown(run, specDocument, specText), report: () => specReport(run) };
   }
   const programs = found.reports.filter((r) => r.unloadable !== true);
   // A bug of a catalogue is listed even if it does not load.
   const reports = found.kind === 'known' ? found.reports : programs;
-  // The printed verdict on code ignores --min-score, which has a line of its own.
   const run = {
     ...found,
-    command,
+    ...judged,
     reports,
     noProgram: found.reports.length - reports.length,
     verdict: forced ?? overall(programs),

@@ -204,13 +204,19 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
   };
   const { watcher, end } = progressOf(io);
   const result = await runReview(request, watcher).finally(end);
-  const found: Review = { ...result, command: shellLine(host.argv), explorer, seconds: elapsed() };
+  const found: Review = {
+    ...result,
+    command: shellLine(host.argv),
+    explorer,
+    seconds: elapsed(),
+    failsOnChange: flags.exitCode === true,
+  };
   io.out(
     flags.json === true
       ? `${JSON.stringify(reviewDocument(found), wellFormed)}\n`
       : reviewText(found, pageStyle(io)),
   );
-  host.report(reviewReport(found, flags.exitCode === true));
+  host.report(reviewReport(found));
   if (flags.markdown !== undefined) writeWhole(io.cwd, flags.markdown, reviewMarkdown(found));
   return flags.exitCode === true ? CODES[verdictOf(found)] : EXIT.ok;
 }

@@ -31,15 +31,13 @@ import {
   unreached,
   verdictOf,
 } from '../../clusters/index.ts';
+import { commandFact, fact, type Verdict, verdictFields, verdictText } from '../../runner/index.ts';
 import {
-  type Colors,
-  colorsFor,
   type Finding,
   isUserProject,
   packageRoot,
   problemFinding,
   type Report,
-  seeText,
   typedPath,
 } from '../../runner/index-node.ts';
 import {
@@ -53,12 +51,13 @@ import {
   sumOf,
 } from '../../support/index.ts';
 import { foundIn, type Shard, type Shares, shellLine } from '../../support/index-node.ts';
+import { type PageStyle, pageStyle } from '../print/layout.ts';
 import { statusLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { type JsonFlag, jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
 import { reporterOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
-import { beginShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
+import { beginShare, otherSharesFact, reportEmptyShare, shardOption } from '../shared/shards.ts';
 
 interface Flags extends Pick<RunOptions, 'steps' | 'nodes' | 'groups' | 'machine'> {
   readonly seeds?: number;
@@ -285,19 +284,18 @@ async function run(host: Host, argument: string, flags: Flags): Promise<number> 
     : printResult(host, result, flags);
 }
 
-function outputOf({ io }: Host, result: SimulationResult, { json }: JsonFlag): string {
+type OutputFlags = Pick<Flags, 'json' | 'machine' | 'shard'>;
+
+function outputOf({ io }: Host, result: SimulationResult, { json, shard }: OutputFlags): string {
+  const verdict = simulationVerdict(result, shard);
   return json === true
-    ? `${JSON.stringify(simulationDocument(result))}\n`
-    : simulationText(result, colorsFor(io.colors));
+    ? `${JSON.stringify({ ...simulationDocument(result), ...verdictFields(verdict) })}\n`
+    : simulationText(result, verdict, pageStyle(io));
 }
 
-function printResult(
-  host: Host,
-  result: SimulationResult,
-  flags: JsonFlag & Pick<Flags, 'machine'>,
-): number {
+function printResult(host: Host, result: SimulationResult, flags: OutputFlags): number {
   host.io.out(outputOf(host, result, flags));
-  host.report(simulationReport(result, host.io.cwd, flags.machine));
+  host.report(simulationReport(result, host.io.cwd, flags));
   return CODES[result.verdict];
 }
 
@@ -317,7 +315,7 @@ function simulationDocument({
   seconds,
   command,
   story,
-}: SimulationResult): unknown {
+}: SimulationResult): object {
   const protocols = tallies.map(({ time, ...t }) => ({ ...t, time: Math.round(time) / 1000 }));
   return {
     verdict,
@@ -329,9 +327,9 @@ function simulationDocument({
   };
 }
 
-/** The text report: tables of the runs and their faults, the first failure, and the claim. */
-function simulationText(result: SimulationResult, colors: Colors): string {
-  const { tallies, story, command, seconds } = result;
+/** The text report: tables of the runs and their faults, the first failure, and the verdict. */
+function simulationText(result: SimulationResult, verdict: Verdict, style: PageStyle): string {
+  const { tallies, story } = result;
   const row = (name: string, value: (t: Tally) => number, show = grouped): string[] => [
     name,
     ...tallies.map((t) => show(value(t))),
@@ -341,7 +339,7 @@ function simulationText(result: SimulationResult, colors: Colors): string {
       [[title, ...tallies.map((t) => t.protocol)], ...rows],
       (column) => column > 0,
     );
-    return [colors.bold(head), ...lines];
+    return [style.colors.bold(head), ...lines];
   };
   const runs = table('', [
     row('seeds', (t) => t.seeds),
@@ -368,58 +366,68 @@ function simulationText(result: SimulationResult, colors: Colors): string {
     [
       `${grouped(pairs - missingPairs(tallies).length)} of ${grouped(pairs)} pairs of features, operations and faults overlapped.`,
     ],
-    story === undefined ? [] : storyText(story, colors),
-    [`Repeat: ${command}`, `${claim(result)} (${duration(seconds)})`],
+    story?.account ?? [],
+    verdictText(verdict, style),
   ]);
 }
 
-function storyText(
-  { failure, command, explorer, account }: FailureReport,
-  colors: Colors,
-): readonly string[] {
-  const { property, message, seed, steps } = failure;
-  return [
-    ...account,
-    `${colors.red(colors.bold('VIOLATED'))} ${property}: ${message}`,
-    `Seed ${seed}, after ${counted(steps, 'step')}; to repeat it: ${command}`,
-    ...seeText(explorer),
+function simulationVerdict(result: SimulationResult, shard: Shard | undefined): Verdict {
+  const { verdict, tallies, story } = result;
+  const total = (noun: string, count: (tally: Tally) => number): string =>
+    counted(sumOf(tallies, count), noun);
+  const protocols = tallies.map((t) => t.protocol).join(', ');
+  const seeds = total('seed', (t) => t.seeds);
+  const isPass = verdict === 'ok';
+  const failure = story?.failure ?? tallies.flatMap((t) => t.failures)[0];
+
+  const facts = [
+    fact(
+      'Tested',
+      `${total('step', (t) => t.steps)} of ${protocols} over ${seeds}`,
+      isPass &&
+        tallies.some((t) => t.validated > 0) &&
+        `the specification explains the logs of ${total('seed', (t) => t.validated)}`,
+    ),
+    fact(
+      'Failed',
+      failure &&
+        `${total('seed', (t) => t.failures.length)}; seed ${failure.seed} after ${counted(failure.steps, 'step')}`,
+    ),
+    fact(
+      'Limits',
+      tallies.some((t) => t.unjudged.length > 0) &&
+        `${total('seed', (t) => t.unjudged.length)} not judged to the end`,
+    ),
+    fact('Not shown', !isPass && 'that the clusters stay correct under faults, and recover'),
+    otherSharesFact(shard),
+    fact('Time', duration(result.seconds)),
+    commandFact('See it', story?.explorer),
+    commandFact('Repeat', story?.command ?? result.command),
   ];
+
+  if (failure !== undefined) {
+    const summary = `${failure.property}: ${failure.message}`;
+    return { outcome: 'failed', label: 'VIOLATED', summary, facts };
+  }
+  if (!isPass)
+    return { outcome: 'incomplete', label: 'INCOMPLETE', summary: whyIncomplete(result), facts };
+  const summary = `No violation in ${seeds}, and every cluster recovered. This is not a proof.`;
+  return { outcome: 'tested', label: 'TESTED', summary, facts };
 }
 
-function claim({
-  verdict,
-  tallies,
-  complete,
-  requiresCoverage,
-  requiresPairs,
-}: SimulationResult): string {
-  const steps = sumOf(tallies, (t) => t.steps);
-  const seeds = sumOf(tallies, (t) => t.seeds);
-  const validated = sumOf(tallies, (t) => t.validated);
-  const failed = sumOf(tallies, (t) => t.failures.length);
-  const bounds = `${counted(steps, 'step')} of ${tallies.map((t) => t.protocol).join(', ')} over ${counted(seeds, 'seed')}`;
+function whyIncomplete(result: SimulationResult): string {
+  const { tallies, complete, requiresCoverage, requiresPairs } = result;
+  if (!complete) return 'The run stopped early.';
+
   const missed = tallies.flatMap((t) =>
     unreached(t).length === 0 ? [] : [`${t.protocol} never reached ${unreached(t).join(', ')}`],
   );
+  if (requiresCoverage && missed.length > 0) return `Try more seeds, because ${missed.join('; ')}.`;
+
   const apart = requiresPairs ? missingPairs(tallies) : [];
-  switch (verdict) {
-    case 'ok':
-      return validated === 0
-        ? `Shown: no property is violated in ${bounds}, and every cluster recovered.`
-        : `Shown: no property is violated in ${bounds}, every cluster recovered, and the specification explains the logs of ${validated} of them.`;
-    case 'safety':
-    case 'divergent':
-    case 'liveness':
-      return `Not shown: ${counted(failed, 'seed')} failed, in ${bounds}.`;
-    case 'incomplete':
-      if (complete && requiresCoverage && missed.length > 0)
-        return `Not shown: ${missed.join('; ')}, in ${bounds}. Try more seeds.`;
-      if (complete && apart.length > 0)
-        return `Not shown: ${counted(apart.length, 'pair')} never overlapped, such as ${apart.slice(0, 8).join(', ')}, in ${bounds}. Try more seeds.`;
-      return complete
-        ? `Not shown: a protocol elected no leader, answered no client, or had no fault, in ${bounds}.`
-        : `Not shown: the run stopped early, after ${bounds}.`;
-  }
+  if (apart.length > 0)
+    return `Try more seeds, because ${counted(apart.length, 'pair')} never overlapped, such as ${apart.slice(0, 8).join(', ')}.`;
+  return 'A protocol elected no leader, answered no client, or had no fault.';
 }
 
 /**
@@ -429,7 +437,7 @@ function claim({
 function simulationReport(
   result: SimulationResult,
   cwd: string,
-  machine: string | undefined,
+  { machine, shard }: OutputFlags,
 ): Report {
   const { tallies, complete, command, story, seconds } = result;
   const findings = tallies.map((tally): Finding => {
@@ -456,7 +464,7 @@ function simulationReport(
       (!lacksPairs && verdictOf([tally], complete, result.requiresCoverage) === 'ok');
     return isShown
       ? { ...of, verdict: 'passed' }
-      : problemFinding(of, 'error', { rule: 'incomplete', message: claim(result), places });
+      : problemFinding(of, 'error', { rule: 'incomplete', message: whyIncomplete(result), places });
   });
-  return { findings, claim: claim(result), command };
+  return { findings, verdict: simulationVerdict(result, shard), command };
 }

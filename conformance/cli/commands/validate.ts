@@ -10,9 +10,16 @@ import {
 import { usageError } from '../../checker/index.ts';
 import {
   type ConfiguredChecks,
+  commandFact,
+  type Fact,
+  fact,
+  type Headline,
   propertyTitle,
   type Unexplained,
   type ValidationResult,
+  type Verdict,
+  verdictFields,
+  verdictText,
 } from '../../runner/index.ts';
 import {
   type Colors,
@@ -28,7 +35,6 @@ import {
   parsePlace,
   problemFinding,
   type Report,
-  seeText,
   validateLogs,
 } from '../../runner/index-node.ts';
 import {
@@ -43,7 +49,7 @@ import {
   truncate,
 } from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
-import { type PageStyle, pageStyle, verdictLines } from '../print/layout.ts';
+import { type PageStyle, pageStyle } from '../print/layout.ts';
 import { statusLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import {
@@ -284,6 +290,7 @@ function validateDocument(report: ValidateReport): unknown {
   const notes = notesOf(report);
   return {
     verdict,
+    ...verdictFields(validateVerdict(report)),
     events: report.events,
     seconds: roundSeconds(seconds),
     message,
@@ -402,47 +409,69 @@ function omissionsText({ omissions, verdict, at, unknown }: GroupReport): string
   return `${skipped}${lists.join('')}`.trimStart();
 }
 
-function checksClaim({
-  checked,
-  notChecked,
-  notApplied,
-  falseAssumptions,
-  isOnlyBehaviour,
-}: ConfiguredChecks): string {
-  const where = isOnlyBehaviour
-    ? 'Checked in its states'
-    : 'Checked in this behaviour, but not in others that may explain the logs too';
-  return `${list(where, checked)}${list('False for the constants of the logs', falseAssumptions)}${list('Not checked', notChecked)}${list('Not applied', notApplied)}`;
+/** What the logs of a pass have shown about the properties of the configuration. */
+function propertyFacts(checks: ConfiguredChecks): readonly Fact[] {
+  const listed = (names: readonly string[], remark: string): string =>
+    names.length === 0 ? '' : `${names.join(', ')}${remark}`;
+  const where = checks.isOnlyBehaviour
+    ? ' in the states of the logs'
+    : ' in one behaviour, but not in others that may explain the logs too';
+  return [
+    fact('Checked', listed(checks.checked, where)),
+    fact('Warning', listed(checks.falseAssumptions, ': false for the constants of the logs')),
+    fact('Not applied', checks.notApplied.join(', ')),
+    fact('Not checked', checks.notChecked.join(', '), 'anything that the logs do not record'),
+  ];
 }
 
-/** The last line, which states the result and the logs that it covers. */
-function validateClaim(report: ValidateReport, colors: Colors): string {
-  const { verdict, message, processes, spec, groups, seconds } = report;
-  const of = processes.length === 0 ? '' : ` of ${oneLine(processes.join(', '))}`;
-  const [unit, parts] =
-    report.ordinary === undefined ? ['action', 'groups'] : ['line', 'separate runs'];
+function validateVerdict(report: ValidateReport): Verdict {
+  const { verdict, processes, spec, groups, unlogged, skew } = report;
+  const of = processes.length === 0 ? '' : ` of ${processes.join(', ')}`;
+  const unit = report.ordinary === undefined ? 'action' : 'line';
+  const parts = report.ordinary === undefined ? 'groups' : 'separate runs';
   const size = `${counted(report.events, unit)}${of}${groups.length < 2 ? '' : ` in ${groups.length} ${parts}`}`;
-  const isMerged = report.runs?.some((files) => files.length > 1) === true;
-  const order = isMerged
-    ? ` Lines of different files may swap if they are at most ${report.skew} ms apart (--skew).`
-    : '';
-  const gaps =
-    report.unlogged === 0
-      ? ''
-      : ` Up to ${counted(report.unlogged, 'unlogged step')} may precede each line.`;
-  const at = firstUnexplained(report);
-  const skips =
-    notesOf(report).length + sumOf(groups, (g) => g.omissions?.skippedLines ?? 0) === 0
-      ? ''
-      : ' Some input was skipped.';
-  if (verdict === 'explained')
-    return `${colors.green(colors.bold('EXPLAINED'))} The logs are a behaviour of ${spec}: ${size} (${duration(seconds)}).${order}${gaps}${skips}${checksClaim(checksOf(report))} Anything that the logs do not record was not checked.`;
-  const explained = `${report.events === 1 ? 'was' : 'were'} explained`;
+  const isMerged = report.runs?.some((files) => files.length > 1);
+  const skipped = notesOf(report).length + sumOf(groups, (g) => g.omissions?.skippedLines ?? 0);
+
+  const facts = [
+    fact('Model', spec),
+    fact('Compared', verdict === 'explained' ? size : `${size} without a difference`),
+    fact(
+      'Assumed',
+      isMerged && `lines of different files may swap if they are at most ${skew} ms apart (--skew)`,
+      unlogged > 0 && `up to ${counted(unlogged, 'unlogged step')} may precede each line`,
+    ),
+    fact('Limits', skipped > 0 && 'some input was skipped'),
+    ...(verdict === 'explained' ? propertyFacts(checksOf(report)) : []),
+    fact('Time', duration(report.seconds)),
+    commandFact('See it', report.explorer),
+    commandFact('Repeat', report.command),
+  ];
+  return { ...validateHeadline(report), facts };
+}
+
+function validateHeadline(report: ValidateReport): Headline {
+  const { verdict, message = 'the check is incomplete' } = report;
   if (verdict === 'incomplete')
-    return `${colors.yellow(colors.bold('INCOMPLETE'))} Not fully checked: ${message}; ${size} ${explained}.`;
-  if (at?.violated !== undefined)
-    return `${colors.red(colors.bold('VIOLATED'))} A behaviour of ${spec} explains the logs up to ${at.file}:${at.line}, where ${propertyTitle(at.violated)} does not hold.`;
-  return `${colors.red(colors.bold('UNEXPLAINED'))} No behaviour of ${spec} explains ${at?.file}:${at?.line}; ${size} before it ${explained}.${order}${gaps}`;
+    return {
+      outcome: 'incomplete',
+      label: 'INCOMPLETE',
+      summary: `Not fully checked: ${message}.`,
+    };
+  if (verdict === 'explained') {
+    const summary =
+      'The logs are a behaviour of the specification. This is not a proof for other runs.';
+    return { outcome: 'tested', label: 'EXPLAINED', summary };
+  }
+
+  const at = firstUnexplained(report);
+  const line = `${at?.file}:${at?.line}`;
+  if (at?.violated === undefined) {
+    const summary = `No behaviour of the specification explains ${line}.`;
+    return { outcome: 'failed', label: 'UNEXPLAINED', summary };
+  }
+  const summary = `The logs fit up to ${line}, where ${propertyTitle(at.violated)} does not hold.`;
+  return { outcome: 'failed', label: 'VIOLATED', summary };
 }
 
 function validateText(report: ValidateReport, { colors, reading }: PageStyle): string {
@@ -453,12 +482,8 @@ function validateText(report: ValidateReport, { colors, reading }: PageStyle): s
   const omitted = report.groups.flatMap((g) =>
     omissionsText(g) === '' ? [] : `${report.ordinary?.[g.group]}: ${omissionsText(g)}`,
   );
-  const last = [
-    ...seeText(report.explorer),
-    `Repeat: ${report.command}`,
-    verdictLines(validateClaim(report, colors), reading),
-  ];
-  return joinBlocks([...unexplained, actionTable(report, colors), [...omitted, ...notes], last]);
+  const verdict = verdictText(validateVerdict(report), { colors, reading });
+  return joinBlocks([actionTable(report, colors), [...omitted, ...notes], ...unexplained, verdict]);
 }
 
 function validateReport(report: ValidateReport): Report {
@@ -467,7 +492,7 @@ function validateReport(report: ValidateReport): Report {
       groupFinding(report, g),
       ...omissionsFinding(report, g),
     ]),
-    claim: validateClaim(report, colorsFor(false)),
+    verdict: validateVerdict(report),
     command: report.command,
     exhibits: () => ({
       ...NO_EXHIBITS,
@@ -484,7 +509,7 @@ function validateReport(report: ValidateReport): Report {
 }
 
 /**
- * A remark, because SARIF and the annotations of a failed run do not contain the claim. Nearly
+ * A remark, because SARIF and the annotations of a failed run do not contain the verdict. Nearly
  * every log omits something, so a pass gets one only for a note.
  */
 function omissionsFinding({ spec, runs }: ValidateReport, group: GroupReport): readonly Finding[] {

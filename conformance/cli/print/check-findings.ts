@@ -8,12 +8,12 @@ import { type CoverageDemand, meetsDemand, summarizeCoverage } from '../../check
 import type { Answer, EngineFailure } from '../../engines/index.ts';
 import {
   actionText,
-  claimText,
   covers,
   ENGINE_TITLES,
   type SpaceTime,
   type Subject,
   spaceTime,
+  stoppedVerdict,
   unevaluated,
   vacuityOf,
 } from '../../runner/index.ts';
@@ -32,7 +32,13 @@ import {
   type TraceStep,
 } from '../../runner/index-node.ts';
 import { vacuityProblem } from '../../workflows/index.ts';
-import { type CheckReportOptions, reasonLines, reasonText, shownTrace } from './check.ts';
+import {
+  answerVerdict,
+  type CheckReportOptions,
+  reasonLines,
+  reasonText,
+  shownTrace,
+} from './check.ts';
 import { traceText } from './trace.ts';
 
 /** One check. `property` is its name in the engine's answer. */
@@ -53,7 +59,11 @@ export function checkReport(answer: Answer, subject: Subject, options: CheckRepo
     ...coverageFindings(suite, answer, subject.spec, options.coverageRequired),
     ...vacuityFindings(suite, answer, subject, options.failOnVacuity === true),
   ].map((finding) => (answer.cached ? { ...finding, cached: answer.cached } : finding));
-  const report = { findings, claim: claimText(answer, subject), command: options.command };
+  const report = {
+    findings,
+    verdict: answerVerdict(answer, subject, options),
+    command: options.command,
+  };
   return search === undefined
     ? report
     : { ...report, exhibits: () => exhibitsOf(answer, search, subject) };
@@ -71,7 +81,7 @@ export function failureReport(
     message,
     details: output,
   });
-  return { findings: [finding], claim: `Not proved for ${module}: ${message}.`, command };
+  return { findings: [finding], verdict: stoppedVerdict('ERROR', message), command };
 }
 
 function exhibitsOf(

@@ -1,10 +1,22 @@
 /** Prints the results of `lockstep check FOLDER` as text, as JSON and as findings. */
 
 import { basename, dirname } from 'node:path';
-import { auditText, type Mark } from '../../runner/index.ts';
+import {
+  auditFact,
+  commandFact,
+  fact,
+  type Headline,
+  type Mark,
+  stoppedVerdict,
+  type Verdict,
+  verdictFields,
+  verdictLine,
+  verdictText,
+  withFacts,
+} from '../../runner/index.ts';
 import {
   type Colors,
-  cachedText,
+  cachedFact,
   type Exhibits,
   type Finding,
   NO_EXHIBITS,
@@ -24,8 +36,8 @@ import {
 } from '../../support/index.ts';
 import type { FolderPlan, Row } from '../../workflows/index.ts';
 import { EXIT } from '../shared/host.ts';
-import { emptyShareFinding } from '../shared/shards.ts';
-import { type PageStyle, verdictLines } from './layout.ts';
+import { emptyShareFinding, emptyShareVerdict } from '../shared/shards.ts';
+import type { PageStyle } from './layout.ts';
 
 export interface FolderRun extends Pick<FolderPlan, 'leftOut' | 'foreign'> {
   readonly folder: string;
@@ -41,7 +53,7 @@ export interface FolderRun extends Pick<FolderPlan, 'leftOut' | 'foreign'> {
 }
 
 /** An unexpected result comes first, then an error, and then a check that showed too little. */
-function folderVerdict({ rows, share }: FolderRun): 'ok' | 'unexpected' | 'error' | 'incomplete' {
+function folderStatus({ rows, share }: FolderRun): 'ok' | 'unexpected' | 'error' | 'incomplete' {
   if (rows.some(({ status }) => status === 'unexpected')) return 'unexpected';
   if (rows.some(({ status }) => status === 'error')) return 'error';
   return rows.every(({ status }) => status === 'passed') && (rows.length > 0 || share !== undefined)
@@ -52,7 +64,7 @@ function folderVerdict({ rows, share }: FolderRun): 'ok' | 'unexpected' | 'error
 export function folderExit(run: FolderRun): number {
   const error = run.rows.find(({ status }) => status === 'error')?.exit ?? EXIT.internal;
   return { ok: EXIT.ok, unexpected: EXIT.divergence, error, incomplete: EXIT.incomplete }[
-    folderVerdict(run)
+    folderStatus(run)
   ];
 }
 
@@ -86,9 +98,8 @@ export function folderText(run: FolderRun, { colors, reading, quiet }: FolderSty
         : [
             `In ${counted(partial, 'model')}, a property or a part of one is only tested by another model; --json lists them.`,
           ]),
-      ...(quiet ? [] : [`Repeat: ${run.command}`]),
-      verdictLines(folderClaim(run), reading),
     ],
+    verdictText(folderVerdict(run), { colors, reading, quiet }),
   ]);
 }
 
@@ -148,76 +159,118 @@ function failureLines(row: Row, isDetailed: boolean, colors: Colors): readonly s
   ];
 }
 
-function deadlockClaim(rows: readonly Row[]): string {
-  const { length } = rows.filter((row) => row.allowsDeadlock);
-  return length === 0 ? '' : ` Not checked: deadlock in ${counted(length, 'configuration')}.`;
-}
-
 const MAX_UNCHECKED = 3;
 
 /** Names the checks that expected violations cut short. */
-function uncheckedClaim(rows: readonly Row[]): string {
+function uncheckedText(rows: readonly Row[]): string {
   const losses = rows.flatMap(({ config, unchecked }) =>
-    unchecked === undefined ? [] : [`${unchecked.join(', ')} in ${oneLine(config)}`],
+    unchecked === undefined ? [] : [`${unchecked.join(', ')} in ${config}`],
   );
   if (losses.length === 0) return '';
   const summary = `the other properties of ${counted(losses.length, 'configuration')}, which --json lists`;
-  return ` Not checked in all states, because of an expected violation: ${losses.length > MAX_UNCHECKED ? summary : losses.join('; ')}.`;
+  return `past an expected violation: ${losses.length > MAX_UNCHECKED ? summary : losses.join('; ')}`;
 }
 
 const MAX_NAMED = 10;
 
-/** Names the models that were checked only in part, or not at all. */
-function limitedClaim({ rows, leftOut }: Pick<FolderRun, 'rows' | 'leftOut'>): string {
-  const groups = {
-    'Not run': leftOut,
-    'Only simulated': rows.filter(({ isSimulated }) => isSimulated),
-    'Cut short by a time limit': rows.filter(({ isCutShort }) => isCutShort),
-  };
-  const sentences = Object.entries(groups).map(([title, models]) => {
-    const names = models.slice(0, MAX_NAMED).map(({ config }) => oneLine(config));
-    const more =
-      models.length > MAX_NAMED
-        ? ` and ${grouped(models.length - MAX_NAMED)} more, which --json lists`
-        : '';
-    return models.length === 0 ? '' : ` ${title}: ${names.join(', ')}${more}.`;
-  });
-  return sentences.join('');
+/** A title and the names of some models, or '' if there is no model. */
+function named(title: string, models: readonly Pick<Row, 'config'>[]): string {
+  const names = models.slice(0, MAX_NAMED).map(({ config }) => config);
+  const rest = models.length - MAX_NAMED;
+  const more = rest > 0 ? ` and ${grouped(rest)} more, which --json lists` : '';
+  return models.length === 0 ? '' : `${title}: ${names.join(', ')}${more}`;
 }
 
-/** The last line. */
-function folderClaim({ folder, rows, leftOut, share, seconds }: FolderRun): string {
+function folderVerdict(run: FolderRun): Verdict {
+  const { folder, rows, leftOut, share, seconds, command } = run;
+  if (rows.length === 0 && share !== undefined) return emptyShareVerdict(share);
+
+  const marked = (mark: Mark, title: string): string => {
+    const models = leftOut.filter((one) => one.mark === mark);
+    return named(`${grouped(models.length)} ${title}`, models);
+  };
+  const deadlocks = rows.filter((row) => row.allowsDeadlock).length;
+  const notChecked = fact(
+    'Not checked',
+    deadlocks > 0 && `deadlock in ${counted(deadlocks, 'configuration')}`,
+    uncheckedText(rows),
+    marked('slow', 'slow (add --include slow)'),
+    marked('skip', 'skipped (add --include all)'),
+    share !== undefined && `the other shares; this is share ${share}`,
+  );
+  if (rows.length === 0) {
+    const reason = `there is no configuration${leftOut.length === 0 ? '' : ' to run'} in ${folder}`;
+    return withFacts(stoppedVerdict('INCOMPLETE', reason), notChecked);
+  }
+
+  const warnings = sumOf(rows, (row) => row.warnings.length);
+  const facts = [
+    fact('Checked', ...tallyOf(run)),
+    fact(
+      'Limits',
+      named(
+        'only simulated',
+        rows.filter((row) => row.isSimulated),
+      ),
+      named(
+        'cut short by a time limit',
+        rows.filter((row) => row.isCutShort),
+      ),
+    ),
+    fact('Warning', warnings > 0 && `${counted(warnings, 'warning')} about the models`),
+    notChecked,
+    auditFact(...rows.map(({ audit }) => audit)),
+    cachedFact(rows, 'configuration'),
+    fact('Time', duration(seconds)),
+    commandFact('Repeat', command),
+  ];
+  return { ...folderHeadline(run), facts };
+}
+
+/** Counts the configurations by their results, and their states. */
+function tallyOf({ folder, rows }: FolderRun): readonly string[] {
   const having = (status: Row['status']): number =>
     rows.filter((row) => row.status === status).length;
-  const marked = (mark: Mark): number => leftOut.filter((one) => one.mark === mark).length;
-  const some = (...parts: readonly (readonly [count: number, text: string])[]): string =>
-    parts.flatMap(([count, text]) => (count === 0 ? [] : [`${grouped(count)} ${text}`])).join(', ');
-  const omitted = some(
-    [marked('slow'), 'slow (add --include slow)'],
-    [marked('skip'), 'skipped (add --include all)'],
-  );
-  const rest = (omitted === '' ? '' : ` Left out: ${omitted}.`) + limitedClaim({ rows, leftOut });
-  const where = `${oneLine(folder)}${share === undefined ? '' : ` (share ${share})`}`;
-  if (rows.length === 0 && share !== undefined) return `Share ${share} of this run is empty.`;
-  if (rows.length === 0)
-    return `Nothing was checked: there is no configuration${rest === '' ? '' : ' to run'} in ${where}.${rest}`;
-  const failures = some(
-    [having('unexpected'), 'unexpected'],
-    [having('error'), 'with an error'],
-    [having('incomplete'), 'incomplete'],
-    [having('vacuous'), 'vacuous'],
-  );
-  const warnings = sumOf(rows, (row) => row.warnings.length);
+  const failures = (['unexpected', 'error', 'incomplete', 'vacuous'] as const)
+    .filter((status) => having(status) > 0)
+    .map((status) => `${grouped(having(status))} ${status === 'error' ? 'with an error' : status}`);
+  const passed = `${grouped(having('passed'))} of ${counted(rows.length, 'configuration')}`;
   const states = sumOf(rows, (row) => row.counts.distinct ?? 0);
-  const figures = [
+  return [
+    `${passed} in ${folder} ended as expected${failures.length === 0 ? '' : `; ${failures.join(', ')}`}`,
     counted(states, 'state'),
-    duration(seconds),
-    ...(warnings === 0 ? [] : [counted(warnings, 'warning')]),
-  ].join(', ');
-  const passed = `${grouped(having('passed'))} of ${counted(rows.length, 'configuration')} in ${where} ended as expected`;
-  const start = rows.some((row) => row.problem?.message === INTERRUPTED) ? 'Interrupted: ' : '';
-  const audited = auditText(...rows.map(({ audit }) => audit));
-  return `${start}${passed}${failures === '' ? '' : `; ${failures}`} (${figures}).${deadlockClaim(rows)}${uncheckedClaim(rows)}${rest} ${audited}${cachedText(rows, 'configuration')}`;
+  ];
+}
+
+function folderHeadline(run: FolderRun): Headline {
+  const { rows, leftOut, share } = run;
+  const status = folderStatus(run);
+  const worst =
+    rows.find((row) => row.status === status) ?? rows.find((row) => row.status !== 'passed');
+  if (worst !== undefined) {
+    const isInterrupted = rows.some((row) => row.problem?.message === INTERRUPTED);
+    if (status === 'incomplete' && isInterrupted) return stoppedVerdict('INCOMPLETE', INTERRUPTED);
+    // Further sentences of the message are advice, which is printed above.
+    const [cause] = (worst.problem?.message ?? worst.status).split(/\.?\n|\. (?=[A-Z])|\.$/);
+    return {
+      outcome: status === 'unexpected' ? 'failed' : 'incomplete',
+      label: status.toUpperCase(),
+      summary: `${basename(worst.config)}: ${cause}.`,
+    };
+  }
+
+  // An expected violation ends its search early, so it counts as a test.
+  const proved = rows.filter((row) => row.isExhaustive).length;
+  if (proved === rows.length && leftOut.length === 0 && share === undefined) {
+    const summary = 'No violation in any reachable state, within the bounds of each configuration.';
+    return { outcome: 'exhaustive', label: 'OK', summary };
+  }
+  const holding = `${counted(proved, 'model holds in all its', 'models hold in all their')} states`;
+  const summary =
+    proved === 0
+      ? 'No unexpected result. This is not a proof.'
+      : `No unexpected result. ${holding}; for the rest this is not a proof.`;
+  return { outcome: 'tested', label: 'OK', summary };
 }
 
 export function folderDocument(run: FolderRun): object {
@@ -261,14 +314,15 @@ export function folderDocument(run: FolderRun): object {
   );
   const verdict = folderVerdict(run);
   return {
-    verdict,
+    verdict: folderStatus(run),
+    ...verdictFields(verdict),
     folder,
     share,
     models,
     leftOut,
     foreign,
     seconds: roundSeconds(seconds),
-    message: folderClaim(run),
+    message: verdictLine(verdict),
     command,
   };
 }
@@ -309,7 +363,7 @@ export function folderReport(run: FolderRun): Report {
     run.rows.length === 0 && run.share !== undefined ? [emptyShareFinding(run.share)] : [];
   return {
     findings: [...checked, ...empty, ...leftOut],
-    claim: folderClaim(run),
+    verdict: folderVerdict(run),
     command: run.command,
     exhibits: () => exhibitsOf(run),
   };

@@ -8,28 +8,28 @@ import {
   type CoverageDemand,
   formatLoc,
   type Loc,
+  meetsDemand,
   type Reason,
   type Trace,
   type VacuityWarning,
 } from '../../checker/index.ts';
 import type { Answer, EngineFailure } from '../../engines/index.ts';
 import {
-  claimsOf,
-  claimText,
+  checkVerdict,
+  commandFact,
   ENGINE_TITLES,
   inAlgorithm,
   type Subject,
+  stoppedVerdict,
   unevaluated,
+  type Verdict,
   vacuityLine,
   vacuityOf,
+  verdictFields,
+  verdictText,
+  withFacts,
 } from '../../runner/index.ts';
-import {
-  type Colors,
-  colorsFor,
-  coverageLine,
-  coverageTable,
-  seeText,
-} from '../../runner/index-node.ts';
+import { type Colors, colorsFor, coverageLine, coverageTable } from '../../runner/index-node.ts';
 import {
   bytes,
   counted,
@@ -41,7 +41,7 @@ import {
 } from '../../support/index.ts';
 import { type ItfAction, writeItfTrace } from '../../traces/index.ts';
 import { EXIT, errorDocument, type Host } from '../shared/host.ts';
-import { type PageStyle, verdictLines } from './layout.ts';
+import type { PageStyle } from './layout.ts';
 import { traceText } from './trace.ts';
 
 /**
@@ -140,6 +140,7 @@ export function reasonLines(
 /** The JSON document. @param steps the length of the random behaviours, if there are any */
 export function answerDocument(
   answer: Answer,
+  conclusion: Verdict,
   steps: number | undefined,
   command: string,
   explorer?: string,
@@ -161,6 +162,7 @@ export function answerDocument(
   } = answer;
   return {
     verdict,
+    ...verdictFields(conclusion),
     ...(engine === 'embedded' ? {} : { engine, version }),
     generated: answer.generated ?? null,
     distinct: answer.distinct ?? null,
@@ -220,7 +222,7 @@ export interface CheckReportOptions {
 }
 
 export interface AnswerStyle extends PageStyle, Omit<CheckReportOptions, 'bounded'> {
-  /** Print only the verdict and the last line. */
+  /** Print only the verdict and the cause of a failure. */
   readonly quiet?: boolean;
   /** Print every variable in each state of a trace. */
   readonly wholeStates?: boolean | undefined;
@@ -228,44 +230,58 @@ export interface AnswerStyle extends PageStyle, Omit<CheckReportOptions, 'bounde
   readonly notes: readonly string[];
 }
 
-/** The answer as text. */
+/** The verdict of the command. It is no pass if the model misses a demand of the options. */
+export function answerVerdict(
+  answer: Answer,
+  subject: Subject,
+  options: Omit<CheckReportOptions, 'bounded'>,
+): Verdict {
+  const verdict = withFacts(
+    checkVerdict(answer, subject),
+    commandFact('See it', options.explorer),
+    commandFact('Repeat', options.command),
+  );
+  if (answer.verdict !== 'ok') return verdict;
+
+  const unmet = (demand: string): Verdict => ({
+    ...verdict,
+    outcome: 'incomplete',
+    label: 'INCOMPLETE',
+    summary: `No violation was found, but ${demand}.`,
+  });
+  if (options.failOnVacuity === true && vacuityOf(answer, subject).length > 0)
+    return unmet('a property may hold vacuously (--fail-on-vacuity)');
+  if (!meetsDemand(answer.search?.coverage ?? [], options.coverageRequired))
+    return unmet('the required coverage of actions and guards was not reached');
+  return verdict;
+}
+
+/** The answer as text. A failure ends with its path, its cause and the verdict. */
 export function answerText(answer: Answer, subject: Subject, style: AnswerStyle): string {
-  const {
-    colors,
-    columns,
-    quiet,
-    wholeStates: whole,
-    coverageRequired,
-    notes,
-    command,
-    explorer,
-    reading,
-  } = style;
+  const { colors, columns, quiet, wholeStates: whole, coverageRequired, notes } = style;
   const { trace, search } = answer;
-  const parts = [verdictText(answer, subject, columns, colors)];
-  if (!quiet) {
-    if (trace !== undefined)
-      parts.push(traceText(trace.heap, shownTrace(trace), { colors, columns, whole }).trimEnd());
-    if (!isEvaluation(answer, subject)) parts.push(countsText(answer), actionsText(answer, colors));
-    if (answer.verdict === 'deadlock') parts.push(DEADLOCK_HELP);
-  }
+  const parts: string[] = [];
+  if (!quiet && !isEvaluation(answer, subject))
+    parts.push(countsText(answer), actionsText(answer, colors));
+
   const coverage = search?.coverage ?? (coverageRequired === false ? undefined : []);
   if (coverage !== undefined && !quiet) parts.push(coverageTable(coverage, undefined, colors));
   // Coverage that affects the exit code is printed even with --quiet.
   else if (coverage !== undefined && coverageRequired !== false)
     parts.push(coverageLine(coverage, undefined, colors));
+
+  if (!quiet && trace !== undefined)
+    parts.push(traceText(trace.heap, shownTrace(trace), { colors, columns, whole }).trimEnd());
+  parts.push(causeText(answer, subject, style));
+
   const isFailure = style.failOnVacuity === true;
   const label = isFailure ? colors.red('Error') : colors.yellow('Warning');
   const vacuity =
     !quiet || isFailure
       ? vacuityOf(answer, subject).map((warning) => `${label} ${vacuityLine(warning)}`)
       : [];
-  const last = [
-    ...notes,
-    ...(quiet ? [] : [...seeText(explorer), `Repeat: ${command}`]),
-    verdictLines(claimText(answer, subject), reading),
-  ];
-  return joinBlocks([...parts, vacuity, last]);
+  const verdict = verdictText(answerVerdict(answer, subject, style), style);
+  return joinBlocks([...parts, vacuity, notes, verdict]);
 }
 
 /** Whether the embedded engine evaluated only assumptions. */
@@ -276,59 +292,25 @@ function isEvaluation({ verdict, search }: Answer, { wanted }: Subject): boolean
   );
 }
 
-/** The line with the verdict, followed by the location if there is one. */
-function verdictText(answer: Answer, subject: Subject, columns: number, colors: Colors): string {
+/** The cause of a failure, with its location if there is one. */
+function causeText(answer: Answer, subject: Subject, style: AnswerStyle): string {
   const { verdict, message = '', error, property, search } = answer;
-  const violated = colors.red(colors.bold('VIOLATED'));
-  const doubt =
-    answer.unsound === undefined
-      ? ''
-      : `, according to a version of ${ENGINE_TITLES[answer.engine]} that can miss violations`;
-  const unknown = unevaluated(answer, subject);
-  if (unknown !== undefined)
-    return `${colors.red(colors.bold('ERROR'))} ${unknown}\n${error?.render()}`;
-  switch (verdict) {
-    case 'ok':
-      return `${colors.green(colors.bold('OK'))} ${subject.wanted?.behaves === false ? 'every assumption holds' : `no violation ${lookedAt(answer)}${vacuousText(answer, subject)}`}${doubt}`;
-    case 'incomplete':
-      return `${colors.yellow(colors.bold('INCOMPLETE'))} ${message}`;
-    case 'error':
-      return `${colors.red(colors.bold('ERROR'))}${error === undefined ? ` ${message}` : `\n${error.render()}`}`;
-    case 'deadlock':
-      return `${violated} deadlock: the last state has no successor`;
-    case 'assumption':
-    case 'safety':
-    case 'liveness': {
-      // The embedded engine's message already contains the error, so its violated property is shown
-      // instead.
-      if (search === undefined && error !== undefined) return `${violated}\n${error.render()}`;
-      const place = search === undefined ? undefined : subject.definitionOf(property);
-      const reasons = (answer.reasons ?? []).flatMap((reason) =>
-        reasonLines(reason, place, columns, colors),
-      );
-      return [
-        `${violated} ${message}`,
-        ...(place === undefined || reasons.length > 0 ? [] : [formatLoc(place)]),
-        ...reasons,
-      ].join('\n');
-    }
-  }
-}
+  if (verdict === 'ok') return '';
+  // The verdict quotes only the first line of a message.
+  if (verdict === 'incomplete') return message.includes('\n') ? message : '';
+  if (verdict === 'deadlock') return style.quiet ? '' : DEADLOCK_HELP;
+  if (verdict === 'error' || unevaluated(answer, subject) !== undefined)
+    return error?.render() ?? message;
+  // The embedded engine's message already contains the error, so its violated property is shown
+  // instead.
+  if (search === undefined && error !== undefined) return error.render();
 
-/** Warns that temporal properties hold only because there is no fair behaviour. */
-function vacuousText({ search }: Answer, { wanted }: Subject): string {
-  const properties = search?.vacuous ?? [];
-  if (properties.length === 0) return '';
-  const claims = claimsOf(
-    wanted && { ...wanted, invariants: [], properties, postconditions: [] },
-    false,
+  const place = search === undefined ? undefined : subject.definitionOf(property);
+  const reasons = (answer.reasons ?? []).flatMap((reason) =>
+    reasonLines(reason, place, style.columns, style.colors),
   );
-  return `, but no fair behaviour stays within the constraint, so nothing is proved about ${claims}`;
-}
-
-function lookedAt({ complete, bound }: Answer): string {
-  if (bound !== undefined) return `within ${counted(bound, 'step')}`;
-  return complete ? 'in any reachable state' : 'in any state explored';
+  const where = place === undefined || reasons.length > 0 ? reasons : [formatLoc(place)];
+  return [message, ...where].join('\n');
 }
 
 /**
@@ -397,10 +379,6 @@ function collisionText(p: number): string {
   return `${chance}, an optimistic estimate of the probability that two states have the same fingerprint`;
 }
 
-/**
- * The table of actions. After a complete search by the embedded engine, it warns about actions that
- * were never taken.
- */
 function actionsText({ actions = [], search, complete }: Answer, colors: Colors): string {
   if (actions.length === 0) return '';
   const name = Math.max('action'.length, ...actions.map((a) => a.name.length));
@@ -410,10 +388,8 @@ function actionsText({ actions = [], search, complete }: Answer, colors: Colors)
     const line = `${a.name.padEnd(name)} ${cell(grouped(a.generated))} ${cell(grouped(a.distinct))}`;
     return a.generated === 0 ? colors.yellow(`${line}   ${missing}`) : line;
   });
-  const never = search !== undefined && complete ? actions.filter((a) => a.generated === 0) : [];
-  const warning = `${colors.yellow('Warning')} ${counted(never.length, 'action')} never taken: ${never.map((a) => a.name).join(', ')}. This model does not check them.`;
   const head = colors.bold(`${'action'.padEnd(name)} ${cell('steps')} ${cell('new states')}`);
-  return [head, ...lines, ...(never.length === 0 ? [] : ['', warning])].join('\n');
+  return [head, ...lines].join('\n');
 }
 
 /** Explains a deadlock, because it is often the first error that a new user sees. */
@@ -427,9 +403,13 @@ export function engineFailed({ io }: Host, error: EngineFailure, json: boolean):
     io.err(
       `The last output of ${ENGINE_TITLES[error.engine]}:\n${error.output.replaceAll(/^/gm, '  ')}\n`,
     );
-  if (json)
-    io.out(
-      `${JSON.stringify({ verdict: 'error', error: { class: 'engine', message: error.message } })}\n`,
-    );
+  if (json) {
+    const document = {
+      verdict: 'error',
+      ...verdictFields(stoppedVerdict('ERROR', error.message)),
+      error: { class: 'engine', message: error.message },
+    };
+    io.out(`${JSON.stringify(document)}\n`);
+  }
   return EXIT.engine;
 }

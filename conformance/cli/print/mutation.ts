@@ -1,10 +1,10 @@
 /** Prints the result of `lockstep mutate` as text and as JSON, and converts it into findings. */
 
-import { type MutantReport, type MutationVerdict, overall, scoreOf } from '../../mutation/index.ts';
+import { type MutantReport, overall, scoreOf } from '../../mutation/index.ts';
 import type { GeneratedMutant, MutationResult } from '../../mutation/index-node.ts';
+import { fact, type Verdict, verdictFields, verdictText } from '../../runner/index.ts';
 import {
   type Colors,
-  cachedText,
   type Finding,
   NO_EXHIBITS,
   problemFinding,
@@ -14,7 +14,6 @@ import {
 import {
   alignColumns,
   counted,
-  duration,
   groupBy,
   INTERRUPTED,
   joinBlocks,
@@ -22,14 +21,7 @@ import {
   sumOf,
 } from '../../support/index.ts';
 import { type PageStyle, paragraph } from './layout.ts';
-
-/** What the printers need besides the mutants, for code and for specifications. */
-export interface Judged {
-  readonly verdict: MutationVerdict;
-  readonly minScore?: number | undefined;
-  readonly seconds: number;
-  readonly command: string;
-}
+import { type Judged, mutationVerdict } from './mutation-verdict.ts';
 
 /**
  * A run on code. Its reports leave out the generated mutants that cannot be loaded, which
@@ -74,16 +66,12 @@ export function mutantDocument(report: MutantReport): object {
   };
 }
 
-export function mutationDocument({
-  verdict,
-  reports,
-  seconds,
-  command,
-  minScore,
-}: CodeRun): object {
+export function mutationDocument(run: CodeRun): object {
+  const { verdict, reports, seconds, command, minScore } = run;
   const mutants = reports.map(mutantDocument);
   return {
     verdict,
+    ...verdictFields(codeVerdict(run)),
     mutants,
     score: scoreOf(reports) ?? null,
     minScore,
@@ -92,27 +80,7 @@ export function mutationDocument({
   };
 }
 
-/**
- * The last lines: the score if one is required, the command that repeats the run, and the claim.
- */
-function closing(
-  claimed: string,
-  { reports, command, seconds, minScore }: CodeRun,
-  { reading }: PageStyle,
-): readonly string[] {
-  const score = scoreOf(reports);
-  const lines = [
-    `Repeat: ${command}`,
-    paragraph(`${claimed}${cachedText(reports, 'mutant')} (${duration(seconds)})`, reading),
-  ];
-  if (score === undefined || minScore === undefined) return lines;
-  return [
-    `Score: ${score}%, which ${score >= minScore ? 'reaches' : 'is below'} the required ${minScore}%.`,
-    ...lines,
-  ];
-}
-
-/** The text report: a table, remarks on unexpected verdicts, and the claim. */
+/** The text report: a table, remarks on unexpected results, and the verdict. */
 export function mutationText(run: CodeRun, style: PageStyle): string {
   const { reports } = run;
   const table = paintedTable(mutationTable(reports, style.columns), reports, style.colors);
@@ -120,7 +88,7 @@ export function mutationText(run: CodeRun, style: PageStyle): string {
     ...remark(r),
     ...(remark(r).length === 0 ? [] : seeText(r.explorer)),
   ]);
-  return joinBlocks([table, words, closing(claim(run), run, style)]);
+  return joinBlocks([table, words, verdictText(codeVerdict(run), style)]);
 }
 
 /**
@@ -190,33 +158,21 @@ function remark(r: MutantReport): readonly string[] {
   return [];
 }
 
-function summaryOf(reports: readonly MutantReport[]): {
-  readonly models: string;
-  readonly rest: string;
-} {
-  const count = (wanted: MutantReport['verdict']): number =>
-    reports.filter((r) => r.verdict === wanted).length;
-  const models = [...new Set(reports.flatMap((r) => r.models))].join(', ');
-  const rest = `${counted(count('killed'), 'mutant')} killed, ${count('survived')} survived, ${count('equivalent')} equivalent, ${count('incomplete')} undecided`;
-  return { models, rest };
-}
-
-function claim({ verdict, reports }: CodeRun): string {
-  const { models, rest } = summaryOf(reports);
-  switch (verdict) {
-    case 'ok':
-      if (reports.some((r) => r.verdict === 'survived'))
-        return `Shown: the lockstep check (models ${models}) kills every mutant except the known survivors: ${rest}.`;
-      return `Shown: the lockstep check (models ${models}) catches every planted bug and accepts every control: ${rest}.`;
-    case 'survived':
-      return `Not shown: the models ${models} miss a bug within their bounds: ${rest}.`;
-    case 'false-alarm':
-      return `Not shown: the check rejects a harmless change: ${rest}.`;
-    case 'incomplete':
-      return reports.length === 0
-        ? 'Not shown: nothing ran.'
-        : `Not shown: the run did not decide every mutant: ${rest}.`;
-  }
+function codeVerdict(run: CodeRun): Verdict {
+  const { reports, generated, noProgram } = run;
+  const models = new Set(reports.flatMap((r) => r.models));
+  const survivors = reports.filter((r) => r.verdict === 'survived' && r.reason === undefined);
+  // Generated mutants include harmless changes, so a survivor is not called a bug.
+  const noun = generated.length === 0 ? 'planted bug' : 'change';
+  const notRun = sumOf(functionsNotRun(run), (f) => f.mutants);
+  return mutationVerdict(run, {
+    models: [fact('Model', [...models].join(', '))],
+    notChecked: [
+      noProgram > 0 && `${counted(noProgram, 'mutant')} that cannot be loaded`,
+      notRun > 0 && `${counted(notRun, 'mutant')} in functions that no model runs`,
+    ],
+    survived: `The check misses ${counted(survivors.length, noun)} in the code, within the bounds of these models.`,
+  });
 }
 
 function generatedById({ generated }: CodeRun): ReadonlyMap<string, GeneratedMutant> {
@@ -244,27 +200,16 @@ export function generatedDocument(run: CodeRun): object {
 
 export function generatedText(run: CodeRun, style: PageStyle): string {
   const byId = generatedById(run);
-  // The claim counts the mutants that an interruption has left undecided.
+  // The verdict counts the mutants that an interruption has left undecided.
   const remarks = run.reports
     .filter((r) => r.message !== INTERRUPTED)
     .flatMap((r) => generatedRemark(r, byId.get(r.id), style.colors));
   return joinBlocks([
-    remarks,
-    leftOutText(run),
+    notRunLines(run),
     run.notes ?? [],
-    closing(generatedClaim(run), run, style),
+    remarks,
+    verdictText(codeVerdict(run), style),
   ]);
-}
-
-/** Generated mutants include harmless changes, so a survivor is not called a bug. */
-function generatedClaim(run: CodeRun): string {
-  const { verdict, reports } = run;
-  const { models, rest } = summaryOf(reports);
-  const counts = `${rest}; score ${scoreOf(reports) ?? 100}%`;
-  if (verdict === 'survived')
-    return `Not shown: some mutants pass the lockstep check (models ${models}): ${counts}.`;
-  if (verdict !== 'ok' || reports.some((r) => r.verdict !== 'killed')) return claim(run);
-  return `Shown: the lockstep check (models ${models}) kills every mutant that was tried: ${counts}.`;
 }
 
 /** The remark on a generated mutant whose verdict is unexpected. */
@@ -301,19 +246,12 @@ function functionsNotRun(
   }));
 }
 
-function leftOutText(run: CodeRun): string {
-  const notRun = functionsNotRun(run);
-  const files = groupBy(notRun, ({ file }) => file);
-  const count = sumOf(notRun, (f) => f.mutants);
-  return [
-    ...(run.noProgram === 0
-      ? []
-      : [`Left out: ${counted(run.noProgram, 'mutant')} that do not load.`]),
-    ...(count === 0
-      ? []
-      : [`Left out: ${counted(count, 'mutant')} in functions that no model runs:`]),
-    ...[...files].map(([file, own]) => `  ${file}: ${own.map((f) => f.function).join(', ')}`),
-  ].join('\n');
+function notRunLines(run: CodeRun): readonly string[] {
+  const files = groupBy(functionsNotRun(run), ({ file }) => file);
+  const lines = [...files].map(
+    ([file, own]) => `  ${file}: ${own.map((f) => f.function).join(', ')}`,
+  );
+  return lines.length === 0 ? [] : ['Functions that no model runs:', ...lines];
 }
 
 /** A bug passes if it is killed, and a control passes if it is not. */
@@ -336,17 +274,13 @@ export function mutationReport(run: CodeRun): Report {
       return problemFinding(of, 'failed', { rule: 'false-alarm', ...problem });
     return { ...of, verdict: 'passed' };
   };
-  return reportWith(
-    run,
-    run.reports.map(finding),
-    `${claim(run)}${cachedText(run.reports, 'mutant')}`,
-  );
+  return reportWith(run, run.reports.map(finding), codeVerdict(run));
 }
 
 export function reportWith(
   { reports, command }: Pick<CodeRun, 'reports' | 'command'>,
   findings: readonly Finding[],
-  claim: string,
+  verdict: Verdict,
 ): Report {
-  return { findings, claim, command, exhibits: () => ({ ...NO_EXHIBITS, mutants: reports }) };
+  return { findings, verdict, command, exhibits: () => ({ ...NO_EXHIBITS, mutants: reports }) };
 }

@@ -4,11 +4,13 @@
  */
 
 import { linkText } from '../../explorer/index.ts';
+import { fact, type Verdict, verdictFields, verdictText } from '../../runner/index.ts';
 import {
   type Colors,
   colorsFor,
   type Exhibits,
   type Finding,
+  factsMarkdown,
   NO_EXHIBITS,
   type Place,
   problemFinding,
@@ -40,7 +42,7 @@ import {
   type StepOutcome,
   verdictOf,
 } from '../../workflows/index.ts';
-import { type PageStyle, verdictLines } from './layout.ts';
+import type { PageStyle } from './layout.ts';
 import { differingModel, ruleMarkdown, rulesOf, ruleText } from './review-rules.ts';
 
 export const KINDS: Readonly<Record<ModelChange['kind'], string>> = {
@@ -80,7 +82,7 @@ export function reviewText(review: Review, { colors, reading }: PageStyle): stri
     besidesText(review),
     ...review.notes,
     ...unread(review),
-    `${verdictLines(claim(review, colors), reading)} (${duration(review.seconds)})`,
+    verdictText(reviewVerdict(review), { colors, reading }),
   ];
   return joinBlocks(parts);
 }
@@ -321,78 +323,107 @@ function unread({ models }: Review): readonly string[] {
   ];
 }
 
-/** The last line, which states the result and its bounds. */
-function claim(review: Review, colors: Colors = colorsFor(false)): string {
+function reviewVerdict(review: Review): Verdict {
   const { checks, models, notRun } = review;
+  const compared = models.filter((model) => model.unread === undefined);
+  const searched = compared.filter(({ method }) => method === 'search');
+  const tested = compared.filter(({ method }) => method !== 'search');
   const notChecked = [...new Set(models.flatMap((model) => model.notChecked ?? []))];
   const edited = checks
     .filter(({ mayWeaken }) => mayWeaken)
     .flatMap((one) => (one.subject === 'model' ? one.models : one.subject));
-  return [
-    outcomeText(review, colors),
-    ...(edited.length === 0 ? [] : [`The checks changed: ${firstFew([...new Set(edited)])}.`]),
-    ...(verdictOf(review) === 'changed' && models.some((model) => !model.complete)
-      ? ['The comparison is incomplete.']
-      : []),
-    ...(notChecked.length === 0
-      ? []
-      : [`Not checked (use \`lockstep check\`): ${notChecked.join(', ')}.`]),
-    ...(notRun.length === 0 ? [] : [`Not run: ${firstFew(notRun)}.`]),
-  ].join(' ');
+  const word = verdictOf(review);
+
+  const facts = [
+    fact('Versions', review.names.join(' and ')),
+    fact('Compared', searched.length > 0 && sizeText(searched)),
+    fact('Tested', tested.length > 0 && testsText(tested)),
+    fact('New', firstFew(models.filter(({ isNew }) => isNew).map(({ name }) => name))),
+    fact('Changed', changedActions(review).join(', ')),
+    fact('Violated', word === 'refuted' && violatedText(review)),
+    fact(
+      'Assumed',
+      models.some((model) => model.hasAllOrders === false) &&
+        'the order of sets, maps and object keys does not matter, because only a sample of the orders was tried',
+    ),
+    fact(
+      'Limits',
+      word !== 'incomplete' &&
+        models.some((model) => !model.complete) &&
+        'the comparison is incomplete',
+    ),
+    fact('Warning', edited.length > 0 && `the checks changed: ${firstFew([...new Set(edited)])}`),
+    fact(
+      'Not checked',
+      notChecked.length > 0 && `${notChecked.join(', ')}; use \`lockstep check\``,
+    ),
+    fact('Not run', firstFew(notRun)),
+    fact('Time', duration(review.seconds)),
+  ];
+  return {
+    outcome: outcomeOf(review),
+    label: word.toUpperCase(),
+    summary: summaryOf(review),
+    facts,
+  };
 }
 
-function outcomeText(review: Review, colors: Colors): string {
-  const { models, names } = review;
+function isSearchedFully({ method, unproved }: ModelReview): boolean {
+  return method === 'search' && unproved === undefined;
+}
+
+function outcomeOf(review: Review): Verdict['outcome'] {
+  const { models } = review;
+  switch (verdictOf(review)) {
+    case 'refuted':
+    case 'violated':
+      return 'failed';
+    case 'incomplete':
+      return 'incomplete';
+    case 'changed':
+      // A change is never `exhaustive`, because only its reviewer can tell whether it is right.
+      if (review.failsOnChange === true) return 'failed';
+      return models.length > 0 && models.every((model) => model.complete) ? 'tested' : 'incomplete';
+    case 'new':
+    case 'unchanged':
+      return models.length > 0 && models.every(isSearchedFully) ? 'exhaustive' : 'tested';
+  }
+}
+
+function summaryOf(review: Review): string {
+  const { models } = review;
   const compared = models.filter((model) => model.unread === undefined);
-  const searched = compared.filter(({ method }) => method === 'search');
-  const tested = compared.filter(({ method }) => method !== 'search');
-  const extent = [
-    ...(searched.length > 0 ? [sizeText(searched)] : []),
-    ...(tested.length > 0 ? [testsText(tested)] : []),
-  ].join(', and in ');
-  const sampled = models.some((model) => model.hasAllOrders === false)
-    ? ', and assumes that the order of sets, maps and object keys does not matter, because only a sample of the orders was tried'
-    : '';
-  const beyond =
-    tested.length === 0 ? '' : ` Tested, not proved: no change in ${testsText(tested)}.`;
+  const isExhaustive = outcomeOf(review) === 'exhaustive';
+
   switch (verdictOf(review)) {
     case 'unchanged':
-      if (models.length === 0)
-        return `${colors.green('UNCHANGED')} No model runs anything that changed between ${names.join(' and ')}.`;
-      if (searched.length === 0 || models.some((model) => model.unproved !== undefined))
-        return `${colors.green('UNCHANGED')} No change was found in ${extent}. This is a test, not a proof.`;
-      return `${colors.green('UNCHANGED')} No reachable transition changed: ${sizeText(searched)}. The result holds only within the bounds of these models${sampled}.${beyond}`;
+      if (models.length === 0) return 'No model runs anything that changed. This is not a proof.';
+      if (isExhaustive) return 'No reachable transition changed within the bounds of these models.';
+      return models.some(isSearchedFully)
+        ? 'No change was found. This is not a proof for the models that were only tested.'
+        : 'No change was found. This is not a proof.';
     case 'new': {
-      const added = firstFew(models.filter(({ isNew }) => isNew).map(({ name }) => name));
-      const others = isAllNew(review) ? '' : ' No change was found in the other models.';
-      const isTest = tested.length > 0 || models.some((model) => model.unproved !== undefined);
-      const limits = isTest
-        ? 'This is a test, not a proof'
-        : `The result holds only within the bounds of these models${sampled}`;
-      return `${colors.green('NEW')} The binding of ${added} is new, so it has no earlier version.${others} Code and specification agree in ${extent}. ${limits}.`;
+      const limit = isExhaustive ? " within the models' bounds" : '. This is not a proof';
+      const others = isAllNew(review) ? 'There is no earlier version' : 'No other model changed';
+      return `${others}, and code and specification agree${limit}.`;
     }
     case 'changed':
-      if (compared.length === 0 && changesOf(review).length === 0)
-        return `${colors.yellow('CHANGED')} No steps were compared.`;
-      if (compared.length === 0)
-        return `${colors.yellow('CHANGED')} ${actions(review)}; the code was not compared.`;
-      return `${colors.yellow('CHANGED')} ${actions(review)}; specification and code agree in ${extent}.`;
+      if (compared.length > 0)
+        return `${actions(review)}; specification and code agree as far as compared.`;
+      return changesOf(review).length === 0
+        ? 'No steps were compared.'
+        : `${actions(review)}; the code was not compared.`;
     case 'refuted': {
       const refuted = models.filter((model) => model.refuted > 0).length;
-      const where = `in ${refuted} of ${counted(compared.length, 'model')}`;
-      // A test ends at its first difference, before it has compared the versions.
-      const isUncompared =
-        changesOf(review).length === 0 && tested.some((model) => model.refuted > 0);
-      return `${colors.red('REFUTED')} ${isUncompared ? 'Code' : `${actions(review)}, and code`} and specification take different steps ${where}.${broken(review)}`;
+      return `Code and specification take different steps in ${refuted} of ${counted(compared.length, 'model')}.`;
     }
     case 'violated':
-      return `${colors.red('VIOLATED')} ${actions(review)}${changesOf(review).length === 0 ? '' : ', in both code and specification'}.${broken(review)}`;
+      return `The specification does not satisfy ${violatedText(review)}.`;
     case 'incomplete':
-      if (compared.length === 0)
-        return `${colors.yellow('INCOMPLETE')} Nothing was compared: ${models[0]?.unread}.`;
-      if (isAllNew(review))
-        return `${colors.yellow('INCOMPLETE')} The binding is new. Code and specification agree in the explored part of the models: ${extent}.`;
-      return `${colors.yellow('INCOMPLETE')} No change was found in the explored part of the models: ${extent}.`;
+      if (compared.length === 0) return `Nothing was compared: ${models[0]?.unread}.`;
+      return isAllNew(review)
+        ? 'Code and specification agree in the explored part of the models.'
+        : 'No change was found in the explored part of the models.';
   }
 }
 
@@ -414,9 +445,12 @@ function testsText(models: readonly ModelReview[]): string {
   return sizeText(models, kinds.join(' and '));
 }
 
-function broken({ models }: Review): string {
-  const names = [...new Set(models.flatMap((model) => model.violated?.property ?? []))];
-  return names.length === 0 ? '' : ` The specification violates ${names.join(', ')}.`;
+function violatedText({ models }: Review): string {
+  return [...new Set(models.flatMap((model) => model.violated?.property ?? []))].join(', ');
+}
+
+function changedActions(review: Review): readonly string[] {
+  return [...new Set(changesOf(review).map(({ action }) => action))];
 }
 
 function isAllNew({ models }: Review): boolean {
@@ -425,8 +459,8 @@ function isAllNew({ models }: Review): boolean {
 
 function actions(review: Review): string {
   if (isAllNew(review)) return 'The binding is new';
-  const names = [...new Set(changesOf(review).map(({ action }) => action))];
-  if (names.length > 0) return `${counted(names.length, 'action')} changed (${names.join(', ')})`;
+  const { length } = changedActions(review);
+  if (length > 0) return `The steps of ${counted(length, 'action')} differ from before`;
   return review.models.some(({ leftOut }) => leftOut !== undefined)
     ? 'The two versions were not fully compared'
     : 'No step changed';
@@ -486,7 +520,9 @@ export function reviewMarkdown(review: Review): string {
       .map(markdownText),
     markdownCode(review.command),
   ];
-  const head = `${MARK}\n\n### ${markdownText(truncate(claim(review), HEADING))}`;
+  const verdict = reviewVerdict(review);
+  const title = `### ${verdict.label} ${markdownText(truncate(verdict.summary, HEADING))}`;
+  const head = joinBlocks([MARK, title, factsMarkdown(verdict)]).trimEnd();
   return `${[head, ...shortened(parts, COMMENT - head.length)].join('\n\n')}\n`;
 }
 
@@ -535,6 +571,7 @@ export function reviewDocument(review: Review): unknown {
   });
   return {
     verdict: verdictOf(review),
+    ...verdictFields(reviewVerdict(review)),
     before: names[0],
     after: names[1],
     changes: changesOf(review).map(({ example: { way: _, ...example }, ...change }) => ({
@@ -571,10 +608,10 @@ export function reviewDocument(review: Review): unknown {
   };
 }
 
-/** The findings for the reporters. @param isFailure whether a changed step counts as a failure */
-export function reviewReport(review: Review, isFailure: boolean): Report {
+/** The findings for the reporters. */
+export function reviewReport(review: Review): Report {
   const plain = colorsFor(false);
-  const verdict = isFailure ? 'failed' : 'noted';
+  const verdict = review.failsOnChange === true ? 'failed' : 'noted';
   const findings = changesOf(review).map((change): Finding => {
     const { action, model, refuted, example } = change;
     const [found] = review.counterpartsFor(model, action);
@@ -622,7 +659,7 @@ export function reviewReport(review: Review, isFailure: boolean): Report {
   });
   return {
     findings: [...findings, ...checks, ...compared],
-    claim: claim(review),
+    verdict: reviewVerdict(review),
     command: review.command,
     exhibits: () => exhibitsOf(review),
   };

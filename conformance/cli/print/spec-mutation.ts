@@ -2,7 +2,6 @@
 
 import {
   DEADLOCK,
-  EVALUATION_ERROR,
   type Path,
   type PropertyWork,
   type SpecMutant,
@@ -11,13 +10,8 @@ import {
   workOf,
 } from '../../mutation/index.ts';
 import type { SpecResult } from '../../mutation/index-node.ts';
-import {
-  type Colors,
-  cachedText,
-  type Finding,
-  problemFinding,
-  type Report,
-} from '../../runner/index-node.ts';
+import { boundsFact, fact, type Verdict, verdictFields, verdictText } from '../../runner/index.ts';
+import { type Colors, type Finding, problemFinding, type Report } from '../../runner/index-node.ts';
 import {
   alignColumns,
   counted,
@@ -28,7 +22,8 @@ import {
   truncate,
 } from '../../support/index.ts';
 import { type PageStyle, paragraph } from './layout.ts';
-import { type Judged, mutantDocument, paintedTable, reportWith } from './mutation.ts';
+import { mutantDocument, paintedTable, reportWith } from './mutation.ts';
+import { type Judged, mutationVerdict } from './mutation-verdict.ts';
 
 type SpecRun = SpecResult & Judged;
 
@@ -73,7 +68,15 @@ export function specDocument(run: SpecRun): object {
     leftOut: leftOut(run),
     notes,
   };
-  return { verdict, ...summary, models, mutants, seconds: roundSeconds(seconds), command };
+  return {
+    verdict,
+    ...verdictFields(specVerdict(run)),
+    ...summary,
+    models,
+    mutants,
+    seconds: roundSeconds(seconds),
+    command,
+  };
 }
 
 export function specText(run: SpecRun, style: SpecStyle): string {
@@ -87,7 +90,7 @@ export function specText(run: SpecRun, style: SpecStyle): string {
     ...rows.map((row) => remark(row, style, colors)),
     rows.length === 0 ? [] : propertyTable(work, run.hasTable, colors),
     sentences([...idleText(run, work), ...run.notes, ...leftOut(run)]),
-    [`Repeat: ${run.command}`, ...sentences([`${claim(run)} (${duration(run.seconds)})`])],
+    verdictText(specVerdict(run), style),
   ]);
 }
 
@@ -258,33 +261,18 @@ function leftOut(run: SpecRun): readonly string[] {
   ];
 }
 
-function claim({ verdict, reports, models, minScore, stop }: SpecRun): string {
-  if (reports.length === 0)
-    return stop === undefined
-      ? 'Not shown: there is no mutant to run.'
-      : 'Not shown: no mutant ran.';
-  const count = (wanted: SpecReport['verdict']): number =>
-    reports.filter((r) => r.verdict === wanted).length;
-  const errors = reports.filter(({ by }) => by === EVALUATION_ERROR).length;
-  const score = scoreOf(reports);
-  const killed = `${count('killed')} killed${errors === 0 ? '' : ` (${errors} by ${EVALUATION_ERROR})`}`;
-  const counts = `${killed}, ${count('survived')} survived, ${count('equivalent')} equivalent, ${count('incomplete')} undecided`;
-  const [model] = models;
-  const bounds =
-    models.length === 1 && model !== undefined ? model.bounds : `Models: ${models.length}.`;
-  const rest = `Of ${counted(reports.length, 'mutant')}, ${counts}. Score: ${score === undefined ? 'none' : `${score}%`}. ${bounds}${cachedText(reports, 'mutant')}`;
-  if (verdict === 'incomplete' && count('incomplete') > 0)
-    return `Not shown: the run did not decide every mutant. ${rest}`;
-  if (verdict === 'incomplete')
-    return `Not shown: ${score === undefined ? 'every mutant is equivalent' : 'the run was interrupted'}. ${rest}`;
-  if (minScore !== undefined)
-    return `${verdict === 'ok' ? 'Shown: the score reaches' : 'Not shown: the score is below'} ${minScore}%. ${rest}`;
-  const isBounded = !reports.some(
-    (r) => r.verdict === 'survived' && r.reason === undefined && r.isExhaustive,
-  );
-  if (verdict !== 'ok')
-    return `Not shown: the specification can be changed without violating a property${isBounded ? ' in the states that were searched' : ''}. ${rest}`;
-  return `Shown: the check notices every mutant of this run that differs from the original${count('survived') > 0 ? ', except the accepted survivors' : ''}. ${rest}`;
+function specVerdict(run: SpecRun): Verdict {
+  const { reports, models } = run;
+  const survivors = reports.filter((r) => r.verdict === 'survived' && r.reason === undefined);
+  const where = survivors.some((r) => r.isExhaustive) ? '' : ' in the states that were searched';
+  const [only] = models.length === 1 ? models : [];
+  return mutationVerdict(run, {
+    models: [
+      fact('Model', only?.name ?? counted(models.length, 'model')),
+      boundsFact(only?.bounds),
+    ],
+    survived: `No property notices ${counted(survivors.length, 'change')} to the specification${where}.`,
+  });
 }
 
 /**
@@ -320,10 +308,11 @@ export function specReport(run: SpecRun): Report {
       });
     },
   );
+  const verdict = specVerdict(run);
   const below = problemFinding({ suite: 'mutants', name: 'score', seconds: 0 }, 'failed', {
     rule: 'mutant-survived',
-    message: claim(run),
+    message: verdict.summary,
   });
   const score = run.minScore !== undefined && run.verdict === 'survived' ? [below] : [];
-  return reportWith(run, [...findings, ...score], claim(run));
+  return reportWith(run, [...findings, ...score], verdict);
 }

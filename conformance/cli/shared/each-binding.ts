@@ -1,8 +1,10 @@
 /** Runs `conform` or `review` for each file of bindings that a project has. */
 
 import { exitCodeOf, TlaError, usageError } from '../../checker/index.ts';
+import { combinedVerdict, fact, stoppedVerdict, verdictText } from '../../runner/index.ts';
 import { joined, problemFinding, type Report } from '../../runner/index-node.ts';
 import { shellLine } from '../../support/index-node.ts';
+import { pageStyle } from '../print/layout.ts';
 import { EXIT, type Host } from './host.ts';
 
 /**
@@ -58,15 +60,27 @@ export async function forEachBinding(
       const findings = [
         problemFinding({ suite: file, name: 'the run', seconds: 0 }, 'error', { rule, message }),
       ];
-      reports.push({ findings, claim: `${file} was not checked.`, command: shellLine(argv) });
+      reports.push({
+        findings,
+        verdict: stoppedVerdict('ERROR', `${file} was not checked`),
+        command: shellLine(argv),
+      });
       codes.push(exitCodeOf(rule));
     }
     io.out('\n');
   }
-  host.report(joined(reports));
-  files.forEach((file, i) =>
-    io.out(`${file}: ${i < codes.length ? `exit code ${codes[i]}` : 'not run'}\n`),
+
+  const verdicts = files.map(
+    (file, i) => reports[i]?.verdict ?? stoppedVerdict('INCOMPLETE', `${file} was not run`),
   );
+  const verdict = combinedVerdict(verdicts);
+  const results = files.map(
+    (file, i) =>
+      `${file}: ${i < codes.length ? `exit code ${codes[i]}, ${verdicts[i]?.label}` : 'not run'}`,
+  );
+  host.report({ ...joined(reports), verdict });
+  io.out(`${verdictText({ ...verdict, facts: [fact('Bindings', ...results)] }, pageStyle(io))}\n`);
+
   const isComplete = codes.length === files.length && !codes.includes(EXIT.incomplete);
   return (
     codes.find((code) => code !== EXIT.ok && code !== EXIT.incomplete) ??

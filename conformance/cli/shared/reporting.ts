@@ -7,6 +7,7 @@ import { appendFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
+import { stoppedVerdict, type Verdict } from '../../runner/index.ts';
 import {
   type Finding,
   github,
@@ -46,6 +47,10 @@ type Output = Pick<Io, 'cwd' | 'out' | 'err' | 'setOutputOnAbort'>;
 
 /** A problem of the run itself. */
 export type Failure = Pick<Problem, 'rule' | 'message'> & Partial<Problem>;
+
+export function failureVerdict({ rule, message }: Failure): Verdict {
+  return stoppedVerdict(rule === 'incomplete' ? 'INCOMPLETE' : 'ERROR', message);
+}
 
 export class Reporting {
   private readonly argv: readonly string[];
@@ -134,7 +139,7 @@ export class Reporting {
     if (!this.begun) return;
     const report = this.found ?? {
       findings: [],
-      claim: 'Nothing was reported.',
+      verdict: stoppedVerdict('INCOMPLETE', 'nothing was reported'),
       command: shellLine(this.argv),
     };
     const run = this.run(
@@ -183,7 +188,7 @@ export class Reporting {
     return this.run(
       {
         findings: [finding],
-        claim: `Not proved: ${failure.message}.`,
+        verdict: failureVerdict(failure),
         command: shellLine(this.argv),
       },
       exitCode,

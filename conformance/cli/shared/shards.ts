@@ -2,6 +2,7 @@
 
 import { Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
+import { type Fact, fact, type Verdict, verdictFields, verdictText } from '../../runner/index.ts';
 import type { Finding } from '../../runner/index-node.ts';
 import {
   type Read,
@@ -13,6 +14,7 @@ import {
   withList,
   writeShare,
 } from '../../support/index-node.ts';
+import { pageStyle } from '../print/layout.ts';
 import { EXIT, type Host } from './host.ts';
 
 /**
@@ -30,14 +32,31 @@ export function repeatedBy({ argv }: Host, [{ shard }]: Shares, isRandom: boolea
  * @returns the exit code
  */
 export function reportEmptyShare(host: Host, { index, count }: Shard): number {
-  const claim = `Share ${index} of ${count} of this run is empty.`;
-  host.io.out(`${claim}\n`);
-  host.report({
-    findings: [emptyShareFinding(`${index} of ${count}`)],
-    claim,
-    command: shellLine(host.argv),
-  });
+  const { io, argv } = host;
+  const share = `${index} of ${count}`;
+  const verdict = emptyShareVerdict(share);
+  const command = shellLine(argv);
+  const text = argv.includes('--json')
+    ? JSON.stringify({ ...verdictFields(verdict), share, command })
+    : verdictText(verdict, pageStyle(io));
+
+  io.out(`${text}\n`);
+  host.report({ findings: [emptyShareFinding(share)], verdict, command });
   return EXIT.ok;
+}
+
+/** An empty share has shown nothing, although it must not fail its job. */
+export function emptyShareVerdict(share: string): Verdict {
+  const summary = `Share ${share} of this run has nothing to check.`;
+  return { outcome: 'incomplete', label: 'EMPTY', summary, facts: [] };
+}
+
+/** Keeps a reader from taking the verdict of one share for that of the whole run. */
+export function otherSharesFact(shard: Shard | undefined): Fact {
+  return fact(
+    'Not checked',
+    shard && shard.count > 1 && `the other shares; this is share ${shard.index} of ${shard.count}`,
+  );
 }
 
 export function emptyShareFinding(share: string): Finding {

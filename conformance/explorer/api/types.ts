@@ -3,6 +3,7 @@
  * because the session may run in a worker.
  */
 import type { BugReport } from '../../mutation/index.ts';
+import type { VerdictFields } from '../../runner/index.ts';
 import type { Cause } from './cause.ts';
 
 /**
@@ -488,7 +489,7 @@ export interface Rule {
 }
 
 /** The result of model checking a specification. */
-export interface Checked {
+export interface Checked extends VerdictFields {
   readonly verdict:
     | 'ok'
     | 'assumption'
@@ -497,8 +498,6 @@ export interface Checked {
     | 'liveness'
     | 'incomplete'
     | 'error';
-  /** The last line of `lockstep check`, which states the result and its bounds. */
-  readonly claim: string;
   /** An error with its location and source line. */
   readonly error: string | undefined;
   /** Undefined if no state was generated. */

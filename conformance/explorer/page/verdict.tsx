@@ -33,7 +33,7 @@ function Lines({ text }: { readonly text: string }): JSX.Element {
 }
 
 export function Verdict({ checked, onModule }: Props): JSX.Element {
-  const { verdict, claim, error, counts, warnings, printed, translated, withoutTranslation } =
+  const { verdict, conclusion, error, counts, warnings, printed, translated, withoutTranslation } =
     checked;
   return (
     <>
@@ -49,7 +49,14 @@ export function Verdict({ checked, onModule }: Props): JSX.Element {
         </div>
       )}
       <div class="verdict" data-verdict={verdict}>
-        <p class="claim">{claim}</p>
+        <p class="claim">
+          {conclusion.label}: {conclusion.summary}
+        </p>
+        {conclusion.facts.map(({ label, items }) => (
+          <p key={label}>
+            <strong>{label}:</strong> {items.join('; ')}
+          </p>
+        ))}
         {error !== undefined && <Lines text={error} />}
         {verdict === 'deadlock' && (
           <p>

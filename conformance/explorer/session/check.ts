@@ -14,8 +14,15 @@ import {
   warningText,
 } from '../../checker/index.ts';
 import { type Answer, answerOf, itfTraceOf } from '../../engines/index.ts';
-import { claimText, subjectOf, vacuityLine, vacuityOf } from '../../runner/index.ts';
-import { counted, grouped, messageOf } from '../../support/index.ts';
+import {
+  checkVerdict,
+  stoppedVerdict,
+  subjectOf,
+  vacuityLine,
+  vacuityOf,
+  verdictFields,
+} from '../../runner/index.ts';
+import { grouped, messageOf } from '../../support/index.ts';
 import { writeItfTrace } from '../../traces/index.ts';
 import { cycleLength } from '../api/cycle.ts';
 import type { Checked, Counterexample, SpecSubject } from '../api/types.ts';
@@ -44,7 +51,7 @@ export function check(subject: SpecSubject, progress: (states: number) => void):
     const nothing = { counts: undefined, warnings: [], printed: [], counterexample: undefined };
     return {
       verdict: 'error',
-      claim: 'Nothing was checked, because of an error.',
+      ...verdictFields(stoppedVerdict('ERROR', 'nothing was checked')),
       error: error.render(),
       ...nothing,
       ...plusCal(),
@@ -72,7 +79,7 @@ function search(
   const { distinct, generated, depth, trace } = result;
   return {
     verdict: answer.verdict,
-    claim: claimText(answer, subject),
+    ...verdictFields(checkVerdict(answer, subject)),
     error: answer.error?.render(),
     counts: generated === 0 ? undefined : { distinct, generated, depth },
     warnings: [
@@ -100,26 +107,12 @@ function counterexampleOf(trace: Trace, property: string, heap: Heap): Counterex
   };
 }
 
-function searchWarnings({
-  verdict,
-  complete,
-  actions,
-  distinct,
-  error,
-}: CheckResult): readonly string[] {
+function searchWarnings({ verdict, distinct, error }: CheckResult): readonly string[] {
   if (isStackOverflow(error?.cause))
     return ['A browser has a small stack. If the recursion has an end, try lockstep check.'];
   if (verdict === 'incomplete' && distinct >= MAX_STATES)
     return ['Only the page limits the number of states. Use lockstep check for this model.'];
-  const never =
-    complete && distinct > 0
-      ? actions.filter(({ generated }) => generated === 0).map(({ name }) => name)
-      : [];
-  return never.length === 0
-    ? []
-    : [
-        `${counted(never.length, 'action')} never taken: ${never.join(', ')}. This model does not check them.`,
-      ];
+  return [];
 }
 
 /**

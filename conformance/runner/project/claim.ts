@@ -1,6 +1,6 @@
 /**
  * States what a check has shown, and within which bounds. The command and the explorer's playground
- * both use these sentences.
+ * both use this verdict.
  */
 import {
   type AuditSummary,
@@ -12,7 +12,8 @@ import {
 } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
 import { counted, grouped } from '../../support/index.ts';
-import { allowsDeadlock, namesText, type Subject, type Wanted } from './subject.ts';
+import { type Fact, fact, stoppedVerdict, type Verdict, withFacts } from '../report/verdict.ts';
+import { allowsDeadlock, boundsFact, namesText, type Subject } from './subject.ts';
 
 /** The names of the engines in messages. */
 export const ENGINE_TITLES: Readonly<Record<Answer['engine'], string>> = {
@@ -21,27 +22,23 @@ export const ENGINE_TITLES: Readonly<Record<Answer['engine'], string>> = {
   apalache: 'Apalache',
 };
 
-/**
- * The last line, which states the result, the bounds, and the engine if that is TLC or Apalache.
- */
-export function claimText(answer: Answer, subject: Subject): string {
-  const outcome =
-    answer.verdict === 'ok'
-      ? `${successText(answer, subject)}${uncheckedClaim(answer, subject)}${unsoundClaim(answer)}${vacuityClaim(answer)}`
-      : failureText(answer, subject);
-  const hasVerdict =
-    answer.engine === 'embedded' && answer.verdict !== 'error' && answer.verdict !== 'incomplete';
-  return [
-    outcome,
-    subject.bounds,
-    hasVerdict && auditText(answer.search?.audit),
-    answer.cached && 'From the cache.',
-  ]
-    .filter(Boolean)
-    .join(' ');
+/** The verdict of one model, by any engine. */
+export function checkVerdict(answer: Answer, subject: Subject): Verdict {
+  const { engine, verdict, search, cached } = answer;
+  const result = verdict === 'ok' ? passVerdict(answer, subject) : failureVerdict(answer, subject);
+  const by = engine === 'embedded' ? '' : `, checked by ${ENGINE_TITLES[engine]}`;
+  const hasAudit = engine === 'embedded' && result.outcome !== 'incomplete';
+  const facts = [
+    fact('Model', subject.module + by),
+    boundsFact(subject.bounds),
+    ...result.facts,
+    ...(hasAudit ? [auditFact(search?.audit)] : []),
+    fact('Cached', cached && 'the result of an earlier run with the same inputs'),
+  ];
+  return { ...result, facts };
 }
 
-/** The last line names only this many formulas that were not audited. The JSON has all. */
+/** A verdict names only this many formulas that were not audited. The JSON has all. */
 const MAX_UNEVALUATED = 4;
 
 /** Says what the reference interpreter has evaluated again, and what it could not. */
@@ -56,99 +53,169 @@ export function auditText(...runs: readonly (AuditSummary | undefined)[]): strin
   return `Audited ${counted(states, 'state')}${confirmed === true ? ' and the counterexample' : ''}${except}.`;
 }
 
-function successText(answer: Answer, subject: Subject): string {
-  const { distinct, bound, complete, runs, seed } = answer;
-  const { module, wanted, steps } = subject;
-  const own = answer.engine === 'embedded';
-  const by = own ? '' : ` by ${ENGINE_TITLES[answer.engine]}`;
-  const proved = answer.unsound === undefined ? 'Proved' : 'No violation';
-  if (steps !== undefined && !complete) {
-    const length = `of up to ${counted(steps, 'step')}${seed === undefined ? '' : ` (seed ${seed})`}`;
-    const many = own
-      ? counted(runs ?? 0, 'random behaviour')
-      : `${runs === undefined ? 'the' : grouped(runs)} random behaviours`;
-    const rest = own ? counted(distinct ?? 0, 'distinct state') : by.trim();
-    return `No violation for ${module} in ${many} ${length}, ${rest}. States that they did not reach were not checked.`;
-  }
-  if (wanted?.behaves === false) {
-    const length = wanted.assumptions?.length;
-    const assumptions = length === undefined ? 'its assumptions' : counted(length, 'assumption');
-    return `${proved} for ${module}${by}: ${assumptions} hold${length === 1 ? 's' : ''}; there is no behaviour to explore.`;
-  }
-  if (wanted === undefined)
-    return `No violation for ${module}${by}. Lockstep cannot parse the configuration, so it cannot tell what was checked.`;
-  const vacuous = answer.search?.vacuous ?? [];
-  const checked = (kind: string, names: readonly string[]): readonly string[] =>
-    names.filter((name) => covers(answer, `${kind} ${name}`));
-  const judged = {
-    ...wanted,
-    invariants: checked('invariant', wanted.invariants),
-    properties: checked('property', wanted.properties).filter((name) => !vacuous.includes(name)),
-    postconditions: checked('postcondition', wanted.postconditions),
-  };
-  const claims = claimsOf(
-    complete || answer.unchecked !== undefined
-      ? judged
-      : { ...judged, properties: [], postconditions: [] },
-    subject.deadlock && covers(answer, 'deadlock'),
+/** Says what the reference interpreter has evaluated again, and what it could not. */
+export function auditFact(...runs: readonly (AuditSummary | undefined)[]): Fact {
+  const audits = runs.filter((audit) => audit !== undefined);
+  if (audits.length === 0) return fact('Audited', 'nothing');
+
+  const { states, unevaluated: open } = mergeAudits(audits);
+  const confirmed = runs.length === 1 && runs[0]?.confirmed ? ' and the counterexample' : '';
+  const named = open.slice(0, MAX_UNEVALUATED).map(({ name, reason }) => `${name} (${reason})`);
+  const more = open.length > named.length ? ` and ${open.length - named.length} more` : '';
+  return fact(
+    'Audited',
+    `${counted(states, 'state')}${confirmed}, by a second interpreter`,
+    open.length > 0 && `could not evaluate ${named.join(', ')}${more}`,
   );
-  if (bound !== undefined)
-    return `No violation for ${module} within ${counted(bound, 'step')},${by}: ${claims || 'nothing was checked'}.`;
-  const depth = answer.depth === undefined ? '' : `, to depth ${answer.depth}`;
-  const where =
-    distinct === undefined ? '' : `, in all ${grouped(distinct)} reachable states${depth}`;
-  const nothing =
-    vacuous.length === 0
-      ? ''
-      : ` Not proved, because there is no fair behaviour: ${vacuous.join(', ')}.`;
-  if (claims !== '') return `${proved} for ${module}${by}${where}: ${claims}.${nothing}`;
-  const explored = own
-    ? `${module}${where.slice(1)}`
-    : `${module} with ${ENGINE_TITLES[answer.engine]}${where}`;
-  if (nothing !== '' || answer.unchecked !== undefined) return `Explored ${explored}.${nothing}`;
-  return `Explored ${explored}, but proved nothing: the configuration names no invariant or property.`;
 }
 
-function failureText(answer: Answer, subject: Subject): string {
-  const { module, steps: random } = subject;
-  const {
-    trace,
-    verdict,
-    distinct = 0,
-    depth,
-    message = 'the search is incomplete',
-    search,
-  } = answer;
-  const title = ENGINE_TITLES[answer.engine];
-  const violated = `Violated for ${module}${search === undefined ? `, by ${title}` : ''}:`;
+function passVerdict(answer: Answer, subject: Subject): Verdict {
+  const { engine, bound, unsound, search, complete, actions = [], unchecked = [] } = answer;
+  const isSample = isSimulation(answer, subject);
+  const never = actions.filter(({ generated }) => generated === 0).map(({ name }) => name);
+  const skipped = new Set([...unchecked, ...(allowsDeadlock(subject) ? ['deadlock'] : [])]);
+  const unfair = namesText(search?.vacuous, 'property', 'properties');
+  const facts = [
+    fact(isSample ? 'Tested' : 'Checked', checksText(answer, subject), extentText(answer, subject)),
+    fact('Never taken', search !== undefined && complete && never.join(', ')),
+    fact(
+      'Limits',
+      unsound !== undefined && `this version of ${ENGINE_TITLES[engine]} can miss violations`,
+      subject.wanted === undefined &&
+        'Lockstep cannot parse the configuration, so it cannot tell what was checked',
+    ),
+    fact('Warning', vacuityWarning(answer)),
+    fact(
+      'Not checked',
+      [...skipped].join(', '),
+      ...unfair.map((names) => `${names}, because no fair behaviour stays within the constraint`),
+      isSample && 'the states that these behaviours did not reach',
+      !isSample && bound !== undefined && 'longer behaviours',
+    ),
+  ];
+
+  const doubt = unprovedSummary(answer, subject);
+  if (doubt !== undefined) return { outcome: 'tested', label: 'OK', summary: doubt, facts };
+  const summary =
+    subject.wanted?.behaves === false
+      ? 'Every assumption holds within these bounds. There is no behaviour to explore.'
+      : 'No violation in any reachable state within these bounds.';
+  return { outcome: 'exhaustive', label: 'OK', summary, facts };
+}
+
+function isSimulation({ complete }: Answer, { steps }: Subject): boolean {
+  return steps !== undefined && !complete;
+}
+
+/** The summary of a pass that falls short of a proof of all requested checks, if this is one. */
+function unprovedSummary(answer: Answer, subject: Subject): string | undefined {
+  const { runs, bound, unsound, complete, search, unchecked = [] } = answer;
+  const { wanted } = subject;
+  if (isSimulation(answer, subject)) {
+    const sample = runs === undefined ? 'random behaviours' : counted(runs, 'random behaviour');
+    return `No violation in ${sample}. This is not a proof.`;
+  }
+  if (unsound !== undefined || wanted === undefined)
+    return 'No violation was found. This is not a proof, because of the limits above.';
+  if (!wanted.behaves) return undefined;
+
+  const isPartial = !complete || unchecked.length > 0 || (search?.vacuous ?? []).length > 0;
+  if (checksText(answer, subject) === '')
+    return isPartial
+      ? 'Nothing was proved, because no property was checked.'
+      : 'Nothing was proved, because the configuration names no invariant or property.';
+  if (bound !== undefined)
+    return `No violation within ${counted(bound, 'step')}. This is not a proof.`;
+  return isPartial
+    ? 'No violation was found. This is not a proof, because some checks were left out.'
+    : undefined;
+}
+
+/** The checks that have passed, such as `invariants A, B; no deadlock`. */
+function checksText(answer: Answer, subject: Subject): string {
+  const { wanted, deadlock } = subject;
+  if (wanted === undefined) return '';
+  if (!wanted.behaves)
+    return wanted.assumptions
+      ? counted(wanted.assumptions.length, 'assumption')
+      : 'its assumptions';
+
+  const passed = (kind: string, names: readonly string[], plural?: string): readonly string[] =>
+    namesText(
+      names.filter((name) => covers(answer, `${kind} ${name}`)),
+      kind,
+      plural,
+    );
+  const invariants = passed('invariant', wanted.invariants);
+  // The engines differ in what else they check in a random behaviour.
+  if (isSimulation(answer, subject)) return invariants.join();
+
+  // After a partial search, only the engine's own list tells whether it judged the properties.
+  const isJudged = answer.complete || answer.unchecked !== undefined;
+  const properties = wanted.properties.filter((name) => !answer.search?.vacuous?.includes(name));
+  return [
+    ...invariants,
+    ...(isJudged ? passed('property', properties, 'properties') : []),
+    ...(deadlock && covers(answer, 'deadlock') ? ['no deadlock'] : []),
+    ...(isJudged ? passed('postcondition', wanted.postconditions) : []),
+  ].join('; ');
+}
+
+/** The states or behaviours in which the checks have passed. */
+function extentText(answer: Answer, subject: Subject): string {
+  const { engine, distinct, depth, bound, seed } = answer;
+  if (isSimulation(answer, subject)) {
+    const seeded = seed === undefined ? '' : ` (seed ${seed})`;
+    const states = engine === 'embedded' ? `, ${counted(distinct ?? 0, 'distinct state')}` : '';
+    return `behaviours of up to ${counted(subject.steps ?? 0, 'step')}${seeded}${states}`;
+  }
+  if (subject.wanted?.behaves !== true) return '';
+  if (bound !== undefined) return `all behaviours of up to ${counted(bound, 'step')}`;
+  if (distinct === undefined) return '';
+  return `all ${grouped(distinct)} reachable states${depth === undefined ? '' : `, to depth ${depth}`}`;
+}
+
+function failureVerdict(answer: Answer, subject: Subject): Verdict {
+  const { verdict, distinct = 0, depth, message, error, search } = answer;
+  const unknown = unevaluated(answer, subject);
+  if (unknown !== undefined) return stoppedVerdict('ERROR', unknown);
+  if (verdict !== 'incomplete' && verdict !== 'error') {
+    const summary = violationText(answer, subject);
+    return { outcome: 'failed', label: 'VIOLATED', summary, facts: [] };
+  }
+
+  const reached = `${counted(distinct, 'state')}${depth === undefined ? '' : ` to depth ${depth}`}`;
+  if (verdict === 'error')
+    return withFacts(
+      stoppedVerdict('ERROR', error?.message ?? message ?? 'an error occurred'),
+      fact('Reached', search && `${reached} before the error`),
+    );
+  return withFacts(
+    stoppedVerdict('INCOMPLETE', message ?? 'the search is incomplete'),
+    fact('Reached', search && `${reached} without a violation`),
+  );
+}
+
+function violationText(answer: Answer, subject: Subject): string {
+  const { trace, verdict, search, property = 'A property' } = answer;
   const steps = counted((trace?.itf.states.length ?? 1) - 1, 'step');
-  const notProved = `Not proved for ${module}${search === undefined ? ` by ${title}` : ''}:`;
-  const found = random === undefined ? ', on a shortest path' : ', in a random behaviour';
+  const found = subject.steps === undefined ? ', on a shortest path' : ', in a random behaviour';
   const way = search === undefined ? '' : found;
   const after = trace === undefined && search === undefined ? '' : ` after ${steps}${way}`;
-  const { property = 'a property' } = answer;
-  const reached = `${counted(distinct, 'state')} ${distinct === 1 ? 'was' : 'were'} reached${depth === undefined ? '' : ` to depth ${depth}`}`;
+
   switch (verdict) {
     case 'assumption': {
-      const unknown = unevaluated(answer, subject);
-      if (unknown === undefined)
-        return `${violated} ${formulaName(answer, subject)} does not hold.`;
-      return `${notProved} ${unknown}.`;
+      const name = formulaName(answer, subject);
+      return `${name.charAt(0).toUpperCase()}${name.slice(1)} does not hold.`;
     }
     case 'deadlock':
-      return `${violated} a state without a successor is reached${after}.`;
-    case 'safety':
-      return `${violated} ${property} does not hold${after}.`;
-    case 'liveness':
-      return `${violated} ${property} does not hold in an infinite behaviour${search === undefined ? '' : `, ${steps} and then ${cycleText(trace)}`}.`;
-    case 'incomplete':
-      return search === undefined
-        ? `${notProved} ${message}.`
-        : `${notProved} ${message}; ${reached} without a violation.`;
+      return `A deadlock is reached${after}.`;
+    case 'liveness': {
+      const shape = search === undefined ? '' : `, ${steps} and then ${cycleText(trace)}`;
+      return `${property} does not hold in an infinite behaviour${shape}.`;
+    }
     default:
-      return search === undefined
-        ? `${notProved} an error occurred.`
-        : `${notProved} its evaluation failed; ${reached} before the error.`;
+      return `${property} does not hold${after}.`;
   }
 }
 
@@ -162,26 +229,6 @@ function cycleText(trace: Answer['trace']): string {
 /** Whether the verdict `ok` covers a check, which is named as in `Answer.unchecked`. */
 export function covers({ unchecked = [] }: Answer, check: string): boolean {
   return !unchecked.includes(check);
-}
-
-function uncheckedClaim({ unchecked = [] }: Answer, subject: Subject): string {
-  const all = new Set([...unchecked, ...(allowsDeadlock(subject) ? ['deadlock'] : [])]);
-  return all.size === 0 ? '' : ` Not checked: ${[...all].join(', ')}.`;
-}
-
-function unsoundClaim({ engine, unsound }: Answer): string {
-  return unsound === undefined
-    ? ''
-    : ` Not proved, because this version of ${ENGINE_TITLES[engine]} can miss violations.`;
-}
-
-export function claimsOf(wanted: Wanted | undefined, deadlock: boolean): string {
-  return [
-    ...namesText(wanted?.invariants, 'invariant'),
-    ...namesText(wanted?.properties, 'property', 'properties'),
-    ...(deadlock ? ['no deadlock'] : []),
-    ...namesText(wanted?.postconditions, 'postcondition'),
-  ].join('; ');
 }
 
 /** The assumption or postcondition that ended the check, as a noun phrase. */
@@ -232,10 +279,9 @@ export function vacuityLine({ property, message, loc }: Warning): string {
   return `${loc === undefined ? '' : `${formatLoc(loc)}: `}${property}: ${message}`;
 }
 
-/** The sentence that qualifies the last line. It is empty if there is no warning. */
-function vacuityClaim({ search }: Answer): string {
+function vacuityWarning({ search }: Answer): string {
   const warnings = search?.vacuity ?? [];
   if (warnings.length === 0) return '';
   const names = [...new Set(warnings.map(({ property }) => property))];
-  return ` But ${names.join(', ')} may hold vacuously (${counted(warnings.length, 'warning')}).`;
+  return `${names.join(', ')} may hold vacuously (${counted(warnings.length, 'warning')})`;
 }

@@ -14,6 +14,7 @@ import {
   type Source,
 } from '../../checker/index.ts';
 import { truncate } from '../../support/index.ts';
+import { type Fact, fact } from '../report/verdict.ts';
 
 export interface SpecificationFiles {
   readonly spec: Source;
@@ -184,6 +185,14 @@ export function settingsOf(
 export function boundsText(model: Model, title: string = 'Bounds'): string {
   const bounds = [...settingsOf(model, (text) => truncate(text, VALUE_LENGTH)), ...limitsOf(model)];
   return `${title}: ${bounds.join(', ') || 'none'}.${shippedText(model.module)}`;
+}
+
+/** Converts the sentence of `boundsText`, which is the form that JSON documents contain. */
+export function boundsFact(sentence: string = ''): Fact {
+  return fact(
+    'Bounds',
+    ...sentence.replace(/^Bounds: |\.$/g, '').split(/\. (?=Shipped modules: )/),
+  );
 }
 
 /**

@@ -7,7 +7,7 @@ import type { Loc } from '../../checker/index.ts';
 import { counted, groupBy, grouped } from '../../support/index.ts';
 import type { ProtocolCoverage } from './coverage.ts';
 import type { SpaceTime } from './space-time.ts';
-import type { Verdict } from './verdict.ts';
+import { combinedVerdict, type Fact, fact, type Verdict } from './verdict.ts';
 
 /** A location in a file. Lines and columns count from 1. */
 export interface Place {
@@ -106,9 +106,7 @@ export type Finding = Outcome & {
 /** All findings of a command. */
 export interface Report {
   readonly findings: readonly Finding[];
-  /** One line that states the result and its bounds. */
-  readonly claim: string;
-  readonly verdict?: Verdict;
+  readonly verdict: Verdict;
   /** The command that repeats the run. */
   readonly command: string;
   /** Computes the extra content of `--report` on demand. */
@@ -119,7 +117,7 @@ export interface Report {
 export function joined(reports: readonly Report[]): Report {
   return {
     findings: reports.flatMap(({ findings }) => findings),
-    claim: reports.map(({ claim }) => claim).join(' '),
+    verdict: combinedVerdict(reports.map(({ verdict }) => verdict)),
     command: reports.map(({ command }) => command).join('; '),
   };
 }
@@ -173,6 +171,12 @@ export function cachedText(results: readonly Pick<Finding, 'cached'>[], noun: st
   return count === 0
     ? ''
     : ` From the cache: ${grouped(count)} of ${counted(results.length, noun)}.`;
+}
+
+/** Counts the results that came from `--cache`. */
+export function cachedFact(results: readonly Pick<Finding, 'cached'>[], noun: string): Fact {
+  const count = results.filter(({ cached }) => cached).length;
+  return fact('Cached', count > 0 && `${grouped(count)} of ${counted(results.length, noun)}`);
 }
 
 /** The rule of a finding's problem, or its verdict if it has no problem. */

@@ -10,6 +10,7 @@ import {
   groupBy,
   htmlLine,
   htmlText,
+  joinBlocks,
   markdownCode,
   markdownLink,
   markdownText,
@@ -25,11 +26,14 @@ import {
   seeText,
   wordOf,
 } from './finding.ts';
+import { factsOf, type Verdict, verdictLine } from './verdict.ts';
 
 /** An annotation lists at most this many steps of a trace. */
 const STEPS = 30;
 /** The maximum length of one report. */
 const DETAILS = 20_000;
+/** The maximum length of one fact of the verdict. */
+const FACT = 2_000;
 /**
  * GitHub discards a step's summary of more than 1 MiB. The rest is kept for the verdicts of further
  * commands in the step.
@@ -55,7 +59,8 @@ interface Annotation {
 export function github(run: Run): string {
   const problems = problemsOf(run);
   const properties = { title: run.title };
-  if (problems.length === 0) return command({ level: 'notice', properties, message: run.claim });
+  if (problems.length === 0)
+    return command({ level: 'notice', properties, message: verdictLine(run.verdict) });
   const all = problems.flatMap((problem) => annotationsOf(run, problem));
   const kept = [...groupBy(all, ({ level }) => level)].flatMap(([level, same]) => {
     if (same.length <= KEPT.annotations) return same;
@@ -117,7 +122,11 @@ function command({ level, properties, message }: Annotation): string {
  */
 export function githubSummary(run: Run, used: number = 0): string {
   const problems = problemsOf(run);
-  const head = `### ${markdownText(run.title)}: ${verdictOf(problems).word}\n\n${markdownText(shortened(run.claim))}\n`;
+  const head = joinBlocks([
+    `### ${markdownText(run.title)}: ${verdictOf(problems).word}`,
+    `**${run.verdict.label}** ${markdownText(shortened(run.verdict.summary))}`,
+    factsMarkdown(run.verdict),
+  ]);
   const foot = `<pre>${htmlText(shortened(run.command))}</pre>\n\n`;
   const room = SUMMARY_BYTES - used - bytesOf(head + foot);
   const rowOf = (f: Finding): string =>
@@ -145,6 +154,14 @@ export function githubSummary(run: Run, used: number = 0): string {
     ].join('\n'),
   );
   return [head, table, ...fitting(reports, room - bytesOf(table), 'report'), foot].join('\n');
+}
+
+/** The facts of a verdict as a list. Commands are left out, because documents show them as code. */
+export function factsMarkdown(verdict: Verdict): readonly string[] {
+  const rows = factsOf(verdict)
+    .filter(({ verbatim }) => !verbatim)
+    .map(({ label, items }) => `- **${label}:** ${markdownText(truncate(items.join('; '), FACT))}`);
+  return fitting(rows, DETAILS, 'fact');
 }
 
 function bytesOf(text: string): number {

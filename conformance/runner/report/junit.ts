@@ -4,6 +4,7 @@
  */
 import { groupBy, xmlAttribute, xmlText } from '../../support/index.ts';
 import { type Finding, type Run, seeText } from './finding.ts';
+import { verdictLine } from './verdict.ts';
 
 /** A check that ended early is an error. A skipped check always has a reason. */
 export function junit(run: Run): string {
@@ -24,7 +25,8 @@ function suiteLines(run: Run, suite: string, findings: readonly Finding[]): read
     `  <testsuite${attributes({ name: suite, ...counts(findings) })}>`,
     '    <properties>',
     property('command', run.command),
-    property('claim', run.claim),
+    property('claim', verdictLine(run.verdict)),
+    property('outcome', run.verdict.outcome),
     property('version', run.version),
     '    </properties>',
     ...findings.map(caseText),

@@ -42,6 +42,9 @@ export interface Verdict {
   readonly facts: readonly Fact[];
 }
 
+/** A verdict without its facts. */
+export type Headline = Omit<Verdict, 'facts'>;
+
 /** Leaves out empty items, so that a caller can write `fact('Limits', isSampled && 'a sample')`. */
 export function fact(label: string, ...items: readonly (string | false | undefined)[]): Fact {
   return { label, items: items.flatMap((item) => item || []) };
@@ -73,6 +76,35 @@ export function weakestOutcome(outcomes: readonly Outcome[]): Outcome {
   return WEAKEST_FIRST.find((outcome) => outcomes.includes(outcome)) ?? 'incomplete';
 }
 
+/**
+ * The verdict of several runs, with a fact for each. It has the label and the cause of the weakest
+ * run, unless all have passed.
+ */
+export function combinedVerdict(verdicts: readonly Verdict[]): Verdict {
+  const outcome = weakestOutcome(verdicts.map((one) => one.outcome));
+  const weakest = verdicts.find((one) => one.outcome === outcome);
+  if (weakest === undefined) return stoppedVerdict('INCOMPLETE', 'nothing ran');
+  if (verdicts.length === 1) return weakest;
+
+  const facts = verdicts.map((one, i) => fact(`Run ${i + 1}`, verdictLine(one).replace(/\.$/, '')));
+  if (outcome === 'failed' || outcome === 'incomplete') return { ...weakest, facts };
+
+  const isUniform = verdicts.every(({ label }) => label === weakest.label);
+  const passed = `No failure in ${verdicts.length} runs`;
+  const { label, summary } =
+    outcome === 'exhaustive'
+      ? { label: 'OK', summary: `${passed}, in any state within their bounds.` }
+      : { label: 'TESTED', summary: `${passed}. This is not a proof.` };
+  return { outcome, label: isUniform ? weakest.label : label, summary, facts };
+}
+
+/** The verdict of a run that ended without a result. It quotes the first line of the reason. */
+export function stoppedVerdict(label: 'ERROR' | 'INCOMPLETE', reason: string): Verdict {
+  const [line = ''] = reason.split('\n');
+  const summary = `No result: ${line.replace(/[.:]$/, '')}${line.endsWith('?') ? '' : '.'}`;
+  return { outcome: 'incomplete', label, summary, facts: [] };
+}
+
 /** The width of a verdict in a pipe, and on a wider terminal. */
 const MAX_COLUMNS = 100;
 
@@ -89,6 +121,8 @@ export interface VerdictStyle {
   readonly colors?: Colors;
   /** The width of the terminal, if the text goes to one. */
   readonly reading?: number | undefined;
+  /** Leaves out the commands. */
+  readonly quiet?: boolean | undefined;
 }
 
 /**
@@ -99,7 +133,9 @@ export function verdictText(verdict: Verdict, style: VerdictStyle = {}): string 
   const { colors = colorsFor(false), reading = MAX_COLUMNS } = style;
   const summary = printable(verdict.summary);
   const short = shortened(summary, MAX_COLUMNS - verdict.label.length - GAP.length);
-  const facts = factsOf(withFacts(verdict, fact('In full', short !== summary && summary)));
+  const facts = factsOf(withFacts(verdict, fact('In full', short !== summary && summary))).filter(
+    ({ verbatim }) => !(verbatim && style.quiet),
+  );
 
   const indent = Math.max(0, ...facts.map(({ label }) => label.length)) + GAP.length;
   const room = Math.min(reading, MAX_COLUMNS) - indent;

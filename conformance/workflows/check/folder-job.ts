@@ -6,7 +6,7 @@
 import { basename } from 'node:path';
 import { type AuditSummary, exitCodeOf, TlaError } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
-import { allowsDeadlock, expectationText } from '../../runner/index.ts';
+import { allowsDeadlock, checkVerdict, expectationText } from '../../runner/index.ts';
 import {
   briefText,
   type ConfigModel,
@@ -48,6 +48,8 @@ export interface Row {
    */
   readonly isSimulated?: true;
   readonly isCutShort?: true;
+  /** Whether every check of the model holds in all its states. */
+  readonly isExhaustive?: boolean;
   readonly counts: Counts;
   readonly seconds: number;
   /** The exit code for an error in the model. */
@@ -256,6 +258,7 @@ function rowOf(
   if (found !== undefined && wrong === undefined)
     return {
       ...row,
+      isExhaustive: checkVerdict(answer, subject).outcome === 'exhaustive',
       testedParts: answer.search?.testedParts,
       unchecked: uncheckedAfter(found, subject),
     };

@@ -36,6 +36,8 @@ export interface Review
    */
   placeOf(model: string, subject?: string): Place;
   readonly command: string;
+  /** Set by `--exit-code`. */
+  readonly failsOnChange?: boolean;
   /** The URL of the hosted explorer, if there is one. */
   readonly explorer: string | undefined;
   readonly seconds: number;
