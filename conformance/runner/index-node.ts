@@ -120,7 +120,6 @@ export {
 } from './report/coverage.ts';
 export {
   cachedFact,
-  cachedText,
   coverageFinding,
   type Exhibits,
   type Finding,

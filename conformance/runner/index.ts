@@ -111,7 +111,6 @@ export {
 } from './compare/wide.ts';
 export {
   auditFact,
-  auditText,
   checkVerdict,
   covers,
   ENGINE_TITLES,

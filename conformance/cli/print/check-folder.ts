@@ -262,7 +262,8 @@ function folderHeadline(run: FolderRun): Headline {
   // An expected violation ends its search early, so it counts as a test.
   const proved = rows.filter((row) => row.isExhaustive).length;
   if (proved === rows.length && leftOut.length === 0 && share === undefined) {
-    const summary = 'No violation in any reachable state, within the bounds of each configuration.';
+    const summary =
+      'Proved within the bounds of each configuration: no violation in any reachable state.';
     return { outcome: 'exhaustive', label: 'OK', summary };
   }
   const holding = `${counted(proved, 'model holds in all its', 'models hold in all their')} states`;

@@ -46,16 +46,6 @@ export function paragraph(text: string, columns: number | undefined): string {
   return rows.map((words) => words.join(' ').replace(/^ +/, '')).join('\n');
 }
 
-/**
- * A terminal shows the result, which is the first sentence, above its bounds and limits. Scripts
- * get the whole verdict as the last line.
- */
-export function verdictLines(verdict: string, columns: number | undefined): string {
-  if (columns === undefined) return verdict;
-  const parts = verdict.split(/(?<=\w\)?\.) (.+)/s, 2);
-  return parts.map((part) => paragraph(part, columns)).join('\n');
-}
-
 /** Characters that take two columns: East Asian scripts and emoji. */
 const WIDE =
   /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Emoji_Presentation}\uff01-\uff60]/gu;

@@ -16,8 +16,8 @@ import { otherSharesFact } from '../shared/shards.ts';
 export interface Judged {
   /** The field of the JSON document. For code, it ignores `--min-score`. */
   readonly verdict: MutationVerdict;
-  /** The result that decides the exit code. */
-  readonly decision: MutationVerdict;
+  /** The result that decides the exit code. The default is `verdict`. */
+  readonly decision?: MutationVerdict;
   readonly minScore?: number | undefined;
   readonly shard?: Shard | undefined;
   readonly seconds: number;
@@ -35,7 +35,7 @@ interface Wording {
 }
 
 export function mutationVerdict(run: Run, { models, notChecked = [], survived }: Wording): Verdict {
-  const { reports, decision } = run;
+  const { reports, decision = run.verdict } = run;
   const score = scoreOf(reports);
   const facts = [
     ...models,
@@ -65,7 +65,7 @@ function countsText(reports: readonly MutantReport[]): string {
 }
 
 function headlineOf(run: Run, survived: string): Headline {
-  const { decision, minScore } = run;
+  const { decision = run.verdict, minScore } = run;
   switch (decision) {
     case 'ok':
       return {

@@ -42,18 +42,6 @@ export function checkVerdict(answer: Answer, subject: Subject): Verdict {
 const MAX_UNEVALUATED = 4;
 
 /** Says what the reference interpreter has evaluated again, and what it could not. */
-export function auditText(...runs: readonly (AuditSummary | undefined)[]): string {
-  const audits = runs.filter((audit) => audit !== undefined);
-  if (audits.length === 0) return 'Not audited.';
-  const { states, unevaluated: open } = mergeAudits(audits);
-  const confirmed = runs.length === 1 && runs[0]?.confirmed;
-  const named = open.slice(0, MAX_UNEVALUATED).map(({ name, reason }) => `${name} (${reason})`);
-  const more = open.length > named.length ? ` and ${open.length - named.length} more` : '';
-  const except = open.length === 0 ? '' : `; could not evaluate ${named.join(', ')}${more}`;
-  return `Audited ${counted(states, 'state')}${confirmed === true ? ' and the counterexample' : ''}${except}.`;
-}
-
-/** Says what the reference interpreter has evaluated again, and what it could not. */
 export function auditFact(...runs: readonly (AuditSummary | undefined)[]): Fact {
   const audits = runs.filter((audit) => audit !== undefined);
   if (audits.length === 0) return fact('Audited', 'nothing');
@@ -98,8 +86,8 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
   if (doubt !== undefined) return { outcome: 'tested', label: 'OK', summary: doubt, facts };
   const summary =
     subject.wanted?.behaves === false
-      ? 'Every assumption holds within these bounds. There is no behaviour to explore.'
-      : 'No violation in any reachable state within these bounds.';
+      ? 'Proved within these bounds: every assumption holds. There is no behaviour to explore.'
+      : 'Proved within these bounds: no violation in any reachable state.';
   return { outcome: 'exhaustive', label: 'OK', summary, facts };
 }
 

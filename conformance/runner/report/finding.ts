@@ -162,17 +162,6 @@ export function problemsOf({ findings }: Report): readonly SharedProblem[] {
   });
 }
 
-/**
- * The sentence that ends a claim if some of its results came from `--cache`. It begins with a
- * space.
- */
-export function cachedText(results: readonly Pick<Finding, 'cached'>[], noun: string): string {
-  const count = results.filter(({ cached }) => cached).length;
-  return count === 0
-    ? ''
-    : ` From the cache: ${grouped(count)} of ${counted(results.length, noun)}.`;
-}
-
 /** Counts the results that came from `--cache`. */
 export function cachedFact(results: readonly Pick<Finding, 'cached'>[], noun: string): Fact {
   const count = results.filter(({ cached }) => cached).length;

@@ -31,6 +31,7 @@ import {
 } from './finding.ts';
 import { fitting, githubSummary, SUMMARY_BYTES, verdictOf } from './github.ts';
 import type { SpaceTime, SpaceTimeStep } from './space-time.ts';
+import { verdictLine } from './verdict.ts';
 
 export function page(run: Run): string {
   const exhibits = run.exhibits?.() ?? NO_EXHIBITS;
@@ -48,7 +49,7 @@ ${css}</style>
 <body>
 <header>
 <h1>${run.title}: <span class="verdict ${verdict.tone}">${verdict.word}</span></h1>
-<p>${run.claim}</p>
+<p>${verdictLine(run.verdict)}</p>
 <pre tabindex="0">${run.command}</pre>
 </header>
 <main>

@@ -101,7 +101,8 @@ export function combinedVerdict(verdicts: readonly Verdict[]): Verdict {
 /** The verdict of a run that ended without a result. It quotes the first line of the reason. */
 export function stoppedVerdict(label: 'ERROR' | 'INCOMPLETE', reason: string): Verdict {
   const [line = ''] = reason.split('\n');
-  const summary = `No result: ${line.replace(/[.:]$/, '')}${line.endsWith('?') ? '' : '.'}`;
+  const start = label === 'ERROR' ? 'No result' : 'Not proved';
+  const summary = `${start}: ${line.replace(/[.:]$/, '')}${line.endsWith('?') ? '' : '.'}`;
   return { outcome: 'incomplete', label, summary, facts: [] };
 }
 

@@ -5,7 +5,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { type CoverageDemand, meetsDemand } from '../../checker/index.ts';
 import type { DivergenceDocument } from '../../runner/index.ts';
-import { verdictLine } from '../../runner/index.ts';
 import {
   colorsFor,
   coverageFinding,
@@ -36,7 +35,6 @@ export function conformReport(report: ConformReport, coverageRequired: CoverageD
   ];
   return {
     findings,
-    claim: verdictLine(conformVerdict(report)),
     verdict: conformVerdict(report),
     command: report.command,
     exhibits: () => exhibitsOf(report),

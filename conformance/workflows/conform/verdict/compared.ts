@@ -1,6 +1,6 @@
 /** Says what a passing run has compared: all states, random walks or traces. */
 
-import { auditText, type Fact, fact } from '../../../runner/index.ts';
+import { auditFact, type Fact, fact } from '../../../runner/index.ts';
 import { counted, groupBy, sumOf } from '../../../support/index.ts';
 import {
   type ConformReport,
@@ -32,7 +32,7 @@ export function comparedFacts(
   });
   return [
     ...facts,
-    fact('Audit', models.length > 0 && auditText(...models.map(({ result }) => result.audit))),
+    ...(models.length === 0 ? [] : [auditFact(...models.map(({ result }) => result.audit))]),
   ];
 }
 

@@ -1,6 +1,7 @@
 /** The verdict of `conform`, `replay` and `lab`, and of the assertions that do the same checks. */
 
 import { commandFact, type Fact, fact, type Verdict, withFacts } from '../../../runner/index.ts';
+import { cachedFact } from '../../../runner/index-node.ts';
 import { counted, grouped, sumOf } from '../../../support/index.ts';
 import {
   type ConformReport,
@@ -26,7 +27,7 @@ const ORDER: readonly string[] = [
   'Variables',
   'Deviations',
   'Checked',
-  'Audit',
+  'Audited',
   'Never taken',
   'Assumed',
   'Limits',
@@ -38,11 +39,10 @@ const ORDER: readonly string[] = [
 
 export function conformVerdict(report: ConformReport): Verdict {
   const { models, command } = report;
-  const cached = models.filter((model) => model.cached).length;
 
   return withFacts(
     failure(report) ?? incomplete(report) ?? pass(report),
-    fact('Cached', cached > 0 && `${grouped(cached)} of ${counted(models.length, 'model')}`),
+    cachedFact(models, 'model'),
     commandFact('Repeat', command),
   );
 }
