@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Finding, problemFinding } from '../conformance/runner/report/finding.ts';
 import { junit } from '../conformance/runner/report/junit.ts';
+import { passWith } from './conformance/runner/report/support.ts';
 
 const script = fileURLToPath(new URL('../scripts/ci-summary.mjs', import.meta.url));
 const twoSteps = 'lint\tpassed\t1\t3 + 1\ntypes\tpassed\t2\t5 + 0\n';
@@ -51,7 +52,7 @@ let expected: readonly string[] = [];
 function writeModels(...findings: readonly Finding[]): void {
   writeFileSync(
     join(dir, 'models.xml'),
-    junit({ findings, claim: '', command: '', title: '', version: '', exitCode: 0 }),
+    junit({ findings, verdict: passWith(''), command: '', title: '', version: '', exitCode: 0 }),
   );
 }
 

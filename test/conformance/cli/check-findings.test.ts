@@ -7,6 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { parseConfig } from '../../../conformance/checker/index.ts';
 import { checkReport } from '../../../conformance/cli/print/check-findings.ts';
 import type { Answer } from '../../../conformance/engines/engine.ts';
+import { verdictLine } from '../../../conformance/runner/index.ts';
 import { namedSubject, type Subject } from '../../../conformance/runner/project/subject.ts';
 import { type Report, wordOf } from '../../../conformance/runner/report/finding.ts';
 import { answerTo, linesOf, modelOf, questionOf, RECORDED } from '../engines/tlc/recorded.ts';
@@ -87,26 +88,26 @@ describe('a report of TLC', () => {
   );
 
   it("each result in a check's report names the engine, module and configuration", async () => {
-    const { findings, claim } = await reportOf('live');
+    const { findings, verdict } = await reportOf('live');
     expect(findings.map(({ suite, seconds }) => [suite, seconds])).toEqual([
       ['MCSmall (live.cfg) by TLC', 1],
       ['MCSmall (live.cfg) by TLC', 0],
     ]);
-    expect(claim).toBe(
-      'Proved for MCSmall by TLC, in all 79 reachable states, to depth 7: property Empties. Not checked: deadlock.',
+    expect(verdictLine(verdict)).toBe(
+      'OK Proved within these bounds: no violation in any reachable state. Model: MCSmall, checked by TLC. Checked: property Empties; all 79 reachable states, to depth 7. Not checked: deadlock.',
     );
   });
 
   it('for a model without Init and Next, the report says only that its ASSUME statements hold', async () => {
-    expect((await reportOf('Constant')).claim).toBe(
-      'Proved for Constant by TLC: its assumptions hold; there is no behaviour to explore.',
+    expect(verdictLine((await reportOf('Constant')).verdict)).toBe(
+      'OK Proved within these bounds: every assumption holds. There is no behaviour to explore. Model: Constant, checked by TLC. Checked: its assumptions.',
     );
   });
 
   it('the report of a successful TLC run does not say "Proved" if Lockstep cannot read which properties the .cfg file lists', async () => {
-    expect((await reportOf('ok', { wanted: undefined, deadlock: true })).claim).not.toMatch(
-      /Proved|no deadlock/,
-    );
+    expect(
+      verdictLine((await reportOf('ok', { wanted: undefined, deadlock: true })).verdict),
+    ).not.toMatch(/Proved|no deadlock/);
   });
 
   it('the report\'s "Bounds" line names the CONSTRAINT and VIEW that limit the search', () => {

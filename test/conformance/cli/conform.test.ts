@@ -131,7 +131,7 @@ describe('conforming code', () => {
       'Model        count/default',
       'Bounds       Max = 4',
       'Compared     all 5 reachable states and 11 transitions',
-      expect.stringMatching(/^Audit .* 5 states/),
+      expect.stringMatching(/^Audited +5 states/),
       "Assumed      only a state's data matters, not object identity, hidden fields or outer variables",
       'Not checked  deadlock; use `lockstep check`',
       expect.stringMatching(/^Repeat +lockstep conform/),

@@ -10,6 +10,7 @@ import {
   type Run,
 } from '../../../conformance/runner/report/finding.ts';
 import { page, summary } from '../../../conformance/runner/report/page-node.ts';
+import { passWith } from '../runner/report/support.ts';
 import { Folder, spec } from './support.ts';
 
 let folder: Folder;
@@ -141,7 +142,7 @@ describe('the scoreboard', () => {
   });
   const run = (exhibits: Partial<Exhibits>): Run => ({
     findings: [{ suite: 'mutants', name: 'M1', seconds: 1, verdict: 'passed' }],
-    claim: 'Shown.',
+    verdict: passWith('Shown.'),
     command: 'lockstep mutate',
     title: 'lockstep mutate',
     version: '1',

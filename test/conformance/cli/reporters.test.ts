@@ -7,6 +7,7 @@ import { mutationReport } from '../../../conformance/cli/print/mutation.ts';
 import { Reporting } from '../../../conformance/cli/shared/reporting.ts';
 import type { MutantReport } from '../../../conformance/mutation/verdict.ts';
 import type { Finding, Report } from '../../../conformance/runner/report/finding.ts';
+import { passWith } from '../runner/report/support.ts';
 import { type Element, elements, readXml } from '../runner/report/xml.ts';
 import { Folder, spec } from './support.ts';
 
@@ -559,7 +560,7 @@ describe('a report that does not fit the exit code', () => {
   const one: Finding = { suite: 'S', name: 'one', seconds: 0, verdict: 'passed' };
   const of = (...findings: readonly Finding[]): Report => ({
     findings,
-    claim: '',
+    verdict: passWith(''),
     command: 'lockstep check',
   });
 

@@ -3,6 +3,8 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { translatePlusCal } from '../../../conformance/checker/index.ts';
 import type { SpecSubject } from '../../../conformance/explorer/api/types.ts';
 import { check } from '../../../conformance/explorer/session/check.ts';
+import { verdictText } from '../../../conformance/runner/index.ts';
+import { unwrapped } from '../../unwrapped.ts';
 import { Folder } from '../cli/support.ts';
 
 const folder = new Folder();
@@ -95,15 +97,18 @@ describe('the playground agrees with lockstep check', () => {
       expect(page.counts).toEqual(generated === 0 ? undefined : { distinct, generated, depth });
       // The command prints no last line if it cannot load the model.
       if (out === '') expect(err).toContain(page.error);
-      else expect(page.claim).toBe(out.trimEnd().split('\n').at(-1));
+      else
+        expect(unwrapped(out.replace(/^(See it|Repeat) .*\n/gm, ''))).toContain(
+          unwrapped(verdictText({ ...page.conclusion, outcome: page.outcome })),
+        );
     },
   );
 });
 
 describe('the playground', () => {
   it('the playground says that an empty configuration checks nothing', () => {
-    expect(checked(COUNTER, '').claim).toMatch(
-      /^Not proved for T: nothing was checked: there is no specification, no INIT/,
+    expect(checked(COUNTER, '').conclusion.summary).toMatch(
+      /^Not proved: nothing was checked: there is no specification, no INIT/,
     );
   });
 

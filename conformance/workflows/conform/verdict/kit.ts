@@ -53,7 +53,7 @@ export function kitFacts({ name, kit, result }: ModelReport, hasSeveral: boolean
         `on one clock, RecoversInTime in ${count('held RecoversInTime')} and LeaderStays in ${grouped(actions.get('held LeaderStays') ?? 0)}`,
     ),
     fact(
-      'Audit',
+      'Audited',
       `the specification confirmed the search's checks in ${count('schedules judged by the specification')}`,
     ),
     fact('Assumed', kit.assumption),

@@ -13,7 +13,7 @@ import { sarif } from '../../../../conformance/runner/report/sarif-node.ts';
 import { shellLine } from '../../../../conformance/support/command-line.ts';
 import { terminalText } from '../../../../conformance/support/text/escape.ts';
 import { Folder, spec } from '../../cli/support.ts';
-import { failed, run } from './support.ts';
+import { failed, passWith, run } from './support.ts';
 import { elements, readXml } from './xml.ts';
 
 const ATTACKS = [
@@ -141,7 +141,12 @@ describe('report formats', () => {
             trace: [{ label: b, place: undefined }],
             explorer: address + a,
           };
-          expectQuietDocuments(run([failed(a, b, problem)], { claim: b, command: a }));
+          expectQuietDocuments(
+            run([failed(a, b, problem)], {
+              verdict: passWith(b, [{ label: 'Model', items: [a, b] }]),
+              command: a,
+            }),
+          );
         },
       ),
     );

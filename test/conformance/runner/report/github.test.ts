@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { github, githubSummary } from '../../../../conformance/runner/report/github.ts';
-import { failed, open, passed, run } from './support.ts';
+import { failed, open, passed, passWith, run } from './support.ts';
 
 interface Command {
   readonly name: string;
@@ -43,8 +43,8 @@ function commands(text: string): readonly Command[] {
 
 describe('workflow commands', () => {
   it('a passing run prints one GitHub notice that states what was verified', () => {
-    expect(github(run([passed('A', 'one')], { claim: 'Proved: 100% of it.' }))).toBe(
-      '::notice title=lockstep check::Proved: 100%25 of it.\n',
+    expect(github(run([passed('A', 'one')], { verdict: passWith('Proved: 100% of it.') }))).toBe(
+      '::notice title=lockstep check::OK Proved: 100%25 of it.\n',
     );
   });
 

@@ -4,7 +4,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { junit } from '../../../../conformance/runner/report/junit.ts';
-import { failed, open, passed, run } from './support.ts';
+import { failed, open, passed, passWith, run } from './support.ts';
 import { elements, readXml } from './xml.ts';
 
 describe('a JUnit document', () => {
@@ -112,7 +112,11 @@ describe('a JUnit document', () => {
     fc.assert(
       fc.property(text, text, text, (name, message, details) => {
         const root = readXml(
-          junit(run([failed('S', name, { message, details, places: [] })], { claim: message })),
+          junit(
+            run([failed('S', name, { message, details, places: [] })], {
+              verdict: passWith(message),
+            }),
+          ),
         );
         const [found] = elements(root, 'testcase');
         expect(found?.attributes.name).toBe(allowed(name));

@@ -4,7 +4,7 @@ import type { Finding, Problem, Run } from '../../../../conformance/runner/repor
 export function run(findings: readonly Finding[], what: Partial<Run> = {}): Run {
   return {
     findings,
-    claim: 'What was shown.',
+    verdict: passWith('What was shown.'),
     command: 'lockstep check M.tla',
     title: 'lockstep check',
     version: '1.2.3',
@@ -41,3 +41,7 @@ export const SMALL: Problem = {
   ],
   details: 'State 1\n  x = 0',
 };
+
+export function passWith(summary: string, facts: Run['verdict']['facts'] = []): Run['verdict'] {
+  return { outcome: 'exhaustive', label: 'OK', summary, facts };
+}
