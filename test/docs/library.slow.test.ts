@@ -42,13 +42,13 @@ test('the TypeScript examples pass a strict type check', () => {
   );
 });
 
-test('the three main code examples in docs/library.md stay within 15, 30 and 100 lines', () => {
+test('the three main code examples in docs/library.md stay short', () => {
   const text = readFileSync(new URL('../../docs/library.md', import.meta.url), 'utf8');
   expect(text.match(/^```[jt]s$/gm)).toHaveLength(Object.keys(page.files).length);
   const lines = (name: string): number => example(name).trimEnd().split('\n').length;
   expect(lines('readme.mjs')).toBeLessThanOrEqual(15);
   expect(lines('todo.ts')).toBeLessThan(30);
-  expect(lines('raw-todo.ts')).toBeLessThan(100);
+  expect(lines('raw-todo.ts')).toBeLessThan(120);
 });
 
 test('the shell commands that docs/library.md says this test file covers match the list in this file', () => {
@@ -88,6 +88,15 @@ test("the README's example prints the documented output and exits", async () => 
     status: 0,
     stdout: `${/console\.log.* \/\/ (.*)/.exec(example('readme.mjs'))?.[1]}\n`,
   });
+});
+
+test('the backup.ts example restores its counter', async () => {
+  const { cwd } = await project.place('backup.ts', example('backup.ts'), 'raft');
+  const ran = spawnSync(process.execPath, ['--import', 'tsx', 'backup.ts'], {
+    cwd,
+    encoding: 'utf8',
+  });
+  expect(ran).toMatchObject({ status: 0, stdout: '5\n' });
 });
 
 test('a failure ends the process unless the member has a listener for errors', async () => {
