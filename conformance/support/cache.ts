@@ -1,6 +1,33 @@
 /**
- * The folder of `--cache`. It has one file for each result, named after a digest of everything that
- * the result depends on.
+ * The result cache, which is the folder of `--cache`.
+ *
+ * Most commits affect few models, but a pass that is reused after a relevant edit is a false pass.
+ * So nothing is ever invalidated. Each result is a file that is named after a digest of everything
+ * that the result depends on. For one model of `conform pool.binding.ts`, that is:
+ *
+ *     the options of the run                            the caller of `entry`
+ *     Lockstep's build, and Node's version              `buildInputs`
+ *     Pool.cfg, Pool.tla and each lookup of a module    `modelInputs`
+ *     the binding, pool.ts and all their imports        `codeInputs`
+ *
+ * After an edit to pool.ts, the digest names a file that does not exist, and the model runs again.
+ * The inputs are found before the run, because watching a run would miss the files that it looked
+ * for and did not find.
+ *
+ * Invariant: a result is found only if a run with the same options and inputs has stored it.
+ *
+ * - `Inputs` is a string if the inputs cannot be listed, for example because the code reads files
+ *   or the clock. Then nothing is found or stored, and the string tells the user why.
+ * - Nothing is stored if a file changed during the run, because the run may have read either text.
+ * - An entry has a checksum over its key and contents, so a damaged or renamed file is a miss.
+ *
+ * A caller must pass every option that can change its result, and must not keep a result that
+ * depends on the host, such as a timeout. The test for unlisted inputs is syntactic, so code that
+ * hides its effects can get a stale pass. Anyone who can write to the folder can forge a pass.
+ *
+ * Tests: test/conformance/support/cache.test.ts covers the three rules.
+ * test/conformance/cli/cache.slow.test.ts edits specifications and code in many ways, and requires
+ * the same result with and without the cache.
  */
 import { randomUUID } from 'node:crypto';
 import {
@@ -68,12 +95,14 @@ export class ResultCache {
   entry<T extends object>(options: unknown, ...inputs: readonly Inputs[]): CacheEntry<T> {
     const doubt = inputs.find((one) => typeof one === 'string');
     if (doubt !== undefined) return { keep: () => this.note(doubt) };
+
     const known = inputs.filter((one) => typeof one !== 'string');
     // Results contain commands for the user to run.
     const key = sha256(
       toPortable(this.cwd, [options, lockstepCommand(), known.map(({ digest }) => digest)]),
     );
     const file = join(this.folder, `${key}.lockstep`);
+
     const keep = (result: T): void => {
       const edited = known
         .flatMap(({ times }) => [...times])
@@ -112,6 +141,7 @@ export class ResultCache {
       .filter((name) => OWN_FILE.test(name))
       .map((name) => join(this.folder, name));
     const found = files.flatMap((file) => attempt(() => ({ file, stats: statSync(file) })) ?? []);
+
     let bytes = 0;
     for (const { file, stats } of found.sort((a, b) => b.stats.mtimeMs - a.stats.mtimeMs)) {
       bytes += Math.max(stats.size, MIN_BYTES);

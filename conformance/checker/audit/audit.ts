@@ -1,4 +1,32 @@
-/** Compares the compiled program of a running search with the reference interpreter. */
+/**
+ * The audit, which compares the compiled program of a running search with a plain interpreter.
+ *
+ * A bug in the compiler, the layout or a cache can lose states in silence, and our tests never see
+ * the user's specification. Suppose that the compiled `a * b` returned `a`:
+ *
+ *     Next == x' \in 0 .. 1 * 2        compiled: x' is 0 or 1        interpreted: x' is 0, 1 or 2
+ *
+ * The search would pass the invariant `x < 2`. So the reference interpreter (reference/), which has
+ * its own values and operators, evaluates the initial states and a sample of the others again. The
+ * sample includes the first state in which each action takes a step, states at increasing depths,
+ * and as many more as a budget of work allows (sample.ts). `--audit all` takes every state.
+ *
+ * Invariant: in an audited state, both sides generate the same set of successors, and agree on the
+ * invariants. For some of its steps (every step with `all`), they also agree on the constraints,
+ * the VIEW and the action properties. The compiled side is the search's own program, with its warm
+ * caches. A disagreement throws `AuditFailure`, and the run has no verdict. Otherwise the audit
+ * changes no count, coverage or printed value.
+ *
+ * A formula that is too costly to interpret, or that uses registers, random choices or I/O, is
+ * listed in `AuditSummary.unevaluated`. explore/confirm.ts audits assumptions and counterexamples.
+ *
+ * The audit cannot notice a fault in the parser or in semantics/, because both sides start from the
+ * same resolved model. It does not check fingerprints, the set of visited states, or a pass of a
+ * temporal property.
+ *
+ * Tests: "the audit of a faulty compiler" in test/conformance/checker/audit/audit.test.ts plants
+ * that bug in `*`, and expects an `AuditFailure` for each kind of formula.
+ */
 import { evaluationError } from '../common/errors.ts';
 import { analysisOf } from '../compile/analysis/analysis.ts';
 import { loadValues, type Predicate, type Program, type Sink } from '../compile/program/program.ts';
@@ -123,6 +151,7 @@ export class Audit {
       if (!this.seesAllFound) this.invariants(now);
       this.compare(program.model.next, now, program.next);
     }
+
     this.sample.fresh.length = 0;
     if (opinion.answers > answers) this.states += 1;
   }
@@ -148,6 +177,8 @@ export class Audit {
   private compare(formula: Named | undefined, now: State, generate: () => void): void {
     const { program, opinion, sample } = this;
     if (formula === undefined || !this.isRepeatable(formula)) return;
+
+    // The interpreter lists its states. `outcome` is false if the list is complete.
     const expected = new Map<string, State>();
     const add = (state: State): boolean => {
       expected.set(opinion.key(state), state);
@@ -157,6 +188,8 @@ export class Audit {
       opinion.interpreter.someState(formula.x, now ?? 'start', add),
     );
     if (outcome === undefined && (now === undefined || !this.hasPassed)) return;
+
+    // Each state of the compiled program must be in that list.
     const stepTo = (state: State): Step =>
       now === undefined ? { now: state, next: undefined } : { now, next: state };
     const found = new Set<string>();
@@ -167,16 +200,20 @@ export class Audit {
       const next = opinion.state(program.readT());
       isComparable &&= next !== undefined;
       if (next === undefined) return;
+
       const key = opinion.key(next);
       if (isComparable && !expected.has(key))
         opinion.disagree(formula, 'TRUE', 'FALSE', stepTo(next));
+
       const isFresh = fresh.delete(instance);
-      if (isFresh || (!found.has(key) && (found.size + this.states) % stride === 0))
-        this.step(now, next, isFresh);
+      const isSampled = !found.has(key) && (found.size + this.states) % stride === 0;
+      if (isFresh || isSampled) this.step(now, next, isFresh);
       found.add(key);
     };
     if (this.compiled(formula, () => this.repeat(generate, take)) === undefined)
       return opinion.skip(formula, 'an evaluation error');
+
+    // The compiled program must not have missed an error or a state.
     if (outcome instanceof NoValue)
       opinion.disagree(formula, 'no error', outcome, { now, next: undefined });
     for (const [key, state] of expected)
@@ -196,15 +233,18 @@ export class Audit {
         if (value !== undefined) opinion.expect(predicate, value, step);
         return value === true;
       };
+
     const isKept =
       program.constraints.every(holds(there)) &&
       (now === undefined || program.actionConstraints.every(holds({ now, next })));
+
     if (isKept && model.view !== undefined && view !== undefined) {
       const id = this.compiled(model.view, view);
       const value = id === undefined ? undefined : opinion.ask(model.view, () => opinion.value(id));
       if (value !== undefined && !(value instanceof NoValue))
         opinion.expect(model.view, value, there);
     }
+
     if (!this.hasPassed) return;
     // A state outside the constraints never becomes the current one.
     if (!isKept || isFresh) program.invariants.every(holds(there));

@@ -1,6 +1,34 @@
 /**
- * Checks that every fair behaviour satisfies a temporal property. A counterexample is a fair,
- * accepting cycle in the product of the state graph with the automaton of the negated property.
+ * Liveness: checks that every fair behaviour satisfies a temporal property.
+ *
+ * A counterexample is infinite. In a finite state graph it can be written as a lasso: a path from
+ * an initial state, and then a cycle that repeats for ever. Every state can stutter, so every state
+ * is on a cycle, and only fairness rules such cycles out:
+ *
+ *     Init == x = 0        Next == x = 0 /\ x' = 1        Property == <>(x = 1)
+ *
+ * The negated property is `[](x # 1)`, and stuttering at x = 0 satisfies it. With `WF_x(Next)`, a
+ * cycle must take `Next` or visit a state where `Next` is disabled. The cycle at x = 0 does
+ * neither, so the property then holds.
+ *
+ * 1. The search records the graph, with the truth of each state predicate and action that the
+ *    formulas contain (behaviour-graph.ts).
+ * 2. Conjuncts such as `[]<>P`, `<>[]P`, WF and SF become a `Condition` on cycles: a cycle with an
+ *    `often` edge needs a `then` edge. They stay out of the automaton, which can grow
+ *    exponentially.
+ * 3. The other conjuncts become an automaton (automaton.ts), which runs along the graph
+ *    (product.ts).
+ * 4. fair-components.ts looks in that product for a strongly connected component that the automaton
+ *    accepts, and that meets all conditions.
+ *
+ * Invariant: `allow(F)` is true if and only if a fair lasso through the expanded states satisfies
+ * F. So a lasso in a partial graph is already a counterexample, but only the whole graph can give a
+ * pass. The edges must be real steps, so check.ts searches again without SYMMETRY and VIEW. If a
+ * VIEW hides too many states for that, it uses the merged states and warns.
+ *
+ * Tests: "random graphs and formulas" in test/conformance/checker/explore/liveness.test.ts compares
+ * the verdicts with evaluating each formula directly on lassos. In a user's run, the reference
+ * interpreter confirms a counterexample (confirm.ts), but it cannot confirm a pass.
  */
 
 import { compileProgram } from '../compile/program/program.ts';
@@ -81,23 +109,24 @@ export class FairBehaviours {
     const { graph } = this;
     const usable = yield* this.usable(conditions);
     if (usable.every((word) => word === 0)) return false;
+
     const rest = [...this.assumed.others, ...others].filter((f) => !isConstant(f, true));
     const demands = this.with(this.fairness, conditions);
     if (rest.length === 0)
       return yield* fairComponents(subgraph(graph, usable), demands, () => true);
+
     // Every state is reachable, so <>F holds of a behaviour if F holds of one that starts anywhere.
     const formula = conjunction(rest);
+    const startsAnywhere = formula.k === 'eventually';
     const product = new Product(
       graph,
-      automatonOf(formula.k === 'eventually' ? formula.body : formula),
+      automatonOf(startsAnywhere ? formula.body : formula),
       usable,
     );
     if (!product.mayAccept()) return false;
-    return yield* fairComponents(
-      yield* product.explore(formula.k === 'eventually' ? graph.states : this.initial),
-      demands,
-      () => true,
-    );
+
+    const reached = yield* product.explore(startsAnywhere ? graph.states : this.initial);
+    return yield* fairComponents(reached, demands, () => true);
   }
 
   /** The edges that a fair cycle may use if it is to meet these conditions, too. */
@@ -131,6 +160,7 @@ export class FairBehaviours {
       parts: conditions.map(({ often, then }) => ({ k: 'or', parts: [negation(often), then] })),
     });
     joinWords(alone, demands.alone, 0, 1, 0, true);
+
     const more = conditions.map(({ often, then }) => ({
       often: isConstant(often, true) ? undefined : graph.where(often),
       then: graph.where(then),
@@ -184,6 +214,7 @@ export function isTrueOf(
   const states = [...prefix, ...cycle];
   const loop = prefix.length - 1;
   const after = (at: number): number => (at + 1 < states.length ? at + 1 : loop);
+
   const holds = (f: Formula, at: number): boolean => {
     switch (f.k) {
       case 'and':
@@ -203,6 +234,7 @@ export function isTrueOf(
       }
     }
   };
+
   return holds(formula, 0);
 }
 
@@ -231,8 +263,10 @@ function isConstant(f: Formula, value: boolean): boolean {
 function conditionOf(f: Formula): Condition | undefined {
   const often = infinitelyOften(f);
   if (often !== undefined) return { often: TRUE, then: often };
+
   const always = inTheEndAlways(f);
   if (always !== undefined) return { often: negation(always), then: { k: 'const', value: false } };
+
   if (f.k !== 'or') return undefined;
   const then: Formula[] = [];
   const unless: Formula[] = [];
@@ -243,6 +277,7 @@ function conditionOf(f: Formula): Condition | undefined {
     else if (q !== undefined && unless.length === 0) unless.push(q);
     else return undefined;
   }
+
   const [q] = unless;
   return { often: q === undefined ? TRUE : negation(q), then: { k: 'or', parts: then } };
 }
@@ -275,6 +310,7 @@ export function branchesOf(model: Model): number | undefined {
   );
   const { temporal } = program;
   if (temporal === undefined) return undefined;
+
   const wrong: Formula = { k: 'or', parts: temporal.negated.map(({ formula }) => formula) };
   return countBranches({ k: 'and', parts: [...temporal.fairness, wrong] });
 }
@@ -287,6 +323,7 @@ export function isViolatedByCycles(model: Model, property: string): boolean {
   const { temporal } = compileProgram(model, plainLayout(model.module), { temporal: true });
   const formula = temporal?.negated.find(({ name }) => name === property)?.formula;
   if (formula === undefined) return true;
+
   const promisesForEver = (f: Formula): boolean =>
     f.k === 'eventually' && subformulas(f).some(({ k }) => k === 'always');
   return (

@@ -1,4 +1,35 @@
-/** SYMMETRY and VIEW: gives the same fingerprint to the states that TLC counts as one. */
+/**
+ * SYMMETRY and VIEW: gives the same fingerprint to the states that TLC counts as one.
+ *
+ * Under `SYMMETRY Permutations({s1, s2})`, the search needs to expand only one of these states:
+ *
+ *     A: term = (s1 :> 2 @@ s2 :> 1)        B: term = (s1 :> 1 @@ s2 :> 2)
+ *
+ * TLC builds every permutation of a state, chooses the least, and fingerprints its VIEW. Building
+ * those values would take longer than the rest of our search. But a fingerprint is a sum over a
+ * state's slots and messages, so `RowSums` keeps one sum for each permutation, and a step updates
+ * only the terms that it changes. A has the sums [fp(A), fp(B)], and B has [fp(B), fp(A)]. The
+ * least sum is the same for both, and becomes the fingerprint. The state itself is not permuted.
+ *
+ * Three cases need more:
+ *
+ * - A large group has too many sums, so `Signatures` selects the permutations to try.
+ * - A VIEW that only lists variables restricts the sums to them. A hidden variable can still decide
+ *   which permutation TLC chooses, and `takeDisplacedView` imitates that.
+ * - Any other VIEW is evaluated, and then permuted as the least state would be.
+ *
+ * Invariant: apart from hash collisions, two states have the same fingerprint if and only if their
+ * least permutations have the same view. Merging more would skip states, and could give a false
+ * pass. A permutation must map slots to slots, which `symmetricLayout` ensures.
+ *
+ * Like TLC, the checker trusts the user that merged states behave alike. A cycle of merged states
+ * may not be a real behaviour, so temporal properties get a second search (`withAllStates` in
+ * check.ts). `conform` ignores SYMMETRY, because code can treat names unequally.
+ *
+ * Tests: test/conformance/checker/explore/symmetry.test.ts permutes every state of small models
+ * value by value, and requires that each method here gives the same classes. The audit does not
+ * check fingerprints.
+ */
 import { nth } from '../common/cast.ts';
 import { TlaError } from '../common/errors.ts';
 import { type Analysis, analysisOf } from '../compile/analysis/analysis.ts';
@@ -23,12 +54,14 @@ const MAX_PERMUTATIONS = 1_000_000;
 export function permutationsOf(model: Model): readonly Permutation[] {
   const { symmetry, heap } = model;
   if (symmetry === undefined) return [];
+
   const refuse = (why: string): never => {
     throw new TlaError('config', `The symmetry ${symmetry.name} ${why}`, symmetry.x.loc);
   };
   const set = evaluateConstant(createGen(model, plainLayout(model.module)), symmetry.x, undefined);
   if (set === undefined) return refuse('is not a set of permutations, or is too large to list');
   if (!heap.isSet(set)) return refuse('is not a set of permutations');
+
   const modelValue = (value: number): number =>
     heap.kind(value) === K_MODEL ? value : refuse('permutes values that are not model values');
   const permutation = (f: number): Permutation =>
@@ -38,6 +71,7 @@ export function permutationsOf(model: Model): readonly Permutation[] {
         modelValue(heap.fnValue(f, i)),
       ]),
     );
+
   const generators = elementsOf(heap, heap.norm(set)).map(permutation);
   return (
     closure(generators) ?? refuse(`has more than ${MAX_PERMUTATIONS} permutations. Make it smaller`)
@@ -55,6 +89,7 @@ function closure(generators: readonly Permutation[]): readonly Permutation[] | u
   // A permutation is a string with the position of each value's image, so that a Set finds it.
   const encoded = (p: Permutation): string =>
     values.map((value) => String.fromCharCode(positions.get(p.get(value) ?? value) ?? 0)).join('');
+
   const group = new Set([encoded(new Map())]);
   const needed: string[] = [];
   for (const generator of generators.map(encoded)) {
@@ -67,6 +102,7 @@ function closure(generators: readonly Permutation[]): readonly Permutation[] | u
       if (group.size > MAX_PERMUTATIONS) return undefined;
     }
   }
+
   return [...group]
     .slice(1)
     .map((p) => new Map(values.map((value, i) => [value, nth(values, p.charCodeAt(i))])));
@@ -124,6 +160,7 @@ export class Canonical {
     const view = program.view && model.view;
     const listed =
       view === undefined || isExhaustive ? undefined : variablesListed(analysisOf(model), view.x);
+
     this.program = program;
     this.group = group;
     this.view = listed === undefined ? program.view : undefined;
@@ -131,11 +168,13 @@ export class Canonical {
     const shown = this.variables.filter((v) => listed?.includes(v) ?? true);
     this.shown = shown;
     if (this.view !== undefined) return;
+
     const isLarge =
       !isExhaustive && permutations.length > Heap.thresholdsOf(model.heap).summedPermutations;
     const fingerprints = (variables: readonly number[], under: readonly number[]): RowSums =>
       new RowSums(program, variables, 2 * under.length, group.fingerprints(under));
     this.orbit = isLarge ? new Signatures(program, group, shown) : fingerprints(shown, group.all);
+
     const hidden = this.variables.filter((v) => !shown.includes(v) && v < (shown.at(-1) ?? 0));
     if (hidden.length > 0 && permutations.length > 0)
       this.hidden = fingerprints(hidden, [0, ...group.generators()]);
@@ -150,12 +189,10 @@ export class Canonical {
   compute(): void {
     const { orbit, out } = this;
     if (orbit === undefined) return this.evaluateView();
-    if (
-      this.hidden !== undefined &&
-      !areEqual(this.hidden.ofNext()) &&
-      this.takeDisplacedView(this.nextRow())
-    )
-      return;
+
+    const mayBeDisplaced = this.hidden !== undefined && !areEqual(this.hidden.ofNext());
+    if (mayBeDisplaced && this.takeDisplacedView(this.nextRow())) return;
+
     if (orbit instanceof RowSums) this.takeLeast(orbit.ofNext());
     else {
       orbit.fingerprint(this.nextRow(), out);
@@ -204,6 +241,7 @@ export class Canonical {
     const chosen = group.least(row, this.variables);
     const least = group.least(row, shown);
     if (chosen === least) return false;
+
     group.fingerprint(row, shown, chosen, out);
     this.a = (out[0] as number) ^ NOT_LEAST;
     this.b = out[1] as number;
@@ -228,8 +266,9 @@ function variablesListed(analysis: Analysis, x: Expr): readonly number[] | undef
     const body = x.args.length === 0 ? analysis.inlined(x.op) : undefined;
     return body && variablesListed(analysis, body);
   }
-  const parts =
-    x.k === 'tuple' ? x.items : x.k === 'record' ? x.fields.map(({ value }) => value) : undefined;
-  const lists = parts?.map((part) => variablesListed(analysis, part));
-  return lists?.every((list) => list !== undefined) ? lists.flat() : undefined;
+  if (x.k !== 'tuple' && x.k !== 'record') return undefined;
+
+  const parts = x.k === 'tuple' ? x.items : x.fields.map(({ value }) => value);
+  const lists = parts.map((part) => variablesListed(analysis, part));
+  return lists.every((list) => list !== undefined) ? lists.flat() : undefined;
 }

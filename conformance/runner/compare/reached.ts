@@ -1,7 +1,36 @@
 /**
- * The states that a breadth-first search has reached. A state is counted once per key, but code can
- * tell equal data apart. So the search also expands other forms of a state, such as a set in
- * another order, and a sample of mere copies. See ADR 0054.
+ * Keys and forms: decides which states of the code a breadth-first search expands.
+ *
+ * A search ends only because it skips states that it has seen. But code can tell equal data apart:
+ *
+ *     Join(a), Join(b)  ->  waiting = new Set(['a', 'b'])
+ *     Join(b), Join(a)  ->  waiting = new Set(['b', 'a'])
+ *
+ * Both are the TLA+ set {a, b}, yet code that takes the first element may be wrong in only one of
+ * them. Counting every order as a state would give a set of 12 elements over a billion states. So a
+ * pure state has two fingerprints (code-hash.ts). Its key covers all its data, including fields
+ * that the specification does not see. Its form covers the order of sets, maps and fields, and
+ * details such as `-0`. The search counts keys, and expands:
+ *
+ * - the first state with each key;
+ * - every other form that the code produces, up to `ALL_FORMS`. After that, each key still gets
+ *   `FORMS_PER_KEY` further forms, and the rest are sampled;
+ * - a sample of copies, which have a known key and form. They test what neither fingerprint covers,
+ *   such as the identity of an object or an outer variable.
+ *
+ * Each entry is compared with the specification, and its successors are offered in turn, so an
+ * order is carried to the step that depends on it. `differs` also compares the entry's steps with
+ * those of the earlier entry that it should behave like.
+ *
+ * Invariant: a complete search has expanded every key that it reached, and `Sameness` records what
+ * it left out. `hasAllForms` becomes false as soon as one form is dropped. The verdict then states
+ * that assumption (`assumedBy`), or is only a test if a form has mattered (`unprovedBy`). A copy
+ * that takes other steps makes the search invalid (`invalidBy`).
+ *
+ * Live systems have no forms, because their default key includes the order (adapters/key.ts).
+ *
+ * Tests: test/conformance/runner/compare/sameness.test.ts plants bugs that show only in one order,
+ * or only in one of two equal objects, and checks what each verdict claims.
  */
 import { Random, Visited } from '../../checker/index.ts';
 import { type CodeKey, mix } from './code-hash.ts';
@@ -172,13 +201,12 @@ export class Reached<N extends Keyed> {
   /** Considers a state for expansion although the entry `first` has the same key. */
   meet(node: N, first: number, from: Entry<N> | undefined, choice: number): void {
     if (typeof node.state !== 'object') return;
+
     const { words } = this;
     const at = first * WORDS;
     const parent = from?.number ?? -1;
-    const same =
-      words[at + FORM_A] === node.formA && words[at + FORM_B] === node.formB
-        ? first
-        : this.findForm(this.visited, node);
+    const hasFirstForm = words[at + FORM_A] === node.formA && words[at + FORM_B] === node.formB;
+    const same = hasFirstForm ? first : this.findForm(this.visited, node);
     if (same >= 0) {
       const sample = this.copies[from?.kind === 'copy' ? 1 : 0];
       const place = sample.place(this.copiesPerSample, this.random);
@@ -186,14 +214,17 @@ export class Reached<N extends Keyed> {
         sample.items[place] = { node, kind: 'copy', like: same, parent, choice, number: -1 };
       return;
     }
+
     const entry: Entry<N> = { node, kind: 'form', like: first, parent, choice, number: -1 };
     if (from === undefined || from.kind === 'first' || from.kind === 'mirror')
       this.mirrors.set(first, entry);
+
     if (this.findForm(this.waitingForms, node) >= 0) return;
     if (this.waiting.length >= MAX_WAITING && words[at + OFFERED] === this.level) {
       this.found.hasAllForms = false;
       return;
     }
+
     words[at + OFFERED] = this.level;
     this.waitingForms.add(formA(node), formB(node), -1);
     this.waiting.push(entry);
@@ -208,11 +239,13 @@ export class Reached<N extends Keyed> {
       this.record(copy, mix(formA(copy.node), this.count), mix(formB(copy.node), ~this.count));
     this.found.forms += forms.length;
     this.found.copies += copies.length;
+
     left.copies = Math.max(0, left.copies - copies.length);
     left.levels = queue.length > 0 ? this.lastLevels : left.levels - 1;
     const atEnd = left.levels > 0 ? LAST_COPIES : 0;
     const wanted = queue.length > 0 ? left.copies / 8 + queue.length / STATES_PER_COPY : atEnd;
     this.copiesPerSample = Math.ceil(wanted / 2);
+
     this.copies = [new Reservoir(), new Reservoir()];
     this.queue = [];
     this.level += 1;
@@ -222,15 +255,18 @@ export class Reached<N extends Keyed> {
   private chosenForms(): readonly Entry<N>[] {
     const { waiting, mirrors, left, found, random } = this;
     if (waiting.length === 0) return [];
+
     const takesAll = found.hasAllForms && waiting.length <= Math.min(ALL_FORMS.level, left.forms);
     if (!takesAll) left.forms = Math.min(left.forms, SAMPLED_FORMS);
     const room = takesAll ? waiting.length : Math.floor(left.forms / 12);
+
     const reversed = [...mirrors.values()]
       .sort((a, b) => a.like - b.like)
       .map((entry): Entry<N> => ({ ...entry, kind: 'mirror' }));
     const shuffled = waiting
       .map((entry) => ({ entry, rank: random.below(2 ** 30) }))
       .sort((a, b) => a.rank - b.rank);
+
     const chosen: Entry<N>[] = [];
     let spent = 0;
     for (const entry of [...reversed, ...shuffled.map((one) => one.entry)]) {
@@ -241,11 +277,13 @@ export class Reached<N extends Keyed> {
         found.hasAllForms = false;
         continue;
       }
+
       if (forms >= FORMS_PER_KEY) spent += 1;
       this.words[at] = forms + 1;
       this.record(entry, formA(entry.node), formB(entry.node));
       chosen.push(entry);
     }
+
     left.forms -= spent;
     this.waiting = [];
     this.waitingForms = new Visited();
@@ -290,6 +328,7 @@ export class Reached<N extends Keyed> {
       larger.set(this.words);
       this.words = larger;
     }
+
     this.words[at + FORM_A] = entry.node.formA ?? 0;
     this.words[at + FORM_B] = entry.node.formB ?? 0;
     this.words[at + CHOICE] = entry.choice;

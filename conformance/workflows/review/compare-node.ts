@@ -9,6 +9,8 @@ import type { JobMessage, Method, ModelJob, ModelReview } from './job.ts';
 import type { Plan } from './plan-node.ts';
 import type { ReviewWatcher } from './request.ts';
 
+type Version = 'before' | 'after';
+
 export interface Compared {
   readonly models: readonly ModelReview[];
   /** The models that were not needed, because another had refuted the change. */
@@ -27,40 +29,42 @@ export async function compareModels(
 ): Promise<Compared> {
   let models = await run([...looks, ...jobs], size, watcher);
   const dropped = jobs.map(nameOf).filter((name) => !models.some((model) => model.name === name));
-  for (const version of mayShareState ? (['after', 'before'] as const) : []) {
-    if (models.some(({ refuted, changes }) => refuted + changes.length > 0)) break;
-    // The old version runs with its own bounds here, so its counts are comparable only if the
-    // bounds are the same.
-    const again = jobs.filter(
-      ({ compares }, i) =>
-        models[i]?.complete === true && compares.code && (version === 'after' || !compares.checks),
-    );
-    const compares = { code: false, spec: false, checks: false };
-    const single = again.map((job) => ({
-      ...job,
-      before: job[version],
-      after: job[version],
-      compares,
-    }));
-    const results = await run(single, size, { ...watcher, onModel() {}, onDifference() {} });
+  if (!mayShareState) return { models, dropped };
+
+  for (const version of ['after', 'before'] as const) {
+    const hasDifference = models.some(({ refuted, changes }) => refuted > 0 || changes.length > 0);
+    if (hasDifference) break;
+
+    const complete = new Set(models.filter((model) => model.complete).map(({ name }) => name));
+    const again = jobs
+      .filter((job) => complete.has(nameOf(job)) && canConfirm(job, version))
+      .map((job) => withOneVersion(job, version));
+    const results = await run(again, size, { ...watcher, onModel() {}, onDifference() {} });
+
     models = models.map((model) => {
       const alone = results.find(({ name }) => name === model.name);
-      if (alone === undefined) return model;
-      return version === 'after' && alone.refuted > 0
-        ? alone
-        : confirmed(model, alone, model.digests[version]);
+      return alone === undefined ? model : confirmed(model, alone, version);
     });
   }
   return { models, dropped };
 }
 
-function confirmed(
-  model: ModelReview,
-  alone: ModelReview,
-  digest: string | undefined,
-): ModelReview {
+/** Alone, the old version runs with its own bounds, so it is comparable only if they are the same. */
+function canConfirm({ compares }: ModelJob, version: Version): boolean {
+  return compares.code && (version === 'after' || !compares.checks);
+}
+
+function withOneVersion(job: ModelJob, version: Version): ModelJob {
+  const compares = { code: false, spec: false, checks: false };
+  return { ...job, before: job[version], after: job[version], compares };
+}
+
+/** A model's result stands only if the version takes the same steps when it runs alone. */
+function confirmed(model: ModelReview, alone: ModelReview, version: Version): ModelReview {
+  if (version === 'after' && alone.refuted > 0) return alone;
   if (!alone.complete) return { ...model, complete: false, leftOut: alone.unread ?? alone.leftOut };
-  if (alone.digests.after === digest && alone.refuted === 0) return model;
+  if (alone.digests.after === model.digests[version] && alone.refuted === 0) return model;
+
   const leftOut =
     'a version takes other steps when it runs alone, so the versions seem to share global state';
   return { ...model, complete: false, leftOut };
@@ -157,12 +161,14 @@ async function run(
   };
   const schedule = new Schedule();
   let heard = Date.now();
+
   const results = await runInPool(
     jobs,
     pool,
     async (worker: PoolWorker<ModelJob, JobMessage, ModelReview>, planned) => {
       const job = schedule.admit(planned);
       if (job === undefined) return [];
+
       const name = nameOf(job);
       let reached = 0;
       heard = Date.now();
@@ -177,18 +183,18 @@ async function run(
         },
         limit() {
           if (!schedule.isWanted(job, reached)) return NOT_NEEDED;
-          const isSilent =
-            Date.now() >
-            Math.max(heard, schedule.deadline(planned) ?? heard + planned.milliseconds) +
-              SILENCE_MS;
+          const deadline = schedule.deadline(planned) ?? heard + planned.milliseconds;
+          const isSilent = Date.now() > Math.max(heard, deadline) + SILENCE_MS;
           return isSilent ? 'the thread stopped responding' : undefined;
         },
       });
+
       if (ending.k === 'limit' && ending.message === NOT_NEEDED) return [];
       if (ending.k === 'crash' || ending.k === 'limit')
         throw usageError(
           `${name} was not compared, because ${ending.message}. Look for process.exit, an uncaught error or an endless loop in the code`,
         );
+
       const review = answerOf(ending);
       if ((job.only !== undefined && review.refuted === 0) || !schedule.accept(review)) return [];
       watcher.onModel(review);

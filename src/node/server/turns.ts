@@ -1,3 +1,34 @@
+/**
+ * A server's turn.
+ *
+ * In the specifications, an action changes a server's state and sends its messages in one atomic
+ * step. A real server can crash between the two. If s1 sends its vote to s2 and crashes before the
+ * vote is on its disk, it can vote for s3 after the restart, and the term has two leaders. Waiting
+ * for the disk after every action would be safe, but slow. So a server works in turns:
+ *
+ *     idle --wake--> scheduled --turn--> writing --release--> idle
+ *
+ * 1. `turn` lets each group handle its pending input in memory, and collects the changed records.
+ * 2. `write` stores all these records in one atomic write. Meanwhile it sends the messages that
+ *    promise nothing about this write, such as a leader's new entries (`sendNow`).
+ * 3. `release` runs once the write is durable, or at once if nothing has changed. It sends the
+ *    other messages, such as votes and acknowledgements (`sendAfterWrite`). Then the groups apply
+ *    committed entries and answer their clients.
+ *
+ * Input that arrives during a write waits for the next turn, so batches grow with the load.
+ *
+ * Invariant: turns never overlap, and no message or answer leaves before the state that it promises
+ * is durable. So a crash loses at most one turn, on whose write nobody has relied. If a write fails
+ * or a turn throws, the server stops, because the protocols tolerate crashes but not false
+ * messages.
+ *
+ * The clock, the disk and the network are behind `World`, so the simulator runs this same code.
+ *
+ * Tests: the simulator's check `SentIsOnDisk` compares each promise that is sent with the simulated
+ * disk, so it needs no crash to notice a fault.
+ * test/conformance/clusters/simulation/planted.test.ts shows that the simulator catches an early
+ * release, a vote that is not written, and a write that is split in two.
+ */
 import { assert } from '../../core/index.ts';
 import type { View } from '../../replica/contract/runnable.ts';
 import { DivergedError } from '../../replica/diverged.ts';
@@ -8,11 +39,7 @@ import { ChunkError, DiskError } from './snapshots/chunks.ts';
 import type { Envelope } from './world/envelope.ts';
 import type { Cancel, Change } from './world/world.ts';
 
-/**
- * Drives a server from its start until it stops or fails. A turn handles all pending input and
- * writes the changes in one disk write. Messages that depend on that write are sent after it
- * completes. Input that arrives meanwhile waits for the next turn.
- */
+/** Drives a server from its start until it stops or fails. */
 export class Turns<V, O, R> {
   state: 'running' | 'stopping' | 'stopped' = 'running';
   failure: Error | undefined;
@@ -135,16 +162,20 @@ export class Turns<V, O, R> {
     const { role, term, voters } = this.server.firstGroup.loop.view;
     if (role === 'leader' && this.state === 'running') this.server.world.leads?.(term, voters);
     if (this.state !== 'running') return;
+
     assert(this.phase === 'scheduled', 'two turns at once');
     this.counts.turns += 1;
     this.isOutdated = false;
+
     const changes: Change[] = [];
     for (const group of this.server.groups) for (const change of group.turn()) changes.push(change);
     changes.push(...(this.server.versions?.changes() ?? []));
     changes.push(...this.server.rollbacks.changes(changes.length > 0));
+
     this.flushTrace();
     const { world, control } = this.server;
     if (world.afterTrace === undefined) return this.write(changes);
+
     // The turn must have no effect before it is in the trace log. Otherwise a kill would leave a
     // gap there.
     this.phase = 'writing';
@@ -156,9 +187,11 @@ export class Turns<V, O, R> {
 
   private write(changes: readonly Change[]): void {
     if (changes.length === 0) return this.release();
+
     this.phase = 'writing';
     this.counts.writes += 1;
     this.router.post();
+
     this.server.control.disk.writing();
     this.server.world.disk.write(changes, (error) => {
       this.server.control.disk.written();
@@ -180,10 +213,12 @@ export class Turns<V, O, R> {
     for (const g of this.server.groups) g.release();
     // Messages go out before entries are applied, because other servers wait for them.
     this.router.post();
+
     for (const g of this.server.groups) g.advance();
     this.server.versions?.update();
     this.isReleasing = false;
     this.router.post();
+
     this.show();
     this.server.control.turned();
     if (this.state === 'stopping') this.stopped();
@@ -202,6 +237,7 @@ export class Turns<V, O, R> {
       ...this.server.groups.map((g) => g.loop.timers.untilElection(g.loop.view)),
     );
     const period = Math.max(1, this.server.control.disk.isStalled ? heartbeat : due);
+
     this.cancelTick = this.server.world.after(period, () => {
       const beat = this.server.world.now() >= this.beatAt;
       // Missed heartbeats are skipped.
@@ -219,6 +255,7 @@ export class Turns<V, O, R> {
     if (stall !== undefined) return this.stalled(stall);
     if (this.state !== 'running') return;
     for (const g of this.server.groups) g.tick(beat, period);
+
     if (!beat) return;
     this.server.versions?.beat();
     this.server.reports.beat();

@@ -28,9 +28,11 @@ const ATTEMPTS = 10_000;
 export function randomElement(heap: Heap, chance: TlcRandom, set: Id): Id {
   if (heap.sizeBound(set) === Infinity)
     throw new TlaError('evaluation', `RandomElement needs a finite set, not ${heap.toText(set)}`);
+
   const [first = set, ...others] = heap.kind(set) === K_SET ? [] : heap.parts(set);
   const draw = (sets: readonly Id[]): Id[] => sets.map((s) => randomElement(heap, chance, s));
   const over = (values: readonly Id[]): Id => heap.fnFrom(heap.norm(first), pushed(heap, values));
+
   switch (heap.kind(set)) {
     case L_FCNSET:
       return over(draw(new Array<Id>(heap.size(heap.norm(first))).fill(others[0] ?? set)));
@@ -61,25 +63,53 @@ function fromList(heap: Heap, chance: TlcRandom, set: Id): Id {
 function withoutListing(heap: Heap, chance: TlcRandom, set: Id): Id | undefined {
   const kind = heap.kind(set);
   if (kind === K_SET) return undefined;
+
   const [a = set, b = set] = heap.parts(set);
-  if (kind === L_SUBSET)
-    return setOf(
-      heap,
-      elementsOf(heap, heap.norm(a)).filter(() => chance.double() < 0.5),
-    );
-  if (kind === L_KSUBSET) {
-    const elements = new Set<Id>();
-    while (elements.size < heap.intVal(b)) elements.add(fromList(heap, chance, a));
-    return setOf(heap, [...elements]);
+  switch (kind) {
+    case L_SUBSET: {
+      const elements = elementsOf(heap, heap.norm(a)).filter(() => chance.double() < 0.5);
+      return setOf(heap, elements);
+    }
+    case L_KSUBSET: {
+      const elements = new Set<Id>();
+      while (elements.size < heap.intVal(b)) elements.add(fromList(heap, chance, a));
+      return setOf(heap, [...elements]);
+    }
+    case L_CUP:
+      return fromUnion(heap, chance, a, b);
+    case L_CAP: {
+      const smaller = Heap.closeSize(heap, a) <= Heap.closeSize(heap, b) ? a : b;
+      return fromSuperset(heap, chance, set, smaller);
+    }
+    default:
+      return fromSuperset(heap, chance, set, a);
   }
+}
+
+/** Chooses an operand in proportion to its size, and draws from it. */
+function fromUnion(heap: Heap, chance: TlcRandom, a: Id, b: Id): Id | undefined {
   const sizeA = Heap.closeSize(heap, a);
-  const sizeB = kind === L_CUP || kind === L_CAP ? Heap.closeSize(heap, b) : Infinity;
+  const sizeB = Heap.closeSize(heap, b);
+
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const isFromA = kind === L_CUP ? chance.double() < 1 / (1 + sizeB / sizeA) : sizeA <= sizeB;
-    if ((isFromA ? sizeA : sizeB) === 0) return undefined;
-    const x = randomElement(heap, chance, isFromA ? a : b);
-    // An element of both operands of a union must not be twice as likely.
-    if (kind === L_CUP ? isFromA || !heap.has(a, x) : heap.has(set, x)) return x;
+    const isFromA = chance.double() < 1 / (1 + sizeB / sizeA);
+    if (isFromA) return randomElement(heap, chance, a);
+    if (sizeB === 0) return undefined;
+
+    // An element of both operands must not be twice as likely.
+    const x = randomElement(heap, chance, b);
+    if (!heap.has(a, x)) return x;
+  }
+  return undefined;
+}
+
+/** Draws from a superset until the element is in the set. */
+function fromSuperset(heap: Heap, chance: TlcRandom, set: Id, superset: Id): Id | undefined {
+  if (Heap.closeSize(heap, superset) === 0) return undefined;
+
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    const x = randomElement(heap, chance, superset);
+    if (heap.has(set, x)) return x;
   }
   return undefined;
 }
@@ -89,6 +119,7 @@ export function randomSubset(heap: Heap, chance: TlcRandom, k: Id, set: Id): Id 
   const size = natural(heap, k, 'first', 'RandomSubset');
   const n = heap.sizeBound(set);
   if (n === Infinity) return wrongArgument(heap, 'second', 'RandomSubset', 'finite set', set);
+
   if (heap.kind(set) === L_INTERVAL) {
     const [low = set] = heap.parts(set);
     return setOf(
@@ -96,11 +127,11 @@ export function randomSubset(heap: Heap, chance: TlcRandom, k: Id, set: Id): Id 
       someOf(chance, size, n).map((i) => heap.int(heap.intVal(low) + i)),
     );
   }
-  const some =
-    n > Math.max(LISTED, 2 * size) && Heap.closeSize(heap, set) > 2 * size
-      ? drawn(heap, chance, size, set)
-      : undefined;
+
+  const isLarge = n > Math.max(LISTED, 2 * size) && Heap.closeSize(heap, set) > 2 * size;
+  const some = isLarge ? drawn(heap, chance, size, set) : undefined;
   if (some !== undefined) return some;
+
   const all = heap.norm(set);
   return setOf(
     heap,
@@ -129,6 +160,7 @@ export function randomSetOfSubsets(heap: Heap, chance: TlcRandom, k: Id, n: Id, 
   const mean = natural(heap, n, 'second', 'RandomSetOfSubsets');
   if (heap.sizeBound(set) === Infinity)
     return wrongArgument(heap, 'third', 'RandomSetOfSubsets', 'finite set', set);
+
   const s = heap.norm(set);
   const size = heap.size(s);
   if (times > 2 ** size)
@@ -147,6 +179,7 @@ export function randomSetOfSubsets(heap: Heap, chance: TlcRandom, k: Id, n: Id, 
       `natural number of at most ${size}`,
       n,
     );
+
   const subset = (): Id => {
     const chosen: Id[] = [];
     for (let i = 0; i < size; i++) if (chance.double() < mean / size) chosen.push(heap.elem(s, i));

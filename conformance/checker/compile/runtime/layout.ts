@@ -1,10 +1,33 @@
 /**
- * How states are laid out: a row of int32 slots. A variable whose value is always a function with
- * the same domain, or a record with the same fields, is flattened into one slot for each element; a
- * variable that holds a growing set or bag of structured values (messages) is a segment of element
- * ids after the slots; everything else is one slot with an interned id. The layout is learned from
- * a sample of states, and is only a guess: code that meets a value which does not fit raises
- * `LayoutMismatch`, and the run starts again with that variable in one slot.
+ * The layout of states.
+ *
+ * The heap stores each TLA+ value once, under an integer id, and a state is a row of ids. With one
+ * id per variable, a change to one server's term would build a new function, and would seem to
+ * affect every action that reads any term. So a layout splits each variable by its `Shape`:
+ *
+ *     term = (s1 :> 2 @@ s2 :> 1)     fn     slots 0 and 1, because the domain never changes
+ *     lock = [by |-> s1, at |-> f]    rec    slots for each field, in the field's own shape
+ *     log  = <<"a", "b">>             atom   one slot, because the length varies
+ *     msgs = {m1, m2}                 set    a segment of any length, after the slots
+ *
+ * The compiler then turns `term[s2]` into a read of slot 1.
+ *
+ * TLA+ has no types, so the shapes are guessed from sample states (explore/sampling.ts) or from one
+ * initial state (explore/initial-layout.ts). The guess may be wrong: `term` could gain a third key
+ * after a million states.
+ *
+ * Invariant: a row stands for exactly one state, so a wrong guess costs only time. Code that stores
+ * a value in a split variable must either know that the value has the variable's shape, or test it
+ * and throw `LayoutMismatch`. The search then starts again with that variable as an atom
+ * (`widened`). Every value fits an atom, so there is at most one restart for each variable. Do not
+ * mistake `LayoutMismatch` for an evaluation error or a disabled action.
+ *
+ * One difference remains. A lookup in a segment does not compare the value with every element, so a
+ * value of the wrong type may count as absent where TLC reports an error.
+ *
+ * Tests: "state layouts" in test/conformance/checker/explore/check.test.ts lets a function outgrow
+ * its shape late in a search. test/conformance/checker/oracle/specs.slow.test.ts compares searches
+ * of random specifications, in plain and learned layouts, with the reference interpreter.
  */
 
 import { Heap, K_FN, K_REC, K_SEQ, K_SET } from '../../values/heap.ts';
@@ -146,34 +169,38 @@ function hasStructuredElements(heap: Heap, sets: readonly number[]): boolean {
 function commonShape(heap: Heap, values: readonly number[], depth: number): Shape {
   const [first] = values;
   if (first === undefined || depth > 2) return ATOM;
+
   const kind = heap.kind(first);
-  const column = (i: number): readonly number[] => values.map((v) => heap.fnValue(v, i));
-  if (
-    kind === K_REC &&
-    values.every((v) => heap.kind(v) === K_REC && heap.domain(v) === heap.domain(first))
-  ) {
-    const shape = heap.domain(first);
-    const fields = heap.shapeFields(shape);
-    const elems = fields.map((_, i) => commonShape(heap, column(i), depth + 1));
-    const [elem] = elems;
-    // A function from strings (process names) looks like a record; it may be applied to names that
-    // are computed.
-    if (elem !== undefined && elems.every((e) => shapeKey(e) === shapeKey(elem)))
-      return { k: 'fn', size: fields.length * elem.size, dom: shape, keys: fields, elem };
-    return { k: 'rec', size: elems.reduce((n, e) => n + e.size, 0), shape, fields, elems };
-  }
+  if (values.some((v) => heap.kind(v) !== kind)) return ATOM;
+  if (kind === K_REC) return recordShape(heap, first, values, depth);
+
   const isFunction = kind === K_FN || (kind === K_SEQ && heap.len(first) > 0);
-  if (!isFunction || heap.fnSize(first) > Heap.thresholdsOf(heap).maxSlots) return ATOM;
-  if (
-    !values.every(
-      (v) =>
-        heap.kind(v) === kind &&
-        heap.fnSize(v) === heap.fnSize(first) &&
-        heap.domain(v) === heap.domain(first),
-    )
-  )
-    return ATOM;
+  return isFunction ? functionShape(heap, first, values, depth) : ATOM;
+}
+
+function recordShape(heap: Heap, first: number, values: readonly number[], depth: number): Shape {
+  const shape = heap.domain(first);
+  if (values.some((v) => heap.domain(v) !== shape)) return ATOM;
+
+  const fields = heap.shapeFields(shape);
+  const column = (i: number): readonly number[] => values.map((v) => heap.fnValue(v, i));
+  const elems = fields.map((_, i) => commonShape(heap, column(i), depth + 1));
+
+  // A function from strings (process names) looks like a record; it may be applied to names that
+  // are computed.
+  const [elem] = elems;
+  if (elem !== undefined && elems.every((e) => shapeKey(e) === shapeKey(elem)))
+    return { k: 'fn', size: fields.length * elem.size, dom: shape, keys: fields, elem };
+  return { k: 'rec', size: elems.reduce((n, e) => n + e.size, 0), shape, fields, elems };
+}
+
+function functionShape(heap: Heap, first: number, values: readonly number[], depth: number): Shape {
+  const size = heap.fnSize(first);
+  if (size > Heap.thresholdsOf(heap).maxSlots) return ATOM;
+
   const dom = heap.domain(first);
+  if (values.some((v) => heap.fnSize(v) !== size || heap.domain(v) !== dom)) return ATOM;
+
   const keys = elementsOf(heap, dom);
   const images = values.flatMap((v) => keys.map((_, i) => heap.fnValue(v, i)));
   const elem = commonShape(heap, images, depth + 1);

@@ -1,11 +1,34 @@
 /**
- * Generates successors, mostly without running an action. An action instance reads only a few
- * slots, so most states look the same to it. Its steps are recorded once for each combination of
- * what it read, and are replayed afterwards in the same order.
+ * The step cache, which generates successors mostly without running an action.
  *
- * A record may refer to parts, which have trees of their own. Each message of `\E m \in msgs` is a
+ * An action instance, such as `Timeout(s1)`, reads only a few slots, so most states look the same
+ * to it. When it runs, its reads are logged (reads.ts) and its steps are recorded as lists of
+ * changes (step-recorder.ts). The reads become a path in the instance's decision tree, and the
+ * steps become the leaf:
+ *
+ *     Timeout(i) == role[i] = "follower" /\ term' = [term EXCEPT ![i] = @ + 1] /\ UNCHANGED role
+ *
+ *     role[s1]?  "leader"   -> no steps
+ *                "follower" -> term[s1]?  1 -> one step: term[s1] becomes 2
+ *                                         2 -> one step: term[s1] becomes 3
+ *
+ * Any later state with the same answers replays the leaf. Keeping a slot unchanged is not a read,
+ * so the other servers' terms and roles do not matter.
+ *
+ * A leaf may refer to parts, which have trees of their own. Each message of `\E m \in msgs` is a
  * part, because the other messages do not matter to it. If an action still misses the cache too
- * often, it is split, and each of its large alternatives becomes a part too.
+ * often, it is split, and each of its large alternatives becomes a part too. A tree that costs more
+ * than it saves is bypassed for a while (credit.ts), and a full cache is emptied.
+ *
+ * Invariant: a replay offers the same steps, in the same order, as running the action would. That
+ * holds only if every read of the state during a recording goes through `Reads`, so new generated
+ * code must log its reads or call `Reads.giveUp`. Answers are compared as ids, so the cache adds no
+ * hash collisions. An action with visible effects, such as `Print`, is never cached. An evaluation
+ * that fails is run again without the cache, and then reports its error.
+ *
+ * Tests: "cached searches" in test/conformance/checker/explore/cache.slow.test.ts compares searches
+ * under several settings of the cache with a search without it. In a user's run, the audit compares
+ * a sample of the replayed steps with the reference interpreter.
  */
 import { objectAt } from '../../common/cast.ts';
 import { Heap } from '../../values/heap.ts';
@@ -120,14 +143,17 @@ export class StepCache {
   /** Generates all successors of the current state. */
   next(): void {
     const { instances, leaves, slotsRead, keysRead, idleBits, idle, ignored, buffers } = this;
+
     // Neighbours in the queue differ in few slots, so most leaves of the last state still apply.
     const isNew = this.state === buffers.currentVersion - 1 ? 0 : 1;
     const slots = buffers.slotsDiffered;
     // A leaf with all bits must be looked up in any case.
     const keys = buffers.keysDiffered === 0 ? 1 : buffers.keysDiffered;
     this.state = -1;
+
     for (let i = 0; i < ignored.length; i++)
       if (objectAt(ignored, i).loops > 0) objectAt(ignored, i).read(buffers.currentVersion);
+
     const n = instances.length;
     for (let first = 0; first < n; first += 32) {
       // This loop has no branch on the state, because the processor could not predict it.
@@ -140,6 +166,7 @@ export class StepCache {
         stale |= nonZeroBit(changedReads) << i;
         busy |= (~((idle[bit >> 5] as number) >> bit) & 1) << i;
       }
+
       for (let rest = stale | busy; rest !== 0; ) {
         const bit = rest & (~rest + 1);
         const i = first + 31 - Math.clz32(bit);
@@ -148,6 +175,7 @@ export class StepCache {
         if (leaves[i] !== DISABLED) this.generate(objectAt(instances, i), leaves[i] as number);
       }
     }
+
     this.state = buffers.currentVersion;
   }
 
@@ -164,6 +192,7 @@ export class StepCache {
     this.leaves[i] = leaf;
     this.slotsRead[i] = trees.slotsRead;
     this.keysRead[i] = leaf === UNCACHED ? -1 : trees.keysRead;
+
     const isLoop =
       leaf > DISABLED &&
       code[leaf] === PART &&
@@ -189,6 +218,7 @@ export class StepCache {
       instance.credits = [];
       this.state = -1;
     }
+
     return this.find(
       instance,
       this.creditOf(instance, 0),
@@ -207,15 +237,14 @@ export class StepCache {
     level: number,
   ): number {
     if (credit.isPaused()) return this.uncached(instance);
+
     const found = this.trees.find(root, key);
     if (found === MISS && this.isReadOnly) return UNCACHED;
-    if (found < DISABLED)
-      return this.charge(
-        instance,
-        credit,
-        found,
-        found === MISS ? this.recorder.record(instance, root, key, level) : found,
-      );
+    if (found < DISABLED) {
+      const leaf = found === MISS ? this.recorder.record(instance, root, key, level) : found;
+      return this.charge(instance, credit, found, leaf);
+    }
+
     credit.earn(found === DISABLED ? GUARD_GAIN : STEP_GAIN);
     return found;
   }
@@ -280,6 +309,7 @@ export class StepCache {
     const { items, count } = ignored.segment.current;
     path[2 * level] = code[at + NUMBER] as number;
     ignored.read(this.buffers.currentVersion);
+
     for (let first = 0; first < count; first += 32) {
       for (let rest = ignored.wanted(bit, first); rest !== 0; rest &= (rest - 1) | 0) {
         const i = first + 31 - Math.clz32(rest & (~rest + 1));

@@ -110,6 +110,7 @@ export class StepRecorder {
     const { reads } = this.buffers;
     this.loops = 0;
     if (this.isFull()) return UNCACHED;
+
     const { sp } = heap;
     const outer = reads.open();
     this.end = this.top;
@@ -123,10 +124,12 @@ export class StepRecorder {
       reads.giveUp();
       this.readsEnd = -1;
     }
+
     const { readsStart } = this;
     const to = this.readsEnd < 0 ? reads.length : this.readsEnd;
     const leaf =
       reads.isFull || reads.completeUntil(reads.start, to) < to ? UNCACHED : this.finish();
+
     // The insertion repeats reads, which must not be logged.
     reads.isOn = false;
     try {
@@ -134,6 +137,7 @@ export class StepRecorder {
     } finally {
       reads.close(outer);
     }
+
     trees.keysRead = -1;
     trees.depth = to - readsStart;
     return leaf;
@@ -166,8 +170,7 @@ export class StepRecorder {
     this.code = withRoom(this.code, this.end + this.step.length + PART_WORDS);
   }
 
-  // ---- for generated
-  // code -----------------------------------------------------------------------------------------------
+  // The generated code calls the methods below.
 
   /** An action has completed a step, by assigning these variables. */
   emit(variables: Int32Array): void {
@@ -212,12 +215,14 @@ export class StepRecorder {
       this.end += PART_WORDS;
       return SKIP;
     }
+
     if (this.ahead < 0 || this.met++ !== this.path[2 * this.level]) return SKIP;
     const position = this.path[2 * this.level + 1] as number;
     const messages = segments[segment];
     // The message is the key of its tree, so reading it again needs no question.
     if (reads.isOn && messages !== undefined)
       messages.get(messages.keyOf(messages.current.items[position] as number));
+
     this.ahead -= 1;
     this.level += 1;
     this.met = 0;

@@ -37,8 +37,10 @@ export function disagreeOn(name: string, a: Roster, b: Roster): boolean {
 export function isSameCluster(a: Roster, b: Roster, firstMembers: readonly string[]): boolean {
   const haveIds = a.clusterId !== undefined && b.clusterId !== undefined;
   if (haveIds && a.clusterId === b.clusterId) return true;
+
   // An upgrade must not separate servers that have worked together.
   if (agreeOn(a.name, a, b) && agreeOn(b.name, a, b)) return true;
+
   // Each cluster began with a majority of its first members, and two majorities share a name.
   if (firstMembers.some((name) => disagreeOn(name, a, b))) return false;
   return !haveIds || Object.keys(a.folders).some((name) => agreeOn(name, a, b));
@@ -68,20 +70,30 @@ export interface Circumstances {
  */
 export function hasLostFolder(own: Roster, witness: Roster, how: Circumstances): boolean {
   const { isFounder, isOpen, isEdited, hasSameSettings, isNamed } = how;
+
+  // Only a witness that knows this server's name by another folder shows anything.
   if (!disagreeOn(own.name, own, witness)) return false;
+
   // A repeated restore creates new folders with the same names on purpose, and the witness may be
   // left over from an earlier attempt.
   if (isRestored(own.folders[own.name])) return false;
-  if (!isFounder && !isNamed && Object.values(witness.folders).some(isRestored)) return false;
+  const isWitnessRestored = Object.values(witness.folders).some(isRestored);
+  if (isWitnessRestored && !isFounder && !isNamed) return false;
+
   const created = createdAt(own.folders[own.name]);
   const remembered = createdAt(witness.folders[own.name]);
+
   // The settings may have been stored only in the lost folder.
-  if (isFounder && created > remembered && !isEdited && (isOpen || hasSameSettings)) return true;
+  const settingsMayMatch = isOpen || hasSameSettings;
+  const hasFoundedAgain = isFounder && created > remembered && !isEdited;
+  if (hasFoundedAgain && settingsMayMatch) return true;
+
   // Common acquaintances would prove nothing, because an earlier release copies folder ids from any
   // visitor.
   const knowsNoThird = Object.keys(own.folders).every(
     (name) => name === own.name || (name === witness.name && agreeOn(name, own, witness)),
   );
   // Age alone does not clear this server, because its clock may have been wrong.
-  return knowsNoThird && hasSameSettings && !(created < remembered && isEdited);
+  const isOlderStranger = created < remembered && isEdited;
+  return knowsNoThird && hasSameSettings && !isOlderStranger;
 }

@@ -91,6 +91,7 @@ export function recoveryOf(unsorted: Survey): Recovery {
     answers: unsorted.answers.toSorted((a, b) => compare(a.server, b.server)),
   };
   const { self, own, answers, commit, witness, gone } = survey;
+
   // The server's own list of members may be out of date.
   const order = [own, ...answers].every(({ configId }) => configId !== undefined)
     ? 'configId'
@@ -101,6 +102,7 @@ export function recoveryOf(unsorted: Survey): Recovery {
   );
   const voters = [...newest.voters, ...electoratesOf(newest)].flat();
   const heard = answers.filter(({ server }) => voters.includes(server));
+
   // The only voter has no other voter to ask, but its witness may know of voters that were added
   // later.
   const asked = new Set(voters.every((name) => name === self) ? [witness] : voters);
@@ -121,6 +123,7 @@ export function recoveryOf(unsorted: Survey): Recovery {
   const isComplete =
     own.term >= floor &&
     [own, ...answers].some((leader) => hasLeadersLog(leader) && hasLeadersVoters(leader));
+
   const takesPart = waitingFor.length === 0;
   const informed = [{ ...own, server: self }, ...answers].filter((one) =>
     knowsVoters(own, one, newest),
@@ -145,6 +148,7 @@ function electionLimits(
   const { self, own, answers } = survey;
   const perSlot = own.promised !== undefined;
   const isCurrent = (candidate: Standing): boolean => knowsVoters(own, candidate, newest);
+
   // RecoveryRules!Bypassed. During a change, a vote that one set needs could replace the vote of an
   // intact server in the other set.
   const bypassed = (candidate: Standing): readonly Answer[] => {
@@ -160,6 +164,7 @@ function electionLimits(
   const candidates = (perSlot ? answers : complete).filter(
     (answer) => isCurrent(answer) && setsInNeed(survey, answer).length > 0,
   );
+
   const awaited = bypassed(own);
   const ownSets = setsInNeed(survey, own);
   // RecoveryRules!Expected. In MultiPaxos, the promises of the bypassed voters come first.
@@ -171,12 +176,14 @@ function electionLimits(
       isGrant: true,
     })),
   ];
+
   const canWait = perSlot && ownSets.every((set) => votesToWin(survey, set) > 1);
   // A removed server has no vote of its own, and may be the only one that knows the new voters.
   const mayWin =
     isCurrent(own) &&
     (awaited.length === 0 || canWait) &&
     (ownSets.length > 0 || !electoratesOf(own).flat().includes(self));
+
   // A replica of MultiPaxos ignores leaders below its own ballot. Running for election tells them
   // about it, and it cannot win without votes.
   const isAhead = voters.every((voter) => voter.term < own.term || !isPreferred(survey, voter));

@@ -1,3 +1,37 @@
+/**
+ * Recovery from a data folder that was replaced with an older copy.
+ *
+ * The protocols assume that a disk never forgets. Suppose that s1 and s2 commit an entry that s3
+ * lacks, and an operator then restores s2 from a backup. Now s2 and s3 are a majority without the
+ * entry, and could elect a leader that overwrites it. The old folder is valid in itself, so only
+ * another server can notice the rollback:
+ *
+ * 1. Every envelope is stamped with its sender's run (one start of the server) and its number of
+ *    durable writes. The receiver remembers the highest number (ledger.ts).
+ * 2. A starting server shows its folder's history to the others, and takes no part until they have
+ *    compared it with their memory (history.ts), or a timeout has passed. If s1 remembers write 90
+ *    of a run, but the next run of s2 began at write 70, then s1 is a witness that s2 is old.
+ * 3. The old server stores that fact, so that a restart does not end the recovery. The others
+ *    discard its earlier acknowledgements.
+ * 4. It asks every voter for its term. The highest term is its floor, because it may have voted in
+ *    any term up to that one. `recoveryOf` (recovery.ts) turns the answers into the replica's
+ *    `Limits`, until it has committed a current leader's whole log.
+ *
+ * Invariant: a recovering server follows no leader below its floor, and votes only above it. It
+ * votes only if the intact servers and the better copies are no quorum without it. So a candidate
+ * still needs the intact voters, which have the forgotten entries. In the example, s2 abstains, and
+ * s3 cannot win without s1.
+ *
+ * This assumes that a witness answers before the timeout, that each committed entry and each
+ * leader's term is still on an intact voter, and that a server that is asked knows the newest
+ * voters. If an old folder turns out to have committed new entries, a server stops with
+ * `DivergedError`. spec/recovery/README.md has all the rules, including those for changes of
+ * voters.
+ *
+ * Tests: test/src/node/server/specified/recovery.slow.test.ts compares this code with the
+ * specifications in spec/recovery. test/src/node/server/recovery/rollback.slow.test.ts restores old
+ * folders in clusters of each protocol.
+ */
 import { DivergedError } from '../../../replica/diverged.ts';
 import { electors, membersOf } from '../../../replica/elections.ts';
 import { NO_LIMITS } from '../../../replica/limits.ts';
@@ -12,17 +46,6 @@ import { examine, type Finding } from './history.ts';
 import { isLedgerRecord, Ledger } from './ledger.ts';
 import { Peer } from './peer.ts';
 import { type Recovery, recoveryOf, type Standing } from './recovery.ts';
-
-/**
- * Detects that a data folder was replaced with an older copy, and keeps its server from doing harm
- * (docs/adr/0039-old-copies-of-a-folder.md).
- *
- * - Every envelope is stamped with its sender's run and number of durable writes. The receiver
- *   remembers the highest number.
- * - A server that starts shows its folder's history to the others, and takes no part until they
- *   have compared it with their memory.
- * - A server whose folder is old follows the rules of `recoveryOf` until it has caught up.
- */
 
 /**
  * A starting server waits this many election timeouts for silent members. The wait is longer if no
@@ -93,6 +116,7 @@ export class Rollbacks {
       term: view.term,
       last: view.last,
     }));
+
     // The handshake of the connections has already established that an empty folder is new.
     this.check =
       records.length === 0 || this.isOld ? undefined : { beatsLeft: Number.POSITIVE_INFINITY };
@@ -126,18 +150,21 @@ export class Rollbacks {
       this.limitCheck('warm');
       return false;
     }
+
     const [run, writes] = stamp;
     const greeting =
       kind === 'refusal' && envelope.greeting !== undefined
         ? readGreeting(envelope.greeting)
         : undefined;
     if (greeting !== undefined) this.greeted(from, peer, run, greeting);
+
     const isLinked = peer.isLinked && peer.verdict?.run === run;
     if (isLinked) this.ledger.confirmed(from, writes);
     else if (!peer.needsGreeting) {
       peer.needsGreeting = true;
       if (greeting === undefined) this.greet(from, true);
     }
+
     // A former leader may answer forwarded requests from an old folder in which it is the only
     // voter.
     const isSuspect =
@@ -162,6 +189,7 @@ export class Rollbacks {
     const isOpen = !this.isOld && ledger.own.runs.at(-1)?.outcome === undefined;
     if (isOpen && this.p.groups.some(({ loop }, n) => loop.view.commit > (first[n]?.last ?? 0)))
       ledger.conclude(this.isOnlyVoter ? 'alone' : 'committed');
+
     const changes = ledger.changes(hasData, this.quietBeats >= QUIET_BEATS);
     if (changes.length > 0) this.quietBeats = 0;
     return changes;
@@ -182,6 +210,7 @@ export class Rollbacks {
       return this.check === undefined
         ? {}
         : { recovery: { state: 'checking', waitingFor: this.unheard() } };
+
     const { waitingFor = [], hasCaughtUp = false, blockedBy } = this.recoveries[group] ?? {};
     if (hasCaughtUp) return {};
     return {
@@ -203,24 +232,32 @@ export class Rollbacks {
   private greeted(from: string, peer: Peer, run: number, greeting: Greeting): void {
     const stateOf = (): string => JSON.stringify([peer.echo, peer.verdict, peer.opinion]);
     const before = stateOf();
+
     if (peer.heard(run, greeting)) {
       this.judge(from, peer, run, greeting);
-      const leadsAlone = (group: Group): boolean =>
-        group.loop.view.role === 'leader' && hasOnlyVoter(group, this.p.settings.self);
-      if (peer.opinion === 'diverged' || (peer.opinion === 'old' && this.p.groups.some(leadsAlone)))
-        throw new DivergedError(
-          `it has led as the only voter, although ${from} knows that its folder is an old copy`,
-        );
-      if (peer.opinion === 'old' && !this.isOld && this.ledger.durable.own.noticedBy === undefined)
-        this.notice(from);
+      this.acceptOpinion(from, peer);
       if (peer.isLinked) {
         peer.needsGreeting = false;
         this.limitCheck(greeting.runs.at(-1)?.outcome === undefined ? 'cold' : 'warm');
       }
       this.update();
     }
+
     const hasChanged = stateOf() !== before;
     if (hasChanged || greeting.wantsAnswer) this.greet(from, hasChanged && !peer.isLinked);
+  }
+
+  /** Acts on what a peer has found out about this server's folder. @throws DivergedError */
+  private acceptOpinion(from: string, { opinion }: Peer): void {
+    const leadsAlone = (group: Group): boolean =>
+      group.loop.view.role === 'leader' && hasOnlyVoter(group, this.p.settings.self);
+    if (opinion === 'diverged' || (opinion === 'old' && this.p.groups.some(leadsAlone)))
+      throw new DivergedError(
+        `it has led as the only voter, although ${from} knows that its folder is an old copy`,
+      );
+
+    const hasNoticed = this.isOld || this.ledger.durable.own.noticedBy !== undefined;
+    if (opinion === 'old' && !hasNoticed) this.notice(from);
   }
 
   /** The memory of a lost write is kept until its server has recorded that its folder is old. */
@@ -260,6 +297,7 @@ export class Rollbacks {
       // No other voter shares its new entries, so one old folder does not stop all intact servers.
       if (finding === 'alone') return 'diverged';
     }
+
     if (knowsItIsOld) return 'recovering';
     return hasLostWrites ? 'old' : 'intact';
   }
@@ -293,13 +331,10 @@ export class Rollbacks {
    */
   private unheard(): readonly string[] {
     const { self, recoverWithout = [] } = this.p.settings;
-    const asked = new Set(
-      this.isOnlyVoter
-        ? this.p.others()
-        : this.p.groups.flatMap(({ loop }) =>
-            electors(loop.view).length > 2 ? electors(loop.view) : membersOf(loop.view),
-          ),
-    );
+    const askedIn = ({ loop: { view } }: Group): readonly string[] =>
+      electors(view).length > 2 ? electors(view) : membersOf(view);
+    const asked = new Set(this.isOnlyVoter ? this.p.others() : this.p.groups.flatMap(askedIn));
+
     const hasAnswered = ({ isLinked, isEarlierRelease }: Peer): boolean =>
       isLinked || isEarlierRelease;
     return [...asked].filter(
@@ -313,6 +348,7 @@ export class Rollbacks {
     const isTimedOut = check !== undefined && check.beatsLeft < 0;
     if (isTimedOut) for (const { loop } of this.p.groups) loop.hurryIfLeaderless();
     if (isTimedOut || (check !== undefined && this.unheard().length === 0)) this.check = undefined;
+
     this.recoveries = this.isOld ? this.p.groups.map((group, n) => this.recovery(group, n)) : [];
     if (this.recoveries.some(({ isForced }) => isForced)) ledger.conclude('committed');
     if (this.isOld && this.recoveries.every(({ hasCaughtUp }) => hasCaughtUp)) {
@@ -323,6 +359,7 @@ export class Rollbacks {
       });
       this.recoveries = [];
     }
+
     for (const [n, { loop }] of this.p.groups.entries()) {
       const recovery = this.recoveries[n];
       const floor = recovery?.limits.floor ?? ledger.own.floors[n] ?? NO_LIMITS.floor;
@@ -398,6 +435,7 @@ export class Rollbacks {
     const { challenge, echo, verdict } = this.peer(to);
     const standings =
       verdict?.is === 'recovering' ? this.p.groups.map((group, n) => this.standing(group, n)) : [];
+
     this.serial += 1;
     const greeting: Greeting = {
       runs,
