@@ -5,10 +5,10 @@
  * id per variable, a change to one server's term would build a new function, and would seem to
  * affect every action that reads any term. So a layout splits each variable by its `Shape`:
  *
- *     term = (s1 :> 2 @@ s2 :> 1)     fn     slots 0 and 1, because the domain never changes
- *     lock = [by |-> s1, at |-> f]    rec    slots for each field, in the field's own shape
- *     log  = <<"a", "b">>             atom   one slot, because the length varies
- *     msgs = {m1, m2}                 set    a segment of any length, after the slots
+ *     term = (s1 :> 2 @@ s2 :> 1)          fn    slots 0 and 1, because the domain never changes
+ *     lock = [by |-> s1, at |-> <<3, 1>>]  rec   one slot for `by`, and two for `at`
+ *     log  = <<"a", "b">>                  atom  one slot, because the length varies
+ *     msgs = {m1, m2}                      set   a segment of any length, after the slots
  *
  * The compiler then turns `term[s2]` into a read of slot 1.
  *

@@ -17,10 +17,10 @@
  *    any term up to that one. `recoveryOf` (recovery.ts) turns the answers into the replica's
  *    `Limits`, until it has committed a current leader's whole log.
  *
- * Invariant: a recovering server follows no leader below its floor, and votes only above it. It
- * votes only if the intact servers and the better copies are no quorum without it. So a candidate
- * still needs the intact voters, which have the forgotten entries. In the example, s2 abstains, and
- * s3 cannot win without s1.
+ * Invariant: a recovering server follows no leader below its floor, and votes only in later terms.
+ * It votes only if the intact servers and the better copies cannot form a quorum without it. So old
+ * folders cannot outvote the intact servers that have the forgotten entries. In the example, s2
+ * abstains, and s3 cannot win without s1.
  *
  * This assumes that a witness answers before the timeout, that each committed entry and each
  * leader's term is still on an intact voter, and that a server that is asked knows the newest
