@@ -273,6 +273,7 @@ export function contents(root: string): readonly Section[] {
       items: [
         'docs/benchmarks.md',
         'docs/architecture.md',
+        'docs/checker-internals.md',
         'docs/development.md',
         'CHANGELOG.md',
         'CONTRIBUTING.md',
