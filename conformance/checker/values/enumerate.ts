@@ -51,8 +51,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     NONE,
   );
 
-  // ----
-  // constructors -----------------------------------------------------------------------------------------------------
+  // ---- constructors -----------------------------------------------------------------------------
 
   /** The set a..b, for JavaScript integers a and b: explicit when it is small, else lazy. */
   interval(a: number, b: number): Id {
@@ -111,7 +110,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     return this.made(L_SEQ, s);
   }
 
-  // ---- deferred values, which are evaluated per element ---
+  // ---- deferred values, which are evaluated per element -----------------------------------------
 
   private readonly deferred: Map<Id, (x: Id) => Id> = new Map();
   private deferrals = 0;
@@ -177,8 +176,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     if (deferred.size > DEFERRED) deferred.clear();
   }
 
-  // ----
-  // enumeration ------------------------------------------------------------------------------------------------------
+  // ---- enumeration ------------------------------------------------------------------------------
 
   norm(id: Id): Id {
     if ((id & 1) !== 0 || this.kindOf(id) < K_LAZY) return id;

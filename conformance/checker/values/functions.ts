@@ -24,8 +24,7 @@ import { fail } from './storage.ts';
 const ONE = 3;
 
 export abstract class HeapFunctions extends HeapLazy {
-  // ----
-  // building ---------------------------------------------------------------------------------------------------------
+  // ---- building ---------------------------------------------------------------------------------
 
   /**
    * The record of this shape with the values `st[base .. sp)`, in the order of the shape; pops
@@ -83,8 +82,7 @@ export abstract class HeapFunctions extends HeapLazy {
     return (id & 1) === 0 && this.kindOf(id) === K_REC ? this.part(id, 0) : -1;
   }
 
-  // ----
-  // functions --------------------------------------------------------------------------------------------------------
+  // ---- functions --------------------------------------------------------------------------------
 
   /** Whether the value is a function: a sequence or a record too. */
   isFn(id: Id): boolean {
@@ -263,8 +261,7 @@ export abstract class HeapFunctions extends HeapLazy {
     return this.fnFrom(domain, base);
   }
 
-  // ----
-  // sequences --------------------------------------------------------------------------------------------------------
+  // ---- sequences --------------------------------------------------------------------------------
 
   /**
    * Len(s), as a JavaScript number; of a string too, as in TLC. Throws when `s` is not a sequence.

@@ -35,8 +35,7 @@ import {
 import { fail } from './storage.ts';
 
 export abstract class HeapLazy extends HeapEnumerate {
-  // ----
-  // membership -------------------------------------------------------------------------------------------------------
+  // ---- membership -------------------------------------------------------------------------------
 
   protected hasLazy(set: Id, x: Id): boolean {
     const kind = this.kind(set);
@@ -165,8 +164,7 @@ export abstract class HeapLazy extends HeapEnumerate {
     return this.has(first, x) || this.has(second, x);
   }
 
-  // ----
-  // algebra ----------------------------------------------------------------------------------------------------------
+  // ---- algebra ----------------------------------------------------------------------------------
 
   /** Enumerates an interval, because TLC computes with intervals eagerly. */
   private operand(s: Id): Id {

@@ -57,8 +57,7 @@ export abstract class HeapOrder extends HeapScalars {
     return this.isSeq(f) ? this.lengthOf(f) : this.words(f) - 1;
   }
 
-  // ----
-  // order ------------------------------------------------------------------------------------------------------------
+  // ---- order ------------------------------------------------------------------------------------
 
   /** Negative, 0 or positive, in TLC's order. Throws when the two values are not comparable. */
   cmp(a: Id, b: Id): number {
@@ -231,8 +230,7 @@ export abstract class HeapOrder extends HeapScalars {
     return fail(`Cannot compare ${this.toText(a)} with ${this.toText(b)}`);
   }
 
-  // ----
-  // equality ---------------------------------------------------------------------------------------------------------
+  // ---- equality ---------------------------------------------------------------------------------
 
   /** Whether two values are equal. Throws when they are not comparable, such as 1 = "a". */
   eq(a: Id, b: Id): boolean {

@@ -30,8 +30,7 @@ export abstract class HeapSets extends HeapOrder {
     return super.bytes() + this.cache.byteLength + this.scratch.byteLength;
   }
 
-  // ----
-  // building ---------------------------------------------------------------------------------------------------------
+  // ---- building ---------------------------------------------------------------------------------
 
   /** The set of the values `st[base .. sp)`, in any order, with duplicates; pops them. */
   setFrom(base: number): Id {
@@ -148,8 +147,7 @@ export abstract class HeapSets extends HeapOrder {
     this.sp = end;
   }
 
-  // ----
-  // access -----------------------------------------------------------------------------------------------------------
+  // ---- access -----------------------------------------------------------------------------------
 
   /** Whether the value is a set, explicit or lazy. */
   isSet(id: Id): boolean {
@@ -250,8 +248,7 @@ export abstract class HeapSets extends HeapOrder {
     return this.hasLazy(set, x);
   }
 
-  // ----
-  // algebra ----------------------------------------------------------------------------------------------------------
+  // ---- algebra ----------------------------------------------------------------------------------
 
   private bothExplicit(a: Id, b: Id): boolean {
     return ((a | b) & 1) === 0 && this.kindOf(a) === K_SET && this.kindOf(b) === K_SET;

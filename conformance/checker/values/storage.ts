@@ -164,8 +164,7 @@ export abstract class HeapStorage {
     return !heap.unlisted;
   }
 
-  // ----
-  // access -----------------------------------------------------------------------------------------------------------
+  // ---- access -----------------------------------------------------------------------------------
 
   kind(id: Id): number {
     return (id & 1) !== 0 ? K_INT : (this.arena[id << 1] as number) & KIND_MASK;
@@ -235,8 +234,7 @@ export abstract class HeapStorage {
     return this.shared === undefined ? this.top : Atomics.load(this.shared.control, ARENA_TOP);
   }
 
-  // ----
-  // sharing ----------------------------------------------------------------------------------------------------------
+  // ---- sharing ----------------------------------------------------------------------------------
 
   /**
    * Moves the values to shared memory, where other threads can attach to them. A thread must enter
@@ -383,8 +381,7 @@ export abstract class HeapStorage {
     }
   }
 
-  // ----
-  // building ---------------------------------------------------------------------------------------------------------
+  // ---- building ---------------------------------------------------------------------------------
 
   /** Marks the start of a new value on the building stack. */
   begin(): number {
@@ -464,8 +461,7 @@ export abstract class HeapStorage {
     }
   }
 
-  // ---- content
-  // hashes ---------------------------------------------------------------------------------------------------
+  // ---- content hashes ---------------------------------------------------------------------------
 
   /** Leaves the content hash of the payload `arena[o .. o + n)` in `outA`, `outB`. */
   private hashContent(kind: number, o: number, n: number): void {

@@ -136,8 +136,7 @@ export class WorkQueue implements Waiting {
     this.fileFree = list(3);
   }
 
-  // ----
-  // filling ----------------------------------------------------------------------------------------------------------
+  // ---- filling ----------------------------------------------------------------------------------
 
   push(program: Program, n: number, a: number, b: number): void {
     const { words } = this;
@@ -267,8 +266,7 @@ export class WorkQueue implements Waiting {
     return this.file;
   }
 
-  // ----
-  // taking -----------------------------------------------------------------------------------------------------------
+  // ---- taking -----------------------------------------------------------------------------------
 
   /**
    * Takes a block of the current level, or waits for the next level. The thread must be inside the
@@ -426,8 +424,7 @@ export class WorkQueue implements Waiting {
     }
   }
 
-  // ----
-  // pausing ----------------------------------------------------------------------------------------------------------
+  // ---- pausing ----------------------------------------------------------------------------------
 
   get paused(): boolean {
     return this.control[PAUSED] !== 0;

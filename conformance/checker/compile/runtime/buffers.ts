@@ -185,8 +185,7 @@ export class Buffers {
     );
   }
 
-  // ----
-  // rows -------------------------------------------------------------------------------------------------------------
+  // ---- rows -------------------------------------------------------------------------------------
 
   /** Makes the row at `offset` the current state. @returns the row's length */
   load(rows: Int32Array, offset: number, fpA: number, fpB: number): number {
@@ -235,8 +234,7 @@ export class Buffers {
     return lastRow;
   }
 
-  // ----
-  // fingerprints -----------------------------------------------------------------------------------------------------
+  // ---- fingerprints -----------------------------------------------------------------------------
 
   /** Recomputes the fingerprint of the current state, in case `load` was given a different one. */
   rehash(): void {
@@ -273,8 +271,7 @@ export class Buffers {
     this.hashB = (this.hashB + mixB(this.heap.hashOfB(value), slot)) | 0;
   }
 
-  // ---- ranges of
-  // slots --------------------------------------------------------------------------------------------------
+  // ---- ranges of slots --------------------------------------------------------------------------
 
   /**
    * Copies slots to the next state. A recorded step does not read them, so that it also fits states
@@ -325,8 +322,7 @@ export class Buffers {
     return true;
   }
 
-  // ----
-  // steps ------------------------------------------------------------------------------------------------------------
+  // ---- steps ------------------------------------------------------------------------------------
 
   /**
    * Encodes the step that an action has built by assigning these variables.

@@ -98,8 +98,7 @@ export class Segment {
     return at + 1 + n;
   }
 
-  // ----
-  // reading ----------------------------------------------------------------------------------------------------------
+  // ---- reading ----------------------------------------------------------------------------------
 
   elements(isNext: boolean): Elements {
     return isNext ? this.list() : this.current;
@@ -228,8 +227,7 @@ export class Segment {
     return this.isFunction === true ? this.heap.elem(element, 0) : element;
   }
 
-  // ----
-  // writing ----------------------------------------------------------------------------------------------------------
+  // ---- writing ----------------------------------------------------------------------------------
 
   /** Makes the next state equal to the current one. */
   keep(): void {
