@@ -164,9 +164,18 @@ export interface VerdictFields {
   readonly conclusion: Omit<Verdict, 'outcome'>;
 }
 
+/**
+ * A document has its own fields for these facts and for commands. Without them, equal results have
+ * equal conclusions.
+ */
+const ABOUT_THE_RUN: readonly string[] = ['Time', 'Cached'];
+
 export function verdictFields(verdict: Verdict): VerdictFields {
   const { outcome, label, summary } = verdict;
-  return { outcome, conclusion: { label, summary, facts: factsOf(verdict) } };
+  const facts = factsOf(verdict).filter(
+    (one) => !one.verbatim && !ABOUT_THE_RUN.includes(one.label),
+  );
+  return { outcome, conclusion: { label, summary, facts } };
 }
 
 /** A user's text, such as the message of an exception, must not begin a line of its own. */

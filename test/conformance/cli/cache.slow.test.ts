@@ -32,7 +32,7 @@ async function resultOf(folder: Folder, argv: readonly string[]) {
   const { code, out, err } = await folder.run([...argv, '--json']);
   const varies = /^(seconds|cached|command|trace|replay|memory)$/;
   const same = (text: string) =>
-    text.replace(/ From the cache[^.]*\.|, [\d.]+ m?s\b/g, '').replaceAll(folder.path, '');
+    text.replace(/ Cached: [^.]*\.| Time: [\d.]+ m?s\b/g, '').replaceAll(folder.path, '');
   const document = JSON.parse(out, (key, value) =>
     varies.test(key) ? undefined : typeof value === 'string' ? same(value) : value,
   );
@@ -120,7 +120,7 @@ describe.for(
     // `--report` also counts guards, so it needs results of its own.
     if (argv[0] !== 'mutate') await folder.run([...argv, ...cache, ...reports]);
     const { out } = await folder.run([...argv, ...cache, ...reports], { columns: 1000 });
-    expect(out.replaceAll('\n', ' ')).toContain('From the cache');
+    expect(out).toMatch(/^Cached +\w/m);
     expect(folder.read('junit.xml')).toContain('<property name="cached" value="true"/>');
     expect(JSON.parse(folder.read('sarif.json')).runs[0].properties.cached).not.toEqual([]);
     expect(folder.read('report/index.html')).toContain('passed (cached)');

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Heap } from '../../../conformance/checker/published.ts';
 import { readItfTrace } from '../../../conformance/traces/itf/index.ts';
+import { unwrapped } from '../../unwrapped.ts';
 import { type Call, playApalache } from './apalache-player.ts';
 import { Folder } from './support.ts';
 
@@ -46,9 +47,7 @@ it.for([
     vi.stubEnv('PLAYED_VERSION', version);
     const { err, out } = await check('--inv', 'Safe');
     expect(err.includes(`Warning: Apalache ${version} can give a wrong verdict`)).toBe(isWarned);
-    expect(out.includes('Not proved, because this version of Apalache can miss violations.')).toBe(
-      isWarned,
-    );
+    expect(out.includes('this version of Apalache can miss violations')).toBe(isWarned);
   },
 );
 
@@ -78,12 +77,12 @@ it.for([
   },
 );
 
-it('with Apalache, `check` prints "Not checked: assertions" for a specification that calls Assert', async () => {
+it('with Apalache, `check` prints that assertions were not checked for a specification that calls Assert', async () => {
   folder.write({
     'Lift.tla': '---- MODULE Lift ----\nEXTENDS TLC\nNext == Assert(FALSE, "stuck")\n====\n',
   });
   expect((await check('--inv', 'Safe', '--no-deadlock')).out).toMatch(
-    / Not checked: assertions, deadlock\.\n$/,
+    /^Not checked +assertions, deadlock$/m,
   );
 });
 
@@ -104,8 +103,8 @@ describe('model options on the command line', () => {
       '--inv=TypeOK,V!Safe',
       '--length=4',
     ]);
-    expect(ran.out).toMatch(
-      /\nNo violation for Lift within 4 steps, by Apalache: invariants TypeOK, V!Safe\. Not checked: deadlock\.\n$/,
+    expect(unwrapped(ran.out)).toMatch(
+      /Lift, checked by Apalache\nChecked invariants TypeOK, V!Safe all .*\nNot checked deadlock longer behaviours\n.*\nOK No violation within 4 steps\. This is not a proof\.\n$/s,
     );
   });
 
@@ -115,7 +114,9 @@ describe('model options on the command line', () => {
     expect([ran.code, ran.err]).toEqual([0, '']);
     expect(calls().map(({ config }) => config)).toEqual(['INIT Start\nNEXT B\nCONSTANT Top = 3\n']);
     expect(asked()).toContain('--inv=K');
-    expect(ran.out).toContain('by Apalache: invariant K. Not checked: deadlock.');
+    expect(unwrapped(ran.out)).toMatch(
+      /by Apalache\nChecked invariant K all .*\nNot checked deadlock/,
+    );
   });
 
   it("with Apalache, `check --constant` writes the constant's value into a generated .cfg file", async () => {
@@ -174,7 +175,9 @@ describe('random behaviours', () => {
     ]);
 
   it('the JSON result of a random simulation with Apalache does not claim an exhaustive search to any depth', async () => {
-    expect((await simulate()).out).toMatch(/^OK no violation in any state explored\n/);
+    expect((await simulate()).out).toMatch(
+      /\nOK +No violation in .*random behaviours?\. This is not a proof/,
+    );
     expect(JSON.parse((await simulate('--json')).out)).not.toHaveProperty('bound');
     const { complete, unchecked } = JSON.parse((await simulate('--json', '--no-deadlock')).out);
     expect([complete, unchecked]).toEqual([false, undefined]);

@@ -210,7 +210,10 @@ describe('a distributed search', () => {
     const ran = await folder.run([...small('ok'), ...DISTRIBUTED], {
       interrupted: () => started('worker'),
     });
-    expect(ran).toMatchObject({ code: 21, out: expect.stringContaining('INCOMPLETE interrupted') });
+    expect(ran).toMatchObject({
+      code: 21,
+      out: expect.stringContaining('INCOMPLETE  Not proved: interrupted'),
+    });
     await expectReaped();
   });
 
@@ -218,7 +221,7 @@ describe('a distributed search', () => {
     const ran = await check({}, '--time-limit', '1');
     expect(ran).toMatchObject({
       code: 21,
-      out: expect.stringContaining('INCOMPLETE the time limit of 1 s is reached'),
+      out: expect.stringContaining('INCOMPLETE  Not proved: the time limit of 1 s is reached'),
     });
   });
 

@@ -61,39 +61,35 @@ async function check(name: string, ...flags: readonly string[]): Promise<Ran> {
 
 describe('a verdict of TLC', () => {
   const cases: readonly (readonly [name: string, code: number, out: RegExp])[] = [
-    [
-      'ok',
-      0,
-      /^OK no violation in any reachable state\n\nstates {5}79 distinct, 137 generated\ndepth {6}7\n/,
-    ],
+    ['ok', 0, /^states {5}79 distinct, 137 generated\ndepth {6}7\n.*\nOK +Proved/s],
     [
       'live',
       0,
-      /\nProved for MCSmall by TLC, in all 79 reachable states, to depth 7: property Empties\. Not checked: deadlock\.$/,
+      /by TLC\nChecked +property Empties\n +all 79 reachable states, to depth 7\nNot checked +deadlock\n.*\nOK +Proved/s,
     ],
-    ['none', 21, /^INCOMPLETE nothing was checked: the initial predicate has no solution\n/],
+    ['none', 21, /\nINCOMPLETE .* nothing was checked: the initial predicate has no solution/],
     [
       'safety',
       12,
-      /^VIOLATED Invariant Few is violated\n\S*MCSmall\.tla:4:24: this part is false,\s+for\s+p = p1\n4 \| .*count\[p\] < 2\n +\^{12}\n\nState 1 {2}initial state\n[\s\S]*State 2 {2}Step\(p1, 2\)\n/,
+      /State 1 {2}initial state\n[\s\S]*State 2 {2}Step\(p1, 2\)\n[\s\S]*\nInvariant Few is violated\n\S*MCSmall\.tla:4:24: this part is false,\s+for\s+p = p1\n4 \| .*count\[p\] < 2\n +\^{12}\n\nModel/,
     ],
-    ['action', 12, /\nViolated for MCSmall, by TLC: Never does not hold after 2 steps\.$/],
-    ['deadlock', 11, /^VIOLATED deadlock: the last state has no successor\n/],
+    ['action', 12, /\nVIOLATED +Never does not hold after 2 steps\.$/],
+    ['deadlock', 11, /\nVIOLATED +A deadlock is reached/],
     ['lasso', 13, /\nBack to state 1 {2}FlipNext\n/],
     ['stuttering', 13, /\nState 1 repeats for ever \(stuttering\)\n/],
-    ['Assumes', 10, /^VIOLATED Assumption Wrong is false\n/],
+    ['Assumes', 10, /\nVIOLATED +Assumption Wrong does not hold/],
     [
       'evaluation',
       75,
       /MCSmall\.tla:16:23: Attempted to access index 3 of tuple\n[\s\S]*\n {27}\^{6}\n/,
     ],
     ['Syntax', 150, /Syntax\.tla:4:15: Was expecting/],
-    ['config', 151, /^ERROR\nThe name Nothing specified in the configuration file/],
+    ['config', 151, /\nERROR +No result: The name Nothing specified in the configuration file/],
     ['coverage', 0, /\nStep +70 +32\nDrop +66 +46\n/],
     [
       'simulate',
       0,
-      /\nNo violation for MCSmall in 5 random behaviours of up to 6 steps \(seed 1\), by TLC\. States that they did not reach were not checked\. Not checked: deadlock\.$/,
+      /up to 6 steps \(seed 1\)\nNot checked +deadlock\n +the states that .*\nOK +No violation in 5 random behaviours\. This is not a proof\.$/s,
     ],
   ];
   it.each(cases)(
@@ -150,7 +146,7 @@ describe('a verdict of TLC', () => {
   it('`check --quiet --trace-out FILE` writes the counterexample to FILE without printing it', async () => {
     const ran = await check('lasso', '--quiet', '--trace-out', 'lasso.itf.json');
     expect(ran.out).toMatch(
-      /^VIOLATED Temporal property Settles was violated\n\nThe trace of 2 states was written to lasso.itf.json\nViolated for/,
+      /^Temporal property Settles was violated\n\nThe trace of 2 states was written to lasso.itf.json\n\nModel .*\n\nVIOLATED/,
     );
     expect(JSON.parse(folder.read('lasso.itf.json'))).toMatchObject({
       vars: ['count', 'log', 'owner'],
@@ -192,7 +188,7 @@ describe('a TLC whose version is recent, but whose help is that of an older sour
     ]);
   }
   const warning = 'TLC 2.20 of Day Month 2026 -noGenerateSpecTE can give a wrong verdict';
-  const doubt = 'Not proved, because this version of TLC can miss violations.';
+  const doubt = 'this version of TLC can miss violations';
 
   it.each([['live'], ['live', '--quiet'], ['Constant'], ['simulate', '--simulate', '5']])(
     'its pass is never called a proof (%s %s)',
@@ -200,7 +196,7 @@ describe('a TLC whose version is recent, but whose help is that of an older sour
       const { code, out, err } = await checkOld(name, ...flags);
       expect(code).toBe(0);
       expect(err).toContain(`Warning: ${warning}`);
-      expect(out).toMatch(/^OK .*, according to a version of TLC that can miss violations\n/);
+      expect(out).toMatch(/\nOK .* This is not a proof/);
       expect(out).toContain(doubt);
       expect(out).not.toContain('Proved');
     },
@@ -241,7 +237,7 @@ describe('a report', () => {
   it('GitHub and SARIF reports locate the violated invariant and the steps of the trace', async () => {
     const ran = await check('safety', '--reporter', 'github', '--reporter', 'sarif=out.json');
     expect(ran.code).toBe(12);
-    expect(ran.err).toMatch(/^VIOLATED Invariant Few is violated\n/);
+    expect(ran.err).toMatch(/\nVIOLATED +Few does not hold/);
     expect(ran.out).toMatch(
       /^::error file=\S*MCSmall\.tla,line=4,col=1,title=.*::Invariant Few is violated: count\[p\] < 2 is false for p = p1%0A {3}1 {2}initial state%0A {3}2 {2}Step\(p1, 2\)%0A/,
     );

@@ -2,6 +2,7 @@ import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { packageRoot } from '../../../conformance/runner/project/folder.ts';
+import { unwrapped } from '../../unwrapped.ts';
 import { Folder, spec } from './support.ts';
 
 let folder: Folder;
@@ -63,7 +64,6 @@ async function check(
   ];
 }
 
-const lastLine = (text: string): string => text.trimEnd().split('\n').at(-1) ?? '';
 const matching = (pattern: RegExp): unknown => expect.stringMatching(pattern);
 
 describe('lockstep check FOLDER', () => {
@@ -91,8 +91,8 @@ describe('lockstep check FOLDER', () => {
     ]);
     expect(out).toMatch(/^ok +more\/M-live.cfg +M +violates Ends +4 /m);
     expect(out).toContain('Not TLC configurations: setup.cfg\n');
-    expect(lastLine(out)).toMatch(
-      /^5 of 5 configurations in \. ended as expected .* 1 slow \(add --include slow\), 1 skipped \(add --include all\)\. Not run: M_slow.cfg, M_walks.cfg\. Audited \d+ states/,
+    expect(unwrapped(out)).toMatch(
+      /Checked 5 of 5 configurations in \. ended as expected .* 1 slow \(add --include slow\): M_slow.cfg 1 skipped \(add --include all\): M_walks.cfg\nAudited \d+ states/s,
     );
     expect(code).toBe(0);
     expect(folder.read('r.xml')).toContain('tests="7" failures="0" errors="0" skipped="2"');
@@ -267,7 +267,10 @@ describe('lockstep check FOLDER', () => {
     const { code, out } = await folder.run(['check', '.', '--workers', '1'], {
       interrupted: () => performance.now() > until,
     });
-    expect([code, lastLine(out)]).toEqual([21, matching(/^Interrupted: 0 of 2 .*; 2 incomplete/)]);
+    expect([code, out]).toEqual([
+      21,
+      matching(/ 0 of 2 .*; 2 incomplete.*\nINCOMPLETE .*interrupted/s),
+    ]);
   });
 
   it('`lockstep merge` refuses to combine the results of `check --shard` runs if one shard is missing', async () => {
@@ -281,7 +284,7 @@ describe('lockstep check FOLDER', () => {
     });
     expect(await shard(2)).toBe(20);
     const { code, out } = await folder.run(['merge']);
-    expect([code, lastLine(out)]).toEqual([20, matching(/^1 of 2 .*; 1 unexpected/)]);
+    expect([code, out]).toEqual([20, matching(/ 1 of 2 .*; 1 unexpected.*\nUNEXPECTED/s)]);
     rmSync(join(folder.path, 'M_bug.cfg'));
     await shard(2);
     expect(await folder.run(['merge'])).toMatchObject({
@@ -310,12 +313,12 @@ describe('lockstep check FOLDER', () => {
     folder.write({ 'M/readme.txt': '', 'M.cfg': config('skip', 'INVARIANT Small', 2) });
     expect(await folder.run(['check', 'M/'])).toMatchObject({
       code: 21,
-      out: matching(/Nothing was checked/),
+      out: matching(/INCOMPLETE .* there is no configuration/),
     });
     expect(await check()).toEqual([21, {}]);
     expect(await folder.run(['check', 'M'])).toMatchObject({
       code: 0,
-      out: matching(/Proved for M/),
+      out: matching(/Proved within these bounds/),
     });
     expect(await folder.run(['check', '.', '--simulate', '5'])).toMatchObject({
       code: 1,

@@ -76,7 +76,7 @@ it.each([
       ...options,
     );
     expect(out).toMatch(
-      /^Warning M.cfg: .*past the expected deadlock is incomplete.*Not checked in all states.*: Natural in M.cfg\./ms,
+      /^Warning M.cfg: .*past the expected deadlock is incomplete.*Not checked +past an expected violation: Natural in M.cfg$/ms,
     );
     expect(code).toBe(0);
   },

@@ -18,7 +18,7 @@ describe('text output', () => {
     expect(out).toMatch(
       /State 1 {2}initial state\n {2}x = <<\{\}, \{\}, \{\}>>\n\nState 2 {2}Add\(1\)\n\* x = <<\{1\}, \{\}, \{\}>>\n\nState 3 {2}Add\(3\)\n\* x = <<\{1\}, \{\}, \{3\}>>\n/,
     );
-    expect(out).toMatch(/Repeat: lockstep check M\.tla\n/);
+    expect(out).toMatch(/Repeat +lockstep check M\.tla\n/);
   });
 
   it('the output for a violation says which part of the invariant is false, and for which values', async () => {
@@ -26,7 +26,7 @@ describe('text output', () => {
     folder.write(spec('M', few, 'INIT Init\nNEXT Next\nINVARIANT Few\n'));
     const plain = await folder.run(['check', 'M.tla']);
     expect(plain.out).toMatch(
-      /^VIOLATED Invariant Few is violated\nM\.tla:(\d+):33: this part is false, for\n {4,}n = 1\n\1 \| Few == \\A n \\in 1\.\.3 : n > 0 \/\\ x < 2 \* n\n {36,}\^{9}\n\n/,
+      /\nInvariant Few is violated\nM\.tla:(\d+):33: this part is false, for\n {4,}n = 1\n\1 \| Few == \\A n \\in 1\.\.3 : n > 0 \/\\ x < 2 \* n\n {36,}\^{9}\n\n/,
     );
     const { out } = await folder.run(['check', 'M.tla', '--json']);
     expect(JSON.parse(out).reasons).toMatchObject([
@@ -55,7 +55,7 @@ describe('text output', () => {
     const { out } = await folder.run(['check', 'M.tla'], { columns: 80, isRead: true });
     expect(out).toContain('* net + "a" -> "b" Vote [term |-> 1]');
     expect(out).toMatch(
-      /^Violated for M: Few does not hold after 1 step, on a shortest path\.\nBounds: none\. Audited 0 states and the counterexample\.$/m,
+      /\nBounds +none\nAudited +0 states and the counterexample.*\nVIOLATED +Few does not hold after 1 step, on a shortest path\.\n$/s,
     );
   });
 
@@ -101,7 +101,7 @@ describe('text output', () => {
     );
     const { out } = await folder.run(['check', 'M.tla']);
     expect(out).toMatch(/^Never +0 +0 +never taken$/m);
-    expect(out).toMatch(/Warning 1 action never taken: Never\./);
+    expect(out).toMatch(/^Never taken +Never$/m);
   });
 
   it('`check` says that a liveness property is not proved if the CONSTRAINT excludes every fair behaviour', async () => {
@@ -111,11 +111,9 @@ describe('text output', () => {
     const { code, out, err } = await folder.run(['check', 'S.tla', '--quiet']);
     expect(code).toBe(0);
     expect(out).toMatch(
-      /^OK .*, but no fair behaviour stays within the constraint, so nothing is proved about property Again$/m,
+      /^Not checked +property Again, because no fair behaviour stays within the constraint$/m,
     );
-    expect(out).toMatch(
-      /^Proved for S.*: no deadlock\. Not proved, because there is no fair behaviour: Again\./m,
-    );
+    expect(out).toMatch(/^Checked +no deadlock$.*^OK .* This is not a proof/ms);
     expect(err).toMatch(
       /^Warning: S\.tla:\d+:\d+: EXCEPT changes nothing here, as 2 is not in the domain$/m,
     );
@@ -131,7 +129,15 @@ describe('text output', () => {
     );
     const { out } = await folder.run(['check', 'M.tla', '--quiet']);
     expect(out).toBe(
-      'OK no violation in any reachable state\n\nProved for M, in all 2 reachable states, to depth 2: invariant Small; no deadlock. Bounds: N = 2, S = {a, b}, Op <- Three, constraint Small. Audited 2 states.\n',
+      [
+        'Model    M',
+        'Bounds   N = 2, S = {a, b}, Op <- Three, constraint Small',
+        'Checked  invariant Small; no deadlock',
+        '         all 2 reachable states, to depth 2',
+        'Audited  2 states, by a second interpreter',
+        '',
+        'OK  Proved within these bounds: no violation in any reachable state.\n',
+      ].join('\n'),
     );
   });
 });

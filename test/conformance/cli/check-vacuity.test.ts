@@ -35,7 +35,7 @@ describe('check', () => {
       expect(code).toBe(0);
       expect(out).toContain(`\nWarning ${NEVER}\nWarning ${LEADS}\n`);
       expect(out).toMatch(
-        /\nProved for Light, .* But Never, Leads may hold vacuously \(2 warnings\)\. Bounds: none\. Audited \d+ states; could not evaluate Leads \(a temporal property\)\.\n$/,
+        /\nWarning +Never, Leads may hold vacuously \(2 warnings\)\nAudited +\d+ states.* could not evaluate Leads \(a temporal property\)\n.*\nOK +Proved/s,
       );
     },
   );

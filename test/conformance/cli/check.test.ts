@@ -36,7 +36,7 @@ describe('a verdict', () => {
       'INIT Init\nNEXT Next\nINVARIANT Small\n',
       0,
       'ok',
-      /Proved for M, in all 2 reachable states, to depth 2: invariant Small; no deadlock\. Bounds: none\. Audited 2 states\.$/,
+      /Bounds +none\nChecked +invariant Small; no deadlock\n +all 2 reachable states, to depth 2\nAudited +2 states.*\nOK +Proved/s,
     ],
     [
       'assumption',
@@ -44,7 +44,7 @@ describe('a verdict', () => {
       'INIT Init\nNEXT Next\n',
       10,
       'assumption',
-      /VIOLATED Assumption Wrong is false\nM\.tla:4:/,
+      /Assumption Wrong is false\nM\.tla:4:.*\nVIOLATED/s,
     ],
     [
       'deadlock',
@@ -89,8 +89,10 @@ describe('a verdict', () => {
     folder.write(spec('M', "Init == x = 0\nNext == x' = x + 1"));
     const states = await folder.run(['check', 'M.tla', '--max-states', '10']);
     expect(states.code).toBe(21);
-    expect(states.out).toMatch(/^INCOMPLETE the limit of 10 distinct states was reached/);
-    expect(states.out).toMatch(/Not proved for M: the limit of 10 distinct states was reached/);
+    expect(states.out).toMatch(
+      /\nINCOMPLETE +Not proved: the limit of 10 distinct states was reached/,
+    );
+    expect(states.out).toMatch(/\nReached +10 states .* without a violation/);
     const depth = await folder.run(['check', 'M.tla', '--max-depth', '5', '--json']);
     expect(depth.code).toBe(21);
     expect(JSON.parse(depth.out)).toMatchObject({
@@ -197,33 +199,27 @@ describe('errors in the specification or configuration', () => {
       /^M\.cfg:3:10: .*\bN\b/,
     ],
     ['configuration syntax', `${init}Next == x' = x`, 'BOO Hoo\n', 151, /^M\.cfg:3:1: /],
-    [
-      'unbounded set',
-      "Init == x \\in Nat\nNext == x' = x",
-      '',
-      75,
-      /^ERROR\nM\.tla:4:15: .*\n?Nat/,
-    ],
+    ['unbounded set', "Init == x \\in Nat\nNext == x' = x", '', 75, /\nM\.tla:4:15: .*\n?Nat/],
     [
       'overflow',
       "Init == x = 2147483646\nNext == x' = x + 1",
       '',
       75,
-      /^ERROR\nM\.tla:5:14: .*[Oo]verflow/,
+      /\nM\.tla:5:14: .*[Oo]verflow/,
     ],
     [
       'strings and integers',
       `${init}Next == x' = IF x = "a" THEN 1 ELSE 0`,
       '',
       75,
-      /^ERROR\nM\.tla:5:17: /,
+      /\nM\.tla:5:17: /,
     ],
     [
       'outside the domain',
       "Init == x = <<1>>\nNext == x' = <<x[2]>>",
       '',
       75,
-      /^ERROR\nM\.tla:5:\d+: 2 is outside the domain of <<1>>/,
+      /\nM\.tla:5:\d+: 2 is outside the domain of <<1>>/,
     ],
   ];
   it.each(cases)(
@@ -236,6 +232,7 @@ describe('errors in the specification or configuration', () => {
       const text = code === 75 ? ran.out : ran.err;
       expectClean(text);
       expect(text).toMatch(message);
+      if (code === 75) expect(text).toMatch(/\nERROR .*\n$/);
       expect(ran.code).toBe(code);
       const json = await folder.run(['check', 'M.tla', '--json']);
       expect(json.code).toBe(code);
@@ -506,7 +503,7 @@ describe('Ctrl-C', () => {
       message: 'interrupted',
     });
     const text = await folder.run(['check', 'M.tla'], { interrupted: () => true });
-    expect(text.setOutputOnAbort?.stdout).toMatch(/^INCOMPLETE interrupted/);
+    expect(text.setOutputOnAbort?.stdout).toMatch(/\nINCOMPLETE +Not proved: interrupted/);
   });
 });
 
@@ -592,7 +589,7 @@ it('`check --audit all` double-checks every state with a second evaluator, while
     unevaluated: [],
   });
   expect(await out('--simulate', '2', '--depth', '100', '--audit', 'all')).toMatch(
-    / Audited 200 states\.\n$/,
+    /\nAudited +200 states,/,
   );
-  expect(await out('--audit', 'off')).toMatch(/ Not audited\.\n$/);
+  expect(await out('--audit', 'off')).toMatch(/\nAudited +nothing\n/);
 });

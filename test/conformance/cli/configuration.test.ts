@@ -3,6 +3,7 @@
  * file.
  */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { verdictLine } from '../../../conformance/runner/index.ts';
 import { Folder } from './support.ts';
 
 let folder: Folder;
@@ -26,10 +27,11 @@ Live == <>(x = N)
 ====
 `;
 
-/** Returns the last line of output, which states the result and its bounds. */
+/** Returns the verdict on one line. */
 async function claim(...flags: readonly string[]): Promise<string> {
-  const ran = await folder.run(['check', 'M.tla', '--quiet', ...flags]);
-  return (ran.err + ran.out).trimEnd().split('\n').at(-1) ?? '';
+  const ran = await folder.run(['check', 'M.tla', '--json', ...flags]);
+  const { outcome, conclusion } = JSON.parse(ran.out);
+  return verdictLine({ outcome, ...conclusion });
 }
 
 describe('without a configuration', () => {
@@ -37,16 +39,16 @@ describe('without a configuration', () => {
 
   it('check uses Init and Next by default if there is no configuration file', async () => {
     expect(await claim(...constants, '--invariant', 'TypeOK')).toBe(
-      'Proved for M, in all 4 reachable states, to depth 4: invariant TypeOK; no deadlock. Bounds: N = 3, S = {a, "b"}. Audited 4 states.',
+      'OK Proved within these bounds: no violation in any reachable state. Model: M. Bounds: N = 3, S = {a, "b"}. Checked: invariant TypeOK; no deadlock; all 4 reachable states, to depth 4. Audited: 4 states, by a second interpreter.',
     );
   });
 
   it('a liveness property that needs fairness holds once `check --spec` names the formula with that fairness', async () => {
     expect(await claim(...constants, '--property', 'Live')).toMatch(
-      /^Violated for M: Live does not hold in an infinite behaviour/,
+      /^VIOLATED Live does not hold in an infinite behaviour/,
     );
     expect(await claim(...constants, '--property', 'Live', '--spec', 'Spec')).toMatch(
-      /^Proved for M.*: property Live; no deadlock/,
+      /^OK Proved.*: property Live; no deadlock/,
     );
   });
 
@@ -58,7 +60,7 @@ describe('without a configuration', () => {
 
   it('`check --workers 2` finds a violation of an invariant that is named on the command line', async () => {
     expect(await claim(...constants, '--workers', '2', '--inv', 'TypeOK,Small')).toMatch(
-      /^Violated for M: Small does not hold after 2 steps/,
+      /^VIOLATED Small does not hold after 2 steps/,
     );
   });
 
@@ -111,14 +113,12 @@ INVARIANT TypeOK
   it('an option such as --invariant replaces the matching entry of the .cfg file and keeps the other entries', async () => {
     expect(await claim()).toMatch(/Small does not hold/);
     expect(await claim('--invariant', 'TypeOK')).toMatch(
-      /: invariant TypeOK; no deadlock\. Bounds: N = 3, S = \{a\}\. Audited/,
+      /Bounds: N = 3, S = \{a\}\. Checked: invariant TypeOK; no deadlock/,
     );
     expect(await claim('--constant', 'N=1')).toMatch(
-      /in all 2 reachable states.*: invariants TypeOK, Small; no deadlock/,
+      /: invariants TypeOK, Small; no deadlock; all 2 reachable states/,
     );
-    expect(await claim('--constant', 'N=1', '--init', 'Other')).toMatch(
-      /in all 2 reachable states/,
-    );
+    expect(await claim('--constant', 'N=1', '--init', 'Other')).toMatch(/all 2 reachable states/);
     expect(await claim('--constant', 'N=1', '--spec', 'Spec', '--property', 'Live')).toMatch(
       /: invariants TypeOK, Small; property Live;/,
     );
@@ -130,10 +130,10 @@ INVARIANT TypeOK
       'M.cfg': config.replace('N = 3', 'N <- Three'),
     });
     expect(await claim('--constant', 'N=1')).toMatch(
-      /in all 2 reachable states.* Bounds: S = \{a\}, N = 1\. Audited/,
+      /Bounds: S = \{a\}, N = 1\. Checked.* all 2 reachable states/,
     );
     expect(await claim('--constant', 'S <- Three', '--inv', 'TypeOK')).toMatch(
-      /Bounds: N <- Three, S <- Three\. Audited/,
+      /Bounds: N <- Three, S <- Three\. Checked/,
     );
   });
 
@@ -169,6 +169,6 @@ INVARIANT TypeOK
     expect((await folder.run(['check', 'M.tla', '--init', 'Other'])).err).toMatch(
       /^error: --init and --next are needed together here/,
     );
-    expect(await claim('--init', 'Other', '--next', 'Next')).toMatch(/in all 4 reachable states/);
+    expect(await claim('--init', 'Other', '--next', 'Next')).toMatch(/all 4 reachable states/);
   });
 });

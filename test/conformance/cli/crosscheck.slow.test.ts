@@ -5,6 +5,7 @@ import { EngineFailure } from '../../../conformance/engines/engine.ts';
 import type { Opened } from '../../../conformance/engines/launch/open.ts';
 import { modelsNamed } from '../../../conformance/workflows/crosscheck/models-node.ts';
 import { folders } from '../../../scripts/models/manifest.ts';
+import { unwrapped } from '../../unwrapped.ts';
 import { fake, violation, type Words } from '../workflows/crosscheck/fakes.ts';
 import { Folder, type Ran, spec } from './support.ts';
 
@@ -36,8 +37,6 @@ function there(engines: Readonly<Partial<Record<EngineName, Says>>>): void {
   };
 }
 
-const lastLine = (text: string): string => text.trimEnd().split('\n').at(-1) ?? '';
-
 describe('lockstep crosscheck', () => {
   it('crosscheck passes if the engines agree, and lists the engines that are not installed', async () => {
     there({ embedded: {}, tlc: {} });
@@ -47,8 +46,8 @@ describe('lockstep crosscheck', () => {
       'model  result  embedded  distinct  depth    time  tlc  distinct  depth    time',
       'S.tla  agree   ok              40      7  0.50 s  ok         40      7  0.50 s',
     ]);
-    expect(lastLine(out)).toMatch(
-      /^Shown: the engines agree on 1 model; compared: embedded embedded-1 \(1 of 1 model\), tlc tlc-1 \(1 of 1 model\)\. Not installed: apalache\./,
+    expect(unwrapped(out)).toMatch(
+      /Compared embedded embedded-1 \(1 of 1 model\) tlc tlc-1 \(1 of 1 model\)\nNot installed apalache\n.*\nTESTED The answers agree on 1 model\./s,
     );
     expect(err).toContain('apalache is not available: it is not installed');
   });
@@ -57,9 +56,10 @@ describe('lockstep crosscheck', () => {
     there({ embedded: {} });
     const { code, out } = await folder.run(['crosscheck', 'S.tla']);
     expect(code).toBe(21);
-    expect(lastLine(out)).toContain(
-      'Not shown: nothing was compared, because there is only one engine, embedded. Not installed: tlc, apalache.',
+    expect(unwrapped(out)).toContain(
+      'INCOMPLETE Nothing was compared, because there is only one engine, embedded.',
     );
+    expect(unwrapped(out)).toContain('Not installed tlc, apalache\nNot shown');
   });
 
   it('crosscheck names an unsound engine as a possible cause only if no other engine supports its answer', async () => {
@@ -80,7 +80,7 @@ describe('lockstep crosscheck', () => {
     expect(code).toBe(20);
     expect(err).toContain('Warning: this TLC is old\n');
     expect(out).toContain('S.tla: a possible cause: this TLC is old\n');
-    expect(lastLine(out)).toContain('tlc tlc-1 (1 of 1 model; this version can miss violations)');
+    expect(unwrapped(out)).toContain('tlc tlc-1 (1 of 1 model; this version can miss violations)');
     expect(JSON.parse((await run(missed, '--json')).out).engines.tlc).toEqual({
       version: 'tlc-1',
       unsound: 'this TLC is old',
@@ -101,9 +101,7 @@ describe('lockstep crosscheck', () => {
       '  lockstep crosscheck S.tla --config S.cfg --engines embedded --bound 3\n',
     );
     expect(out).toContain('  lockstep crosscheck S.tla --config S.cfg --engines tlc --bound 3\n');
-    expect(lastLine(out)).toContain(
-      'Not shown: the engines or the record disagree on 1 model of 1;',
-    );
+    expect(unwrapped(out)).toContain('FAILED The engines or the record disagree on 1 of 1 model.');
     const json = await folder.run(['crosscheck', 'S.tla', '--json']);
     expect(json.code).toBe(20);
     expect(JSON.parse(json.out)).toMatchObject({
@@ -137,8 +135,8 @@ describe('lockstep crosscheck', () => {
     expect(out).toContain(
       'S.tla: apalache failed: it was killed\n    java.lang.Error\n    at Main\n',
     );
-    expect(lastLine(out)).toContain(
-      'Not shown: 1 of 1 model were not compared, or an engine failed on them;',
+    expect(unwrapped(out)).toContain(
+      'INCOMPLETE 1 of 1 model were not compared, or an engine failed on them.',
     );
     // A disagreement takes precedence over a crash.
     there({ embedded: {}, tlc: violation, apalache: failing });
@@ -168,7 +166,7 @@ describe('lockstep crosscheck', () => {
     expect((await folder.run(['crosscheck', 'S.tla'])).out).toMatch(
       /S\.tla {2}agree .* safety +3 st\. +0\.50 s\n/,
     );
-    expect(lastLine(out)).toContain('apalache apalache-1 (1 of 1 model within 4 steps)');
+    expect(unwrapped(out)).toContain('apalache apalache-1 (1 of 1 model within 4 steps)');
     there({
       embedded: {},
       tlc: {},
@@ -185,7 +183,7 @@ describe('lockstep crosscheck', () => {
     const second = await folder.run(['crosscheck', 'S.tla']);
     expect(second.code).toBe(0);
     expect(second.out).toContain('S.tla: apalache did not run: no annotation of x');
-    expect(lastLine(second.out)).toContain('apalache apalache-1 (0 of 1 model within 8 steps)');
+    expect(second.out).toContain('apalache apalache-1 (0 of 1 model within 8 steps)');
   });
 
   it('after Ctrl-C, `crosscheck` prints the results of the models that it has compared so far', async () => {
@@ -203,7 +201,7 @@ describe('lockstep crosscheck', () => {
     });
     expect(stopped.code).toBe(21);
     expect(stopped.out).toMatch(
-      /^model .*\nS\.tla {2}agree .*\n\nRepeat: lockstep crosscheck S\.tla T\.tla\nNot shown: 1 of 2 models were not compared/,
+      /^model .*\nS\.tla {2}agree .*\n\n[\s\S]*Repeat +lockstep crosscheck S\.tla T\.tla\n\nINCOMPLETE +1 of 2 models were not compared/,
     );
     expect(stopped.setOutputOnAbort).toMatchObject({ stderr: '', exitCode: 21 });
     expect(stopped.setOutputOnAbort?.stdout.split('\n').slice(0, -2)).toEqual(

@@ -79,6 +79,8 @@ test('review runs every file that git does not ignore', () => {
     git(project.path, line.split(' '));
   add('b/dial.mjs', 2);
   const { status, stdout } = lockstep('review', 'HEAD', '--exit-code', '--mutant-seconds', '0');
-  expect(stdout).toMatch(/\n\.\/a\/dial\.mjs: exit code 0\n\.\/b\/dial\.mjs: exit code 20\n$/);
+  expect(stdout).toMatch(
+    / \.\/a\/dial\.mjs: exit code 0, UNCHANGED\n +\.\/b\/dial\.mjs: exit code 20, REFUTED\n\nREFUTED .*\n$/,
+  );
   expect(status).toBe(20);
 });

@@ -144,7 +144,7 @@ describe('the process of a command', () => {
       return [status, stdout.split('\n')[0], stderr.split('\n')[0]];
     };
     expect(says('--version')).toEqual([0, expect.stringMatching(/^\d+\.\d+\.\d+$/), '']);
-    expect(says('check', 'One')).toEqual([0, 'OK no violation in any reachable state', '']);
+    expect(says('check', 'One')).toEqual([0, expect.stringMatching(/^states +\d+ distinct/), '']);
     expect(says('check', 'Missing')).toEqual([
       1,
       '',

@@ -168,8 +168,8 @@ describe('a formula that cannot be evaluated', () => {
     async (name, body, config) => {
       const { code, out } = await check(body, config);
       expect(code).toBe(10);
-      expect(out).toContain(`ERROR ${name} could not be evaluated\nM.tla:4:`);
-      expect(out).toContain(`Not proved for M: ${name} could not be evaluated.`);
+      expect(out).toMatch(/^M\.tla:4:/m);
+      expect(out).toContain(`ERROR  No result: ${name} could not be evaluated.`);
       expect(out).not.toMatch(/violated|does not hold/i);
       const json = await check(body, config, '--json');
       expect(JSON.parse(json.out)).toMatchObject({

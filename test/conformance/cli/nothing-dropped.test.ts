@@ -79,7 +79,7 @@ describe('options', () => {
   it('the last value of a constant is used, with a warning', async () => {
     const { out, err } = await run('check Count.tla --constant Max=1 --constant Max=2');
     expect([out, err]).toEqual([
-      expect.stringContaining('Bounds: Max = 2'),
+      expect.stringMatching(/Bounds +Max = 2/),
       expect.stringContaining('--constant has no effect'),
     ]);
   });

@@ -138,7 +138,7 @@ describe('with overlapping calls', () => {
       'await db.add();',
       'if ((await db.get()) < 2) await db.add();',
     ]);
-    expect(out).toMatch(/\nUNCHANGED No change was found in .* This is a test, not a proof/);
+    expect(out).toMatch(/\nUNCHANGED +No change was found\. This is not a proof/);
   });
 });
 
@@ -152,7 +152,7 @@ describe('a child process', () => {
     const out = await reviewed('child.json', ...earlier);
     expect(out).toMatch(/^Reset is possible where it was not before, in the specification/);
     expect(out).toMatch(
-      /only its new version was compared with the specification, and no mutants were tried\n\nCHANGED/,
+      /only its new version was compared with the specification, and no mutants were tried\n.*\nCHANGED/s,
     );
     expect(out).not.toContain('No model runs');
   });
@@ -186,7 +186,7 @@ describe('a child process', () => {
       '1',
     ]);
     expect(out).toMatch(
-      /check out the version under review\n\nCHANGED 1 action changed \(Reset\); the code was not compared/,
+      /check out the version under review\n.*\nChanged +Reset\n.*\nCHANGED .*; the code was not compared/s,
     );
   });
 });

@@ -163,7 +163,7 @@ test('review writes the review as a pull request comment, as SARIF and as HTML',
   ];
   await reviewed('src/counter.ts', '> limit', '>= limit', ...files);
   expect(project.read('review.md')).toMatch(
-    /^<!-- lockstep review -->\n\n### REFUTED 1 action changed \(Add\)/,
+    /^<!-- lockstep review -->\n\n### REFUTED .*\n- \*\*Changed:\*\* Add\n/s,
   );
   const [{ results }] = JSON.parse(project.read('review.sarif')).runs;
   expect(results).toMatchObject([

@@ -1,5 +1,6 @@
 /** `lockstep simulate`, with its worker threads. */
 import { afterAll, expect, it } from 'vitest';
+import { unwrapped } from '../../unwrapped.ts';
 import { Folder } from './support.ts';
 
 const folder = new Folder();
@@ -41,7 +42,7 @@ it('`simulate --require-coverage` fails if a scenario such as a read at a depose
   const required = await folder.run([...alone, '--require-coverage']);
   expect(required.code).toBe(21);
   expect(required.out).toMatch(/^read-at-deposed-leader +0$/m);
-  expect(required.out).toMatch(/Not shown: raft never reached .*read-at-deposed-leader/);
+  expect(unwrapped(required.out)).toMatch(/because raft never reached .*read-at-deposed-leader/);
 });
 
 const LOSSY = 'codec: { state: { encode: () => 0, decode: () => ({ sum: 0 }) } },';
@@ -53,7 +54,7 @@ it.each([
     'sum + Math.random()',
     '',
     12,
-    /MachinesAgree.* at state\.sum.*\n.*to repeat it: .*--machine/,
+    /\nRepeat .*--machine[\s\S]*MachinesAgree[\s\S]*\sat\s+state\.sum/,
   ],
   [
     'has a codec that loses data',
@@ -113,7 +114,7 @@ it('`simulate --require-pairs` names pairs that never overlapped, and refuses op
   ]);
   expect([code, out]).toEqual([
     21,
-    expect.stringMatching(/Not shown: \d+ pairs never overlapped, such as \S+ \+ \S+/),
+    expect.stringMatching(/because \d+ pairs never overlapped, such as\s+\S+\s+\+\s+\S+/),
   ]);
   expect(await folder.run([...SHORT, '--require-pairs'])).toMatchObject({
     code: 1,

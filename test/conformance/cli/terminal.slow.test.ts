@@ -11,6 +11,7 @@ import { packageRoot } from '../../../conformance/runner/project/folder.ts';
 import { lockstepCommandIn } from '../../../conformance/support/command-line.ts';
 import { shellWords } from '../../../conformance/support/text/escape.ts';
 import { LOCKSTEP } from '../../processes.ts';
+import { unwrapped } from '../../unwrapped.ts';
 import { Folder, spec } from './support.ts';
 import { Terminal } from './terminal.ts';
 
@@ -115,8 +116,8 @@ describe('printed commands', () => {
         env: { ...env, ...first },
       });
       await before.ended;
-      expect(before.screen).toContain(`\nSee it: ${start} explore M.tla --at `);
-      const [, repeat] = /^Repeat: (.*)$/m.exec(before.screen) ?? [];
+      expect(unwrapped(before.screen)).toContain(`\nSee it ${start} explore M.tla --at `);
+      const [, repeat] = /^Repeat +(.*)$/m.exec(before.screen) ?? [];
       expect(repeat).toBe(`${start} check M.tla`);
       const again = new Terminal(ctx, `${repeat} --json`, { cwd: place, columns: 5000, env });
       await again.ended;

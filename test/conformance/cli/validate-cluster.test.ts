@@ -224,7 +224,7 @@ it.each<[string, readonly object[], string, number, string]>([
     [send, send],
     '--one-behaviour --config Inv.cfg',
     0,
-    'Checked in this behaviour, but not in others',
+    'in one behaviour, but not in others',
   ],
   [
     'a certain violation',

@@ -69,10 +69,10 @@ describe('the properties of the configuration', () => {
       21,
       'at a.ndjson:3, invariant P could not be evaluated',
     ],
-    ['P == x < 3', 'INVARIANT P', 0, 'Checked in its states: invariant P.'],
-    ['P == x >= 0 /\\ <>(x = 9)', 'PROPERTY P', 0, 'Not checked: property P.'],
-    ['P == TLCGet("level") < 2', 'INVARIANT P', 0, 'Not checked: invariant P.'],
-    ['ASSUME \\A n \\in Nat : n >= 0', '', 0, 'Not checked: assumption 1.'],
+    ['P == x < 3', 'INVARIANT P', 0, 'invariant P in the states of the logs'],
+    ['P == x >= 0 /\\ <>(x = 9)', 'PROPERTY P', 0, 'Not checked  property P\n'],
+    ['P == TLCGet("level") < 2', 'INVARIANT P', 0, 'Not checked  invariant P\n'],
+    ['ASSUME \\A n \\in Nat : n >= 0', '', 0, 'Not checked  assumption 1\n'],
   ])('%s with "%s" exits with %i', async (formula, config, code, claim) => {
     expect(await counter(formula, config)).toMatchObject({
       code,
@@ -116,7 +116,7 @@ describe('the properties of the configuration', () => {
       config: 'INVARIANT P',
       logs: { a: [{ action: 'Set', seen: { x: 1 } }] },
     });
-    expect(out).toContain('Checked in its states: invariant P');
+    expect(out).toContain('invariant P in the states of the logs');
   });
 
   it('with several logs, an invariant is checked in one order of their lines, and a pass says so', async () => {
@@ -135,7 +135,9 @@ describe('the properties of the configuration', () => {
     );
     expect({ code, out }).toMatchObject({
       code: 0,
-      out: expect.stringContaining('its states: invariant Q. Not checked: invariant P.'),
+      out: expect.stringContaining(
+        'invariant Q in the states of the logs\nNot checked  invariant P\n',
+      ),
     });
   });
 });

@@ -73,7 +73,7 @@ describe('lockstep validate', () => {
   it('validate accepts the example logs of docs/trace-log.md', async () => {
     const { code, out } = await validate('good');
     expect({ code, out }).toMatchObject({ code: 0 });
-    expect(out).toContain('EXPLAINED The logs are a behaviour of TraceRing.tla: 6 actions of a, b');
+    expect(out).toMatch(/TraceRing\.tla\nCompared +6 actions of a, b\n.*\nEXPLAINED/s);
   });
 
   it('validate reports the first invalid log line with the logged and the expected value', async () => {
@@ -125,7 +125,7 @@ describe('lockstep validate', () => {
       'talk/good.ndjson',
     ]);
     expect({ code, out }).toMatchObject({ code: 0 });
-    expect(out).toContain('EXPLAINED The logs are a behaviour of TraceTalk.tla: 3 actions of a, b');
+    expect(out).toMatch(/TraceTalk\.tla\nCompared +3 actions of a, b\n.*\nEXPLAINED/s);
     expect(
       await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/torn.ndjson']),
     ).toMatchObject({ code: 0 });

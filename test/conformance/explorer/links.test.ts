@@ -61,7 +61,7 @@ it('the CLI prints no explorer link if the path is too long for a command line',
   folder.write({ 'Near.tla': far.replace('Far', 'Near'), 'Far.tla': far.replace('50', '5000') });
   const see = async (name: string): Promise<string> =>
     (await folder.run(['check', name, '--invariant', 'Near'])).out;
-  expect(await see('Near.tla')).toMatch(/See it: .* --at 0\.0\.0/);
+  expect(await see('Near.tla')).toMatch(/See it .* --at 0\.0\.0/);
   expect(await see('Far.tla')).not.toMatch(/See it/);
 });
 

@@ -323,7 +323,7 @@ describe('dropped files', () => {
 
   it('the `lockstep explore` command that a failed check prints opens the counterexample in the browser', async (ctx) => {
     const { out } = await folder.run(['check', 'Tick.tla']);
-    const [, words = ''] = /^See it: lockstep explore (.*) --open$/m.exec(out) ?? [];
+    const [, words = ''] = /^See it +lockstep explore (.*) --open$/m.exec(out) ?? [];
     const shown = new Explorer(folder.path, ...words.split(' '));
     const page = await shown.open(ctx);
     await expect.poll(() => rows(page).allTextContents()).toHaveLength(4);
@@ -353,9 +353,10 @@ describe('the playground', () => {
     await run.click();
     await expect
       .poll(() => page.locator('.verdict').textContent())
-      .toContain(
-        'Alone does not hold after 4 steps, on a shortest path. Bounds: none. Audited 6 states and the counterexample.States: 9 distinct, 13 generated, depth 5',
-      );
+      .toContain('Alone does not hold after 4 steps, on a shortest path.');
+    expect(await page.locator('.verdict').textContent()).toContain(
+      'Bounds: noneAudited: 6 states and the counterexample, by a second interpreterStates: 9 distinct, 13 generated, depth 5',
+    );
     await page.getByRole('textbox', { name: 'Module' }).fill(TICK.replace('x = 0', 'x = y'));
     await page.getByRole('textbox', { name: 'Configuration' }).fill(CONFIG);
     await run.click();

@@ -52,7 +52,7 @@ it('a module typed into the playground is still there after a reload, and after 
   await expect.poll(() => texts(reader)).toEqual([MODULE, CONFIG]);
   await click(reader, 'Check');
   expect(await reader.locator('.claim').textContent()).toBe(
-    'Violated for Pair: Small does not hold after 2 steps, on a shortest path. Bounds: none. Audited 1 state and the counterexample.',
+    'VIOLATED: Small does not hold after 2 steps, on a shortest path.',
   );
   await click(reader, 'See how it happens');
   expect(await reader.locator('.failure h2').textContent()).toBe(

@@ -64,14 +64,14 @@ export const OF_COMMANDS: readonly Remedy[] = [
     before: run(FOLDER, 'INVARIANT Natural'),
     advice: MAY_STOP,
     after: run(FOLDER, `INVARIANT Natural ${MAY_STOP}`),
-    loses: 'Not checked: deadlock in 1 configuration.',
+    loses: 'Not checked deadlock in 1 configuration',
   },
   {
     name: '--no-deadlock',
     before: run('check M.tla', 'INVARIANT Natural'),
     advice: 'use --no-deadlock',
     after: run('check M.tla --no-deadlock', 'INVARIANT Natural'),
-    loses: 'Not checked: deadlock.',
+    loses: 'Not checked deadlock',
   },
   {
     name: 'expect: deadlock',
@@ -94,7 +94,7 @@ export const OF_COMMANDS: readonly Remedy[] = [
     after: run(FOLDER, `\\* expect: skip, because it fails\n${SMALL}`, {
       'M_other.cfg': `INIT Init NEXT Next ${MAY_STOP}`,
     }),
-    loses: 'Left out: 1 skipped',
+    loses: '1 skipped (add --include all): M.cfg',
   },
   {
     name: 'expect: holds (slow)',
@@ -103,14 +103,14 @@ export const OF_COMMANDS: readonly Remedy[] = [
     after: run(FOLDER, `\\* expect: holds (slow)\n${SMALL}`, {
       'M_other.cfg': `INIT Init NEXT Next ${MAY_STOP}`,
     }),
-    loses: 'Left out: 1 slow',
+    loses: '1 slow (add --include slow): M.cfg',
   },
   {
     name: 'expect: holds (simulate N)',
     before: run(FOLDER, `\\* expect: holds (briefly)\n${SMALL}`),
     advice: 'simulate N, depth N',
     after: run(FOLDER, `\\* expect: holds (simulate 5, depth 2)\n${SMALL}`),
-    loses: 'Only simulated: M.cfg.',
+    loses: 'only simulated: M.cfg',
   },
   {
     name: 'expect vacuous',
@@ -127,7 +127,7 @@ export const OF_COMMANDS: readonly Remedy[] = [
     before: run('check M.tla --length 2', SMALL),
     advice: 'use --max-depth',
     after: run('check M.tla --max-depth 2', SMALL),
-    finds: 'Not proved for M',
+    finds: 'Not proved:',
   },
   {
     name: '--simulate and --depth',

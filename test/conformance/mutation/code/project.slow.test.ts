@@ -138,7 +138,7 @@ test("mutate --since in a user's project mutates only changed lines and new file
   expect(out).toMatch(
     /^survived +\S+ +\S*src\/counter.ts:8\n {2}Counter.add: this.x > 99 becomes this.x >= 99$/m,
   );
-  expect(out).toContain('Score: 50%, which reaches the required 50%.');
+  expect(out).toMatch(/\nScore +50%\n.*\nTESTED +The score reaches the required 50%/s);
   expect(out).toContain('2 mutants killed, 2 survived');
   expect(code).toBe(0);
 });

@@ -122,7 +122,7 @@ describe('lockstep mutate', () => {
       /^mutant +bug +verdict +depth +by +then breaks\nX5 +maxBal not durable +killed +3 +lockstep: RestartAcceptor\(a1\) leads elsewhere +\w+ after \d+ steps\n/,
     );
     expect(out).toMatch(
-      /Repeat: lockstep mutate --only X5 --model small\nShown: .* 1 mutant killed, 0 survived, 0 equivalent, 0 undecided\. .*\n$/,
+      / 1 mutant killed, 0 survived, 0 equivalent, 0 undecided\n.*Repeat +lockstep mutate --only X5 --model small\n\nTESTED /s,
     );
     expect(code).toBe(0);
   });

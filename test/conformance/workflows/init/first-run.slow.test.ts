@@ -130,8 +130,8 @@ describe('proposals', () => {
 
 describe('settings', () => {
   it.each([
-    ['simulate 3, depth 20', 'Only simulated: M.cfg', true],
-    ['time limit 1 s', 'Cut short by a time limit: M.cfg', undefined],
+    ['simulate 3, depth 20', 'only simulated: M.cfg', true],
+    ['time limit 1 s', 'cut short by a time limit: M.cfg', undefined],
   ])(
     'names a model with (%s) in the verdict, also from the cache and from shards',
     async (limit, claim, cached) => {

@@ -18,7 +18,7 @@ function review({ path }: Dial, range: string = 'HEAD', ...more: readonly string
 /** The change repairs this bug, so only a run of the true old version can reveal the change. */
 const WRONG = 'export const stride = 2;';
 const REPAIRED =
-  /^CHANGED 1 action changed \(Turn\); specification and code agree in 1 model, 4 states, 4 transitions\. \(/m;
+  /^Compared +1 model, 4 states, 4 transitions\nChanged +Turn\nTime .*\n\nCHANGED .*; specification and code agree/m;
 const GEAR = '{ "name": "gear", "type": "module", "exports": "./index.js" }';
 const from = (name: string): string => `export { stride } from '${name}';`;
 const reading = (path: string): string =>
@@ -68,7 +68,7 @@ test.each<[string, string, string, string, Files?]>([
     );
     expect(review(dial.commit().edit([file, '2', '1']))).toMatch(REPAIRED);
     expect(review(dial.commit().edit([file, '1', '5']))).toMatch(
-      /^UNCHANGED No reachable transition changed/m,
+      /^UNCHANGED +No reachable transition changed/m,
     );
   },
 );
@@ -172,7 +172,7 @@ test('`lockstep review` reports a model as removed if an edit stops exporting it
 test('`lockstep review` reports the violation of an invariant newly added to the .cfg file, even if no action was edited', () => {
   const dial = new Dial().commit().edit(['Dial.cfg', 'Safe', 'Safe Init']);
   expect(review(dial, 'HEAD', '--reporter', 'junit=out.xml')).toMatch(
-    /^VIOLATED No step changed. The specification violates Init/m,
+    /^(?!.*\nChanged {2}).*\nVIOLATED +The specification does not satisfy Init/s,
   );
   expect(dial.read('out.xml')).toMatch(/<failure.*violates Init/);
 });
@@ -201,7 +201,7 @@ test('`lockstep review` finds a bug that shows only in a second model, whose TLA
   });
   dial.edit(['binding.js', 'models: [', `models: [${models}`]).commit();
   expect(review(dial.edit(['stride.js', '1', '5']))).toMatch(
-    /^REFUTED .* in 1 of 2 models. Not run: Dial\/huge/m,
+    /^Not run +Dial\/huge.*^REFUTED .* in 1 of 2 models/ms,
   );
 });
 
@@ -284,12 +284,12 @@ const WALKS: Edit = [
 ];
 
 test.each<[RegExp, Edit[]]>([
-  [/^NEW The binding of Dial\/one is new.* agree in 1 model, 4 states.*exit 0/ms, []],
-  [/^NEW .*a test, not a proof.*exit 0/ms, [WALKS]],
-  [/disagree on Turn.*^REFUTED The binding is new.*exit 20/ms, [['stride.js', '1', '2']]],
+  [/1 model, 4 states.*^New +Dial\/one$.*^NEW .* agree within.*exit 0/ms, []],
+  [/^NEW .*not a proof.*exit 0/ms, [WALKS]],
+  [/disagree on Turn.*^New +Dial.*^REFUTED.*exit 20/ms, [['stride.js', '1', '2']]],
   [/^REFUTED.*exit 20/ms, [WALKS, ['stride.js', '1', '2']]],
   [/^REFUTED.*exit 20/ms, [['binding.js', 'x: 0', 'x: 1']]],
-  [/^VIOLATED .*violates Safe.*exit 12/ms, [['Dial.tla', '== 5', '== 2']]],
+  [/^VIOLATED .*not satisfy Safe.*exit 12/ms, [['Dial.tla', '== 5', '== 2']]],
 ])('a first binding is compared with its specification: %s', (expected, edits) => {
   expect(review(withFirstBinding(...edits))).toMatch(expected);
 });

@@ -54,19 +54,19 @@ const FIRST = 'all[0]';
 const LAST = 'all.at(-1)';
 
 test.each<[string, string, number, boolean, RegExp]>([
-  [LEAST, FIRST, 3, false, /^REFUTED 1 action changed \(Serve\)/m],
-  [FIRST, LEAST, 3, false, /^CHANGED 1 action changed \(Serve\)/m],
-  [LEAST, FIRST, 3, true, /^CHANGED 1 action changed \(Serve\)/m],
-  [FIRST, LAST, 3, true, /^CHANGED 1 action changed \(Serve\)/m],
-  [FIRST, 'all.at(0)', 3, true, /^UNCHANGED .* a test, not a proof/m],
+  [LEAST, FIRST, 3, false, /^Changed +Serve$.*^REFUTED/ms],
+  [FIRST, LEAST, 3, false, /^Changed +Serve$.*^CHANGED/ms],
+  [LEAST, FIRST, 3, true, /^Changed +Serve$.*^CHANGED/ms],
+  [FIRST, LAST, 3, true, /^Changed +Serve$.*^CHANGED/ms],
+  [FIRST, 'all.at(0)', 3, true, /^UNCHANGED .* not a proof/m],
   [
     LEAST,
     SORTED,
     3,
     false,
-    /^UNCHANGED No reachable transition changed: 1 model, 9 states, 13 transitions\. .* these models\./m,
+    /1 model, 9 states, 13 transitions\n(?!Assumed).*^UNCHANGED +No reachable transition changed/ms,
   ],
-  [LEAST, SORTED, 9, false, /^UNCHANGED .* 513 states, .* only a sample of the orders was tried/m],
+  [LEAST, SORTED, 9, false, / 513 states, .*^Assumed +the order of sets.*^UNCHANGED/ms],
 ])(
   'review compares %s with %s in every order of %i elements (free choice: %s)',
   async (before, after, size, isFree, verdict) => {

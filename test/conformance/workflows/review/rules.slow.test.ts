@@ -159,7 +159,7 @@ test('a binding of the Raft kit is not compared, and the verdict names the comma
     const { code, out } = await project.run([...REVIEW, 'HEAD', ...more]);
     expect(code).toBe(21);
     expect(out).toContain(
-      'INCOMPLETE Nothing was compared: `review` does not run the Raft kit, but `lockstep conform` does.',
+      'INCOMPLETE  Nothing was compared: `review` does not run the Raft kit, but `lockstep conform` does.',
     );
   }
 });

@@ -117,7 +117,7 @@ describe.each<[Kind, number]>([
     const { out } = await review(tank(kind).commit().edit(inCode, inSpec));
     expect(out).toMatch(/^Drain leads to different states, in code and specification/m);
     expect(out).toMatch(where);
-    expect(out).toMatch(/^CHANGED 1 action changed \(Drain\)/m);
+    expect(out).toMatch(/^Changed +Drain$.*^CHANGED/ms);
   });
 
   test('is a change if it mends the code', async () => {
@@ -129,7 +129,7 @@ describe.each<[Kind, number]>([
 
   test('is a change if both versions refine the specification', async () => {
     expect((await review(tank(kind, true).commit().edit(inCode))).out).toMatch(
-      /^CHANGED 1 action changed \(Drain\)/m,
+      /^Changed +Drain$.*^CHANGED/ms,
     );
   });
 
@@ -158,7 +158,7 @@ describe.each<[Kind, number]>([
         .edit(...edits),
     );
     expect(out).toMatch(
-      /^UNCHANGED No reachable transition changed: 1 model, 5 states, .* Tested, not proved: no change in .*1 (wide )?model/m,
+      /^Compared +1 model, 5 states, .*^Tested .*1 (wide )?model.*^UNCHANGED .* not a proof for the models that were only tested/ms,
     );
     expect(code).toBe(0);
   });
@@ -179,7 +179,7 @@ test('the old code follows the runs of the new code, although it lists its actio
           .edit(...edits),
       )
     ).out,
-  ).toMatch(/^CHANGED 1 action changed \(Drain\)/m);
+  ).toMatch(/^Changed +Drain$.*^CHANGED/ms);
 });
 
 test('a first wide model is no change, and its constants and counts are checks', async () => {
@@ -213,7 +213,7 @@ test('the walks of a live system are reviewed', async () => {
     .edit(['binding.js', "config: 'Dial.cfg' }", walks])
     .commit();
   project.edit(['binding.js', 'dial.x + stride', 'stride + dial.x']);
-  expect((await review(project)).out).toMatch(/^UNCHANGED .* no change in the walks of 1 model/m);
+  expect((await review(project)).out).toMatch(/^Tested +the walks of 1 model.*^UNCHANGED/ms);
   project.edit(['binding.js', 'stride + dial.x', 'stride + dial.x + Number(dial.x > 6)']);
   expect((await review(project)).out).toMatch(/^REFUTED/m);
   project.edit(['Dial.tla', '(x + 1)', '(x + IF x > 6 THEN 2 ELSE 1)']);
@@ -230,9 +230,7 @@ test('after a refutation, review runs only searches that may give a shortest pat
   const { out } = await review(project);
   expect(out).toContain('A shortest path there, 3 steps');
   expect(out).not.toContain('The path there');
-  expect(out).toMatch(
-    /^REFUTED 1 action changed \(Drain\).* in 2 of 2 models\. Not run: tank\/far\./m,
-  );
+  expect(out).toMatch(/^Changed +Drain$.*^Not run +tank\/far$.*^REFUTED .* in 2 of 2 models/ms);
 });
 
 test('review looks at the changed action in generated states before it runs a wide model in full', async () => {
@@ -244,7 +242,7 @@ test('review looks at the changed action in generated states before it runs a wi
     ])
     .commit()
     .edit(['tank.js', '> 2', '> 2 && levelOf(s) < 500']);
-  expect((await review(project)).out).toMatch(/^REFUTED .* Not run: tank\/first\./m);
+  expect((await review(project)).out).toMatch(/^Not run +tank\/first$.*^REFUTED/ms);
 });
 
 describe('the time limit', () => {
