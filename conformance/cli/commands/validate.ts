@@ -1,6 +1,7 @@
 /** `lockstep validate` checks that logs are a behaviour of the specification. */
 
 import { availableParallelism } from 'node:os';
+import { basename } from 'node:path';
 import type { Command } from 'commander';
 import {
   foreignFormats,
@@ -465,7 +466,8 @@ function validateHeadline(report: ValidateReport): Headline {
   }
 
   const at = firstUnexplained(report);
-  const line = `${at?.file}:${at?.line}`;
+  // The report above has the whole path, which could push the cause out of the last line.
+  const line = `${basename(at?.file ?? '')}:${at?.line}`;
   if (at?.violated === undefined) {
     const summary = `No behaviour of the specification explains ${line}.`;
     return { outcome: 'failed', label: 'UNEXPLAINED', summary };

@@ -266,7 +266,7 @@ function folderHeadline(run: FolderRun): Headline {
       'Proved within the bounds of each configuration: no violation in any reachable state.';
     return { outcome: 'exhaustive', label: 'OK', summary };
   }
-  const holding = `${counted(proved, 'model holds in all its', 'models hold in all their')} states`;
+  const holding = `${counted(proved, 'model holds within its', 'models hold within their')} bounds`;
   const summary =
     proved === 0
       ? 'No unexpected result. This is not a proof.'

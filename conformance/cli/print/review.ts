@@ -463,7 +463,7 @@ function actions(review: Review): string {
   if (length > 0) return `The steps of ${counted(length, 'action')} differ from before`;
   return review.models.some(({ leftOut }) => leftOut !== undefined)
     ? 'The two versions were not fully compared'
-    : 'No step changed';
+    : 'The checks differ, but no step does';
 }
 
 /** The marker by which a later run finds its comment on the pull request. */
