@@ -3,6 +3,8 @@
  * the specification with `lockstep-consensus/tla`, run a check in `withProgram`, and print what it
  * finds. Nothing here needs Node.
  */
+
+// The bindings of Lockstep's own protocols. The `raftBinding` for users' code is in the Raft kit.
 export {
   basicPullRaftBinding,
   basicRaftBinding,

@@ -32,7 +32,14 @@ export interface Evaluated {
 
 const MODULE = 'Expression';
 
-/** Evaluates a constant expression. @throws TlaError */
+/**
+ * Evaluates a constant expression.
+ * @throws TlaError
+ * @category Main API
+ * @example
+ * const squares = evaluateExpression('{x * x : x \\in 1..3}', { extends: ['Naturals'] });
+ * console.log(squares.text); // => {1, 4, 9}
+ */
 export function evaluateExpression(expression: string, options: EvaluateOptions = {}): Evaluated {
   const names = options.extends ?? [];
   const text = [

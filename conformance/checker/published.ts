@@ -40,6 +40,12 @@ export { Heap } from './values/heap.ts';
  * Loads a module and applies a configuration to it.
  * @param heap stores the model's values
  * @throws TlaError
+ * @category Main API
+ * @example
+ * const spec = "---- MODULE Bit ----\nVARIABLE on\nInit == on = FALSE\nNext == on' = ~on\n====";
+ * const config = { path: 'Bit.cfg', text: 'INIT Init NEXT Next' };
+ * const model = loadModel({ path: 'Bit.tla', text: spec }, config, () => undefined);
+ * console.log(checkModel(model).distinct); // => 2
  */
 export function loadModel(
   source: Source,

@@ -206,6 +206,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
   ],
   'Embed a protocol': [
     ['docs/library.md'],
+    ['docs/api.md'],
     ['docs/running.md'],
     ['docs/operating.md'],
     ['docs/upgrading.md'],

@@ -75,7 +75,12 @@ function IsMajority(s: State, some: readonly string[]): boolean {
 const TermAt = (s: State, n: number): number => s.log[n - 1]?.term ?? 0;
 const LastTerm = (s: State): number => TermAt(s, s.log.length);
 
-/** Figure 2, State: every server starts as a follower in term 0, with an empty log. */
+/**
+ * Figure 2, State: every server starts as a follower in term 0, with an empty log.
+ * @category Main API
+ * @example
+ * console.log(Init('a', ['a', 'b', 'c']).state); // => Follower
+ */
 export function Init(id: string, servers: readonly string[]): State {
   return Restart({ id, servers, currentTerm: 0, votedFor: undefined, log: [] });
 }
@@ -257,7 +262,12 @@ export type Input =
   | { readonly type: 'HandleUpdatePosition'; readonly m: Message<'UpdatePosition'> }
   | { readonly type: 'AdvanceCommitIndex'; readonly n: number };
 
-/** Takes one step of a server. The caller chooses which, so the code has no clock and no I/O. */
+/**
+ * Takes one step of a server. The caller chooses which, so the code has no clock and no I/O.
+ * @category Main API
+ * @example
+ * console.log(Next(Init('a', ['a', 'b']), { type: 'Timeout' })?.state.currentTerm); // => 1
+ */
 export function Next(s: State, input: Input): Result {
   return match(input)
     .with({ type: 'UpdateTerm' }, ({ m }) => UpdateTerm(s, m))

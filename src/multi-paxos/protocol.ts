@@ -105,7 +105,12 @@ export function restart(_: MultiPaxosConfig, __: string, d: MultiPaxosDurable): 
   return actions.Restart(d);
 }
 
-/** MultiPaxos as a `Protocol`, for drivers and model checkers. */
+/**
+ * MultiPaxos as a `Protocol`, for drivers and model checkers.
+ * @category Main API
+ * @example
+ * console.log(protocol.init({ replicas: ['a'], order: ['a'] }, 'a').commit); // => 0
+ */
 export const protocol: Protocol<
   MultiPaxosConfig,
   MultiPaxosState,

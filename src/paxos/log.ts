@@ -25,7 +25,12 @@ export function AcceptedBy(heard: readonly PaxosMessage[], b: Ballot, v: Value):
   return result;
 }
 
-/** All majorities of the acceptors. The paper uses these as its quorums. */
+/**
+ * All majorities of the acceptors. The paper uses these as its quorums.
+ * @category Main API
+ * @example
+ * console.log(majorities(['a', 'b'])); // => [ [ 'a', 'b' ] ]
+ */
 export function majorities(acceptors: readonly string[]): readonly (readonly string[])[] {
   let subsets: readonly (readonly string[])[] = [[]];
   for (const a of acceptors) subsets = subsets.concat(subsets.map((S) => [...S, a]));

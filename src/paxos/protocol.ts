@@ -79,7 +79,15 @@ export function restart(_: PaxosModelConfig, __: string, d: PaxosDurable): Paxos
     .exhaustive();
 }
 
-/** Paxos as a `Protocol`, for drivers and model checkers. */
+/**
+ * Paxos as a `Protocol`, for drivers and model checkers.
+ * @category Main API
+ * @example
+ * const roles = { proposers: ['p'], acceptors: ['a'], learners: [], quorums: [['a']] };
+ * const c = { ...roles, ballots: [0], values: ['x'], owner: { 0: 'p' }, input: { p: ['x'] } };
+ * const after = protocol.step(c, 'p', protocol.init(c, 'p'), { type: 'Phase1a', b: 0 });
+ * console.log(after?.send); // => [ { type: '1a', bal: 0 } ]
+ */
 export const protocol: Protocol<
   PaxosModelConfig,
   PaxosState,

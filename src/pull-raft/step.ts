@@ -643,6 +643,12 @@ function actionsForEvent(c: PullRaftConfig, i: string, event: PullRaftEvent): Co
 
 /**
  * Applies one event to a running member. It is a pure function, and accepts any event in any state.
+ * @category Main API
+ * @example
+ * const rules = { positionTerm: true, sourceTermChecked: true, dryRun: true };
+ * const c = { servers: ['a'], voters: ['a'], chaining: true, cursor: true, ...rules };
+ * const after = step(c, 'a', runningProtocol.init(c, 'a'), { type: 'ElectionTimeout' });
+ * console.log(after.state.state); // => Primary
  */
 export function step(
   constants: PullRaftConfig,
@@ -673,8 +679,13 @@ function started(s: PullRaftState): RunningMember {
 }
 
 /**
- * A running member as a `Protocol` with one action per step. Trace logs use it to find the states
- * between the actions of an event.
+ * A running member as a `Protocol` with one action per step. Its `init` and `restart` return the
+ * states that `step` takes. Trace logs use it to find the states between the actions of an event.
+ * @category Main API
+ * @example
+ * const rules = { positionTerm: true, sourceTermChecked: true, dryRun: true };
+ * const c = { servers: ['a'], voters: ['a'], chaining: true, cursor: true, ...rules };
+ * console.log(runningProtocol.init(c, 'a').state); // => Secondary
  */
 export const runningProtocol: Protocol<
   PullRaftConfig,

@@ -161,7 +161,14 @@ export function restart(c: RaftConfig, i: string, d: RaftDurable): RaftState {
   return started(c, c.leases ? timed.TimedRestart(c, i, d) : actions.Restart(c, d));
 }
 
-/** One Raft server, which takes one action of the specification per step. */
+/**
+ * One Raft server, which takes one action of the specification per step.
+ * @category Main API
+ * @example
+ * const c = { servers: ['a'], initVoters: ['a'], initLearners: [], preVote: true, noOp: true };
+ * const disk = protocol.durable(protocol.init(c, 'a'));
+ * console.log(protocol.restart(c, 'a', disk).state); // => Follower
+ */
 export const protocol: Protocol<RaftConfig, RaftState, RaftInput, RaftMessage, RaftDurable> = {
   init,
   step,

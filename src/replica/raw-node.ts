@@ -382,6 +382,15 @@ class LoopNode implements RawNode {
  * Starts a replica from its storage.
  * @throws TypeError if an option is wrong
  * @throws Error if the storage is damaged, or belongs to another protocol
+ * @category Main API
+ * @example
+ * const node = createRawNode({ name: 'a', members: ['a'], protocol: 'raft', stored: new Map() });
+ * while (node.status().role !== 'leader') {
+ *   node.tick(100);
+ *   // A real driver stores each batch's writes and sends its messages before it advances.
+ *   while (node.ready() !== undefined) node.advance();
+ * }
+ * console.log(node.propose('x').accepted); // => true
  */
 export function createRawNode(options: RawNodeOptions): RawNode {
   return new LoopNode(options);

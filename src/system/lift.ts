@@ -135,7 +135,18 @@ function perObject<X, Y>(f: (x: X) => Y): (x: X) => Y {
   };
 }
 
-/** Builds the model of a protocol for one configuration. */
+/**
+ * Builds the model of a protocol for one configuration.
+ * @category Main API
+ * @example
+ * import { paxos } from 'lockstep-consensus/paxos';
+ *
+ * const roles = { proposers: ['p'], acceptors: ['a'], learners: [], quorums: [['a']] };
+ * const c = { ...roles, ballots: [0], values: ['x'], owner: { 0: 'p' }, input: { p: ['x'] } };
+ * const model = systemModel(paxos, c);
+ * const [after] = model.init().map((s) => model.next(s, { type: 'Phase1a', p: 'p', b: 0 }));
+ * console.log(after?.network); // => [ { type: '1a', bal: 0 } ]
+ */
 export function systemModel<C, S extends object, I extends Tagged, M, D, A extends Tagged>(
   assembly: Assembly<C, S, I, M, D, A>,
   config: C,

@@ -74,7 +74,7 @@ export class Project extends Folder {
     this.write({ 'package.json': JSON.stringify({ type: 'module' }) });
     mkdirSync(join(this.path, 'node_modules'));
     symlinkSync(own(''), join(this.path, 'node_modules/lockstep-consensus'));
-    for (const tool of ['tsx', 'vitest'])
+    for (const tool of ['tsx', 'vitest', 'fast-check'])
       symlinkSync(own(`node_modules/${tool}`), join(this.path, 'node_modules', tool));
   }
 

@@ -258,7 +258,8 @@ export function sourceOf(name: string): { readonly file: string; readonly name: 
 }
 
 /**
- * Binds Raft.tla to src/raft.
+ * Binds Lockstep's own Raft (src/raft) to Raft.tla. To test your Raft, import `raftBinding` from
+ * `lockstep-consensus/raft-kit` instead.
  * @param assembly the code to check
  * @param own the module that `assembly` comes from, which may be a mutant
  */

@@ -100,6 +100,14 @@ export type Explore = (program: Program, options: SearchOptions) => Explored;
  * thrown.
  * @param explore runs the search. The default is breadth-first in this thread.
  * @throws TlaError
+ * @category Main API
+ * @example
+ * import { readFileSync } from 'node:fs';
+ *
+ * const file = (path: string) => ({ path, text: readFileSync(path, 'utf8') });
+ * const model = loadModel(file('spec/Counter.tla'), file('spec/Counter.cfg'), () => undefined);
+ * const { verdict, complete, distinct } = checkModel(model);
+ * console.log(verdict, complete, distinct); // => ok true 11
  */
 export function checkModel(
   model: Model,

@@ -97,7 +97,25 @@ const STEPS = 100;
 /** Most bugs need only three nodes, and show sooner with them. */
 const SIZES: readonly number[] = [3, 3, 5, 3, 4, 5];
 
-/** Binds a node `N` with messages `M`. @throws BindingError if a field is missing or misspelled */
+/**
+ * Binds a node `N` with messages `M`.
+ * @throws BindingError if a field is missing or misspelled
+ * @category Main API
+ * @example
+ * import { expectLockstep } from 'lockstep-consensus/vitest';
+ *
+ * // This node is wrong, because it becomes leader without votes.
+ * const binding = raftBinding({
+ *   create: () => ({ term: 0, role: 'follower', log: [], commitIndex: 0 }),
+ *   tick: (node) => Object.assign(node, { term: node.term + 1, role: 'leader' }),
+ *   deliver: () => {},
+ *   submit: () => {},
+ *   read: (node) => node,
+ * });
+ * await expectLockstep(binding).catch((error: Error) => {
+ *   console.log(error.message.includes('ElectionSafety')); // => true
+ * });
+ */
 export function raftBinding<N, M = unknown>(
   options: RaftOptions & (RaftAdapter<N, M> | Command),
 ): RaftBinding {

@@ -3,12 +3,6 @@
  * server. A call leaves no process or file behind, even if the calling process is killed. Apalache
  * must be installed. `lockstep engines install` provides the pinned version, which needs Java 17 or
  * later.
- *
- * ```ts
- * const checker = apalache('/opt/apalache');
- * const { outcome } = await checker.check('Counter.tla', { inv: ['Small'], length: 5 });
- * if (outcome.kind === 'violation') console.log(outcome.violations[0]?.trace.text);
- * ```
  */
 
 import { apalacheUnsoundness } from '../unsound.ts';
@@ -112,6 +106,11 @@ export interface Apalache {
 /**
  * Returns the API of an installed Apalache.
  * @param path the folder of an unpacked release, or the launcher `apalache-mc`
+ * @category Main API
+ * @example
+ * const checker = apalache(process.env.APALACHE_HOME ?? '/opt/apalache');
+ * const { outcome } = await checker.typecheck('spec/Counter.tla');
+ * console.log(outcome.kind); // => ok
  */
 export function apalache(path: string, launch: LaunchOptions = {}): Apalache {
   const launcher = launcherOf(path);

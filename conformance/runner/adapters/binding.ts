@@ -85,6 +85,22 @@ const CONCURRENCY = 2;
 /**
  * Binds a system `S` with actions `A` and constants `C` to a specification.
  * @throws BindingError if a field is missing or misspelled
+ * @category Main API
+ * @example
+ * import { expectLockstep } from 'lockstep-consensus/vitest';
+ *
+ * const binding = liveBinding({
+ *   spec: 'spec/Counter.tla',
+ *   create: () => ({ count: 0 }),
+ *   act(counter, action) {
+ *     const count = counter.count + (action.type === 'Add' ? Number(action.k) : -1);
+ *     if (count < 0 || count > 10) return false;
+ *     counter.count = count;
+ *     return true;
+ *   },
+ *   read: ({ count }) => ({ count }),
+ * });
+ * console.log((await expectLockstep(binding)).states); // => 11
  */
 export function liveBinding<S, A extends { readonly type: string } = Action, C = Fields>(
   options: LiveOptions & (HandlerAdapter<S, A, C> | Adapter<S, A, C> | Command),

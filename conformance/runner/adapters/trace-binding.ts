@@ -38,6 +38,21 @@ const NEED_SPEC: readonly string[] = [
 /**
  * Binds a system `S` with actions `A` to traces with the variables `V`.
  * @throws BindingError if a field is missing or misspelled
+ * @category Main API
+ * @example
+ * import { expectReplay } from 'lockstep-consensus/vitest';
+ *
+ * const binding = traceBinding<{ count: number }, { type: 'Add'; k: number }, { count: number }>({
+ *   create: () => ({ count: 0 }),
+ *   actionOf: (state, previous) => ({ type: 'Add', k: state.count - previous.count }),
+ *   act(counter, { k }) {
+ *     counter.count += k;
+ *   },
+ *   read: ({ count }) => ({ count }),
+ * });
+ * // In this trace, count is 0, 3 and 2.
+ * const { traces } = await expectReplay(binding, 'good.itf.json');
+ * console.log(traces[0]?.steps); // => 2
  */
 export function traceBinding<S, A extends { readonly type: string } = Action, V = Fields>(
   options: TraceOptions<A, V> & (Omit<Adapter<S, A, V>, 'concurrency'> | Command),

@@ -244,7 +244,34 @@ export interface AnyBinding
   open<T>(use: <S, A extends Tagged, V extends string>(binding: Binding<S, A, V>) => T): T;
 }
 
-/** Erases the type parameters of a binding. */
+/**
+ * Binds pure functions with states `S` and actions `A` to a specification with the variables `V`.
+ * The result has no type parameters, so different bindings fit in one list.
+ * @category Main API
+ * @example
+ * import { expectLockstep } from 'lockstep-consensus/vitest';
+ * import { Add, type Counter, empty, Remove } from './src/counter.ts';
+ *
+ * const binding = anyBinding<Counter, { type: 'Add'; k: number } | { type: 'Remove' }>({
+ *   protocol: 'counter',
+ *   spec: 'spec/Counter.tla',
+ *   models: [{ name: 'default', config: 'Counter.cfg', size: 'default' }],
+ *   code: (constant) => ({
+ *     init: () => [empty],
+ *     actions: () => [{ type: 'Add', k: 1 }, { type: 'Add', k: 3 }, { type: 'Remove' }],
+ *     next: (s, a) => (a.type === 'Add' ? Add(asNumber(constant('Limit')), s, a.k) : Remove(s)),
+ *   }),
+ *   refinement: (t) => ({
+ *     variables: { count: (s) => t.int(s.count) },
+ *     actions: {
+ *       Add: (a) => [{ name: 'Add', parameters: [t.int(a.k)] }],
+ *       Remove: () => [{ name: 'Remove', parameters: [] }],
+ *     },
+ *   }),
+ *   source: (name) => ({ file: 'src/counter.ts', name }),
+ * });
+ * console.log((await expectLockstep(binding)).proved); // => true
+ */
 export function anyBinding<S, A extends Tagged, V extends string = string>(
   binding: Binding<S, A, V>,
 ): AnyBinding {

@@ -226,12 +226,24 @@ function list(x: Plain): readonly Plain[] {
   return Array.isArray(x) ? x : wrong('a set', x);
 }
 
-/** Reads a constant as a set of model values or strings. */
+/**
+ * Reads a constant as a set of model values or strings.
+ * @category Main API
+ * @example
+ * // With `Client = {c1, c2}` in the model, `constant('Client')` returns this argument.
+ * console.log(asNames(['c1', 'c2'])); // => [ 'c1', 'c2' ]
+ */
 export function asNames(x: Plain): readonly string[] {
   return list(x).map((e) => (typeof e === 'string' ? e : wrong('a set of names', e)));
 }
 
-/** Reads a constant as a set of integers. */
+/**
+ * Reads a constant as a set of integers.
+ * @category Main API
+ * @example
+ * // With `Amount = {1, 3}` in the model, `constant('Amount')` returns this argument.
+ * console.log(asNumbers([1, 3])); // => [ 1, 3 ]
+ */
 export function asNumbers(x: Plain): readonly number[] {
   return list(x).map((e) => (typeof e === 'number' ? e : wrong('a set of numbers', e)));
 }
@@ -258,7 +270,13 @@ export function asMap(x: Plain): ReadonlyMap<string | number, Plain> {
   );
 }
 
-/** Reads a constant as a number. */
+/**
+ * Reads a constant as a number.
+ * @category Main API
+ * @example
+ * // With `Limit = 10` in the model, `constant('Limit')` returns this argument.
+ * console.log(asNumber(10)); // => 10
+ */
 export function asNumber(x: Plain): number {
   return typeof x === 'number' ? x : wrong('a number', x);
 }

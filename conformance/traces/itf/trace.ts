@@ -84,6 +84,13 @@ const FORMAT_URL = 'https://apalache-mc.org/docs/adr/015adr-trace.html';
  * Parses and decodes a trace.
  * @throws TlaError `usage`, with path, line and column, for a syntax error, a missing or unknown
  *   variable, or an invalid value
+ * @category Main API
+ * @example
+ * import { Heap } from 'lockstep-consensus/tla';
+ *
+ * const heap = new Heap();
+ * const trace = readItfTrace('{"vars": ["s"], "states": [{"s": {"#set": [1, 2]}}]}', heap);
+ * console.log(trace.states[0]?.values.map((value) => heap.toText(value))); // => [ '{1, 2}' ]
  */
 export function readItfTrace(text: string, heap: Heap, options: ReadOptions = {}): ItfTrace {
   return openItfTrace(text, options.path ?? 'trace').decode(heap, options);
@@ -446,6 +453,13 @@ function writtenAction(
 /**
  * Serializes a trace, with one line per state and a final line feed. Every state must have a value
  * for every variable.
+ * @category Main API
+ * @example
+ * import { Heap } from 'lockstep-consensus/tla';
+ *
+ * const heap = new Heap();
+ * const trace = readItfTrace('{"vars": ["n"], "states": [{"n": 1}]}', heap);
+ * console.log(JSON.parse(writeItfTrace(trace, heap)).states[0].n); // => { '#bigint': '1' }
  */
 export function writeItfTrace(trace: ItfTrace, heap: Heap): string {
   const format = { format: 'ITF', 'format-description': FORMAT_URL };

@@ -102,6 +102,13 @@ export interface Refusal {
  * Expects that every trace is a behaviour of specification and code, and that both allow the same
  * steps in each of its states. Otherwise it throws an error with the report of `lockstep replay`.
  * It also throws if there is no trace, or if a trace cannot be read.
+ * @category Main API
+ * @example
+ * import { counter } from './binding.ts';
+ *
+ * // In this trace, count is 0, 3 and 2.
+ * const { traces } = await expectReplay(counter, 'good.itf.json');
+ * console.log(traces[0]?.steps); // => 2
  */
 export function expectReplay<S, A extends Tagged, V extends string>(
   binding: Subject<S, A, V>,
@@ -129,6 +136,13 @@ export function expectReplay<S, A extends Tagged, V extends string>(
  * throws if the code takes the whole trace, or if the code and the binding's specification differ
  * on the way.
  * @returns the step and the guards, for the test to assert
+ * @category Main API
+ * @example
+ * import { counter } from './binding.ts';
+ *
+ * // In this trace, Remove takes count from 0 to -1.
+ * const { step, specGuard } = await expectRefusal(counter, 'bad.itf.json');
+ * console.log(`${step} needs ${specGuard?.text}`); // => Remove needs count > 0
  */
 export function expectRefusal<S, A extends Tagged, V extends string>(
   binding: Subject<S, A, V>,
@@ -204,6 +218,16 @@ const TIMEOUT = 120_000;
  * Defines a test for each trace in files and folders, which passes as `expectReplay` does. If there
  * is no trace, or a trace cannot be read, a test fails. Other files of a folder are listed as
  * skipped tests.
+ * @category Main API
+ * @example
+ * import { counter } from './binding.ts';
+ *
+ * // In a test file, import `test` from your runner instead.
+ * async function test(name: string, _options: object, body: () => Promise<void>) {
+ *   await body();
+ *   console.log('passed', name); // => passed good.itf.json
+ * }
+ * replayTests(test, counter, 'good.itf.json');
  */
 export function replayTests<S, A extends Tagged, V extends string>(
   test: Test | JestTest,

@@ -1,7 +1,20 @@
 import type { Fault } from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';
 
-/** The base class of the errors with which a member's calls fail. */
+/**
+ * The base class of the errors with which a member's calls fail.
+ * @category Main API
+ * @example
+ * const cluster = createTestCluster({ initial: 0, apply: (_, n: number) => ({ state: n }) });
+ * await cluster.member('a').submit(1);
+ * cluster.partition('a');
+ * try {
+ *   await cluster.member('a').submit(2);
+ * } catch (error) {
+ *   if (!(error instanceof ReplicationError)) throw error;
+ *   console.log(error.name, error.mayHaveApplied); // => TimeoutError true
+ * }
+ */
 export class ReplicationError extends Error {
   /**
    * If false, the call has had no effect and never will, so it is safe to repeat. If true, it takes
@@ -19,6 +32,17 @@ export class ReplicationError extends Error {
 /**
  * Throw it in `apply` to refuse a command: the state stays as it was, and `submit` fails with the
  * same message. An impossible change of members fails with it, too.
+ * @category Main API
+ * @example
+ * const cluster = createTestCluster({
+ *   initial: 10,
+ *   apply(balance: number, amount: number) {
+ *     if (amount > balance) throw new RejectedError('not enough money');
+ *     return { state: balance - amount };
+ *   },
+ * });
+ * const answer = await cluster.member('a').submit(11).catch(String);
+ * console.log(answer); // => RejectedError: not enough money
  */
 export class RejectedError extends ReplicationError {
   constructor(message: string) {

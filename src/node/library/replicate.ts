@@ -203,6 +203,18 @@ function explained(error: unknown, signal: AbortSignal | undefined): never {
  * @throws StoreError if the folder is in use, damaged, or belongs to another member or cluster
  * @throws AbortError if the signal ends the wait
  * @throws Error if the port is taken
+ * @category Main API
+ * @example
+ * const total = await replicate({
+ *   name: 'a',
+ *   members: { a: '127.0.0.1:7001' },
+ *   data: 'data/total',
+ *   initial: 0,
+ *   apply: (sum: number, n: number) => ({ state: sum + n }),
+ * });
+ * await total.submit(5);
+ * console.log(await total.read((sum) => sum)); // => 5
+ * await total.stop();
  */
 export async function replicate<S, C, R = unknown, F extends Apply<S, C> = Apply<S, C, Next<S, R>>>(
   options: Inferred<S, C, F> & MemberOptions,

@@ -50,6 +50,21 @@ async function readSource<S, C>(path: string, prepared: Prepared<S, C>): Promise
  *   in that member's log is applied.
  * @throws OptionError unless `members` lists only this member, and `cluster` is a new name
  * @throws StoreError if `data` is not empty, or if the source is missing, damaged or in use
+ * @category Main API
+ * @example
+ * const options = {
+ *   name: 'a',
+ *   members: { a: '127.0.0.1:7001' },
+ *   initial: 0,
+ *   apply: (sum: number, n: number) => ({ state: sum + n }),
+ * };
+ * const old = await replicate({ ...options, data: 'data/old' });
+ * await old.submit(5);
+ * await old.stop();
+ *
+ * const restored = await restore('data/old', { ...options, data: 'data/new', cluster: 'second' });
+ * console.log(await restored.read((sum) => sum)); // => 5
+ * await restored.stop();
  */
 export async function restore<S, C, R = unknown, F extends Apply<S, C> = Apply<S, C, Next<S, R>>>(
   source: string,

@@ -382,7 +382,19 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   }
 }
 
-/** Starts a cluster in memory. @throws OptionError, InvalidValueError */
+/**
+ * Starts a cluster in memory.
+ * @throws OptionError, InvalidValueError
+ * @category Main API
+ * @example
+ * const cluster = createTestCluster({
+ *   initial: 0,
+ *   apply: (sum: number, n: number) => ({ state: sum + n }),
+ * });
+ * await cluster.member('a').submit(5);
+ * cluster.crash('a');
+ * console.log(await cluster.member('b').read((sum) => sum)); // => 5
+ */
 export function createTestCluster<
   S,
   C,

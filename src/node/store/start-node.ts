@@ -47,6 +47,18 @@ function accessIn({ users, password }: NodeOptions): Access | undefined {
 /**
  * Starts a node of the key-value store, and serves its clients.
  * @throws the same errors as `startServer`
+ * @category Main API
+ * @example
+ * const node = await startNode({
+ *   self: 'a',
+ *   peers: { a: '127.0.0.1:7001' },
+ *   data: 'data/node',
+ *   protocol: 'raft',
+ *   respPort: 0,
+ *   httpPort: 0,
+ * });
+ * console.log(node.respPort > 0); // => true
+ * await node.stop();
  */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { host = '127.0.0.1', respPort, httpPort, insecure = false } = options;

@@ -1,0 +1,111 @@
+/**
+ * Runs the examples of docs/api.md and of the exports' comments in a reader's project. To add an
+ * export to the main API, give it `@category Main API`, an `@example` and a place in the table.
+ */
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { Ports } from '../../conformance/clusters/local/nodes.ts';
+import { argumentsOf, blocksOf, pageCommands } from '../../scripts/site/commands.ts';
+import { compiled } from '../conformance/cli/compile.ts';
+import { realApalache } from '../conformance/engines/real.ts';
+import { ENTRY_POINTS, type Export, exportedValues } from './exports.ts';
+import { Project } from './project.ts';
+
+const text = readFileSync(new URL('../../docs/api.md', import.meta.url), 'utf8');
+const page = pageCommands(text);
+const values = exportedValues();
+const main = values.filter(({ categories }) => categories.includes('Main API'));
+const label = ({ entry, name }: Export): string => `${entry} ${name}`;
+
+/** Adds the import that a comment's example omits, for the exports that it calls or reads. */
+function withImport(entry: string, example: string): string {
+  const isUsed = (name: string): boolean =>
+    new RegExp(`(?<![\\w.])${name}[(<.]|instanceof ${name}\\b`).test(example);
+  const used = values.filter((value) => value.entry === entry && isUsed(value.name));
+  return `import { ${used.map(({ name }) => name).join(', ')} } from '${entry}';\n${example}\n`;
+}
+
+const onPage = Object.entries(page.files).filter(([file]) => file.endsWith('.ts'));
+const inComments = values.flatMap(({ entry, name, examples, categories }) =>
+  // The examples in other libraries' comments are not ours to test.
+  (categories.length === 0 ? [] : examples).map((example, n): [string, string] => [
+    `${basename(entry)}.${name}.${n + 1}.ts`,
+    withImport(entry, example),
+  ]),
+);
+const programs = [...onPage, ...inComments];
+
+const project = new Project();
+beforeAll(async () => {
+  expect(await project.run(['init', '.'])).toMatchObject({ code: 0 });
+  project.install();
+  project.write({ ...page.files, ...Object.fromEntries(inComments) });
+
+  for (const { line } of page.commands.filter((command) => command.test !== undefined))
+    expect(await project.run(argumentsOf(line).split(' '))).toMatchObject({ code: 0 });
+});
+afterAll(() => project.remove());
+
+test('every entry point has an example on the page', () => {
+  const missing = [...ENTRY_POINTS.keys()].filter(
+    (entry) => !onPage.some(([, source]) => source.includes(` from '${entry}';`)),
+  );
+  expect(missing).toEqual([]);
+  expect(text).toContain(`has ${ENTRY_POINTS.size} entry points`);
+});
+
+test('every program on the page has its own file name, so that it is run', () => {
+  const blocks = blocksOf(text).filter(({ language }) => /^[jt]s$/.test(language));
+  expect(blocks.map(({ file }) => file)).toEqual(onPage.map(([file]) => file));
+});
+
+test('the table lists every entry point, and exactly the exports that are marked as main', () => {
+  const rows = [...text.matchAll(/^\| `(.*?)` \|.*\|(.*)\|$/gm)];
+  const listed = rows.flatMap(([, entry, names = '']) =>
+    [...names.matchAll(/`(\w+)`/g)].map(([, name]) => `${entry} ${name}`),
+  );
+  expect(rows.map(([, entry]) => entry).sort()).toEqual([...ENTRY_POINTS.keys()].sort());
+  expect(listed.sort()).toEqual(main.map(label).sort());
+});
+
+test('every main export has a description, and an example that uses it', () => {
+  const lacking = main.filter(
+    ({ name, description, examples }) =>
+      description === '' || !examples.some((example) => example.includes(name)),
+  );
+  expect(lacking.map(label)).toEqual([]);
+});
+
+test("every other value is low-level, except errors and other libraries' functions", () => {
+  const unlabelled = values.filter(
+    ({ name, categories }) =>
+      !/(Error|Failure)$/.test(name) && !['Main API', 'Low-level'].includes(categories.join()),
+  );
+  expect(unlabelled.map(({ name }) => name).sort()).toEqual(['castDraft', 'match']);
+});
+
+test('the examples pass a strict type check', () => {
+  const { files, complaints } = compiled(project.path);
+  expect(complaints).toEqual([]);
+  expect(files).toEqual(expect.arrayContaining(programs.map(([file]) => file)));
+});
+
+for (const [file, source] of programs) {
+  test(`${file} prints its stated output`, async (ctx) => {
+    if (source.includes('APALACHE_HOME')) realApalache(ctx);
+
+    const stated = [...source.matchAll(/\/\/ => (.*)$/gm)].map(([, line]) => line);
+    const [port] = await new Ports().any(1);
+    project.write({ [file]: source.replaceAll(':7001', `:${port}`) });
+
+    const { stdout } = await promisify(execFile)(process.execPath, ['--import', 'tsx', file], {
+      cwd: project.path,
+      env: { ...process.env, FORCE_COLOR: '0' },
+      signal: ctx.signal,
+    });
+    expect(stdout.trimEnd().split('\n')).toEqual(stated);
+  });
+}
