@@ -1,7 +1,4 @@
-/**
- * The actions of spec/Counter.tla, one function for each. It returns the next state, or undefined
- * if the action is not possible.
- */
+/** The actions of spec/Counter.tla. Each returns the next state, or undefined if it is disabled. */
 
 export interface Counter {
   readonly count: number;

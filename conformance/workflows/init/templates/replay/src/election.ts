@@ -1,7 +1,4 @@
-/**
- * One round of an election. Each function is an action of spec/Election.tla, and returns
- * `undefined` if the action is not enabled.
- */
+/** The actions of spec/Election.tla. Each returns `undefined` if it is not enabled. */
 export interface Election {
   readonly servers: readonly string[];
   readonly votedFor: Readonly<Record<string, string>>;
