@@ -152,8 +152,10 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
   Start: [
     ['README.md', 'Overview'],
     ['docs/getting-started.md'],
+    ['docs/results.md', 'Reading a result'],
     ['docs/glossary.md'],
     ['docs/cli.md', 'Command reference'],
+    ['docs/api.md', 'The API'],
   ],
   'Learn the protocols': [
     ['docs/stories.md'],
@@ -179,7 +181,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/authors.md'],
   ],
   'Check my code': [
-    ['docs/from-code.md'],
+    ['docs/from-code.md', 'Tutorial'],
     ['docs/bindings.md'],
     ['docs/test-runners.md'],
     ['docs/four-checks.md'],
@@ -206,7 +208,6 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
   ],
   'Embed a protocol': [
     ['docs/library.md'],
-    ['docs/api.md'],
     ['docs/running.md'],
     ['docs/operating.md'],
     ['docs/upgrading.md'],

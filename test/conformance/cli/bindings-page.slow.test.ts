@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { AnyBinding } from '../../../conformance/runner/compare/binding.ts';
 import { expectLockstep } from '../../../conformance/workflows/vitest/index.ts';
+import { blocksOf, pageCommands } from '../../../scripts/site/commands.ts';
 import { compiled } from './compile.ts';
 import { Folder } from './support.ts';
 
@@ -22,6 +23,8 @@ function pageOf(name: string) {
   return { text, block };
 }
 
+const tutorial = pageOf('from-code.md');
+const runners = pageOf('test-runners.md');
 const live = pageOf('bindings.md');
 const races = pageOf('races.md');
 const pure = pageOf('pure-bindings.md');
@@ -43,7 +46,7 @@ function project({ block }: typeof live, ...edits: readonly Edit[]): Folder {
     'FairLock.cfg': live.block('\\* FairLock.cfg'),
     'lock.ts': block('// lock.ts'),
     'binding.ts': block('// binding.ts'),
-    'lock.test.ts': live.block('// lock.test.ts'),
+    'lock.test.ts': runners.block('// lock.test.ts'),
     'package.json': '{ "type": "module" }',
   });
   for (const [file, from, to] of edits) {
@@ -70,20 +73,16 @@ async function failure(check: Promise<unknown>): Promise<string> {
   return `${(error as Error).message.replaceAll(/[^\s(]*\/(?=FairLock\.|lock\.|binding\.)/g, '')}\n`;
 }
 
-const FIX: Edit = [
-  'lock.ts',
-  /(acquire\(.*\n)/,
-  `$1${live.block('// lock.ts, in acquire').replace(/^.*\n/, '')}`,
-];
-
-test("the manual's example lock specification passes the model check with the state count that the manual gives", async () => {
-  const { code, out } = await project(live).run(['check', 'FairLock.tla', '--json']);
-  expect([code, JSON.parse(out).distinct]).toEqual([0, 16]);
-  expect(live.text).toContain('# the invariant holds in all 16 states');
-});
+/** Expects the first output that a page shows. A line with `...` stands for omitted lines. */
+function expectShown(output: string, page: string): void {
+  const { text } =
+    blocksOf(page).find(({ language }) => language === 'text') ??
+    expect.fail('The page shows no output');
+  for (const part of text.split(/^\.\.\.$/m)) expect(output).toContain(part.trim());
+}
 
 test("the example code on the manual's two pages about bindings compiles without type errors", () => {
-  for (const { path } of [project(live, FIX), project(pure)])
+  for (const { path } of [project(live), project(pure)])
     expect(compiled(path)).toEqual({
       files: ['binding.ts', 'lock.test.ts', 'lock.ts'],
       complaints: [],
@@ -118,15 +117,38 @@ ${races.block('// a binding of a mutex, whose acquire() resolves to a function t
   });
 });
 
-test("the manual's buggy example lock fails with the report that the manual shows, and passes after its one-line fix", async () => {
-  const text = live.block(
-    'FairLock/default: The code takes Acquire(c1) here, the specification does not.',
-  );
-  expect(await failure(compare(project(live)))).toBe(text);
-  await expect(compare(project(live, FIX))).resolves.toMatchObject({
-    states: 16,
-    claim: expect.stringContaining('IDENTICAL Proved'),
+test("the tutorial's pool passes, and its planted bug gives the report that the tutorial shows", async () => {
+  const { files } = pageCommands(tutorial.text);
+  const [, section = ''] = tutorial.text.split('### See it catch a bug');
+  const [, condition = ''] = /Delete `(.*?)`/.exec(section) ?? [];
+  const correct = project(live);
+  const buggy = project(live);
+  correct.write(files);
+  buggy.write({ ...files, 'pool.ts': tutorial.block('// pool.ts').replace(` ${condition}`, '') });
+
+  await expect(compare(correct, 'guards', 'pool.binding.ts')).resolves.toMatchObject({
+    states: 10,
+    proved: true,
   });
+
+  const { code, out } = await buggy.run(['conform', 'pool.binding.ts']);
+  expect(code).toBe(20);
+  expectShown(out, section);
+});
+
+test("the manual's lock with growing tickets is proved with its key, and only tested with variants", async () => {
+  const tickets: readonly Edit[] = [
+    ['lock.ts', 'class Lock {', '$& nextTicket = 0;'],
+    ['lock.ts', 'includes(client)) return;', '$& this.nextTicket += 1;'],
+  ];
+  const withOption = (name: string): Folder => {
+    const [, option] = new RegExp(`\`(${name}: .*?)\``).exec(live.text) ?? [];
+    return project(live, ...tickets, ['binding.ts', 'handlers:', `${option}, $&`]);
+  };
+
+  await expect(compare(project(live, ...tickets))).rejects.toThrow('nextTicket');
+  await expect(compare(withOption('key'))).resolves.toMatchObject({ states: 16, proved: true });
+  await expect(compare(withOption('variants'))).resolves.toMatchObject({ proved: false });
 });
 
 test("the manual's example lock conforms to its specification when the binding maps one method call to two TLA+ steps", async () => {
@@ -140,14 +162,12 @@ test("the manual's example lock conforms to its specification when the binding m
     'this.holder = this.waiting.shift();',
     '{ this.holder = this.waiting.shift(); this.acquire(client); }',
   ];
-  await expect(compare(project(live, FIX, reports, requeues), 'none')).resolves.toMatchObject({
+  await expect(compare(project(live, reports, requeues), 'none')).resolves.toMatchObject({
     states: 16,
   });
-  await expect(compare(project(live, FIX, reports), 'none')).rejects.toThrow(
-    'Release(c1); Acquire(c1)',
-  );
+  await expect(compare(project(live, reports), 'none')).rejects.toThrow('Release(c1); Acquire(c1)');
   await expect(
-    compare(project(live, FIX, reports, requeues, ['lock.ts', /else this.waiting.*/, '']), 'none'),
+    compare(project(live, reports, requeues, ['lock.ts', /else this.waiting.*/, '']), 'none'),
   ).rejects.toThrow('Acquire(c2)');
 });
 
@@ -159,8 +179,7 @@ test("checking the manual's buggy bank example prints the failure report that th
     'bank.ts': races.block('// bank.ts'),
   });
   const report = await failure(compare(folder, 'none', 'bank.ts'));
-  for (const first of ['The path there, 4 steps:', 'Deposit(b): db.set(1) runs and returns:'])
-    expect(report).toContain(races.block(first));
+  expectShown(report, races.text);
 });
 
 test("the manual's call with a timeout passes on the virtual clock, and fails if the timeout is 1 ms longer", async () => {
@@ -221,6 +240,8 @@ test("the manual's wide model finds a bug that the small model misses, and its g
   const shown = wide.text.match(/(?<=^```text\n).*?(?=\n```)/gms) ?? [];
   expect(shown).toHaveLength(2);
   expect(report).toContain(shown[0]);
-  expect(claim).toContain(shown[1]?.replaceAll('\n', ' '));
+  // The page shows labelled rows, and `claim` has the same facts on one line.
+  for (const row of shown[1]?.split(/\n(?! )/) ?? [])
+    expect(claim).toContain(row.replace(/ +/, ': ').replace(/\s+/g, ' '));
   expect(compiled(project(pure, model, ...generator).path).complaints).toEqual([]);
 });
