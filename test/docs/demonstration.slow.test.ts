@@ -28,6 +28,12 @@ function inReadme(pattern: RegExp): string {
   return pattern.exec(readme)?.[1] ?? expect.fail(`The README does not contain ${pattern}`);
 }
 
+function expectExcerpt(output: string, excerpt: string, maxLines: number): void {
+  for (const part of excerpt.split('  ...\n')) expect(output).toContain(part);
+  const withoutNpmBanner = output.replace(/^\n(> .*\n)+\n/, '');
+  expect(withoutNpmBanner.trimEnd().split('\n').length).toBeLessThanOrEqual(maxLines);
+}
+
 function copySources(): void {
   for (const path of [
     'conformance',
@@ -56,9 +62,7 @@ test("following the README's demo, which deletes a guard from Raft's code, shows
       env,
       encoding: 'utf8',
     });
-  expect(compare().stdout).toContain(
-    inReadme(/```text\n(IDENTICAL .*?)\n```/s).replaceAll('\n', ' '),
-  );
+  expectExcerpt(compare().stdout, inReadme(/its verdict.*?```text\n(.*?)```/s), 12);
   const file = inReadme(/Delete the last guard from `(.*?)`/);
   clone.write({ [file]: clone.read(file).replace(`  ${inReadme(/^(if .*)\n```/m)}\n`, '') });
   // The catalogue has a mutant that deletes this guard, and the page must say that it no longer
@@ -68,10 +72,7 @@ test("following the README's demo, which deletes a guard from Raft's code, shows
     [paxos]: clone.read(paxos).replace('  if (m.bal !== s.bal) return undefined;\n', ''),
   });
   const compared = compare();
-  for (const part of inReadme(/Delete the last guard[\s\S]*?```text\n([\s\S]*?)See it/).split(
-    '  ...\n',
-  ))
-    expect(compared.stdout).toContain(part);
+  expectExcerpt(compared.stdout, inReadme(/Delete the last guard.*?```text\n(.*?)```/s), 50);
   const see = inReadme(/^See it: (.*)$/m);
   expect(compared.stdout).toContain(`\nSee it: ${see}\n`);
   expect(compared.status).toBe(20);
