@@ -12,6 +12,8 @@ export {
 } from './causes/accounts.ts';
 export { type Change, overlap, type Part } from './causes/changes.ts';
 export {
+  type Advice,
+  adviceOf,
   allOf,
   type ErrorClass,
   evaluationError,
@@ -21,14 +23,18 @@ export {
   type Loc,
   orUndefined,
   type Source,
+  shownError,
   TlaError,
   usageError,
+  withAdvice,
+  withHint,
   withOthers,
   withPlace,
 } from './common/errors.ts';
 export { getOrCompute } from './common/memo.ts';
 // The text of expressions.
 export { codeOf, writtenText } from './common/source-text.ts';
+export { nearest } from './common/spelling.ts';
 export {
   type ActionCoverage,
   type Counted,

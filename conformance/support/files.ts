@@ -116,7 +116,7 @@ export function checkFolder(cwd: string, path: string): void {
   if (found === undefined) return checkOutput(cwd, join(dirname(path), 'behaviours'));
   if (!found.isDirectory())
     throw usageError(
-      `The behaviours cannot be written to ${path}: it is a file; --simulate writes a folder`,
+      `The behaviours cannot be written to ${path}: it is a file; --runs writes a folder`,
     );
 }
 

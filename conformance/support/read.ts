@@ -6,8 +6,10 @@
 
 import {
   closeSync,
+  existsSync,
   mkdtempSync,
   openSync,
+  readdirSync,
   readFileSync,
   readSync,
   rmSync,
@@ -15,9 +17,9 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join, parse, resolve } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
-import { usageError } from '../checker/index.ts';
+import { nearest, TlaError, usageError, withHint } from '../checker/index.ts';
 import { reason } from './files.ts';
 import { decodeText, hasInvalidBytes, LineDecoder, NOT_UTF8 } from './text/decode.ts';
 import { errorCode } from './text/message.ts';
@@ -51,7 +53,28 @@ export function readDataFile(path: string, comment?: RegExp): string {
  * @throws TlaError `usage`
  */
 export function readText(cwd: string, path: string, what: string): string {
-  return orUsageError(what, path, () => readTextFile(resolve(cwd, path)));
+  const file = resolve(cwd, path);
+  try {
+    return orUsageError(what, path, () => readTextFile(file));
+  } catch (error) {
+    throw error instanceof TlaError ? withHint(error, () => similarFile(file)) : error;
+  }
+}
+
+function similarFile(file: string): string | undefined {
+  if (existsSync(file)) return undefined;
+  const { dir, name, ext } = parse(file);
+  try {
+    const stems = readdirSync(dir)
+      .map((one) => parse(one))
+      .filter((one) => one.ext === ext)
+      .map((one) => one.name);
+    const near = nearest(name, stems);
+    return near === undefined ? undefined : `Did you mean ${near}${ext}?`;
+  } catch {
+    // The folder cannot be read either.
+    return undefined;
+  }
 }
 
 /** `readDataFile` for a path that the user typed. @throws TlaError `usage` */

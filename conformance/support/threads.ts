@@ -9,7 +9,7 @@ import {
   receiveMessageOnPort,
   Worker,
 } from 'node:worker_threads';
-import { TlaError } from '../checker/index.ts';
+import { type Advice, adviceOf, TlaError, withAdvice } from '../checker/index.ts';
 import { errorCode } from './text/message.ts';
 
 /**
@@ -60,6 +60,7 @@ export type PackedError =
   | {
       readonly k: 'tla';
       readonly error: Pick<TlaError, 'errorClass' | 'message' | 'loc' | 'feature'>;
+      readonly advice: Advice;
     }
   | {
       readonly k: 'other';
@@ -71,7 +72,7 @@ export type PackedError =
 export function packError(error: unknown): PackedError {
   if (error instanceof TlaError) {
     const { errorClass, message, loc, feature } = error;
-    return { k: 'tla', error: { errorClass, message, loc, feature } };
+    return { k: 'tla', error: { errorClass, message, loc, feature }, advice: adviceOf(error) };
   }
   if (error instanceof Error)
     return { k: 'other', name: error.name, message: error.message, stack: error.stack };
@@ -81,7 +82,7 @@ export function packError(error: unknown): PackedError {
 export function unpackError(packed: PackedError): Error {
   if (packed.k === 'tla') {
     const { errorClass, message, loc, feature } = packed.error;
-    return new TlaError(errorClass, message, loc, feature);
+    return withAdvice(new TlaError(errorClass, message, loc, feature), () => packed.advice);
   }
   // `outOfMemory` and `stackOverflow` recognize errors by their class.
   const error =

@@ -73,11 +73,48 @@ export class TlaError extends Error {
    */
   render(): string {
     return allOf(this)
-      .map(({ loc, message }) =>
+      .map(shownError)
+      .flatMap(({ loc, message, hint }) => [
         loc === undefined ? message : `${formatLoc(loc)}: ${message}\n${caretLines(loc)}`,
-      )
+        ...(hint === undefined ? [] : [`hint: ${hint}`]),
+      ])
       .join('\n');
   }
+}
+
+/** Help with an error. It is not in the error's fields, because `lockstep tlc` prints those. */
+export interface Advice {
+  /** The likely remedy. */
+  readonly hint?: string | undefined;
+  /** The real mistake, if it comes before the token at which the parser stopped. */
+  readonly cause?: { readonly message: string; readonly loc: Loc };
+}
+
+const advisers = new WeakMap<TlaError, () => Advice>();
+
+/** The advice is computed on demand, because many errors are caught and never shown. */
+export function withAdvice(error: TlaError, advise: () => Advice): TlaError {
+  advisers.set(error, advise);
+  return error;
+}
+
+export function withHint(error: TlaError, hint: () => string | undefined): TlaError {
+  return withAdvice(error, () => ({ hint: hint() }));
+}
+
+export function adviceOf(error: TlaError): Advice {
+  return advisers.get(error)?.() ?? {};
+}
+
+/** An error as the user sees it, with its advice applied. */
+export function shownError(
+  error: TlaError,
+): Pick<TlaError, 'message' | 'loc'> & Pick<Advice, 'hint'> {
+  const { hint, cause } = adviceOf(error);
+  const { message, loc } = error;
+  if (cause === undefined || loc === undefined) return { message, loc, hint };
+  // The path of the error's source may have been rewritten for the user.
+  return { message: cause.message, loc: { ...cause.loc, source: loc.source }, hint };
 }
 
 const together = new WeakMap<TlaError, readonly TlaError[]>();

@@ -1,9 +1,11 @@
 /** A model is a resolved module with its configuration applied. It is the input of the compiler. */
-import { formatLoc, TlaError, withinStack } from '../common/errors.ts';
+import { formatLoc, TlaError, withHint, withinStack } from '../common/errors.ts';
 import type { CfgName, CfgValue, Config } from '../syntax/ast.ts';
+import { keywordHint } from '../syntax/config.ts';
 import type { Heap } from '../values/heap.ts';
 import { alwaysOf, type Conjunct, conjunctsOf, kindOf, stepsOf } from './conjuncts.ts';
 import { flatten } from './flatten.ts';
+import { configNameHint } from './hints.ts';
 import type { Callee, ConstSym, Expr, Named, OpSym, ResolvedModule } from './ir.ts';
 import { levelOf } from './levels.ts';
 import { configPlace, Overrides } from './overrides.ts';
@@ -83,10 +85,13 @@ function modelOf(written: ResolvedModule, config: Config, heap: Heap): Model {
   const invariants = named(config.invariants, 'invariant');
   invariants.forEach((inv, i) => {
     if (levelOf(inv.x) > 1)
-      throw new TlaError(
-        'config',
-        `The invariant ${inv.name} is about more than one state, because it contains a prime or a temporal operator`,
-        config.invariants[i]?.loc,
+      throw withHint(
+        new TlaError(
+          'config',
+          `The invariant ${inv.name} is about more than one state, because it contains a prime or a temporal operator`,
+          config.invariants[i]?.loc,
+        ),
+        () => 'List a temporal formula under PROPERTY. Write a condition on steps as [][A]_vars.',
       );
   });
   const behaviour = behaviourOf(module, config);
@@ -198,13 +203,24 @@ function registerNames(module: ResolvedModule, config: Config, heap: Heap): void
 function operator(module: ResolvedModule, n: CfgName, what: string): Expr {
   const sym = module.lookup(n.name);
   if (sym === undefined)
-    throw new TlaError(
-      'config',
-      `The ${what} ${n.name} is not defined in module ${module.name}`,
-      n.loc,
+    throw withHint(
+      new TlaError(
+        'config',
+        `The ${what} ${n.name} is not defined in module ${module.name}`,
+        n.loc,
+      ),
+      () =>
+        configNameHint(n.name, module) ??
+        keywordHint(n.name) ??
+        (what === 'specification'
+          ? `Define ${n.name}, or use INIT and NEXT in place of SPECIFICATION.`
+          : undefined),
     );
   if (sym.k === 'var')
-    throw new TlaError('config', `The ${what} ${n.name} is a variable, not a definition`, n.loc);
+    throw withHint(
+      new TlaError('config', `The ${what} ${n.name} is a variable, not a definition`, n.loc),
+      () => 'A configuration lists only names. Define the formula in the module, and name it here.',
+    );
   if (sym.k === 'const') return { k: 'ref', sym, loc: n.loc };
   if (sym.params.length > 0)
     throw new TlaError('config', `The ${what} ${n.name} takes arguments`, n.loc);

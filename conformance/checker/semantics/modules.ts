@@ -7,12 +7,14 @@ import {
   type Loc,
   type Source,
   TlaError,
+  withHint,
   withinStack,
   withOthers,
 } from '../common/errors.ts';
 import { LENT, NATIVE_DEFINITIONS, NATIVE_MODULES, STANDARD_SOURCES } from '../modules/index.ts';
 import type { InstanceOf, Module, Unit } from '../syntax/ast.ts';
 import { parseModule, parseModules } from '../syntax/parser.ts';
+import { unknownModuleHint } from './hints.ts';
 import {
   asDefinition,
   type ConstSym,
@@ -200,10 +202,13 @@ class Loader {
     if (beside !== undefined) return beside;
     if (source === undefined) {
       const searched = `looked beside ${from.path} and among the standard modules`;
-      throw new Unreadable(
-        'parse',
-        `Cannot find module ${name} (${searched}). If it is in another folder, ${LIBRARY_ADVICE}`,
-        loc,
+      throw withHint(
+        new Unreadable(
+          'parse',
+          `Cannot find module ${name} (${searched}). If it is in another folder, ${LIBRARY_ADVICE}`,
+          loc,
+        ),
+        () => unknownModuleHint(name),
       );
     }
     const module = this.parse(source);

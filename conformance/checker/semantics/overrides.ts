@@ -2,9 +2,10 @@
  * Reads the CONSTANT lines of a configuration, and tells what each constant and definition stands
  * for.
  */
-import { formatLoc, type Loc, TlaError } from '../common/errors.ts';
+import { formatLoc, type Loc, TlaError, withHint } from '../common/errors.ts';
 import type { CfgValue, Config } from '../syntax/ast.ts';
 import type { Heap } from '../values/heap.ts';
+import { configNameHint, missingValueHint } from './hints.ts';
 import {
   type ConstSym,
   definition,
@@ -50,10 +51,13 @@ export class Overrides {
       if (line.module !== undefined) this.replace(line, config);
     const missing = module.constants.find((c) => !this.values.has(c) && !this.ofNode.has(c));
     if (missing !== undefined)
-      throw new TlaError(
-        'config',
-        `The configuration gives no value to the constant ${missing.name}`,
-        configPlace(config),
+      throw withHint(
+        new TlaError(
+          'config',
+          `The configuration gives no value to the constant ${missing.name}`,
+          configPlace(config),
+        ),
+        () => missingValueHint(missing, module, config),
       );
   }
 
@@ -96,18 +100,23 @@ export class Overrides {
 
   private replace(line: Config['replacements'][number], { replacements }: Config): void {
     const { name, loc } = line;
-    const refuse = (why: string): never => {
-      throw new TlaError('config', `The configuration ${why}`, loc);
+    const refuse = (why: string, unknown?: string): never => {
+      throw withHint(
+        new TlaError('config', `The configuration ${why}`, loc),
+        () => unknown && configNameHint(unknown, this.module),
+      );
     };
     const sym = this.named(line);
     const found = this.module.lookup(line.by) ?? builtIn(line, sym);
     if (found === undefined || found.k === 'var')
       return refuse(
         `replaces ${name} by ${line.by}, which module ${this.module.name} does not define`,
+        line.by,
       );
     if (sym === undefined && (line.module ?? this.module.name) === this.module.name)
       return refuse(
         `gives a value to ${name}, which is no constant or definition of module ${this.module.name}`,
+        name,
       );
     if (sym === undefined)
       return refuse(`replaces ${name} of module ${line.module}, which does not define it`);

@@ -345,7 +345,7 @@ export class Resolver {
     // `[A]_TRUE`: a subscript is read as a name.
     if (entry === undefined && (name === 'TRUE' || name === 'FALSE'))
       return { k: 'bool', value: name === 'TRUE', loc };
-    if (entry === undefined) throw unknown(name, loc);
+    if (entry === undefined) throw unknown(name, loc, s);
     return this.reference(name, entry, [], args, s, loc);
   }
 
@@ -414,7 +414,7 @@ export class Resolver {
       throw arityError('LAMBDA', arity, a.params.length, loc);
     const op = this.operator(a, s);
     if (op !== undefined && isOperator(op, arity)) return { k: 'opArg', op, loc };
-    if (a.k === 'id' && s.lookup(a.name) === undefined) throw unknown(a.name, loc);
+    if (a.k === 'id' && s.lookup(a.name) === undefined) throw unknown(a.name, loc, s);
     const expected = `An operator of ${arity} argument${arity === 1 ? '' : 's'} is expected`;
     throw new TlaError(
       'parse',
@@ -507,16 +507,16 @@ export class Resolver {
     let entry = s.lookup(nth(steps, 0).name);
     for (let i = 0; i < steps.length - 1; i++) {
       const step = nth(steps, i);
-      if (entry === undefined) throw unknown(step.name, step.loc);
+      if (entry === undefined) throw unknown(step.name, step.loc, s);
       if (entry.k !== 'instance') throw unsupportedName(nameOf(steps), step.loc);
       const { params, prefix } = entry;
       if (i === 0) given.push(...prefix.map((sym) => passedOn(sym, step.loc)));
       given.push(...this.args(step.name, params, step.args, s, step.loc));
       const next = nth(steps, i + 1);
       entry = entry.entries.get(next.name);
-      if (entry === undefined) throw unknown(nameOf(steps.slice(0, i + 2)), next.loc);
+      if (entry === undefined) throw unknown(nameOf(steps.slice(0, i + 2)), next.loc, s);
     }
-    if (entry === undefined) throw unknown(nth(steps, 0).name, nth(steps, 0).loc);
+    if (entry === undefined) throw unknown(nth(steps, 0).name, nth(steps, 0).loc, s);
     return { entry, given };
   }
 }

@@ -1,8 +1,9 @@
 /** Scopes, and the symbols that the resolver creates for names. */
-import { formatLoc, type Loc, type Source, TlaError } from '../common/errors.ts';
+import { formatLoc, type Loc, type Source, TlaError, withHint } from '../common/errors.ts';
 import { NATIVE_MODULES, type NativeModule } from '../modules/index.ts';
 import type { Param } from '../syntax/ast.ts';
 import { operatorOfSymbol } from '../syntax/operators.ts';
+import { tooEarlyHint, unknownNameHint } from './hints.ts';
 import {
   type Arg,
   type Callee,
@@ -108,8 +109,24 @@ export function lambda(module: string, params: readonly ParamSym[], body: Expr, 
   return { ...definition('LAMBDA', params, body, loc), module, captures: true };
 }
 
-export function unknown(name: string, loc: Loc): TlaError {
-  return new TlaError('parse', `Unknown operator: \`${name}'`, loc);
+/** The hint is computed after the module was resolved, so the scope has the later names too. */
+export function unknown(name: string, loc: Loc, scope: Scope): TlaError {
+  return withHint(new TlaError('parse', `Unknown operator: \`${name}'`, loc), () => {
+    const later = scope.lookup(name);
+    const place = later && declarationLoc(later);
+    return place?.source.path === loc.source.path
+      ? tooEarlyHint(name, loc, place)
+      : unknownNameHint(name, visibleIn(scope));
+  });
+}
+
+function visibleIn({ names, outer }: Scope): readonly string[] {
+  const own = [...names].flatMap(([name, entry]) =>
+    entry.k === 'instance'
+      ? [name, ...[...entry.entries.keys()].map((inner) => `${name}!${inner}`)]
+      : [name],
+  );
+  return outer === undefined ? own : [...own, ...visibleIn(outer)];
 }
 
 /** The error for a call with the wrong number of arguments. */

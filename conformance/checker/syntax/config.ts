@@ -4,7 +4,8 @@
  */
 
 import { nth } from '../common/cast.ts';
-import { type Loc, type Source, TlaError } from '../common/errors.ts';
+import { type Loc, type Source, TlaError, withHint } from '../common/errors.ts';
+import { spellingHint } from '../common/spelling.ts';
 import type { CfgName, CfgValue, Config } from './ast.ts';
 import { canonicalSymbol } from './operators.ts';
 import { endOfComment, lengthOf, refuseInvalidBytes } from './tokens.ts';
@@ -177,8 +178,13 @@ export function parseConfig(file: Source): Config {
   };
 }
 
-function fail(loc: Loc, message: string): never {
-  throw new TlaError('config', message, loc);
+function fail(loc: Loc, message: string, hint?: string): never {
+  throw withHint(new TlaError('config', message, loc), () => hint);
+}
+
+/** A misspelled keyword may also be read as one more name of the section before it. */
+export function keywordHint(word: string): string | undefined {
+  return spellingHint(word, [...keywords]);
 }
 
 function peek(draft: Draft): CfgToken {
@@ -223,6 +229,7 @@ function readSection(draft: Draft): void {
     fail(
       keyword.loc,
       `a keyword such as CONSTANTS or INVARIANT is expected here, not ${shown(keyword)}`,
+      keywordHint(keyword.text),
     );
 }
 
@@ -263,7 +270,11 @@ function readConstant(draft: Draft): void {
     first.kind === 'symbol' && peek(draft).text !== '<-' && peek(draft).text !== '='; // left over from the previous entry
   let name =
     (symbolOnly ? undefined : definedName(first)) ??
-    fail(first.loc, `the name of a constant is expected here, not ${shown(first)}`);
+    fail(
+      first.loc,
+      `the name of a constant is expected here, not ${shown(first)}`,
+      'A value cannot be an expression. Define it in the module, and write Constant <- Definition.',
+    );
   let { loc } = first;
   while (accept(draft, '!')) {
     const step = readName(draft, 'a name after !');
@@ -277,7 +288,11 @@ function readConstant(draft: Draft): void {
   }
   const args = accept(draft, '(') ? readItems(draft, ')') : undefined;
   if (!accept(draft, '='))
-    fail(peek(draft).loc, `= or <- is expected after ${name}, not ${shown(peek(draft))}`);
+    fail(
+      peek(draft).loc,
+      `= or <- is expected after ${name}, not ${shown(peek(draft))}`,
+      keywordHint(name),
+    );
   const module = readModule(draft);
   draft.assignments.push({
     name,

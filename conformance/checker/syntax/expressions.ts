@@ -2,9 +2,10 @@
  * Expressions: literals, other operands by the token that they begin with, and the operators
  * between them.
  */
-import { type Loc, TlaError } from '../common/errors.ts';
+import { type Loc, TlaError, withHint } from '../common/errors.ts';
 import type { AstExpr, ExprOf, Unit } from './ast.ts';
 import { BRACKETS, readFairness } from './brackets.ts';
+import { habitAt } from './habits.ts';
 import {
   afterNames,
   isName,
@@ -121,7 +122,8 @@ function conflict(r: Reader, left: Pending, right: Pending): never {
     left.op.symbol === right.op.symbol
       ? `${text} cannot be repeated without parentheses: it is not associative`
       : `${written(r, left.token)} and ${text} follow one another and neither binds tighter: parentheses are needed`;
-  throw new TlaError('parse', message, spanOf(r, right.token, right.token));
+  const loc = spanOf(r, right.token, right.token);
+  throw withHint(new TlaError('parse', message, loc), () => habitAt(loc));
 }
 
 /** The parser reads an operand for every operator before it puts them together. */

@@ -3,8 +3,9 @@
  * first unexpected token.
  */
 import type { Loc, Source } from '../common/errors.ts';
-import { TlaError } from '../common/errors.ts';
+import { TlaError, withAdvice } from '../common/errors.ts';
 import type { AstExpr, Unit } from './ast.ts';
+import { habitAt } from './habits.ts';
 import { operatorOfSymbol } from './operators.ts';
 import type { Token } from './tokens.ts';
 
@@ -129,8 +130,9 @@ export function written({ source }: Reader, token: Token): string {
 /**
  * Throws a syntax error at the next token.
  * @param expected describes the expected token, such as `a name`
+ * @param equals an earlier = that should have been ==
  */
-export function fail(r: Reader, expected: string): never {
+export function fail(r: Reader, expected: string, equals?: Token): never {
   const token = tokenAt(r);
   const head = isToken(token, '==') ? definedBefore(r) : undefined;
   if (head !== undefined) {
@@ -151,7 +153,17 @@ export function fail(r: Reader, expected: string): never {
     token.column <= r.bullet && expected.startsWith(`${token.text} `)
       ? `${text} is not indented enough for the list item that it belongs to`
       : `${described(token, text, expected)} not expected here; ${hint(token, expected)}`;
-  throw new TlaError('parse', message, spanOf(r, token, token));
+  const loc = spanOf(r, token, token);
+  throw withAdvice(new TlaError('parse', message, loc), () =>
+    equals === undefined
+      ? { hint: habitAt(loc) }
+      : {
+          cause: {
+            message: `= is not expected here; ${hint(equals, expected)}`,
+            loc: spanOf(r, equals, equals),
+          },
+        },
+  );
 }
 
 /**

@@ -173,7 +173,10 @@ function expectBody(r: Reader, begin: number): void {
     r.at = begin;
     fail(r, 'an operator or the next definition');
   }
-  fail(r, `== for the definition of ${first?.text ?? ''}`);
+  // `Init = x` was read as the head of a definition of the operator =.
+  const second = r.tokens[begin + 1];
+  const equals = second !== undefined && isToken(second, '=') ? second : undefined;
+  fail(r, `== for the definition of ${first?.text ?? ''}`, equals);
 }
 
 function notAUnit(r: Reader): never {

@@ -3,7 +3,7 @@
 import { basename, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { bindingFileIn, bindingsBelow, isInLockstep } from '../../runner/index-node.ts';
-import { readTextFile, shellLine } from '../../support/index-node.ts';
+import { readText, readTextFile, shellLine } from '../../support/index-node.ts';
 import { catalogueFor } from '../../workflows/index.ts';
 import type { Io } from './host.ts';
 
@@ -47,6 +47,8 @@ export async function findBindingOf(io: Io, spec: string): Promise<string | unde
 
 /** Like `findBindingOf`, but explains how to write a missing binding. @throws TlaError `usage` */
 export async function requireBindingOf(io: Io, spec: string): Promise<string> {
+  // A misspelled name must not be reported as a missing binding.
+  readText(io.cwd, spec, 'The specification');
   const file = await findBindingOf(io, spec);
   if (file !== undefined) return file;
   throw usageError(

@@ -3,7 +3,7 @@
  * provide their own implementation.
  */
 
-import { allOf, type InParts, type TlaError } from '../../checker/index.ts';
+import { allOf, type InParts, shownError, type TlaError } from '../../checker/index.ts';
 import type { Report } from '../../runner/index-node.ts';
 
 export interface Host {
@@ -48,11 +48,13 @@ export const MORE_MEMORY = 'out of memory; a larger heap: NODE_OPTIONS=--max-old
  * same pass.
  */
 export function errorDocument(error: TlaError): object {
-  const { errorClass, message, feature, loc } = error;
+  const { errorClass, feature } = error;
+  const { message, loc, hint } = shownError(error);
   const others = allOf(error).filter((one) => one !== error);
   return {
     class: errorClass,
     message,
+    hint,
     feature,
     ...(loc === undefined ? {} : { file: loc.source.path, line: loc.line, col: loc.col }),
     ...(others.length === 0 ? {} : { others: others.map(errorDocument) }),

@@ -11,6 +11,7 @@ import {
   K_MODEL,
   K_STR,
   levelOfOperator,
+  nearest,
   type Program,
 } from '../../checker/index.ts';
 import { counted, getOrCompute, groupBy, messageOf } from '../../support/index.ts';
@@ -23,7 +24,6 @@ import {
   didYouMean,
   type Misfit,
   misread,
-  nearest,
   rawProperty,
   suggestion,
 } from './misfit.ts';

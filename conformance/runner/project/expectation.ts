@@ -2,8 +2,7 @@
  * Reads the comments in which a configuration states its expected verdict, its module and its
  * libraries, such as `\* expect: violates Agreement`.
  */
-import { type Loc, type Source, TlaError } from '../../checker/index.ts';
-import { nearest } from '../compare/misfit.ts';
+import { type Loc, nearest, type Source, TlaError } from '../../checker/index.ts';
 import { type Limits, limitsText, parseLimits } from './limits.ts';
 
 export type Violation = 'safety' | 'liveness' | 'assumption';

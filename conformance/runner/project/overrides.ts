@@ -7,13 +7,14 @@ import {
   cfgTokens,
   levelOfOperator,
   type Model,
+  nearest,
   parseConfig,
   type ResolvedModule,
   type Source,
   TlaError,
   usageError,
 } from '../../checker/index.ts';
-import { nearest, suggestion } from '../compare/misfit.ts';
+import { suggestion } from '../compare/misfit.ts';
 
 /** The options that override parts of a configuration. */
 export interface Overrides {
@@ -88,7 +89,7 @@ function behaviourOf(
   if (spec !== undefined) {
     if (init !== undefined || next !== undefined)
       throw usageError(
-        '--spec names a whole specification, and --init and --next name its parts; use one or the other',
+        '--formula names a whole specification, and --init and --next name its parts; use one or the other',
       );
     return [['SPECIFICATION', spec]];
   }

@@ -7,6 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import {
+  adviceOf,
   configInModuleFile,
   type Loc,
   levelOfOperator,
@@ -19,6 +20,7 @@ import {
   type Source,
   TlaError,
   usageError,
+  withAdvice,
 } from '../../checker/index.ts';
 import type { ModelSources } from '../../engines/index.ts';
 import {
@@ -263,7 +265,7 @@ function noConfiguration(
 }
 
 /**
- * Guesses `--spec`, `--init`, `--next` and `--invariant` from the names and levels of the
+ * Guesses `--formula`, `--init`, `--next` and `--invariant` from the names and levels of the
  * definitions.
  */
 function suggested(module: ResolvedModule): readonly string[] {
@@ -279,7 +281,7 @@ function suggested(module: ResolvedModule): readonly string[] {
   const invariant = find(1, 'TypeOK', /^type|inv(ariant)?$/i);
   const initAndNext =
     init === undefined || next === undefined ? [] : ['--init', init, '--next', next];
-  const behaviour = spec === undefined ? initAndNext : ['--spec', spec];
+  const behaviour = spec === undefined ? initAndNext : ['--formula', spec];
   return behaviour.length === 0 || invariant === undefined
     ? behaviour
     : [...behaviour, '--invariant', invariant];
@@ -288,7 +290,13 @@ function suggested(module: ResolvedModule): readonly string[] {
 /** Rewrites the path in an error's location as the user would type it. */
 export function withShownPlace(cwd: string, error: TlaError): TlaError {
   if (error.loc === undefined) return error;
-  return new TlaError(error.errorClass, error.message, shownPlace(cwd, error.loc), error.feature);
+  const shown = new TlaError(
+    error.errorClass,
+    error.message,
+    shownPlace(cwd, error.loc),
+    error.feature,
+  );
+  return withAdvice(shown, () => adviceOf(error));
 }
 
 export function shownPlace(cwd: string, loc: Loc): Loc {

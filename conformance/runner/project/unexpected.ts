@@ -1,8 +1,7 @@
 /** Compares the answer of a check with the expected verdict and the recorded counts. */
-import { type Loc, TlaError } from '../../checker/index.ts';
+import { type Loc, nearest, TlaError } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
 import { grouped } from '../../support/index.ts';
-import { nearest } from '../compare/misfit.ts';
 import { COUNTS, type Counts } from './config-model.ts';
 import {
   agree,

@@ -2,9 +2,10 @@
  * Notices ignored fields that seem to hold something that should be compared. A log with such a
  * field gets no pass.
  */
+
+import { nearest } from '../../checker/index.ts';
 import { getOrCompute, shellWords } from '../../support/index.ts';
 import type { Fields, Json } from '../adapters/contract.ts';
-import { nearest } from '../compare/misfit.ts';
 import { sortedJson } from './json.ts';
 import { isCollection } from './shown.ts';
 

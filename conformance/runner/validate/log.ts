@@ -142,9 +142,8 @@ function addsNames({ names, action }: Fields): boolean {
 }
 
 function noHeader(name: string): TlaError {
-  const advice = 'to validate an ordinary log, give --spec a specification without TraceStep';
   return usageError(
-    `${name} is not a trace log: its first line must be a JSON object with "trace":${VERSION}; ${advice}`,
+    `${name} is not a trace log: its first line must be a JSON object with "trace":${VERSION}. For an ordinary log, name the specification: --spec SPEC.tla. A module that defines TraceStep reads only trace logs`,
   );
 }
 

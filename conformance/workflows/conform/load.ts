@@ -2,19 +2,22 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
-import { TlaError, usageError } from '../../checker/index.ts';
+import { orUndefined, TlaError, usageError, withHint } from '../../checker/index.ts';
 import { raftBinding } from '../../clusters/index.ts';
 import { requireParts, titleOf } from '../../runner/index.ts';
 import {
+  bindingsBelow,
   bindingsIn,
   type Catalogue,
   hasName,
   importBindings,
+  isInLockstep,
   modelsOf,
   packageRoot,
   wideModelsOf,
 } from '../../runner/index-node.ts';
-import { messageWithLine } from '../../support/index-node.ts';
+import { messageOf } from '../../support/index.ts';
+import { isFolder, messageWithLine } from '../../support/index-node.ts';
 
 /**
  * Lockstep's own protocols load on demand, because they are a quarter of the command's code and a
@@ -58,6 +61,11 @@ export async function catalogueFor(argument: string, cwd: string): Promise<Catal
   if (part.length > 0) return { bindings: part, root: packageRoot() };
   const chosen = bindings.filter((b) => argument === 'all' || b.protocol === argument);
   if (chosen.length > 0) return { bindings: chosen, root: packageRoot() };
+  if (existsSync(resolve(cwd, argument)) || existsSync(resolve(cwd, `${argument}.tla`)))
+    throw withHint(
+      usageError(`${argument} is not a binding, which is a .ts, .js or .json file`),
+      () => bindingsHint(cwd),
+    );
   throw usageError(
     `There is no protocol ${argument}; there are: ${[...new Set(bindings.map((b) => b.protocol))].join(', ')}, all, or a file that exports bindings`,
   );
@@ -66,18 +74,43 @@ export async function catalogueFor(argument: string, cwd: string): Promise<Catal
 async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
   const file = resolve(cwd, path);
   if (!existsSync(file))
-    throw usageError(`The binding ${path} cannot be read: there is no such file or folder`);
+    throw withHint(
+      usageError(`The binding ${path} cannot be read: there is no such file or folder`),
+      () => bindingsHint(cwd),
+    );
   const exported = await importBindings(cwd, path, raftBinding).catch((error: unknown) => {
     if (file.endsWith('.json')) throw error;
     const reason = error instanceof TlaError ? error.message : messageWithLine(error, cwd);
-    throw usageError(
-      `The binding ${path} cannot be loaded: ${reason.replaceAll(`${cwd}${sep}`, '')}`,
+    throw withHint(
+      usageError(`The binding ${path} cannot be loaded: ${reason.replaceAll(`${cwd}${sep}`, '')}`),
+      () => (isFolder(cwd, path) ? bindingsHint(cwd) : importHint(messageOf(error))),
     );
   });
   const found = bindingsIn(exported);
   for (const binding of found) binding.open(requireParts);
-  if (found.length === 0) throw usageError(`${path} exports no binding; ${whatToExport(exported)}`);
+  if (found.length === 0)
+    throw withHint(usageError(`${path} exports no binding; ${whatToExport(exported)}`), () =>
+      bindingsHint(cwd, file),
+    );
   return { bindings: found, root: dirname(file) };
+}
+
+/** Lists the project's bindings, other than the file that has just failed. */
+function bindingsHint(cwd: string, failed?: string): string | undefined {
+  const found = isInLockstep(cwd) ? undefined : orUndefined(() => bindingsBelow(cwd).bindings);
+  const files =
+    found?.map(({ file }) => file).filter((file) => resolve(cwd, file) !== failed) ?? [];
+  return files.length === 0 ? undefined : `Name one of the project's bindings: ${files.join(', ')}`;
+}
+
+const ENTRY_POINTS = { liveBinding: 'live', anyBinding: 'conformance', raftBinding: 'raft-kit' };
+
+function importHint(message: string): string | undefined {
+  if (/Cannot find \w+ 'lockstep-consensus/.test(message))
+    return 'Install lockstep-consensus in this project, because the binding imports it.';
+  if (!/is not a function|is not defined|export named/.test(message)) return undefined;
+  const [name, entry] = Object.entries(ENTRY_POINTS).find(([one]) => message.includes(one)) ?? [];
+  return name && `Import ${name} from 'lockstep-consensus/${entry}'.`;
 }
 
 function whatToExport(exported: Readonly<Record<string, unknown>>): string {
