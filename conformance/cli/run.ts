@@ -17,9 +17,12 @@ import {
   shellLine,
 } from '../support/index-node.ts';
 import { escaping } from './print/terminal.ts';
+import { addFormerNames } from './shared/former-names.ts';
+import { completeHelp } from './shared/help.ts';
 import { EXIT, errorDocument, type Host, type Io } from './shared/host.ts';
 import { warnOfUnusedOptions } from './shared/no-effect.ts';
 import { type Failure, failureVerdict, Reporting } from './shared/reporting.ts';
+import { wrongFileHint } from './shared/wrong-file.ts';
 
 /** Runs a command line (without the program's name). Never throws. @returns the exit code */
 export async function run(argv: readonly string[], io: Io): Promise<number> {
@@ -61,8 +64,9 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     },
     report: (found) => reporting.report(found),
   };
+  let program: Command | undefined;
   try {
-    const program = await createProgram(host, () => reporting.begin());
+    program = await createProgram(host, () => reporting.begin());
     await program.parseAsync([...argv], { from: 'user' });
     reporting.end(code);
     return code;
@@ -71,6 +75,11 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     if (error instanceof CommanderError && error.exitCode === 0) return EXIT.ok;
     const failure = explain(error, argv, counting);
     const { rule, message } = failure.problem;
+    const [name = ''] = argv;
+    const args = program?.commands.find((command) => command.name() === name)?.args ?? [];
+    const hint = rule === 'usage' ? wrongFileHint(name, args, message) : undefined;
+    if (hint !== undefined) safe.err(`hint: ${hint}\n`);
+
     const details = error instanceof TlaError ? errorDocument(error) : { class: rule, message };
     const document = {
       ...(rule === 'incomplete'
@@ -265,7 +274,7 @@ const GROUPS: Readonly<Record<string, readonly Entry[]>> = {
     {
       name: 'simulate',
       summary: 'run clusters in a deterministic simulator that injects faults',
-      example: 'simulate raft --seeds 20',
+      example: 'simulate raft --runs 20',
       load: async () => (await import('./commands/simulate.ts')).registerSimulate,
     },
     {
@@ -354,9 +363,12 @@ export async function addAllCommands(program: Command, host: Host): Promise<void
 async function add(program: Command, host: Host, { name, summary, load }: Entry): Promise<void> {
   (await load())(program, host, addCommands);
   const command = program.commands.find((added) => added.name() === name);
-  if (command !== undefined)
-    warnOfUnusedOptions(command, (text) => host.io.err(`Warning: ${text}\n`));
+  if (command === undefined) return;
+
+  addFormerNames(command);
+  completeHelp(command);
+  warnOfUnusedOptions(command, (text) => host.io.err(`Warning: ${text}\n`));
   command
-    ?.summary(summary)
+    .summary(summary)
     .showHelpAfterError(`(${lockstepCommand()} ${name} --help lists its options)`);
 }

@@ -25,6 +25,7 @@ import {
 import { bytes, counted, duration, grouped, stopwatch } from '../../support/index.ts';
 import { checkOutput, Interrupted, lockstepCommand, reason } from '../../support/index-node.ts';
 import { liveLine, steadyLine, timeLeft } from '../print/progress.ts';
+import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { jsonOption } from '../shared/options.ts';
 
@@ -41,7 +42,7 @@ const PASSWORD_HELP =
 const BACKUP_EXAMPLE = `
 Examples:
   ${lockstepCommand()} backup http://127.0.0.1:6480
-  ${lockstepCommand()} backup http://127.0.0.1:6480 --output monday.ndjson.gz
+  ${lockstepCommand()} backup http://127.0.0.1:6480 --out monday.ndjson.gz
   ${lockstepCommand()} restore monday.ndjson.gz http://127.0.0.1:6480
 
 The file contains one JSON value per line. It is compressed if its name ends with .gz. Later versions of Lockstep can read it.`;
@@ -53,9 +54,12 @@ export function registerBackup(program: Command, host: Host): void {
       'Writes a consistent snapshot of all keys and values to one file. You can connect to any node, and the cluster keeps serving clients.',
     )
     .argument('<url>', 'the HTTP URL of any node')
-    .option(
-      '--output <file>',
-      'the file to write (default: lockstep-TIME.ndjson.gz in the current folder)',
+    .addOption(
+      new RenamedOption(
+        '--out <file>',
+        '--output',
+        'the file to write (default: lockstep-TIME.ndjson.gz in the current folder)',
+      ),
     )
     .option('--password-file <file>', PASSWORD_HELP)
     .addOption(jsonOption())

@@ -53,7 +53,7 @@ const FOR_EACH_MODEL = [
   'failOnVacuity',
   'audit',
 ] as const;
-/** A check of a single model refuses these together with `--simulate`. */
+/** A check of a single model refuses these together with `--runs`. */
 const FOR_A_SEARCH: readonly string[] = ['maxStates', 'maxDepth', 'failOnVacuity'];
 /** The options that apply to the run as a whole. All other options are refused. */
 const FOR_THE_RUN = [

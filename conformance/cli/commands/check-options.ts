@@ -30,7 +30,7 @@ export function refuseOptions(
   if (distributed !== true)
     for (const option of ['--host', '--port']) refuse(option, 'needs --distributed');
   else if (simulate !== undefined)
-    throw usageError("--simulate: TLC's distributed mode does not support random behaviours");
+    throw usageError("--runs: TLC's distributed mode does not support random behaviours");
   else if (given.includes('--coverage'))
     throw usageError(
       "--coverage: TLC's distributed mode does not count how often actions are taken",
@@ -40,7 +40,7 @@ export function refuseOptions(
     refuse('--time-limit', 'needs another engine (--engine tlc, apalache)');
     if (simulate !== undefined && (given.includes('--max-states') || given.includes('--max-depth')))
       throw usageError(
-        '--max-states and --max-depth bound a search; use --simulate and --depth to bound random behaviours',
+        '--max-states and --max-depth bound a search; use --runs and --depth to bound random behaviours',
       );
   } else
     for (const option of EMBEDDED_ONLY)
@@ -50,10 +50,10 @@ export function refuseOptions(
   if (checkpoint === undefined)
     refuse('--resume', 'needs --checkpoint, the folder with the saved search');
   if (simulate === undefined) {
-    refuse('--shard', 'needs --simulate: a search cannot be split');
-    refuse('--depth', 'needs --simulate');
-    refuse('--rare', 'needs --simulate');
-    refuse('--guided', 'needs --simulate, for example --simulate 1000');
+    refuse('--shard', 'needs --runs: a search cannot be split');
+    refuse('--depth', 'needs --runs');
+    refuse('--rare', 'needs --runs');
+    refuse('--guided', 'needs --runs, for example --runs 1000');
   } else {
     refuse('--checkpoint', 'saves a search; to repeat random behaviours, use the same --seed');
     refuse('--memory', 'bounds a search; random behaviours keep no states that could go to disk');

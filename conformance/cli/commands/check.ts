@@ -50,6 +50,7 @@ import { expectedNote, workersNote } from '../print/check-notes.ts';
 import { pageStyle } from '../print/layout.ts';
 import { progressLine } from '../print/progress.ts';
 import { cacheOption, RANDOM_SEED, withCache } from '../shared/cache.ts';
+import { isTyped, RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import {
   auditOption,
@@ -115,33 +116,36 @@ export function registerCheck(program: Command, host: Host): void {
     )
     .option('--resume', 'with --checkpoint: continue the saved search')
     .option('--no-deadlock', 'do not report deadlocks (states with no successor)')
-    .option(
-      '--simulate <n>',
-      'check this many random behaviours instead of all reachable states',
-      positiveInteger('--simulate'),
+    .addOption(
+      new RenamedOption(
+        '--runs <n>',
+        '--simulate',
+        'check this many random behaviours instead of all reachable states',
+        positiveInteger,
+      ),
     )
     .option(
       '--depth <n>',
-      `with --simulate: steps in each behaviour (default: ${DEPTH})`,
+      `with --runs: steps in each behaviour (default: ${DEPTH})`,
       positiveInteger('--depth'),
     )
     .option(
       '--guided',
-      'with --simulate: steer the behaviours to rare situations, to find bugs that need many steps',
+      'with --runs: steer the behaviours to rare situations, to find bugs that need many steps',
     )
     .option(
       '--rare <names>',
-      'with --simulate: take these actions seldom, such as Crash,Timeout, so that behaviours get further',
+      'with --runs: take these actions seldom, such as Crash,Timeout, so that behaviours get further',
       nameList('--rare'),
     )
     .option(
       '--seed <n>',
-      'random seed for --simulate and RandomElement; the choices do not depend on --workers (default: random)',
+      'random seed for --runs and RandomElement; the choices do not depend on --workers (default: random)',
       seedOption,
     )
     .option(
       '--trace-out <file>',
-      'write the counterexample to this file, in ITF; with --simulate, write all behaviours to this folder',
+      'write the counterexample to this file, in ITF; with --runs, write all behaviours to this folder',
     )
     .addOption(
       new Option('--engine <name>', 'the model checker').choices(ENGINE_NAMES).default('embedded'),
@@ -180,10 +184,13 @@ export function registerCheck(program: Command, host: Host): void {
       'the next-state relation; overrides the configuration (default if there is no configuration: Next)',
       operatorName('--next'),
     )
-    .option(
-      '--spec <name>',
-      'a temporal formula, such as Spec, that defines the initial states, the steps and fairness',
-      operatorName('--spec'),
+    .addOption(
+      new RenamedOption(
+        '--formula <name>',
+        '--spec',
+        'a temporal formula, such as Spec, that defines the initial states, the steps and fairness',
+        operatorName,
+      ),
     )
     .option(
       '--invariant <name>',
@@ -261,7 +268,9 @@ export function registerCheck(program: Command, host: Host): void {
       // `check Foo` means Foo.tla, even if there is also a folder Foo.
       const isAll = isFolder(host.io.cwd, spec) && !isFile(host.io.cwd, `${spec}.tla`);
       const given = command.options.filter(
-        (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
+        (option) =>
+          command.getOptionValueSource(option.attributeName()) === 'cli' &&
+          isTyped(option, host.argv),
       );
       if (flags.parseOnly === true)
         return host.exit(

@@ -41,6 +41,7 @@ import {
 } from '../../workflows/index.ts';
 import { type PageStyle, pageStyle } from '../print/layout.ts';
 import { progressText, statusLine } from '../print/progress.ts';
+import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, libraryOption, positiveInteger, threadCount } from '../shared/options.ts';
 import { otherSharesFact, shardOption } from '../shared/shards.ts';
@@ -67,7 +68,7 @@ export function registerCrosscheck(program: Command, host: Host): void {
       [
         'Checks models with every installed engine, and compares the results with each other and with the manifest.',
         'The comparison covers the verdict, the violated property, the state counts, the depth and the length of the counterexample.',
-        'Apalache counts no states and checks at most --bound steps, so it may miss a longer counterexample without disagreeing.',
+        'Apalache counts no states and checks at most --length steps, so it may miss a longer counterexample without disagreeing.',
         'The runs in the "apalache" section of a manifest are compared with their recorded results.',
         `The command exits with ${EXIT.divergence} if results differ, ${EXIT.internal} if an engine failed, and ${EXIT.incomplete} if a comparison is incomplete.`,
       ].join(' '),
@@ -98,11 +99,13 @@ export function registerCrosscheck(program: Command, host: Host): void {
       threadCount('--workers'),
       1,
     )
-    .option(
-      '--bound <n>',
-      'longest behaviour that Apalache checks, in steps',
-      positiveInteger('--bound'),
-      BOUND,
+    .addOption(
+      new RenamedOption(
+        '--length <n>',
+        '--bound',
+        'longest behaviour that Apalache checks, in steps',
+        positiveInteger,
+      ).default(BOUND),
     )
     .option(
       '--graphs',
@@ -238,7 +241,7 @@ function repeatCommand(
   const options = [
     ...library.flatMap((folder) => ['--library', folder]),
     ...(workers === 1 ? [] : ['--workers', String(workers)]),
-    ...(bound === BOUND ? [] : ['--bound', String(bound)]),
+    ...(bound === BOUND ? [] : ['--length', String(bound)]),
   ];
   return shellLine(repeatArguments(cwd, subject, engine, options));
 }

@@ -32,6 +32,7 @@ import {
 import { type Overrides, titleOf } from '../../runner/index.ts';
 import { findModel, hostedExplorer, type SpecOptions } from '../../runner/index-node.ts';
 import { isFolder, lockstepCommand } from '../../support/index-node.ts';
+import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { libraryOption, nameList, naturalNumber, repeated } from '../shared/options.ts';
 
@@ -78,9 +79,12 @@ export function registerExplore(program: Command, host: Host): void {
     .addOption(libraryOption('folder'))
     .option('--init <name>', 'the initial predicate; overrides the configuration')
     .option('--next <name>', 'the next-state relation; overrides the configuration')
-    .option(
-      '--spec <name>',
-      'a temporal formula, such as Spec, that defines the initial states and the steps',
+    .addOption(
+      new RenamedOption(
+        '--formula <name>',
+        '--spec',
+        'a temporal formula, such as Spec, that defines the initial states and the steps',
+      ),
     )
     .option(
       '--invariant <name>',
@@ -181,7 +185,7 @@ function refuseOptions(flags: Flags, options: readonly (keyof Flags)[], needed: 
   const given = options.find((option) => flags[option] !== undefined);
   if (given !== undefined)
     throw usageError(
-      `--${given} needs ${needed}; the protocols are: ${protocolNames().join(', ')}`,
+      `--${given === 'spec' ? 'formula' : given} needs ${needed}; the protocols are: ${protocolNames().join(', ')}`,
     );
 }
 

@@ -94,7 +94,7 @@ export function registerInit(program: Command, host: Host): void {
       naturalNumber('--trial-seconds'),
       10,
     )
-    .addHelpText('after', ['', 'Examples:', ...examples].join('\n'))
+    .addHelpText('after', ['', 'The projects of --example:', ...examples].join('\n'))
     .action(async (dir: string, flags: InitFlags) => host.io.out(await init(host, dir, flags)));
 }
 

@@ -31,6 +31,7 @@ import { counted, stopwatch } from '../../support/index.ts';
 import { inOrder, isFile } from '../../support/index-node.ts';
 import { catalogueFor, isBindingFile } from '../../workflows/index.ts';
 import { statusLine } from '../print/progress.ts';
+import { RenamedOption } from '../shared/former-names.ts';
 import type { Host } from '../shared/host.ts';
 import {
   libraryOption,
@@ -77,7 +78,8 @@ export function specificationOptions(): readonly Option[] {
       'stop after this time (default: eight times the time of the check, plus 8 s)',
     ).argParser(positiveInteger('--time-limit')),
     new Option('--whole-states', "print every state of a survivor's path in full"),
-    ...['init', 'next', 'spec'].map(operator),
+    ...['init', 'next'].map(operator),
+    new RenamedOption('--formula <name>', '--spec', 'as for check', operatorName),
     ...['invariant', 'property'].map(operators),
     new Option('--constant <N=value>', 'as for check').argParser(repeated(String)),
     new Option('--no-deadlock', 'a deadlock kills no mutant'),
@@ -88,7 +90,7 @@ export function specificationOptions(): readonly Option[] {
       'let the specification and its mutants write files and start programs',
     ),
     new Option('--skip-java', 'as for check'),
-  ].map((option) => option.helpGroup('Options for specifications:'));
+  ];
 }
 
 function kindsIn(text: string): readonly Kind[] {

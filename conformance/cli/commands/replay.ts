@@ -14,6 +14,7 @@ import { catalogueFor } from '../../workflows/index.ts';
 import { engineFailed } from '../print/check.ts';
 import { statusLine } from '../print/progress.ts';
 import { findBindingOf, isSpecFile } from '../shared/find-binding.ts';
+import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
@@ -59,10 +60,13 @@ export function registerReplay(program: Command, host: Host): void {
         'when generating traces: the model checker to use (default: embedded)',
       ).choices(ENGINE_NAMES),
     )
-    .option(
-      '--walks <n>',
-      `when generating traces: number of traces (default: ${RUNS.embedded}; with Apalache, ${RUNS.apalache})`,
-      positiveInteger('--walks'),
+    .addOption(
+      new RenamedOption(
+        '--runs <n>',
+        '--walks',
+        `when generating traces: number of traces (default: ${RUNS.embedded}; with Apalache, ${RUNS.apalache})`,
+        positiveInteger,
+      ),
     )
     .option(
       '--depth <n>',
@@ -106,7 +110,7 @@ async function replay(host: Host, args: readonly string[], flags: ReplayFlags): 
   if (traces.length > 0) {
     const options = {
       '--engine': engine,
-      '--walks': walks,
+      '--runs': walks,
       '--depth': depth,
       '--seed': seed,
       '--trace-out': traceOut,

@@ -28,6 +28,7 @@ import {
 } from '../print/review.ts';
 import { forEachBinding } from '../shared/each-binding.ts';
 import { isSpecFile, requireBindingOf } from '../shared/find-binding.ts';
+import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
@@ -87,11 +88,13 @@ export function registerReview(program: Command, host: Host): void {
       'number of models to explore in parallel (default: one per CPU core)',
       positiveInteger('--workers'),
     )
-    .option(
-      '--seconds <n>',
-      'time limit for the searches, and again for the wide models and for the walks; the review lists the models that it skipped',
-      positiveInteger('--seconds'),
-      SECONDS,
+    .addOption(
+      new RenamedOption(
+        '--time-limit <seconds>',
+        '--seconds',
+        'time limit for the searches, and again for the wide models and for the walks; the review lists the models that it skipped',
+        positiveInteger,
+      ).default(SECONDS),
     )
     .option(
       '--mutant-seconds <n>',

@@ -53,6 +53,7 @@ import {
 import { foundIn, type Shard, type Shares, shellLine } from '../../support/index-node.ts';
 import { type PageStyle, pageStyle } from '../print/layout.ts';
 import { statusLine } from '../print/progress.ts';
+import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { type JsonFlag, jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
 import { reporterOption } from '../shared/reporting.ts';
@@ -99,10 +100,13 @@ export function registerSimulate(program: Command, host: Host): void {
       "Runs the real server code on simulated machines, disks, clocks and networks, and injects faults chosen by a random seed. Checks the specification's properties at every step, and checks that the cluster recovers after the faults stop. See docs/simulation.md.",
     )
     .argument('[protocol]', `${PROTOCOLS.join(', ')}, or all`, 'all')
-    .option(
-      '--seeds <n>',
-      `number of seeds (default: ${SEEDS}, or 1 with --seed)`,
-      positiveInteger('--seeds'),
+    .addOption(
+      new RenamedOption(
+        '--runs <n>',
+        '--seeds',
+        `number of runs, each with its own seed (default: ${SEEDS}, or 1 with --seed)`,
+        positiveInteger,
+      ),
     )
     .option(
       '--seed <n>',

@@ -185,7 +185,7 @@ function simulation(how: string): Answer {
   const runs = /num=(\d+)/.exec(how)?.[1];
   const file = /file=([^,]+)/.exec(how)?.[1];
   return {
-    words: ['--simulate', runs ?? RUNS, ...(file === undefined ? [] : ['--trace-out', file])],
+    words: ['--runs', runs ?? RUNS, ...(file === undefined ? [] : ['--trace-out', file])],
     ...(runs === undefined ? { why: 'it takes the number of behaviours' } : {}),
   };
 }

@@ -319,7 +319,7 @@ function unread({ models }: Review): readonly string[] {
     ...lines('Tested, not proved', 'unproved'),
     ...(partial.length === 0
       ? []
-      : [`Partly explored: ${partial.join(', ')}. --max-states and --seconds set the limits.`]),
+      : [`Partly explored: ${partial.join(', ')}. --max-states and --time-limit set the limits.`]),
   ];
 }
 

@@ -40,14 +40,14 @@ export const RULES: Readonly<Record<string, readonly Rule[]>> = {
     ['--seed --workers', 'with --engine apalache', (f) => f.engine === 'apalache'],
     [
       '--length --max-depth',
-      'with --simulate; use --depth',
+      'with --runs; use --depth',
       (f) => f.engine === 'apalache' && f.simulate,
     ],
     ['--length', 'with --max-depth', (f) => f.engine === 'apalache' && f.maxDepth && !f.simulate],
     ['--seed', 'with --distributed', (f) => f.distributed],
   ],
   crosscheck: [
-    ['--bound', 'unless --engines has apalache', (f) => lacks(f, 'apalache')],
+    ['--length --bound', 'unless --engines has apalache', (f) => lacks(f, 'apalache')],
     [
       '--size',
       'for a specification that has no manifest',
@@ -85,16 +85,20 @@ export const RULES: Readonly<Record<string, readonly Rule[]>> = {
  * @param warn receives each warning just before the command runs
  */
 export function warnOfUnusedOptions(command: Command, warn: (text: string) => void): void {
-  const given = new Map<Option, readonly string[]>();
-  for (const option of command.options)
+  // The key is the field, which an option shares with its former name.
+  const given = new Map<string, { readonly option: Option; readonly texts: readonly string[] }>();
+  for (const option of command.options) {
+    const field = option.attributeName();
     command.on(`option:${option.name()}`, (text: string) =>
-      given.set(option, [...(given.get(option) ?? []), text]),
+      given.set(field, { option, texts: [...(given.get(field)?.texts ?? []), text] }),
     );
+  }
+
   command.hook('preAction', (_, running) => {
     if (running !== command) return;
     const flags = command.opts();
     const rules = [...FOR_ALL, ...(RULES[command.name()] ?? [])];
-    for (const [option, texts] of given) {
+    for (const { option, texts } of given.values()) {
       const { long = '' } = option;
       const rule = rules.find(
         ([options, , test]) => options.split(' ').includes(long) && test(flags, command.args),

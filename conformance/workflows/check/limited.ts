@@ -18,7 +18,7 @@ export function limitFlags({ limits, expectation }: ConfigModel): Partial<CheckF
 export function simulationWords({
   limits: { simulate, depth = DEPTH },
 }: ConfigModel): readonly string[] {
-  return simulate === undefined ? [] : ['--simulate', String(simulate), '--depth', String(depth)];
+  return simulate === undefined ? [] : ['--runs', String(simulate), '--depth', String(depth)];
 }
 
 /** The time after which a model that should hold passes. */

@@ -98,7 +98,7 @@ export async function compare(
   if (isRaftBinding(selected.binding) && task.mode === 'simulate') {
     if (asked.mode === 'exhaustive' && asked.maxStates !== undefined)
       throw usageError(
-        'The Raft kit has no limit on states. Set `runs` in the binding, or use --mode simulate --walks N',
+        'The Raft kit has no limit on states. Set `runs` in the binding, or use --runs N',
       );
     const report = await runKit(
       selected.binding.kit,

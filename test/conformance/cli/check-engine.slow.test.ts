@@ -340,7 +340,7 @@ describe('runs that end without a verdict', () => {
     [['--max-states', '5'], /--max-states works only with the embedded engine/],
     [['--require-coverage'], /--require-coverage works only with the embedded engine/],
     [['--max-depth', '5'], /--max-depth: TLC cannot stop at a depth/],
-    [['--depth', '5'], /--depth needs --simulate/],
+    [['--depth', '5'], /--depth needs --runs/],
   ];
   it.each(refused)(
     'check --engine tlc rejects the unsupported options %s',

@@ -37,7 +37,7 @@ it('`check` explains a misuse of --rare, such as a misspelled action name or a m
     '--rare names Crush, which module Climb does not define',
   );
   expect((await folder.run(['check', 'Climb.tla', '--rare', 'Crash'])).err).toContain(
-    '--rare needs --simulate',
+    '--rare needs --runs',
   );
   expect((await simulate('--rare', 'Crash', '--engine', 'tlc')).err).toContain(
     '--rare works only with the embedded engine',

@@ -69,7 +69,7 @@ describe('without a configuration', () => {
     expect([ran.code, ran.out]).toEqual([1, '']);
     const [, command = ''] = /\n {2}lockstep (.*)\n$/.exec(ran.err) ?? [];
     expect(command).toBe(
-      "check M.tla --quiet --spec Spec --invariant TypeOK --constant 'N=?' --constant 'S=?'",
+      "check M.tla --quiet --formula Spec --invariant TypeOK --constant 'N=?' --constant 'S=?'",
     );
     const unchanged = await folder.run(command.replaceAll("'", '').split(' '));
     expect(unchanged.err).toMatch(
@@ -150,7 +150,7 @@ INVARIANT TypeOK
   });
 
   const refused: readonly (readonly [flags: readonly string[], message: RegExp])[] = [
-    [['--spec', 'Spec', '--init', 'Init'], /^error: --spec names a whole specification/],
+    [['--spec', 'Spec', '--init', 'Init'], /^error: --formula names a whole specification/],
     [['--constant', 'N'], /^error: --constant needs NAME=VALUE/],
     [['--constant', 'N=1 INVARIANT Small'], /^error: --constant needs NAME=VALUE/],
     [['--constant', 'N=1 S=2'], /^error: --constant needs NAME=VALUE/],

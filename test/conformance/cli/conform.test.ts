@@ -482,9 +482,9 @@ describe('wrong usage', () => {
     folder.write({ file: '' });
     const err = async (...argv: readonly string[]): Promise<string> =>
       (await folder.run(['check', 'Count.tla', ...argv])).err;
-    expect(await err('--depth', '1')).toMatch('--depth needs --simulate');
+    expect(await err('--depth', '1')).toMatch('--depth needs --runs');
     expect(await err('--simulate', '1', '--max-states', '5')).toMatch(
-      'use --simulate and --depth to bound random behaviours',
+      'use --runs and --depth to bound random behaviours',
     );
     expect(await err('--simulate', '1', '--memory', '1GB')).toMatch('--memory bounds a search');
     expect(await err('--simulate', '1', '--workers', '0')).toMatch(

@@ -98,9 +98,9 @@ describe('lockstep crosscheck', () => {
       'S.tla: the number of distinct states differs: embedded says 40, tlc says 41\n',
     );
     expect(out).toContain(
-      '  lockstep crosscheck S.tla --config S.cfg --engines embedded --bound 3\n',
+      '  lockstep crosscheck S.tla --config S.cfg --engines embedded --length 3\n',
     );
-    expect(out).toContain('  lockstep crosscheck S.tla --config S.cfg --engines tlc --bound 3\n');
+    expect(out).toContain('  lockstep crosscheck S.tla --config S.cfg --engines tlc --length 3\n');
     expect(unwrapped(out)).toContain('FAILED The engines or the record disagree on 1 of 1 model.');
     const json = await folder.run(['crosscheck', 'S.tla', '--json']);
     expect(json.code).toBe(20);

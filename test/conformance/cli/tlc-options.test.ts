@@ -96,7 +96,7 @@ describe('an option of TLC', () => {
   it("check suggests an equivalent for TLC's option -depth only if -simulate is given too", async () => {
     expect(
       commandIn((await folder.run(['check', 'M.tla', '-depth', '5', '-simulate', 'num=3'])).err),
-    ).toEqual('check M.tla --depth 5 --simulate 3'.split(' '));
+    ).toEqual('check M.tla --depth 5 --runs 3'.split(' '));
     expect(commandIn((await folder.run(['check', 'M.tla', '-depth', '5'])).err)).toEqual([
       'check',
       'M.tla',

@@ -132,7 +132,7 @@ export const OF_COMMANDS: readonly Remedy[] = [
   {
     name: '--simulate and --depth',
     before: run('check M.tla --simulate 5 --max-depth 2', SMALL),
-    advice: 'use --simulate and --depth',
+    advice: 'use --runs and --depth',
     after: run('check M.tla --simulate 5 --depth 2', SMALL),
     loses: 'States that they did not reach were not checked.',
   },
