@@ -22,6 +22,7 @@ import { completeHelp } from './shared/help.ts';
 import { EXIT, errorDocument, type Host, type Io } from './shared/host.ts';
 import { warnOfUnusedOptions } from './shared/no-effect.ts';
 import { type Failure, failureVerdict, Reporting } from './shared/reporting.ts';
+import { addVerbosity, QuietOutput } from './shared/verbosity.ts';
 import { wrongFileHint } from './shared/wrong-file.ts';
 
 /** Runs a command line (without the program's name). Never throws. @returns the exit code */
@@ -38,6 +39,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     setOutputOnAbort: io.setOutputOnAbort,
   };
   const reporting = new Reporting(argv, documents, packageOf().version, { workspace, summary });
+  const quiet = new QuietOutput();
   const counting: Io = {
     ...io,
     get columns() {
@@ -48,6 +50,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
       return io.live;
     },
     out(text) {
+      if (quiet.hold(text)) return;
       answered = true;
       // A reporter is using stdout, so the text goes to stderr.
       if (reporting.ownsStdout) safe.err(text);
@@ -62,12 +65,16 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     exit(c) {
       code = c;
     },
-    report: (found) => reporting.report(found),
+    report(found) {
+      quiet.verdict = found.verdict;
+      reporting.report(found);
+    },
   };
   let program: Command | undefined;
   try {
     program = await createProgram(host, () => reporting.begin());
-    await program.parseAsync([...argv], { from: 'user' });
+    program.hook('preAction', (_, command) => quiet.begin(command));
+    await program.parseAsync([...argv], { from: 'user' }).finally(() => quiet.end(counting));
     reporting.end(code);
     return code;
   } catch (error) {
@@ -366,6 +373,7 @@ async function add(program: Command, host: Host, { name, summary, load }: Entry)
   if (command === undefined) return;
 
   addFormerNames(command);
+  addVerbosity(command, host.io);
   completeHelp(command);
   warnOfUnusedOptions(command, (text) => host.io.err(`Warning: ${text}\n`));
   command

@@ -67,6 +67,7 @@ const FOR_THE_RUN = [
   'reporter',
   'report',
   'quiet',
+  'verbose',
 ];
 
 /** @param given the options on the command line @returns the exit code @throws TlaError `usage` */

@@ -35,6 +35,7 @@ const ALLOWED: readonly string[] = [
   '--reporter',
   '--report',
   '--quiet',
+  '--verbose',
   '--cache',
 ];
 

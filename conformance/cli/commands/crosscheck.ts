@@ -209,7 +209,9 @@ async function run(host: Host, names: readonly string[], flags: CrosscheckFlags)
   const lacking = flags.engines !== undefined && absent.length > 0;
   const found = overall(reports, subjects.length);
   const verdict = found === 'agree' && lacking ? 'incomplete' : found;
-  io.out(text(summary(reports, verdict)));
+  const whole = summary(reports, verdict);
+  io.out(text(whole));
+  host.report({ findings: [], verdict: crosscheckVerdict(whole), command: shellLine(host.argv) });
   return exitCode(verdict, reports, absent);
 }
 

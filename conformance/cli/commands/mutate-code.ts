@@ -185,9 +185,7 @@ async function runBindingFile(
     (binding) =>
       `Left out: the binding ${titleOf(binding)}, which runs its code as another program.`,
   );
-  if (request.files !== undefined)
-    skipped.push(`Left out: all code outside ${request.files.join(', ')}.`);
-  return { ...result, notes: [...skipped, ...(result.notes ?? [])] };
+  return { ...result, files: request.files, notes: [...skipped, ...(result.notes ?? [])] };
 }
 
 /**

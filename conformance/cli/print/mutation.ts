@@ -168,6 +168,7 @@ function codeVerdict(run: CodeRun): Verdict {
   return mutationVerdict(run, {
     models: [fact('Model', [...models].join(', '))],
     notChecked: [
+      run.files !== undefined && `code outside ${run.files.join(', ')}`,
       noProgram > 0 && `${counted(noProgram, 'mutant')} that cannot be loaded`,
       notRun > 0 && `${counted(notRun, 'mutant')} in functions that no model runs`,
     ],

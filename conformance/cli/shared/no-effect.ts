@@ -27,6 +27,7 @@ const setsTwice = ({ constant }: Flags): boolean =>
 const FOR_ALL: readonly Rule[] = [
   ['--constant', 'where a later --constant sets the same name', setsTwice],
   ['--whole-states --verbose', 'with --json', (f) => f.json],
+  ['--verbose', 'with --quiet', (f) => f.quiet],
 ];
 
 export const RULES: Readonly<Record<string, readonly Rule[]>> = {

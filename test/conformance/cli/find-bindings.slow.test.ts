@@ -84,3 +84,28 @@ test('review runs every file that git does not ignore', () => {
   );
   expect(status).toBe(20);
 });
+
+test('a specification selects its own binding, although another has the same file name', () => {
+  add('b/dial.mjs', 4);
+  expect(lockstep('conform', 'a/Dial.tla').status).toBe(0);
+  expect(lockstep('conform', 'b/Dial.tla').status).toBe(20);
+  expect(lockstep('replay', 'b/Dial.tla', '--runs', '1').status).toBe(20);
+  expect(lockstep('mutate').stderr).toContain('./a/dial.mjs, ./b/dial.mjs');
+});
+
+test('--quiet keeps the verdict and the exit code of a difference, and --runs samples', () => {
+  expect(lockstep('conform', '--runs', '2', '--quiet').stdout).toMatch(/^TESTED /m);
+
+  add('a/dial.mjs', 4);
+  const { status, stdout } = lockstep('conform', '--quiet');
+  expect([status, stdout]).toEqual([20, expect.stringMatching(/^DIVERGENT /m)]);
+  expect(stdout).not.toContain('Repeat');
+});
+
+test('mutate --files names its limit in the verdict, and refuses a file without mutants', () => {
+  expect(lockstep('mutate', '--files', 'a/dial.mjs', '--quiet').stdout).toContain(
+    'code outside a/dial.mjs',
+  );
+  const { status, stderr } = lockstep('mutate', '--files', 'a/other.mjs');
+  expect([status, stderr]).toEqual([1, expect.stringContaining('other.mjs has no mutants')]);
+});
