@@ -476,6 +476,9 @@ function validateHeadline(report: ValidateReport): Headline {
   return { outcome: 'failed', label: 'VIOLATED', summary };
 }
 
+/** A longer reason for an incomplete check does not fit into the last line. */
+const MAX_REASON = 68;
+
 function validateText(report: ValidateReport, { colors, reading }: PageStyle): string {
   const unexplained = report.groups.flatMap(({ at }) =>
     at === undefined ? [] : [unexplainedText(at, colors)],
@@ -484,8 +487,19 @@ function validateText(report: ValidateReport, { colors, reading }: PageStyle): s
   const omitted = report.groups.flatMap((g) =>
     omissionsText(g) === '' ? [] : `${report.ordinary?.[g.group]}: ${omissionsText(g)}`,
   );
-  const verdict = verdictText(validateVerdict(report), { colors, reading });
-  return joinBlocks([actionTable(report, colors), [...omitted, ...notes], ...unexplained, verdict]);
+
+  // A long reason often contains options to copy, so it is printed without wrapping.
+  const { message = '' } = report;
+  const isLong = report.verdict === 'incomplete' && message.length > MAX_REASON;
+  const told = isLong ? { ...report, message: 'the reason is above' } : report;
+  const verdict = verdictText(validateVerdict(told), { colors, reading });
+  return joinBlocks([
+    actionTable(report, colors),
+    [...omitted, ...notes],
+    ...unexplained,
+    isLong ? message : '',
+    verdict,
+  ]);
 }
 
 function validateReport(report: ValidateReport): Report {

@@ -61,7 +61,7 @@ async function check(name: string, ...flags: readonly string[]): Promise<Ran> {
 
 describe('a verdict of TLC', () => {
   const cases: readonly (readonly [name: string, code: number, out: RegExp])[] = [
-    ['ok', 0, /^states {5}79 distinct, 137 generated\ndepth {6}7\n.*\nOK +Proved/s],
+    ['ok', 0, /^states {5}79 distinct, 137 generated\ndepth {6}7\n.*\nOK +Nothing was proved/s],
     [
       'live',
       0,

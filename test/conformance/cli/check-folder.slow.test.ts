@@ -171,7 +171,7 @@ describe('lockstep check FOLDER', () => {
     folder.write({ 'M.cfg': config('', 'INVARIANT Idle') });
     expect(await folder.run(['check', '.'])).toMatchObject({
       code: 0,
-      out: matching(/^Warning M.cfg: M.tla:\d+: Idle: .*1 warning\)/ms),
+      out: matching(/^Warning M.cfg: M.tla:\d+: Idle: .*1 warning about/ms),
     });
     expect(await check('--fail-on-vacuity')).toEqual([
       21,
@@ -338,7 +338,7 @@ describe('lockstep check FOLDER', () => {
       '--workers',
       '1',
     ]);
-    expect([code, out]).toEqual([0, matching(/^(\d\d) of \1 configurations/)]);
+    expect([code, out]).toEqual([0, matching(/^Checked +(\d\d) of \1 configurations/)]);
   });
 });
 

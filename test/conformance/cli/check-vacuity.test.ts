@@ -43,7 +43,7 @@ describe('check', () => {
   it('a vacuously true property fails the check under --fail-on-vacuity, and the cause is printed even with --quiet', async () => {
     const { code, out } = await check('--fail-on-vacuity', '--quiet');
     expect(code).toBe(21);
-    expect(out).toContain(`\nError ${NEVER}\nError ${LEADS}\n`);
+    expect(out).toContain(`Error ${NEVER}\nError ${LEADS}\n`);
     expect((await check('--fail-on-vacuity', '--config', 'Tested.cfg')).code).toBe(0);
   });
 

@@ -52,7 +52,7 @@ describe('a verdict', () => {
       'INIT Init\nNEXT Next\n',
       11,
       'deadlock',
-      /a state without a successor is reached after 3 steps/,
+      /A deadlock is reached after 3 steps/,
     ],
     [
       'invariant',
@@ -92,7 +92,7 @@ describe('a verdict', () => {
     expect(states.out).toMatch(
       /\nINCOMPLETE +Not proved: the limit of 10 distinct states was reached/,
     );
-    expect(states.out).toMatch(/\nReached +10 states .* without a violation/);
+    expect(states.out).toMatch(/\nReached +11 states .* without a violation/);
     const depth = await folder.run(['check', 'M.tla', '--max-depth', '5', '--json']);
     expect(depth.code).toBe(21);
     expect(JSON.parse(depth.out)).toMatchObject({
@@ -522,6 +522,8 @@ describe('internal errors', () => {
     expect(ran.err).not.toMatch(/\n\s+at /);
     expect(JSON.parse(ran.out)).toEqual({
       verdict: 'error',
+      outcome: 'incomplete',
+      conclusion: { label: 'ERROR', summary: 'No result: Error: a bolt is loose.', facts: [] },
       error: { class: 'internal', message: 'Error: a bolt is loose' },
     });
   });

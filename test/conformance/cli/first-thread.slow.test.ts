@@ -77,7 +77,7 @@ describe('a command in the main thread', () => {
   it('`check` returns its usual exit codes when it runs in the main thread instead of a worker thread', async () => {
     expect(await tried(['check', 'One.tla', '--quiet'])).toEqual({
       ended: 0,
-      said: [expect.stringMatching(/^stdout: OK/)],
+      said: [expect.stringMatching(/^stdout: .*\nOK/s)],
     });
     expect((await tried(['check', 'Wrong'])).ended).toBe(12);
     expect(await tried(['check', 'Unknown'])).toEqual({

@@ -27,7 +27,7 @@ describe('lockstep pcal', () => {
     expect(folder.read('Count.old')).toBe(before);
     const checked = await folder.run(['check', 'Count.tla']);
     expect([checked.code, checked.err]).toEqual([0, '']);
-    expect(checked.out).toContain('in all 5 reachable states');
+    expect(checked.out).toContain('all 5 reachable states');
   });
 
   it('pcal does not rewrite an up-to-date translation', async () => {

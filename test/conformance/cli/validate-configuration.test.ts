@@ -62,7 +62,7 @@ describe('the properties of the configuration', () => {
     ['P == [](x < 2)', 'PROPERTY P', 12, 'a.ndjson:3, where invariant P'],
     ["P == [][x' > x]_x", 'PROPERTY P', 12, 'a.ndjson:4, where property P'],
     ['P == x = 1', 'PROPERTY P', 12, 'a.ndjson:1, where property P'],
-    ['ASSUME P == Header # <<>>', '', 0, 'False for the constants of the logs: assumption P.'],
+    ['ASSUME P == Header # <<>>', '', 0, 'assumption P: false for the constants of the logs'],
     [
       'P == 1 \\div (2 - x) >= 0',
       'INVARIANT P',
@@ -125,7 +125,7 @@ describe('the properties of the configuration', () => {
       await validate({ body: `${COUNTER}P == x < 2`, config: 'INVARIANT P', logs }),
     ).toMatchObject({ code: 12 });
     const { out } = await validate({ body: `${COUNTER}P == x < 3`, config: 'INVARIANT P', logs });
-    expect(out).toContain('but not in others that may explain the logs too: invariant P');
+    expect(out).toContain('invariant P in one behaviour, but not in others that may explain');
   });
 
   it('an invariant is named as not checked if it reads a variable that TraceGiven overrides', async () => {

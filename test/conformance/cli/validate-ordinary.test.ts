@@ -180,7 +180,7 @@ describe('names and fields', () => {
     [[{ message: 'listening', client: 'a' }], '', 21, 'nothing was compared'],
     [[{ ...ask, trace: 1, groups: [] }], '', 0, 'Ignored fields: trace, groups.'],
     [[grant], '', 20, ''],
-    [[grant], '--unlogged 1', 0, 'Up to 1 unlogged step may precede each line.'],
+    [[grant], '--unlogged 1', 0, 'up to 1 unlogged step may precede each line'],
     [
       [grant, grant],
       '--unlogged 1 --max-states 2',

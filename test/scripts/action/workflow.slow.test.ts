@@ -242,7 +242,7 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
     });
     expect(comments()).toEqual([expect.stringContaining('REFUTED')]);
     expect(comments()[0]).toContain(wrongCode[2]);
-    expect(comments()[0]).not.toContain('No step changed');
+    expect(comments()[0]).toContain('**Changed:**');
   });
 
   it("a fork's violation fails the check, and its review is only in the summary", async (ctx) => {
