@@ -270,8 +270,10 @@ Init == n = 0 /\\ f = [i \\in 1..2 |-> 0]
 Next == /\\ n < 4000
         /\\ n' = n + 1
         /\\ f' = IF n < 3990 THEN [f EXCEPT ![1] = n % 5] ELSE [i \\in 1..3 |-> n]
+HasNewKey == n > 3990 => DOMAIN f = 1..3
 `;
-    const cfg = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n';
+    // The count alone would not show a lost key, because n tells all states apart.
+    const cfg = 'INIT Init\nNEXT Next\nINVARIANT HasNewKey\nCHECK_DEADLOCK FALSE\n';
     expect(check(spec, cfg)).toMatchObject({ verdict: 'ok', distinct: 4001 });
   });
 
