@@ -79,7 +79,7 @@ export {
   writeProject,
 } from './init/project.ts';
 export { raftProject } from './init/raft.ts';
-export { survey } from './init/survey.ts';
+export { repositoryRoot } from './init/survey.ts';
 export { addParseRows, PATH as WORKFLOW_PATH, workflowFor } from './init/workflow.ts';
 export { buildLab } from './lab/build.ts';
 export type { Lab } from './lab/copy.ts';

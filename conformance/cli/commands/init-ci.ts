@@ -16,8 +16,8 @@ import {
   type Obstacle,
   parseEach,
   parseTargets,
+  repositoryRoot,
   saveConfig,
-  survey,
   type Trial,
   type TrialContext,
   type TrialHost,
@@ -48,7 +48,7 @@ export async function prepareCi(
 ): Promise<ReturnType<typeof workflowFor> | undefined> {
   const { io } = host;
   const { accept = [], trialSeconds: seconds } = flags;
-  const { root } = survey(folder);
+  const root = repositoryRoot(folder);
   const isAsking = io.ask !== undefined && accept.length === 0;
   const hasWorkflow = existsSync(join(root, WORKFLOW_PATH));
   if (hasWorkflow && !isAsking && accept.length === 0)

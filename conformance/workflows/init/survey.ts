@@ -25,15 +25,21 @@ export interface Survey {
   readonly notes: readonly string[];
 }
 
+/** @throws TlaError `usage` outside a repository */
+export function repositoryRoot(folder: string): string {
+  if (!isFolder(folder, '.')) throw usageError(`There is no folder ${folder}`);
+  const root = orUndefined(() => git(folder, ['rev-parse', '--show-toplevel']).trim());
+  if (root === undefined)
+    throw usageError(`${folder} is not in a git repository. Run git init there first`);
+  return root;
+}
+
 /**
  * @param folder the part of a repository to search
  * @throws TlaError `usage` outside a repository
  */
 export function survey(folder: string): Survey {
-  if (!isFolder(folder, '.')) throw usageError(`There is no folder ${folder}`);
-  const root = orUndefined(() => git(folder, ['rev-parse', '--show-toplevel']).trim());
-  if (root === undefined)
-    throw usageError(`${folder} is not in a git repository. Run git init there first`);
+  const root = repositoryRoot(folder);
   const all = new Set(repositoryFiles(root));
   const files = resolve(folder) === resolve(root) ? all : new Set(repositoryFiles(folder, root));
   const notes: string[] = [];
