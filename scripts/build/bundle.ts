@@ -72,7 +72,7 @@ function modulesBelow(root: string, part: string): readonly (readonly [string, s
 
 /** The files that a module references as `new URL('./thread.ts', import.meta.url)`. */
 export function addressedBy(path: string, text: string): readonly string[] {
-  const named = text.matchAll(/new URL\('(\.[^']+)', import\.meta\.url\)/g);
+  const named = text.matchAll(/new URL\(\s*'(\.[^']+)',\s*import\.meta\.url,?\s*\)/g);
   return [...named]
     .map(([, name = '']) => posix.join(posix.dirname(path), name))
     .filter((name) => /\.\w+$/.test(name));

@@ -78,7 +78,8 @@ export function functionPlace(path: string, text: string, name: string): Place |
     (line) => /^(?:export )?function ([\w$]+)[(<]/.exec(line)?.[1] === name,
   );
   if (head < 0) return undefined;
-  const end = lines.findIndex((line, i) => i >= head && /^\}/.test(line));
+  // A wrapped signature can also have a line that starts with a brace.
+  const end = lines.findIndex((line, i) => i >= head && /^\};?\s*($|\/)/.test(line));
   let start = head;
   while (start > 0 && /^(\/\*\*| \*)/.test(lines[start - 1] ?? '')) start -= 1;
   return { path, line: start + 1, endLine: end + 1 };

@@ -63,7 +63,7 @@ function definitionsIn(text: string, language: Language): ReadonlyMap<string, Li
   // A definition of TLA+ ends before the next line that begins at the left, or is empty; a function
   // with its brace.
   const isAfter = (line: string): boolean =>
-    language === 'tla' ? !/^\s+\S/.test(line) : /^\}/.test(line);
+    language === 'tla' ? !/^\s+\S/.test(line) : /^\};?\s*($|\/)/.test(line);
   const lines = text.split('\n');
   lines.forEach((line, first) => {
     const name = head.exec(line)?.[1];

@@ -6,7 +6,7 @@
 
 import { type Debugger, type Runtime, Session } from 'node:inspector';
 import { functionStart } from '../report/code-place.ts';
-import { blankedScript } from '../report/definitions.ts';
+import { afterBrackets, blankedScript } from '../report/definitions.ts';
 import type { Guard } from './guards.ts';
 
 /** The search for the function ends after this many statements. */
@@ -95,16 +95,26 @@ export function guardAt(
   const at = returnsIn(code)[nth - 1];
   if (at === undefined) return undefined;
   const from = ifBefore(code, at) ?? at;
-  const rest = /^[^;\n]*;?/.exec(code.slice(at))?.[0] ?? '';
-  const statement = source
-    .slice(start + from, start + at + rest.trimEnd().length)
-    .replace(/\s+/g, ' ');
+  const statement = unwrapped(source.slice(start + from, start + statementEnd(code, at)));
   const isBlock = /\{\s*$/.test(code.slice(from, at));
   return {
     file,
     line: source.slice(0, start + from).split('\n').length,
     text: isBlock ? `${statement} }` : statement,
   };
+}
+
+/** The offset after the statement that begins at `at`. Line breaks in brackets do not end it. */
+function statementEnd(code: string, at: number): number {
+  let i = at;
+  while (i < code.length && !';\n}'.includes(code.charAt(i)))
+    i = '([{'.includes(code.charAt(i)) ? afterBrackets(code, i) : i + 1;
+  return code[i] === ';' ? i + 1 : code.slice(0, i).trimEnd().length;
+}
+
+/** Joins the lines of a statement that a formatter has wrapped. */
+function unwrapped(statement: string): string {
+  return statement.replace(/(?<=[([])\s*\n\s*|,?\s*\n\s*(?=[)\]])/g, '').replace(/\s+/g, ' ');
 }
 
 /** The offset of the `if` whose first statement begins at `at`. */

@@ -48,7 +48,7 @@ function blanked(text: string, ...patterns: readonly string[]): string {
 }
 
 /** The offset after the bracket that closes the one at `open`. */
-function afterBrackets(code: string, open: number): number {
+export function afterBrackets(code: string, open: number): number {
   let depth = 0;
   for (let i = open; i < code.length; i++) {
     const c = code.charAt(i);
@@ -150,7 +150,7 @@ function typesIn(code: string, pattern: RegExp): readonly Definition[] {
 /** Type parameters or arguments, nested up to three deep. */
 const GENERICS = '<(?:=>|[^<>]|<(?:=>|[^<>]|<[^<>]*>)*>)*>';
 const TEMPLATE = String.raw`\x60(?:\\[\s\S]|[^\x60\\])*\x60`;
-const REGEXP = String.raw`(?<=(?:[(,=:!?&|[]|=>|return) ?)/(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\\n[])+/`;
+const REGEXP = String.raw`(?=/)(?<=(?:[(,=:!?&|[]|=>|return)\s*)/(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\\n[])+/`;
 const MODIFIERS = String.raw`(?:(?:@[\w$.]+(?:\(.*?\))?|public|private|protected|static|override|readonly|async|get|set)[ \t]+)*`;
 const DECLARED =
   /(?<![\w$.])(export\s+(?:default\s+)?)?(?:abstract\s+|async\s+)?(function\b\s*\*?|(?:class|const|let|var)\b)\s*([\w$]+)/g;
