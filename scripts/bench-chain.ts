@@ -15,7 +15,11 @@ import { freePorts } from './cluster-bench/systems.ts';
 import { until } from './until.ts';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
-const [A, B, C, D, E] = [0, 1, 2, 3, 4] as const;
+const A = 0;
+const B = 1;
+const C = 2;
+const D = 3;
+const E = 4;
 const WRITES = 1000;
 const CLIENTS = 20;
 const VALUE_BYTES = 1000;

@@ -1,7 +1,8 @@
 /**
  * Stores what a full run has shown. The checks that passed enter the record, unless their inputs
- * changed during the run, and their costs enter costs.json. Usage: tsx scripts/ci-record.ts
- * passed|failed
+ * changed during the run, and their costs enter costs.json.
+ *
+ * Usage: tsx scripts/ci-record.ts passed|failed
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

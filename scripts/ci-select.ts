@@ -2,7 +2,9 @@
  * Decides which checks .ci/run executes, and prints the decision. Besides plan.json, it writes
  * these files for the shell, each with one entry on a line: `static`, `beside` and `after` name the
  * steps, `commands/STEP` has a step's words, `slow-tests` has the test files, and `left-out` has
- * the notes. Usage: tsx scripts/ci-select.ts gate|full OUT_FOLDER [RECORD_FOLDER]
+ * the notes.
+ *
+ * Usage: tsx scripts/ci-select.ts gate|full OUT_FOLDER [RECORD_FOLDER]
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

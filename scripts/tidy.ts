@@ -20,13 +20,15 @@ const NOT_READ: readonly string[] = [
   'test/fixtures',
   'LICENSE',
 ];
+/** Cargo and Python write these folders beside any source that they compile. */
+const BUILD_FOLDERS: readonly string[] = ['target', '__pycache__'];
 const GENERATED = /\.generated\.ts$/;
 const BINARY = /\.(wasm|png|jpg|gif|ico|gz|tgz|tsbuildinfo)$/;
 
 function filesOf(directory: string): string[] {
   return readdirSync(join(root, directory), { withFileTypes: true }).flatMap((entry) => {
     const path = directory === '' ? entry.name : `${directory}/${entry.name}`;
-    if (NOT_READ.includes(path)) return [];
+    if (NOT_READ.includes(path) || BUILD_FOLDERS.includes(entry.name)) return [];
     return entry.isDirectory() ? filesOf(path) : entry.isFile() ? [path] : [];
   });
 }

@@ -12,6 +12,7 @@ const todo = 'TO' + 'DO';
 const silence = '@' + 'ts-';
 const machine = `/${'ho' + 'me'}/user/lockstep`;
 const registry = `https://npm.example-${'artifac' + 'tory'}.test/`;
+const long = 'word '.repeat(20).trim();
 
 const planted: Readonly<Record<string, Planted>> = {
   'no any': {
@@ -42,6 +43,31 @@ const planted: Readonly<Record<string, Planted>> = {
         'const x = [1] as const;\nimport { a as b } from "./c.ts";\nconst z = { a: 1 } satisfies object;',
       ],
       ['conformance/checker/a.ts', 'const x = row[0] as number;'],
+    ],
+  },
+  'no tuple declaration': {
+    bad: [
+      ['src/core/a.ts', 'const [a, b] = [x, y];'],
+      ['test/a.test.ts', 'const [a = 0, b] = [x, y] as const;'],
+      ['scripts/a.mjs', 'for (let [i, j] = [0, 0]; ; ) {}'],
+    ],
+    good: [
+      ['src/core/a.ts', '[a, b] = [b, a];'],
+      ['src/core/a.ts', 'const [a, b] = [x, y].map(f);\nconst [first] = [...set];'],
+    ],
+  },
+  'comments fit the line width': {
+    bad: [
+      ['src/core/a.ts', `// ${long.slice(1)}`],
+      ['src/core/a.ts', `/**\n * ${long}\n */\nconst a = 1;`],
+      ['src/core/a.ts', `f(\n    a, // ${long}\n);`],
+      ['conformance/a.tsx', `const a = <p>{/* ${long} */}</p>;`],
+    ],
+    good: [
+      ['src/core/a.ts', `// ${long.slice(2)}\r\n`],
+      ['src/core/a.ts', `const a = \`\n// ${long}\n\`;`],
+      ['src/core/a.ts', `/**\n * | ${long} |\n *     ${long}\n * ${'x'.repeat(100)}\n */`],
+      ['src/core/a.ts', `// biome-ignore lint/a: ${long}`],
     ],
   },
   'no call of Object': {

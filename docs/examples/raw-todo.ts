@@ -27,7 +27,8 @@ function send(message: Message): void {
     body: JSON.stringify(message),
     signal: AbortSignal.timeout(5000),
   };
-  fetch(`http://127.0.0.1:${ports[message.to]}`, request).catch(() => {}); // The protocol repeats what is lost.
+  // The protocol repeats what is lost.
+  fetch(`http://127.0.0.1:${ports[message.to]}`, request).catch(() => {});
 }
 
 // Storage. One line holds one write, so a write is all or nothing. Each start compacts the file
@@ -40,7 +41,8 @@ for (const [n, line] of lines.entries()) {
     for (const { key, value } of JSON.parse(line))
       value === undefined ? stored.delete(key) : stored.set(key, value);
   } catch (error) {
-    if (n === 0 || n < lines.length - 1) throw error; // A crash can tear only the last appended line.
+    // A crash can tear only the last appended line.
+    if (n === 0 || n < lines.length - 1) throw error;
   }
 }
 const fd = fs.openSync(`${file}.new`, 'w');

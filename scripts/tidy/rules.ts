@@ -23,6 +23,9 @@ const isPure = (path: string): boolean =>
 /** The loop of a replica has no I/O, but keeps its state in objects. */
 const isFunctional = (path: string): boolean => isPure(path) && !path.startsWith('src/replica/');
 const isTest = (path: string): boolean => path.startsWith('test/') && isCode(path);
+/** The formatter skips the recorded programs of earlier releases, and generated types. */
+const isFormatted = (path: string): boolean =>
+  isCode(path) && !/^test\/compat\/programs\/|^conformance\/bindings\/[^/]+\/generated/.test(path);
 
 /** The only files that may cast. They explain each cast, and other code calls their helpers. */
 export const CAST_HELPERS: readonly string[] = [
@@ -176,6 +179,57 @@ function checkTimeouts(file: TidyFile): readonly string[] {
   });
 }
 
+/** Whether a declaration lists its names in one place and their values in another. */
+function isTupleDeclaration({ name, initializer }: ts.VariableDeclaration): boolean {
+  if (!ts.isArrayBindingPattern(name) || initializer === undefined) return false;
+  const value = ts.isAsExpression(initializer) ? initializer.expression : initializer;
+  // After a spread, the value of each name is only known at run time.
+  return ts.isArrayLiteralExpression(value) && !value.elements.some(ts.isSpreadElement);
+}
+
+function checkTuples(file: TidyFile): readonly string[] {
+  return walk(file, (node, report) => {
+    if (ts.isVariableDeclaration(node) && isTupleDeclaration(node))
+      report(node, 'declare each variable beside its value');
+  });
+}
+
+/** The line width of biome.json. The formatter does not wrap comments. */
+const LINE_WIDTH = 100;
+const COMMENT_START = /^\s*(?:\/\/|\/\*+|\*) ?/;
+/** A table row, an indented example, a directive, or a single word such as a URL. */
+const UNBREAKABLE = /^(?:\|| {4}|biome-ignore |\S+$)/;
+
+/** The comments of a file. Text in a string is no comment, even if it looks like one. */
+function commentsOf(source: ts.SourceFile): readonly ts.CommentRange[] {
+  const around = (node: ts.Node): readonly ts.CommentRange[] => {
+    if (ts.isJSDoc(node) || ts.isJsxText(node)) return [];
+    if (!ts.isToken(node)) return node.getChildren(source).flatMap(around);
+    return [
+      ...(ts.getLeadingCommentRanges(source.text, node.pos) ?? []),
+      ...(ts.getTrailingCommentRanges(source.text, node.end) ?? []),
+    ];
+  };
+  return around(source);
+}
+
+function checkCommentWidth(file: TidyFile): readonly string[] {
+  const source = parse(file);
+  let comments: readonly ts.CommentRange[] | undefined;
+
+  return file.text.split(/\r?\n/).flatMap((line, index) => {
+    if (line.length <= LINE_WIDTH) return [];
+    if (COMMENT_START.test(line) && UNBREAKABLE.test(line.replace(COMMENT_START, ''))) return [];
+
+    comments ??= commentsOf(source);
+    const margin = source.getPositionOfLineAndCharacter(index, LINE_WIDTH);
+    const lineEnd = margin + line.length - LINE_WIDTH;
+    return comments.some(({ pos, end }) => pos < lineEnd && margin < end)
+      ? [`${index + 1}: wrap this comment at ${LINE_WIDTH} columns`]
+      : [];
+  });
+}
+
 /** Globals that make code impure. */
 const IMPURE: ReadonlySet<string> = new Set(
   (
@@ -302,6 +356,8 @@ export const RULES: readonly Rule[] = [
   },
   { name: 'no call of Object', applies: isCode, check: checkObjectCalls },
   { name: 'no comment silences a tool', applies: isCode, check: checkSilencers },
+  { name: 'no tuple declaration', applies: isFormatted, check: checkTuples },
+  { name: 'comments fit the line width', applies: isFormatted, check: checkCommentWidth },
   { name: 'no test is skipped or run alone', applies: isTest, check: checkSkipped },
   { name: 'no test has its own timeout', applies: isTest, check: checkTimeouts },
   {

@@ -118,7 +118,8 @@ function acknowledged({ draw, past, receiver, from }: Occasion): Index {
 const appendResponse: Maker = (at) => {
   const { draw, c, past, receiver, to, from, term } = at;
   const { reading, snapshot } = receiver.state;
-  const [match = 0, next = 1] = [receiver.state.matchIndex[from], receiver.state.nextIndex[from]];
+  const match = receiver.state.matchIndex[from] ?? 0;
+  const next = receiver.state.nextIndex[from] ?? 1;
   const success = !draw.oneIn(3);
   const prevLogIndex = success
     ? 0
@@ -248,7 +249,8 @@ const chunkRequest: Maker = (at) => {
 const chunkResponse: Maker = ({ draw, c, receiver, to, from, term }) => {
   const { chunkSize = 1 } = c;
   const { snapshot, extended } = receiver.state;
-  const [known = 0, size] = [extended?.offsets[from], snapshot.machine.length];
+  const known = extended?.offsets[from] ?? 0;
+  const size = snapshot.machine.length;
   const lastIncludedIndex = Math.max(
     0,
     snapshot.lastIncludedIndex + draw.pick([0, 0, 0, 0, -1, 1]),

@@ -55,10 +55,11 @@ export interface Coverage {
 /** A property that holds, although all or a part of it was never tested. */
 export interface VacuityWarning {
   /**
-   * `premise`: the left side of `=>` or `~>` was never true, or the v of `[A]_v` never changed.
-   * `empty-set`: the set of a quantifier was always empty. `constant`: the property follows from
-   * the constants. `fairness`: it follows from the fairness. `undecided`: it is not known whether a
-   * part was tested.
+   * - `premise`: the left side of `=>` or `~>` was never true, or the v of `[A]_v` never changed.
+   * - `empty-set`: the set of a quantifier was always empty.
+   * - `constant`: the property follows from the constants.
+   * - `fairness`: the property follows from the fairness.
+   * - `undecided`: it is not known whether a part was tested.
    */
   readonly kind: 'premise' | 'empty-set' | 'constant' | 'fairness' | 'undecided';
   readonly property: string;

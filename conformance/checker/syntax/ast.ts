@@ -58,9 +58,12 @@ export type AstExpr = { readonly loc: Loc } & (
   | { readonly k: 'str'; readonly value: string } // escapes decoded
   | { readonly k: 'bool'; readonly value: boolean }
   | { readonly k: 'builtinSet'; readonly name: 'BOOLEAN' | 'STRING' }
-  | { readonly k: 'id'; readonly name: string } // a name without arguments; also an operator passed as argument, symbol included
-  | { readonly k: 'apply'; readonly name: string; readonly args: readonly AstExpr[] } // Op(a, b) and every infix, prefix, postfix operator
-  | { readonly k: 'path'; readonly steps: readonly PathStep[] } // Inst!Op(x), Op!1, Inst(a)!Op; at least two steps
+  // a name without arguments; also an operator passed as argument, symbol included
+  | { readonly k: 'id'; readonly name: string }
+  // Op(a, b) and every infix, prefix, postfix operator
+  | { readonly k: 'apply'; readonly name: string; readonly args: readonly AstExpr[] }
+  // Inst!Op(x), Op!1, Inst(a)!Op; at least two steps
+  | { readonly k: 'path'; readonly steps: readonly PathStep[] }
   | { readonly k: 'at' } // @ inside EXCEPT
   | { readonly k: 'fcnApply'; readonly fn: AstExpr; readonly args: readonly AstExpr[] }
   | { readonly k: 'dot'; readonly rec: AstExpr; readonly field: string }
@@ -113,7 +116,8 @@ export type AstExpr = { readonly loc: Loc } & (
       readonly other: AstExpr | undefined;
     }
   | { readonly k: 'let'; readonly defs: readonly Unit[]; readonly body: AstExpr }
-  | { readonly k: 'junction'; readonly op: '/\\' | '\\/'; readonly items: readonly AstExpr[] } // a bulleted list
+  // a bulleted list
+  | { readonly k: 'junction'; readonly op: '/\\' | '\\/'; readonly items: readonly AstExpr[] }
   | { readonly k: 'lambda'; readonly params: readonly Param[]; readonly body: AstExpr }
   | { readonly k: 'boxAction'; readonly action: AstExpr; readonly sub: AstExpr } // [A]_v
   | { readonly k: 'angleAction'; readonly action: AstExpr; readonly sub: AstExpr } // <<A>>_v
@@ -161,15 +165,19 @@ export type Unit = { readonly loc: Loc } & (
   | { readonly k: 'constants'; readonly decls: readonly Param[] }
   | { readonly k: 'variables'; readonly decls: readonly PlacedName[] }
   | { readonly k: 'recursive'; readonly decls: readonly Param[] }
-  | (Head & { readonly k: 'opDef'; readonly params: readonly Param[]; readonly body: AstExpr }) // also `a (+) b == e`, named "(+)"
-  | (Head & { readonly k: 'fcnDef'; readonly bounds: readonly Bound[]; readonly body: AstExpr }) // f[x \in S] == e
+  // also `a (+) b == e`, named "(+)"
+  | (Head & { readonly k: 'opDef'; readonly params: readonly Param[]; readonly body: AstExpr })
+  // f[x \in S] == e
+  | (Head & { readonly k: 'fcnDef'; readonly bounds: readonly Bound[]; readonly body: AstExpr })
   | (Head & {
       readonly k: 'moduleDef';
       readonly params: readonly Param[];
       readonly instance: InstanceOf;
     }) // I(x) == INSTANCE M WITH ...
-  | { readonly k: 'instance'; readonly local: boolean; readonly instance: InstanceOf } // INSTANCE M WITH ...
-  | { readonly k: 'assume'; readonly name: string | undefined; readonly body: AstExpr | undefined } // body undefined: ASSUME ... PROVE
+  // INSTANCE M WITH ...
+  | { readonly k: 'instance'; readonly local: boolean; readonly instance: InstanceOf }
+  // body undefined: ASSUME ... PROVE
+  | { readonly k: 'assume'; readonly name: string | undefined; readonly body: AstExpr | undefined }
   | { readonly k: 'theorem'; readonly name: string | undefined; readonly body: AstExpr | undefined }
   | { readonly k: 'module'; readonly module: Module }
 );

@@ -266,8 +266,9 @@ function readCheckDeadlock(draft: Draft, keyword: CfgToken): void {
  */
 function readConstant(draft: Draft): void {
   const first = take(draft);
+  // Such a symbol is left over from the previous entry.
   const symbolOnly =
-    first.kind === 'symbol' && peek(draft).text !== '<-' && peek(draft).text !== '='; // left over from the previous entry
+    first.kind === 'symbol' && peek(draft).text !== '<-' && peek(draft).text !== '=';
   let name =
     (symbolOnly ? undefined : definedName(first)) ??
     fail(

@@ -175,7 +175,8 @@ export class Variables {
       state[position] = this.withEntry(from[position] ?? -1, local.node, value);
     });
     if (!this.hasNetwork) return state;
-    const [before = -1, expected = -1] = [from[this.network], like[this.network]];
+    const before = from[this.network] ?? -1;
+    const expected = like[this.network] ?? -1;
     const [example] = values.elements(values.heap.diff(expected, before));
     const found = sent.map((m) =>
       this.learn(m, expected) ? m : { ...m, value: values.toValue(m.message, example) },

@@ -1,4 +1,7 @@
-/** Tests the states of a binding's arbitrary, and shrinks the first that fails. Only this file and drawn.ts load fast-check. */
+/**
+ * Tests the states of a binding's arbitrary, and shrinks the first that fails. Only this file and
+ * drawn.ts load fast-check.
+ */
 import { type Arbitrary, check, PreconditionFailure, property } from 'fast-check';
 import { usageError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
@@ -17,7 +20,10 @@ export interface StateTests<S> {
   stillFails(state: S): boolean;
 }
 
-/** Returns a small state that fails, or undefined if all pass. An exception from a test is thrown again, and not shrunk. */
+/**
+ * Returns a small state that fails, or undefined if all pass. An exception from a test is thrown
+ * again, and not shrunk.
+ */
 export function failingState<S>(
   arbitrary: StateArbitrary<S>,
   { count, seed }: { readonly count: number; readonly seed: number },

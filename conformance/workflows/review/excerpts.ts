@@ -24,7 +24,9 @@ const LOOKAHEAD = 50;
  */
 export function diffOf(before: readonly string[], after: readonly string[]): readonly string[] {
   const lines: string[] = [];
-  for (let [i, j] = [0, 0]; i < before.length || j < after.length; ) {
+  let i = 0;
+  let j = 0;
+  while (i < before.length || j < after.length) {
     const [removed, added] = nextMatch(before, after, i, j) ?? [
       before.length - i,
       after.length - j,
@@ -32,7 +34,8 @@ export function diffOf(before: readonly string[], after: readonly string[]): rea
     for (const line of before.slice(i, i + removed)) lines.push(`- ${line}`);
     for (const line of after.slice(j, j + added)) lines.push(`+ ${line}`);
     if (j + added < after.length) lines.push(`  ${after[j + added]}`);
-    [i, j] = [i + removed + 1, j + added + 1];
+    i += removed + 1;
+    j += added + 1;
   }
   return lines;
 }

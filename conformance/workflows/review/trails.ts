@@ -110,7 +110,10 @@ export class Recorder<S, A extends Tagged> {
     const compared = new Set(walks.flat());
     const farRuns = this.farRuns.map(({ run: { states, actions }, compared: own }) =>
       states.map((state, at) => {
-        const [action, from = state] = [actions[at - 1], states[at - 1]];
+        const action = actions[at - 1];
+        const previous = states[at - 1];
+        // A state of the code may be null.
+        const from = previous === undefined ? state : previous;
         const made = inState(
           state,
           action === undefined ? START : side.labelOfAction(action, from),
@@ -190,10 +193,8 @@ export function* twinsOf(
     for (const [at, stop] of run.entries()) {
       // After a hidden step, the versions may have different calls in progress.
       if (twin === undefined || (hasRaces && stop.isHidden)) break;
-      const [next, own]: readonly (Stop | undefined)[] = [
-        run[at + 1],
-        twin === other[at] ? other[at + 1] : undefined,
-      ];
+      const next = run[at + 1];
+      const own: Stop | undefined = twin === other[at] ? other[at + 1] : undefined;
       const isTogether = isAlike(own, next);
       const isCompared = now.compared.has(stop) || old.compared.has(twin);
       const steps: readonly Stop[] | undefined =

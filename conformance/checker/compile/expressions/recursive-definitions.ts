@@ -166,8 +166,10 @@ function functionOf(op: OpSym): ExprOf<'fcn'> {
 
 /**
  * Emits the body of a memoized function. Functions nest, so the argument `a` needs a unique name. A
- * value that is itself a function may refer to itself, as in f[i \in S] == [j \in T |-> IF j = 0
- * THEN i ELSE f[i][j - 1]], so it is applied lazily until it is complete.
+ * value that is itself a function may refer to itself, so it is applied lazily until it is
+ * complete. For example:
+ *
+ *     f[i \in S] == [j \in T |-> IF j = 0 THEN i ELSE f[i][j - 1]]
  */
 function fcnBody(g: Gen, op: OpSym, inner: Ctx, memo: string, a: string, loc: Loc): void {
   const fn = functionOf(op);

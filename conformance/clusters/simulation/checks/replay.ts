@@ -118,7 +118,8 @@ export class Replay<V, O, R> {
       'AppliedIsCommitted',
       () => `${server} has applied entry ${index}, which is not committed`,
     );
-    const [expected = '', found] = [this.states[index], this.stateText(state)];
+    const expected = this.states[index] ?? '';
+    const found = this.stateText(state);
     ensure(isSameData(expected, found), 'MachinesAgree', () => {
       const a = JSON.parse(expected);
       const b = JSON.parse(found);

@@ -79,7 +79,8 @@ function expire(
   { key, due, when = [], old }: Of<'expire'>,
 ): Executed<Store, KeyResponse> {
   const value = store.value(key);
-  const [before = NEVER, after] = [store.due(key), timeOf(store, due)];
+  const before = store.due(key) ?? NEVER;
+  const after = timeOf(store, due);
   const isDone = value !== undefined && when.every((condition) => holds(condition, before, after));
   return {
     value: isDone && before !== after ? placed(store, key, value, after) : store,

@@ -57,7 +57,8 @@ function loader(): Loader<KvValue> {
   const add = (piece: unknown): boolean => {
     if (!Array.isArray(piece) || piece.length % 2 === 1) return false;
     for (let n = 0; n < piece.length; n += 2) {
-      const [key, value]: readonly unknown[] = [piece[n], piece[n + 1]];
+      const key: unknown = piece[n];
+      const value: unknown = piece[n + 1];
       if (typeof key !== 'string' || typeof value !== 'string') return false;
       store.set(key, value);
     }

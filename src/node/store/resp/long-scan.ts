@@ -57,11 +57,9 @@ export async function longScan(
   if (typeof store === 'string') return store;
   const isWanted = keyFilter(match, kind);
   let listing: Listing = { count: 0, text: '', next: from };
-  for (
-    let [left, room] = [count, MAX_SCAN];
-    listing.next !== null && left > 0 && room > 0;
-    await setImmediate()
-  ) {
+  let left = count;
+  let room = MAX_SCAN;
+  for (; listing.next !== null && left > 0 && room > 0; await setImmediate()) {
     const {
       found,
       next = null,

@@ -11,11 +11,9 @@ import { realToolchain } from '../../engines/real.ts';
 const FOLDER = fileURLToPath(new URL('go', import.meta.url));
 const COMMAND = ['go', 'run', './probe'];
 const NAMES = ['n1', 'n2'];
-const [TICK, RESTART, RESUME] = [
-  { type: 'Tick' },
-  { type: 'Restart' },
-  { type: 'Resume' },
-] as const;
+const TICK = { type: 'Tick' } as const;
+const RESTART = { type: 'Restart' } as const;
+const RESUME = { type: 'Resume' } as const;
 const submit = (command: string, timing: Pick<Input, 'after' | 'pause' | 'stall'> = {}): Input => ({
   type: 'Submit',
   command,

@@ -47,7 +47,8 @@ it.each(PROTOCOLS)(
       let acknowledged = 0;
       const tolerate = (error: unknown): void => expect(error).toBeInstanceOf(ReplicationError);
       for (const [kind, i, j, pause] of plan) {
-        const [name = '', other = ''] = [names[i % names.length], names[j % names.length]];
+        const name = names[i % names.length] ?? '';
+        const other = names[j % names.length] ?? '';
         const member = cluster.member(name);
         if (kind === 'submit')
           for (let n = 0; n <= j; n++) {

@@ -99,7 +99,8 @@ function isId(text: string): boolean {
 function claimIn(words: readonly string[], now: number): Claim {
   const claim: Claim = { last: NO_ID, isForced: false, onlyIds: false };
   for (let n = 0; n < words.length; n++) {
-    const [word = '', next] = [words[n], words[n + 1]];
+    const word = words[n] ?? '';
+    const next = words[n + 1];
     const option = word.toUpperCase();
     const number = (): number =>
       integer(next ?? '', `Invalid ${option} option argument for XCLAIM`);

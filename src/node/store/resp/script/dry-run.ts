@@ -194,7 +194,8 @@ export class DryRun {
   private changeOf(key: string): readonly StoreKeyOp[] {
     const old = this.before.value(key);
     const value = this.store.value(key);
-    const [oldDue, due = NEVER] = [this.before.due(key), this.store.due(key)];
+    const oldDue = this.before.due(key);
+    const due = this.store.due(key) ?? NEVER;
     if (value === undefined) return old === undefined ? [] : [{ type: 'delete', key }];
     if (value === old)
       return due === oldDue

@@ -67,7 +67,8 @@ export class WholeSnapshotLog {
       for (const [k, row] of rowsOf(value).entries()) this.rows[from + k] = row;
       log('Apply');
     });
-    let [index, preparation]: unknown[] = [];
+    let index: unknown;
+    let preparation: unknown;
     observe('before', loop, 'takeSnapshot', () => {
       index = replica.machineAt()?.index;
     });

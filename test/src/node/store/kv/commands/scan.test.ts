@@ -49,7 +49,8 @@ describe('a scan', () => {
           let always = there();
           const ever = new Set(always);
           const found = new Set<string>();
-          for (let [next, n]: [number | null, number] = [0, 0]; next !== null; n++) {
+          let next: number | null = 0;
+          for (let n = 0; next !== null; n++) {
             const part = scan(store, next, count, time);
             for (const key of part.keys) found.add(key);
             next = part.next;

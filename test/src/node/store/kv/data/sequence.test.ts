@@ -70,7 +70,8 @@ describe('a sequence', () => {
   it('the tree-based list holds the same items as a plain array after the same random edits', () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 60, size: 'max' }), place, (all, n) => {
-        let [s, a]: readonly [Sequence<number>, readonly number[]] = [undefined, []];
+        let s: Sequence<number>;
+        let a: readonly number[] = [];
         for (const step of all) {
           [s, a] = step(s, a.slice(0, 5000));
           s = slice(s, 0, 5000);
