@@ -49,7 +49,7 @@ export async function compareModels(
   return { models, dropped };
 }
 
-/** Alone, the old version runs with its own bounds, so it is comparable only if they are the same. */
+/** Alone, the old version runs with its own bounds, so it is comparable only if they match. */
 function canConfirm({ compares }: ModelJob, version: Version): boolean {
   return compares.code && (version === 'after' || !compares.checks);
 }

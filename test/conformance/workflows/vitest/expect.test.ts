@@ -84,7 +84,7 @@ test('when code and specification differ, the test failure shows the shortest tr
   expect(message).toContain('A shortest path there, 2 steps:');
   expect(message).toContain('count: spec 7, code 8');
   expect(message).toMatch(
-    /spec: .*Counter\.tla:23:1\ncode: .*counter\.ts:13\n( +\d+ \|.*\n)+\nSee it: lockstep explore .*Counter\.tla .* --open/,
+    /spec: .*Counter\.tla:23:1\ncode: .*counter\.ts:10\n( +\d+ \|.*\n)+\nSee it: lockstep explore .*Counter\.tla .* --open/,
   );
 });
 
