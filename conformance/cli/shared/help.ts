@@ -127,17 +127,17 @@ const EXAMPLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 };
 
 /** A command's options by heading, in the order of the help. */
-export function groupedOptions(
+export function groupedOptions<T extends Pick<Option, 'name'>>(
   command: Command,
-  options: readonly Option[],
-): Map<string, Option[]> {
+  options: readonly T[],
+): Map<string, T[]> {
   const own = GROUPS[command.name()];
   const groups = Object.entries(own === undefined ? {} : { ...own, ...SHARED_GROUPS });
   const rest = own === undefined ? 'Options' : 'Other options';
-  const headingOf = (option: Option): string =>
+  const headingOf = (option: T): string =>
     groups.find(([, names]) => names.split(' ').includes(option.name()))?.[0] ?? rest;
 
-  const grouped = new Map<string, Option[]>();
+  const grouped = new Map<string, T[]>();
   for (const heading of [...groups.map(([title]) => title), rest]) {
     const members = options.filter((option) => headingOf(option) === heading);
     if (members.length > 0) grouped.set(`${heading}:`, members);
@@ -152,8 +152,7 @@ export function completeHelp(command: Command): void {
   if (name in GROUPS)
     command.configureHelp({
       ...command.configureHelp(),
-      groupItems: <T extends Command | Option>(_: T[], visible: T[]) =>
-        groupedOptions(command, visible as Option[]) as Map<string, T[]>,
+      groupItems: (_, visible) => groupedOptions(command, visible),
     });
 
   const examples = Object.entries(EXAMPLES[name] ?? {}).map(
