@@ -263,7 +263,7 @@ export function registerCheck(program: Command, host: Host): void {
       '--whole-states',
       'print every state of a trace in full, not only what each step changed',
     )
-    .option('--quiet', 'print only the verdict and the last line')
+    .option('--quiet', 'print only the verdict and the cause of a failure')
     .action(async (spec: string, flags: CheckFlags) => {
       // `check Foo` means Foo.tla, even if there is also a folder Foo.
       const isAll = isFolder(host.io.cwd, spec) && !isFile(host.io.cwd, `${spec}.tla`);

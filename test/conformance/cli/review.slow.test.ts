@@ -57,13 +57,13 @@ const shown = [
     /```text\n(.*?)```/gs,
   ),
 ].map(([, text]) => text);
-const withoutTime = (text: string): string => text.replace(/ \([\d.]+ s\)\n$/, '\n');
+const withoutTime = (text: string): string => text.replace(/^Time .*\n/m, '');
 
 describe('a change of the code', () => {
   test('when an edit changes a guard, review prints a shortest example of the changed step, exactly as docs/review.md shows', async () => {
     const { code, out } = await reviewed('src/counter.ts', '> limit', '>= limit');
     expect(code).toBe(0);
-    expect(withoutTime(out)).toBe(shown[0]);
+    expect(withoutTime(out)).toBe(withoutTime(shown[0] ?? ''));
   });
 
   test('`review` reports unchanged behaviour if an edit only rewrites `count + k > limit` as `limit < k + count`', async () => {

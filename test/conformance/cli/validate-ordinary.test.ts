@@ -253,7 +253,7 @@ describe('the file', () => {
       [],
       '"trace" must be the number 1, but it is "1"',
     ],
-    ['{"trace":"f00d","action":"Ask"}', [], 'to validate an ordinary log, give --spec'],
+    ['{"trace":"f00d","action":"Ask"}', [], 'For an ordinary log, name the specification: --spec'],
     [
       '{"trace":1,"protocol":"raft","process":"a","groups":[{}]}',
       ['--unlogged', '1'],

@@ -1,4 +1,6 @@
 /** The remedies that `check`, `replay` and `mutate` suggest. */
+
+import { unwrapped } from '../../../unwrapped.ts';
 import { Folder, spec } from '../support.ts';
 import type { Check, Remedy } from './remedy.ts';
 
@@ -46,7 +48,7 @@ function run(command: string, config: string, files: Readonly<Record<string, str
     const { code, out, err } = await folder.run(command.split(' ')).finally(() => folder.remove());
     return {
       passed: code === 0,
-      text: err + (code === 0 ? out.trimEnd().split('\n').at(-1) : out),
+      text: err + (code === 0 ? unwrapped(out.split('\n\n').slice(-2).join('\n')) : out),
     };
   };
 }
@@ -85,7 +87,7 @@ export const OF_COMMANDS: readonly Remedy[] = [
     before: run(FOLDER, `INVARIANT Tiny ${SMALL}`),
     advice: '\\* expect: violates Tiny',
     after: run(FOLDER, `\\* expect: violates Tiny\nINVARIANT Tiny ${SMALL}`),
-    loses: 'because of an expected violation: Small in M.cfg.',
+    loses: 'past an expected violation: Small in M.cfg',
   },
   {
     name: 'expect: skip',
@@ -134,7 +136,7 @@ export const OF_COMMANDS: readonly Remedy[] = [
     before: run('check M.tla --simulate 5 --max-depth 2', SMALL),
     advice: 'use --runs and --depth',
     after: run('check M.tla --simulate 5 --depth 2', SMALL),
-    loses: 'States that they did not reach were not checked.',
+    loses: 'the states that these behaviours did not reach',
   },
   {
     name: 'a model value for CHOOSE',
@@ -150,7 +152,7 @@ export const OF_COMMANDS: readonly Remedy[] = [
     after: run('check N.tla --init Init --next Next --no-deadlock', '', {
       'N.tla': '---- MODULE N ----\nEXTENDS M\n====',
     }),
-    loses: 'proved nothing',
+    loses: 'Nothing was proved',
   },
   {
     name: '--skip-java',
@@ -191,6 +193,6 @@ export const OF_COMMANDS: readonly Remedy[] = [
       'mutate M.tla --workers 1 --max-states 6 --time-limit 600',
       `INVARIANT Natural ${MAY_STOP}`,
     ),
-    finds: 'can be changed without violating a property',
+    finds: 'No property notices',
   },
 ];

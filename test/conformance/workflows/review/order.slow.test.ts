@@ -84,7 +84,7 @@ test('a proof names the sampled orders in text, JSON and JUnit, also from the ca
       encoding: 'utf8',
       stdio: 'pipe',
     });
-  const sampled = /Proved .* only a sample of the orders was tried/;
+  const sampled = /^(?=.*Proved).* only a sample of the\s+orders was tried/s;
   expect(out('conform', '--cache', 'made')).toMatch(sampled);
   expect(out('conform', '--cache', 'made', '--reporter', 'junit')).toMatch(sampled);
   const [model] = JSON.parse(out('conform', '--cache', 'made', '--json')).models;
