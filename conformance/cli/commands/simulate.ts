@@ -403,6 +403,7 @@ function simulationVerdict(result: SimulationResult, shard: Shard | undefined): 
         `${total('seed', (t) => t.unjudged.length)} not judged to the end`,
     ),
     fact('Not shown', !isPass && 'that the clusters stay correct under faults, and recover'),
+    fact('Not checked', isPass && 'all other seeds', isPass && absentFaultsText(tallies)),
     otherSharesFact(shard),
     fact('Time', duration(result.seconds)),
     commandFact('See it', story?.explorer),
@@ -417,6 +418,14 @@ function simulationVerdict(result: SimulationResult, shard: Shard | undefined): 
     return { outcome: 'incomplete', label: 'INCOMPLETE', summary: whyIncomplete(result), facts };
   const summary = `No violation in ${seeds}, and every cluster recovered. This is not a proof.`;
   return { outcome: 'tested', label: 'TESTED', summary, facts };
+}
+
+function absentFaultsText(tallies: readonly Tally[]): string {
+  const kinds = [...new Set(tallies.flatMap((t) => Object.keys(t.faults)))];
+  const absent = kinds.filter((kind) => tallies.every((t) => (t.faults[kind] ?? 0) === 0));
+  return absent.length === 0
+    ? ''
+    : `${absent.length} of ${kinds.length} kinds of faults, which never occurred`;
 }
 
 function whyIncomplete(result: SimulationResult): string {

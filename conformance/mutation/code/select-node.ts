@@ -61,9 +61,9 @@ export interface MutationResult {
   }[];
   /** The ids of the generated mutants of all shards. */
   readonly selected?: readonly string[];
-  /** Names the code that could not be mutated. */
   /** The files that the user limited the mutants to. */
   readonly files?: readonly string[] | undefined;
+  /** Names the code that could not be mutated. */
   readonly notes?: readonly string[];
   readonly places: readonly (readonly [id: string, place: Place])[];
 }

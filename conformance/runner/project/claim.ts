@@ -69,6 +69,7 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
     fact(
       'Limits',
       unsound !== undefined && `this version of ${ENGINE_TITLES[engine]} can miss violations`,
+      subject.isRandom && 'the specification uses random choices or the clock',
       subject.wanted === undefined &&
         'Lockstep cannot parse the configuration, so it cannot tell what was checked',
     ),
@@ -103,7 +104,7 @@ function unprovedSummary(answer: Answer, subject: Subject): string | undefined {
     const sample = runs === undefined ? 'random behaviours' : counted(runs, 'random behaviour');
     return `No violation in ${sample}. This is not a proof.`;
   }
-  if (unsound !== undefined || wanted === undefined)
+  if (unsound !== undefined || wanted === undefined || subject.isRandom)
     return 'No violation was found. This is not a proof, because of the limits above.';
   if (!wanted.behaves) return undefined;
 
@@ -160,6 +161,7 @@ function extentText(answer: Answer, subject: Subject): string {
   if (subject.wanted?.behaves !== true) return '';
   if (bound !== undefined) return `all behaviours of up to ${counted(bound, 'step')}`;
   if (distinct === undefined) return '';
+  if (subject.isRandom) return `${counted(distinct, 'state')}; another run may reach others`;
   return `all ${grouped(distinct)} reachable states${depth === undefined ? '' : `, to depth ${depth}`}`;
 }
 

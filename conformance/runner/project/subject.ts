@@ -12,6 +12,7 @@ import {
   orUndefined,
   type ResolvedModule,
   type Source,
+  usesChance,
 } from '../../checker/index.ts';
 import { truncate } from '../../support/index.ts';
 import { type Fact, fact } from '../report/verdict.ts';
@@ -46,6 +47,8 @@ export interface Subject {
   readonly deadlock: boolean;
   /** The length of each random behaviour. Undefined for an exhaustive search. */
   readonly steps: number | undefined;
+  /** Whether another seed may reach other states. Unknown for TLC and Apalache. */
+  readonly isRandom?: boolean;
   /**
    * The constants and constraints that make the model smaller than the specification, as a
    * sentence.
@@ -90,6 +93,7 @@ export function subjectOf(
     },
     deadlock: deadlock && model.checkDeadlock,
     steps,
+    isRandom: usesChance(model),
     bounds: boundsText(model),
     definitionOf: (name) => definitionIn(module, name),
     formulaOf: (name) =>

@@ -3,7 +3,7 @@
  * show.
  */
 import type { Tagged } from '../../../src/core/index.ts';
-import { type Audit, formatLoc, type Model, Visited } from '../../checker/index.ts';
+import { type Audit, formatLoc, type Model, usesChance, Visited } from '../../checker/index.ts';
 import {
   type Action,
   type Around,
@@ -51,6 +51,7 @@ export class Inspection<S, A extends Tagged> {
     this.properties = isThorough ? new Properties(model, relation, audit) : undefined;
     this.witnesses = isThorough ? new Witnesses(model) : undefined;
     this.values = new Values(model);
+    if (usesChance(model)) this.unproved = 'the specification uses random choices or the clock';
   }
 
   /** The search goes on after a violation, so that it does not hide a difference. */

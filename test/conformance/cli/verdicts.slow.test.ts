@@ -30,6 +30,13 @@ const EDITS = {
   deadlock: { 'Count.cfg': SETTINGS },
   'no property': { 'Count.cfg': `${SETTINGS}CHECK_DEADLOCK FALSE\n` },
   'weak property': { 'Count.cfg': CONFIG.replace('Bounded', 'Idle') },
+  'random choice': {
+    'Count.tla': COUNT_FILES['Count.tla'].replace(
+      '====',
+      'INSTANCE TLC\nLucky == n < RandomElement(8..9)\n====',
+    ),
+    'Count.cfg': CONFIG.replace('Bounded', 'Lucky'),
+  },
   'syntax error': { 'Steps.tla': '---- MODULE Steps ----\nUp == LONG\n====\n' },
   'wrong code': { 'code.mjs': COUNT_FILES['code.mjs'].replace('+ 1', '+ 2') },
   'equal code': { 'code.mjs': COUNT_FILES['code.mjs'].replace('s.n + 1', '1 + s.n') },
@@ -56,6 +63,7 @@ function sharded(command: string): string {
 const ROWS: readonly Row[] = [
   ['check Count', 'none', 'OK', 'exhaustive', 0],
   ['check Count', 'no property', 'OK', 'tested', 0],
+  ['check Count', 'random choice', 'OK', 'tested', 0],
   ['check Count', 'violation', 'VIOLATED', 'failed', 12],
   ['check Count', 'deadlock', 'VIOLATED', 'failed', 11],
   ['check Count --simulate 3 --seed 1', 'none', 'OK', 'tested', 0],
@@ -68,6 +76,7 @@ const ROWS: readonly Row[] = [
   ['check .', 'none', 'OK', 'exhaustive', 0],
   ['check .', 'no property', 'OK', 'tested', 0],
   ['check .', 'expected violation', 'OK', 'tested', 0],
+  ['check .', 'random choice', 'OK', 'tested', 0],
   ['check .', 'slow model', 'OK', 'tested', 0],
   ['check .', 'violation', 'UNEXPECTED', 'failed', 20],
   ['check .', 'syntax error', 'ERROR', 'incomplete', 150],
@@ -77,6 +86,7 @@ const ROWS: readonly Row[] = [
   [`${sharded('check .')}; merge`, 'none', 'OK', 'exhaustive', 0],
   [`${sharded('check Count --simulate 4 --seed 1')}; merge`, 'none', 'OK', 'tested', 0],
   ['conform', 'none', 'IDENTICAL', 'exhaustive', 0],
+  ['conform', 'random choice', 'TESTED', 'tested', 0],
   ['conform', 'wrong code', 'DIVERGENT', 'failed', 20],
   ['conform', 'violation', 'VIOLATED', 'failed', 12],
   ['conform --max-states 2', 'none', 'INCOMPLETE', 'incomplete', 21],
@@ -149,7 +159,7 @@ it.each(ROWS)(
     if (outcome === 'exhaustive') expect(last).toMatch(/within the(se)? bounds/);
     else expect(last).not.toContain('Proved');
     if (outcome === 'tested')
-      expect(last).toMatch(/not a proof|Nothing was proved|as far as compared/);
+      expect(last).toMatch(/not a proof|Nothing was proved|as far as compared|only tested/);
   },
 );
 
@@ -171,6 +181,16 @@ it.each(['check .', SIMULATE, 'mutate Count'])(
     expect([code, JSON.parse(out).outcome]).toEqual([21, 'incomplete']);
   },
 );
+
+it('conform never prepares a pass as its output for a forced stop', async () => {
+  const { setOutputOnAbort } = await project('none').run(['conform', '--workers', '1', '--json']);
+  expect(JSON.parse(setOutputOnAbort?.stdout ?? '{}').outcome).toBe('incomplete');
+});
+
+it('a pass of simulate counts the kinds of faults that never occurred', async () => {
+  const { out } = await project('none').run(SIMULATE.split(' '));
+  expect(out).toMatch(/Not checked +all other seeds\n +\d+ of \d+ kinds of faults/);
+});
 
 it('a merge of several runs ends with the failure of any run', async () => {
   const folder = project('violation');
