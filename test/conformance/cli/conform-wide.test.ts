@@ -99,5 +99,5 @@ test('a binding without wide models keeps its exit code, and is warned of a diff
 test('correct code gets no warning', async () => {
   const { code, out, err } = await project('{}')();
   expect([code, err]).toEqual([0, '']);
-  expect(out).toContain('Short runs without the constraints found no difference.');
+  expect(out).toMatch(/^Tested +short runs without the constraints$/m);
 });

@@ -320,7 +320,7 @@ describe('replay', () => {
     expect(made.code).toBe(0);
     expect(made.out).toContain('4 behaviours written to traces');
     expect(made.out).toMatch(
-      /No violation for Count in 4 random behaviours of up to 9 steps \(seed 3\), \d distinct states\. States that they did not reach were not checked/,
+      /up to 9 steps \(seed 3\), \d distinct states.*\nOK +No violation in 4 random behaviours/s,
     );
   };
 

@@ -50,7 +50,7 @@ describe('without an argument', () => {
     rmSync(join(folder.path, 'binding.mjs'));
     expect(
       (await folder.run(['conform', '--model', 'paxos/small', '--max-states', '5'])).out,
-    ).toContain('paxos/small  incomplete');
+    ).toContain('INCOMPLETE  Not proved: paxos/small');
   });
 
   test("an example project nested in Lockstep's repository is treated as a user's project, not as Lockstep itself", () => {
