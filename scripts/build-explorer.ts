@@ -83,6 +83,8 @@ async function buildPage(): Promise<void> {
   const { catalogues } = await import('../conformance/bindings/mutants.ts');
   const { codeTexts } = await import('../conformance/explorer/code/texts-node.ts');
   const { writeBugPages } = await import('./bug-pages/pages.ts');
+
+  console.log('  1 of 3: bundling the checker');
   await build({
     configFile: false,
     root: join(root, 'conformance', 'explorer', 'page'),
@@ -97,8 +99,12 @@ async function buildPage(): Promise<void> {
       rolldownOptions: { checks: { eval: false, pluginTimings: false } },
     },
   });
+
+  console.log("  2 of 3: compiling the protocols' code");
   emit('specifications.json', specifications(catalogues.map(({ spec }) => dirname(spec))));
   emit('code.json', JSON.stringify(Object.fromEntries(await codeTexts(root, catalogues))));
+
+  console.log('  3 of 3: drawing the pages of known bugs');
   await writeBugPages(out);
 }
 

@@ -1,12 +1,15 @@
 /** Links to the explorer, and serves its page. */
 export { formatCycle } from './api/cycle.ts';
 export {
+  actionOf,
   detailOf,
   differenceQuery,
   parseDifference,
   type StepDifference,
 } from './api/difference.ts';
 export { definitionPlace } from './api/host.ts';
+export type { UserFunction } from './api/types.ts';
+export { functionAt, functionsOf } from './open/code-node.ts';
 export { withCommitted } from './open/committed-node.ts';
 export {
   type At,

@@ -10,8 +10,11 @@ import type { Command } from 'commander';
 import { bindings } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import {
+  actionOf,
   differenceQuery,
   formatCycle,
+  functionAt,
+  functionsOf,
   LOG,
   logsDocument,
   logsIn,
@@ -27,11 +30,20 @@ import {
   storyLink,
   storyNames,
   subjectOf,
+  type UserFunction,
   withCommitted,
 } from '../../explorer/index.ts';
 import { type Overrides, titleOf } from '../../runner/index.ts';
-import { findModel, hostedExplorer, type SpecOptions } from '../../runner/index-node.ts';
+import {
+  findModel,
+  hostedExplorer,
+  pathsOf,
+  type SpecFiles,
+  type SpecOptions,
+  selectModels,
+} from '../../runner/index-node.ts';
 import { isFolder, lockstepCommand } from '../../support/index-node.ts';
+import { catalogueFor, isBindingFile } from '../../workflows/index.ts';
 import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { libraryOption, nameList, naturalNumber, repeated } from '../shared/options.ts';
@@ -44,6 +56,7 @@ interface Flags extends SpecOptions, Overrides {
   readonly at?: string;
   readonly differs?: string;
   readonly detail?: string;
+  readonly code?: string;
   readonly port: number;
   readonly open?: true;
   readonly out?: string;
@@ -60,7 +73,7 @@ export function registerExplore(program: Command, host: Host): void {
     )
     .argument(
       '[subject...]',
-      `${protocolNames().join(', ')}, SPEC.tla, or trace logs (default: choose on the page)`,
+      `${protocolNames().join(', ')}, SPEC.tla, a binding, or trace logs (default: choose on the page)`,
     )
     .option('--story <name>', `open a story: ${storyNames().join(', ')}`)
     .option('--without-rule', "with --story, start with the story's rule removed from the code")
@@ -75,6 +88,10 @@ export function registerExplore(program: Command, host: Host): void {
       'with --at, show this step as the failure; copy the value from a report',
     )
     .option('--detail <text>', 'with --differs, the text below the headline')
+    .option(
+      '--code <file:line>',
+      'with --differs, show the function at this line beside the action',
+    )
     .option('--config <file>', 'the configuration of SPEC.tla (default: SPEC.cfg beside it)')
     .addOption(libraryOption('folder'))
     .option('--init <name>', 'the initial predicate; overrides the configuration')
@@ -141,7 +158,8 @@ function stateOption(text: string): string {
  * The query of the page's URL, which names a state and the step that differs there.
  * @throws TlaError `usage`
  */
-function queryOf({ at = '', differs, detail }: Flags): string {
+function queryOf({ at = '', differs, detail, code }: Flags): string {
+  if (differs === undefined && code !== undefined) throw usageError('--code needs --differs');
   if (differs === undefined && detail !== undefined) throw usageError('--detail needs --differs');
   if (differs === undefined) return at;
   const difference = parseDifference(differs, detail);
@@ -178,6 +196,7 @@ const SPEC_OPTIONS: readonly (keyof Flags)[] = [
   'inv',
   'property',
   'constant',
+  'code',
 ];
 
 /** Refuses options that would have no effect. @throws TlaError `usage` */
@@ -189,14 +208,15 @@ function refuseOptions(flags: Flags, options: readonly (keyof Flags)[], needed: 
     );
 }
 
-function wantedBy(host: Host, subjects: readonly string[], flags: Flags): Wanted {
+async function wantedBy(host: Host, subjects: readonly string[], flags: Flags): Promise<Wanted> {
   const { cwd } = host.io;
   const { model, mutant, story, withoutRule = false } = flags;
   const at = queryOf(flags);
   const none: Made = new Map();
   const [subject, ...others] = subjects;
   const isProtocol = bindings.some((binding) => titleOf(binding) === subject);
-  if (!isProtocol) refuseOptions(flags, ['model', 'mutant'], 'a protocol');
+  const isBinding = subject !== undefined && isBindingFile(subject);
+  if (!isProtocol) refuseOptions(flags, isBinding ? ['mutant'] : ['model', 'mutant'], 'a protocol');
   if (isProtocol || subject === undefined || subject.endsWith(LOG))
     refuseOptions(flags, SPEC_OPTIONS, 'a specification, SPEC.tla');
   if (story === undefined && withoutRule) throw usageError('--without-rule needs --story');
@@ -217,6 +237,7 @@ function wantedBy(host: Host, subjects: readonly string[], flags: Flags): Wanted
     throw usageError(
       'Name only one protocol or specification; only trace logs (*.ndjson) can be opened together',
     );
+  if (isBinding) return wantedBinding(host, subject, flags);
   const link = protocolLink(subject, model, mutant);
   // A path only makes sense in a given model.
   if (link !== undefined && at !== '' && model === undefined)
@@ -228,16 +249,51 @@ function wantedBy(host: Host, subjects: readonly string[], flags: Flags): Wanted
     throw usageError(
       `There is no protocol or specification ${subject}; protocols are: ${protocolNames().join(', ')}`,
     );
+  return withSubjectFile(
+    () => subjectText(cwd, findModel(cwd, host.argv, subject, flags), [], flags),
+    at,
+  );
+}
+
+/** Opens the specification of a binding's model, with the functions that its `source` names. */
+async function wantedBinding({ io, argv }: Host, file: string, flags: Flags): Promise<Wanted> {
+  const { cwd } = io;
+  const catalogue = await catalogueFor(file, cwd);
+  const [selected, ...others] = selectModels(catalogue, flags.model, false);
+  if (selected === undefined) throw usageError(`${file} has no model to open`);
+  if (others.length > 0)
+    io.err(
+      `Opening ${selected.name}. --model selects another: ${others.map(({ name }) => name).join(', ')}\n`,
+    );
+
+  const { spec, config } = pathsOf(catalogue, selected, cwd);
   return withSubjectFile(() => {
-    const now = subjectOf(findModel(cwd, host.argv, subject, flags));
-    // A static site must not publish text that the user has removed.
-    return JSON.stringify(flags.out === undefined ? withCommitted(cwd, now) : now);
-  }, at);
+    const files = findModel(cwd, argv, spec, { config, ...flags });
+    return subjectText(cwd, files, functionsOf(cwd, catalogue, selected, files), flags);
+  }, queryOf(flags));
+}
+
+function subjectText(
+  cwd: string,
+  files: SpecFiles,
+  ofBinding: readonly UserFunction[],
+  { code, differs, out }: Flags,
+): string {
+  const difference = parseDifference(differs, undefined);
+  const reported =
+    code === undefined || difference === undefined
+      ? []
+      : [functionAt(cwd, code, actionOf(difference))];
+  const functions = [...reported, ...ofBinding];
+
+  const subject = { ...subjectOf(files), ...(functions.length > 0 && { functions }) };
+  // A static site must not publish text that the user has removed.
+  return JSON.stringify(out === undefined ? withCommitted(cwd, subject) : subject);
 }
 
 async function run(host: Host, subjects: readonly string[], flags: Flags): Promise<number> {
   const { io } = host;
-  const { link, made: subject } = wantedBy(host, subjects, flags);
+  const { link, made: subject } = await wantedBy(host, subjects, flags);
   // The command may contain a path of this machine, so a static site does not get it.
   const hosted = JSON.stringify({
     url: hostedExplorer(io.cwd),

@@ -35,6 +35,8 @@ export interface Refusal {
   /** The name of the reference, such as `the specification`. */
   readonly reference: string;
   readonly faults: readonly Fault[];
+  /** Explains a step that has no false guard. */
+  readonly note?: string | undefined;
 }
 
 /** A conjunct of an action that the step does not satisfy. */

@@ -34,6 +34,16 @@ export function headlineOf({ kind, step }: StepDifference): string {
   return HEADLINES[kind](step);
 }
 
+/** The name of the step's action, such as `Add`. */
+export function actionOf({ step }: StepDifference): string {
+  return step.replace(/[(:\s].*/s, '');
+}
+
+/** Whether the sides are code and specification, and not a trace or two versions in a review. */
+export function isOfCode({ kind }: StepDifference): boolean {
+  return kind === 'code-only' || kind === 'spec-only' || kind === 'disagree';
+}
+
 /** Keeps links short. The report contains the rest. */
 const MAX_DETAIL = 240;
 

@@ -178,6 +178,15 @@ function subjectOf(data: unknown): Subject {
       : [];
   const files = filesIn(member(data, 'files'));
   const committed = filesIn(member(data, 'committed'));
+  const listed = member(data, 'functions');
+  const functions = (Array.isArray(listed) ? listed : []).map((one: unknown) => ({
+    action: text(one, 'action'),
+    path: text(one, 'path'),
+    text: text(one, 'text'),
+    line: Number(member(one, 'line')),
+    marked: Number(member(one, 'marked')) || undefined,
+  }));
+
   if (member(data, 'kind') === 'logs') return { kind: 'logs', files };
   return {
     kind: 'spec',
@@ -185,6 +194,7 @@ function subjectOf(data: unknown): Subject {
     config: text(data, 'config'),
     files,
     ...(committed.length > 0 && { committed }),
+    ...(functions.length > 0 && { functions }),
   };
 }
 

@@ -5,6 +5,7 @@
 import type { BugReport } from '../../mutation/index.ts';
 import type { VerdictFields } from '../../runner/index.ts';
 import type { Cause } from './cause.ts';
+import type { StepDifference } from './difference.ts';
 
 /**
  * The thing to explore: a model of one of our protocols with its code or a mutant, a specification
@@ -32,6 +33,17 @@ export interface SpecSubject {
   readonly cycle?: Cycle;
   /** The versions in git's last commit of the modules that were edited since. */
   readonly committed?: readonly TextFile[];
+  /** The user's code. A shared link does not contain it. */
+  readonly functions?: readonly UserFunction[];
+}
+
+/** The function of a user's code that takes an action's steps. */
+export interface UserFunction extends TextFile {
+  readonly action: string;
+  /** The number of the line at which `text` starts in the file. */
+  readonly line: number;
+  /** The number of the line that a report names, if it is inside the function. */
+  readonly marked: number | undefined;
 }
 
 /**
@@ -389,6 +401,8 @@ export interface Session {
   initial(): Promise<readonly View[]>;
   /** Each guard of an action, with these parameters, in the state at the end of the path. */
   guards(path: Path, action: string, parameters: readonly string[]): Promise<readonly Guard[]>;
+  /** The cause of a difference that a report has found at the end of the path. */
+  reportedCause(path: Path, difference: StepDifference): Promise<Cause | undefined>;
   /** The text of a file that a place names. */
   text(path: string): Promise<string>;
   /** Extends a path by a random walk that depends only on the seed. */

@@ -9,6 +9,7 @@ import {
 } from '../../checker/index.ts';
 import { truncate } from '../../support/index.ts';
 import type { Cause, Refusal } from '../api/cause.ts';
+import type { StepDifference } from '../api/difference.ts';
 import { labelOf } from '../api/path.ts';
 import type { Failure, Guard } from '../api/types.ts';
 import { around, chainOf, type Event, leadingTo } from './chain.ts';
@@ -23,6 +24,8 @@ export interface PathStep extends Taken {
 const MAX_STEPS = 500;
 const MAX_LABEL = 90;
 const MAX_VALUE = 300;
+
+const ONLY_IN_SPECIFICATION = 'The specification allows the next step, but the code does not';
 
 function partsReadBy({ reads, variables }: Failure): readonly Part[] {
   if (reads === undefined) return variables.map((name) => [name]);
@@ -112,8 +115,12 @@ export class Causes {
     const events = this.eventsOf(steps);
     const end = events?.at(-1);
     if (events === undefined || end === undefined) return undefined;
-    const title = 'The specification allows the next step, but the code does not';
-    const wrong: Refusal = { step: end.step, label: end.label, title, ...codeReasons(guards) };
+    const wrong: Refusal = {
+      step: end.step,
+      label: end.label,
+      title: ONLY_IN_SPECIFICATION,
+      ...codeReasons(guards),
+    };
     const chain = chainOf(around(events, end, [], []), events, []);
     return {
       wrong,
@@ -122,6 +129,61 @@ export class Causes {
       title: 'Steps that led to it, and the step in the specification',
       chain,
     };
+  }
+
+  /**
+   * For a step of a user's code. The page does not know the state that the code reached, so only
+   * the specification's guards can be blamed, and not its assignments.
+   */
+  ofReported(
+    steps: readonly PathStep[],
+    next: PathStep,
+    { kind, detail }: StepDifference,
+  ): Cause | undefined {
+    // Both sides took the earlier steps, even if git's version of the specification forbids them.
+    const events = this.eventsOf([...steps, next])?.map((event) => ({
+      ...event,
+      isWrong: event.step > steps.length && next.isCodeOnly,
+    }));
+    const end = events?.at(-1);
+    if (events === undefined || end === undefined) return undefined;
+
+    const objection = next.isCodeOnly ? this.own.objection(next) : undefined;
+    const blamed = { ...end, reads: objection?.reads ?? end.reads };
+    const causeWith = (reasons: Omit<Refusal, 'step' | 'label'>): Cause => ({
+      wrong: { step: end.step, label: end.label, ...reasons },
+      abstract: undefined,
+      mapped: [],
+      title: `Steps that led to it${next.isCodeOnly ? '' : ', and the step in the specification'}`,
+      chain: chainOf(around(events, blamed, [], []), events, []),
+    });
+
+    if (next.isCodeOnly) {
+      const misses =
+        objection?.misses.filter(({ grounds }) => grounds[0]?.holds !== undefined) ?? [];
+      const title = 'The next step is the first that the specification does not allow';
+      return causeWith({
+        title,
+        ...reasonsOf(objection && { ...objection, misses }, 'the specification'),
+      });
+    }
+    if (kind === 'spec-only') {
+      const note =
+        end.guards.length === 0 ? undefined : `Its guards hold: ${end.guards.join(' and ')}`;
+      return causeWith({
+        ...codeReasons([]),
+        title: ONLY_IN_SPECIFICATION,
+        summary: 'is refused by the code',
+        note,
+      });
+    }
+    const title = 'The specification allows the next step, but with another result';
+    return causeWith({
+      ...codeReasons([]),
+      title,
+      summary: 'has another result in the code',
+      note: detail,
+    });
   }
 
   private refinement(

@@ -165,7 +165,7 @@ interface PanelsProps {
   /** A story needs one panel: what the last step was, or what did not let it happen. */
   readonly isTold: boolean;
   /** The step that a link points at in this state. */
-  readonly call: Reported['call'];
+  readonly reported: Reported | undefined;
 }
 
 /** All that is known of the state. */
@@ -177,11 +177,11 @@ function Panels({
   rule,
   isCure,
   isTold,
-  call,
+  reported,
 }: PanelsProps): JSX.Element {
   const { about } = session;
   const { trail, view, views } = travel;
-  const [explained, explain] = useExplained(about, travel, isCure ? rule : call);
+  const [explained, explain] = useExplained(about, travel, isCure ? rule : reported?.call);
   const { scene } = view;
   const servers = useMemo(() => scene?.servers.map((s) => s.name) ?? [], [scene]);
   const begin = (initial: number): void => travel.go({ ...START, path: { initial, steps: [] } });
@@ -196,7 +196,7 @@ function Panels({
     );
   return (
     <div class="panels">
-      <SpaceTime travel={travel} servers={servers} />
+      <SpaceTime travel={travel} servers={servers} next={reported?.difference} />
       <Steps
         about={about}
         view={view}
@@ -319,7 +319,7 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
           rule={rule}
           isCure={isCure}
           isTold={isTold && !all}
-          call={reported?.call}
+          reported={reported}
         />
       </main>
       <Overlays session={session} travel={travel} control={control} />

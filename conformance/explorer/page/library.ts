@@ -79,6 +79,7 @@ async function openSession(
     initial: () => ask({ to: 'initial', session, args: [] }),
     guards: (path, action, parameters) =>
       ask({ to: 'guards', session, args: [path, action, parameters] }),
+    reportedCause: (...args) => ask({ to: 'reportedCause', session, args }),
     text: (path) => ask({ to: 'text', session, args: [path] }),
     walk: (path, seed, steps) => ask({ to: 'walk', session, args: [path, seed, steps] }),
     search: (path, expression, progress) =>

@@ -75,13 +75,15 @@ export async function openLink(
   const before = await Promise.all(
     Array.from({ length: trail.at }, (_, n) => session.view(pathTo(trail.path, n))),
   );
+  const reported = reportedBy(link, session.about, view);
+  const cause = reported?.ofLink && (await session.reportedCause(view.path, reported.ofLink));
   return {
     ...opened,
     trail,
     view,
     before,
     notice,
-    reported: reportedBy(link, session.about, view),
+    reported: reported && { ...reported, cause },
   };
 }
 

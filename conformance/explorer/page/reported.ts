@@ -2,7 +2,9 @@
  * Shows the step that a report's link points at as the failure of the link's state, in which all
  * properties may still hold.
  */
-import { differenceQuery, headlineOf, type StepDifference } from '../api/difference.ts';
+
+import type { Cause } from '../api/cause.ts';
+import { actionOf, differenceQuery, headlineOf, type StepDifference } from '../api/difference.ts';
 import type { Link } from '../api/link.ts';
 import { type Call, differingIn, labelOf } from '../api/path.ts';
 import type { About, View } from '../api/types.ts';
@@ -18,6 +20,8 @@ export interface Reported {
   readonly ofLink: StepDifference | undefined;
   /** The step's action, if the specification has it. */
   readonly call: Call | undefined;
+  /** Set if the page cannot run the code, but the specification explains the difference. */
+  readonly cause?: Cause | undefined;
 }
 
 /** The first step on which the page's own code and specification differ. */
@@ -40,7 +44,10 @@ export function reportedBy(link: Link, about: About, view: View): Reported | und
   const calls = about.actions.flatMap(({ name, parameters }) =>
     parameters.map((values) => ({ action: name, parameters: values })),
   );
-  const call = calls.find((one) => labelOf(one) === difference.step);
+  // In a race, the label goes on after the call.
+  const call = calls.find(
+    (one) => one.action === actionOf(difference) && difference.step.startsWith(labelOf(one)),
+  );
   return { state: view.fingerprint, difference, ofLink: link.difference, call };
 }
 
@@ -56,7 +63,7 @@ export function reportsAnother({ state, difference }: Link, known: Reported | un
 export function withReported(view: View, reported: Reported | undefined): View {
   if (reported === undefined) return view;
   const { difference, ofLink, call } = reported;
-  const cause = foundIn(view)?.step === difference.step ? view.cause : undefined;
+  const cause = foundIn(view)?.step === difference.step ? view.cause : reported.cause;
   // The page cannot confirm a link's claim, and the code may have been fixed since.
   const detail =
     ofLink !== undefined

@@ -7,7 +7,7 @@ import type { JSX } from 'preact';
 import { useEffect, useId, useMemo, useState } from 'preact/hooks';
 import { messageOf } from '../../support/index.ts';
 import type { Texts } from '../api/host.ts';
-import type { Change, Guard, Path, Place, Rule, Session } from '../api/types.ts';
+import type { Change, Guard, Path, Place, Rule, Session, UserFunction } from '../api/types.ts';
 import {
   definitionOf,
   languageOf,
@@ -106,6 +106,8 @@ interface Side {
   readonly changes: readonly Change[];
   /** The text of the guard to highlight. */
   readonly rule: string | undefined;
+  /** The number of the line that threw an exception. */
+  readonly marked?: number | undefined;
   /** Names that are open from the start, one inside the other. */
   readonly way: readonly string[];
 }
@@ -140,7 +142,7 @@ interface LinesProps {
 }
 
 function Lines({ side, place, depth }: LinesProps): JSX.Element {
-  const { texts, guards, changes, rule, way } = side;
+  const { texts, guards, changes, rule, marked, way } = side;
   const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
   const isOpen = (name: string): boolean => (way[depth] === name) !== toggled.has(name);
   const toggle = (name: string): void => {
@@ -191,6 +193,7 @@ function Lines({ side, place, depth }: LinesProps): JSX.Element {
             <li
               key={String(number)}
               data-guard={guard?.result}
+              data-marked={number === marked || undefined}
               data-rule={rule !== undefined && line.includes(rule)}
               data-change={changes.some((c) => within(c, number)) ? 'added' : undefined}
             >
@@ -265,6 +268,24 @@ function Listing({ title, place, ...side }: ListingProps): JSX.Element {
   );
 }
 
+/** The page does not run a user's code, so it has no results for the guards. */
+function UserListing({ path, line, text, marked }: UserFunction): JSX.Element {
+  const place = { path, line, endLine: line + text.split('\n').length - 1 };
+  // Empty lines stand for the start of the file, so that the function keeps its line numbers.
+  const texts = new Map([[path, '\n'.repeat(line - 1) + text]]);
+  return (
+    <Listing
+      title="Code"
+      place={place}
+      texts={texts}
+      guards={[]}
+      changes={[]}
+      rule={undefined}
+      marked={marked}
+    />
+  );
+}
+
 interface Props {
   readonly session: Session;
   readonly explained: Explained | undefined;
@@ -278,6 +299,8 @@ export function Source({ session, explained, rule, onExplain }: Props): JSX.Elem
   const { guards, texts, problem } = useSource(session, explained);
   const id = useId();
   const action = about.actions.find((a) => a.name === explained?.action);
+  const functions = about.subject.kind === 'spec' ? about.subject.functions : undefined;
+  const ofUser = functions?.find((one) => one.action === action?.name);
   const isRuled = action !== undefined && action.name === rule?.action;
   /** Where an action can be taken, no guard of it fails. */
   const guardsOf = (side: Guard['side']): readonly Guard[] =>
@@ -353,6 +376,7 @@ export function Source({ session, explained, rule, onExplain }: Props): JSX.Elem
       <div class="listings">
         {listing('Specification', 'spec', [], rule?.text)}
         {listing('Code', 'code', about.changes, rule?.code)}
+        {ofUser !== undefined && <UserListing {...ofUser} />}
       </div>
     </section>
   );

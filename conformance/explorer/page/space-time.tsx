@@ -4,6 +4,7 @@
  */
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { headlineOf, isOfCode, type StepDifference } from '../api/difference.ts';
 import type { Trail } from '../api/link.ts';
 import { violatedIn } from '../api/path.ts';
 import type { View } from '../api/types.ts';
@@ -105,12 +106,34 @@ function Lanes({ events, servers, at }: LanesProps): JSX.Element {
   );
 }
 
+/** The step on which code and specification differ. It has no state, so it cannot be selected. */
+function WrongStep({
+  number,
+  difference,
+}: {
+  readonly number: number;
+  readonly difference: StepDifference;
+}): JSX.Element {
+  const row = useRef<HTMLParagraphElement>(null);
+  useEffect(() => revealInPanel(row.current), []);
+  return (
+    <p class="wrong-step" ref={row} title={headlineOf(difference)}>
+      <span class="number">{number}</span>
+      <span class="label">{difference.step}</span>
+      <strong>{difference.kind === 'spec-only' ? 'missing step' : 'wrong step'}</strong>
+    </p>
+  );
+}
+
 export function SpaceTime({
   travel,
   servers,
+  next,
 }: {
   readonly travel: Travel;
   readonly servers: readonly string[];
+  /** The step that a report points at in the current state. */
+  readonly next: StepDifference | undefined;
 }): JSX.Element {
   const { views, trail, rows, left, seek, go } = travel;
   const events = useMemo(
@@ -159,6 +182,9 @@ export function SpaceTime({
               </li>
             ))}
           </ol>
+          {next !== undefined && isOfCode(next) && trail.at === trail.path.steps.length && (
+            <WrongStep number={trail.at + 1} difference={next} />
+          )}
         </div>
       </Scroll>
       {left.length > 0 && (

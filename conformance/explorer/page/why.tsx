@@ -41,13 +41,14 @@ function FaultLines({
 }
 
 function Refused({
-  refusal: { title, faults, reference },
+  refusal: { title, faults, reference, note },
 }: {
   readonly refusal: Refusal;
 }): JSX.Element {
   return (
     <div class="refusal">
       <h3>{title}</h3>
+      {note !== undefined && <p>{note}</p>}
       {faults.map((fault, n) => (
         <FaultLines key={String(n)} fault={fault} reference={reference} />
       ))}

@@ -163,6 +163,11 @@ export class LogSession implements Session {
     }));
   }
 
+  /** No report links to a step of a log. */
+  async reportedCause(): Promise<undefined> {
+    return undefined;
+  }
+
   /** A recording has only one path. */
   async walk(path: Path, _: number, steps: number): Promise<Path> {
     const length = Math.min(this.behaviour.events.length, path.steps.length + steps);

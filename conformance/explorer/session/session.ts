@@ -1,8 +1,16 @@
 /** A session over one subject. It answers the page's requests with the steps of a machine. */
-import { type Model, type Predicate, Random, TlaError, withPlace } from '../../checker/index.ts';
+import {
+  labelsOfInstance,
+  type Model,
+  type Predicate,
+  Random,
+  TlaError,
+  withPlace,
+} from '../../checker/index.ts';
 import { getOrCompute, once } from '../../support/index.ts';
 import type { Cause } from '../api/cause.ts';
-import { differingIn, violatedIn } from '../api/path.ts';
+import { isOfCode, type StepDifference } from '../api/difference.ts';
+import { differingIn, labelOf, violatedIn } from '../api/path.ts';
 import type {
   About,
   Failure,
@@ -78,6 +86,13 @@ function pathStep(
   };
 }
 
+function stepsTo(known: Known<State>): readonly PathStep[] {
+  const steps: PathStep[] = [];
+  for (let at: Known<State> | undefined = known; at?.last !== undefined; at = at.from?.known)
+    steps.push(at.last);
+  return steps.reverse();
+}
+
 /** The parts of a session. */
 export interface Opened<T extends State> {
   readonly about: About;
@@ -130,6 +145,28 @@ export class OpenSession<T extends State> implements Session {
       ...this.specGuards.of(state, action, parameters),
       ...this.machine.guards(state, action, parameters),
     ];
+  }
+
+  async reportedCause(path: Path, difference: StepDifference): Promise<Cause | undefined> {
+    const known = this.at(path);
+    if (!isOfCode(difference) || known.error !== undefined) return undefined;
+    const isReported = ({ name, parameters }: Pick<PathStep, 'name' | 'parameters'>): boolean =>
+      difference.step ===
+      labelOf({ action: name, parameters: parameters.map((id) => this.model.heap.toText(id)) });
+
+    // If the specification was edited since the report, it may contradict the kind of difference.
+    const move = known.moves.find((one) => one.side !== 'code' && isReported(one));
+    if (difference.kind === (move === undefined ? 'spec-only' : 'code-only')) return undefined;
+    if (move !== undefined)
+      return this.causes.ofReported(stepsTo(known), pathStep(known.state, move), difference);
+
+    const call = this.machine.program.instances
+      .flatMap(labelsOfInstance)
+      .map(({ name, parameters }) => ({ name, parameters: parameters.map(({ value }) => value) }))
+      .find(isReported);
+    const { values } = known.state;
+    const step = call && { ...call, before: values, after: values, isCodeOnly: true };
+    return step && this.causes.ofReported(stepsTo(known), step, difference);
   }
 
   async walk(path: Path, seed: number, steps: number): Promise<Path> {
@@ -277,10 +314,7 @@ export class OpenSession<T extends State> implements Session {
     // No single step causes a cycle.
     if (failure === undefined ? differing === undefined : failure.repeats === true)
       return undefined;
-    const steps: PathStep[] = [];
-    for (let at: Known<T> | undefined = known; at?.last !== undefined; at = at.from?.known)
-      steps.push(at.last);
-    steps.reverse();
+    const steps = stepsTo(known);
     if (failure !== undefined || differing === undefined) return this.causes.of(steps, failure);
     const { name, parameters } = differing;
     const ofCode = moves.find(

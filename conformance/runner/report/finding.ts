@@ -212,6 +212,8 @@ export interface RuleExhibit {
 }
 
 export interface Exhibits {
+  /** The cause of each divergence, with which the page opens. */
+  readonly causes?: readonly CauseExhibit[];
   readonly rules?: readonly RuleExhibit[];
   readonly models: readonly ModelExhibit[];
   readonly coverage: readonly ProtocolCoverage[];
@@ -268,4 +270,15 @@ export function coverageFinding(
     ? 'some guard was never the only false guard'
     : 'some action was never taken, or some guard was never true or never false';
   return problemFinding(of, 'failed', { rule: 'coverage', message, places, details: details() });
+}
+
+/** The action on which specification and code differ, on both sides. */
+export interface CauseExhibit {
+  readonly title: string;
+  readonly sides: readonly {
+    readonly caption: string;
+    /** The lines of `excerptLines`. */
+    readonly lines: readonly string[];
+    readonly notes: readonly string[];
+  }[];
 }

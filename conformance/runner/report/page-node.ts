@@ -31,7 +31,7 @@ import {
 } from './finding.ts';
 import { fitting, githubSummary, SUMMARY_BYTES, verdictOf } from './github.ts';
 import type { SpaceTime, SpaceTimeStep } from './space-time.ts';
-import { verdictLine } from './verdict.ts';
+import { commandFact, factsOf, withFacts } from './verdict.ts';
 
 export function page(run: Run): string {
   const exhibits = run.exhibits?.() ?? NO_EXHIBITS;
@@ -49,16 +49,41 @@ ${css}</style>
 <body>
 <header>
 <h1>${run.title}: <span class="verdict ${verdict.tone}">${verdict.word}</span></h1>
-<p>${verdictLine(run.verdict)}</p>
-<pre tabindex="0">${run.command}</pre>
+<p class="summary"><b class="${verdict.tone}">${run.verdict.label}</b> ${run.verdict.summary}</p>
 </header>
 <main>
-${rules(exhibits)}${problems(run, exhibits)}${bounds(exhibits)}${exhibits.mutants.length > 0 ? scoreboard(exhibits.mutants) : NOTHING}${coverage(exhibits)}${plots(exhibits)}${checks(run)}</main>
+${causes(exhibits)}${facts(run)}${rules(exhibits)}${problems(run, exhibits)}${bounds(exhibits)}${exhibits.mutants.length > 0 ? scoreboard(exhibits.mutants) : NOTHING}${coverage(exhibits)}${plots(exhibits)}${checks(run)}</main>
 <footer><p class="quiet">lockstep ${run.version}, exit code ${run.exitCode}</p></footer>
 </body>
 </html>
 `;
   return text;
+}
+
+/** The false guard or the exception of each divergence, beside the other side's lines. */
+function causes({ causes: all = [] }: Exhibits): readonly Html[] {
+  const marked = (line: string): Html =>
+    line.startsWith('>') ? html`<mark>${line}</mark>\n` : html`${line}\n`;
+  return all.map(({ title, sides }) => {
+    const figures = sides.map(({ caption, lines, notes }) => {
+      const below = notes.map((note) => html`<div><code>${note}</code></div>`);
+      return html`<figure><figcaption>${caption}</figcaption><pre tabindex="0">${lines.map(marked)}</pre>${below}</figure>`;
+    });
+    return html`<section class="cause"><h2>${title}</h2><div class="beside">${figures}</div></section>\n`;
+  });
+}
+
+/** The rows of the verdict, as the terminal prints them, and the command that repeats the run. */
+function facts({ verdict, command }: Run): Html {
+  const rows = factsOf(withFacts(verdict, commandFact('Repeat', command))).map(
+    ({ label, items, verbatim }) => {
+      const values = items.map(
+        (item) => html`<dd>${verbatim ? html`<code>${item}</code>` : item}</dd>`,
+      );
+      return html`<dt>${label}</dt>${values}\n`;
+    },
+  );
+  return html`<dl class="facts">${rows}</dl>\n`;
 }
 
 function section(title: string, body: readonly Html[]): Html {
@@ -74,10 +99,10 @@ function table(label: string, head: Html, rows: readonly Html[]): Html {
 /** Reports with more lines than this are collapsed. */
 const SHORT = 25;
 
-function report(details: string): Html {
+function report(details: string, isFolded: boolean): Html {
   if (details === '') return NOTHING;
   const text = html`<summary>The whole report</summary><pre tabindex="0">${details}</pre>`;
-  return details.trimEnd().split('\n').length > SHORT
+  return isFolded || details.trimEnd().split('\n').length > SHORT
     ? html`<details>${text}</details>\n`
     : html`<details open>${text}</details>\n`;
 }
@@ -90,16 +115,23 @@ function see(explorer: string | undefined): Html {
 }
 
 /** The section with each problem's report, and diagrams of the paths to them. */
-function problems(run: Run, { ways }: Exhibits): Html {
-  const found = problemsOf(run).map(
-    ({ suite, names, problem }) =>
-      html`<h3>${suite}: ${names.join(', ')}</h3><p><span class="bad">${problem.rule}</span>: ${problem.message}</p>
-${see(problem.explorer)}${report(stripVTControlCharacters(problem.details))}`,
-  );
+function problems(run: Run, { ways, causes: shown = [] }: Exhibits): Html {
+  const headline = run.verdict.summary.toLowerCase();
+  const all = problemsOf(run);
+  const found = all.map(({ suite, names, problem }) => {
+    const { rule, message, explorer, details } = problem;
+    // The top of the page may already show the message and the cause.
+    const hasCause = rule === 'divergence' && shown.length > 0;
+    const isKnown = all.length === 1 && headline.includes(message.toLowerCase());
+    const sentence = isKnown ? NOTHING : html`<p><span class="bad">${rule}</span>: ${message}</p>`;
+    return html`<h3>${suite}: ${names.join(', ')}</h3>${sentence}
+${see(explorer)}${report(stripVTControlCharacters(details), hasCause)}`;
+  });
+
   const drawn = ways
     .filter(({ way }) => way.steps.length > 0)
     .map(({ title, way }) => html`<h3>The path there: ${title}</h3>${diagram(way)}`);
-  const isNoted = problemsOf(run).every((p) => p.isNoted);
+  const isNoted = all.every((p) => p.isNoted);
   return section(isNoted ? 'Worth a look' : 'What went wrong', [...found, ...drawn]);
 }
 

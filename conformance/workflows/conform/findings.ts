@@ -4,7 +4,7 @@
  */
 import { stripVTControlCharacters } from 'node:util';
 import { type CoverageDemand, meetsDemand } from '../../checker/index.ts';
-import type { DivergenceDocument } from '../../runner/index.ts';
+import { type DivergenceDocument, excerptLines, type SourceExcerpt } from '../../runner/index.ts';
 import {
   colorsFor,
   coverageFinding,
@@ -45,6 +45,7 @@ function exhibitsOf({ models, coverage = [] }: ConformReport): Exhibits {
   const counted = coverage.some((c) => c.actions.length > 0);
   return {
     ...NO_EXHIBITS,
+    causes: models.flatMap(causeExhibits),
     models: models.map(modelExhibit),
     coverage: counted ? coverage : [],
     actions: counted
@@ -55,6 +56,57 @@ function exhibitsOf({ models, coverage = [] }: ConformReport): Exhibits {
         })),
     ways: models.flatMap(({ name, way }) => (way === undefined ? [] : [{ title: name, way }])),
   };
+}
+
+/** The page opens with at most this many changes on each side. The whole report has all. */
+const MAX_DIFFERENCES = 4;
+
+function causeExhibits({ name, divergence }: ModelReport): NonNullable<Exhibits['causes']> {
+  if (divergence === undefined) return [];
+  const {
+    step,
+    path,
+    specExcerpt,
+    codeExcerpt,
+    guards = [],
+    guardValues = [],
+    stack = [],
+  } = divergence;
+
+  const falseGuards = guards.flatMap((guard, i) => [
+    `False guard: ${guard}`,
+    ...(guardValues[i] ?? []),
+  ]);
+  const frames = stack.map((frame, i) => `${i === 0 ? 'Thrown at' : 'from'} ${frame}`);
+  const side = (caption: string, excerpt: SourceExcerpt | undefined, notes: readonly string[]) =>
+    excerpt === undefined
+      ? []
+      : [{ caption: `${caption}: ${excerpt.file}`, lines: excerptLines(excerpt), notes }];
+  const sides = [
+    ...side('Specification', specExcerpt, [...falseGuards, ...resultLines(divergence, 'spec')]),
+    ...side('Code', codeExcerpt, [...frames, ...resultLines(divergence, 'code')]),
+  ];
+
+  const where =
+    step === null
+      ? 'the initial state'
+      : divergence.mayBeUnreachable
+        ? step
+        : `step ${path.length + 1}, ${step}`;
+  return sides.length === 0 ? [] : [{ title: `${name}: ${where}`, sides }];
+}
+
+/** The values that differ after the step, if this side takes it. */
+function resultLines(
+  { next, differences }: DivergenceDocument,
+  side: 'spec' | 'code',
+): readonly string[] {
+  if (next[side] === null) return [];
+  const lines = differences.map(
+    (one) => `Result in ${one.path}: ${one[side] ?? `no ${one.spec ?? one.code}`}`,
+  );
+  const more = lines.length - MAX_DIFFERENCES;
+  return more > 0 ? [...lines.slice(0, MAX_DIFFERENCES), `and ${more} more`] : lines;
 }
 
 function modelExhibit(model: ModelReport): Exhibits['models'][number] {

@@ -323,7 +323,12 @@ export function explain(
   if (divergence === undefined) return { details: '', divergence: undefined };
 
   const { code, problem, ...inCode } = causeInCode(context, divergence);
-  const explorer = explorerOf(context, divergence.path, stepDifference(shown, divergence));
+  const explorer = explorerOf(
+    context,
+    divergence.path,
+    stepDifference(shown, divergence),
+    inCode.codeExcerpt && code,
+  );
   const { guards, guardValues, specExcerpt } = causeInSpecification(context.model, divergence);
   const places = {
     code,
@@ -363,11 +368,13 @@ export function explain(
 /**
  * A link that opens the last state of a path in the explorer, or undefined if the explorer cannot
  * follow the path.
+ * @param code the `file:line` of the user's code that the page shows beside the action
  */
 export function explorerOf(
   { selected, catalogue, model, cwd }: Context,
   path: readonly PathStep[],
   difference: StepDifference | undefined,
+  code?: string,
 ): string | undefined {
   const { binding, model: bound } = selected;
   // A link can only name one of the binding's own models.
@@ -395,7 +402,9 @@ export function explorerOf(
   }
   const { spec, config } = pathsOf(catalogue, selected, cwd);
   const files = findSpec(cwd, spec, { config });
-  return linkText(linkInFiles(files, wordsFor(files, { config }), at), hostedExplorer(cwd));
+  const { argv, hash } = linkInFiles(files, wordsFor(files, { config }), at);
+  const codeWords = code === undefined || difference === undefined ? [] : ['--code', code];
+  return linkText({ argv: [...argv, ...codeWords], hash }, hostedExplorer(cwd));
 }
 
 export function styleFor(enabled: boolean): ReportStyle {
