@@ -1,7 +1,8 @@
 /**
  * Builds the page of `lockstep explore` into `dist/explorer`: one folder of static files, which can
  * be hosted anywhere. With `--if-changed` it does nothing where the folder was built from the same
- * sources.
+ * sources. `--quick` halves the time, because it neither checks nor draws the states of known bugs.
+ * The pages of those bugs then draw themselves in the browser.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -74,17 +75,11 @@ function specifications(protocols: readonly string[]): string {
 }
 
 async function buildPage(): Promise<void> {
-  setFlagsFromString(OPTIMIZE_LATER_STILL);
-  // Vite would otherwise bundle the libraries' development builds if the caller, such as vitest,
-  // has set another value.
-  process.env.NODE_ENV = 'production';
+  console.log('  1 of 3: bundling the checker');
   // Imported lazily, because loading these takes longer than the check for changes.
   const { build } = await import('vite');
   const { catalogues } = await import('../conformance/bindings/mutants.ts');
   const { codeTexts } = await import('../conformance/explorer/code/texts-node.ts');
-  const { writeBugPages } = await import('./bug-pages/pages.ts');
-
-  console.log('  1 of 3: bundling the checker');
   await build({
     configFile: false,
     root: join(root, 'conformance', 'explorer', 'page'),
@@ -103,19 +98,30 @@ async function buildPage(): Promise<void> {
   console.log("  2 of 3: compiling the protocols' code");
   emit('specifications.json', specifications(catalogues.map(({ spec }) => dirname(spec))));
   emit('code.json', JSON.stringify(Object.fromEntries(await codeTexts(root, catalogues))));
-
-  console.log('  3 of 3: drawing the pages of known bugs');
-  await writeBugPages(out);
 }
 
 await withLock(join(root, 'dist', 'explorer.lock'), async () => {
-  const now = fingerprint();
-  const isBuilt =
-    existsSync(join(out, 'index.html')) && existsSync(stamp) && readFileSync(stamp, 'utf8') === now;
-  if (process.argv.includes('--if-changed') && isBuilt) return;
+  const full = fingerprint();
+  const quick = `${full} quick`;
+  const wanted = process.argv.includes('--quick') ? quick : full;
+  const canReuse =
+    process.argv.includes('--if-changed') &&
+    existsSync(join(out, 'index.html')) &&
+    existsSync(stamp);
+  const built = canReuse ? readFileSync(stamp, 'utf8') : undefined;
+  if (built === full || built === wanted) return;
+
   console.log("Building the explorer's page. This is needed again only when the sources change.");
+  setFlagsFromString(OPTIMIZE_LATER_STILL);
+  // Vite would otherwise bundle the libraries' development builds if the caller, such as vitest,
+  // has set another value.
+  process.env.NODE_ENV = 'production';
   // An interrupted build must not count as complete.
   rmSync(stamp, { force: true });
-  await buildPage();
-  writeFileSync(stamp, now);
+  if (built !== quick) await buildPage();
+
+  console.log('  3 of 3: writing the pages of known bugs');
+  const { writeBugPages } = await import('./bug-pages/pages.ts');
+  await writeBugPages(out, wanted === full);
+  writeFileSync(stamp, wanted);
 });

@@ -84,13 +84,23 @@ function warn({ key }: ReportedBug, reason: string): undefined {
   );
 }
 
-/** @param folder the built explorer */
-export async function writeBugPages(folder: string): Promise<void> {
+/** Loads the page's components and the built library, which together draw a bug's state. */
+async function loadRenderer(
+  folder: string,
+): Promise<{ readonly library: Library; readonly prerender: Prerender }> {
   const { module } = await runnerImport<{ readonly prerender: Prerender }>(PRERENDER, {
     logLevel: 'warn',
   });
+  return { library: await builtLibrary(folder), prerender: module.prerender };
+}
+
+/**
+ * @param folder the built explorer
+ * @param isDrawn whether to check each stored path, and to put its last state into the HTML
+ */
+export async function writeBugPages(folder: string, isDrawn = true): Promise<void> {
+  const renderer = isDrawn ? await loadRenderer(folder) : undefined;
   const template = readFileSync(join(folder, 'index.html'), 'utf8');
-  const library = await builtLibrary(folder);
   const states = storedStates();
   for (const bug of reportedBugs) {
     const state = states[bug.key] ?? warn(bug, 'No path is stored.');
@@ -103,14 +113,16 @@ export async function writeBugPages(folder: string): Promise<void> {
       state: undefined,
       story: undefined,
     });
-    const opened = await libraryFor(library, bug, state).catch((error: unknown) =>
-      warn(bug, messageOf(error)),
-    );
+    const opened =
+      renderer &&
+      (await libraryFor(renderer.library, bug, state).catch((error: unknown) =>
+        warn(bug, messageOf(error)),
+      ));
     for (const report of bug.reports) {
-      const page: BugPage = { report, link, isStale: opened === undefined };
+      const page: BugPage = { report, link, isStale: isDrawn && opened === undefined };
       writeFileSync(
         join(folder, pageFileOf(report)),
-        pageOf(template, page, opened && (await module.prerender(opened, page))),
+        pageOf(template, page, opened && (await renderer?.prerender(opened, page))),
       );
     }
   }

@@ -300,7 +300,8 @@ async function run(host: Host, subjects: readonly string[], flags: Flags): Promi
     command: flags.out === undefined ? lockstepCommand() : undefined,
   });
   const made: Made = new Map([...subject, ['/hosted.json', () => hosted]]);
-  const folder = pageFolder((text) => io.err(text));
+  const showsFailure = flags.at !== undefined && flags.out === undefined;
+  const folder = pageFolder((text) => io.err(text), showsFailure);
   if (flags.out !== undefined) {
     const out = resolve(io.cwd, flags.out);
     if (existsSync(out) && readdirSync(out).length > 0 && !existsSync(join(out, 'index.html')))

@@ -177,11 +177,11 @@ export class Causes {
         note,
       });
     }
-    const title = 'The specification allows the next step, but with another result';
+    const title = 'The specification allows the next step, but the code does something else';
     return causeWith({
       ...codeReasons([]),
       title,
-      summary: 'has another result in the code',
+      summary: 'ends differently in the code',
       note: detail,
     });
   }

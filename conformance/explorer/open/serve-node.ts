@@ -24,9 +24,10 @@ export function openBrowser(address: string, say: (text: string) => void): void 
 
 /**
  * The folder with the page. In a clone, the page is rebuilt first if needed.
+ * @param isQuick skips the slow part of that build, which only the pages of known bugs use
  * @throws TlaError `usage` if the page is missing
  */
-export function pageFolder(say: (text: string) => void): string {
+export function pageFolder(say: (text: string) => void, isQuick = false): string {
   const root = packageRoot();
   const folder = join(root, 'dist', 'explorer');
   const script = join(root, 'scripts', 'build-explorer.ts');
@@ -34,7 +35,7 @@ export function pageFolder(say: (text: string) => void): string {
     // The script's stdout goes straight to stderr, so that the user sees at once that it builds.
     const { status, signal, stderr } = spawnSync(
       process.execPath,
-      ['--import', 'tsx', script, '--if-changed'],
+      ['--import', 'tsx', script, '--if-changed', ...(isQuick ? ['--quick'] : [])],
       {
         cwd: root,
         encoding: 'utf8',

@@ -122,7 +122,7 @@ function problems(run: Run, { ways, causes: shown = [] }: Exhibits): Html {
     const { rule, message, explorer, details } = problem;
     // The top of the page may already show the message and the cause.
     const hasCause = rule === 'divergence' && shown.length > 0;
-    const isKnown = all.length === 1 && headline.includes(message.toLowerCase());
+    const isKnown = all.length === 1 && (hasCause || headline.includes(message.toLowerCase()));
     const sentence = isKnown ? NOTHING : html`<p><span class="bad">${rule}</span>: ${message}</p>`;
     return html`<h3>${suite}: ${names.join(', ')}</h3>${sentence}
 ${see(explorer)}${report(stripVTControlCharacters(details), hasCause)}`;

@@ -19,6 +19,7 @@ test.each([
   ['create', { create: explode }],
   ['read', { read: explode }],
   ['an action', { act: explode }],
+  ['a timer', { act: () => new Promise(() => setTimeout(explode, 5)) }],
   ['a promise', { act: () => Promise.resolve().then(explode) }],
 ])('an exception in %s is reported with its line', async (_, options) => {
   const { details, divergence } = await check(folder, { ...counter, ...options });
@@ -39,6 +40,22 @@ test.each([
     expect(err).not.toContain('bug in lockstep');
   },
 );
+
+test('an exception that needs a race is reported with its line', async () => {
+  const busy = new WeakSet<object>();
+  const { divergence } = await check(folder, {
+    ...counter,
+    concurrency: 2,
+    async act(system, action) {
+      if (busy.has(system)) explode();
+      busy.add(system);
+      await null;
+      busy.delete(system);
+      counter.act(system, action);
+    },
+  });
+  expect(divergence?.stack?.[0]).toMatch(/^explode \(.*cause.test.ts:\d+\)$/);
+});
 
 test('a stack includes its causes, but no libraries and no frames that its message quotes', () => {
   const thrown = (message: string, ...frames: readonly string[]): Error =>
