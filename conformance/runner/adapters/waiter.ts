@@ -3,6 +3,7 @@
  * code causes no wait at all.
  */
 import { TlaError } from '../../checker/index.ts';
+import { messageOf } from '../../support/index.ts';
 import { typedAs } from '../compare/cast.ts';
 import { awaited, type Waiting } from '../compare/waiting.ts';
 import { Tracker, type Work } from './deferred.ts';
@@ -57,7 +58,9 @@ export class Waiter {
   }
 
   resultOf<T>(work: Work, made: T | PromiseLike<T>, what: Caller): Waiting<T> {
-    return work.clock === undefined ? this.inTime(made, what) : this.untilIdle(work, made, what);
+    return work.clock === undefined
+      ? this.inTime(work, made, what)
+      : this.untilIdle(work, made, what);
   }
 
   /**
@@ -86,15 +89,15 @@ export class Waiter {
       return timer !== undefined || hasOpen || needsResult;
     };
     if (!(yield* this.tracker.drain(work, this.seconds, waits)))
-      throw this.late(what, needsResult ? IF_LATE[what] : NEVER_IDLE);
+      throw this.late(work, what, needsResult ? IF_LATE[what] : NEVER_IDLE);
     if (call.failure !== undefined) throw call.failure.error;
     return typedAs(call.value);
   }
 
-  private *inTime<T>(promise: T | PromiseLike<T>, what: Caller): Waiting<T> {
+  private *inTime<T>(work: Work, promise: T | PromiseLike<T>, what: Caller): Waiting<T> {
     let timer: NodeJS.Timeout | undefined;
     const limit = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(this.late(what, IF_LATE[what])), this.seconds * 1000);
+      timer = setTimeout(() => reject(this.late(work, what, IF_LATE[what])), this.seconds * 1000);
     });
     try {
       return yield* awaited(Promise.race([promise, limit]));
@@ -103,7 +106,14 @@ export class Waiter {
     }
   }
 
-  private late(what: Caller, advice: string): Error {
+  private late({ failure }: Work, what: Caller, advice: string): Error {
+    // A callback that throws never resolves its promise, so the exception is the better lead.
+    if (failure !== undefined && IF_LATE[what] !== NO_LOCK)
+      return new Stuck(
+        `${what} did not return, after a callback threw: ${messageOf(failure.error)}`,
+        { cause: failure.error },
+      );
+
     const text = `${what} did not return within the binding's \`timeout\` of ${this.seconds} s. ${advice}`;
     return IF_LATE[what] === NO_LOCK ? new TlaError('config', text) : new Stuck(text);
   }

@@ -102,9 +102,11 @@ function resultLines(
   side: 'spec' | 'code',
 ): readonly string[] {
   if (next[side] === null) return [];
-  const lines = differences.map(
-    (one) => `Result in ${one.path}: ${one[side] ?? `no ${one.spec ?? one.code}`}`,
-  );
+  const lines = differences.map((one) => {
+    const { path, spec, code } = one;
+    if (spec !== null && code !== null) return `Result: ${path} = ${one[side]}`;
+    return `Result: ${path} ${one[side] === null ? 'lacks' : 'has'} ${spec ?? code}`;
+  });
   const more = lines.length - MAX_DIFFERENCES;
   return more > 0 ? [...lines.slice(0, MAX_DIFFERENCES), `and ${more} more`] : lines;
 }

@@ -136,7 +136,7 @@ test.each<[string, unknown[], object, object, string]>([
     [0, 1],
     {},
     { act: () => Promise.reject(new Error('full')) },
-    'Add fails (full)',
+    /Add fails \(full\).*\n {2}at .*plain\.test\.ts:\d+/,
   ],
   ['no action is listed', [0, 1], {}, { actions: () => [] }, 'lists no action'],
 ])('a replay without a specification fails if %s', async (_, values, more, fields, message) => {

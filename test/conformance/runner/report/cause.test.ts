@@ -19,7 +19,14 @@ test.each([
   ['create', { create: explode }],
   ['read', { read: explode }],
   ['an action', { act: explode }],
-  ['a timer', { act: () => new Promise(() => setTimeout(explode, 5)) }],
+  [
+    'a timer',
+    {
+      clock: 'virtual' as const,
+      concurrency: 2,
+      act: () => new Promise(() => setTimeout(explode, 5)),
+    },
+  ],
   ['a promise', { act: () => Promise.resolve().then(explode) }],
 ])('an exception in %s is reported with its line', async (_, options) => {
   const { details, divergence } = await check(folder, { ...counter, ...options });
