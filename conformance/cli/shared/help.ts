@@ -34,7 +34,7 @@ const GROUPS: Readonly<Record<string, Groups>> = {
     Files: 'nocfg noold check',
   },
   explore: {
-    'What to open': 'last story without-rule model mutant at differs detail',
+    'What to open': 'last story without-rule model mutant at differs detail code',
     'For a specification': MODEL,
     'The page': 'port open out',
   },

@@ -59,7 +59,11 @@ export const RULES: Readonly<Record<string, readonly Rule[]>> = {
   pcal: [['--nocfg --noold', 'with --check, which writes nothing', (f) => f.check]],
   explore: [
     ['--port --open', 'with --out', (f) => f.out],
-    ['--at --differs --detail --library', 'without a subject', (_, args) => args.length === 0],
+    [
+      '--at --differs --detail --code --library',
+      'without a subject',
+      (_, args) => args.length === 0,
+    ],
   ],
   mutate: [
     ['--kinds --modules', 'with --only', (f) => f.only],

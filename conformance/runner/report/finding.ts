@@ -273,7 +273,7 @@ export function coverageFinding(
 }
 
 /** The action on which specification and code differ, on both sides. */
-export interface CauseExhibit {
+interface CauseExhibit {
   readonly title: string;
   readonly sides: readonly {
     readonly caption: string;

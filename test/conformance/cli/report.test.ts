@@ -104,7 +104,7 @@ export const up = { ...binding, open: (use) => use(binding) };
   );
   expect(folder.read('during-summary.md')).toContain('### lockstep conform: incomplete');
   const html = folder.read('r/index.html');
-  expect(shown(html)).toContain('the specification takes Up here, the code does not');
+  expect(shown(html)).toContain('The specification takes Up, but the code does not');
   // The protocol's name must be escaped everywhere.
   expect(html).toContain('&lt;img src=x onerror=alert(1)&gt;/default');
   expect(html).not.toContain('<img');

@@ -136,7 +136,7 @@ test.each<[string, unknown[], object, object, string]>([
     [0, 1],
     {},
     { act: () => Promise.reject(new Error('full')) },
-    /Add fails \(full\).*\n {2}at .*plain\.test\.ts:\d+/,
+    'Add fails (full)',
   ],
   ['no action is listed', [0, 1], {}, { actions: () => [] }, 'lists no action'],
 ])('a replay without a specification fails if %s', async (_, values, more, fields, message) => {
@@ -207,4 +207,11 @@ require('readline').createInterface({ input: process.stdin }).on('line', (line) 
   expect([code, JSON.parse(out).models]).toMatchObject([0, [{ tracesOnly: true, transitions: 1 }]]);
   expect((await run(LARGE + 1n, '--report', 'page')).code).toBe(20);
   expect((await run(LARGE, '--coverage')).code).toBe(1);
+});
+
+test('a replay without a specification names the line of an exception', async () => {
+  const binding = traceBinding({ ...counter(), act: () => Promise.reject(new Error('full')) });
+  await expect(expectReplay(binding, counts([0, 1]))).rejects.toThrow(
+    /\n {2}at .*plain\.test\.ts:\d+/,
+  );
 });

@@ -23,8 +23,10 @@ test.each([
     'a timer',
     {
       clock: 'virtual' as const,
-      concurrency: 2,
-      act: () => new Promise(() => setTimeout(explode, 5)),
+      act(_system: unknown, _action: unknown, world: { advance(ms: number): unknown }) {
+        setTimeout(explode, 5);
+        return world.advance(5);
+      },
     },
   ],
   ['a promise', { act: () => Promise.resolve().then(explode) }],
