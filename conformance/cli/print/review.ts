@@ -4,7 +4,7 @@
  */
 
 import { linkText } from '../../explorer/index.ts';
-import { fact, type Verdict, verdictFields, verdictText } from '../../runner/index.ts';
+import { verdictFields, verdictText } from '../../runner/index.ts';
 import {
   type Colors,
   colorsFor,
@@ -21,14 +21,12 @@ import {
 } from '../../runner/index-node.ts';
 import {
   counted,
-  duration,
   groupBy,
   htmlLine,
   joinBlocks,
   markdownBlock,
   markdownCode,
   markdownText,
-  sumOf,
   truncate,
 } from '../../support/index.ts';
 import {
@@ -44,6 +42,7 @@ import {
 } from '../../workflows/index.ts';
 import type { PageStyle } from './layout.ts';
 import { differingModel, ruleMarkdown, rulesOf, ruleText } from './review-rules.ts';
+import { firstFew, more, reviewVerdict } from './review-verdict.ts';
 
 export const KINDS: Readonly<Record<ModelChange['kind'], string>> = {
   appeared: 'is possible where it was not before',
@@ -233,10 +232,6 @@ function checkText({ subject, change, before, after, models }: CheckChange): str
     : `${subject} ${what} in ${firstFew(models)}`;
 }
 
-function firstFew(names: readonly string[]): string {
-  return [names.slice(0, 3).join(', '), ...more(names.length - 3)].join(' ');
-}
-
 function titled(title: string, lines: readonly string[], colors: Colors): string {
   return lines.length === 0
     ? ''
@@ -245,10 +240,6 @@ function titled(title: string, lines: readonly string[], colors: Colors): string
 
 /** The maximum number of entries in a list. */
 const LISTED = 12;
-
-function more(count: number): readonly string[] {
-  return count > 0 ? [`and ${count} more`] : [];
-}
 
 /** Lists each surviving mutant, and counts the killed ones by model. */
 function slipLines({ slips, moreSlips }: Review): readonly string[] {
@@ -321,149 +312,6 @@ function unread({ models }: Review): readonly string[] {
       ? []
       : [`Partly explored: ${partial.join(', ')}. --max-states and --time-limit set the limits.`]),
   ];
-}
-
-function reviewVerdict(review: Review): Verdict {
-  const { checks, models, notRun } = review;
-  const compared = models.filter((model) => model.unread === undefined);
-  const searched = compared.filter(({ method }) => method === 'search');
-  const tested = compared.filter(({ method }) => method !== 'search');
-  const notChecked = [...new Set(models.flatMap((model) => model.notChecked ?? []))];
-  const edited = checks
-    .filter(({ mayWeaken }) => mayWeaken)
-    .flatMap((one) => (one.subject === 'model' ? one.models : one.subject));
-  const word = verdictOf(review);
-
-  const facts = [
-    fact('Versions', review.names.join(' and ')),
-    fact('Compared', searched.length > 0 && sizeText(searched)),
-    fact('Tested', tested.length > 0 && testsText(tested)),
-    fact('New', firstFew(models.filter(({ isNew }) => isNew).map(({ name }) => name))),
-    fact('Changed', changedActions(review).join(', ')),
-    fact('Violated', word === 'refuted' && violatedText(review)),
-    fact(
-      'Assumed',
-      models.some((model) => model.hasAllOrders === false) &&
-        'the order of sets, maps and object keys does not matter, because only a sample of the orders was tried',
-    ),
-    fact(
-      'Limits',
-      word !== 'incomplete' &&
-        models.some((model) => !model.complete) &&
-        'the comparison is incomplete',
-    ),
-    fact('Warning', edited.length > 0 && `the checks changed: ${firstFew([...new Set(edited)])}`),
-    fact(
-      'Not checked',
-      notChecked.length > 0 && `${notChecked.join(', ')}; use \`lockstep check\``,
-    ),
-    fact('Not run', firstFew(notRun)),
-    fact('Time', duration(review.seconds)),
-  ];
-  return {
-    outcome: outcomeOf(review),
-    label: word.toUpperCase(),
-    summary: summaryOf(review),
-    facts,
-  };
-}
-
-function isSearchedFully({ method, unproved }: ModelReview): boolean {
-  return method === 'search' && unproved === undefined;
-}
-
-function outcomeOf(review: Review): Verdict['outcome'] {
-  const { models } = review;
-  switch (verdictOf(review)) {
-    case 'refuted':
-    case 'violated':
-      return 'failed';
-    case 'incomplete':
-      return 'incomplete';
-    case 'changed':
-      // A change is never `exhaustive`, because only its reviewer can tell whether it is right.
-      if (review.failsOnChange === true) return 'failed';
-      return models.length > 0 && models.every((model) => model.complete) ? 'tested' : 'incomplete';
-    case 'new':
-    case 'unchanged':
-      return models.length > 0 && models.every(isSearchedFully) ? 'exhaustive' : 'tested';
-  }
-}
-
-function summaryOf(review: Review): string {
-  const { models } = review;
-  const compared = models.filter((model) => model.unread === undefined);
-  const isExhaustive = outcomeOf(review) === 'exhaustive';
-
-  switch (verdictOf(review)) {
-    case 'unchanged':
-      if (models.length === 0) return 'No model runs anything that changed. This is not a proof.';
-      if (isExhaustive) return 'No reachable transition changed within the bounds of these models.';
-      return models.some(isSearchedFully)
-        ? 'No change was found. This is not a proof for the models that were only tested.'
-        : 'No change was found. This is not a proof.';
-    case 'new': {
-      const limit = isExhaustive ? " within the models' bounds" : '. This is not a proof';
-      const others = isAllNew(review) ? 'There is no earlier version' : 'No other model changed';
-      return `${others}, and code and specification agree${limit}.`;
-    }
-    case 'changed':
-      if (compared.length > 0)
-        return `${actions(review)}; specification and code agree as far as compared.`;
-      return changesOf(review).length === 0
-        ? 'No steps were compared.'
-        : `${actions(review)}; the code was not compared.`;
-    case 'refuted': {
-      const refuted = models.filter((model) => model.refuted > 0).length;
-      return `Code and specification take different steps in ${refuted} of ${counted(compared.length, 'model')}.`;
-    }
-    case 'violated':
-      return `The specification does not satisfy ${violatedText(review)}.`;
-    case 'incomplete':
-      if (compared.length === 0) return `Nothing was compared: ${models[0]?.unread}.`;
-      return isAllNew(review)
-        ? 'Code and specification agree in the explored part of the models.'
-        : 'No change was found in the explored part of the models.';
-  }
-}
-
-function sizeText(
-  models: readonly ModelReview[],
-  kinds: string = counted(models.length, 'model'),
-): string {
-  const states = sumOf(models, (m) => m.states);
-  const transitions = sumOf(models, (m) => m.transitions);
-  return `${kinds}, ${counted(states, 'state')}, ${counted(transitions, 'transition')}`;
-}
-
-function testsText(models: readonly ModelReview[]): string {
-  const kinds = [...groupBy(models, ({ method }) => method)].map(([method, { length }]) =>
-    method === 'wide'
-      ? `a sample of ${counted(length, 'wide model')}`
-      : `the walks of ${counted(length, 'model')}`,
-  );
-  return sizeText(models, kinds.join(' and '));
-}
-
-function violatedText({ models }: Review): string {
-  return [...new Set(models.flatMap((model) => model.violated?.property ?? []))].join(', ');
-}
-
-function changedActions(review: Review): readonly string[] {
-  return [...new Set(changesOf(review).map(({ action }) => action))];
-}
-
-function isAllNew({ models }: Review): boolean {
-  return models.every(({ isNew }) => isNew);
-}
-
-function actions(review: Review): string {
-  if (isAllNew(review)) return 'The binding is new';
-  const { length } = changedActions(review);
-  if (length > 0) return `The steps of ${counted(length, 'action')} differ from before`;
-  return review.models.some(({ leftOut }) => leftOut !== undefined)
-    ? 'The two versions were not fully compared'
-    : 'The checks differ, but no step does';
 }
 
 /** The marker by which a later run finds its comment on the pull request. */

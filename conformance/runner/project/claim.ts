@@ -79,6 +79,9 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
       [...skipped].join(', '),
       ...unfair.map((names) => `${names}, because no fair behaviour stays within the constraint`),
       isSample && 'the states that these behaviours did not reach',
+      isSample &&
+        (subject.wanted?.properties ?? []).length > 0 &&
+        'temporal properties, beyond what these behaviours show',
       !isSample && bound !== undefined && 'longer behaviours',
     ),
   ];
@@ -201,7 +204,7 @@ function violationText(answer: Answer, subject: Subject): string {
     case 'deadlock':
       return `A deadlock is reached${after}.`;
     case 'liveness': {
-      const shape = search === undefined ? '' : `, ${steps} and then ${cycleText(trace)}`;
+      const shape = search === undefined ? '' : ` ${endingText(trace)}`;
       return `${property} does not hold in an infinite behaviour${shape}.`;
     }
     default:
@@ -209,11 +212,13 @@ function violationText(answer: Answer, subject: Subject): string {
   }
 }
 
-/** Describes the part of a liveness counterexample that repeats for ever. */
-function cycleText(trace: Answer['trace']): string {
+/** Describes how a liveness counterexample goes on for ever. */
+function endingText(trace: Answer['trace']): string {
+  const length = trace?.itf.states.length ?? 1;
   const loop = trace?.itf.loop;
-  if (trace?.back === undefined || loop === undefined) return 'nothing';
-  return `a cycle of ${counted(trace.itf.states.length - loop, 'step')}`;
+  return trace?.back === undefined || loop === undefined
+    ? `that stutters after ${counted(length - 1, 'step')}`
+    : `that repeats a cycle of ${counted(length - loop, 'step')}`;
 }
 
 /** Whether the verdict `ok` covers a check, which is named as in `Answer.unchecked`. */

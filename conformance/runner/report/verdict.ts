@@ -89,6 +89,10 @@ export function combinedVerdict(verdicts: readonly Verdict[]): Verdict {
   const facts = verdicts.map((one, i) => fact(`Run ${i + 1}`, verdictLine(one).replace(/\.$/, '')));
   if (outcome === 'failed' || outcome === 'incomplete') return { ...weakest, facts };
 
+  // A change passes a review, but the last line must still point it out.
+  const changed = verdicts.find(({ label }) => label === 'CHANGED');
+  if (changed !== undefined) return { ...changed, facts };
+
   const isUniform = verdicts.every(({ label }) => label === weakest.label);
   const passed = `No failure in ${verdicts.length} runs`;
   const { label, summary } =

@@ -1,7 +1,7 @@
 /** Says what a passing run of the Raft kit has tested. */
 
 import { type Fact, fact } from '../../../runner/index.ts';
-import { counted, grouped } from '../../../support/index.ts';
+import { counted, grouped, sumOf } from '../../../support/index.ts';
 import type { KitReport, ModelReport } from '../model-report.ts';
 import { namedFacts } from './models.ts';
 
@@ -16,8 +16,15 @@ const EVENTS: Readonly<Record<string, string>> = {
   'changes of members': 'membership change',
 };
 
-export function scheduleCount({ result: { actions } }: ModelReport): number {
-  return (actions.get('schedules') ?? 0) + (actions.get('long schedules') ?? 0);
+export function kitSummary(models: readonly ModelReport[]): string {
+  const counts = models.flatMap(({ result }) => [...result.actions]);
+  const schedules = sumOf(counts, ([key, count]) => (/^(long )?schedules$/.test(key) ? count : 0));
+  const accepted = counts.filter(([key]) => key.startsWith('accepted ')).length;
+  const warnings = sumOf(models, ({ kit }) => kit?.warnings.length ?? 0);
+
+  const except = accepted === 0 ? '' : ` except for ${counted(accepted, 'rule')}`;
+  const despite = warnings === 0 ? '' : `, with ${counted(warnings, 'warning')}`;
+  return `The Raft passed ${counted(schedules, 'schedule')}${except}${despite}. This is not a proof.`;
 }
 
 /** @param hasSeveral whether the run has several models, so that each line must name its own */

@@ -11,7 +11,7 @@ import {
   worstOf,
 } from '../model-report.ts';
 import { comparedFacts } from './compared.ts';
-import { kitFacts, scheduleCount } from './kit.ts';
+import { kitFacts, kitSummary } from './kit.ts';
 import { limitFacts } from './limits.ts';
 import { extentOf, isProved, modelFacts, namesOf, wordOf } from './models.ts';
 import { beyondFacts, wideFacts } from './wide.ts';
@@ -144,9 +144,7 @@ function testSummary(report: ConformReport): string {
   if (models.some(({ kit }) => kit === undefined))
     return `No difference in ${sampleOf(report)}. This is not a proof.`;
 
-  const warnings = sumOf(models, ({ kit }) => kit?.warnings.length ?? 0);
-  const despite = warnings === 0 ? '' : `, with ${counted(warnings, 'warning')}`;
-  return `The Raft passed ${counted(sumOf(models, scheduleCount), 'schedule')}${despite}. This is not a proof.`;
+  return kitSummary(models);
 }
 
 function sampleOf({ task, models }: ConformReport): string {

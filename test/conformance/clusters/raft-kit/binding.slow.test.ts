@@ -34,6 +34,7 @@ it('a rule for steps fails the check only at the second level, and only if it is
     { level: 'steps', accept: ['RestartKeepsLog'] },
     FORGETS_LOG,
   );
+  expect(claim).toContain('passed 1 schedule except for 1 rule');
   expect(claim).toContain('accepted violations: RestartKeepsLog in 1 schedule');
 });
 
