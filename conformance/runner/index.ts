@@ -191,7 +191,6 @@ export {
   commandFact,
   type Fact,
   fact,
-  factsOf,
   type Headline,
   type Outcome,
   stoppedVerdict,
@@ -200,7 +199,6 @@ export {
   verdictFields,
   verdictLine,
   verdictText,
-  weakestOutcome,
   withFacts,
 } from './report/verdict.ts';
 export { commonHeader, type Event, ProcessLog } from './validate/log.ts';

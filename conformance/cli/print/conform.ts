@@ -139,7 +139,9 @@ export function conformText(
       ? models.map((m) => paragraph(`${m.name}: ${m.bounds}`, reading)).join('\n')
       : '',
     ...models.flatMap(warningsOf).map((text) => `${colors.bold(colors.yellow('WARNING'))} ${text}`),
-    ...models.filter((m) => detailsOf(m) !== '').map((m) => `${title(m)}${(verbose ? detailsOf(m) : briefOf(m)).trimEnd()}`),
+    ...models
+      .filter((m) => detailsOf(m) !== '')
+      .map((m) => `${title(m)}${(verbose ? detailsOf(m) : briefOf(m)).trimEnd()}`),
     verdictText(conformVerdict(report), { colors, reading }),
   ]);
 }
