@@ -41,7 +41,10 @@ export function mutationVerdict(run: Run, { models, notChecked = [], survived }:
     ...models,
     fact('Tested', reports.length > 0 && countsText(reports)),
     fact('Score', score !== undefined && `${score}%`),
-    fact('Not shown', decision !== 'ok' && 'that the check tells bugs from harmless changes'),
+    fact(
+      'Not shown',
+      decision !== 'ok' && 'that these models catch every planted bug, without a false alarm',
+    ),
     fact('Not checked', ...notChecked),
     otherSharesFact(run.shard),
     cachedFact(reports, 'mutant'),

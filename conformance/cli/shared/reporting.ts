@@ -117,6 +117,8 @@ export class Reporting {
       if (REPORT_FILES.some((name) => name === reporter)) makeFolder(this.io.cwd, dirname(file));
       checkOutput(this.io.cwd, file);
       writeWhole(this.io.cwd, file, RENDER[reporter](this.unended()));
+      // This is said now, so that the verdict stays the last line.
+      if (reporter === 'index.html') this.io.err(`Report: ${file}\n`);
     }
   }
 
@@ -148,8 +150,6 @@ export class Reporting {
     );
     for (const wanted of this.wanted) this.write(wanted, run);
     this.summarize(run);
-    for (const { reporter, file } of this.wanted)
-      if (reporter === 'index.html') this.io.err(`Report: ${file}\n`);
   }
 
   /** Writes all documents of a failed run. Errors in writing them go to stderr. */

@@ -252,7 +252,7 @@ function originText(
       : [`The trace fits none of the ${tried} models; it gets furthest in ${selected.name}.`];
   if (constants.length === 0) return search;
   const advice =
-    'If the trace has other constants, name its configuration with --config FILE.cfg, or its model with --model.';
+    'If the trace has other constants, name its configuration with --config FILE.cfg, or its model with --model. If you have changed the model on purpose, generate the traces again.';
   return [...search, `The step depends on these constants: ${constants.join(', ')}. ${advice}`];
 }
 

@@ -147,7 +147,7 @@ describe("TLC's trace formats", () => {
       '\nDifferences between the trace and ReceivePromise(p1, a1, 1):\n  maxBal[a1]: the trace 2, ReceivePromise(p1, a1, 1) 1\n',
     );
     expect(out).toContain('\nSpecification and code take the same steps up to this state.\n');
-    expect(out).toMatch(/\nDIVERGENT {2}bad\.txt: Receive/);
+    expect(out).toMatch(/\nTrace +bad\.txt\n.*\nDIVERGENT {2}The trace does not fit the model/s);
   });
 
   test("replay infers each step's action if the trace has no action names", async () => {

@@ -7,6 +7,7 @@ import {
   type ConformReport,
   isWide,
   type ModelReport,
+  type TraceReport,
   violationOf,
   worstOf,
 } from '../model-report.ts';
@@ -60,21 +61,36 @@ function failure(report: ConformReport): Verdict | undefined {
   const isViolation = violationOf(report) !== undefined;
   const isOfSpecification = isViolation && worst.kit === undefined;
   const others = report.models.filter((model) => model !== worst && hasFailed(model));
-  const message = worst.result.message ?? worst.divergence?.message ?? 'a trace was rejected';
-  // In a message, "here" refers to the end of the path, which is far above the last line.
-  const cause = message.replace(/ here, (the \w+ does not)$/, ', but $1');
+  const trace = worst.traces.find(({ verdict }) => verdict === 'divergent');
 
   return {
     outcome: 'failed',
     label: isViolation ? 'VIOLATED' : 'DIVERGENT',
-    summary: sentence(cause),
+    summary: sentence(causeOf(worst, trace)),
     facts: [
       ...modelFacts([worst]),
       fact('Where', isOfSpecification && 'in the specification, on a path that the code takes too'),
       fact('Limits', worst.divergence?.mayBeUnreachable && 'the state may be unreachable'),
+      fact('Trace', worst.divergence === undefined && trace?.name),
       fact('Also failed', namesOf(others)),
     ],
   };
+}
+
+function causeOf(
+  { divergence, result, tracesOnly }: ModelReport,
+  trace: TraceReport | undefined,
+): string {
+  // "Here" refers to the end of the path, which is far above the last line.
+  if (divergence !== undefined)
+    return divergence.message.replace(/ here, (the \w+ does not)$/, ', but $1');
+  if (trace?.failure === undefined)
+    return trace?.message ?? result.message ?? 'a trace was rejected';
+
+  const state = `state ${trace.failure.state + 1}`;
+  return tracesOnly
+    ? `the code does not reach ${state} of the trace`
+    : `the trace does not fit the model at its ${state}. Code and specification agree that far`;
 }
 
 function incomplete({
