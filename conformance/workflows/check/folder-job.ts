@@ -207,7 +207,7 @@ function adviceFor({ found }: Row): string {
   const comment = `add the comment \\* expect: ${found}`;
   return found === 'deadlock'
     ? `If the system may stop in that state, add CHECK_DEADLOCK FALSE to the configuration. If the model exists to show this deadlock, ${comment}`
-    : `The trace below shows what to fix. If the model exists to show this violation, and need not check anything else, ${comment}`;
+    : `The counterexample shows what to fix. If the model exists to show this violation, and need not check anything else, ${comment}`;
 }
 
 function rowOf(
