@@ -40,8 +40,8 @@ export {
   violationOf,
   warningsOf,
 } from './conform/model-report.ts';
-export { MAX_LISTED_MODELS, wordOf } from './conform/verdict/models.ts';
-export { conformVerdict } from './conform/verdict/overall.ts';
+export { conformVerdict } from './conform/verdict.ts';
+export { MAX_LISTED_MODELS, wordOf } from './conform/verdict-models.ts';
 export type { Difference, Field, Outcome } from './crosscheck/compare.ts';
 export {
   type Absent,

@@ -35,10 +35,10 @@ import {
   folderReport,
   folderText,
 } from '../print/check-folder.ts';
-import { pageStyle } from '../print/layout.ts';
 import { statusLine } from '../print/progress.ts';
 import type { Host } from '../shared/host.ts';
 import type { JsonFlag } from '../shared/options.ts';
+import { pageStyle } from '../shared/page-style.ts';
 import { beginShare } from '../shared/shards.ts';
 
 /** The options of `check` that apply to each model of a folder. */

@@ -24,8 +24,8 @@ import {
 import { counted, grouped, joinBlocks } from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
 import { type CheckFlags, type Parsed, parseEach } from '../../workflows/index.ts';
-import { pageStyle } from '../print/layout.ts';
 import { EXIT, errorDocument, type Host } from '../shared/host.ts';
+import { pageStyle } from '../shared/page-style.ts';
 
 /** `--cache` is here because the action adds it to every check. */
 const ALLOWED: readonly string[] = [

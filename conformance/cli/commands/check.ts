@@ -47,7 +47,6 @@ import {
 import { answerDocument, answerText, answerVerdict, engineFailed } from '../print/check.ts';
 import { checkReport, failureReport } from '../print/check-findings.ts';
 import { expectedNote, workersNote } from '../print/check-notes.ts';
-import { pageStyle } from '../print/layout.ts';
 import { progressLine } from '../print/progress.ts';
 import { cacheOption, RANDOM_SEED, withCache } from '../shared/cache.ts';
 import { isTyped, RenamedOption } from '../shared/former-names.ts';
@@ -67,6 +66,7 @@ import {
   repeated,
   threadCount,
 } from '../shared/options.ts';
+import { pageStyle } from '../shared/page-style.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
 import { beginShare, type KeepShare, shardOption } from '../shared/shards.ts';

@@ -39,11 +39,11 @@ import {
   type Size,
   type Subject,
 } from '../../workflows/index.ts';
-import { type PageStyle, pageStyle } from '../print/layout.ts';
 import { progressText, statusLine } from '../print/progress.ts';
 import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, libraryOption, positiveInteger, threadCount } from '../shared/options.ts';
+import { type PageStyle, pageStyle } from '../shared/page-style.ts';
 import { otherSharesFact, shardOption } from '../shared/shards.ts';
 
 interface CrosscheckFlags {

@@ -4,9 +4,9 @@ import { usageError } from '../../checker/index.ts';
 import { fact, verdictText } from '../../runner/index.ts';
 import { joined, type Report } from '../../runner/index-node.ts';
 import { readShares, SHARDS, type Shares } from '../../support/index-node.ts';
-import { pageStyle } from '../print/layout.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import type { JsonFlag } from '../shared/options.ts';
+import { pageStyle } from '../shared/page-style.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 
 /** Prints one run. @returns its exit code */

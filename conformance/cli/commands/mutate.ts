@@ -16,7 +16,6 @@ import {
 import { stopwatch } from '../../support/index.ts';
 import { foundIn, lockstepCommand, type Shares, shellLine } from '../../support/index-node.ts';
 import { isBindingFile } from '../../workflows/index.ts';
-import { pageStyle } from '../print/layout.ts';
 import {
   generatedDocument,
   generatedText,
@@ -35,6 +34,7 @@ import {
   positiveInteger,
   repeated,
 } from '../shared/options.ts';
+import { pageStyle } from '../shared/page-style.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { beginShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
 import { type CodeFlags, type CodeResult, codeJob, mergedCode } from './mutate-code.ts';

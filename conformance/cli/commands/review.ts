@@ -17,7 +17,6 @@ import {
   runReview,
   verdictOf,
 } from '../../workflows/index.ts';
-import { pageStyle } from '../print/layout.ts';
 import { type SteadyLine, steadyLine } from '../print/progress.ts';
 import {
   KINDS,
@@ -31,6 +30,7 @@ import { isSpecFile, requireBindingOf } from '../shared/find-binding.ts';
 import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
+import { pageStyle } from '../shared/page-style.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 
 interface ReviewFlags {

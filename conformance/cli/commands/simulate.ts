@@ -51,11 +51,11 @@ import {
   sumOf,
 } from '../../support/index.ts';
 import { foundIn, type Shard, type Shares, shellLine } from '../../support/index-node.ts';
-import { type PageStyle, pageStyle } from '../print/layout.ts';
 import { statusLine } from '../print/progress.ts';
 import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { type JsonFlag, jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
+import { type PageStyle, pageStyle } from '../shared/page-style.ts';
 import { reporterOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
 import { beginShare, otherSharesFact, reportEmptyShare, shardOption } from '../shared/shards.ts';

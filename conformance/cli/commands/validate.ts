@@ -17,7 +17,6 @@ import {
 } from '../../runner/index-node.ts';
 import { counted, grouped, stopwatch, sumOf } from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
-import { pageStyle } from '../print/layout.ts';
 import { statusLine } from '../print/progress.ts';
 import {
   firstUnexplained,
@@ -34,6 +33,7 @@ import {
   repeated,
   threadCount,
 } from '../shared/options.ts';
+import { pageStyle } from '../shared/page-style.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 
 interface ValidateFlags

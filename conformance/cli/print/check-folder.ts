@@ -36,8 +36,8 @@ import {
 } from '../../support/index.ts';
 import type { FolderPlan, Row } from '../../workflows/index.ts';
 import { EXIT } from '../shared/host.ts';
+import type { PageStyle } from '../shared/page-style.ts';
 import { emptyShareFinding, emptyShareVerdict } from '../shared/shards.ts';
-import type { PageStyle } from './layout.ts';
 
 export interface FolderRun extends Pick<FolderPlan, 'leftOut' | 'foreign'> {
   readonly folder: string;

@@ -41,7 +41,7 @@ import {
 } from '../../support/index.ts';
 import { type ItfAction, writeItfTrace } from '../../traces/index.ts';
 import { EXIT, errorDocument, type Host } from '../shared/host.ts';
-import type { PageStyle } from './layout.ts';
+import type { PageStyle } from '../shared/page-style.ts';
 import { traceText } from './trace.ts';
 
 /**

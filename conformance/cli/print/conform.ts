@@ -26,7 +26,8 @@ import {
   warningsOf,
   wordOf,
 } from '../../workflows/index.ts';
-import { filled, type PageStyle, paragraph } from './layout.ts';
+import type { PageStyle } from '../shared/page-style.ts';
+import { filled, paragraph } from './layout.ts';
 
 export function conformDocument(report: ConformReport): unknown {
   const { verdict, message, models, task, command } = report;

@@ -1,20 +1,6 @@
 /** Lays out text for a terminal. */
 import { stripVTControlCharacters } from 'node:util';
-import { type Colors, colorsFor } from '../../runner/index-node.ts';
 import { oneLine, terminalText } from '../../support/index.ts';
-import type { Io } from '../shared/host.ts';
-
-export interface PageStyle {
-  readonly colors: Colors;
-  /** The width of the terminal. */
-  readonly columns: number;
-  /** The width at which paragraphs wrap. Output that does not go to a terminal is not wrapped. */
-  readonly reading?: number | undefined;
-}
-
-export function pageStyle({ colors, columns, isRead }: Io): PageStyle {
-  return { colors: colorsFor(colors), columns, reading: isRead === true ? columns : undefined };
-}
 
 /** Splits items into rows, each of which takes as many items as fit, and at least one. */
 export function filled<T>(

@@ -20,7 +20,8 @@ import {
   roundSeconds,
   sumOf,
 } from '../../support/index.ts';
-import { type PageStyle, paragraph } from './layout.ts';
+import type { PageStyle } from '../shared/page-style.ts';
+import { paragraph } from './layout.ts';
 import { type Judged, mutationVerdict } from './mutation-verdict.ts';
 
 /**

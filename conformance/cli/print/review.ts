@@ -40,7 +40,7 @@ import {
   type StepOutcome,
   verdictOf,
 } from '../../workflows/index.ts';
-import type { PageStyle } from './layout.ts';
+import type { PageStyle } from '../shared/page-style.ts';
 import { differingModel, ruleMarkdown, rulesOf, ruleText } from './review-rules.ts';
 import { firstFew, more, reviewVerdict } from './review-verdict.ts';
 

@@ -21,7 +21,8 @@ import {
   roundSeconds,
   truncate,
 } from '../../support/index.ts';
-import { type PageStyle, paragraph } from './layout.ts';
+import type { PageStyle } from '../shared/page-style.ts';
+import { paragraph } from './layout.ts';
 import { mutantDocument, paintedTable, reportWith } from './mutation.ts';
 import { type Judged, mutationVerdict } from './mutation-verdict.ts';
 

@@ -35,7 +35,7 @@ import {
   sumOf,
   truncate,
 } from '../../support/index.ts';
-import type { PageStyle } from './layout.ts';
+import type { PageStyle } from '../shared/page-style.ts';
 
 export interface ValidateReport extends LogsResult {
   /** The number of explained actions in all groups. */

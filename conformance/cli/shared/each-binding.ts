@@ -4,8 +4,8 @@ import { exitCodeOf, TlaError, usageError } from '../../checker/index.ts';
 import { combinedVerdict, fact, stoppedVerdict, verdictText } from '../../runner/index.ts';
 import { joined, problemFinding, type Report } from '../../runner/index-node.ts';
 import { shellLine } from '../../support/index-node.ts';
-import { pageStyle } from '../print/layout.ts';
 import { EXIT, type Host } from './host.ts';
+import { pageStyle } from './page-style.ts';
 
 /**
  * The options that write a single document, or that name a part of one binding. The cache must read

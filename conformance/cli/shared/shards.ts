@@ -14,8 +14,8 @@ import {
   withList,
   writeShare,
 } from '../../support/index-node.ts';
-import { pageStyle } from '../print/layout.ts';
 import { EXIT, type Host } from './host.ts';
+import { pageStyle } from './page-style.ts';
 
 /**
  * The command that repeats a merged run. A random run needs the same number of shards, because the

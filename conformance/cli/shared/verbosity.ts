@@ -2,8 +2,8 @@
 
 import { type Command, Option } from 'commander';
 import { type Verdict, verdictText } from '../../runner/index.ts';
-import { pageStyle } from '../print/layout.ts';
 import type { Io } from './host.ts';
+import { pageStyle } from './page-style.ts';
 
 const WITH_VERDICT: readonly string[] = [
   'check',

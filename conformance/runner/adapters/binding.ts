@@ -94,9 +94,7 @@ const CONCURRENCY = 2;
  *   create: () => ({ count: 0 }),
  *   act(counter, action) {
  *     const count = counter.count + (action.type === 'Add' ? Number(action.k) : -1);
- *     if (count < 0 || count > 10) return false;
- *     counter.count = count;
- *     return true;
+ *     if (count >= 0 && count <= 10) counter.count = count;
  *   },
  *   read: ({ count }) => ({ count }),
  * });

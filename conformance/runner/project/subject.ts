@@ -6,6 +6,7 @@ import {
   type Config,
   hasBehaviour,
   type Loc,
+  loadModel,
   loadModule,
   type Model,
   type ModuleReader,
@@ -47,7 +48,7 @@ export interface Subject {
   readonly deadlock: boolean;
   /** The length of each random behaviour. Undefined for an exhaustive search. */
   readonly steps: number | undefined;
-  /** Whether another seed may reach other states. Unknown for TLC and Apalache. */
+  /** Whether another seed may reach other states. False if Lockstep cannot load the model. */
   readonly isRandom?: boolean;
   /**
    * The constants and constraints that make the model smaller than the specification, as a
@@ -136,6 +137,8 @@ export function namedSubject(
         : `Bounds: ${['the configured constants', ...limits].join(', ')}.${shipped}`,
     definitionOf: (name) => definitionIn(resolved, name),
     formulaOf: () => undefined,
+    isRandom:
+      orUndefined(() => usesChance(loadModel(files.spec, files.config, files.read))) ?? false,
   };
 }
 

@@ -2,7 +2,13 @@ import { isAnyError } from '../realm/built-ins.ts';
 
 /** Returns the message of anything that was thrown. */
 export function messageOf(error: unknown): string {
-  return isAnyError(error) ? error.message : String(error);
+  if (isAnyError(error)) return error.message;
+  try {
+    return String(error);
+  } catch {
+    // An object without a prototype has no `toString`.
+    return Object.prototype.toString.call(error);
+  }
 }
 
 /** Returns the code of a system error, such as `ENOENT`. */

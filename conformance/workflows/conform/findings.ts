@@ -19,8 +19,8 @@ import {
   type TraceStep,
 } from '../../runner/index-node.ts';
 import { type ConformReport, DIFFERS_BEYOND, detailsOf, type ModelReport } from './model-report.ts';
-import { wordOf } from './verdict/models.ts';
-import { conformVerdict } from './verdict/overall.ts';
+import { conformVerdict } from './verdict.ts';
+import { wordOf } from './verdict-models.ts';
 
 /** Converts a report to findings. @param coverageRequired the coverage below which the run fails */
 export function conformReport(report: ConformReport, coverageRequired: CoverageDemand): Report {

@@ -81,8 +81,11 @@ export async function compareWide(
       }),
     );
   } catch (error) {
-    if (error instanceof TlaError) throw withPlaces(error, binding, cwd);
-    result = stoppedResult(limitOf(error), last);
+    try {
+      result = stoppedResult(limitOf(error), last);
+    } catch (other) {
+      throw withPlaces(other, binding, cwd);
+    }
   }
   const { trace, ...explanation } = explain(
     { ...context, model, task: { mode: 'wide', seed } },

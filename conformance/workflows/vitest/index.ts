@@ -22,7 +22,7 @@ import {
   type Search,
   warningsOf,
 } from '../conform/model-report.ts';
-import { conformVerdict } from '../conform/verdict/overall.ts';
+import { conformVerdict } from '../conform/verdict.ts';
 import { catalogueOf } from './replay.ts';
 
 export { type LeftOut, readTraces, type TraceInFile } from '../../engines/index-node.ts';

@@ -30,7 +30,7 @@ import { once } from '../../support/index.ts';
 import { traceReport } from '../conform/explain-trace.ts';
 import { catalogueFor } from '../conform/load.ts';
 import { byModel, detailsOf, type ModelReport, overallVerdict } from '../conform/model-report.ts';
-import { conformVerdict } from '../conform/verdict/overall.ts';
+import { conformVerdict } from '../conform/verdict.ts';
 import { rootOf } from './root.ts';
 
 /** A binding, or the name of one of Lockstep's protocols, such as `raft`. */

@@ -199,3 +199,14 @@ describe('a report of Apalache', () => {
     });
   });
 });
+
+it.each([
+  ['1', false],
+  ['RandomElement({1, 2})', true],
+])('a check by TLC knows whether x = %s is a random choice', (value, isRandom) => {
+  const text = `---- MODULE M ----\nEXTENDS TLC\nVARIABLE x\nInit == x = ${value}\nNext == x' = x\n====`;
+  const config = { path: 'M.cfg', text: 'INIT Init NEXT Next' };
+  const files = { spec: { path: 'M.tla', text }, config, read: () => undefined };
+  const asked = { steps: undefined, deadlock: true };
+  expect(namedSubject('M', files, parseConfig(config), asked).isRandom).toBe(isRandom);
+});

@@ -136,7 +136,7 @@ describe('conforming code', () => {
       'Not checked  deadlock; use `lockstep check`',
       expect.stringMatching(/^Repeat +lockstep conform/),
       '',
-      'IDENTICAL  Proved within these bounds: code and specification take the same steps.',
+      'IDENTICAL  Proved within these bounds: specification and code take the same steps.',
     ]);
   });
 

@@ -30,9 +30,9 @@ test('no two shipped modules have the same name', () => {
   );
 });
 
-test('check finds a shipped module, and names it in the last line', async () => {
+test('check finds a shipped module, and names it in the verdict', async () => {
   const { code, out } = await folder.run(['check', 'Mine.tla']);
-  expect([code, out]).toEqual([0, expect.stringContaining('Shipped modules: Consensus.')]);
+  expect([code, out]).toEqual([0, expect.stringContaining('Shipped modules: Consensus')]);
 });
 
 test.each([

@@ -10,7 +10,7 @@ describe('a class with state', () => {
   test('a class that matches its specification is reported as proved, with the list of compared variables', async () => {
     const { claim, result } = await check(folder, counter);
     expect(claim).toContain(
-      'IDENTICAL Proved within these bounds: code and specification take the same steps. Model: Counter/default.',
+      'IDENTICAL Proved within these bounds: specification and code take the same steps. Model: Counter/default.',
     );
     expect(claim).toContain('Variables: x.');
     expect(result).toMatchObject({ complete: true, states: 4, transitions: 4 });

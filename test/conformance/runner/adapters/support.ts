@@ -14,7 +14,7 @@ import {
   overallVerdict,
   type Search,
 } from '../../../../conformance/workflows/conform/model-report.ts';
-import { conformVerdict } from '../../../../conformance/workflows/conform/verdict/overall.ts';
+import { conformVerdict } from '../../../../conformance/workflows/conform/verdict.ts';
 import { Folder } from '../../cli/support.ts';
 
 export function module(

@@ -41,7 +41,7 @@ test.each([
     /log\.ndjson:1 cannot be checked: .* number 1766472000000 does not fit in 32 bits; .*TraceTimes/,
   ],
   [TIMES, 1.5, /log\.ndjson:1 cannot be checked: .* number 1\.5 is not a whole number/],
-  [TIMES, START * 1e6, /number 1766472000000000000 does not fit in 32 bits; 0 actions/],
+  [TIMES, START * 1e6, /number 1766472000000000000 does not fit in 32 bits[\s\S]* 0 actions/],
 ])(
   'log validation is inconclusive if a timestamp cannot be represented as a 32-bit integer (case %#)',
   async (more, ts, message) => {

@@ -67,9 +67,7 @@ test('a project generated from a specification passes its conformance check only
   expect(await compare('q')).toContain(
     'Release is not written yet: the specification takes Release(c1) here',
   );
-  expect(await compare('r')).toContain(
-    'specification and code take the same steps in all 16 reachable states',
-  );
+  expect(await compare('r')).toMatch(/take the same steps.* all 16 reachable states/);
 });
 
 describe('with --live', () => {
@@ -82,7 +80,7 @@ describe('with --live', () => {
   test.each([
     ['no method', [], FIRST],
     ['one method', [acquire], /Release is not written yet.*code: \S*src\/fair-lock\.ts:\d+/s],
-    ['both methods', [acquire, release], /take the same steps in all 16 reachable states/],
+    ['both methods', [acquire, release], /take the same steps.* all 16 reachable states/],
     [
       'a missing guard',
       [acquire.replace('this.holder.includes(c) || ', ''), release],
@@ -126,7 +124,7 @@ Next == Admin \\/ \\E n \\in {1, 2} : SetVolume(n)
       'q/src/player.ts': bodies.reduce((code, body) => code.replace(/notWritten\(.*/, body), stubs),
     });
     expect(compiled(folder.path).complaints).toEqual([]);
-    expect(await compare('q')).toContain('take the same steps in all 4 reachable states');
+    expect(await compare('q')).toMatch(/take the same steps.* all 4 reachable states/);
   });
 
   test('for a class generated from a specification, a constant that is a set of sets is typed as an array of arrays', async () => {

@@ -1,15 +1,15 @@
 /** Says what a passing run has compared: all states, random walks or traces. */
 
-import { auditFact, type Fact, fact } from '../../../runner/index.ts';
-import { counted, groupBy, sumOf } from '../../../support/index.ts';
+import { auditFact, type Fact, fact } from '../../runner/index.ts';
+import { counted, groupBy, sumOf } from '../../support/index.ts';
 import {
   type ConformReport,
   isWide,
   type ModelReport,
   type Replaying,
   type Task,
-} from '../model-report.ts';
-import { extentOf, isProved, namesOf } from './models.ts';
+} from './model-report.ts';
+import { extentOf, isProved, namesOf } from './verdict-models.ts';
 
 /** @param hasSeveral whether the run has several models, so that each line must name its own */
 export function comparedFacts(

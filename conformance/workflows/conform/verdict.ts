@@ -1,8 +1,8 @@
 /** The verdict of `conform`, `replay` and `lab`, and of the assertions that do the same checks. */
 
-import { commandFact, type Fact, fact, type Verdict, withFacts } from '../../../runner/index.ts';
-import { cachedFact } from '../../../runner/index-node.ts';
-import { counted, grouped, sumOf } from '../../../support/index.ts';
+import { commandFact, type Fact, fact, type Verdict, withFacts } from '../../runner/index.ts';
+import { cachedFact } from '../../runner/index-node.ts';
+import { counted, grouped, sumOf } from '../../support/index.ts';
 import {
   type ConformReport,
   isWide,
@@ -10,12 +10,12 @@ import {
   type TraceReport,
   violationOf,
   worstOf,
-} from '../model-report.ts';
-import { comparedFacts } from './compared.ts';
-import { kitFacts, kitSummary } from './kit.ts';
-import { limitFacts } from './limits.ts';
-import { extentOf, isProved, modelFacts, namesOf, wordOf } from './models.ts';
-import { beyondFacts, wideFacts } from './wide.ts';
+} from './model-report.ts';
+import { comparedFacts } from './verdict-compared.ts';
+import { kitFacts, kitSummary } from './verdict-kit.ts';
+import { limitFacts } from './verdict-limits.ts';
+import { extentOf, isProved, modelFacts, namesOf, wordOf } from './verdict-models.ts';
+import { beyondFacts, wideFacts } from './verdict-wide.ts';
 
 /** First what was done, and then what was not. */
 const ORDER: readonly string[] = [
@@ -149,7 +149,7 @@ function proofSummary(models: readonly ModelReport[], refines: boolean): string 
     return `Proved within the bounds of ${counted(models.length - wide, 'model')}, and only tested in ${counted(wide, 'wide model')}.`;
   return refines
     ? 'Proved within these bounds: the specification allows every step of the code.'
-    : 'Proved within these bounds: code and specification take the same steps.';
+    : 'Proved within these bounds: specification and code take the same steps.';
 }
 
 function testSummary(report: ConformReport): string {

@@ -1,9 +1,9 @@
 /** Says what a passing run of the Raft kit has tested. */
 
-import { type Fact, fact } from '../../../runner/index.ts';
-import { counted, grouped, sumOf } from '../../../support/index.ts';
-import type { KitReport, ModelReport } from '../model-report.ts';
-import { namedFacts } from './models.ts';
+import { type Fact, fact } from '../../runner/index.ts';
+import { counted, grouped, sumOf } from '../../support/index.ts';
+import type { KitReport, ModelReport } from './model-report.ts';
+import { namedFacts } from './verdict-models.ts';
 
 /** The events that a verdict counts, each with its noun. */
 const EVENTS: Readonly<Record<string, string>> = {
@@ -54,7 +54,7 @@ export function kitFacts({ name, kit, result }: ModelReport, hasSeveral: boolean
     ),
     fact(
       'Checked',
-      rulesOf(kit),
+      `no violation of ${rulesOf(kit)}${accepted && ', except as accepted'}`,
       `progress after the faults, in ${count('recoveries')}`,
       actions.has('held RecoversInTime') &&
         `on one clock, RecoversInTime in ${count('held RecoversInTime')} and LeaderStays in ${grouped(actions.get('held LeaderStays') ?? 0)}`,
@@ -83,5 +83,5 @@ export function kitFacts({ name, kit, result }: ModelReport, hasSeveral: boolean
 function rulesOf({ hasHiddenLogs, level }: KitReport): string {
   if (hasHiddenLogs) return 'the rules for leaders and applied commands';
   const figure = "the safety properties of the Raft paper's Figure 3";
-  return level === 'steps' ? `${figure}, and the rules for steps` : figure;
+  return level === 'steps' ? `${figure}, or of the rules for steps` : figure;
 }

@@ -1,10 +1,10 @@
 /** Says what far runs and generated states have tested. */
 
-import { type Fact, fact, MEASURES, type WideSummary } from '../../../runner/index.ts';
-import { counted, grouped, listOf, sumOf } from '../../../support/index.ts';
-import { isWide, type ModelReport, neverTaken } from '../model-report.ts';
-import { actionNames } from './limits.ts';
-import { namesOf } from './models.ts';
+import { type Fact, fact, MEASURES, type WideSummary } from '../../runner/index.ts';
+import { counted, grouped, listOf, sumOf } from '../../support/index.ts';
+import { isWide, type ModelReport, neverTaken } from './model-report.ts';
+import { actionNames } from './verdict-limits.ts';
+import { namesOf } from './verdict-models.ts';
 
 export function wideFacts(all: readonly ModelReport[]): readonly Fact[] {
   const models = all.filter(isWide);

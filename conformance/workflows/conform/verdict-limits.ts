@@ -1,9 +1,9 @@
 /** Says what a passing comparison has assumed, and what it has left out. */
 
-import { type Fact, fact } from '../../../runner/index.ts';
-import { counted, groupBy, grouped, listOf, sumOf } from '../../../support/index.ts';
-import type { ConformReport, ModelReport } from '../model-report.ts';
-import { namedFacts } from './models.ts';
+import { type Fact, fact } from '../../runner/index.ts';
+import { counted, groupBy, grouped, listOf, sumOf } from '../../support/index.ts';
+import type { ConformReport, ModelReport } from './model-report.ts';
+import { namedFacts } from './verdict-models.ts';
 
 /** A line shows this many properties or actions. The JSON lists them all. */
 const MAX_NAMES = 4;

@@ -1,8 +1,8 @@
 /** Names the models of a verdict, with their bounds and sizes. */
 
-import { type Fact, fact } from '../../../runner/index.ts';
-import { counted, groupBy, sumOf } from '../../../support/index.ts';
-import { isWide, type ModelReport } from '../model-report.ts';
+import { type Fact, fact } from '../../runner/index.ts';
+import { counted, groupBy, sumOf } from '../../support/index.ts';
+import { isWide, type ModelReport } from './model-report.ts';
 
 /** With up to this many models, the verdict lists each name and its bounds. */
 export const MAX_LISTED_MODELS = 4;
