@@ -1,6 +1,6 @@
 /** Tests one wide model with far runs and generated states, and explains a difference. */
 import type { Tagged } from '../../../src/core/index.ts';
-import { auditOf, KeptProgram, type Model, TlaError } from '../../checker/index.ts';
+import { auditOf, KeptProgram, type Model } from '../../checker/index.ts';
 import {
   type Binding,
   DEFAULT_SEED,
