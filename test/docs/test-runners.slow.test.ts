@@ -140,7 +140,7 @@ beforeAll(() => {
   new Folder(join(project.path, 'my model (v2)')).write({ ...dial, 'binding.ts': BINDINGS });
   // Jest has about 300 packages, which would slow down every installation of this repository.
   expect(
-    shell(`${quoted(/^npm install .*/m)} --prefer-offline --ignore-scripts --no-audit`),
+    shell(`${quoted(/^npm install .*jest.*/m)} --prefer-offline --ignore-scripts --no-audit`),
   ).toMatchObject({ status: 0 });
   // A link would not do, because runners treat the files outside node_modules as the project's own.
   for (const part of ['package.json', 'dist/conformance', 'dist/src', 'dist/chunks', 'spec'])

@@ -119,7 +119,7 @@ describe('replayTests', () => {
       "e.leaders.map((s) => (s === 'x' ? t.int(Number(s)) : t.model(s)))",
     );
     expect((await outcomes('traces/good'))['traces/good/walk_0_0']).toMatch(
-      /Election\.tla:23: votedFor[\s\S]*code: src\/election\.ts:8\n/,
+      /Election\.tla:23: votedFor[\s\S]*code: binding\.ts:28\n/,
     );
   });
 
@@ -202,7 +202,7 @@ describe('a counterexample', () => {
     const { codeGuard } = await expectRefusal(await binding(), TWICE);
     expect(codeGuard).toMatchObject({
       line: 11,
-      text: 'if ( e.votedFor[server] !== undefined && word ) { return undefined; }',
+      text: 'if (e.votedFor[server] !== undefined && word) { return undefined; }',
     });
   });
 
@@ -323,7 +323,7 @@ describe('the model of a trace', () => {
     expect((await folder.run(['replay', 'short', '--model', 'default'])).code).toBe(0);
     expect(await folder.run(['replay', 'short'])).toMatchObject({
       code: 20,
-      out: expect.stringContaining('election/closed: short: the code takes Win(s1)'),
+      out: expect.stringMatching(/short: the code takes Win\(s1\).*\nModel +election\/closed\n/s),
     });
   });
 });

@@ -229,7 +229,7 @@ describe('many traces', () => {
     });
     const { code, out } = await conform('--traces', 'mixed');
     expect(code).toBe(0);
-    expect(out).toMatch(/\nLeft out:\n {2}mixed\/M\.tla: .*\n {2}mixed\/notes\.md: .*\n/);
+    expect(out).toMatch(/^Left out:\n {2}mixed\/M\.tla: .*\n {2}mixed\/notes\.md: .*\n/);
     expect(out).toContain('1 trace, 9 steps (2 other files left out)');
     folder.write({ 'mixed/b.txt': '' });
     expect(await conform('--traces', 'mixed')).toMatchObject({

@@ -68,7 +68,7 @@ async function conform(list: string, argv: readonly string[], around?: Surroundi
 
 /** The output without timings and the Repeat line. */
 function said({ out }: Ran): string {
-  return out.replace(/\d+\.\d+ s/g, 'T').replace(/^Repeat: .*$/m, '');
+  return out.replace(/\d+\.\d+ s/g, 'T').replace(/^Repeat .*$/m, '');
 }
 
 describe('several models', () => {
@@ -142,8 +142,8 @@ describe('several models', () => {
     [
       'whose code fails',
       "one('a', 'Long.cfg'), short('b', { actions: () => { throw new TypeError('no luck'); } })",
-      70,
-      /TypeError: no luck\n/,
+      151,
+      /raised an error: no luck \(at b\d+\.mjs:\d+\)/,
     ],
     [
       'whose thread ends',

@@ -98,7 +98,7 @@ describe('proposals', () => {
     expect(folder.read('small.cfg')).toContain('module: ./a/M.tla\n\\* library: ./my lib');
     expect(await check()).toMatchObject({
       code: 0,
-      out: expect.stringMatching(/2 of 2 .*lost\.cfg/),
+      out: expect.stringMatching(/2 of 2 .*lost\.cfg/s),
     });
   });
 

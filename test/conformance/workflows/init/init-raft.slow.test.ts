@@ -41,7 +41,7 @@ it.for(LANGUAGES)(
     });
     expect(await folder.run(['conform', '--workers', '1'])).toMatchObject({
       code: 0,
-      out: expect.stringContaining('in 4 schedules'),
+      out: expect.stringMatching(/^Tested +4 schedules/m),
     });
 
     plantBugOfReadme(folder);
