@@ -242,7 +242,8 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
     });
     expect(comments()).toEqual([expect.stringContaining('REFUTED')]);
     expect(comments()[0]).toContain(wrongCode[2]);
-    expect(comments()[0]).toContain('**Changed:**');
+    expect(comments()[0]).toContain('Code and specification take different steps');
+    expect(comments()[0]).not.toMatch(/no step does|No change was found/);
   });
 
   it("a fork's violation fails the check, and its review is only in the summary", async (ctx) => {
