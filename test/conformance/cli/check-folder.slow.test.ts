@@ -160,7 +160,7 @@ describe('lockstep check FOLDER', () => {
       'sarif=r.sarif',
     ]);
     expect(out).toMatch(
-      /UNEXPECTED M.cfg: expected "holds", but found "violates Small". If .* expect: violates Small\n.*x = 0.*\nCheck it alone: lockstep check M.tla --config M.cfg --max-states 50\n/s,
+      /UNEXPECTED M.cfg: expected "holds", but found "violates Small". The counterexample .* expect: violates Small\n.*x = 0.*\nCheck it alone: lockstep check M.tla --config M.cfg --max-states 50\n/s,
     );
     expect(JSON.parse(folder.read('r.sarif')).runs[0].results).toMatchObject([
       { ruleId: matching(/safety/), codeFlows: [{}] },
