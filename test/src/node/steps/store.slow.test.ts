@@ -53,7 +53,7 @@ class Nodes extends Cluster<Service> {
   async fillAndBackUp(): Promise<void> {
     await this.start('a');
     await Promise.all([this.write('a'), this.write('a')]);
-    await this.command('backup', urlOf('a'), '--output', 'backup');
+    await this.command('backup', urlOf('a'), '--out', 'backup');
   }
 
   protected async launch(self: string, hooks: Hooks): Promise<Service> {
@@ -100,7 +100,7 @@ failEveryStep((setting) => new Nodes(setting), {
   '`lockstep backup` over an older backup': {
     targets: ['a', 'command'],
     prepare: (c) => c.fillAndBackUp().then(() => c.write('a')),
-    run: (c) => c.command('backup', urlOf('a'), '--output', 'backup'),
+    run: (c) => c.command('backup', urlOf('a'), '--out', 'backup'),
     async check(c, hasSucceeded) {
       const { keys } = await readBackup(
         contents(c.backup, () => {}),
