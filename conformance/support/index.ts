@@ -36,3 +36,4 @@ export {
 export { fingerprint } from './text/hash.ts';
 export { errorCode, INTERRUPTED, messageOf } from './text/message.ts';
 export { isLoopback } from './text/url.ts';
+export { filled, wrapWords } from './text/wrap.ts';

@@ -6,6 +6,7 @@ import {
   alignColumns,
   counted,
   duration,
+  filled,
   groupBy,
   grouped,
   joinBlocks,
@@ -27,7 +28,7 @@ import {
   wordOf,
 } from '../../workflows/index.ts';
 import type { PageStyle } from '../shared/page-style.ts';
-import { filled, paragraph } from './layout.ts';
+import { paragraph } from './layout.ts';
 
 export function conformDocument(report: ConformReport): unknown {
   const { verdict, message, models, task, command } = report;

@@ -1,35 +1,11 @@
 /** Lays out text for a terminal. */
 import { stripVTControlCharacters } from 'node:util';
-import { oneLine, terminalText } from '../../support/index.ts';
-
-/** Splits items into rows, each of which takes as many items as fit, and at least one. */
-export function filled<T>(
-  items: readonly T[],
-  widthOf: (item: T) => number,
-  room: number,
-): readonly (readonly T[])[] {
-  const rows: T[][] = [];
-  let used = 0;
-  for (const item of items) {
-    if (rows.length === 0 || used + widthOf(item) > room) {
-      rows.push([]);
-      used = 0;
-    }
-    rows.at(-1)?.push(item);
-    used += widthOf(item);
-  }
-  return rows;
-}
+import { oneLine, terminalText, wrapWords } from '../../support/index.ts';
 
 /** Wraps a paragraph between words. @param columns undefined leaves it on one line */
 export function paragraph(text: string, columns: number | undefined): string {
   if (columns === undefined) return text;
-  const rows = filled(
-    text.split(' '),
-    (word) => stripVTControlCharacters(word).length + 1,
-    columns + 1,
-  );
-  return rows.map((words) => words.join(' ').replace(/^ +/, '')).join('\n');
+  return wrapWords(text, columns, (word) => stripVTControlCharacters(word).length).join('\n');
 }
 
 /** Characters that take two columns: East Asian scripts and emoji. */

@@ -14,8 +14,7 @@ import {
 } from '../../checker/index.ts';
 import { actionText, type Difference, differences, messageText } from '../../runner/index.ts';
 import type { Colors } from '../../runner/index-node.ts';
-import { oneLine } from '../../support/index.ts';
-import { filled } from './layout.ts';
+import { filled, oneLine } from '../../support/index.ts';
 
 interface TraceStyle {
   readonly colors: Colors;

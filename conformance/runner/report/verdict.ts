@@ -9,7 +9,7 @@
  *     TESTED  No difference in 2 traces. This is not a proof.
  */
 
-import { oneLine, terminalText } from '../../support/index.ts';
+import { oneLine, terminalText, wrapWords } from '../../support/index.ts';
 import { type Colors, colorsFor } from './colors.ts';
 
 /**
@@ -146,7 +146,7 @@ export function verdictText(verdict: Verdict, style: VerdictStyle = {}): string 
   const room = Math.min(reading, MAX_COLUMNS) - indent;
   const rows = facts.flatMap(({ label, items, verbatim }) =>
     items
-      .flatMap((item) => (verbatim ? [item] : wrapped(printable(item), room)))
+      .flatMap((item) => (verbatim ? [item] : wrapWords(printable(item), room)))
       .map((line, i) => (i === 0 ? colors.bold(label.padEnd(indent)) : ' '.repeat(indent)) + line),
   );
 
@@ -194,15 +194,4 @@ function shortened(text: string, room: number): string {
   // A cut inside a word may fall between the two halves of an emoji.
   const kept = space > room / 2 ? start.slice(0, space) : start.replace(/[\ud800-\udbff]$/, '');
   return `${kept}...`;
-}
-
-/** Wraps between words. A word that is too long, such as a path, gets a line of its own. */
-function wrapped(text: string, room: number): readonly string[] {
-  const lines: string[] = [];
-  for (const word of text.split(' ')) {
-    const last = lines.at(-1);
-    if (last === undefined || last.length + 1 + word.length > room) lines.push(word);
-    else lines[lines.length - 1] = `${last} ${word}`;
-  }
-  return lines;
 }
