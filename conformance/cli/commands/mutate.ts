@@ -109,7 +109,7 @@ export function registerMutate(program: Command, host: Host): void {
         subject: string | undefined,
         flags: Omit<MutateFlags, 'cache'> & { readonly cache?: string },
       ) => {
-        const target = subject ?? defaultTarget(host.io, flags.only);
+        const target = subject ?? defaultTarget(host.io, flags);
         if (flags.specification === true && flags.generated === true)
           throw usageError('--generated and --specification cannot be used together');
         if (flags.trustKnown === true && flags.generated !== true)
@@ -163,15 +163,23 @@ type Found = (CodeResult | SpecificationResult) & {
  * mistaken for the project's.
  * @throws TlaError `usage`
  */
-function defaultTarget(io: Io, only: MutateFlags['only']): string {
+function defaultTarget(
+  io: Io,
+  { only, generated }: Pick<MutateFlags, 'only' | 'generated'>,
+): string {
   const { cwd } = io;
   const file = bindingFileIn(cwd);
   if (file !== undefined) return `./${file}`;
-  // Without a binding, the ids of --only can only name Lockstep's own mutants.
-  if (only !== undefined || isInLockstep(cwd)) return 'all';
+  const isCatalogued = catalogues.some(({ mutants }) =>
+    mutants.some(({ id }) => only?.includes(id)),
+  );
+  // A binding's mutants need no --generated, so with it the ids name those of a protocol.
+  if (isCatalogued || (only !== undefined && generated === true) || isInLockstep(cwd)) return 'all';
 
   const found = onlyBinding(io);
   if (found !== undefined) return found;
+  // Without a binding, the ids of --only can only name Lockstep's own mutants.
+  if (only !== undefined) return 'all';
   throw usageError(
     `There is no ${BINDING_FILES.join(', ')} here. Name a specification, or the file that exports your bindings: ${lockstepCommand()} mutate FILE. To mutate Lockstep's own protocols: ${lockstepCommand()} mutate all`,
   );

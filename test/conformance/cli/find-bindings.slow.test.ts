@@ -109,3 +109,9 @@ test('mutate --files names its limit in the verdict, and refuses a file without 
   const { status, stderr } = lockstep('mutate', '--files', 'a/other.mjs');
   expect([status, stderr]).toEqual([1, expect.stringContaining('other.mjs has no mutants')]);
 });
+
+test('mutate --only finds the binding whose mutant it names', () => {
+  const { id } = JSON.parse(lockstep('mutate', '--json').stdout).mutants[0];
+  const { mutants } = JSON.parse(lockstep('mutate', '--only', id, '--json').stdout);
+  expect(mutants).toMatchObject([{ id }]);
+});
