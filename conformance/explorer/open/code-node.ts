@@ -30,18 +30,30 @@ export function functionAt(cwd: string, place: string, action: string): UserFunc
       `--code needs a line of a file, such as pool.ts:8, but there is no line ${JSON.stringify(place)}`,
     );
 
-  const starts = definitionsIn(text, file)
-    .filter(({ isFunction }) => isFunction)
-    .map(({ start }) => text.slice(0, start).split('\n').length);
   const first =
-    starts.findLast((start) => start <= line && line <= definitionEnd(text, start)) ?? line;
+    functionLines(text, file).findLast(
+      (start) => start <= line && line <= definitionEnd(lines, start),
+    ) ?? line;
   return {
     action,
     path: file.replaceAll('\\', '/'),
     line: first,
-    text: lines.slice(first - 1, definitionEnd(text, first)).join('\n'),
+    text: lines.slice(first - 1, definitionEnd(lines, first)).join('\n'),
     marked: first === line ? undefined : line,
   };
+}
+
+/** The lines on which functions begin, in ascending order. */
+function functionLines(text: string, file: string): readonly number[] {
+  const found: number[] = [];
+  let line = 1;
+  let offset = 0;
+  for (const { start, isFunction } of definitionsIn(text, file)) {
+    line += text.slice(offset, start).split('\n').length - 1;
+    offset = start;
+    if (isFunction) found.push(line);
+  }
+  return found;
 }
 
 /** The functions that a binding's `source` names for the actions of its specification. */

@@ -25,15 +25,16 @@ const indentOf = (line: string): number => line.search(/\S/);
  * The number of the last line of the definition that starts at `line`. Indentation decides, because
  * that works for TLA+ and for the languages of all adapters.
  */
-export function definitionEnd(text: string, line: number): number {
-  const [head = '', ...rest] = linesIn(text).slice(line - 1);
+export function definitionEnd(lines: readonly string[], line: number): number {
+  const head = lines[line - 1] ?? '';
   let end = line;
-  for (const [i, next] of rest.entries()) {
+  for (let i = line; i < lines.length; i++) {
+    const next = lines[i] ?? '';
     if (next.trim() === '') continue;
     const continuesHead =
       indentOf(next) === indentOf(head) && /^\s*([{})\]>]|\/\\|\\\/|where\b)/.test(next);
     if (indentOf(next) <= indentOf(head) && !continuesHead) break;
-    end = line + 1 + i;
+    end = i + 1;
   }
   return end;
 }
@@ -45,7 +46,7 @@ export function definitionExcerpt(
   line: number,
   marked?: number,
 ): SourceExcerpt {
-  const end = definitionEnd(text, line);
+  const end = definitionEnd(linesIn(text), line);
   if (marked !== undefined && (marked < line || marked > end))
     return lineExcerpt(file, text, marked);
 

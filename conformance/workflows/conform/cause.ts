@@ -183,7 +183,7 @@ function handlerOf({ cwd, catalogue, selected: { binding } }: Project, action: s
   const text = sourceReader(catalogue)(call.file) ?? '';
   const names = isLive(binding) ? [action, 'act'] : ['next'];
   // The file may contain other bindings.
-  const end = definitionEnd(text, call.line);
+  const end = definitionEnd(text.split('\n'), call.line);
   const line = definitionsIn(text, call.file)
     .filter(({ name }) => names.includes(name))
     .map(({ start }) => text.slice(0, start).split('\n').length)

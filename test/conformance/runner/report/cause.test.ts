@@ -50,6 +50,16 @@ test.each([
   },
 );
 
+test('a thrown object without a prototype is reported as a divergence', async () => {
+  const { divergence } = await check(folder, {
+    ...counter,
+    act() {
+      throw Object.create(null);
+    },
+  });
+  expect(divergence?.message).toContain('[object Object]');
+});
+
 test('an exception that needs a race is reported with its line', async () => {
   const busy = new WeakSet<object>();
   const { divergence } = await check(folder, {
@@ -104,7 +114,7 @@ test.each([
   ['  f() { g(); }\n}', 1],
   ["A ==\n/\\ x\n/\\ y'\n====", 3],
 ])('the first definition in %j ends on line %i', (text, end) => {
-  expect(definitionEnd(text, 1)).toBe(end);
+  expect(definitionEnd(text.split('\n'), 1)).toBe(end);
 });
 
 test('the excerpt of a long definition contains the marked line, and shows that it is cut', () => {
