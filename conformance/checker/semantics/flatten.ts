@@ -44,6 +44,7 @@ export function flatten(module: ResolvedModule, overrides: Overrides): ResolvedM
     // TLC evaluates the replacements of constants first, which shows if they print.
     allDefinitions: [...new Set([...given, ...module.allDefinitions.map(meant)])],
     replacements: overrides.replacements.map(({ name, by }) => ({ name, by: by.name })),
+    tableRows: overrides.tableRows,
     lookup(name) {
       const sym = module.lookup(name);
       return sym === undefined || sym.k === 'var' ? sym : copier.finished(copier.operator(sym));

@@ -311,6 +311,15 @@ export interface ResolvedModule {
   readonly written?: ResolvedModule;
   /** In a model: the lines `name <- by` that have been applied, for reports. */
   readonly replacements?: readonly { readonly name: string; readonly by: string }[];
+  /** In a model: the lines such as `F(1) = 2`, for reports. */
+  readonly tableRows?: readonly TableRow[];
+}
+
+/** The arguments and the value are ids of the model's heap. */
+export interface TableRow {
+  readonly name: string;
+  readonly args: readonly number[];
+  readonly value: number;
 }
 
 export interface Duplicate {

@@ -2,10 +2,12 @@
  * Reads the CONSTANT lines of a configuration, and tells what each constant and definition stands
  * for.
  */
+
 import { formatLoc, type Loc, TlaError, withHint } from '../common/errors.ts';
 import type { CfgValue, Config } from '../syntax/ast.ts';
 import type { Heap } from '../values/heap.ts';
 import { configNameHint, missingValueHint } from './hints.ts';
+import type { TableRow } from './ir.ts';
 import {
   type ConstSym,
   definition,
@@ -33,6 +35,7 @@ export class Overrides {
   readonly warnings: string[] = [];
   /** The lines with `<-`, and the tables. */
   readonly replacements: (Line & { readonly sym: ConstSym | OpSym; readonly by: OpSym })[] = [];
+  readonly tableRows: TableRow[] = [];
   private readonly module: ResolvedModule;
   private readonly heap: Heap;
   /** The keys are constants, and the `node` of an origin. */
@@ -195,6 +198,11 @@ export class Overrides {
       );
       return { guard: { k: 'prim', op: '/\\', args: guards, loc }, value: value(result) } as const;
     });
+    for (const row of rows) {
+      const args = (row.args ?? []).map((arg) => this.valueOf(arg));
+      this.tableRows.push({ name, args, value: this.valueOf(row.value) });
+    }
+
     const none = `The configuration gives the operator ${name} no value for these arguments`;
     return definition(name, params, { k: 'case', arms, other: undefined, none, loc }, loc);
   }

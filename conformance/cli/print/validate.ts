@@ -264,6 +264,7 @@ function validateHeadline(report: ValidateReport): Headline {
 
 /** A longer reason for an incomplete check does not fit into the last line. */
 const MAX_REASON = 68;
+const SEE_ABOVE = ' (see above)';
 
 export function validateText(report: ValidateReport, { colors, reading }: PageStyle): string {
   const unexplained = report.groups.flatMap(({ at }) =>
@@ -277,7 +278,9 @@ export function validateText(report: ValidateReport, { colors, reading }: PageSt
   // A long reason often contains options to copy, so it is printed without wrapping.
   const { message = '' } = report;
   const isLong = report.verdict === 'incomplete' && message.length > MAX_REASON;
-  const told = isLong ? { ...report, message: 'the reason is above' } : report;
+  const told = isLong
+    ? { ...report, message: `${truncate(message, MAX_REASON - SEE_ABOVE.length)}${SEE_ABOVE}` }
+    : report;
   const verdict = verdictText(validateVerdict(told), { colors, reading });
   return joinBlocks([
     actionTable(report, colors),

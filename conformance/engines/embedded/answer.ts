@@ -17,8 +17,13 @@ import type { Answer } from '../engine.ts';
 
 type Untimed = Omit<Answer, 'version' | 'seconds'>;
 
-export function answerOf(found: CheckResult | SimulateResult, model: Model): Untimed {
-  const result = nothingChecked(model, found);
+/** @param runs the number of random behaviours that were asked for */
+export function answerOf(
+  found: CheckResult | SimulateResult,
+  model: Model,
+  runs?: number,
+): Untimed {
+  const result = nothingChecked(model, found, runs);
   const { verdict, property, message, error, generated, distinct, depth, complete, actions } =
     result;
   const {
@@ -77,6 +82,7 @@ export function answerOf(found: CheckResult | SimulateResult, model: Model): Unt
 function nothingChecked(
   model: Model,
   result: CheckResult | SimulateResult,
+  runs: number | undefined,
 ): CheckResult | SimulateResult {
   if (
     result.verdict !== 'ok' ||
@@ -84,11 +90,13 @@ function nothingChecked(
     (!hasBehaviour(model) && model.assumes.length > 0)
   )
     return result;
-  const why =
-    model.init === undefined
-      ? 'there is no specification, no INIT and no assumption'
-      : 'the initial predicate has no solution';
+  const why = whyNoStates(model, runs);
   return { ...result, verdict: 'incomplete', message: `nothing was checked: ${why}` };
+}
+
+function whyNoStates(model: Model, runs: number | undefined): string {
+  if (model.init === undefined) return 'there is no specification, no INIT and no assumption';
+  return runs === 0 ? 'there are more shards than runs' : 'the initial predicate has no solution';
 }
 
 /** Converts a behaviour to the Informal Trace Format. The values stay in the model's heap. */

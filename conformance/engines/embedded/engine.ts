@@ -75,7 +75,7 @@ async function check(question: Question, version: string): Promise<Answer> {
       : undefined;
     const warnings = [...model.run.warnings.values()];
     return {
-      ...answerOf(result, model),
+      ...answerOf(result, model, question.simulate?.runs),
       ...(warnings.length === 0 ? {} : { warnings }),
       ...(kept === undefined ? {} : { kept }),
       version,

@@ -58,7 +58,7 @@ export function auditFact(...runs: readonly (AuditSummary | undefined)[]): Fact 
 }
 
 function passVerdict(answer: Answer, subject: Subject): Verdict {
-  const { engine, bound, unsound, search, complete, actions = [], unchecked = [] } = answer;
+  const { bound, search, complete, actions = [], unchecked = [] } = answer;
   const isSample = isSimulation(answer, subject);
   const never = actions.filter(({ generated }) => generated === 0).map(({ name }) => name);
   const skipped = new Set([...unchecked, ...(allowsDeadlock(subject) ? ['deadlock'] : [])]);
@@ -66,13 +66,7 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
   const facts = [
     fact(isSample ? 'Tested' : 'Checked', checksText(answer, subject), extentText(answer, subject)),
     fact('Never taken', search !== undefined && complete && never.join(', ')),
-    fact(
-      'Limits',
-      unsound !== undefined && `this version of ${ENGINE_TITLES[engine]} can miss violations`,
-      subject.isRandom && 'the specification uses random choices or the clock',
-      subject.wanted === undefined &&
-        'Lockstep cannot parse the configuration, so it cannot tell what was checked',
-    ),
+    limitsFact(answer, subject),
     fact('Warning', vacuityWarning(answer)),
     fact(
       'Not checked',
@@ -95,19 +89,33 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
   return { outcome: 'exhaustive', label: 'OK', summary, facts };
 }
 
+/** The reasons why even a finished search is not a proof. */
+function limitsFact({ engine, unsound }: Answer, { isRandom, wanted }: Subject): Fact {
+  // TLC's output does not tell whether it has made a random choice.
+  const mayBeRandom = engine === 'tlc' && isRandom === undefined;
+  return fact(
+    'Limits',
+    unsound !== undefined && `this version of ${ENGINE_TITLES[engine]} can miss violations`,
+    isRandom && 'the specification uses random choices or the clock',
+    wanted === undefined
+      ? 'Lockstep cannot parse the configuration, so it cannot tell what was checked'
+      : mayBeRandom && 'Lockstep cannot load the model, so it cannot rule out random choices',
+  );
+}
+
 function isSimulation({ complete }: Answer, { steps }: Subject): boolean {
   return steps !== undefined && !complete;
 }
 
 /** The summary of a pass that falls short of a proof of all requested checks, if this is one. */
 function unprovedSummary(answer: Answer, subject: Subject): string | undefined {
-  const { runs, bound, unsound, complete, search, unchecked = [] } = answer;
+  const { runs, bound, complete, search, unchecked = [] } = answer;
   const { wanted } = subject;
   if (isSimulation(answer, subject)) {
     const sample = runs === undefined ? 'random behaviours' : counted(runs, 'random behaviour');
     return `No violation in ${sample}. This is not a proof.`;
   }
-  if (unsound !== undefined || wanted === undefined || subject.isRandom)
+  if (wanted === undefined || limitsFact(answer, subject).items.length > 0)
     return 'No violation was found. This is not a proof, because of the limits above.';
   if (!wanted.behaves) return undefined;
 
@@ -165,6 +173,7 @@ function extentText(answer: Answer, subject: Subject): string {
   if (bound !== undefined) return `all behaviours of up to ${counted(bound, 'step')}`;
   if (distinct === undefined) return '';
   if (subject.isRandom) return `${counted(distinct, 'state')}; another run may reach others`;
+  if (limitsFact(answer, subject).items.length > 0) return counted(distinct, 'state');
   return `all ${grouped(distinct)} reachable states${depth === undefined ? '' : `, to depth ${depth}`}`;
 }
 

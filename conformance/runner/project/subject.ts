@@ -6,7 +6,6 @@ import {
   type Config,
   hasBehaviour,
   type Loc,
-  loadModel,
   loadModule,
   type Model,
   type ModuleReader,
@@ -48,8 +47,8 @@ export interface Subject {
   readonly deadlock: boolean;
   /** The length of each random behaviour. Undefined for an exhaustive search. */
   readonly steps: number | undefined;
-  /** Whether another seed may reach other states. False if Lockstep cannot load the model. */
-  readonly isRandom?: boolean;
+  /** Whether another seed may reach other states. Undefined if Lockstep cannot load the model. */
+  readonly isRandom?: boolean | undefined;
   /**
    * The constants and constraints that make the model smaller than the specification, as a
    * sentence.
@@ -103,14 +102,17 @@ export function subjectOf(
   };
 }
 
-/**
- * The subject of a check by TLC or Apalache.
- * @param config undefined if Lockstep cannot parse it, although the other engine may
- */
+/** What Lockstep could read of the files. Another engine may accept more. */
+interface Understood {
+  readonly config: Config | undefined;
+  readonly model: Model | undefined;
+}
+
+/** The subject of a check by TLC or Apalache. */
 export function namedSubject(
   module: string,
   files: SpecificationFiles,
-  config: Config | undefined,
+  { config, model }: Understood,
   { steps, deadlock }: Asked,
 ): Subject {
   const resolved = orUndefined(() => loadModule(files.spec, files.read));
@@ -137,8 +139,7 @@ export function namedSubject(
         : `Bounds: ${['the configured constants', ...limits].join(', ')}.${shipped}`,
     definitionOf: (name) => definitionIn(resolved, name),
     formulaOf: () => undefined,
-    isRandom:
-      orUndefined(() => usesChance(loadModel(files.spec, files.config, files.read))) ?? false,
+    isRandom: model && usesChance(model),
   };
 }
 
@@ -172,20 +173,27 @@ export function settingText(
   return value === name ? undefined : `${name} = ${shown(value)}`;
 }
 
-/** The lines of the configuration, such as `N = 3` and `Quorum <- Majorities`. */
+/** The lines of the configuration, such as `N = 3`, `F(1) = 2` and `Quorum <- Majorities`. */
 export function settingsOf(
   { values, heap, module }: Model,
   shown?: (value: string) => string,
 ): readonly string[] {
-  const given = [...values].flatMap(
-    ([{ name }, value]) => settingText(name, heap.toText(value), shown) ?? [],
+  const { replacements = [], tableRows = [] } = module;
+  const text = (value: number): string => heap.toText(value);
+
+  // The model stores a table as a replacement, and each of its cells as a constant.
+  const tables = new Set(tableRows.map(({ name }) => name));
+  const constants = [...values]
+    .filter(([{ name }]) => !tables.has(name))
+    .flatMap(([{ name }, value]) => settingText(name, text(value), shown) ?? []);
+  const rows = tableRows.flatMap(
+    ({ name, args, value }) =>
+      settingText(`${name}(${args.map(text).join(', ')})`, text(value), shown) ?? [],
   );
-  return [
-    ...new Set([
-      ...given,
-      ...(module.replacements ?? []).map(({ name, by }) => `${name} <- ${by}`),
-    ]),
-  ];
+  const replaced = replacements
+    .filter(({ name, by }) => !(tables.has(name) && name === by))
+    .map(({ name, by }) => `${name} <- ${by}`);
+  return [...new Set([...constants, ...rows, ...replaced])];
 }
 
 /** A sentence such as `Bounds: N = 3, constraint Few.` */

@@ -14,7 +14,6 @@ import { ENGINE_TITLES, namedSubject, type Overrides } from '../../runner/index.
 import {
   configurationFile,
   findModel,
-  type SpecFiles,
   shownPlace,
   withShownPlace,
 } from '../../runner/index-node.ts';
@@ -65,6 +64,7 @@ export async function externalTask(
     const { simulate } = question;
     const parsed = orUndefined(() => amended(parseConfig(files.config), flags));
     const said = symbolic && parsed !== undefined ? asApalacheReads(parsed) : parsed;
+    const model = orUndefined(() => loadModel(files.spec, files.config, files.read));
     return {
       engine: {
         ...engine,
@@ -72,23 +72,24 @@ export async function externalTask(
       },
       question,
       files,
-      subject: namedSubject(basename(files.spec.path, '.tla'), files, said, {
-        steps: simulate?.depth,
-        deadlock: flags.deadlock,
-      }),
+      subject: namedSubject(
+        basename(files.spec.path, '.tla'),
+        files,
+        { config: said, model },
+        {
+          steps: simulate?.depth,
+          deadlock: flags.deadlock,
+        },
+      ),
       command: seededCommand(argv, random.seed, simulate !== undefined),
       // Neither engine mentions a value for an unknown name. Only TLC evaluates _PERIODIC.
-      warnings: configWarnings(files).filter((text) => symbolic || !text.includes('_PERIODIC')),
+      warnings: (model?.warnings ?? []).filter((text) => symbolic || !text.includes('_PERIODIC')),
       close: remove,
     };
   } catch (error) {
     remove();
     throw error;
   }
-}
-
-function configWarnings({ spec, config, read }: SpecFiles): readonly string[] {
-  return orUndefined(() => loadModel(spec, config, read).warnings) ?? [];
 }
 
 /** Apalache defaults to Init and Next, and applies no constraint or reduction. */

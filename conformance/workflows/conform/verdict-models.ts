@@ -1,6 +1,6 @@
 /** Names the models of a verdict, with their bounds and sizes. */
 
-import { type Fact, fact } from '../../runner/index.ts';
+import { boundsFact, type Fact, fact } from '../../runner/index.ts';
 import { counted, groupBy, sumOf } from '../../support/index.ts';
 import { isWide, type ModelReport } from './model-report.ts';
 
@@ -47,20 +47,19 @@ export function modelFacts(models: readonly ModelReport[]): readonly Fact[] {
       ...boundsOf(models.filter(({ tracesOnly, bounds }) => !tracesOnly && bounds !== '')),
     ),
     // Without a specification there are no bounds, and the field says so.
-    fact('Limits', ...models.filter(({ tracesOnly }) => tracesOnly).map(boundsPhrase)),
+    fact('Limits', ...models.filter(({ tracesOnly }) => tracesOnly).flatMap(boundsItems)),
   ];
 }
 
 function boundsOf(models: readonly ModelReport[]): readonly string[] {
   if (models.length > MAX_LISTED_MODELS)
     return [`--verbose lists them for each model, and --model ${models[0]?.name} checks one`];
-  if (models.length === 1) return models.map(boundsPhrase);
-  return models.map((model) => `${model.name}: ${boundsPhrase(model)}`);
+  if (models.length === 1) return models.flatMap(boundsItems);
+  return models.map((model) => `${model.name}: ${boundsItems(model).join('. ')}`);
 }
 
-/** The JSON and the results of shards store the bounds as a sentence. */
-function boundsPhrase({ bounds }: ModelReport): string {
-  return bounds.replace(/^Bounds: |\.$/g, '');
+function boundsItems({ bounds }: ModelReport): readonly string[] {
+  return boundsFact(bounds).items;
 }
 
 /** Begins each item with the name of the model or binding that it is about. */

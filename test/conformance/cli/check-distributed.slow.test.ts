@@ -148,7 +148,7 @@ describe('a distributed search', () => {
   it('a distributed TLC run omits the count of generated states if the connection to a worker was lost', async () => {
     const ran = await check({ end: REPEATED + LOST + SUCCESS });
     expect(ran.out).toMatch(/\nstates +79 distinct\ntime /);
-    expect(ran.out).toMatch(/all 79 reachable states\n.*This is not a proof/s);
+    expect(ran.out).toMatch(/ 79 states\nLimits .*This is not a proof/s);
     expect(ran.err).toContain('connection lost');
     expect(ran.code).toBe(0);
   });

@@ -2,12 +2,13 @@
  * `lockstep check --engine tlc`, with a fake Java that replays recorded output. The adapter's tests
  * run the real TLC.
  */
+
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { linesOf, RECORDED, SPECS } from '../engines/tlc/recorded.ts';
 import { elements, readXml } from '../runner/report/xml.ts';
-import { Folder, type Ran } from './support.ts';
+import { Folder, type Ran, spec } from './support.ts';
 
 let folder: Folder;
 beforeEach(() => {
@@ -379,4 +380,16 @@ describe('runs that end without a verdict', () => {
       expect.stringMatching(/--time-limit needs another engine \(--engine tlc, apalache\)/),
     ]);
   });
+});
+
+it.each([
+  ['1', 'exhaustive', 'all 79 reachable states'],
+  ['RandomElement({1, 2})', 'tested', 'uses random choices'],
+  ['OnlyTlcKnowsThis', 'tested', 'cannot rule out random choices'],
+])("TLC's complete search from x = %s counts as %s", async (value, outcome, fact) => {
+  folder.write(spec('M', `Init == x = ${value}\nNext == x' = x`));
+  pretend(RECORDED.filter(({ name }) => name === 'ok').flatMap(linesOf), 0);
+  const { code, out } = await folder.run(['check', 'M.tla', '--engine', 'tlc', '--json']);
+  expect([code, JSON.parse(out).outcome]).toEqual([0, outcome]);
+  expect(out).toContain(fact);
 });

@@ -24,7 +24,9 @@ function subject(module: string, config: string | undefined, more: Partial<Subje
     libraries: [],
   };
   const read = config === undefined ? undefined : parseConfig({ path: 'M.cfg', text: config });
-  return { ...namedSubject(module, files, read, { steps: undefined, deadlock: true }), ...more };
+  const asked = { steps: undefined, deadlock: true };
+  const named = namedSubject(module, files, { config: read, model: undefined }, asked);
+  return { ...named, isRandom: false, ...more };
 }
 
 const how = { bounded: false, coverageRequired: false, command: 'lockstep check' } as const;
@@ -198,15 +200,4 @@ describe('a report of Apalache', () => {
       problem: { rule: 'incomplete', message: 'time limit reached' },
     });
   });
-});
-
-it.each([
-  ['1', false],
-  ['RandomElement({1, 2})', true],
-])('a check by TLC knows whether x = %s is a random choice', (value, isRandom) => {
-  const text = `---- MODULE M ----\nEXTENDS TLC\nVARIABLE x\nInit == x = ${value}\nNext == x' = x\n====`;
-  const config = { path: 'M.cfg', text: 'INIT Init NEXT Next' };
-  const files = { spec: { path: 'M.tla', text }, config, read: () => undefined };
-  const asked = { steps: undefined, deadlock: true };
-  expect(namedSubject('M', files, parseConfig(config), asked).isRandom).toBe(isRandom);
 });

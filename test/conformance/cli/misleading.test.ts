@@ -184,3 +184,24 @@ describe('a formula that cannot be evaluated', () => {
     },
   );
 });
+
+it('the bounds list the rows of a table as the configuration has them', async () => {
+  const { out } = await check(
+    "CONSTANT N, F(_, _)\nInit == x = F(1, N)\nNext == x' = x",
+    'INIT Init NEXT Next CONSTANT N = 7 F(1, 7) = 2 F(3, a) = {4}',
+  );
+  expect(out).toMatch(/^Bounds +N = 7, F\(1, 7\) = 2, F\(3, a\) = \{4\}$/m);
+});
+
+it.each([
+  ['1/2', 'x \\in {}', 'the initial predicate has no solution'],
+  ['2/2', 'x = 0', 'there are more shards than runs'],
+])('shard %s of one run from %s says that %s', async (shard, init, cause) => {
+  const flags = ['--runs', '1', '--seed', '1', '--shard', shard];
+  const { code, out } = await check(
+    `Init == ${init}\nNext == x' = x`,
+    'INIT Init NEXT Next',
+    ...flags,
+  );
+  expect([code, out]).toEqual([21, expect.stringContaining(cause)]);
+});
