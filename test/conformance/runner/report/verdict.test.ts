@@ -37,3 +37,19 @@ test('a change in one of several reviews stays in the last line', () => {
   expect(combinedVerdict(reviews).label).toBe('CHANGED');
   expect(combinedVerdict([...reviews, FAILED]).label).toBe('DIVERGENT');
 });
+
+test('a long fact keeps its words, and fits the terminal or else 100 columns', () => {
+  const words = fc.array(fc.stringMatching(/^[a-z]{1,12}$/), { minLength: 30, maxLength: 60 });
+  fc.assert(
+    fc.property(words, fc.integer({ min: 30, max: 200 }), (all, reading) => {
+      const facts = [{ label: 'Limits', items: [all.join(' ')] }];
+      const text = verdictText(
+        { outcome: 'tested', label: 'OK', summary: 'Done.', facts },
+        { reading },
+      );
+      expect(text.split(/\s+/)).toEqual(['Limits', ...all, 'OK', 'Done.']);
+      for (const line of text.split('\n'))
+        expect(line.length).toBeLessThanOrEqual(Math.min(reading, 100));
+    }),
+  );
+});
