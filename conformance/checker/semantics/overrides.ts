@@ -7,7 +7,6 @@ import { formatLoc, type Loc, TlaError, withHint } from '../common/errors.ts';
 import type { CfgValue, Config } from '../syntax/ast.ts';
 import type { Heap } from '../values/heap.ts';
 import { configNameHint, missingValueHint } from './hints.ts';
-import type { TableRow } from './ir.ts';
 import {
   type ConstSym,
   definition,
@@ -15,6 +14,7 @@ import {
   type OpSym,
   type ParamSym,
   type ResolvedModule,
+  type TableRow,
 } from './ir.ts';
 import { originOf } from './origins.ts';
 import { argumentCount } from './substitutions.ts';
@@ -175,11 +175,7 @@ export class Overrides {
   private table(first: Assignment, rows: readonly Assignment[]): OpSym {
     const { name, loc } = first;
     const params = parameters(first.args?.length ?? 0, loc);
-    const value = (given: CfgValue): Expr => ({
-      k: 'ref',
-      sym: this.constant(first, this.valueOf(given)),
-      loc,
-    });
+    const value = (given: number): Expr => ({ k: 'ref', sym: this.constant(first, given), loc });
     const arms = rows.map(({ args = [], value: result, loc: place }) => {
       if (args.length !== params.length)
         throw new TlaError(
@@ -187,21 +183,23 @@ export class Overrides {
           `${name} has values for different numbers of arguments`,
           place,
         );
-      const isEqual = (arg: CfgValue, sym: ParamSym): Expr => ({
+      const row = { name, args: args.map((arg) => this.valueOf(arg)), value: this.valueOf(result) };
+      this.tableRows.push(row);
+
+      const isEqual = (arg: number, sym: ParamSym): Expr => ({
         k: 'prim',
         op: '=',
         args: [value(arg), { k: 'ref', sym, loc }],
         loc,
       });
       const guards = params.flatMap((sym, i) =>
-        args.slice(i, i + 1).map((arg) => isEqual(arg, sym)),
+        row.args.slice(i, i + 1).map((arg) => isEqual(arg, sym)),
       );
-      return { guard: { k: 'prim', op: '/\\', args: guards, loc }, value: value(result) } as const;
+      return {
+        guard: { k: 'prim', op: '/\\', args: guards, loc },
+        value: value(row.value),
+      } as const;
     });
-    for (const row of rows) {
-      const args = (row.args ?? []).map((arg) => this.valueOf(arg));
-      this.tableRows.push({ name, args, value: this.valueOf(row.value) });
-    }
 
     const none = `The configuration gives the operator ${name} no value for these arguments`;
     return definition(name, params, { k: 'case', arms, other: undefined, none, loc }, loc);

@@ -96,7 +96,9 @@ function nothingChecked(
 
 function whyNoStates(model: Model, runs: number | undefined): string {
   if (model.init === undefined) return 'there is no specification, no INIT and no assumption';
-  return runs === 0 ? 'there are more shards than runs' : 'the initial predicate has no solution';
+  return runs === 0
+    ? 'no run was made; there may be more shards than runs'
+    : 'the initial predicate has no solution';
 }
 
 /** Converts a behaviour to the Informal Trace Format. The values stay in the model's heap. */

@@ -45,15 +45,9 @@ export function functionAt(cwd: string, place: string, action: string): UserFunc
 
 /** The lines on which functions begin, in ascending order. */
 function functionLines(text: string, file: string): readonly number[] {
-  const found: number[] = [];
-  let line = 1;
-  let offset = 0;
-  for (const { start, isFunction } of definitionsIn(text, file)) {
-    line += text.slice(offset, start).split('\n').length - 1;
-    offset = start;
-    if (isFunction) found.push(line);
-  }
-  return found;
+  return definitionsIn(text, file)
+    .filter(({ isFunction }) => isFunction)
+    .map(({ line }) => line);
 }
 
 /** The functions that a binding's `source` names for the actions of its specification. */

@@ -21,9 +21,7 @@ interface Source {
 export function codePlace(source: Source, read: SourceReader, action?: string): string {
   const text = read(source.file) ?? '';
   const found = findDefinition(text, source, action);
-  return found === undefined
-    ? source.file
-    : `${source.file}:${text.slice(0, found.start).split('\n').length}`;
+  return found === undefined ? source.file : `${source.file}:${found.line}`;
 }
 
 /**

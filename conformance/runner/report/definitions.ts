@@ -11,6 +11,8 @@ export interface Definition {
   readonly owner: string | undefined;
   /** The offset of the line that contains the name. */
   readonly start: number;
+  /** The number of that line, counted from 1. */
+  readonly line: number;
   /** False for a class, and for a variable that is not plainly a function. */
   readonly isFunction: boolean;
   /** True for an exported definition of JavaScript or TypeScript. */
@@ -24,8 +26,17 @@ export interface Definition {
 export function definitionsIn(text: string, file: string): readonly Definition[] {
   const languages = { '.go': inGo, '.rs': inRust, '.py': inPython };
   const list = Object.entries(languages).find(([suffix]) => file.endsWith(suffix))?.[1] ?? inScript;
-  return list(text).toSorted((a, b) => a.start - b.start);
+  const matches = list(text).toSorted((a, b) => a.start - b.start);
+
+  let line = 1;
+  return matches.map((match, i) => {
+    line += text.slice(matches[i - 1]?.start ?? 0, match.start).split('\n').length - 1;
+    return { ...match, line };
+  });
 }
+
+/** A definition before the lines are counted. */
+type Match = Omit<Definition, 'line'>;
 
 /** A range of the text whose definitions belong to `name`. */
 interface Block {
@@ -69,7 +80,7 @@ function blocksIn(code: string, head: RegExp): readonly Block[] {
   });
 }
 
-function definition(code: string, name: string, at: number, blocks: readonly Block[]): Definition {
+function definition(code: string, name: string, at: number, blocks: readonly Block[]): Match {
   const [innermost] = blocks
     .filter(({ from, to }) => from < at && at < to)
     .sort((a, b) => b.from - a.from);
@@ -82,7 +93,7 @@ function definition(code: string, name: string, at: number, blocks: readonly Blo
   };
 }
 
-function inGo(text: string): readonly Definition[] {
+function inGo(text: string): readonly Match[] {
   const code = blanked(text, COMMENT, QUOTED, '`[^`]*`');
   const functions = code.matchAll(/^func\s*(?:\(\s*(?:\w+\s+)?\*?\s*(\w+)[^)]*\)\s*)?(\w+)/gm);
   return [
@@ -94,7 +105,7 @@ function inGo(text: string): readonly Definition[] {
   ];
 }
 
-function inRust(text: string): readonly Definition[] {
+function inRust(text: string): readonly Match[] {
   // A single quote also starts a lifetime, so only one character may follow it.
   const code = blanked(
     text,
@@ -124,7 +135,7 @@ function implementedType(head: string): string {
   return /(\w+)\s*(?:\bwhere\b|:(?!:)|$)/.exec(plain)?.[1] ?? '';
 }
 
-function inPython(text: string): readonly Definition[] {
+function inPython(text: string): readonly Match[] {
   const code = blanked(text, String.raw`#.*|"""[\s\S]*?"""|'''[\s\S]*?'''`, QUOTED);
   const blocks = [...code.matchAll(/^([ \t]*)class\s+(\w+)/gm)].map(
     ({ 1: indent = '', 2: name = '', index }) => {
@@ -140,7 +151,7 @@ function inPython(text: string): readonly Definition[] {
   ];
 }
 
-function typesIn(code: string, pattern: RegExp): readonly Definition[] {
+function typesIn(code: string, pattern: RegExp): readonly Match[] {
   return [...code.matchAll(pattern)].map(({ 1: name = '', index }) => ({
     ...definition(code, name, index, []),
     isFunction: false,
@@ -173,7 +184,7 @@ export function blankedScript(text: string): string {
   return blanked(text, COMMENT, QUOTED, TEMPLATE, REGEXP);
 }
 
-function inScript(text: string): readonly Definition[] {
+function inScript(text: string): readonly Match[] {
   const code = blankedScript(text);
   const blocks = blocksIn(code, OWNER);
   const types = blocksIn(code, TYPE_BODY);

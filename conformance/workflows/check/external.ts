@@ -65,6 +65,8 @@ export async function externalTask(
     const parsed = orUndefined(() => amended(parseConfig(files.config), flags));
     const said = symbolic && parsed !== undefined ? asApalacheReads(parsed) : parsed;
     const model = orUndefined(() => loadModel(files.spec, files.config, files.read));
+    const module = basename(files.spec.path, '.tla');
+    const settings = { steps: simulate?.depth, deadlock: flags.deadlock };
     return {
       engine: {
         ...engine,
@@ -72,15 +74,7 @@ export async function externalTask(
       },
       question,
       files,
-      subject: namedSubject(
-        basename(files.spec.path, '.tla'),
-        files,
-        { config: said, model },
-        {
-          steps: simulate?.depth,
-          deadlock: flags.deadlock,
-        },
-      ),
+      subject: namedSubject(module, files, { config: said, model }, settings),
       command: seededCommand(argv, random.seed, simulate !== undefined),
       // Neither engine mentions a value for an unknown name. Only TLC evaluates _PERIODIC.
       warnings: (model?.warnings ?? []).filter((text) => symbolic || !text.includes('_PERIODIC')),

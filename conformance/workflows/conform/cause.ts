@@ -186,7 +186,7 @@ function handlerOf({ cwd, catalogue, selected: { binding } }: Project, action: s
   const end = definitionEnd(text.split('\n'), call.line);
   const line = definitionsIn(text, call.file)
     .filter(({ name }) => names.includes(name))
-    .map(({ start }) => text.slice(0, start).split('\n').length)
+    .map((definition) => definition.line)
     .find((found) => call.line <= found && found <= end);
   if (line === undefined) return { code: undefined };
   return {

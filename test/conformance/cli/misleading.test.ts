@@ -195,7 +195,7 @@ it('the bounds list the rows of a table as the configuration has them', async ()
 
 it.each([
   ['1/2', 'x \\in {}', 'the initial predicate has no solution'],
-  ['2/2', 'x = 0', 'there are more shards than runs'],
+  ['2/2', 'x = 0', 'no run was made; there may be more shards than runs'],
 ])('shard %s of one run from %s says that %s', async (shard, init, cause) => {
   const flags = ['--runs', '1', '--seed', '1', '--shard', shard];
   const { code, out } = await check(
