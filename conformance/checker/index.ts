@@ -44,7 +44,13 @@ export {
 export { decisiveVariables } from './compile/actions/possible.ts';
 export { type ActionInstance, labelsOfInstance, placeOfAction } from './compile/actions/split.ts';
 // The compiler.
-export { Analysis, hasEffects, usesChance, usesRegisters } from './compile/analysis/analysis.ts';
+export {
+  Analysis,
+  hasEffects,
+  usesChance,
+  usesChanceOrClock,
+  usesRegisters,
+} from './compile/analysis/analysis.ts';
 export type { Budget } from './compile/generator/gen.ts';
 export { toJavaBytes } from './compile/natives/java-values.ts';
 export { json } from './compile/natives/json.ts';

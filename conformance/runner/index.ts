@@ -111,10 +111,13 @@ export {
 } from './compare/wide.ts';
 export {
   auditFact,
+  CHANCE_OR_CLOCK,
   checkVerdict,
   covers,
   ENGINE_TITLES,
+  hasLimits,
   inAlgorithm,
+  limitsFact,
   unevaluated,
   vacuityLine,
   vacuityOf,

@@ -10,6 +10,7 @@ import {
   actionText,
   covers,
   ENGINE_TITLES,
+  hasLimits,
   type SpaceTime,
   type Subject,
   spaceTime,
@@ -142,7 +143,7 @@ function searchFindings(
   { bounded, explorer }: CheckReportOptions,
 ): readonly Finding[] {
   const { verdict, property, seconds } = answer;
-  const search: Item = { name: searchName(subject, bounded), property: undefined };
+  const search: Item = { name: searchName(answer, subject, bounded), property: undefined };
   const items = itemsOf(answer, subject);
   const of = (item: Item, time = 0): Pick<Finding, 'suite' | 'name' | 'seconds'> => ({
     suite,
@@ -204,9 +205,11 @@ function searchFindings(
   }
 }
 
-function searchName({ wanted, steps }: Subject, bounded: boolean): string {
+function searchName(answer: Answer, subject: Subject, bounded: boolean): string {
+  const { wanted, steps } = subject;
   if (wanted?.behaves === false) return 'evaluation';
   if (steps !== undefined) return 'random behaviours';
+  if (hasLimits(answer, subject)) return 'the searched states';
   return bounded ? 'all behaviours up to a length' : 'all reachable states';
 }
 

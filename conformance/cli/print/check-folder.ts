@@ -27,6 +27,7 @@ import {
   alignColumns,
   counted,
   duration,
+  groupBy,
   grouped,
   INTERRUPTED,
   joinBlocks,
@@ -216,6 +217,7 @@ function folderVerdict(run: FolderRun): Verdict {
         'cut short by a time limit',
         rows.filter((row) => row.isCutShort),
       ),
+      ...[...groupBy(rows, (row) => row.unproved)].map(([why, some]) => why && named(why, some)),
     ),
     fact('Warning', warnings > 0 && `${counted(warnings, 'warning')} about the models`),
     notChecked,
@@ -303,6 +305,7 @@ export function folderDocument(run: FolderRun): object {
       warnings: warnings.map(({ rule, message, places }) => ({ rule, message, places })),
       simulated: row.isSimulated,
       cutShort: row.isCutShort,
+      unproved: row.unproved,
       unchecked: row.allowsDeadlock ? ['deadlock'] : row.unchecked,
       ...{
         testedElsewhere: row.testedElsewhere,

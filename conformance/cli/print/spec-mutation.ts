@@ -267,10 +267,17 @@ function specVerdict(run: SpecRun): Verdict {
   const survivors = reports.filter((r) => r.verdict === 'survived' && r.reason === undefined);
   const where = survivors.some((r) => r.isExhaustive) ? '' : ' in the states that were searched';
   const [only] = models.length === 1 ? models : [];
+  const limits = new Set(models.flatMap(({ unproved }) => unproved ?? []));
   return mutationVerdict(run, {
     models: [
       fact('Model', only?.name ?? counted(models.length, 'model')),
       boundsFact(only?.bounds),
+      fact(
+        'Limits',
+        ...limits,
+        limits.size > 0 &&
+          'a mutant that counts as equivalent may differ in steps that were not tried',
+      ),
     ],
     survived: `No property notices ${counted(survivors.length, 'change')} to the specification${where}.`,
   });

@@ -5,6 +5,7 @@ import {
   type Predicate,
   Random,
   TlaError,
+  usesChanceOrClock,
   withPlace,
 } from '../../checker/index.ts';
 import { getOrCompute, once } from '../../support/index.ts';
@@ -206,7 +207,8 @@ export class OpenSession<T extends State> implements Session {
     });
     if ('steps' in found)
       return { found: true, path: { ...path, steps: [...path.steps, ...found.steps] } };
-    return { found: false, ...found };
+    const complete = found.complete && !usesChanceOrClock(this.model);
+    return { found: false, states: found.states, complete };
   }
 
   async load(file: TextFile): Promise<Path> {

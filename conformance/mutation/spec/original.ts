@@ -44,6 +44,8 @@ export interface CheckedModel extends ModelSetup {
   readonly seconds: number;
   /** The memory that the values of its states take. */
   readonly valueBytes: number;
+  /** Why its check may have missed states, although it passed. */
+  readonly unproved?: string | undefined;
   /** The ids of its mutants. */
   readonly mutants: ReadonlySet<string>;
 }

@@ -4,8 +4,8 @@
 
 import { availableParallelism } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
-import { checkInParts, usageError } from '../../checker/index.ts';
-import { boundsText } from '../../runner/index.ts';
+import { checkInParts, usageError, usesChanceOrClock } from '../../checker/index.ts';
+import { boundsText, CHANCE_OR_CLOCK } from '../../runner/index.ts';
 import { modelInputs } from '../../runner/index-node.ts';
 import { counted, sumOf } from '../../support/index.ts';
 import {
@@ -56,6 +56,7 @@ export interface SpecResult {
     readonly name: string;
     readonly distinct: number;
     readonly bounds: string;
+    readonly unproved?: CheckedModel['unproved'];
   }[];
   readonly properties: readonly string[];
   /** Whether the properties after the first that kills a mutant were searched for. */
@@ -160,6 +161,7 @@ export async function mutateSpecification(
       name: setup.name,
       distinct: models[i]?.distinct ?? 0,
       bounds: boundsText(model),
+      unproved: models[i]?.unproved,
     })),
     properties: [...new Set(loaded.flatMap(({ model }) => propertyNames(model)))],
     hasTable: request.verdictsOnly !== true,
@@ -227,13 +229,15 @@ function checkOriginal(
   });
   for (let part = parts.next(); !watcher.interrupted(); part = parts.next()) {
     if (part.done !== true) continue;
-    const { verdict, message = verdict, distinct, depth, memory } = part.value;
+    const { verdict, message = verdict, distinct, depth, memory, complete } = part.value;
     if (verdict !== 'ok')
       throw usageError(
         `${setup.name} must pass lockstep check before it is mutated, but it does not: ${message}`,
       );
+    const earlyEnd = complete ? undefined : message;
     return {
       ...setup,
+      unproved: usesChanceOrClock(model) ? CHANCE_OR_CLOCK : earlyEnd,
       distinct,
       depth,
       mutants,

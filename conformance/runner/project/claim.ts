@@ -22,6 +22,9 @@ export const ENGINE_TITLES: Readonly<Record<Answer['engine'], string>> = {
   apalache: 'Apalache',
 };
 
+/** Why no search of a model is a proof, if `usesChanceOrClock` holds for it. */
+export const CHANCE_OR_CLOCK = 'the specification uses random choices or the clock';
+
 /** The verdict of one model, by any engine. */
 export function checkVerdict(answer: Answer, subject: Subject): Verdict {
   const { engine, verdict, search, cached } = answer;
@@ -89,14 +92,23 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
   return { outcome: 'exhaustive', label: 'OK', summary, facts };
 }
 
-/** The reasons why even a finished search is not a proof. */
-function limitsFact({ engine, unsound }: Answer, { isRandom, wanted }: Subject): Fact {
+/** Whether the search may miss states. If so, no report may say that it covers all of them. */
+export function hasLimits(answer: Answer, subject: Subject): boolean {
+  return limitsFact(answer, subject).items.length > 0;
+}
+
+/** The reasons why even a search that passes is not a proof. */
+export function limitsFact(answer: Answer, { isRandom, wanted, steps }: Subject): Fact {
+  const { engine, unsound, verdict, complete, message = 'the search ended early' } = answer;
+  // A specification can end its own search with TLCSet("exit", TRUE).
+  const endedEarly = engine === 'embedded' && verdict === 'ok' && !complete && steps === undefined;
   // TLC's output does not tell whether it has made a random choice.
   const mayBeRandom = engine === 'tlc' && isRandom === undefined;
   return fact(
     'Limits',
     unsound !== undefined && `this version of ${ENGINE_TITLES[engine]} can miss violations`,
-    isRandom && 'the specification uses random choices or the clock',
+    isRandom && CHANCE_OR_CLOCK,
+    endedEarly && message,
     wanted === undefined
       ? 'Lockstep cannot parse the configuration, so it cannot tell what was checked'
       : mayBeRandom && 'Lockstep cannot load the model, so it cannot rule out random choices',
@@ -115,7 +127,7 @@ function unprovedSummary(answer: Answer, subject: Subject): string | undefined {
     const sample = runs === undefined ? 'random behaviours' : counted(runs, 'random behaviour');
     return `No violation in ${sample}. This is not a proof.`;
   }
-  if (wanted === undefined || limitsFact(answer, subject).items.length > 0)
+  if (wanted === undefined || hasLimits(answer, subject))
     return 'No violation was found. This is not a proof, because of the limits above.';
   if (!wanted.behaves) return undefined;
 
@@ -173,7 +185,7 @@ function extentText(answer: Answer, subject: Subject): string {
   if (bound !== undefined) return `all behaviours of up to ${counted(bound, 'step')}`;
   if (distinct === undefined) return '';
   if (subject.isRandom) return `${counted(distinct, 'state')}; another run may reach others`;
-  if (limitsFact(answer, subject).items.length > 0) return counted(distinct, 'state');
+  if (hasLimits(answer, subject)) return counted(distinct, 'state');
   return `all ${grouped(distinct)} reachable states${depth === undefined ? '' : `, to depth ${depth}`}`;
 }
 

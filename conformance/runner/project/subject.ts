@@ -12,7 +12,7 @@ import {
   orUndefined,
   type ResolvedModule,
   type Source,
-  usesChance,
+  usesChanceOrClock,
 } from '../../checker/index.ts';
 import { truncate } from '../../support/index.ts';
 import { type Fact, fact } from '../report/verdict.ts';
@@ -47,7 +47,7 @@ export interface Subject {
   readonly deadlock: boolean;
   /** The length of each random behaviour. Undefined for an exhaustive search. */
   readonly steps: number | undefined;
-  /** Whether another seed may reach other states. Undefined if Lockstep cannot load the model. */
+  /** Whether another run may reach other states. Undefined if Lockstep cannot load the model. */
   readonly isRandom?: boolean | undefined;
   /**
    * The constants and constraints that make the model smaller than the specification, as a
@@ -93,7 +93,7 @@ export function subjectOf(
     },
     deadlock: deadlock && model.checkDeadlock,
     steps,
-    isRandom: usesChance(model),
+    isRandom: usesChanceOrClock(model),
     bounds: boundsText(model),
     definitionOf: (name) => definitionIn(module, name),
     formulaOf: (name) =>
@@ -139,7 +139,7 @@ export function namedSubject(
         : `Bounds: ${['the configured constants', ...limits].join(', ')}.${shipped}`,
     definitionOf: (name) => definitionIn(resolved, name),
     formulaOf: () => undefined,
-    isRandom: model && usesChance(model),
+    isRandom: model && usesChanceOrClock(model),
   };
 }
 

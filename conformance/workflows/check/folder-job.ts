@@ -6,7 +6,7 @@
 import { basename } from 'node:path';
 import { type AuditSummary, exitCodeOf, TlaError } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
-import { allowsDeadlock, checkVerdict, expectationText } from '../../runner/index.ts';
+import { allowsDeadlock, checkVerdict, expectationText, limitsFact } from '../../runner/index.ts';
 import {
   briefText,
   type ConfigModel,
@@ -48,6 +48,8 @@ export interface Row {
    */
   readonly isSimulated?: true;
   readonly isCutShort?: true;
+  /** Why a search without a violation may have missed states, such as a random choice. */
+  readonly unproved?: string | undefined;
   /** Whether every check of the model holds in all its states. */
   readonly isExhaustive?: boolean;
   readonly counts: Counts;
@@ -236,6 +238,7 @@ function rowOf(
     ? `expected "${briefText(expectation)}", but no random behaviour shows that`
     : found && (wrongVerdict(expectation, found) ?? wrongCounts(recorded, counts));
   const vacuity = vacuityOfModel(job.model, answer, subject);
+  const unproved = found?.verdict === 'holds' ? limitsFact(answer, subject).items.join('; ') : '';
   const row: Row = {
     ...{
       ...about(job),
@@ -246,6 +249,7 @@ function rowOf(
       audit: answer.search?.audit,
     },
     ...(found && { found: briefText(found) }),
+    ...(unproved !== '' && { unproved, found: NO_VIOLATION }),
     ...(isSimulated && { isSimulated, found: NO_VIOLATION }),
     ...(found?.verdict === 'holds' && allowsDeadlock(subject) && { allowsDeadlock: true }),
     status: 'passed',

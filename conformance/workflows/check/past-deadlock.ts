@@ -38,8 +38,8 @@ export function withPastDeadlock(first: Row, second: Row): Row {
     ...(cached && second.cached && { cached }),
     seconds: first.seconds + second.seconds,
   };
-  const { problem } = second;
-  if (problem === undefined) return { ...row, unchecked: undefined };
+  const { problem, unproved } = second;
+  if (problem === undefined) return { ...row, unchecked: undefined, unproved };
   if (isLimit(problem)) {
     const states = counted(second.counts.distinct ?? 0, 'state');
     const message =

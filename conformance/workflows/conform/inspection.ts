@@ -3,10 +3,17 @@
  * show.
  */
 import type { Tagged } from '../../../src/core/index.ts';
-import { type Audit, formatLoc, type Model, usesChance, Visited } from '../../checker/index.ts';
+import {
+  type Audit,
+  formatLoc,
+  type Model,
+  usesChanceOrClock,
+  Visited,
+} from '../../checker/index.ts';
 import {
   type Action,
   type Around,
+  CHANCE_OR_CLOCK,
   type CodeSuccessor,
   type LockstepResult,
   type Pair,
@@ -51,7 +58,7 @@ export class Inspection<S, A extends Tagged> {
     this.properties = isThorough ? new Properties(model, relation, audit) : undefined;
     this.witnesses = isThorough ? new Witnesses(model) : undefined;
     this.values = new Values(model);
-    if (usesChance(model)) this.unproved = 'the specification uses random choices or the clock';
+    if (usesChanceOrClock(model)) this.unproved = CHANCE_OR_CLOCK;
   }
 
   /** The search goes on after a violation, so that it does not hide a difference. */

@@ -2,12 +2,19 @@
 
 import { createHash } from 'node:crypto';
 import type { Tagged } from '../../../src/core/index.ts';
-import { checkModel, KeptProgram, type Model, withoutProperties } from '../../checker/index.ts';
+import {
+  checkModel,
+  KeptProgram,
+  type Model,
+  usesChanceOrClock,
+  withoutProperties,
+} from '../../checker/index.ts';
 import { endOf, type StateLink, stepDifference } from '../../explorer/index.ts';
 import { conformLive } from '../../mutation/index-node.ts';
 import {
   type AnyBinding,
   actionText,
+  CHANCE_OR_CLOCK,
   type Divergence,
   divergenceDocument,
   finished,
@@ -81,7 +88,13 @@ export async function searchModel(
   const { unchecked, ...checked } = isChecked
     ? await checkProperties(job, after, maxStates, onProgress)
     : {};
-  return { ...found, ...checked, leftOut: found.leftOut ?? unchecked };
+  const isRandom = both.some(({ model }) => usesChanceOrClock(model));
+  return {
+    ...found,
+    ...checked,
+    leftOut: found.leftOut ?? unchecked,
+    ...(isRandom && { unproved: CHANCE_OR_CLOCK }),
+  };
 }
 
 /**
@@ -96,18 +109,19 @@ async function checkProperties(
 ): Promise<
   { readonly violated?: Violated; readonly unchecked?: string } & Pick<
     ModelReview,
-    'notChecked' | 'warnings'
+    'notChecked' | 'warnings' | 'unproved'
   >
 > {
   const model = await newModel(job, binding);
   const { heap } = model;
-  const { verdict, property, trace } = checkModel(
+  const { verdict, property, trace, complete, message } = checkModel(
     { ...model, liveness: [], postconditions: [] },
     { checkDeadlock: false, maxStates, onProgress: ({ distinct }) => void onProgress(distinct) },
   );
   if (verdict === 'ok')
     return {
       warnings: model.warnings,
+      ...(!complete && { unproved: message }),
       notChecked: uncheckedProperties({
         ...withoutProperties(model),
         assumes: [],

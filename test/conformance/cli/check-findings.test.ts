@@ -140,7 +140,7 @@ describe('a report of TLC', () => {
   it('a report places a violation at line 1 of the module if the line of the violated invariant is unknown', async () => {
     expect(cases(await reportOf('safety', { wanted: undefined }))).toEqual([
       'Few: safety',
-      `${states}: undecided`,
+      'the searched states: undecided',
     ]);
     const failed = (await reportOf('safety', { definitionOf: () => undefined })).findings.find(
       (f) => f.verdict === 'failed',

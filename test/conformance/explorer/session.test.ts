@@ -141,3 +141,17 @@ describe('a specification alone', () => {
     expect(view.properties).toEqual([{ name: 'Small', holds: false }]);
   });
 });
+
+it.each([
+  ['1', true],
+  ['RandomElement(1..9)', false],
+])('a search from x = %s that finds nothing reports complete: %s', async (value, complete) => {
+  const body = `EXTENDS Integers, TLC\nVARIABLE x\nInit == x = ${value}\nNext == x' = x`;
+  const files = [
+    { path: 'M.tla', text: `---- MODULE M ----\n${body}\n====` },
+    { path: 'M.cfg', text: 'INIT Init\nNEXT Next\n' },
+  ];
+  const session = await library.open({ kind: 'spec', files, module: 'M.tla', config: 'M.cfg' });
+  const result = await session.search(START, 'x = 0', () => true);
+  expect(result).toEqual({ found: false, states: 1, complete });
+});

@@ -546,6 +546,17 @@ export function usesChance(model: Model): boolean {
 }
 
 /**
+ * Whether two complete searches of the model may reach different states, so that neither is a
+ * proof. The clock is also `TLCGet("duration")` and `TLCGet("stats").duration`. The key and the
+ * record can be passed to other operators, so any use of that name beside `TLCGet` counts.
+ */
+export function usesChanceOrClock(model: Model): boolean {
+  const isDuration = (x: Expr): boolean =>
+    (x.k === 'str' && x.value === 'duration') || (x.k === 'dot' && x.field === 'duration');
+  return usesChance(model) || (usesRegisters(model) && contains(model, isDuration));
+}
+
+/**
  * Whether the model writes files or starts programs. If so, the engine must not skip, repeat or
  * reorder evaluations.
  */
@@ -572,9 +583,13 @@ function isLevel(x: Expr): boolean {
 }
 
 function uses(model: Model, wanted: (x: Expr, native: string) => boolean): boolean {
+  return contains(model, (x) =>
+    calledBy(x).some((op) => op.k === 'op' && op.native !== undefined && wanted(x, op.native)),
+  );
+}
+
+function contains(model: Model, test: (x: Expr) => boolean): boolean {
   const analysis = analysisOf(model);
-  const test = (x: Expr): boolean =>
-    calledBy(x).some((op) => op.k === 'op' && op.native !== undefined && wanted(x, op.native));
   const known = new WeakMap<Expr, boolean>();
   return formulas(model).some((x) => analysis.deep(x, known, test));
 }
