@@ -12,7 +12,6 @@ import { HASHES_FILE, PUBLIC } from './bug-pages/previews.ts';
 import { takePreviews } from './bug-pages/screenshots.ts';
 import { type BrokenState, reportedBugs, STATES_FILE, storedStates } from './bug-pages/states.ts';
 
-const build = (): string => pageFolder((text) => process.stderr.write(text));
 const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
 
 async function updateStates(folder: string): Promise<void> {
@@ -48,5 +47,5 @@ async function updatePreviews(folder: string): Promise<void> {
 
 if (spawnSync('pngquant', ['--version']).status !== 0)
   throw new Error('Install pngquant, which compresses the images.');
-await updateStates(build());
-await updatePreviews(build());
+await updateStates(pageFolder());
+await updatePreviews(pageFolder());

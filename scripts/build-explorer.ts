@@ -1,49 +1,26 @@
 /**
  * Builds the page of `lockstep explore` into `dist/explorer`: one folder of static files, which can
- * be hosted anywhere. With `--if-changed` it does nothing where the folder was built from the same
- * sources. `--quick` halves the time, because it neither checks nor draws the states of known bugs.
- * The pages of those bugs then draw themselves in the browser.
+ * be hosted anywhere. It does nothing if no input has changed. `--quick` halves the time, because
+ * it neither checks nor draws the states of known bugs. The pages of those bugs then draw
+ * themselves in the browser.
  */
-import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { gzipSync } from 'node:zlib';
-import { OPTIMIZE_LATER_STILL } from '../conformance/support/threads.ts';
-import { withLock } from './build/lock.ts';
+import { refresh } from './build/refresh.ts';
+import { EXPLORER, type State } from './build/state.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const out = join(root, 'dist', 'explorer');
-const stamp = join(root, 'dist', 'explorer.stamp');
+const isQuick = process.argv.includes('--quick');
 
 function filesBelow(folder: string, pattern: RegExp): readonly string[] {
   return readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && pattern.test(entry.name))
     .map((entry) => relative(root, join(entry.parentPath, entry.name)).replaceAll('\\', '/'))
     .sort();
-}
-
-/** Cargo and Python write these files among the sources, and they must not cause a new build. */
-const SOURCE = /^(?!Cargo\.lock$|.*\.pyc$)/;
-
-/**
- * Hashes sizes and modification times, because reading all sources would be slower than many
- * commands.
- */
-function fingerprint(): string {
-  const hash = createHash('sha256');
-  for (const path of [
-    'package-lock.json',
-    'scripts/build-explorer.ts',
-    ...['conformance', 'src', 'spec', 'scripts/bug-pages'].flatMap((folder) =>
-      filesBelow(folder, SOURCE),
-    ),
-  ]) {
-    const { size, mtimeMs } = statSync(join(root, path));
-    hash.update(`${path} ${size} ${mtimeMs}\n`);
-  }
-  return hash.digest('hex');
 }
 
 /** Not every web server compresses, so the build does, and the page decompresses. */
@@ -75,7 +52,7 @@ function specifications(protocols: readonly string[]): string {
 }
 
 async function buildPage(): Promise<void> {
-  console.log('  1 of 3: bundling the checker');
+  console.error('  1 of 3: bundling the checker');
   // Imported lazily, because loading these takes longer than the check for changes.
   const { build } = await import('vite');
   const { catalogues } = await import('../conformance/bindings/mutants.ts');
@@ -95,33 +72,23 @@ async function buildPage(): Promise<void> {
     },
   });
 
-  console.log("  2 of 3: compiling the protocols' code");
+  console.error("  2 of 3: compiling the protocols' code");
   emit('specifications.json', specifications(catalogues.map(({ spec }) => dirname(spec))));
   emit('code.json', JSON.stringify(Object.fromEntries(await codeTexts(root, catalogues))));
 }
 
-await withLock(join(root, 'dist', 'explorer.lock'), async () => {
-  const full = fingerprint();
-  const quick = `${full} quick`;
-  const wanted = process.argv.includes('--quick') ? quick : full;
-  const canReuse =
-    process.argv.includes('--if-changed') &&
-    existsSync(join(out, 'index.html')) &&
-    existsSync(stamp);
-  const built = canReuse ? readFileSync(stamp, 'utf8') : undefined;
-  if (built === full || built === wanted) return;
-
-  console.log("Building the explorer's page. This is needed again only when the sources change.");
+async function buildAll(before: State): Promise<readonly string[]> {
+  const { OPTIMIZE_LATER_STILL } = await import('../conformance/support/threads.ts');
   setFlagsFromString(OPTIMIZE_LATER_STILL);
   // Vite would otherwise bundle the libraries' development builds if the caller, such as vitest,
   // has set another value.
   process.env.NODE_ENV = 'production';
-  // An interrupted build must not count as complete.
-  rmSync(stamp, { force: true });
-  if (built !== quick) await buildPage();
+  if (before !== 'partial') await buildPage();
 
-  console.log('  3 of 3: writing the pages of known bugs');
+  console.error('  3 of 3: writing the pages of known bugs');
   const { writeBugPages } = await import('./bug-pages/pages.ts');
-  await writeBugPages(out, wanted === full);
-  writeFileSync(stamp, wanted);
-});
+  await writeBugPages(out, !isQuick);
+  return filesBelow('dist/explorer', /./);
+}
+
+await refresh(root, EXPLORER, buildAll, isQuick);

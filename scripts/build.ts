@@ -1,6 +1,7 @@
 /**
  * Builds `dist/`, with one file per entry point, shared chunks for modules that load together, and
- * type declarations. It strips types without checking them, which is left to `npm run types`.
+ * type declarations. It strips types without checking them, which is left to `npm run types`. It
+ * does nothing if no input has changed.
  */
 import {
   existsSync,
@@ -13,16 +14,8 @@ import {
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { BUILD_RECORD, BUILT } from '../conformance/support/inputs.ts';
-import {
-  bundle,
-  compilerFiles,
-  declarations,
-  mainModule,
-  readSources,
-  smallScript,
-} from './build/bundle.ts';
-import { buildRecord } from './build/digests.ts';
+import { refresh } from './build/refresh.ts';
+import { PROGRAM } from './build/state.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 
@@ -38,46 +31,37 @@ function filesBelow(folder: string): readonly string[] {
     );
 }
 
-/**
- * Replaces a file only if it has changed, and atomically, because the program may be running.
- * @returns whether it had changed
- */
-function replace(path: string, content: string | Uint8Array): boolean {
-  if (existsSync(path) && readFileSync(path).equals(Buffer.from(content))) return false;
+/** Replaces a file only if it has changed, and atomically, because the program may be running. */
+function replace(path: string, content: string | Uint8Array): void {
+  if (existsSync(path) && readFileSync(path).equals(Buffer.from(content))) return;
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(`${path}.${process.pid}`, content);
-  renameSync(`${path}.${process.pid}`, path);
-  return true;
+  writeFileSync(`${path}.new`, content);
+  renameSync(`${path}.new`, path);
 }
 
-/**
- * Syncs `dist/` with these files. Stale files are removed, because they could hide a broken import.
- * @returns the number of files written or removed
- */
-function update(files: Files): number {
-  let changed = [...files].filter(([name, content]) =>
-    replace(join(root, 'dist', name), content),
-  ).length;
-  for (const name of [...BUILT, 'typescript'].flatMap(filesBelow)) {
-    if (files.has(name)) continue;
-    rmSync(join(root, 'dist', name));
-    changed += 1;
-  }
-  return changed;
+/** Syncs folders of `dist/`. Stale files are removed, because they could hide a broken import. */
+function update(folders: readonly string[], files: Files): void {
+  for (const [name, content] of files) replace(join(root, 'dist', name), content);
+  for (const name of folders.flatMap(filesBelow))
+    if (!files.has(name)) rmSync(join(root, 'dist', name));
 }
 
-if (!existsSync(join(root, 'dist', 'conformance'))) console.error('building dist/ ...');
-const start = performance.now();
-const sources = readSources(root);
-const files = new Map([
-  ...(await bundle(root, sources)),
-  ...declarations(sources),
-  ...compilerFiles(root),
-  ['conformance/cli/main.js', await mainModule(root)] as const,
-  ['conformance/cli/small.cjs', await smallScript(root, sources.packages)] as const,
-]);
-const changed = update(files);
-replace(join(root, BUILD_RECORD), JSON.stringify(buildRecord(root, sources.modules)));
-// Use stderr, because stdout belongs to the command that runs next.
-if (changed > 0)
-  console.error(`built dist/ in ${((performance.now() - start) / 1000).toFixed(1)} s`);
+await refresh(root, PROGRAM, async () => {
+  // Imported lazily, because loading these takes longer than the check for changes.
+  const { BUILD_RECORD, BUILT } = await import('../conformance/support/build-record.ts');
+  const { bundle, compilerFiles, declarations, mainModule, readSources, smallScript } =
+    await import('./build/bundle.ts');
+  const { buildRecord } = await import('./build/digests.ts');
+
+  const sources = readSources(root);
+  const files = new Map([
+    ...(await bundle(root, sources)),
+    ...declarations(sources),
+    ...compilerFiles(root),
+    ['conformance/cli/main.js', await mainModule(root)] as const,
+    ['conformance/cli/small.cjs', await smallScript(root, sources.packages)] as const,
+  ]);
+  update([...BUILT, 'typescript'], files);
+  replace(join(root, BUILD_RECORD), JSON.stringify(buildRecord(root, sources.modules)));
+  return [BUILD_RECORD, ...[...files.keys()].map((name) => `dist/${name}`)];
+});

@@ -307,9 +307,7 @@ function installedFiles({ folder }: User): string | undefined {
   if (lstatSync(installed).isSymbolicLink()) return undefined;
   const hash = createHash('sha256');
   for (const path of readdirSync(installed, { recursive: true, encoding: 'utf8' }).sort()) {
-    // The stamp depends on modification times.
-    if (path === join('dist', 'explorer.stamp') || !statSync(join(installed, path)).isFile())
-      continue;
+    if (!statSync(join(installed, path)).isFile()) continue;
     hash.update(`${path}\n`).update(readFileSync(join(installed, path)));
   }
   return hash.digest('hex');

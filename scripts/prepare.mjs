@@ -1,10 +1,8 @@
 /**
  * Builds the package when npm packs it, or installs it from a git URL or a folder. npm runs this as
- * `prepare`, and the command runs it in an unbuilt clone. It is plain JavaScript, because a fresh
- * clone has no dependencies installed.
+ * `prepare` and `prepack`. It is plain JavaScript, because a fresh clone has no dependencies.
  */
-import { execSync } from 'node:child_process';
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -16,42 +14,31 @@ const {
   npm_config_local_prefix: project = '',
 } = process.env;
 
+/** @param {string} path */
+const isRoot = (path) => existsSync(path) && realpathSync(path) === realpathSync(root);
+
 /** A package from a tarball is already built, and has no sources. */
-const isSource = existsSync(join(root, 'scripts/build-explorer.ts'));
+const isSource = existsSync(join(root, 'scripts/build/ensure.mjs'));
 
 /**
- * Skip the build for `npm ci` in a clone, where scripts build `dist/` on demand, and for packing,
- * where `prepack` has built it.
+ * Skip the build for `npm ci` and `npx lockstep` in a clone, where the command builds itself, and
+ * for packing, where `prepack` has built it.
  */
 const isDone =
   event === 'prepare' &&
-  ['ci', 'install', 'pack', 'publish'].includes(command) &&
+  ['ci', 'install', 'exec', 'pack', 'publish'].includes(command) &&
   isGlobal !== 'true' &&
-  existsSync(project) &&
-  realpathSync(project) === realpathSync(root);
+  isRoot(project);
 
-/** Whether all development dependencies are installed. */
-function hasTools() {
-  const { devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  return Object.keys(devDependencies).every((name) => existsSync(join(root, 'node_modules', name)));
-}
-
-/**
- * Runs npm in this folder. Its output goes to stderr, because the calling npm owns stdout.
- * @param {string} what
- */
-function npm(what) {
-  execSync(`npm ${what}`, { cwd: root, stdio: ['ignore', 2, 2] });
-}
+/** A linked clone keeps its sources, so the explorer can wait for its first use. */
+const isLinked =
+  event === 'prepare' &&
+  process.env.npm_config_install_links !== 'true' &&
+  (command === 'link' ? isRoot(project) : isRoot(join(project, 'node_modules/lockstep-consensus')));
 
 if (isSource && !isDone) {
-  if (!hasTools()) {
-    console.error('lockstep: installing what builds it ...');
-    npm(
-      'install --no-save --include=dev --no-global --no-dry-run --no-package-lock-only --no-audit --no-fund --loglevel=error',
-    );
-  }
-  console.error('lockstep: building from source ...');
-  npm('run -s build');
-  npm('run -s build-explorer -- --if-changed');
+  const { ensureBuilt } = await import('./build/ensure.mjs');
+  const { EXPLORER, PROGRAM } = await import('./build/state.mjs');
+  const parts = isLinked ? [PROGRAM] : [PROGRAM, EXPLORER];
+  if (!parts.every((part) => ensureBuilt(part))) process.exitCode = 1;
 }

@@ -41,10 +41,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { sha256 } from './build-record.ts';
 import { attempt } from './collections.ts';
 import { lockstepCommand } from './command-line.ts';
 import { reason } from './files.ts';
-import { changeTime, fromJson, fromPortable, type Inputs, sha256, toPortable } from './inputs.ts';
+import { changeTime, fromJson, fromPortable, type Inputs, toPortable } from './inputs.ts';
 
 /** The place of one result. */
 export interface CacheEntry<T> {

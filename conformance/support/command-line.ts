@@ -40,7 +40,6 @@ export function lockstepCommandIn(
     return env.LOCKSTEP_COMMAND;
   const { root } = packageOf();
   const place = real(folder ?? process.cwd());
-  // In a clone, this script also rebuilds, so the command runs the code as it is now.
   if (place === real(root) && existsSync(join(root, 'scripts', 'build.ts')))
     return 'npm run lockstep --';
   const program = real(join(root, 'bin', 'lockstep.mjs'));

@@ -1,4 +1,6 @@
 /** The exports of this folder that need Node. */
+
+export { BUILT, sha256 } from './build-record.ts';
 export { type CacheEntry, ResultCache } from './cache.ts';
 export {
   lockstepCommand,
@@ -19,7 +21,7 @@ export {
   writeWhole,
 } from './files.ts';
 export { git } from './git.ts';
-export { BUILT, buildInputs, distDigest, type Inputs, inputsOf, sha256 } from './inputs.ts';
+export { buildInputs, type Inputs, inputsOf, loadedDigest } from './inputs.ts';
 export { folderOfProtocol, packageOf } from './package.ts';
 export type { JobContext } from './pool/messages.ts';
 export {

@@ -1,11 +1,11 @@
 /**
  * Describes what a result depends on, so that `--cache` can tell whether the result still holds.
  */
-import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, sep } from 'node:path';
 import { getOrCompute } from '../checker/index.ts';
+import { BUILD_RECORD, BUILT, type BuildRecord, distDigest, sha256 } from './build-record.ts';
 import { folderOfProtocol, packageOf } from './package.ts';
 import { isBuilt } from './threads.ts';
 
@@ -32,10 +32,6 @@ export function fromJson<T>(text: string): T {
         ? new Map(value.map)
         : value,
   );
-}
-
-export function sha256(data: string | Uint8Array): string {
-  return createHash('sha256').update(data).digest('hex');
 }
 
 export function changeTime(file: string): number | undefined {
@@ -70,44 +66,11 @@ export function fromPortable(cwd: string, portable: string): string {
   return marks(cwd).reduce((text, [path, mark]) => text.replaceAll(mark, () => path), portable);
 }
 
-/** The folders of Lockstep's `dist/` that the commands run. Other packages are taken whole. */
-export const BUILT: readonly string[] = ['src', 'conformance', 'chunks'];
-
 const digests = new Map<string, string>();
 
-/**
- * A digest of the JavaScript in a package's `dist/`. It is computed once, because a process loads a
- * module only once.
- */
-export function distDigest(root: string, folders: readonly string[] = ['.']): string {
-  return getOrCompute(digests, root, () => {
-    const below = (folder: string): readonly string[] =>
-      readdirSync(join(root, 'dist', folder), { recursive: true, encoding: 'utf8' }).map((name) =>
-        join(folder, name),
-      );
-    const names = folders.flatMap(below).filter((name) => /\.[cm]?js$/.test(name));
-    return sha256(
-      names
-        .sort()
-        .reduce(
-          (all, name) => `${all}${name} ${sha256(readFileSync(join(root, 'dist', name)))}\n`,
-          '',
-        ),
-    );
-  });
-}
-
-/**
- * The build writes this file. Its digests of the sources tell the protocols apart, which the
- * bundled files do not.
- */
-export const BUILD_RECORD = 'dist/digests.json';
-
-export interface BuildRecord {
-  /** The `distDigest` of the files that were built from these sources. */
-  readonly built: string;
-  readonly engine: string;
-  readonly protocols: Readonly<Record<string, string>>;
+/** A package's `distDigest`. It is computed once, because a process loads a module only once. */
+export function loadedDigest(root: string, folders?: readonly string[]): string {
+  return getOrCompute(digests, root, () => distDigest(root, folders));
 }
 
 /** The installed packages that compile a binding or run a protocol. */
@@ -117,7 +80,7 @@ function dependencyDigests(): readonly (string | undefined)[] {
     const root = folders
       .map((folder) => join(folder, name))
       .find((folder) => existsSync(join(folder, 'dist')));
-    return root && distDigest(root);
+    return root && loadedDigest(root);
   });
 }
 
@@ -129,9 +92,9 @@ export function buildDigest(): string {
   const file = join(root, BUILD_RECORD);
   if (!isBuilt() || !existsSync(file)) return 'not built';
   const { built, ...sources }: BuildRecord = JSON.parse(readFileSync(file, 'utf8'));
-  return distDigest(root, BUILT) === built
+  return loadedDigest(root, BUILT) === built
     ? sha256(JSON.stringify(sources))
-    : distDigest(root, BUILT);
+    : loadedDigest(root, BUILT);
 }
 
 /**
@@ -143,7 +106,7 @@ export function buildInputs(cwd: string, protocol?: string): Inputs {
   const file = join(root, BUILD_RECORD);
   if (!isBuilt() || !existsSync(file)) return 'Lockstep does not run from a complete build';
   const { built, engine, protocols }: BuildRecord = JSON.parse(readFileSync(file, 'utf8'));
-  const running = distDigest(root, BUILT);
+  const running = loadedDigest(root, BUILT);
   const own = protocol && (protocols[folderOfProtocol(protocol)] ?? running);
   const node = [
     process.version,

@@ -4,9 +4,10 @@
  */
 import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { sha256 } from './build-record.ts';
 import { attempt } from './collections.ts';
 import { isRegularFile, pathIn } from './files.ts';
-import { buildDigest, sha256 } from './inputs.ts';
+import { buildDigest } from './inputs.ts';
 import { packageOf } from './package.ts';
 
 /** Inputs of a run. */

@@ -120,13 +120,13 @@ export function lockstepFor(folder, workspace) {
 }
 
 /**
- * An action from a repository is not built. The program would build itself, but also the explorer,
- * which takes longer and is not needed.
+ * An action from a repository is not built. The program builds itself, but the action installs the
+ * tools, so that their versions are the locked ones and no install script runs.
  */
 function ownProgram() {
   const root = fileURLToPath(new URL('../..', import.meta.url));
   if (!existsSync(join(root, 'dist/conformance/cli/main.js')))
-    execSync('npm ci --include=dev --ignore-scripts --no-audit --no-fund && npm run -s build', {
+    execSync('npm ci --include=dev --ignore-scripts --no-audit --no-fund', {
       cwd: root,
       stdio: 'inherit',
     });

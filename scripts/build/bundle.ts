@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix, relative } from 'node:path';
 import { type CodeSplittingGroup, type Plugin, rolldown } from 'rolldown';
 import { isolatedDeclarationSync } from 'rolldown/experimental';
+import { inputFiles, PROGRAM } from './state.mjs';
 
 /** The inputs of the build: the modules, the entry points and the assets. */
 
@@ -18,15 +19,6 @@ export interface Sources {
   /** The packages that are installed with this one. */
   readonly packages: readonly string[];
 }
-
-/**
- * These are not bundled. The page is built separately, and the templates of `lockstep init` are
- * shipped as source.
- */
-const APART: readonly string[] = [
-  'conformance/explorer/page/',
-  'conformance/workflows/init/templates/',
-];
 
 /**
  * The command without its process. The entry point (`mainModule`) and scripts/doc-commands.ts load
@@ -46,7 +38,11 @@ interface Manifest {
 
 export function readSources(root: string): Sources {
   const manifest: Manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  const modules = new Map(['src', 'conformance'].flatMap((part) => modulesBelow(root, part)));
+  const modules = new Map(
+    inputFiles(root, PROGRAM)
+      .filter((path) => /^(src|conformance)\/.*\.ts$/.test(path))
+      .map((path) => [path, readFileSync(join(root, path), 'utf8')]),
+  );
   const addressed = [...modules].flatMap(([path, text]) => addressedBy(path, text));
   return {
     modules,
@@ -59,15 +55,6 @@ export function readSources(root: string): Sources {
       .map((path) => [path, BORROWED[path] ?? path]),
     packages: Object.keys(manifest.dependencies),
   };
-}
-
-function modulesBelow(root: string, part: string): readonly (readonly [string, string])[] {
-  return readdirSync(join(root, part), { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile() && entry.name.endsWith('.ts'))
-    .map((entry) => relative(root, join(entry.parentPath, entry.name)).replaceAll('\\', '/'))
-    .filter((path) => !APART.some((folder) => path.startsWith(folder)))
-    .sort()
-    .map((path) => [path, readFileSync(join(root, path), 'utf8')]);
 }
 
 /** The files that a module references as `new URL('./thread.ts', import.meta.url)`. */

@@ -4,7 +4,12 @@
  */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { BUILT, type BuildRecord, distDigest, sha256 } from '../../conformance/support/inputs.ts';
+import {
+  BUILT,
+  type BuildRecord,
+  distDigest,
+  sha256,
+} from '../../conformance/support/build-record.ts';
 
 /** Besides the modules, these files decide what the build contains. */
 const SETTINGS: readonly string[] = [

@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { sha256 } from '../../conformance/support/inputs.ts';
+import { sha256 } from '../../conformance/support/build-record.ts';
 
 export interface Checkout {
   /**

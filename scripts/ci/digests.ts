@@ -2,7 +2,7 @@
  * Computes the digest of each reusable check's inputs. A check depends on every file, apart from
  * the few kinds that it cannot read.
  */
-import { sha256 } from '../../conformance/support/inputs.ts';
+import { sha256 } from '../../conformance/support/build-record.ts';
 import type { Checkout } from './checkout.ts';
 import { COSTS_FILE } from './costs.ts';
 import { isManual, isSlowTest, isTest } from './paths.ts';

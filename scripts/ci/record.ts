@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { sha256 } from '../../conformance/support/inputs.ts';
+import { sha256 } from '../../conformance/support/build-record.ts';
 
 export interface Result {
   /** The number of tests that passed, or 1 for a step. */

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { sha256 } from '../../conformance/support/inputs.ts';
+import { sha256 } from '../../conformance/support/build-record.ts';
 
 /** Variables that are read by tests, by Lockstep, or by the programs that they start. */
 export const VARIABLES =

@@ -36,6 +36,7 @@ function expectExcerpt(output: string, excerpt: string, maxLines: number): void 
 
 function copySources(): void {
   for (const path of [
+    'bin',
     'conformance',
     'scripts',
     'spec',

@@ -1,37 +1,55 @@
-/** The command in a package that is not built, as npm 12 leaves a linked clone. */
-import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+/** In a clone, the command builds if and only if an input has changed. */
+import { rmSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { Folder } from '../conformance/cli/support.ts';
+import { expect, test } from 'vitest';
+import { readSources } from '../../scripts/build/bundle.ts';
+import { inputFiles, PROGRAM, stateOf } from '../../scripts/build/state.mjs';
+import { printing, root, smallClone } from './small-clone.ts';
 
-function cloneWith(
-  prepare: string,
-): () => { readonly status: number | null; readonly stdout: string; readonly stderr: string } {
-  const clone = new Folder();
-  onTestFinished(() => clone.remove());
-  clone.write({
-    'bin/lockstep.mjs': readFileSync(new URL('../../bin/lockstep.mjs', import.meta.url), 'utf8'),
-    'scripts/build.ts': '',
-    'scripts/prepare.mjs': prepare,
-  });
-  return () =>
-    spawnSync(process.execPath, [join(clone.path, 'bin/lockstep.mjs')], { encoding: 'utf8' });
-}
+test('the command builds on first use and after an edit that keeps size and time, and says so on stderr', async () => {
+  const { clone, launch } = smallClone();
+  const setTime = () => utimesSync(join(clone.path, 'src/main.ts'), 1000, 1000);
+  setTime();
+  expect(await launch()).toEqual({ code: 0, out: 'old', err: expect.stringMatching(/^Building/) });
+  expect(await launch()).toEqual({ code: 0, out: 'old', err: '' });
 
-test('in an unbuilt clone, the lockstep command builds itself on first use only, and prints the build output on stderr', () => {
-  const run = cloneWith(`import { mkdirSync, writeFileSync } from 'node:fs';
-const folder = new URL('../dist/conformance/cli/', import.meta.url);
-mkdirSync(folder, { recursive: true });
-writeFileSync(new URL('main.js', folder), 'console.log("ran")');
-console.log('building');`);
-  expect(run()).toMatchObject({ status: 0, stdout: 'ran\n', stderr: 'building\n' });
-  expect(run()).toMatchObject({ status: 0, stdout: 'ran\n', stderr: '' });
+  clone.write({ 'src/main.ts': printing('new') });
+  setTime();
+  expect(await launch()).toMatchObject({ out: 'new', err: expect.stringContaining('changed') });
 });
 
-test('if the automatic build fails, the lockstep command prints the commands to run the build again', () => {
-  expect(cloneWith('process.exit(1);')()).toMatchObject({
-    status: 1,
-    stderr: expect.stringContaining('npm ci && npm run build'),
-  });
+test('a build depends on its sources, settings, tools and output, and on no other file', async () => {
+  const { clone, launch } = smallClone();
+  await launch();
+  const stateWith = (path: string) => {
+    clone.write({ [path]: '{ "version": "2" }' });
+    const state = stateOf(clone.path, PROGRAM);
+    rmSync(join(clone.path, path));
+    return state;
+  };
+  clone.write({ 'src/main.ts': printing('old') });
+
+  for (const path of [
+    'src/deep/new.ts',
+    'conformance/tools.lock.json',
+    'scripts/build/new.ts',
+    'package-lock.json',
+    'node_modules/tool/package.json',
+  ])
+    expect(stateWith(path), path).toBe('stale');
+  for (const path of [
+    'spec/Raft.tla',
+    'test/new.ts',
+    'src/README.md',
+    'src/.#main.ts',
+    'conformance/explorer/page/main.ts',
+  ])
+    expect(stateWith(path), path).toBe('current');
+  expect(stateWith('dist/conformance/cli/main.js')).toBe('missing');
+});
+
+test('every asset of the real build is one of its inputs', () => {
+  const assets = readSources(root).assets.filter(([path, from]) => path === from);
+  expect(assets).not.toEqual([]);
+  expect(inputFiles(root, PROGRAM)).toEqual(expect.arrayContaining(assets.map(([path]) => path)));
 });

@@ -301,7 +301,7 @@ async function run(host: Host, subjects: readonly string[], flags: Flags): Promi
   });
   const made: Made = new Map([...subject, ['/hosted.json', () => hosted]]);
   const showsFailure = flags.at !== undefined && flags.out === undefined;
-  const folder = pageFolder((text) => io.err(text), showsFailure);
+  const folder = pageFolder(showsFailure);
   if (flags.out !== undefined) {
     const out = resolve(io.cwd, flags.out);
     if (existsSync(out) && readdirSync(out).length > 0 && !existsSync(join(out, 'index.html')))

@@ -27,26 +27,19 @@ export function openBrowser(address: string, say: (text: string) => void): void 
  * @param isQuick skips the slow part of that build, which only the pages of known bugs use
  * @throws TlaError `usage` if the page is missing
  */
-export function pageFolder(say: (text: string) => void, isQuick = false): string {
+export function pageFolder(isQuick = false): string {
   const root = packageRoot();
   const folder = join(root, 'dist', 'explorer');
   const script = join(root, 'scripts', 'build-explorer.ts');
   if (existsSync(script)) {
-    // The script's stdout goes straight to stderr, so that the user sees at once that it builds.
-    const { status, signal, stderr } = spawnSync(
+    // The script's output goes straight to stderr, so that the user sees at once that it builds.
+    const { status, signal } = spawnSync(
       process.execPath,
-      ['--import', 'tsx', script, '--if-changed', ...(isQuick ? ['--quick'] : [])],
-      {
-        cwd: root,
-        encoding: 'utf8',
-        stdio: ['ignore', 2, 'pipe'],
-      },
+      ['--import', 'tsx', script, ...(isQuick ? ['--quick'] : [])],
+      { cwd: root, stdio: ['ignore', 2, 2] },
     );
     if (signal === 'SIGINT') throw new Interrupted();
-    if (status !== 0) {
-      say(stderr);
-      throw usageError('The page was not built: run npm run build-explorer to see why');
-    }
+    if (status !== 0) throw usageError('The page was not built, because of the error above');
   }
   if (!existsSync(join(folder, 'index.html')))
     throw usageError(`The page is not in ${folder}: the package is damaged`);

@@ -7,7 +7,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import type { Node } from 'typescript';
 import { readTsconfig, resolverFor } from '../../runner/index-node.ts';
 import { decodeText, messageOf } from '../../support/index.ts';
-import { BUILT, distDigest, type Inputs, inputsOf, pathIn } from '../../support/index-node.ts';
+import { BUILT, type Inputs, inputsOf, loadedDigest, pathIn } from '../../support/index-node.ts';
 import { type Compiler, loadCompiler } from './sources-node.ts';
 
 /**
@@ -126,7 +126,7 @@ function pureDigest(specifier: string, file: string): string | undefined {
     return undefined;
   const { name } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   return name === (other ?? own)
-    ? distDigest(root, own === undefined ? undefined : BUILT)
+    ? loadedDigest(root, own === undefined ? undefined : BUILT)
     : undefined;
 }
 

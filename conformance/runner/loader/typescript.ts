@@ -6,7 +6,7 @@
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import type { Jiti, JitiOptions } from 'jiti';
-import { distDigest } from '../../support/index-node.ts';
+import { loadedDigest } from '../../support/index-node.ts';
 import { withModuleCache } from './module-cache.ts';
 import { readTsconfig } from './tsconfig.ts';
 import { classesPlugin, pluginSource } from './typescript-classes.ts';
@@ -32,7 +32,7 @@ function loaderFor(file: string): Jiti {
     transformOptions: { babel: { plugins: [classesPlugin(settings)] } },
   };
   const compiler = [
-    distDigest(dirname(require.resolve('jiti/package.json'))),
+    loadedDigest(dirname(require.resolve('jiti/package.json'))),
     pluginSource(),
     settings,
   ];

@@ -72,7 +72,7 @@ describe('the page', () => {
   });
 
   it('the built explorer is smaller than 2.5 MB', () => {
-    const built = pageFolder(() => {});
+    const built = pageFolder();
     // No page loads the bugs' preview images. bug-pages.slow.test.ts limits their size.
     const paths = readdirSync(built, { recursive: true, encoding: 'utf8' }).filter(
       (path) => !path.startsWith('previews'),
