@@ -9,6 +9,7 @@ import { dirname, join, posix, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { gzipSync } from 'node:zlib';
+import { OPTIMIZE_LATER_STILL } from '../conformance/support/v8-flags.ts';
 import { refresh } from './build/refresh.ts';
 import { EXPLORER, type State } from './build/state.mjs';
 
@@ -78,7 +79,6 @@ async function buildPage(): Promise<void> {
 }
 
 async function buildAll(before: State): Promise<readonly string[]> {
-  const { OPTIMIZE_LATER_STILL } = await import('../conformance/support/threads.ts');
   setFlagsFromString(OPTIMIZE_LATER_STILL);
   // Vite would otherwise bundle the libraries' development builds if the caller, such as vitest,
   // has set another value.

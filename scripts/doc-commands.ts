@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
-import { OPTIMIZE_LATER } from '../conformance/support/threads.ts';
+import { OPTIMIZE_LATER } from '../conformance/support/v8-flags.ts';
 import { codeInCi } from './site/checked-in-ci.ts';
 import { argumentsOf, pageCommands } from './site/commands.ts';
 import { markdownFiles } from './site/pages.ts';

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterAll, vi } from 'vitest';
-import { CONFORM_FLAGS } from '../conformance/support/threads.ts';
+import { CONFORM_FLAGS } from '../conformance/support/v8-flags.ts';
 
 // Like `conform`, the tests compile many small models. The flags are set for each file, because a
 // command under test may change them.

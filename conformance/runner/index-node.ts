@@ -25,13 +25,17 @@ export {
   type Catalogue,
   expectedStates,
   hasName,
+  isOwnCatalogue,
+  type ModelChoice,
   modelsOf,
+  namesIn,
   pathsOf,
   type Selected,
   selectModels,
   shownPath,
   sourceReader,
   unambiguous,
+  withChoice,
 } from './project/catalogue.ts';
 export {
   type ConfigModel,
@@ -68,6 +72,12 @@ export {
   stringAt,
   textsOf,
 } from './project/manifest.ts';
+export {
+  extensionDistance,
+  modelOfConfig,
+  modelsOfModule,
+  realPath,
+} from './project/module-models.ts';
 export { loadSharedModel, loadSharedModule } from './project/modules.ts';
 export {
   isChanged,
@@ -79,6 +89,7 @@ export { hostedExplorer } from './project/settings.ts';
 export {
   configurationFile,
   configWithin,
+  findConfig,
   findModel,
   findModule,
   findSpec,

@@ -127,6 +127,7 @@ export {
   commentsOf,
   expectationText,
   expectText,
+  HOLDS,
   isDirective,
   type Mark,
 } from './project/expectation.ts';

@@ -61,7 +61,6 @@ export {
 export { framesIn, frameText, messageWithLine, userFrames, userLine } from './stack.ts';
 export {
   ALONE,
-  CONFORM_FLAGS,
   CONFORM_LIMITS,
   dismissHelper,
   HELPER_DEATHS,
@@ -70,8 +69,6 @@ export {
   Interrupted,
   moduleAddress,
   nodeArgs,
-  OPTIMIZE_LATER,
-  OPTIMIZE_LATER_STILL,
   outOfMemory,
   type PackedError,
   packError,
@@ -82,3 +79,4 @@ export {
   unpackError,
   withAbortSignal,
 } from './threads.ts';
+export { CONFORM_FLAGS, OPTIMIZE_LATER, OPTIMIZE_LATER_STILL } from './v8-flags.ts';

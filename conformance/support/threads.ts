@@ -19,36 +19,6 @@ import { errorCode } from './text/message.ts';
 export const STACK_MB = 64;
 
 /**
- * A V8 option that triples the threshold for optimizing a function. A specification compiles to
- * thousands of functions, and for a small model optimizing them took longer than checking it.
- * Node.js 20 and later versions name the option differently.
- */
-export const OPTIMIZE_LATER: string =
-  Number.parseInt(process.versions.v8, 10) < 12
-    ? '--interrupt-budget=200000'
-    : '--invocation-count-for-turbofan=9000';
-
-/**
- * For threads that compile hundreds of small models. On Node.js 20, optimizing still later saves
- * about a sixth of their CPU time.
- */
-export const OPTIMIZE_LATER_STILL: string = OPTIMIZE_LATER.replace(
-  /^(--interrupt-budget)=\d+$/,
-  '$1=1000000',
-);
-
-/**
- * V8 flags for `conform`. It checks many small models, and the optimized code of one model is
- * useless for the next, so V8 inlines less and waits longer before it optimizes a large function.
- * Versions after Node.js 20 do the latter by themselves.
- */
-export const CONFORM_FLAGS: readonly string[] = [
-  OPTIMIZE_LATER,
-  '--max-inlined-bytecode-size-cumulative=400',
-  ...(process.versions.node.startsWith('20.') ? ['--bytecode-size-allowance-per-tick=50'] : []),
-];
-
-/**
  * The limits of a thread that compares code with a specification. States of the code live for two
  * levels of the search, so with the default young generation the garbage collector copies most of
  * them.

@@ -1,5 +1,11 @@
 /** The commands and test helpers that combine the other folders. */
-export { type FolderPlan, judgeVacuity, planFolder, runFolder } from './check/folder.ts';
+export {
+  type FolderPlan,
+  judgeVacuity,
+  planFolder,
+  planModels,
+  runFolder,
+} from './check/folder.ts';
 export { checkFolderJob, errorRow, type FolderJob, type Row } from './check/folder-job.ts';
 export { simulationWords } from './check/limited.ts';
 export { withInnerNames } from './check/names.ts';
@@ -22,7 +28,13 @@ export {
   replayAll,
   replayJobCount,
 } from './conform/jobs.ts';
-export { catalogueFor, isBindingFile, isBindingPath, isOwnModel } from './conform/load.ts';
+export {
+  catalogueFor,
+  isBindingPath,
+  isOwnModel,
+  isProtocol,
+  protocolList,
+} from './conform/load.ts';
 export {
   briefOf,
   byModel,
@@ -39,6 +51,7 @@ export {
   type TraceReport,
   violationOf,
   warningsOf,
+  withoutReport,
 } from './conform/model-report.ts';
 export { conformVerdict } from './conform/verdict.ts';
 export { MAX_LISTED_MODELS, wordOf } from './conform/verdict-models.ts';
@@ -86,6 +99,26 @@ export type { Lab } from './lab/copy.ts';
 export { sourcesIn } from './lab/go-source.ts';
 export { findLayout } from './lab/layout.ts';
 export { serviceFor } from './lab/service.ts';
+export { firstModels, MANY_MODELS } from './long-runs.ts';
+export { chooseForReplay, chooseModels } from './names/choose.ts';
+export { findBindingOf, onlyBinding, requireBindingOf } from './names/find-binding.ts';
+export {
+  fileKindOf,
+  isBindingFile,
+  isPlainModule,
+  isSpecFile,
+  type ModelOptions,
+  modelWords,
+} from './names/kind.ts';
+export { withChosenModels } from './names/mutants.ts';
+export {
+  findCode,
+  findModels,
+  type NamedModel,
+  type NamedModels,
+  namesSpecification,
+  noteChoice,
+} from './names/resolve.ts';
 export type { CheckChange } from './review/checks-node.ts';
 export type { StepOutcome } from './review/examples-node.ts';
 export type { ModelChange, ModelReview } from './review/job.ts';

@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, parse } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { withLock } from './lock.ts';
 import {
   inputDigest,
@@ -64,7 +65,7 @@ export async function refresh(
     console.error(`Built in ${((performance.now() - start) / 1000).toFixed(1)} s.`);
   }).catch((error: unknown) => {
     // The usual cause is a syntax error, which the bundler's message shows in full.
-    console.error(error instanceof Error ? error.message : error);
+    console.error(error instanceof Error ? stripVTControlCharacters(error.message) : error);
     process.exitCode = 1;
   });
   if (isOvertaken) restart();

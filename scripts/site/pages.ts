@@ -153,6 +153,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['README.md', 'Overview'],
     ['docs/getting-started.md'],
     ['docs/results.md', 'Reading a result'],
+    ['docs/model-names.md'],
     ['docs/glossary.md'],
     ['docs/cli.md', 'Command reference'],
     ['docs/api.md', 'The API'],

@@ -1,10 +1,10 @@
 /**
  * `lockstep check FOLDER` checks every configuration below a folder, and compares each result with
- * the expected one.
+ * the expected one. Several models of a protocol or a binding are checked in the same way.
  */
 
 import { availableParallelism } from 'node:os';
-import { basename, relative, sep } from 'node:path';
+import { basename, dirname, relative, sep } from 'node:path';
 import type { Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
 import type { ConfigModel } from '../../runner/index-node.ts';
@@ -21,9 +21,14 @@ import {
   type CheckFlags,
   errorRow,
   type FolderJob,
+  type FolderPlan,
+  firstModels,
+  isProtocol,
   judgeVacuity,
+  type NamedModels,
   pickFlags,
   planFolder,
+  planModels,
   type Row,
   runFolder,
   simulationWords,
@@ -35,7 +40,7 @@ import {
   folderReport,
   folderText,
 } from '../print/check-folder.ts';
-import { statusLine } from '../print/progress.ts';
+import { announceModels, statusLine } from '../print/progress.ts';
 import type { Host } from '../shared/host.ts';
 import type { JsonFlag } from '../shared/options.ts';
 import { pageStyle } from '../shared/page-style.ts';
@@ -52,6 +57,7 @@ const FOR_EACH_MODEL = [
   'allowIo',
   'failOnVacuity',
   'audit',
+  'constant',
 ] as const;
 /** A check of a single model refuses these together with `--runs`. */
 const FOR_A_SEARCH: readonly string[] = ['maxStates', 'maxDepth', 'failOnVacuity'];
@@ -75,14 +81,86 @@ export async function checkAll(
   host: Host,
   folder: string,
   flags: CheckFlags,
-  given: Option[],
+  given: readonly Option[],
   cache?: ResultCache,
 ): Promise<number> {
   const { cwd } = host.io;
+  // The modules of a folder do not share their constants.
+  const refused = given.find((option) => !suitsMany(option, flags) || option.long === '--constant');
+  if (refused !== undefined)
+    throw usageError(
+      `${refused.long} needs a single specification, SPEC.tla, but ${folder} is a folder`,
+    );
+
+  const plan = planFolder(cwd, folder, flags);
+  const smaller = plan.models
+    .filter(({ expectation }) => expectation.verdict === 'holds')
+    .slice(-1)
+    .flatMap(({ spec, config }) => [
+      ...(/^[^.]/.test(relative(folder, dirname(spec))) ? [['check', dirname(spec)]] : []),
+      ['check', config],
+    ]);
+  return checkPlan(host, { ...plan, folder, smaller }, flags, given, cache);
+}
+
+/** Like `checkAll`, for the models that a name stands for. */
+export async function checkSeveral(
+  host: Host,
+  { name, models }: { readonly name: string; readonly models: NamedModels },
+  flags: CheckFlags,
+  given: readonly Option[],
+  cache?: ResultCache,
+): Promise<number> {
+  const one = ['--model', models[0].name];
+  const refused = given.find(
+    (option) => !suitsMany(option, flags) && !['--model', '--config'].includes(option.long ?? ''),
+  );
+  if (refused !== undefined)
+    throw usageError(
+      `${refused.long} needs a single model, but there are ${models.length}. For example: ${shellLine([...host.argv, ...one])}`,
+    );
+
+  const plan = planModels(host.io.cwd, models, flags);
+  const folder = (await isProtocol(name))
+    ? `Lockstep's ${name === 'all' ? 'protocols' : name}`
+    : name;
+  return checkPlan(
+    host,
+    { ...plan, folder, smaller: [['check', name, ...one]] },
+    flags,
+    given,
+    cache,
+  );
+}
+
+interface Plan extends FolderPlan {
+  /** The folder, or whatever else contains the models. */
+  readonly folder: string;
+  /** The arguments of shorter runs. */
+  readonly smaller: readonly (readonly string[])[];
+}
+
+async function checkPlan(
+  host: Host,
+  { folder, smaller, models, unusable, leftOut, foreign }: Plan,
+  flags: CheckFlags,
+  given: readonly Option[],
+  cache: ResultCache | undefined,
+): Promise<number> {
+  const { cwd } = host.io;
   const seconds = stopwatch();
-  refuseForFolder(cwd, folder, given, flags);
-  const { models, unusable, leftOut, foreign } = planFolder(cwd, folder, flags);
-  const jobs = shareOf(models, flags.shard).map(jobMaker(cwd, given, flags));
+  const missing = flags.library?.find((path) => !isFolder(cwd, path));
+  if (missing !== undefined)
+    throw usageError(`The library folder ${missing} cannot be read: there is no such folder`);
+
+  const mine = shareOf(models, flags.shard);
+  const first = firstModels(
+    mine.filter(({ counts }) => counts.generated !== undefined),
+    ({ spec }) => dirname(spec),
+    ({ counts }) => counts.generated ?? 0,
+  );
+  const jobs = [...new Set([...first, ...mine])].map(jobMaker(cwd, given, flags));
+  if (flags.quiet !== true) announceModels(host.io, 'Checking', jobs.length, () => smaller);
   const threads = given.some(({ long }) => long === '--workers')
     ? flags.workers
     : availableParallelism();
@@ -123,23 +201,12 @@ export function mergeFolder(host: Host, shares: Shares, flags: JsonFlag): number
   return printRun(host, { ...found[0], rows, seconds }, flags);
 }
 
-function refuseForFolder(
-  cwd: string,
-  folder: string,
-  given: readonly Option[],
-  { engine, library = [] }: CheckFlags,
-): void {
-  const isAllowed = (name: string): boolean =>
+function suitsMany(option: Option, { engine }: CheckFlags): boolean {
+  const name = option.attributeName();
+  return (
     [...FOR_EACH_MODEL, ...FOR_THE_RUN].includes(name) ||
-    (name === 'engine' && engine === 'embedded');
-  const refused = given.find((option) => !isAllowed(option.attributeName()));
-  if (refused !== undefined)
-    throw usageError(
-      `${refused.long} needs a single specification, SPEC.tla, but ${folder} is a folder`,
-    );
-  const missing = library.find((path) => !isFolder(cwd, path));
-  if (missing !== undefined)
-    throw usageError(`The library folder ${missing} cannot be read: there is no such folder`);
+    (name === 'engine' && engine === 'embedded')
+  );
 }
 
 function jobMaker(

@@ -23,7 +23,7 @@ import {
 } from '../../runner/index-node.ts';
 import { counted, grouped, joinBlocks } from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
-import { type CheckFlags, type Parsed, parseEach } from '../../workflows/index.ts';
+import { type CheckFlags, findModels, type Parsed, parseEach } from '../../workflows/index.ts';
 import { EXIT, errorDocument, type Host } from '../shared/host.ts';
 import { pageStyle } from '../shared/page-style.ts';
 
@@ -40,24 +40,23 @@ const ALLOWED: readonly string[] = [
 ];
 
 /** @returns the exit code @throws TlaError `usage` */
-export function checkParsing(
+export async function checkParsing(
   host: Host,
   path: string,
   isFolder: boolean,
   flags: CheckFlags,
   given: readonly Option[],
-): number {
+): Promise<number> {
   const { io } = host;
   const refused = given.find(({ long = '' }) => !ALLOWED.includes(long));
   if (refused !== undefined)
     throw usageError(`${refused.long} does not go with --parse-only, which checks no model`);
-  const { models } = modelsBelow(io.cwd, isFolder ? path : dirname(path));
-  const modules = parseEach(
-    io.cwd,
-    isFolder ? modulesBelow(io.cwd, path) : [path],
-    models,
-    flags.library,
-  );
+  const paths = isFolder
+    ? modulesBelow(io.cwd, path)
+    : [...new Set((await findModels(io, path, {})).map(({ spec }) => spec))];
+  const folders = isFolder ? [path] : [...new Set(paths.map((one) => dirname(one)))];
+  const models = folders.flatMap((folder) => modelsBelow(io.cwd, folder).models);
+  const modules = parseEach(io.cwd, paths, models, flags.library);
   const errors = modules.flatMap(({ error }) => error ?? []);
   const isEmpty = modules.length === 0;
   const verdict = parseVerdict(path, modules);

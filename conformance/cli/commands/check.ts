@@ -26,7 +26,6 @@ import {
   checkFolder,
   checkOutput,
   foundIn,
-  isFile,
   isFolder,
   type ResultCache,
   type Shares,
@@ -38,6 +37,9 @@ import { writeItfTrace } from '../../traces/index.ts';
 import {
   type CheckFlags,
   checkTask,
+  fileKindOf,
+  isPlainModule,
+  type ModelOptions,
   seededCommand,
   type CheckTask as Task,
   TLC_PORT,
@@ -51,6 +53,7 @@ import { progressLine } from '../print/progress.ts';
 import { cacheOption, RANDOM_SEED, withCache } from '../shared/cache.ts';
 import { isTyped, RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host } from '../shared/host.ts';
+import { configOption, constantOption, MODEL_NAMES, modelOption } from '../shared/model-options.ts';
 import {
   auditOption,
   byteCount,
@@ -83,8 +86,11 @@ export function registerCheck(program: Command, host: Host): void {
         'A configuration without that comment is expected to hold.',
       ].join(' '),
     )
-    .argument('<spec>', 'the specification, SPEC.tla, or a folder')
-    .option('--config <file>', 'the configuration (default: SPEC.cfg beside the specification)')
+    .argument('<spec>', `${MODEL_NAMES}; or a folder`)
+    .addOption(
+      modelOption(", or several with commas between them (default: a binding's default models)"),
+    )
+    .addOption(configOption())
     .option(
       '--parse-only',
       'only check the syntax, names and levels of the module, or of all modules in the folder, as SANY does',
@@ -207,11 +213,7 @@ export function registerCheck(program: Command, host: Host): void {
       'check this property instead of the configured properties; repeatable',
       repeated(operatorName('--property')),
     )
-    .option(
-      '--constant <N=value>',
-      "set a constant, such as N=3 or 'S={a, b}'; repeatable",
-      repeated(String),
-    )
+    .addOption(constantOption())
     .option(
       '--features <names>',
       'with --engine apalache: experimental features, such as no-rows',
@@ -251,7 +253,7 @@ export function registerCheck(program: Command, host: Host): void {
     .addOption(
       new Option(
         '--include <which>',
-        'with a folder: also check the slow configurations, or all that are left out',
+        'with a folder or several models: also check the slow configurations, or all that are left out',
       ).choices(['slow', 'all']),
     )
     .addOption(cacheOption())
@@ -264,22 +266,26 @@ export function registerCheck(program: Command, host: Host): void {
       'print every state of a trace in full, not only what each step changed',
     )
     .option('--quiet', 'print only the verdict and the cause of a failure')
-    .action(async (spec: string, flags: CheckFlags) => {
-      // `check Foo` means Foo.tla, even if there is also a folder Foo.
-      const isAll = isFolder(host.io.cwd, spec) && !isFile(host.io.cwd, `${spec}.tla`);
+    .action(async (name: string, flags: CheckFlags & ModelOptions) => {
       const given = command.options.filter(
         (option) =>
           command.getOptionValueSource(option.attributeName()) === 'cli' &&
           isTyped(option, host.argv),
       );
+      const { cwd } = host.io;
+      const isAll = fileKindOf(cwd, name) === 'folder' && flags.model === undefined;
       if (flags.parseOnly === true)
         return host.exit(
-          (await import('./check-parse.ts')).checkParsing(host, spec, isAll, flags, given),
+          await (await import('./check-parse.ts')).checkParsing(host, name, isAll, flags, given),
         );
-      const run = async (cache?: ResultCache): Promise<number> =>
-        isAll
-          ? (await import('./check-folder.ts')).checkAll(host, spec, flags, given, cache)
-          : check(host, spec, flags, given, cache);
+      const run = async (cache?: ResultCache): Promise<number> => {
+        if (isPlainModule(cwd, name, flags)) return check(host, name, flags, given, cache);
+        if (isAll)
+          return (await import('./check-folder.ts')).checkAll(host, name, flags, given, cache);
+        // A binding must not load in the main thread, where this import fails (first-thread.ts).
+        const { checkNamed } = await import('./check-named.ts');
+        return checkNamed(host, name, flags, { given, cache, checkOne: check });
+      };
       host.exit(await withCache(host.io, flags.cache, run));
     });
   refuseTlcOptions(host, command.options);

@@ -8,7 +8,8 @@ import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { type Progress, usageError } from '../../checker/index.ts';
 import { EngineFailure } from '../../engines/index.ts';
-import { loadSpec, type SpecOptions } from '../../runner/index-node.ts';
+import { makeModel } from '../../engines/index-node.ts';
+import { findModel, type SpecOptions } from '../../runner/index-node.ts';
 import { shellWords } from '../../support/index.ts';
 import {
   checkOutput,
@@ -17,13 +18,22 @@ import {
   shellLine,
   writeWhole,
 } from '../../support/index-node.ts';
-import { askApalache, generateTypes, missingType } from '../../workflows/index.ts';
+import {
+  askApalache,
+  findModels,
+  generateTypes,
+  type ModelOptions,
+  missingType,
+  modelWords,
+  noteChoice,
+} from '../../workflows/index.ts';
 import { engineFailed } from '../print/check.ts';
 import { progressLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
+import { configOption, constantOption, MODEL_NAMES, modelOption } from '../shared/model-options.ts';
 import { libraryOption, nameList, operatorName, positiveInteger } from '../shared/options.ts';
 
-interface CodegenFlags extends SpecOptions {
+interface CodegenFlags extends SpecOptions, ModelOptions {
   readonly engine: 'embedded' | 'apalache';
   readonly out?: string;
   readonly check?: boolean;
@@ -47,8 +57,10 @@ export function registerCodegen(program: Command, host: Host): void {
         "With --engine apalache, the types come from Apalache's type checker, which needs no model.",
       ].join(' '),
     )
-    .argument('<spec>', 'the specification, SPEC.tla')
-    .option('--config <file>', 'the configuration (default: SPEC.cfg beside the specification)')
+    .argument('<spec>', MODEL_NAMES)
+    .addOption(modelOption())
+    .addOption(configOption())
+    .addOption(constantOption())
     .option('--out <file>', 'the file to write (default: stdout)')
     .option(
       '--live',
@@ -109,9 +121,18 @@ async function codegen(host: Host, spec: string, flags: CodegenFlags): Promise<n
 }
 
 /** Rejects the options of the other engine. @throws TlaError `usage` */
-function refuseOptions({ engine, config, live, maxStates, next, features }: CodegenFlags): void {
+function refuseOptions({
+  engine,
+  model,
+  config,
+  constant,
+  live,
+  maxStates,
+  next,
+  features,
+}: CodegenFlags): void {
   const only = {
-    embedded: { config, live, 'max-states': maxStates },
+    embedded: { model, config, constant, live, 'max-states': maxStates },
     apalache: { next, features },
   };
   const other = engine === 'embedded' ? 'apalache' : 'embedded';
@@ -119,17 +140,29 @@ function refuseOptions({ engine, config, live, maxStates, next, features }: Code
     if (value !== undefined) throw usageError(`--${name} needs --engine ${other}`);
 }
 
+/**
+ * The types show only what a model reaches, so our protocols use the model in which most features
+ * meet. Otherwise the first model is used.
+ */
+const RICHEST: readonly string[] = ['raft/joint_together', 'pull-raft/together', 'client/together'];
+
 async function typesOf(
   host: Host,
-  spec: string,
+  name: string,
   flags: CodegenFlags,
   command: string,
 ): Promise<string> {
   const { io } = host;
   const { engine, library = [], next = 'Next', features = [], maxStates = DEFAULT_LIMIT } = flags;
+  const models = await findModels(io, name, flags);
+  const chosen = models.find((one) => RICHEST.includes(one.name)) ?? models[0];
+  const { spec, config } = chosen;
   if (engine === 'apalache')
     return askApalache(io.cwd, { spec, library, next, features, command }, () => io.interrupted());
-  const { model } = await loadSpec(io.cwd, spec, flags);
+
+  noteChoice(io, 'Using', chosen, models);
+  const files = findModel(io.cwd, host.argv, spec, { config, library, constant: flags.constant });
+  const { model } = await makeModel(io.cwd, files.spec, files.config, files.read, 0);
   const line = progressLine(io, true);
   try {
     const onProgress = (p: Progress): void => {
@@ -149,14 +182,14 @@ async function typesOf(
 
 /** The arguments in a canonical form, for the header of the generated file. */
 function argumentsFor(spec: string, flags: CodegenFlags): readonly string[] {
-  const { engine, config, library, out, maxStates = DEFAULT_LIMIT, next, features } = flags;
+  const { engine, library, out, maxStates = DEFAULT_LIMIT, next, features } = flags;
   return [
     'codegen',
     spec,
     ...(engine === 'embedded' ? [] : ['--engine', engine]),
     ...(next === undefined ? [] : ['--next', next]),
     ...(features === undefined ? [] : ['--features', features.join(',')]),
-    ...(config === undefined ? [] : ['--config', config]),
+    ...modelWords(flags),
     ...(library ?? []).flatMap((folder) => ['--library', folder]),
     ...(maxStates === DEFAULT_LIMIT ? [] : ['--max-states', String(maxStates)]),
     ...(flags.live === true ? ['--live'] : []),

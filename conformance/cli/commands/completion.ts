@@ -119,6 +119,9 @@ const load = (): Promise<typeof import('./completion-names.ts')> => import('./co
 
 /** The names to offer, by command and argument or option. Each list is loaded on demand. */
 export const NAMES: Readonly<Record<string, (before: Operands) => Promise<readonly string[]>>> = {
+  'check --model': async ([protocol]) => (await load()).models(protocol),
+  'codegen --model': async ([protocol]) => (await load()).models(protocol),
+  'explore --model': async ([protocol]) => (await load()).models(protocol),
   'conform binding': async () => ['all', ...(await load()).protocols()],
   'conform --model': async ([protocol]) => (await load()).models(protocol),
   'replay binding': async () => ['all', ...(await load()).protocols()],

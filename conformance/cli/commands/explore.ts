@@ -7,7 +7,6 @@ import { cpSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
-import { bindings } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import {
   actionOf,
@@ -33,19 +32,24 @@ import {
   type UserFunction,
   withCommitted,
 } from '../../explorer/index.ts';
-import { type Overrides, titleOf } from '../../runner/index.ts';
+import type { Overrides } from '../../runner/index.ts';
 import {
   findModel,
   hostedExplorer,
-  pathsOf,
   type SpecFiles,
   type SpecOptions,
-  selectModels,
 } from '../../runner/index-node.ts';
 import { isFolder, lockstepCommand } from '../../support/index-node.ts';
-import { catalogueFor, isBindingFile } from '../../workflows/index.ts';
+import {
+  fileKindOf,
+  findModels,
+  isBindingFile,
+  isProtocol,
+  noteChoice,
+} from '../../workflows/index.ts';
 import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host } from '../shared/host.ts';
+import { configOption, constantOption, MODEL_NAMES, modelOption } from '../shared/model-options.ts';
 import { libraryOption, nameList, naturalNumber, repeated } from '../shared/options.ts';
 
 interface Flags extends SpecOptions, Overrides {
@@ -73,11 +77,11 @@ export function registerExplore(program: Command, host: Host): void {
     )
     .argument(
       '[subject...]',
-      `${protocolNames().join(', ')}, SPEC.tla, a binding, or trace logs (default: choose on the page)`,
+      `${MODEL_NAMES} (${protocolNames().join(', ')}); or trace logs (default: choose on the page)`,
     )
     .option('--story <name>', `open a story: ${storyNames().join(', ')}`)
     .option('--without-rule', "with --story, start with the story's rule removed from the code")
-    .option('--model <name>', 'the model to open')
+    .addOption(modelOption())
     .option(
       '--mutant <id>',
       "plant this known bug in the protocol's code, such as R1; lockstep mutate lists the bugs",
@@ -92,7 +96,7 @@ export function registerExplore(program: Command, host: Host): void {
       '--code <file:line>',
       'with --differs, show the function at this line beside the action',
     )
-    .option('--config <file>', 'the configuration of SPEC.tla (default: SPEC.cfg beside it)')
+    .addOption(configOption())
     .addOption(libraryOption('folder'))
     .option('--init <name>', 'the initial predicate; overrides the configuration')
     .option('--next <name>', 'the next-state relation; overrides the configuration')
@@ -118,7 +122,7 @@ export function registerExplore(program: Command, host: Host): void {
       'check this property instead of the configured properties; repeatable',
       repeated(String),
     )
-    .option('--constant <N=value>', 'set a constant, such as N=3; repeatable', repeated(String))
+    .addOption(constantOption())
     .option(
       '--port <port>',
       'the port to serve the page on; 0 picks a free port',
@@ -214,11 +218,12 @@ async function wantedBy(host: Host, subjects: readonly string[], flags: Flags): 
   const at = queryOf(flags);
   const none: Made = new Map();
   const [subject, ...others] = subjects;
-  const isProtocol = bindings.some((binding) => titleOf(binding) === subject);
-  const isBinding = subject !== undefined && isBindingFile(subject);
-  if (!isProtocol) refuseOptions(flags, isBinding ? ['mutant'] : ['model', 'mutant'], 'a protocol');
-  if (isProtocol || subject === undefined || subject.endsWith(LOG))
+  const isOwn = subject !== undefined && (await isProtocol(subject));
+  if (!isOwn) refuseOptions(flags, ['mutant'], 'a protocol');
+  if (subject === undefined || subject.endsWith(LOG)) {
+    refuseOptions(flags, ['model'], 'a protocol');
     refuseOptions(flags, SPEC_OPTIONS, 'a specification, SPEC.tla');
+  }
   if (story === undefined && withoutRule) throw usageError('--without-rule needs --story');
   if (story !== undefined && (subject !== undefined || at !== ''))
     throw usageError('--story cannot be combined with a subject or with --at');
@@ -229,7 +234,9 @@ async function wantedBy(host: Host, subjects: readonly string[], flags: Flags): 
       (path) => path.endsWith(LOG) || (isFolder(cwd, path) && logsIn(cwd, path).length > 0),
     )
   ) {
-    const unused = [...SPEC_OPTIONS, 'at' as const].find((option) => flags[option] !== undefined);
+    const unused = [...SPEC_OPTIONS, 'at' as const, 'model' as const].find(
+      (option) => flags[option] !== undefined,
+    );
     if (unused !== undefined) host.io.err(`Warning: --${unused} has no effect with trace logs\n`);
     return withSubjectFile(() => logsDocument(cwd, subjects));
   }
@@ -237,39 +244,46 @@ async function wantedBy(host: Host, subjects: readonly string[], flags: Flags): 
     throw usageError(
       'Name only one protocol or specification; only trace logs (*.ndjson) can be opened together',
     );
-  if (isBinding) return wantedBinding(host, subject, flags);
-  const link = protocolLink(subject, model, mutant);
-  // A path only makes sense in a given model.
-  if (link !== undefined && at !== '' && model === undefined)
-    throw usageError('--at needs --model, because a state belongs to one model');
-  if (link !== undefined && at.startsWith('/'))
-    throw usageError('--at names a cycle, which needs a specification, SPEC.tla');
-  if (link !== undefined) return { link: `${link}${at}`, made: none };
-  if (!/\.tla$/.test(subject) && !existsSync(resolve(cwd, `${subject}.tla`)))
+  if (!isOwn && fileKindOf(cwd, subject) === undefined)
     throw usageError(
       `There is no protocol or specification ${subject}; protocols are: ${protocolNames().join(', ')}`,
     );
-  return withSubjectFile(
-    () => subjectText(cwd, findModel(cwd, host.argv, subject, flags), [], flags),
-    at,
-  );
+  const isBuiltIn = isOwn && SPEC_OPTIONS.every((option) => flags[option] === undefined);
+  const link = isBuiltIn ? protocolLink(subject, model, mutant) : undefined;
+  if (link === undefined) return wantedFiles(host, subject, flags, isOwn);
+
+  // A path only makes sense in a given model.
+  if (at !== '' && model === undefined)
+    throw usageError('--at needs --model, because a state belongs to one model');
+  if (at.startsWith('/'))
+    throw usageError('--at names a cycle, which needs a specification, SPEC.tla');
+  return { link: `${link}${at}`, made: none };
 }
 
-/** Opens the specification of a binding's model, with the functions that its `source` names. */
-async function wantedBinding({ io, argv }: Host, file: string, flags: Flags): Promise<Wanted> {
+/**
+ * Opens a model that is not built into the page. The page then runs only its specification, and
+ * shows the functions that the binding's `source` names.
+ */
+async function wantedFiles(
+  { io, argv }: Host,
+  name: string,
+  flags: Flags,
+  isOwn: boolean,
+): Promise<Wanted> {
   const { cwd } = io;
-  const catalogue = await catalogueFor(file, cwd);
-  const [selected, ...others] = selectModels(catalogue, flags.model, false);
-  if (selected === undefined) throw usageError(`${file} has no model to open`);
-  if (others.length > 0)
-    io.err(
-      `Opening ${selected.name}. --model selects another: ${others.map(({ name }) => name).join(', ')}\n`,
-    );
+  // With both options, --model selects the binding, and --config replaces its configuration.
+  const hasBoth = isBindingFile(name) && flags.model !== undefined && flags.config !== undefined;
+  const models = await findModels(io, name, hasBoth ? { model: flags.model } : flags, isOwn);
+  if (flags.mutant !== undefined)
+    throw usageError("--mutant needs one of the protocol's own models, without changes");
+  noteChoice(io, 'Opening', models[0], models);
 
-  const { spec, config } = pathsOf(catalogue, selected, cwd);
+  const [{ spec, config, code }] = models;
   return withSubjectFile(() => {
-    const files = findModel(cwd, argv, spec, { config, ...flags });
-    return subjectText(cwd, files, functionsOf(cwd, catalogue, selected, files), flags);
+    const files = findModel(cwd, argv, spec, hasBoth ? flags : { ...flags, config });
+    const functions =
+      code === undefined ? [] : functionsOf(cwd, code.catalogue, code.selected, files);
+    return subjectText(cwd, files, functions, flags);
   }, queryOf(flags));
 }
 

@@ -16,7 +16,8 @@ import type { Host, Io } from '../shared/host.ts';
 import { jsonOption, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
-import { type ConformFlags, conform } from './conform.ts';
+import { conform } from './conform.ts';
+import type { ConformFlags } from './conform-result.ts';
 
 type Binding = Parameters<typeof raftBinding>[0];
 

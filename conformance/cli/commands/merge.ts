@@ -18,7 +18,7 @@ const MERGERS: Readonly<Record<string, (argv: readonly string[]) => Promise<Merg
     argv.some((word) => /^--(runs|simulate)(=|$)/.test(word))
       ? (await import('./check.ts')).mergeBehaviours
       : (await import('./check-folder.ts')).mergeFolder,
-  conform: async () => (await import('./conform.ts')).mergeConform,
+  conform: async () => (await import('./conform-result.ts')).mergeConform,
   mutate: async () => (await import('./mutate.ts')).mergeMutation,
   simulate: async () => (await import('./simulate.ts')).mergeSimulation,
 };

@@ -27,17 +27,26 @@ import {
   modelsOf,
   selectModels,
   typedPath,
+  withChoice,
 } from '../../runner/index-node.ts';
 import { counted } from '../../support/index.ts';
 import { inOrder, shellLine, withAbortSignal } from '../../support/index-node.ts';
-import { catalogueFor, isBindingFile } from '../../workflows/index.ts';
+import {
+  catalogueFor,
+  chooseModels,
+  isBindingFile,
+  type ModelOptions,
+  withChosenModels,
+} from '../../workflows/index.ts';
 import { statusLine } from '../print/progress.ts';
 import type { Host, Io } from '../shared/host.ts';
 import type { beginShare } from '../shared/shards.ts';
 
 const JUDGE = new URL('./mutate-process.ts', import.meta.url);
 
-export type CodeFlags = Omit<Request, 'catalogues' | 'known' | 'protocol'> & {
+export type CodeFlags = Omit<Request, 'catalogues' | 'known' | 'protocol' | 'choice'> & {
+  readonly config?: readonly string[];
+  readonly constant?: readonly string[] | undefined;
   readonly generated?: boolean;
 };
 
@@ -59,24 +68,36 @@ export interface MutationJob<Result> {
 }
 
 /** @throws TlaError `usage` */
-export function codeJob({ io }: Host, protocol: string, flags: CodeFlags): MutationJob<CodeResult> {
+export async function codeJob(
+  { io }: Host,
+  protocol: string,
+  flags: CodeFlags,
+): Promise<MutationJob<CodeResult>> {
   const { cwd } = io;
   const kind = isBindingFile(protocol) || flags.generated === true ? 'generated' : 'known';
   if (kind === 'known' && flags.since !== undefined)
     throw usageError('--since needs --generated or --specification');
   // A wrong setting is reported now, because it would otherwise look like a failure of a mutant.
   hostedExplorer(cwd);
-  const request = { ...flags, catalogues, known, protocol };
+  const [config, ...others] = flags.config ?? [];
+  if (others.length > 0) throw usageError('--config can be repeated only for a specification');
+  const options = { model: flags.model, config, constant: flags.constant };
+  const given = { ...flags, catalogues, known, protocol };
+  const { leftOut = [], ...request } = isBindingFile(protocol)
+    ? { ...given, leftOut: [] }
+    : await withChosenModels(io, given, options);
   const judge = (watcher: Watcher): Promise<MutationResult> => {
-    if (isBindingFile(protocol)) return runBindingFile(cwd, protocol, request, watcher);
+    if (isBindingFile(protocol)) return runBindingFile(cwd, protocol, request, options, watcher);
     return kind === 'known'
       ? runCatalogued(request, JUDGE, watcher)
       : runGenerated(protocolTargets(request), request, JUDGE, watcher);
   };
   return {
     async inputs(find) {
-      if (!isBindingFile(protocol)) return [];
-      const catalogue = await catalogueFor(protocol, cwd);
+      if (!isBindingFile(protocol))
+        return config === undefined ? [] : [{ files: [config], unknown: [] }];
+      const listed = await catalogueFor(protocol, cwd);
+      const catalogue = withChoice(listed, chooseModels(cwd, listed, options).choice);
       return [
         await find.readByCode(cwd, protocol),
         ...find.readByBindings(cwd, catalogue, modelsOf(catalogue)),
@@ -87,7 +108,12 @@ export function codeJob({ io }: Host, protocol: string, flags: CodeFlags): Mutat
         soFar({ kind, reports, generated: [], places: [] }),
       );
       return {
-        result: { ...result, kind, isInterrupted: io.interrupted() },
+        result: {
+          ...result,
+          notes: [...leftOut, ...(result.notes ?? [])],
+          kind,
+          isInterrupted: io.interrupted(),
+        },
         divided: result.selected ?? [],
       };
     },
@@ -149,13 +175,16 @@ async function runBindingFile(
   cwd: string,
   path: string,
   request: Request,
+  options: ModelOptions,
   watcher: Watcher,
 ): Promise<MutationResult> {
   const code = request.cache && (await codeInputs(cwd, path));
-  const { bindings } = await catalogueFor(path, cwd);
+  const listed = await catalogueFor(path, cwd);
+  const { choice, model } = chooseModels(cwd, listed, options);
+  const { bindings } = withChoice(listed, choice);
   if (bindings.some(isRaftBinding))
     throw usageError(
-      `${path} uses the Raft kit, which has no model for this command. Run: lockstep conform`,
+      `${path} uses the Raft kit, which has no model for this command. Run: ${shellLine(['conform', path])}`,
     );
   const foreign = bindings.filter(isChild);
   const native = bindings.filter((binding) => !foreign.includes(binding));
@@ -173,14 +202,14 @@ async function runBindingFile(
       isPure: false,
       exportsBindings: true,
     },
-    asked: askedOf(native, root, request.model),
+    asked: askedOf(native, root, model),
     known: {},
     bounds: native.map((binding) => ({ ...binding, protocol: titleOf(binding) })),
     code,
     shown: (source: string) => typedPath(realpathSync(cwd), resolve(root, source)),
   };
   const files = request.files?.map((one) => resolve(realpathSync(cwd), one));
-  const result = await runGenerated([target], { ...request, files }, JUDGE, watcher);
+  const result = await runGenerated([target], { ...request, files, choice }, JUDGE, watcher);
   const skipped = foreign.map(
     (binding) =>
       `Left out: the binding ${titleOf(binding)}, which runs its code as another program.`,

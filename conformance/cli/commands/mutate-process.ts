@@ -14,8 +14,10 @@ import { hostedExplorer } from '../../runner/index-node.ts';
 
 export const work: ReturnType<typeof mutantWorker> = mutantWorker(
   catalogues,
-  ({ protocol, id }, model, kept, subject, way) => {
-    if (id === undefined || !protocolNames().includes(protocol)) return undefined;
+  ({ protocol, id, choice }, model, kept, subject, way) => {
+    // The page has only the models that the protocols list.
+    if (id === undefined || choice !== undefined || !protocolNames().includes(protocol))
+      return undefined;
     const at =
       way &&
       kept.run((program) =>

@@ -24,15 +24,20 @@ import {
   modelsOf,
   packageRoot,
   pathsOf,
-  selectModels,
   typedPath,
 } from '../../runner/index-node.ts';
 import { counted, stopwatch } from '../../support/index.ts';
-import { inOrder, isFile } from '../../support/index-node.ts';
-import { catalogueFor, isBindingFile } from '../../workflows/index.ts';
+import { inOrder } from '../../support/index-node.ts';
+import {
+  catalogueFor,
+  findModels,
+  isBindingFile,
+  type NamedModel,
+  namesSpecification,
+} from '../../workflows/index.ts';
 import { statusLine } from '../print/progress.ts';
 import { RenamedOption } from '../shared/former-names.ts';
-import type { Host } from '../shared/host.ts';
+import type { Host, Io } from '../shared/host.ts';
 import {
   libraryOption,
   nameList,
@@ -61,10 +66,6 @@ export function specificationOptions(): readonly Option[] {
   const operators = (name: string): Option =>
     new Option(`--${name} <name>`, 'as for check').argParser(repeated(operatorName(`--${name}`)));
   return [
-    new Option(
-      '--config <file>',
-      'the configuration (default: SPEC.cfg); if it is repeated, any of them may kill a mutant',
-    ).argParser(repeated(String)),
     new Option('--kinds <names>', `only these kinds of mutants: ${KINDS.join(', ')}`).argParser(
       kindsIn,
     ),
@@ -81,7 +82,6 @@ export function specificationOptions(): readonly Option[] {
     ...['init', 'next'].map(operator),
     new RenamedOption('--formula <name>', '--spec', 'as for check', operatorName),
     ...['invariant', 'property'].map(operators),
-    new Option('--constant <N=value>', 'as for check').argParser(repeated(String)),
     new Option('--no-deadlock', 'a deadlock kills no mutant'),
     libraryOption(),
     new Option('--seed <n>', 'random seed for RandomElement (default: 0)').argParser(seedOption),
@@ -102,13 +102,6 @@ function kindsIn(text: string): readonly Kind[] {
   });
 }
 
-/** Whether the argument of `mutate` names a TLA+ module. As for `check`, its suffix is optional. */
-export function isSpecification(cwd: string, argument: string): boolean {
-  const isProtocol =
-    argument === 'all' || catalogues.some(({ protocol }) => protocol.split('/')[0] === argument);
-  return /\.tla$/i.test(argument) || (!isProtocol && isFile(cwd, `${argument}.tla`));
-}
-
 export type SpecificationResult = SpecResult & { readonly kind: 'specification' };
 
 /** @param argument a specification, a file with bindings, or one of Lockstep's protocols */
@@ -119,7 +112,7 @@ export async function specificationJob(
 ): Promise<MutationJob<SpecificationResult>> {
   const { io } = host;
   const elapsed = stopwatch();
-  const { files, defaults } = await subjectOf(io.cwd, argument, flags);
+  const { files, defaults } = await subjectOf(io, argument, flags);
   const models: ModelSetup[] = [];
   for (const one of files) models.push(await setupOf(host, one, flags));
   return {
@@ -175,10 +168,8 @@ export function mergedSpecification(
 }
 
 /** The paths of a model, as the user would type them. */
-interface ModelFiles {
-  readonly name?: string;
-  readonly spec: string;
-  readonly config: string | undefined;
+interface ModelFiles extends Omit<NamedModel, 'name'> {
+  readonly name?: string | undefined;
 }
 
 async function setupOf(
@@ -210,37 +201,47 @@ interface Subject {
 /** Larger models of Lockstep's protocols take most of the time, and kill few further mutants. */
 const MAX_MODEL_STATES = 6_600;
 
-async function subjectOf(
-  cwd: string,
-  argument: string,
-  { config, model }: SpecFlags,
-): Promise<Subject> {
-  if (isSpecification(cwd, argument)) {
-    if (model !== undefined)
-      throw usageError('--model names a model of a binding; for a specification, use --config');
-    return { files: (config ?? [undefined]).map((one) => ({ spec: argument, config: one })) };
-  }
-  if (config !== undefined)
-    throw usageError('--config needs a specification; for a binding, use --model');
-  if (!isBindingFile(argument)) return protocolSubject(cwd, argument, model);
-  const catalogue = await catalogueFor(argument, cwd);
-  const usual = modelsOf(catalogue).filter(
-    (one) => one.model.size === 'small' || one.model.size === 'default',
-  );
-  const selected =
-    model === undefined && usual.length > 0 ? usual : selectModels(catalogue, model, false);
+async function subjectOf(io: Io, argument: string, { config, model }: SpecFlags): Promise<Subject> {
+  const { cwd } = io;
+  const isCode = !(await namesSpecification(cwd, argument));
+  const isOwn = isCode && !isBindingFile(argument);
+  const files: ModelFiles[] = [];
+  if (isOwn && config === undefined) files.push(...protocolModels(cwd, argument, model));
+  else if (isCode && (config ?? model) === undefined)
+    files.push(...(await smallAndDefault(cwd, argument)));
+
+  if (files.length === 0)
+    for (const one of config ?? [undefined])
+      for (const found of await findModels(io, argument, { model, config: one }, isCode))
+        files.push({ ...found, name: found.code?.selected.model.name });
+  if (!isOwn) return { files };
+
+  // A protocol stands for the guards of the modules that its bindings use.
+  const modules = [
+    ...new Set(files.map(({ spec, code }) => moduleOf(code?.selected.binding.spec ?? spec))),
+  ];
   return {
-    files: selected.map((one) => ({ name: one.model.name, ...pathsOf(catalogue, one, cwd) })),
+    files,
+    defaults: { kinds: ['guard'], modules, verdictsOnly: true, timeLimit: Infinity },
   };
 }
 
-/**
- * A protocol stands for the small models in its manifest, and for the guards of the modules that
- * its bindings use.
- */
-function protocolSubject(cwd: string, protocol: string, name: string | undefined): Subject {
+async function smallAndDefault(cwd: string, file: string): Promise<readonly ModelFiles[]> {
+  const catalogue = await catalogueFor(file, cwd);
+  return modelsOf(catalogue)
+    .filter(({ model }) => model.size === 'small' || model.size === 'default')
+    .map((one) => ({ name: one.model.name, ...pathsOf(catalogue, one, cwd) }));
+}
+
+const moduleOf = (path: string): string => basename(path, '.tla').replace(/^MC|Bug$/g, '');
+
+/** The small models in a protocol's manifest, or the one that has this name there. */
+function protocolModels(
+  cwd: string,
+  protocol: string,
+  name: string | undefined,
+): readonly ModelFiles[] {
   const specs = cataloguesOf({ catalogues, protocol }).map(({ spec }) => spec);
-  const moduleOf = (path: string): string => basename(path, '.tla').replace(/^MC|Bug$/g, '');
   const modules = [...new Set(specs.map(moduleOf))];
   const correct = [...new Set(specs.map((spec) => join(packageRoot(), spec, '..')))].flatMap(
     (folder) =>
@@ -258,18 +259,9 @@ function protocolSubject(cwd: string, protocol: string, name: string | undefined
       name === undefined ? entry.states <= MAX_MODEL_STATES : entry.name === name,
     )
     .sort((a, b) => a.states - b.states);
-  if (chosen.length === 0)
-    throw usageError(
-      `There is no model ${name}; there are: ${correct.map((entry) => entry.name).join(', ')}`,
-    );
-  const files = chosen.map(({ name, folder, module, config }) => ({
+  return chosen.map(({ name, folder, module, config }) => ({
     name,
     spec: typedPath(cwd, join(folder, `${module}.tla`)),
     config: typedPath(cwd, join(folder, config)),
   }));
-  const used = [...new Set(chosen.map(({ module }) => moduleOf(module)))];
-  return {
-    files,
-    defaults: { kinds: ['guard'], modules: used, verdictsOnly: true, timeLimit: Infinity },
-  };
 }

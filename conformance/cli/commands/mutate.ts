@@ -15,7 +15,7 @@ import {
 } from '../../runner/index-node.ts';
 import { stopwatch } from '../../support/index.ts';
 import { foundIn, lockstepCommand, type Shares, shellLine } from '../../support/index-node.ts';
-import { isBindingFile } from '../../workflows/index.ts';
+import { isBindingFile, namesSpecification, onlyBinding } from '../../workflows/index.ts';
 import {
   generatedDocument,
   generatedText,
@@ -25,8 +25,8 @@ import {
 } from '../print/mutation.ts';
 import { specDocument, specReport, specText } from '../print/spec-mutation.ts';
 import { cacheOption, withCache } from '../shared/cache.ts';
-import { onlyBinding } from '../shared/find-binding.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
+import { configOption, constantOption, MODEL_NAMES, modelOption } from '../shared/model-options.ts';
 import {
   type JsonFlag,
   jsonOption,
@@ -39,7 +39,6 @@ import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { beginShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
 import { type CodeFlags, type CodeResult, codeJob, mergedCode } from './mutate-code.ts';
 import {
-  isSpecification,
   mergedSpecification,
   type SpecFlags,
   type SpecificationResult,
@@ -60,7 +59,7 @@ export function registerMutate(program: Command, host: Host): void {
     )
     .argument(
       '[target]',
-      `a specification, SPEC.tla; a file that exports bindings (default: the project's binding), or one of Lockstep's protocols: ${catalogues.map((c) => c.protocol).join(', ')}, or all (the default in Lockstep's repository)`,
+      `${MODEL_NAMES} (${catalogues.map((c) => c.protocol).join(', ')}); or all. For a module or a configuration, the specification is mutated (default: the project's binding; in Lockstep's repository, all)`,
     )
     .option('--only <ids>', 'plant only these mutants, such as X1,X2', ids)
     .option(
@@ -68,7 +67,13 @@ export function registerMutate(program: Command, host: Host): void {
       'for a binding: mutate only these files, with commas between them (default: the binding and all code that it imports)',
       repeated((text) => text.split(',')),
     )
-    .option('--model <name>', 'check only this model')
+    .addOption(modelOption())
+    .addOption(
+      configOption(
+        '; for a specification it is repeatable, and any of them may kill a mutant',
+      ).argParser(repeated(String)),
+    )
+    .addOption(constantOption())
     .option(
       '--generated',
       'use generated mutants instead of the catalogue, which is the default for a file of bindings; each makes one small change, such as a deleted guard, an index that is off by one, swapped arguments, or a field that is not updated',
@@ -114,7 +119,8 @@ export function registerMutate(program: Command, host: Host): void {
           throw usageError('--generated and --specification cannot be used together');
         if (flags.trustKnown === true && flags.generated !== true)
           throw usageError('--trust-known needs --generated');
-        const specification = flags.specification === true || isSpecification(host.io.cwd, target);
+        const specification =
+          flags.specification === true || (await namesSpecification(host.io.cwd, target));
         if (specification && flags.generated === true)
           throw usageError('--generated applies only to code');
         if (flags.files !== undefined && (specification || !isBindingFile(target)))
@@ -191,7 +197,7 @@ async function mutate(host: Host, target: string, flags: MutateFlags): Promise<n
   const job =
     flags.specification === true
       ? await specificationJob(host, target, flags)
-      : codeJob(host, target, flags);
+      : await codeJob(host, target, flags);
   const keepShare = await beginShare(host, shard, job.inputs);
   const { result, divided } = await job.run((soFar: CodeResult | SpecificationResult) => {
     const { text } = outputOf(

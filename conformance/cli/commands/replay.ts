@@ -3,23 +3,39 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { bindings } from '../../bindings/index.ts';
-import { usageError } from '../../checker/index.ts';
+import { orUndefined, usageError } from '../../checker/index.ts';
 import { ENGINE_NAMES, EngineFailure } from '../../engines/index.ts';
-import { titleOf } from '../../runner/index.ts';
-import { type Generating, generateTraces, RUNS, STEPS } from '../../runner/index-node.ts';
+import { readTraceFile } from '../../engines/index-node.ts';
+import {
+  type Generating,
+  generateTraces,
+  RUNS,
+  STEPS,
+  withChoice,
+} from '../../runner/index-node.ts';
 import { anySeed } from '../../support/index.ts';
-import { lockstepCommand } from '../../support/index-node.ts';
-import { catalogueFor } from '../../workflows/index.ts';
+import { isRegularFile, lockstepCommand } from '../../support/index-node.ts';
+import {
+  catalogueFor,
+  chooseForReplay,
+  findBindingOf,
+  findCode,
+  isProtocol,
+  isSpecFile,
+  type ModelOptions,
+  namesSpecification,
+  protocolList,
+} from '../../workflows/index.ts';
 import { engineFailed } from '../print/check.ts';
 import { statusLine } from '../print/progress.ts';
-import { findBindingOf, isSpecFile } from '../shared/find-binding.ts';
 import { RenamedOption } from '../shared/former-names.ts';
-import { EXIT, type Host } from '../shared/host.ts';
+import { EXIT, type Host, type Io } from '../shared/host.ts';
+import { configOption, constantOption, MODEL_NAMES, modelOption } from '../shared/model-options.ts';
 import { jsonOption, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
-import { type ConformFlags, conform, defaultArgument } from './conform.ts';
+import { conform, defaultArgument } from './conform.ts';
+import type { ConformFlags } from './conform-result.ts';
 
 type ReplayFlags = ConformFlags & Generating;
 
@@ -44,16 +60,12 @@ export function registerReplay(program: Command, host: Host): void {
     )
     .argument(
       '[binding]',
-      "a file that exports your bindings, one of Lockstep's protocols, or all (default: the same as for conform)",
+      `the code to compare, named by ${MODEL_NAMES}; or all (default: the same as for conform)`,
     )
     .argument('[files...]', 'traces, or folders of traces')
-    .addOption(
-      new Option(
-        '--config <file>',
-        "the configuration that produced the traces (default: the binding's models that match them)",
-      ).conflicts('model'),
-    )
-    .option('--model <name>', 'use this model of the binding instead of --config')
+    .addOption(modelOption(" (default: the binding's models that match the traces)"))
+    .addOption(configOption('; it must be the one that produced the traces').conflicts('model'))
+    .addOption(constantOption())
     .addOption(
       new Option(
         '--engine <name>',
@@ -98,14 +110,11 @@ export function registerReplay(program: Command, host: Host): void {
     );
 }
 
-async function replay(host: Host, args: readonly string[], flags: ReplayFlags): Promise<number> {
+async function replay(host: Host, args: readonly string[], typed: ReplayFlags): Promise<number> {
   const { io } = host;
+  const { argument: binding, ...named } = await codeIn(io, args, typed);
+  const flags = { ...typed, ...named };
   const { engine, walks, depth, seed, traceOut, ...common } = flags;
-  const [first] = args;
-  // A .tla file without a binding may be a trace.
-  const binding = isSpecFile(first)
-    ? await findBindingOf(io, first)
-    : bindingIn(io.cwd, args, engine !== undefined);
   const traces = args.slice(binding === undefined ? 0 : 1);
   if (traces.length > 0) {
     const options = {
@@ -131,8 +140,10 @@ async function replay(host: Host, args: readonly string[], flags: ReplayFlags): 
       ? { ...host, argv: [...host.argv, '--seed', String(chosen)] }
       : host;
   try {
-    const catalogue = await catalogueFor(argument, io.cwd);
-    const options = { ...flags, seed: chosen };
+    const listed = await catalogueFor(argument, io.cwd);
+    const { choice, ...model } = chooseForReplay(io.cwd, listed, flags);
+    const catalogue = withChoice(listed, choice);
+    const options = { ...flags, ...model, seed: chosen };
     const { remove, ...found } = await generateTraces(catalogue, io.cwd, options, {
       showing(text, work) {
         const line = statusLine(io, () => [text]);
@@ -179,23 +190,37 @@ function isJsonBinding(file: string): boolean {
 }
 
 /**
- * The first argument, if it names a binding and not a trace.
+ * The code that the first argument names. `argument` is undefined if it names a trace.
  * @throws TlaError `usage` if it names neither
  */
-function bindingIn(
-  cwd: string,
+async function codeIn(
+  io: Io,
   [first, ...others]: readonly string[],
-  generates: boolean,
-): string | undefined {
+  flags: ReplayFlags,
+): Promise<ModelOptions & { readonly argument?: string | undefined }> {
+  const { cwd } = io;
   if (first === undefined || /\.[cm]?[jt]s$/.test(first) || isJsonBinding(resolve(cwd, first)))
-    return first;
+    return { argument: first };
+
   const exists = existsSync(resolve(cwd, first));
-  // A folder of traces is often named after its protocol.
-  if (first === 'all' || bindings.some((b) => b.protocol === first || titleOf(b) === first))
-    return exists && others.length === 0 && !generates ? undefined : first;
-  if (exists || /[./\\]/.test(first)) return undefined;
-  const protocols = [...new Set(bindings.map((b) => b.protocol))].join(', ');
+  // A folder of traces is often named after its protocol or its module.
+  if (await isProtocol(first))
+    return exists && others.length === 0 && flags.engine === undefined ? {} : { argument: first };
+  if (exists && !/\.(tla|cfg)$/i.test(first)) return {};
+  if (isSpecFile(first) && mayBeTrace(cwd, first))
+    return { argument: await findBindingOf(io, first) };
+  if (await namesSpecification(cwd, first)) return findCode(io, first, flags);
+
+  if (/[./\\]/.test(first)) return {};
   throw usageError(
-    `${first} is neither a file or folder of traces nor one of the protocols: ${protocols}, all`,
+    `${first} is neither a file or folder of traces nor one of the protocols: ${await protocolList()}`,
+  );
+}
+
+/** TLC and Apalache also write traces as modules, which extend the specification. */
+function mayBeTrace(cwd: string, file: string): boolean {
+  return (
+    !isRegularFile(resolve(cwd, file)) ||
+    orUndefined(() => [...readTraceFile(cwd, file)]) !== undefined
   );
 }

@@ -5,15 +5,22 @@ import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { known } from '../../bindings/index.ts';
 import { protocolNames } from '../../explorer/index.ts';
-import { bindingsBelow, hostedExplorer, isInLockstep } from '../../runner/index-node.ts';
+import {
+  bindingFileIn,
+  bindingsBelow,
+  hostedExplorer,
+  isInLockstep,
+} from '../../runner/index-node.ts';
 import { counted, duration, stopwatch } from '../../support/index.ts';
 import { isRegularFile, shellLine, writeWhole } from '../../support/index-node.ts';
 import {
   defaultEntryIn,
   isBindingFile,
+  isSpecFile,
   type Review,
   type ReviewVerdict,
   type ReviewWatcher,
+  requireBindingOf,
   runReview,
   verdictOf,
 } from '../../workflows/index.ts';
@@ -26,7 +33,6 @@ import {
   reviewText,
 } from '../print/review.ts';
 import { forEachBinding } from '../shared/each-binding.ts';
-import { isSpecFile, requireBindingOf } from '../shared/find-binding.ts';
 import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
@@ -207,9 +213,12 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
   };
   const { watcher, end } = progressOf(io);
   const result = await runReview(request, watcher).finally(end);
+  const unchecked = result.models.filter(({ notChecked = [] }) => notChecked.length > 0);
+  const names = [...new Set(unchecked.map(({ name }) => name))].join(',');
   const found: Review = {
     ...result,
     command: shellLine(host.argv),
+    checkCommand: shellLine(['check', binding ?? bindingFileIn(io.cwd) ?? 'all', '--model', names]),
     explorer,
     seconds: elapsed(),
     failsOnChange: flags.exitCode === true,

@@ -87,7 +87,7 @@ export function folderText(run: FolderRun, { colors, reading, quiet }: FolderSty
   const failures = failed.filter((row) => !interrupted.includes(row));
   const partial = run.rows.filter(({ testedElsewhere = [] }) => testedElsewhere.length > 0).length;
   return joinBlocks([
-    tableLines(quiet ? failures : run.rows, colors),
+    tableLines(quiet ? failures : run.rows.filter((row) => !row.notRun), colors),
     quiet ? [] : warningLines(run.rows, colors),
     ...failures.map((row, i) => failureLines(row, !quiet && i < MAX_DETAILED, colors)),
     [
@@ -204,6 +204,7 @@ function folderVerdict(run: FolderRun): Verdict {
     return withFacts(stoppedVerdict('INCOMPLETE', reason), notChecked);
   }
 
+  const notRun = rows.filter((row) => row.notRun);
   const warnings = sumOf(rows, (row) => row.warnings.length);
   const facts = [
     fact('Checked', ...tallyOf(run)),
@@ -221,6 +222,7 @@ function folderVerdict(run: FolderRun): Verdict {
     ),
     fact('Warning', warnings > 0 && `${counted(warnings, 'warning')} about the models`),
     notChecked,
+    fact('Not run', named(counted(notRun.length, 'model'), notRun)),
     auditFact(...rows.map(({ audit }) => audit)),
     cachedFact(rows, 'configuration'),
     fact('Time', duration(seconds)),
@@ -251,7 +253,10 @@ function folderHeadline(run: FolderRun): Headline {
     rows.find((row) => row.status === status) ?? rows.find((row) => row.status !== 'passed');
   if (worst !== undefined) {
     const isInterrupted = rows.some((row) => row.problem?.message === INTERRUPTED);
-    if (status === 'incomplete' && isInterrupted) return stoppedVerdict('INCOMPLETE', INTERRUPTED);
+    const notRun = rows.filter((row) => row.notRun).length;
+    const skipped = notRun === 0 ? '' : `${counted(notRun, 'model')} never ran; `;
+    if (status === 'incomplete' && isInterrupted)
+      return stoppedVerdict('INCOMPLETE', skipped + INTERRUPTED);
     // Further sentences of the message are advice, which is printed above.
     const [cause] = (worst.problem?.message ?? worst.status).split(/\.?\n|\. (?=[A-Z])|\.$/);
     return {
@@ -303,6 +308,7 @@ export function folderDocument(run: FolderRun): object {
       },
       ...{ message: problem?.message, details: problem?.details, places: problem?.places },
       warnings: warnings.map(({ rule, message, places }) => ({ rule, message, places })),
+      notRun: row.notRun,
       simulated: row.isSimulated,
       cutShort: row.isCutShort,
       unproved: row.unproved,

@@ -85,6 +85,7 @@ export function conformDocument(report: ConformReport): unknown {
       }),
     ),
     message,
+    notRun: report.notRun?.length ? report.notRun : undefined,
     neverTaken: verdict === 'divergent' ? [] : [...report.never, ...(report.outside ?? [])],
     coverage: report.coverage,
     mode: task.mode,
@@ -94,6 +95,7 @@ export function conformDocument(report: ConformReport): unknown {
     ...(task.mode === 'wide' ? { seed: task.seed } : {}),
     ...(task.mode === 'replay' ? { leftOut: task.leftOut, generated: task.generated } : {}),
     command,
+    check: report.checkCommand && { command: report.checkCommand },
   };
 }
 

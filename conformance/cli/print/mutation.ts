@@ -74,6 +74,7 @@ export function mutationDocument(run: CodeRun): object {
     verdict,
     ...verdictFields(codeVerdict(run)),
     mutants,
+    notes: run.notes?.length ? run.notes : undefined,
     score: scoreOf(reports) ?? null,
     minScore,
     seconds: roundSeconds(seconds),
@@ -89,7 +90,7 @@ export function mutationText(run: CodeRun, style: PageStyle): string {
     ...remark(r),
     ...(remark(r).length === 0 ? [] : seeText(r.explorer)),
   ]);
-  return joinBlocks([table, words, verdictText(codeVerdict(run), style)]);
+  return joinBlocks([table, words, run.notes ?? [], verdictText(codeVerdict(run), style)]);
 }
 
 /**

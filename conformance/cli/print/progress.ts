@@ -6,7 +6,8 @@
 import type { Progress } from '../../checker/index.ts';
 import type { LockstepProgress } from '../../runner/index.ts';
 import { counted, duration, grouped, stopwatch, sumOf } from '../../support/index.ts';
-import type { ModelReport } from '../../workflows/index.ts';
+import { shellLine } from '../../support/index-node.ts';
+import { MANY_MODELS, type ModelReport } from '../../workflows/index.ts';
 import { CLEAR, type Io } from '../shared/host.ts';
 import { fits, fitted } from './layout.ts';
 
@@ -216,17 +217,18 @@ export class Board {
   }
 
   /**
-   * The fraction of the recorded states that is explored, or 0 unless most models have a record.
+   * The fraction of the states that is explored, or 0 unless most models have a record. Each other
+   * model counts as one of average size.
    */
   private done(): number {
-    const known = [...this.searches].flatMap(([name, states]) =>
-      states === undefined ? [] : [{ name, states }],
-    );
-    const all = sumOf(known, ({ states }) => states);
-    const seen = sumOf(known, ({ name, states }) =>
+    const known = [...this.searches.values()].filter((states) => states !== undefined);
+    if (known.length * 2 <= this.searches.size) return 0;
+
+    const average = sumOf(known, (states) => states) / known.length;
+    const seen = sumOf([...this.searches], ([name, states = average]) =>
       this.ended.has(name) ? states : Math.min(states, this.running.get(name)?.states ?? 0),
     );
-    return known.length * 2 <= this.searches.size ? 0 : seen / Math.max(all, 1);
+    return seen / Math.max(average * this.searches.size, 1);
   }
 }
 
@@ -268,4 +270,20 @@ export function replayLine(
     line.show();
   };
   return { ...line, add };
+}
+
+/**
+ * Says how many models a long run has, and how to run fewer.
+ * @param verb such as `Checking`
+ * @param smaller returns the arguments of shorter runs
+ */
+export function announceModels(
+  io: Io,
+  verb: string,
+  count: number,
+  smaller: () => readonly (readonly string[])[],
+): void {
+  if (count < MANY_MODELS) return;
+  const commands = smaller().map((argv) => `  ${shellLine(argv)}\n`);
+  io.err(`${verb} ${counted(count, 'model')}. To run fewer, for example:\n${commands.join('')}`);
 }

@@ -1,4 +1,4 @@
-import { fact, type Verdict } from '../../runner/index.ts';
+import { commandFact, fact, type Verdict } from '../../runner/index.ts';
 import { counted, duration, groupBy, sumOf } from '../../support/index.ts';
 import { changesOf, type ModelReview, type Review, verdictOf } from '../../workflows/index.ts';
 
@@ -32,10 +32,8 @@ export function reviewVerdict(review: Review): Verdict {
         'the comparison is incomplete',
     ),
     fact('Warning', edited.length > 0 && `the checks changed: ${firstFew([...new Set(edited)])}`),
-    fact(
-      'Not checked',
-      notChecked.length > 0 && `${notChecked.join(', ')}; use \`lockstep check\``,
-    ),
+    fact('Not checked', notChecked.length > 0 && notChecked.join(', ')),
+    commandFact('To check', notChecked.length > 0 ? review.checkCommand : undefined),
     fact('Not run', firstFew(notRun)),
     fact('Time', duration(review.seconds)),
   ];

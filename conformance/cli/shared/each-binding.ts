@@ -11,7 +11,8 @@ import { pageStyle } from './page-style.ts';
  * The options that write a single document, or that name a part of one binding. The cache must read
  * a binding's modules before they load, and an earlier binding may have loaded them.
  */
-const FOR_ONE_FILE = /^--(json|markdown|report|export|trace-out|shard|model|cache)(?==|$)/;
+const FOR_ONE_FILE =
+  /^--(json|markdown|report|export|trace-out|shard|model|config|constant|cache)(?==|$)/;
 
 /**
  * @param option the words before a file's name on the command line

@@ -7,7 +7,7 @@ import { lockstepCommand } from '../../support/index-node.ts';
 type Groups = Readonly<Record<string, string>>;
 
 const MODEL =
-  'config init next formula invariant inv property constant no-deadlock library allow-io skip-java';
+  'model config init next formula invariant inv property constant no-deadlock library allow-io skip-java';
 
 const COVERAGE = 'coverage require-coverage require-decisive require-pairs fail-on-vacuity';
 
@@ -34,7 +34,7 @@ const GROUPS: Readonly<Record<string, Groups>> = {
     Files: 'nocfg noold check',
   },
   explore: {
-    'What to open': 'last story without-rule model mutant at differs detail code',
+    'What to open': 'last story without-rule model config constant mutant at differs detail code',
     'For a specification': MODEL,
     'The page': 'port open out',
   },
@@ -43,23 +43,23 @@ const GROUPS: Readonly<Record<string, Groups>> = {
     'A workflow for CI': 'ci accept trial-seconds',
   },
   conform: {
-    'What to compare': 'model mode audit',
+    'What to compare': 'model config constant mode audit',
     'Random runs': 'runs depth seed',
-    'Recorded traces': 'traces config',
+    'Recorded traces': 'traces',
   },
   replay: {
-    'What to compare': 'config model',
+    'What to compare': 'model config constant',
     'Generating traces': 'engine runs depth seed trace-out',
   },
   mutate: {
     'What to mutate': 'only files generated specification since',
-    'How to judge': 'model trust-known verdicts-only min-score',
+    'How to judge': 'model config constant trust-known verdicts-only min-score',
     'For a specification': `${MODEL} kinds modules max-states time-limit whole-states seed`,
   },
   review: { 'What to review': 'binding model' },
   merge: {},
   codegen: {
-    'The types': 'config library live check',
+    'The types': 'model config constant library live check',
     Apalache: 'engine next features',
   },
   simulate: {
@@ -94,6 +94,7 @@ const EXAMPLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'Search every state of the model in Pool.cfg': 'Pool.tla',
     'Sample a larger model': 'Pool.tla --constant Size=9 --runs 1000',
     'Check every model in a folder': 'spec/',
+    "Check Lockstep's own Paxos": 'paxos --model small',
   },
   crosscheck: { 'Get a second opinion from TLC': 'Pool.tla --engines embedded,tlc' },
   explore: { 'Step through your specification': 'Pool.tla --open' },

@@ -18,22 +18,16 @@ interface Rule {
 
 const RULES: readonly Rule[] = [
   {
-    commands: 'check crosscheck codegen explore mutate',
+    commands: 'crosscheck',
     file: /\.cfg$/,
     text: 'is a configuration, which goes after --config',
     instead: (file, [spec = 'SPEC.tla'], command) => [command, spec, '--config', file],
   },
   {
-    commands: 'check crosscheck simulate validate',
+    commands: 'crosscheck simulate validate',
     file: CODE,
     text: 'is code. To compare code with its specification, run its binding',
     instead: (file) => ['conform', file.includes('binding') ? file : 'BINDING'],
-  },
-  {
-    commands: 'codegen',
-    file: CODE,
-    text: 'is code, but codegen reads a specification',
-    instead: () => ['codegen', 'SPEC.tla', '--out', 'types.ts'],
   },
   {
     commands: 'check conform replay',
@@ -85,6 +79,10 @@ export function wrongFileHint(
 
   const isBlamed = (arg: string): boolean =>
     message.includes(arg) || message.startsWith('too many arguments');
+  const [config] = args.filter((arg) => arg.endsWith('.cfg'));
+  const [spec] = args.filter((arg) => arg !== config);
+  if (config !== undefined && spec !== undefined && message.startsWith('too many arguments'))
+    return `${config} is a configuration, which goes after --config: ${shellLine([command, spec, '--config', config])}`;
   for (const rule of RULES) {
     const file = args.find((arg) => rule.file.test(arg) && isBlamed(arg));
     if (file === undefined || !rule.commands.split(' ').includes(command)) continue;

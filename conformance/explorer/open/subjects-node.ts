@@ -1,6 +1,6 @@
 /** Finds the protocols and trace logs that `lockstep explore` opens. */
 import { existsSync, readdirSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join, posix, resolve } from 'node:path';
 import { bindings, catalogues } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { isNamed, titleOf } from '../../runner/index.ts';
@@ -23,15 +23,18 @@ export function protocolNames(): readonly string[] {
 }
 
 /**
- * The URL fragment for a protocol, with an optional model and mutant. Undefined if there is no such
- * protocol.
- * @throws TlaError `usage` for an unknown model or mutant
+ * The URL fragment for a protocol, with an optional model and mutant. Undefined if the page has no
+ * such protocol or model.
+ * @throws TlaError `usage` for an unknown mutant
  */
 export function protocolLink(
   name: string,
   model: string | undefined,
   mutant: string | undefined,
 ): string | undefined {
+  // A model's full name begins with the title of its binding, which may be a part of the protocol.
+  if (model?.startsWith(`${name}/`))
+    return protocolLink(posix.dirname(model), posix.basename(model), mutant);
   const binding = bindings.find((b) => titleOf(b) === name);
   if (binding === undefined) return undefined;
   const catalogue = catalogues.find(({ protocol }) => protocol === name);
@@ -42,8 +45,7 @@ export function protocolLink(
   if (model === undefined && mutant === undefined) return `#${encodeURIComponent(name)}`;
   const asked = model ?? models[0] ?? '';
   const chosen = binding.models.find((m) => isNamed(m, asked))?.name ?? asked;
-  if (!models.includes(chosen))
-    throw usageError(`${name} has no model ${model}; there are: ${models.join(', ')}`);
+  if (!models.includes(chosen)) return undefined;
   return `#${joinNames(name, chosen, mutant)}`;
 }
 

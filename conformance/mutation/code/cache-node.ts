@@ -1,6 +1,6 @@
 /** Finds the stored verdicts on mutants of code. */
 import { dirname, join } from 'node:path';
-import { hostedExplorer, loadInputs } from '../../runner/index-node.ts';
+import { hostedExplorer, loadInputs, type ModelChoice } from '../../runner/index-node.ts';
 import { getOrCompute } from '../../support/index.ts';
 import {
   buildInputs,
@@ -20,12 +20,17 @@ export type MutantCache = (
   models: readonly string[],
 ) => Promise<CacheEntry<MutantReport>>;
 
-/** @param code the inputs of a user's code, or undefined for Lockstep's own protocols */
+interface Checked {
+  readonly bounds: readonly Pick<Bound, 'protocol' | 'spec' | 'models'>[];
+  /** The inputs of a user's code, or undefined for Lockstep's own protocols. */
+  readonly code?: Inputs | undefined;
+  readonly choice?: ModelChoice | undefined;
+}
+
 export function mutantCache(
   cache: ResultCache,
   { root, entry, texts }: Sources,
-  bounds: readonly Pick<Bound, 'protocol' | 'spec' | 'models'>[],
-  code?: Inputs,
+  { bounds, code, choice }: Checked,
 ): MutantCache {
   const { cwd } = cache;
   const compiled = inputsOf(cwd, [entry, texts, loadCompiler().version, hostedExplorer(cwd)]);
@@ -43,11 +48,14 @@ export function mutantCache(
       const model = bound?.models.find((one) => one.name === name);
       inputs.push(
         bound && model
-          ? await load(model.spec ?? bound.spec, join(dirname(bound.spec), model.config))
+          ? await load(
+              model.spec ?? bound.spec,
+              join(dirname(model.spec ?? bound.spec), model.config),
+            )
           : `there is no model ${name}`,
       );
     }
     if (mutant.story !== undefined) inputs.push(await load(mutant.story.spec, mutant.story.config));
-    return cache.entry(['mutate', protocol, mutant, models], ...inputs);
+    return cache.entry(['mutate', protocol, mutant, models, choice], ...inputs);
   };
 }

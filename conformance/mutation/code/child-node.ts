@@ -45,14 +45,14 @@ const programs = new Map<string, KeptProgram>();
 
 async function programOf(
   binding: AnyBinding,
-  { root }: Job,
+  { root, choice }: Job,
   bound: BoundModel,
 ): Promise<KeptProgram> {
-  const config = join(dirname(binding.spec), bound.config);
   const spec = bound.spec ?? binding.spec;
+  const config = join(dirname(spec), bound.config);
   const known = programs.get(`${spec} ${config}`);
   if (known !== undefined) return known;
-  const { model } = await loadSpec(root, spec, { config });
+  const { model } = await loadSpec(root, spec, { config, constant: choice?.constant });
   const program = KeptProgram.ofValues(withoutProperties(model));
   programs.set(`${spec} ${config}`, program);
   return program;
@@ -141,8 +141,10 @@ async function judgeMutant(
     );
     return { ...findingOf(result), shared: shadows?.reached() };
   };
+  const chosen = job.choice?.models?.filter(({ title }) => title === job.protocol);
+  const models = chosen?.map(({ model }) => model) ?? binding.models;
   for (const name of job.models) {
-    const bound = binding.models.find((m) => m.name === name);
+    const bound = models.find((m) => m.name === name);
     if (bound === undefined) throw new Error(`${job.protocol} has no model ${name}`);
     const program = await programOf(binding, job, bound);
     parent.send({ k: 'alive' });

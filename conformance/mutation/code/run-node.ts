@@ -1,6 +1,7 @@
 /** Runs mutants in parallel. Each mutant gets its own copy of the modules. */
 
 import { availableParallelism } from 'node:os';
+import type { ModelChoice } from '../../runner/index-node.ts';
 import { INTERRUPTED, stopwatch, sumOf } from '../../support/index.ts';
 import { POLL_MS, type PoolWorker, runInPool } from '../../support/index-node.ts';
 import type { BugScenario, Mutant } from '../catalogue.ts';
@@ -30,6 +31,7 @@ export interface MutationOptions {
    * that are still alive.
    */
   readonly together?: () => MutantBatch;
+  readonly choice?: ModelChoice | undefined;
   readonly cache?: MutantCache | undefined;
   readonly signal: AbortSignal;
   /** The number of mutants to check at once. The default is the number of processors. */
@@ -91,6 +93,7 @@ async function runMutant(
       url,
       folder,
       models,
+      choice: options.choice,
       breaks,
       story,
       root,
@@ -142,6 +145,7 @@ export interface Job {
   readonly folder: string;
   /** The names of the models. They are checked in order until one finds a difference. */
   readonly models: readonly string[];
+  readonly choice?: ModelChoice | undefined;
   readonly breaks: string;
   readonly story: BugScenario | undefined;
   /** The id of a catalogued mutant. A generated mutant has none here. */

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { isDefault, isNamed } from '../../runner/index.ts';
-import { type Place, packageRoot } from '../../runner/index-node.ts';
+import { type ModelChoice, type Place, packageRoot } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED } from '../../support/index.ts';
 import { type Inputs, type ResultCache, type Shard, shareOf } from '../../support/index-node.ts';
 import {
@@ -43,7 +43,8 @@ export interface Request {
   readonly known: Readonly<Record<string, KnownMutants>>;
   readonly protocol?: string | undefined;
   readonly only?: readonly string[];
-  readonly model?: string;
+  readonly model?: string | undefined;
+  readonly choice?: ModelChoice | undefined;
   readonly since?: string;
   readonly verdictsOnly?: boolean;
   readonly trustKnown?: boolean;
@@ -133,7 +134,7 @@ export async function runCatalogued(
   program: URL,
   watcher: Watcher,
 ): Promise<MutationResult> {
-  const { only, model, shard, workers, cache } = request;
+  const { only, model, shard, workers, cache, choice } = request;
   const chosen = cataloguesOf(request);
   const ids = chosen.flatMap((c) => c.mutants.map((m) => m.id));
   const unknown = only?.filter((id) => !ids.includes(id)) ?? [];
@@ -158,10 +159,11 @@ export async function runCatalogued(
     const found = await runMutants({
       protocol: catalogue.protocol,
       sources,
-      cache: cache && mutantCache(cache, sources, [catalogue]),
+      cache: cache && mutantCache(cache, sources, { bounds: [catalogue], choice }),
+      choice,
       root: packageRoot(),
       program,
-      models: (mutant) => (model === undefined ? modelsFor(mutant, usual) : usual),
+      models: (mutant) => ((model ?? choice) === undefined ? modelsFor(mutant, usual) : usual),
       mutants:
         request.verdictsOnly === true
           ? mutants.map(({ story: _, ...mutant }) => ({ ...mutant, breaks: '' }))
@@ -220,7 +222,7 @@ export async function runGenerated(
   program: URL,
   watcher: Watcher,
 ): Promise<MutationResult> {
-  const { workers, cache } = request;
+  const { workers, cache, choice } = request;
   const root = targets[0]?.project.root ?? packageRoot();
   const made: (Target & { readonly generated: Generated })[] = [];
   for (const target of targets) {
@@ -246,7 +248,8 @@ export async function runGenerated(
         root,
         program,
         signal: watcher.signal,
-        cache: cache && mutantCache(cache, generated.sources, bounds, code),
+        cache: cache && mutantCache(cache, generated.sources, { bounds, code, choice }),
+        choice,
         trustKnown: request.trustKnown === true,
         workers,
         onProgress: (run, p) =>

@@ -2,7 +2,7 @@
 
 import { dirname, join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
-import { isRegularFile, readTextFile } from '../../support/index-node.ts';
+import { isRegularFile, readTextFile, shellLine } from '../../support/index-node.ts';
 import { isTraceBinding } from '../adapters/trace-binding.ts';
 import {
   type AnyBinding,
@@ -12,13 +12,43 @@ import {
   titleOf,
 } from '../compare/binding.ts';
 import type { WideModel } from '../compare/wide.ts';
-import { typedPath } from './folder.ts';
+import { packageRoot, typedPath } from './folder.ts';
 import { recordOf } from './manifest.ts';
 
 /** Bindings, and the folder that their paths are relative to. */
 export interface Catalogue {
   readonly bindings: readonly AnyBinding[];
   readonly root: string;
+  /** Set if the command line has changed the models that the bindings list. */
+  readonly choice?: ModelChoice | undefined;
+}
+
+/** The effect of `--config` and `--constant`. It is plain data, so that threads can share it. */
+export interface ModelChoice {
+  /** If set, only these models remain. `binding` is a position in the original catalogue. */
+  readonly models?: readonly {
+    readonly binding: number;
+    readonly title: string;
+    readonly model: BoundModel;
+  }[];
+  /** These constants are set in every model. */
+  readonly constant?: readonly string[] | undefined;
+}
+
+export function withChoice(catalogue: Catalogue, choice: ModelChoice | undefined): Catalogue {
+  const chosen = choice?.models;
+  if (chosen === undefined) return { ...catalogue, choice };
+
+  const bindings = catalogue.bindings.flatMap((binding, i) => {
+    const models = chosen.filter((one) => one.binding === i).map(({ model }) => model);
+    return models.length === 0 ? [] : [{ ...binding, models, wide: undefined }];
+  });
+  return { ...catalogue, bindings, choice };
+}
+
+/** Whether the bindings are those of Lockstep's own protocols. */
+export function isOwnCatalogue({ root, bindings }: Catalogue): boolean {
+  return root === packageRoot() && bindings.every(({ spec }) => /^spec\/.+\//.test(spec));
 }
 
 /** One model of one binding. */
@@ -45,13 +75,7 @@ export function selectModels(
 ): readonly Selected[] {
   const all = [...modelsOf(catalogue), ...wide];
   const exists = (name: string): boolean => all.some((s) => hasName(s, name));
-  // A model's own name may contain a comma.
-  const names =
-    asked === undefined
-      ? []
-      : exists(asked)
-        ? [asked]
-        : asked.split(',').map((name) => name.trim());
+  const names = asked === undefined ? [] : namesIn(asked, all);
   const missing = names.find((name) => !exists(name));
   const selected = catalogue.bindings.flatMap((binding) => {
     const own = all.filter((s) => s.binding === binding);
@@ -62,12 +86,18 @@ export function selectModels(
   if (selected.length > 0 && missing === undefined) return selected;
   if (all.length === 0 && catalogue.bindings.some(isTraceBinding))
     throw usageError(
-      'A trace binding has no specification and no models. It can only replay ITF files: lockstep replay BINDING TRACES',
+      `A trace binding has no specification and no models. It can only replay ITF files: ${shellLine(['replay', 'BINDING', 'TRACES'])}`,
     );
   const known = all.map((s) => s.name);
   throw usageError(
     `There is no ${missing === undefined ? 'default model' : `model ${missing}`}; there are: ${known.join(', ')}`,
   );
+}
+
+/** Splits a value of `--model` at its commas, unless they are part of a model's name. */
+export function namesIn(asked: string, all: readonly Selected[]): readonly string[] {
+  if (all.some((one) => hasName(one, asked))) return [asked];
+  return asked.split(',').map((name) => name.trim());
 }
 
 /** Whether a value of `--model`, such as `small` or `raft/small`, selects this model. */
@@ -107,19 +137,24 @@ export function expectedStates(catalogue: Catalogue, { binding, model, wide }: S
   return recordOf(join(catalogue.root, dirname(binding.spec)), model.config)?.distinct ?? guess;
 }
 
-/** The paths of a model's specification and configuration, as the user would type them. */
-export function pathsOf(
-  catalogue: Catalogue,
-  selected: Selected,
-  cwd: string,
-): { readonly spec: string; readonly config: string } {
+/** The paths of a model, as the user would type them, and the constants of the command line. */
+export interface ModelPaths {
+  readonly spec: string;
+  readonly config: string;
+  readonly constant?: readonly string[] | undefined;
+}
+
+export function pathsOf(catalogue: Catalogue, selected: Selected, cwd: string): ModelPaths {
   const { binding, model } = selected;
   if ('kit' in binding)
     throw usageError(
-      `${binding.protocol} uses the Raft kit, which has no model for this command. Run: lockstep conform`,
+      `${binding.protocol} uses the Raft kit, which has no model for this command. Run: ${shellLine(['conform'])}`,
     );
   const spec = shownPath(catalogue, model.spec ?? binding.spec, cwd);
-  return { spec, config: join(dirname(spec), model.config) };
+  const config = join(dirname(spec), model.config);
+  const { choice } = catalogue;
+  if (choice === undefined) return { spec, config };
+  return { spec, config: typedPath(cwd, resolve(cwd, config)), constant: choice.constant };
 }
 
 /** The path of a binding's file, as the user would type it. */

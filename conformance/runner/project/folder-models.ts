@@ -65,7 +65,7 @@ function configAt(cwd: string, path: string): Source {
 }
 
 /** Returns undefined for the file of another program. @throws TlaError */
-function modelOf(cwd: string, path: string): ConfigModel | undefined {
+export function modelOf(cwd: string, path: string): ConfigModel | undefined {
   const config = configAt(cwd, path);
   const recorded = recordedFor(cwd, path);
   const isOurs =

@@ -28,9 +28,14 @@ export function modelInputs({ model, sources }: ReadModel): Inputs {
 }
 
 /** Loads a model to find its inputs. If that fails, the run itself reports the error. */
-export async function loadInputs(cwd: string, spec: string, config: string): Promise<Inputs> {
+export async function loadInputs(
+  cwd: string,
+  spec: string,
+  config: string,
+  constant?: readonly string[],
+): Promise<Inputs> {
   try {
-    return modelInputs(await loadSpec(cwd, spec, { config }, loadSharedModel));
+    return modelInputs(await loadSpec(cwd, spec, { config, constant }, loadSharedModel));
   } catch (error) {
     if (error instanceof TlaError) return error.message;
     throw error;

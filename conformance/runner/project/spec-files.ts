@@ -24,17 +24,18 @@ import {
 } from '../../checker/index.ts';
 import type { ModelSources } from '../../engines/index.ts';
 import {
-  configsIn,
   type ModelLoader,
   makeModel,
   moduleReader,
   movedConfig,
   untranslatedHint,
 } from '../../engines/index-node.ts';
+import { counted } from '../../support/index.ts';
 import { isFile, isFolder, isPipe, readText, shellLine } from '../../support/index-node.ts';
 import { libraryComments } from './expectation.ts';
 import { typedPath } from './folder.ts';
 import { manifestLibraries } from './manifest.ts';
+import { modelsOfModule } from './module-models.ts';
 import {
   constantOf,
   hasOverrides,
@@ -62,6 +63,8 @@ export interface SpecOptions {
   /** Use an empty configuration if none is named and the default file is missing. */
   readonly configOptional?: boolean;
   readonly library?: readonly string[] | undefined;
+  /** The values of `--constant`. */
+  readonly constant?: readonly string[] | undefined;
 }
 
 /**
@@ -70,7 +73,8 @@ export interface SpecOptions {
  */
 export function findSpec(cwd: string, path: string, options: SpecOptions): SpecFiles {
   const files = findModule(cwd, path, options);
-  return withConfig(cwd, files, findConfig(cwd, files.spec.path, options));
+  const found = withConfig(cwd, files, findConfig(cwd, files.spec.path, options));
+  return overridden(found, { constant: options.constant }, true);
 }
 
 /**
@@ -119,7 +123,7 @@ function withSuffix(cwd: string, path: string, suffix: string): string {
   return path.endsWith(suffix) || isFile(cwd, path) ? path : `${path}${suffix}`;
 }
 
-function findConfig(
+export function findConfig(
   cwd: string,
   specPath: string,
   { config: given, configText, configOptional = false }: SpecOptions,
@@ -182,12 +186,17 @@ export function findModel(
     isFile(cwd, beside) ||
     configWithin(cwd, files.spec.path) !== undefined;
   if (!isThere && !hasOverrides(options) && options.configOptional !== true)
-    throw noConfiguration(cwd, argv, files, beside);
+    throw noConfiguration(cwd, argv, spec, files, beside);
   const found = withConfig(
     cwd,
     files,
     findConfig(cwd, files.spec.path, { ...options, configOptional: true }),
   );
+  return overridden(found, options, isThere);
+}
+
+/** @param isThere whether the configuration is a file @throws TlaError `usage` */
+function overridden(found: SpecFiles, options: Overrides, isThere: boolean): SpecFiles {
   // If the specification does not parse, the engine reports that later.
   const module =
     options.constant === undefined
@@ -229,28 +238,39 @@ export function configurationFile(
   };
 }
 
+const MAX_SUGGESTED = 3;
+
 /**
- * The error for a missing configuration. It suggests other configurations, or options that work
- * without one.
+ * The error for a missing configuration. It suggests models of the module, or options that work
+ * without a configuration.
+ * @param typed the word of `argv` that names the module
  */
 function noConfiguration(
   cwd: string,
   argv: readonly string[],
+  typed: string,
   files: ModuleFiles,
   path: string,
 ): TlaError {
   const head = `The configuration ${path} cannot be read: there is no such file; name another one with --config`;
   const name = basename(files.spec.path, '.tla');
-  const folder = dirname(files.spec.path);
-  const others = configsIn(cwd, folder).filter((file) => basename(file).startsWith(name));
-  if (others.length > 0)
-    return usageError(
-      [`${head}. There are:`, ...others.map((file) => `  --config ${join(folder, file)}`)].join(
-        '\n',
-      ),
-    );
+  const others = modelsOfModule(cwd, files.spec.path);
+  if (others.length > 0) {
+    const commands = others
+      .slice(0, MAX_SUGGESTED)
+      .map(({ spec, config }) =>
+        shellLine([
+          ...argv.map((word, i) => (i === argv.indexOf(typed, 1) ? spec : word)),
+          '--config',
+          config,
+        ]),
+      );
+    const count = `${name} has ${counted(others.length, 'model')}${others.length > MAX_SUGGESTED ? ', such as' : ''}:`;
+    return usageError([`${head}.\n${count}`, ...commands].join('\n  '));
+  }
   const module = orUndefined(() => loadModule(files.spec, files.read));
-  const options = module === undefined ? [] : suggested(module);
+  // `codegen` has no options that replace a configuration.
+  const options = module === undefined || argv[0] === 'codegen' ? [] : suggested(module);
   if (module === undefined || options.length === 0)
     return usageError(head + untranslatedHint(files.spec));
   const constants = module.constants.map((constant) => constant.name);

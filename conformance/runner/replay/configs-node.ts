@@ -22,9 +22,9 @@ import { readText } from '../../support/index-node.ts';
 import { isLive } from '../adapters/binding.ts';
 import { titleOf } from '../compare/binding.ts';
 import { constantReader } from '../compare/tla.ts';
-import { type Catalogue, pathsOf, type Selected } from '../project/catalogue.ts';
+import { type Catalogue, type ModelPaths, pathsOf, type Selected } from '../project/catalogue.ts';
 import { unusedParts } from '../project/keywords.ts';
-import { refuseMisspelledOverrides } from '../project/overrides.ts';
+import { refuseMisspelledOverrides, withOverrides } from '../project/overrides.ts';
 import { findSpec, loadSpec, NO_PROPERTIES, type SpecFiles } from '../project/spec-files.ts';
 import { unbounded, wideConfig } from '../wide/models-node.ts';
 import type { Configured } from './model.ts';
@@ -36,17 +36,25 @@ export class Configs {
   private readonly cwd: string;
   private readonly first: Selected;
   private readonly files: SpecFiles;
+  private readonly constant: ModelPaths['constant'];
   private readonly parsed: Map<string, Config> = new Map();
   private readonly paths: Map<ResolvedModule, string> = new Map();
   private readonly extensions: Map<string, readonly ResolvedModule[]> = new Map();
 
   static async open(catalogue: Catalogue, first: Selected, cwd: string): Promise<Configs> {
-    const { spec, config } = pathsOf(catalogue, first, cwd);
-    const { model, files } = await loadSpec(cwd, spec, { config });
-    return new Configs(cwd, first, model, files);
+    const { spec, config, constant } = pathsOf(catalogue, first, cwd);
+    const { model, files } = await loadSpec(cwd, spec, { config, constant });
+    return new Configs(cwd, first, model, files, constant);
   }
 
-  private constructor(cwd: string, first: Selected, base: Model, files: SpecFiles) {
+  private constructor(
+    cwd: string,
+    first: Selected,
+    base: Model,
+    files: SpecFiles,
+    constant: ModelPaths['constant'],
+  ) {
+    this.constant = constant;
     this.cwd = cwd;
     this.first = first;
     this.base = base;
@@ -76,7 +84,7 @@ export class Configs {
       return unbounded(
         this.build(
           this.base.module,
-          parseConfig(wideConfig(config.source, wide.constants)),
+          parseConfig(wideConfig(config.source, wide.constants, this.constant)),
           new Heap(),
         ),
       );
@@ -287,9 +295,10 @@ export class Configs {
   }
 
   private read(path: string): Config {
-    return getOrCompute(this.parsed, path, () =>
-      parseConfig({ path, text: readText(this.cwd, path, 'The configuration') }),
-    );
+    return getOrCompute(this.parsed, path, () => {
+      const source = { path, text: readText(this.cwd, path, 'The configuration') };
+      return parseConfig(withOverrides(source, { constant: this.constant }, true));
+    });
   }
 
   private pathOf(config: string): string {

@@ -9,14 +9,14 @@ import { generateBehaviours } from '../../engines/index-node.ts';
 import { counted, uniqueBy } from '../../support/index.ts';
 import { checkFolder, Interrupted, isFolder } from '../../support/index-node.ts';
 import { type Catalogue, modelsOf, pathsOf, selectModels } from '../project/catalogue.ts';
-import { findSpec } from '../project/spec-files.ts';
+import { configurationFile, findSpec } from '../project/spec-files.ts';
 import { Configs } from './configs-node.ts';
 import { isReplayed } from './session-node.ts';
 
 export interface Generating {
   readonly engine?: EngineName;
-  readonly model?: string;
-  readonly config?: string;
+  readonly model?: string | undefined;
+  readonly config?: string | undefined;
   readonly walks?: number;
   readonly depth?: number;
   readonly seed?: number;
@@ -83,15 +83,24 @@ export async function generateTraces(
     const traces: string[] = [];
     let version = '';
     for (const [i, { spec, config }] of sources.entries()) {
-      const libraries = findSpec(cwd, spec, { config }).libraries.map((library) =>
-        resolve(cwd, library),
-      );
+      const overrides = { constant: catalogue.choice?.constant };
+      const found = findSpec(cwd, spec, { config, ...overrides });
+      const written = configurationFile(cwd, found, overrides);
+      const libraries = found.libraries.map((library) => resolve(cwd, library));
       const folder = sources.length === 1 ? top : join(top, `${i + 1}-${basename(config, '.cfg')}`);
-      const paths = { spec: resolve(cwd, spec), config: resolve(cwd, config), libraries, folder };
+      const paths = {
+        spec: resolve(cwd, spec),
+        config: resolve(cwd, written.files.config.path),
+        libraries,
+        folder,
+      };
       const request = { ...paths, engine, runs, depth, seed, env: process.env };
       const { files, answer } = await listener.showing(
         `${engine} generates ${counted(runs, 'behaviour')} of ${basename(config)}`,
-        () => generateBehaviours({ ...request, interrupted: () => listener.interrupted() }),
+        () =>
+          generateBehaviours({ ...request, interrupted: () => listener.interrupted() }).finally(
+            written.remove,
+          ),
       );
       if (listener.interrupted()) throw new Interrupted();
       traces.push(...files.map((file) => (traceOut === undefined ? file : relative(cwd, file))));

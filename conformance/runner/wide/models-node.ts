@@ -5,7 +5,12 @@ import { isLive } from '../adapters/binding.ts';
 import { titleOf } from '../compare/binding.ts';
 import { suggestion } from '../compare/misfit.ts';
 import { FAR_RUNS, type WideModel } from '../compare/wide.ts';
-import { type Catalogue, type Selected, selectModels } from '../project/catalogue.ts';
+import {
+  type Catalogue,
+  type ModelPaths,
+  type Selected,
+  selectModels,
+} from '../project/catalogue.ts';
 import { loadSharedModel } from '../project/modules.ts';
 import { constantOf, withOverrides } from '../project/overrides.ts';
 import { findSpec } from '../project/spec-files.ts';
@@ -66,9 +71,18 @@ export function selectWithWide(
   );
 }
 
-/** A configuration with the constants of a wide model. @throws TlaError */
-export function wideConfig(config: Source, constants: WideModel['constants']): Source {
-  return withOverrides(config, { constant: constants }, true);
+/**
+ * A configuration with the constants of a wide model.
+ * @param given the values of `--constant`, which take precedence
+ * @throws TlaError
+ */
+export function wideConfig(
+  config: Source,
+  constants: WideModel['constants'],
+  given?: readonly string[],
+): Source {
+  const wide = withOverrides(config, { constant: constants }, true);
+  return withOverrides(wide, { constant: given }, true);
 }
 
 /**
@@ -78,17 +92,17 @@ export function wideConfig(config: Source, constants: WideModel['constants']): S
  */
 export async function loadWide(
   cwd: string,
-  { spec, config }: { readonly spec: string; readonly config: string },
+  { spec, config, constant }: ModelPaths,
   constants: WideModel['constants'],
 ): Promise<Model> {
   const names = (constants ?? []).map(
     (given) => constantOf(given, 'A constant of a wide model').name,
   );
-  const files = findSpec(cwd, spec, { config });
+  const files = findSpec(cwd, spec, { config, constant });
   const { model } = await makeModel(
     cwd,
     files.spec,
-    wideConfig(files.config, constants),
+    wideConfig(files.config, constants, constant),
     files.read,
     0,
     false,

@@ -1,7 +1,8 @@
 /** Starts a pool's worker as a thread or as a child process, and explains its death. */
 import { spawn } from 'node:child_process';
 import type { ResourceLimits } from 'node:worker_threads';
-import { nodeArgs, OPTIMIZE_LATER, startThread, threadOutOfMemory } from '../threads.ts';
+import { nodeArgs, startThread, threadOutOfMemory } from '../threads.ts';
+import { OPTIMIZE_LATER } from '../v8-flags.ts';
 import type { Order } from './messages.ts';
 
 /**

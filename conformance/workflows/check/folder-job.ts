@@ -36,6 +36,8 @@ import { vacuityOfModel, type Warning } from './vacuity.ts';
  * machines.
  */
 export interface Row {
+  /** Set if the run was interrupted before this model started. */
+  readonly notRun?: true;
   readonly config: string;
   /** Undefined if the module or the expectation could not be determined. */
   readonly spec?: string;

@@ -2,8 +2,9 @@
 
 import { totalmem } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
-import type { Mark } from '../../runner/index.ts';
-import { type ConfigModel, modelsBelow } from '../../runner/index-node.ts';
+import { orUndefined } from '../../checker/index.ts';
+import { HOLDS, type Mark } from '../../runner/index.ts';
+import { type ConfigModel, modelOfConfig, modelsBelow } from '../../runner/index-node.ts';
 import { grouped, INTERRUPTED, stopwatch } from '../../support/index.ts';
 import {
   type Ending,
@@ -12,6 +13,8 @@ import {
   type PoolWorker,
   runInPool,
 } from '../../support/index-node.ts';
+import type { ModelOptions } from '../names/kind.ts';
+import type { NamedModel } from '../names/resolve.ts';
 import { about, type FolderJob, type Row } from './folder-job.ts';
 import { PAST_DEADLOCK, pastDeadlockJob, withPastDeadlock } from './past-deadlock.ts';
 import type { CheckFlags } from './question.ts';
@@ -39,6 +42,42 @@ export function planFolder(cwd: string, folder: string, { include }: CheckFlags)
     models,
     leftOut,
     unusable: found.unusable.filter(({ mark }) => !isLeftOut(mark)),
+  };
+}
+
+/**
+ * The plan for models that the user has named. Each must hold, as a single model must, whatever
+ * its comment expects. A default model that is marked `skip` is left out, as in a folder.
+ */
+export function planModels(
+  cwd: string,
+  named: readonly NamedModel[],
+  { constant, include, model }: CheckFlags & ModelOptions,
+): FolderPlan {
+  const all = named.map(({ spec, config = '', walks }): ConfigModel => {
+    const stated = orUndefined(() => modelOfConfig(cwd, config));
+    const isRecorded = constant === undefined && walks === undefined && stated?.spec === spec;
+    return {
+      spec,
+      config,
+      isGuessed: false,
+      expectation: HOLDS,
+      isStated: false,
+      loc: undefined,
+      vacuous: stated?.vacuous,
+      mark: stated?.mark,
+      limits: walks === undefined ? {} : { simulate: walks.count, depth: walks.depth },
+      counts: isRecorded ? stated.counts : {},
+    };
+  });
+  const isLeftOut = ({ mark }: ConfigModel): boolean =>
+    mark === 'skip' && model === undefined && include !== 'all';
+
+  return {
+    models: all.filter((one) => !isLeftOut(one)).sort((a, b) => cost(b) - cost(a)),
+    leftOut: all.filter(isLeftOut).map(({ config }) => ({ config, mark: 'skip' })),
+    unusable: [],
+    foreign: [],
   };
 }
 
@@ -76,6 +115,7 @@ export async function runFolder(
   ): Promise<Row> => {
     const seconds = flags.timeLimit ?? defaultSeconds;
     const elapsed = stopwatch();
+    const notRun = worker.isStopped ? { notRun: true as const } : {};
     running.set(job, 0);
     const ending = await worker.run(job, {
       onMessage: (states) => running.set(job, states),
@@ -84,7 +124,7 @@ export async function runFolder(
         return isOutOfMemory(job) ? NO_MEMORY : undefined;
       },
     });
-    const row = { ...rowOf(job, ending, running.get(job) ?? 0), seconds: elapsed() };
+    const row = { ...rowOf(job, ending, running.get(job) ?? 0), ...notRun, seconds: elapsed() };
     running.delete(job);
     return row;
   };

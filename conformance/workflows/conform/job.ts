@@ -18,6 +18,7 @@ import {
   type Catalogue,
   expectedStates,
   isLive,
+  isOwnCatalogue,
   type LiveResult,
   loadSharedModel,
   loadSpec,
@@ -26,6 +27,7 @@ import {
   type Selected,
   selectWithWide,
   shownPath,
+  withChoice,
   withPlaces,
 } from '../../runner/index-node.ts';
 import { INTERRUPTED } from '../../support/index.ts';
@@ -70,7 +72,7 @@ export function work(job: Job, context: JobContext<JobMessage>): Promise<Outcome
 export async function perform(job: Job, watcher: Watcher): Promise<Outcome> {
   const { argument, cwd, task } = job;
   if (task.mode === 'replay') return replayFiles({ ...job, task }, watcher);
-  const catalogue = await catalogueFor(argument, cwd);
+  const catalogue = withChoice(await catalogueFor(argument, cwd), job.choice);
   const selected = selectWithWide(catalogue, job.model, task.mode)[job.index];
   if (selected === undefined)
     throw new Error('internal: the models are not those that were selected');
@@ -114,12 +116,7 @@ export async function compare(
       `--max-states has no effect on ${selected.name}, which is checked by random walks`,
     );
   const paths = pathsOf(catalogue, selected, cwd);
-  const { model, files } = await loadSpec(
-    cwd,
-    paths.spec,
-    { config: paths.config },
-    loadSharedModel,
-  );
+  const { model, files } = await loadSpec(cwd, paths.spec, paths, loadSharedModel);
   // Coverage is judged by specification, so a model's own module counts as the one that it extends.
   const spec = shownPath(catalogue, selected.binding.spec, cwd);
   refuseMisspelledOverrides(model, files.config);
@@ -137,7 +134,9 @@ export async function compare(
       ? Math.min(expectedStates(catalogue, selected), task.maxStates ?? Number.POSITIVE_INFINITY)
       : 0;
   const { binding, name } = selected;
-  const isShipped = resolve(cwd, paths.config).startsWith(join(packageRoot(), 'spec', sep));
+  const isShipped =
+    catalogue.choice === undefined &&
+    resolve(cwd, paths.config).startsWith(join(packageRoot(), 'spec', sep));
   const run = new ModelRun(model, {
     ...listener,
     task,
@@ -168,7 +167,7 @@ export async function compare(
     ...(walked && { walked }),
   };
   const beyond =
-    job.looksBeyond === true && !isShipped
+    job.looksBeyond === true && !isShipped && !isOwnCatalogue(catalogue)
       ? await lookBeyond({ ...job, catalogue, selected, model }, found.result, watcher)
       : undefined;
   return {

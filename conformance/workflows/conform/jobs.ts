@@ -13,6 +13,7 @@ import {
   isChild,
   loadInputs,
   pathsOf,
+  type Selected,
   selectWithWide,
 } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED } from '../../support/index.ts';
@@ -24,10 +25,13 @@ import {
   shellLine,
   writeWhole,
 } from '../../support/index-node.ts';
+import { firstModels } from '../long-runs.ts';
 import type { Outcome } from './job.ts';
 import { byModel, type Job, type ModelReport, type Replaying } from './model-report.ts';
 import { emptyReport } from './run.ts';
 import { type Outcomes, runJobs } from './schedule.ts';
+import { hasFailed } from './verdict.ts';
+import { extentOf, wordOf } from './verdict-models.ts';
 
 /** Follows a run. Jobs are identified by the names of their models. */
 export interface Observer {
@@ -63,7 +67,7 @@ interface CompareOptions {
 
 /**
  * Compares specification and code in each job's model.
- * @returns the reports in the order of the jobs
+ * @returns the reports in the order of the jobs. After an interruption, some jobs may have none.
  * @throws TlaError of the first job that fails
  */
 export async function compareAll(
@@ -75,6 +79,10 @@ export async function compareAll(
   const reports: (ModelReport | undefined)[] = jobs.map(() => undefined);
   const warnings: string[][] = jobs.map(() => []);
   const isParallel = Math.min(workers, jobs.length) > 1;
+  const first = firstJobs(jobs, catalogue);
+  const order = [
+    ...new Set([...first, ...(isParallel ? longestFirst(jobs, catalogue) : jobs.keys())]),
+  ];
   const nameOf = (job: number): string => jobs[job]?.name ?? '';
   let published = Number.NEGATIVE_INFINITY;
   let firstFailed = jobs.length;
@@ -87,8 +95,9 @@ export async function compareAll(
     warnings[job]?.push(text);
     if (!isParallel) observer.warn(text);
   };
+  observer.soFar([]);
   try {
-    const outcomes = await runJobs(jobs, longestFirst(jobs, catalogue), workers, {
+    const outcomes = await runJobs(jobs, order, workers, {
       stored(job) {
         const { report, warnings: texts = [] } = entries[job]?.found ?? {};
         for (const text of texts) warn(job, text);
@@ -104,6 +113,14 @@ export async function compareAll(
       ended(job, outcome) {
         observer.ended?.(nameOf(job), outcome);
         const report = outcome?.reports[0];
+        // In a long run, the user should not have to wait for the end to learn something.
+        if (
+          report &&
+          !outcome.cut &&
+          first.length > 0 &&
+          (first.includes(job) || hasFailed(report))
+        )
+          observer.note?.(`${report.name}: ${wordOf(report)}, ${extentOf([report])}`);
         if (report?.cached) reports[job] = report;
         else publish(job, report);
         if (report?.result.verdict === 'identical' && !report.cached)
@@ -117,10 +134,7 @@ export async function compareAll(
     });
     if (options.exportTo !== undefined)
       writePaths(jobs[0]?.cwd ?? '', options.exportTo, outcomes, observer);
-    const finished = withTraces(jobs[0]?.cwd ?? '', outcomes, traceOut);
-    // An interruption between two jobs cuts neither, but the run must not pass.
-    const skipped = outcomes.some((outcome) => outcome?.cut) ? -1 : outcomes.indexOf(undefined);
-    return skipped < 0 ? finished : [...finished, emptyReport(nameOf(skipped), INTERRUPTED)];
+    return withTraces(jobs[0]?.cwd ?? '', outcomes, traceOut);
   } finally {
     // Warnings from threads are held back, so that they appear in the order of the models.
     if (isParallel)
@@ -151,14 +165,22 @@ export async function cacheEntries(
     if (typeof code === 'string') return cache.entry(name, code);
     if (one === undefined || isChild(one.binding))
       return cache.entry(name, `${name} runs another program`);
-    const { spec, config } = pathsOf(catalogue, one, cwd);
+    const { spec, config, constant } = pathsOf(catalogue, one, cwd);
     if (selected.some((other) => other !== one && other.name === name))
       return cache.entry(name, `two models are named ${name}`);
     // The absolute path tells a shipped model, whose properties are not evaluated, from a copy.
-    const options = ['conform', name, task, coverage, resolve(cwd, config), one.wide];
+    const options = [
+      'conform',
+      name,
+      task,
+      coverage,
+      resolve(cwd, config),
+      one.wide,
+      catalogue.choice,
+    ];
     const own =
       code === undefined ? [buildInputs(cwd, one.binding.protocol)] : [buildInputs(cwd), code];
-    return cache.entry(options, ...own, await loadInputs(cwd, spec, config));
+    return cache.entry(options, ...own, await loadInputs(cwd, spec, config, constant));
   };
   return Promise.all(jobs.map(entryOf));
 }
@@ -190,10 +212,28 @@ export function longestFirst(jobs: readonly Job[], catalogue: Catalogue): readon
   const order = jobs.map((_, i) => i);
   if (first === undefined || first.task.mode === 'simulate' || first.task.mode === 'replay')
     return order;
-  const states = selectWithWide(catalogue, first.model, first.task.mode).map((s) =>
-    expectedStates(catalogue, s),
-  );
+  const states = modelsOfJobs(jobs, catalogue).map((one) => expectedStates(catalogue, one));
   return order.sort((a, b) => (states[b] ?? 0) - (states[a] ?? 0));
+}
+
+function modelsOfJobs(jobs: readonly Job[], catalogue: Catalogue): readonly Selected[] {
+  const [first] = jobs;
+  const selected =
+    first === undefined ? [] : selectWithWide(catalogue, first.model, first.task.mode);
+  return jobs.flatMap(({ index }) => selected[index] ?? []);
+}
+
+function firstJobs(jobs: readonly Job[], catalogue: Catalogue): readonly number[] {
+  const models = modelsOfJobs(jobs, catalogue).map((one, position) => ({
+    position,
+    protocol: one.binding.protocol,
+    states: expectedStates(catalogue, one),
+  }));
+  return firstModels(
+    models,
+    ({ protocol }) => protocol,
+    ({ states }) => states,
+  ).map(({ position }) => position);
 }
 
 /**

@@ -18,6 +18,7 @@ import {
 } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
 import { isFolder, messageWithLine } from '../../support/index-node.ts';
+import { isBindingFile } from '../names/kind.ts';
 
 /**
  * Lockstep's own protocols load on demand, because they are a quarter of the command's code and a
@@ -34,9 +35,16 @@ export async function isOwnModel(name: string | undefined): Promise<boolean> {
   return [...modelsOf(catalogue), ...wideModelsOf(catalogue)].some((model) => hasName(model, name));
 }
 
-/** Whether an argument has the extension of a file of bindings. */
-export function isBindingFile(argument: string): boolean {
-  return /\.([cm]?[jt]s|json)$/.test(argument);
+/** Whether a name is `all`, one of Lockstep's protocols, or a part of one. */
+export async function isProtocol(name: string): Promise<boolean> {
+  if (name.includes('.')) return false;
+  return (
+    name === 'all' || (await ownBindings()).some((b) => [b.protocol, titleOf(b)].includes(name))
+  );
+}
+
+export async function protocolList(): Promise<string> {
+  return [...new Set((await ownBindings()).map((b) => b.protocol)), 'all'].join(', ');
 }
 
 /**
@@ -67,7 +75,7 @@ export async function catalogueFor(argument: string, cwd: string): Promise<Catal
       () => bindingsHint(cwd),
     );
   throw usageError(
-    `There is no protocol ${argument}; there are: ${[...new Set(bindings.map((b) => b.protocol))].join(', ')}, all, or a file that exports bindings`,
+    `There is no protocol ${argument}; there are: ${await protocolList()}, or a file that exports bindings`,
   );
 }
 

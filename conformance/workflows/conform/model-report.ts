@@ -15,7 +15,7 @@ import type {
   SpaceTime,
   TraceResult,
 } from '../../runner/index.ts';
-import type { ProtocolCoverage, TraceOrigin } from '../../runner/index-node.ts';
+import type { ModelChoice, ProtocolCoverage, TraceOrigin } from '../../runner/index-node.ts';
 import { counted, groupBy, sumOf } from '../../support/index.ts';
 
 interface Audited {
@@ -60,6 +60,7 @@ export interface Job {
   /** The protocol or the file, as the user named it. */
   readonly argument: string;
   readonly model: string | undefined;
+  readonly choice?: ModelChoice | undefined;
   /**
    * The position among the selected models. In a replay it is the number of the run instead, so
    * that its jobs share loaded models.
@@ -233,6 +234,10 @@ export interface ConformReport {
   readonly uncovered?: readonly string[] | undefined;
   /** Whether this is only one shard of a run. */
   readonly isShard?: boolean;
+  /** The names of the selected models that an interrupted run has not started. */
+  readonly notRun?: readonly string[];
+  /** The command that checks the properties of these models. */
+  readonly checkCommand?: string | undefined;
   /** The command that repeats the run. */
   readonly command: string;
 }
@@ -364,4 +369,15 @@ function mergeKits(worst: KitReport, kits: readonly KitReport[]): KitReport {
     warnings: [...groupBy(warnings, ({ message }) => message).values()].map(([first]) => first),
     assumption: kits.find((kit) => kit.assumption !== undefined)?.assumption,
   };
+}
+
+/** The planned models that have no report. Two models may have the same name. */
+export function withoutReport(
+  planned: readonly string[],
+  models: readonly ModelReport[],
+): readonly string[] {
+  const reports = groupBy(models, ({ name }) => name);
+  return [...groupBy(planned, (name) => name)].flatMap(([name, own]) =>
+    own.slice(reports.get(name)?.length ?? 0),
+  );
 }

@@ -2,7 +2,7 @@
 
 import { readTraceFile } from '../../engines/index-node.ts';
 import type { LockstepProgress } from '../../runner/index.ts';
-import { type Catalogue, type ReplayModel, Session } from '../../runner/index-node.ts';
+import { type Catalogue, type ReplayModel, Session, withChoice } from '../../runner/index-node.ts';
 import { INTERRUPTED } from '../../support/index.ts';
 import { traceReport } from './explain-trace.ts';
 import { catalogueFor } from './load.ts';
@@ -33,7 +33,7 @@ export async function replayFiles(
   // A new run loads the models again, because their files may have changed.
   // Guards are counted per job, so a job that counts them needs fresh programs.
   if (last?.index !== index || coverage !== false || last.session.bytes() > MAX_BYTES) {
-    const catalogue = await catalogueFor(argument, cwd);
+    const catalogue = withChoice(await catalogueFor(argument, cwd), job.choice);
     const wanted = { catalogue, cwd, model, config: task.config, coverage, audit: task.audit };
     last = { index, catalogue, session: await Session.open(wanted, (text) => watcher.warn(text)) };
   }

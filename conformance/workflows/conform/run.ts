@@ -71,6 +71,7 @@ import {
 import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted, outOfMemory, stackOverflow } from '../../support/index-node.ts';
 import { writeItfTrace } from '../../traces/index.ts';
+import { modelWords } from '../names/kind.ts';
 import { causeInCode, causeInSpecification } from './cause.ts';
 import { Inspection } from './inspection.ts';
 import type { ModelReport, Search, Task, Widening } from './model-report.ts';
@@ -380,7 +381,10 @@ export function explorerOf(
   // A link can only name one of the binding's own models.
   if (!binding.models.includes(bound)) return undefined;
   const title = titleOf(binding);
-  const isOwn = catalogue.root === packageRoot() && binding.relation !== 'refines';
+  const isOwn =
+    catalogue.root === packageRoot() &&
+    catalogue.choice === undefined &&
+    binding.relation !== 'refines';
   const program = compileProgram(withoutProperties(model), plainLayout(model.module));
   const way = path.map(({ values }) => values);
   const end = binding.open((typed) => endOf(machineFor(program, typed, isOwn), way));
@@ -400,9 +404,9 @@ export function explorerOf(
       hostedExplorer(cwd),
     );
   }
-  const { spec, config } = pathsOf(catalogue, selected, cwd);
-  const files = findSpec(cwd, spec, { config });
-  const { argv, hash } = linkInFiles(files, wordsFor(files, { config }), at);
+  const { spec, ...options } = pathsOf(catalogue, selected, cwd);
+  const files = findSpec(cwd, spec, options);
+  const { argv, hash } = linkInFiles(files, wordsFor(files, options), at);
   const codeWords = code === undefined || difference === undefined ? [] : ['--code', code];
   return linkText({ argv: [...argv, ...codeWords], hash }, hostedExplorer(cwd));
 }
@@ -430,7 +434,7 @@ function wayOf(model: Model, { path, step, spec, code, omitted }: Divergence): S
 }
 
 function draftOf(
-  { argument, catalogue, selected, model }: Context,
+  { argument, catalogue, selected, model, cwd }: Context,
   divergence: Divergence,
 ): TraceDraft {
   const trace = divergenceTrace(reportModel(model).variables, divergence);
@@ -440,8 +444,12 @@ function draftOf(
       ? catalogue.bindings.filter((b) => b.protocol === protocol)
       : catalogue.bindings;
   const name = unambiguous({ ...catalogue, bindings: scope }, selected);
+  const { config, constant } = pathsOf(catalogue, selected, cwd);
+  const words = modelWords(
+    catalogue.choice?.models === undefined ? { model: name, constant } : { config, constant },
+  );
   return {
     text: writeItfTrace(trace, model.heap),
-    replay: ['conform', protocol, '--model', name, '--mode', 'replay', '--traces'],
+    replay: ['conform', protocol, ...words, '--mode', 'replay', '--traces'],
   };
 }

@@ -30,7 +30,7 @@ interface Listener {
 }
 
 /**
- * Runs the jobs, `workers` at a time. Threads start them in the given order, but the result is the
+ * Runs the jobs, `workers` at a time. They start in the given order, but the result is the
  * same as if they ran in the order of the list: an error ends the run once all earlier jobs of the
  * list are done.
  */
@@ -42,21 +42,30 @@ export async function runJobs(
 ): Promise<Outcomes> {
   if (Math.min(workers, jobs.length) > 1) return runInThreads(jobs, order, workers, listener);
   const outcomes: (Outcome | undefined)[] = jobs.map(() => undefined);
-  for (const [i, job] of jobs.entries()) {
+  let failure: { readonly job: number; readonly error: unknown } | undefined;
+  for (const i of order) {
+    const job = jobs[i];
+    if (job === undefined || i > (failure?.job ?? i)) continue;
+    // A small model can end before it reports progress, so it would not notice an interruption.
+    if (i !== order[0] && listener.interrupted()) break;
     listener.started?.(i);
-    const outcome =
-      listener.stored?.(i) ??
-      (await perform(job, {
-        warn: (text) => listener.warn(i, text),
-        progress(p, soFar) {
-          listener.progress?.(i, p, soFar);
-          if (p !== undefined && listener.interrupted()) throw new Interrupted();
-        },
-      }));
-    outcomes[i] = outcome;
-    listener.ended(i, outcome);
-    if (outcome.cut) break;
+    try {
+      outcomes[i] =
+        listener.stored?.(i) ??
+        (await perform(job, {
+          warn: (text) => listener.warn(i, text),
+          progress(p, soFar) {
+            listener.progress?.(i, p, soFar);
+            if (p !== undefined && listener.interrupted()) throw new Interrupted();
+          },
+        }));
+    } catch (error) {
+      failure = { job: i, error };
+    }
+    listener.ended(i, outcomes[i]);
+    if (outcomes[i]?.cut) break;
   }
+  if (failure !== undefined) throw failure.error;
   return outcomes;
 }
 

@@ -1,6 +1,6 @@
 /** Says what a passing comparison has assumed, and what it has left out. */
 
-import { type Fact, fact } from '../../runner/index.ts';
+import { commandFact, type Fact, fact } from '../../runner/index.ts';
 import { counted, groupBy, grouped, listOf, sumOf } from '../../support/index.ts';
 import type { ConformReport, ModelReport } from './model-report.ts';
 import { namedFacts } from './verdict-models.ts';
@@ -8,7 +8,7 @@ import { namedFacts } from './verdict-models.ts';
 /** A line shows this many properties or actions. The JSON lists them all. */
 const MAX_NAMES = 4;
 
-export function limitFacts({ models, outside = [] }: ConformReport): readonly Fact[] {
+export function limitFacts({ models, outside = [], checkCommand }: ConformReport): readonly Fact[] {
   const results = models.map(({ result }) => result);
   const complete = results.filter((result) => result.complete);
   const assumed = complete.flatMap((result) => result.assumed ?? []);
@@ -33,7 +33,7 @@ export function limitFacts({ models, outside = [] }: ConformReport): readonly Fa
       shared.length > 0 && `the results of ${sharedNames} were compared as a set, not per choice`,
     ),
     fact('Not tried', ...results.flatMap(({ live }) => live?.notTried ?? [])),
-    ...propertyFacts(models),
+    ...propertyFacts(models, checkCommand),
   ];
 }
 
@@ -44,7 +44,10 @@ export function actionNames(actions: readonly string[]): string {
   return (more > 1 ? [...names.slice(0, MAX_NAMES), `and ${more} more`] : names).join(', ');
 }
 
-function propertyFacts(models: readonly ModelReport[]): readonly Fact[] {
+function propertyFacts(
+  models: readonly ModelReport[],
+  checkCommand: string | undefined,
+): readonly Fact[] {
   const summaries = models.flatMap(({ result }) => result.properties ?? []);
   const notChecked = [...new Set(summaries.flatMap((one) => one.notChecked))];
   const checked = [...new Set(summaries.flatMap((one) => one.checked))].filter(
@@ -65,7 +68,8 @@ function propertyFacts(models: readonly ModelReport[]): readonly Fact[] {
       'Checked',
       checked.length > 0 && `${propertyNames(checked).join(', ')}, in the compared states`,
     ),
-    fact('Not checked', left.length > 0 && `${left.join(', ')}; use \`lockstep check\``),
+    fact('Not checked', left.length > 0 && left.join(', ')),
+    commandFact('To check', left.length > 0 ? checkCommand : undefined),
   ];
 }
 

@@ -2,7 +2,8 @@
 
 import { commandFact, type Fact, fact, type Verdict, withFacts } from '../../runner/index.ts';
 import { cachedFact } from '../../runner/index-node.ts';
-import { counted, grouped, sumOf } from '../../support/index.ts';
+import { counted, groupBy, grouped, sumOf } from '../../support/index.ts';
+import { SHARDS, shellLine } from '../../support/index-node.ts';
 import {
   type ConformReport,
   isWide,
@@ -14,7 +15,14 @@ import {
 import { comparedFacts } from './verdict-compared.ts';
 import { kitFacts, kitSummary } from './verdict-kit.ts';
 import { limitFacts } from './verdict-limits.ts';
-import { extentOf, isProved, modelFacts, namesOf, wordOf } from './verdict-models.ts';
+import {
+  extentOf,
+  isProved,
+  MAX_LISTED_MODELS,
+  modelFacts,
+  namesOf,
+  wordOf,
+} from './verdict-models.ts';
 import { beyondFacts, wideFacts } from './verdict-wide.ts';
 
 /** First what was done, and then what was not. */
@@ -36,19 +44,30 @@ const ORDER: readonly string[] = [
   'Not compared',
   'Not tried',
   'Not checked',
+  'To check',
 ];
 
 export function conformVerdict(report: ConformReport): Verdict {
-  const { models, command } = report;
+  const { models, command, notRun = [] } = report;
 
   return withFacts(
     failure(report) ?? incomplete(report) ?? pass(report),
+    fact('Not run', notRun.length > 0 && notRunText(notRun)),
     cachedFact(models, 'model'),
     commandFact('Repeat', command),
   );
 }
 
-function hasFailed({ divergence, result }: ModelReport): boolean {
+/** For example, `3 models: a, b, c`. Many models are counted by protocol. */
+function notRunText(names: readonly string[]): string {
+  const byProtocol = [...groupBy(names, (name) => name.replace(/\/.*/s, ''))].map(
+    ([protocol, own]) => `${grouped(own.length)} of ${protocol}`,
+  );
+  const listed = names.length > MAX_LISTED_MODELS ? byProtocol : names;
+  return `${counted(names.length, 'model')}: ${listed.join(', ')}`;
+}
+
+export function hasFailed({ divergence, result }: ModelReport): boolean {
   return (
     divergence !== undefined || result.verdict === 'divergent' || result.violation !== undefined
   );
@@ -98,15 +117,17 @@ function incomplete({
   message,
   models,
   uncovered = [],
+  notRun = [],
 }: ConformReport): Verdict | undefined {
   if (verdict === 'identical' && uncovered.length === 0) return undefined;
 
   const compared = models.filter(({ kit }) => kit === undefined);
   const cause = message ?? `some guards of ${uncovered.join(', ')} lack the required coverage`;
+  const skipped = notRun.length === 0 ? '' : `${counted(notRun.length, 'model')} never ran; `;
   return {
     outcome: 'incomplete',
     label: 'INCOMPLETE',
-    summary: sentence(`Not proved: ${cause}`),
+    summary: sentence(`Not proved: ${skipped}${cause}`),
     facts: [
       ...modelFacts(models),
       fact('Compared', compared.length > 0 && `${extentOf(compared)}, without a difference`),
@@ -124,10 +145,8 @@ function pass(report: ConformReport): Verdict {
     ...beyondFacts(models),
     ...models.flatMap((model) => kitFacts(model, models.length > 1)),
     ...limitFacts(compared),
-    fact(
-      'Not checked',
-      isShard && 'the other shards, and that every action is taken; use `lockstep merge`',
-    ),
+    fact('Not checked', isShard && 'the other shards, and that every action is taken'),
+    commandFact('To check', isShard ? shellLine(['merge', SHARDS]) : undefined),
   ];
 
   // A wide model adds tests to a proof, and takes nothing away from it.

@@ -36,6 +36,8 @@ export interface Review
    */
   placeOf(model: string, subject?: string): Place;
   readonly command: string;
+  /** The command that checks the properties which the review has left out. */
+  readonly checkCommand?: string;
   /** Set by `--exit-code`. */
   readonly failsOnChange?: boolean;
   /** The URL of the hosted explorer, if there is one. */

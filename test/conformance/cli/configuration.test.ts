@@ -94,9 +94,9 @@ describe('without a configuration', () => {
   });
 
   it("check lists the module's other configurations if the default configuration is missing", async () => {
-    folder.write({ 'M_small.cfg': '', 'M_large.cfg': '', 'Other.cfg': '' });
+    folder.write({ 'M_small.cfg': 'INIT Init', 'M_large.cfg': 'INIT Init', 'Other.cfg': '' });
     expect((await folder.run(['check', 'M.tla'])).err).toMatch(
-      /There are:\n {2}--config M_large\.cfg\n {2}--config M_small\.cfg\n$/,
+      /M has 2 models:\n.* check M.tla --config M_large\.cfg\n.* check M.tla --config M_small\.cfg\n$/,
     );
   });
 });

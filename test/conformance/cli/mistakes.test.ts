@@ -65,9 +65,9 @@ it('a hint is a field of the JSON, and `lockstep tlc` does not print it', async 
 it.each([
   ['check Lamp.tla Lamp.cfg', 'check Lamp.tla --config Lamp.cfg'],
   ['check Lmap.tla', 'Did you mean Lamp.tla?'],
-  ['check lamp.binding.ts', 'conform lamp.binding.ts'],
+  ['simulate lamp.binding.ts', 'conform lamp.binding.ts'],
   ['conform Lamp.tla', 'init --from Lamp.tla'],
-  ['conform Lamp.cfg', 'Lamp.cfg is not a binding'],
+  ['conform Lamp.cfg', 'init --from Lamp.tla'],
   ['validate app.log', 'name the specification: --spec'],
   ['validate Lamp.tla app.log', 'validate app.log --spec Lamp.tla'],
 ])('`%s` gets the remedy %j', async (line, remedy) => {

@@ -7,7 +7,7 @@ import {
   SCAVENGE_ALONE,
 } from '../../../conformance/cli/shared/server-flags.ts';
 import { packageOf } from '../../../conformance/support/package.ts';
-import { CONFORM_FLAGS } from '../../../conformance/support/threads.ts';
+import { CONFORM_FLAGS } from '../../../conformance/support/v8-flags.ts';
 import { loadedWith, readSources } from '../../../scripts/build/bundle.ts';
 import { LOCKSTEP } from '../../processes.ts';
 import { Folder } from './support.ts';

@@ -69,7 +69,7 @@ describe.each([
     write('INVARIANT Natural PROPERTY Rising Ends');
     const { claim, proved } = await expectLockstep(binding, { root, ...options });
     expect(claim).toContain('Checked: invariant Natural, property Rising, in the compared states');
-    expect(claim).toMatch(/Not checked: .*property Ends, deadlock; use `lockstep check`/);
+    expect(claim).toMatch(/Not checked: .*property Ends, deadlock/);
     expect(proved).toBe(!('walks' in options));
   });
 });

@@ -7,6 +7,7 @@ import { catalogueFor } from '../../../../conformance/workflows/conform/load.ts'
 import type { ModelReport } from '../../../../conformance/workflows/conform/model-report.ts';
 import { byModel } from '../../../../conformance/workflows/conform/model-report.ts';
 import { emptyReport } from '../../../../conformance/workflows/conform/run.ts';
+import { withoutReport } from '../../../../conformance/workflows/index.ts';
 import { Folder } from '../../cli/support.ts';
 
 const folder = new Folder();
@@ -48,7 +49,7 @@ test.each([0, 2])(
   },
 );
 
-test('after an interrupt, a model that never started is reported as incomplete, even if all started models finished', async () => {
+test('after an interrupt, a model that never started is counted as not run, even if all started models finished', async () => {
   folder.write({
     'One.tla': "---- MODULE One ----\nVARIABLE n\nInit == n = 0\nStay == n' = n\n====\n",
     'One.cfg': 'INIT Init\nNEXT Stay\n',
@@ -78,11 +79,13 @@ test('after an interrupt, a model that never started is reported as incomplete, 
     traceOut: undefined,
   };
   const reports = await compareAll(jobs, options, { ...observer, interrupted: () => true });
-  expect(reports.map(({ result }) => result.verdict)).toEqual([
-    'identical',
-    'identical',
-    'incomplete',
-  ]);
+  expect(reports.map(({ result }) => result.verdict)).toEqual(['identical', 'identical']);
+  expect(
+    withoutReport(
+      jobs.map(({ name }) => name),
+      reports,
+    ),
+  ).toEqual(['one/c']);
 });
 
 test('when two conformance reports are merged, a warning that the code omits a choice that the specification allows is kept', () => {
