@@ -1,6 +1,6 @@
 /**
- * The README's demonstration, run as printed in a copy of the sources: delete a guard, compare, and
- * open the difference in a browser.
+ * The README's demonstration, run as printed in a copy of the sources: start, delete a guard,
+ * compare, and open the difference in a browser.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -57,13 +57,14 @@ function copySources(): void {
 test("following the README's demo, which deletes a guard from Raft's code, shows the forbidden step in the browser", async (ctx) => {
   copySources();
   const compare = () =>
-    spawnSync(inReadme(/^npm ci && (npm run lockstep -- conform .*)$/m), {
+    spawnSync(inReadme(/^(npm run lockstep -- conform .*)$/m), {
       shell: true,
       cwd: clone.path,
       env,
       encoding: 'utf8',
     });
-  expectExcerpt(compare().stdout, inReadme(/its verdict.*?```text\n(.*?)```/s), 12);
+  const start = () => spawnSync('npm', ['start'], { cwd: clone.path, env, encoding: 'utf8' });
+  expectExcerpt(start().stdout, inReadme(/```text\n(.*?)```/s), 30);
   const file = inReadme(/Delete the last guard from `(.*?)`/);
   clone.write({ [file]: clone.read(file).replace(`  ${inReadme(/^(if .*)\n```/m)}\n`, '') });
   // The catalogue has a mutant that deletes this guard, and the page must say that it no longer
@@ -71,6 +72,10 @@ test("following the README's demo, which deletes a guard from Raft's code, shows
   const paxos = 'src/paxos/actions.ts';
   clone.write({
     [paxos]: clone.read(paxos).replace('  if (m.bal !== s.bal) return undefined;\n', ''),
+  });
+  expect(start()).toMatchObject({
+    status: 20,
+    stdout: expect.stringMatching(/DIVERGENT.*FAILED/s),
   });
   const compared = compare();
   expectExcerpt(compared.stdout, inReadme(/Delete the last guard.*?```text\n(.*?)```/s), 50);

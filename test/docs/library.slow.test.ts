@@ -1,5 +1,5 @@
 /**
- * The examples of docs/library.md and the README, and the project of
+ * The examples of docs/library.md, and the project of
  * `lockstep init --example replicated-list`, run as a reader runs them. To save time, each runs
  * with one protocol.
  */
@@ -18,7 +18,6 @@ const page = pageOf('docs/library.md');
 const rawTodo = readFileSync(new URL('../../docs/examples/raw-todo.ts', import.meta.url), 'utf8');
 const files: Readonly<Record<string, string>> = {
   ...page.files,
-  ...pageOf('README.md').files,
   'raw-todo.ts': rawTodo,
 };
 const example = (name: string): string =>
@@ -75,19 +74,6 @@ test('the example tests in docs/library.md pass, as do the tests of a project cr
     },
   );
   expect(JSON.parse(stdout), stdout + stderr).toMatchObject({ success: true, numPassedTests: 11 });
-});
-
-test("the README's example prints the documented output and exits", async () => {
-  const { cwd } = await project.place('readme.mjs', example('readme.mjs'), 'pull-raft');
-  const ran = spawnSync(process.execPath, ['readme.mjs'], {
-    cwd,
-    encoding: 'utf8',
-    timeout: 600_000,
-  });
-  expect(ran).toMatchObject({
-    status: 0,
-    stdout: `${/console\.log.* \/\/ (.*)/.exec(example('readme.mjs'))?.[1]}\n`,
-  });
 });
 
 test('the backup.ts example restores its counter', async () => {

@@ -11,7 +11,7 @@ import { Folder } from '../../conformance/cli/support.ts';
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const TESTS = ['a', 'b'].map((name) => `test/conformance/checker/${name}.slow.test.ts`);
 const STATIC = ['lint', 'types', 'layers', 'dead-code', 'codegen', 'proofs-unchanged'];
-const TEST_OR_CHECK = /^(run (-s )?)?(test|lockstep|package-check)\b/m;
+const TEST_OR_CHECK = /^(run (-s )?)?(start|test|lockstep|package-check)\b/m;
 const [FIXED_TEST = ''] = ALWAYS;
 
 /**
@@ -110,9 +110,7 @@ describe('the gate', () => {
     expect(STATIC.filter((name) => !calls.includes(name))).toEqual([]);
     expect(calls.slice(0, lastStatic)).not.toMatch(TEST_OR_CHECK);
     expect(calls).toMatch(
-      new RegExp(
-        `lockstep -- conform basic-raft[^]*\ntest --[^]*\nrun test:slow -- ${FIXED_TEST} --reporter`,
-      ),
+      new RegExp(`\nstart[^]*\ntest --[^]*\nrun test:slow -- ${FIXED_TEST} --reporter`),
     );
     expect(calls).toMatch(/^lockstep check spec\/ --shard \d+\/12 /m);
     expect(out).toMatch(
@@ -157,7 +155,7 @@ describe('the full run', () => {
     });
     const second = ci(['--full']);
     expect(second.out).toMatch(/^REUSED 6 results .*\n\d+ passed, 0 failed\n$/m);
-    for (const call of ['package-check', 'test --', 'lockstep -- conform', 'types'])
+    for (const call of ['package-check', 'test --', 'start', 'types'])
       expect(second.calls).toContain(call);
     expect(second.calls).not.toMatch(/test:slow|guards/);
 

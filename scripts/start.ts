@@ -1,0 +1,112 @@
+/**
+ * `npm start` checks three specifications, replays their traces against the code, and compares
+ * every transition. It runs the ordinary commands, and prints one row from the JSON of each.
+ */
+import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
+import { CONFORM_FLAGS } from '../conformance/support/v8-flags.ts';
+import { ensureBuilt } from './build/ensure.mjs';
+import { lostWriteLines, type TraceState } from './start/lost-write.ts';
+import { commandsOf, MISSING_TERM, PROTOCOLS } from './start/plan.ts';
+
+const root = fileURLToPath(new URL('..', import.meta.url));
+const TYPED = 'npm run lockstep --';
+
+/** The fields of `--json` that the rows use. */
+interface Result {
+  readonly outcome: string;
+  readonly conclusion: { readonly label: string };
+  readonly distinct?: number;
+  readonly property?: string;
+  readonly trace?: { readonly states: readonly TraceState[] };
+  readonly models?: readonly {
+    readonly transitions: number;
+    readonly traces?: readonly object[];
+  }[];
+}
+
+/** The commands share this process, because starting and warming up ten would double the time. */
+async function lockstep(command: string): Promise<{ readonly code: number; readonly out: string }> {
+  const program: typeof import('../conformance/cli/run.ts') = await import(
+    new URL('../dist/conformance/cli/run.js', import.meta.url).href
+  );
+  let out = '';
+  const code = await program.run([...command.split(' '), '--workers', '1'], {
+    cwd: root,
+    columns: 100,
+    colors: false,
+    live: false,
+    out: (text) => {
+      out += text;
+    },
+    err: (text) => text.startsWith('Warning') && process.stderr.write(text),
+    interrupted: () => false,
+    setOutputOnAbort: () => {},
+  });
+  return { code, out };
+}
+
+/** Runs a command. Unless it ends as expected, its own report is printed and the script fails. */
+async function run(
+  command: string,
+  isExpected: (result: Result) => boolean,
+  expectedCode: number = 0,
+): Promise<Result> {
+  const { code, out } = await lockstep(`${command} --json`);
+  const result: Result | undefined = code === expectedCode ? JSON.parse(out) : undefined;
+  if (result !== undefined && isExpected(result)) return result;
+
+  console.log(`\n$ ${TYPED} ${command}`);
+  spawnSync(process.execPath, ['bin/lockstep.mjs', ...command.split(' ')], {
+    cwd: root,
+    stdio: 'inherit',
+  });
+  console.log('\nFAILED  That command did not end as expected, so no further command ran.');
+  process.exit(code || 1);
+}
+
+function printRow(
+  { conclusion }: Result,
+  count: number | undefined,
+  noun: string,
+  command: string,
+): void {
+  const amount = `${count?.toLocaleString('en-US').padStart(6)} ${noun}`;
+  console.log(`${conclusion.label.padEnd(9)} ${amount.padEnd(18)}  ${TYPED} ${command}`);
+}
+
+if (process.argv.length > 2) {
+  console.error(`npm start takes no arguments. For the commands, run: ${TYPED} --help`);
+  process.exit(process.argv.includes('--help') ? 0 : 1);
+}
+if (!ensureBuilt()) process.exit(1);
+for (const flag of CONFORM_FLAGS) setFlagsFromString(flag);
+
+const isProved = ({ outcome }: Result): boolean => outcome === 'exhaustive';
+console.log(
+  'Check each specification, replay its traces against the code, and compare every transition.',
+);
+for (const protocol of PROTOCOLS) {
+  const { check, replay, conform } = commandsOf(protocol);
+  console.log(`\n${protocol.title}`);
+
+  const checked = await run(check, isProved);
+  printRow(checked, checked.distinct, 'states', check);
+  const replayed = await run(replay, ({ outcome }) => outcome === 'tested');
+  printRow(replayed, replayed.models?.[0]?.traces?.length, 'traces', replay);
+  const compared = await run(conform, isProved);
+  printRow(compared, compared.models?.[0]?.transitions, 'transitions', conform);
+}
+
+console.log(
+  '\nA planted bug: without the term in its progress reports, pull-based Raft loses a write',
+);
+const lost = await run(MISSING_TERM, ({ property }) => property === 'CommittedStays', 12);
+printRow(lost, lost.distinct, 'states', MISSING_TERM);
+for (const line of lostWriteLines(lost.trace?.states ?? [])) console.log(line);
+
+console.log(`
+Limits  Each proof covers one small model, with three servers and few terms, entries and messages.
+        The traces and the wide models are only tests. Each command prints its bounds.
+PASSED  Code and specification agree within these limits, and the planted bug was found.`);
