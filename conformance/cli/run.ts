@@ -8,6 +8,7 @@ import { exitCodeOf, TlaError } from '../checker/index.ts';
 import { verdictFields } from '../runner/index.ts';
 import { colorsFor, placeAt } from '../runner/index-node.ts';
 import {
+  blameDisk,
   dropShare,
   Interrupted,
   lockstepCommand,
@@ -77,7 +78,8 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     await program.parseAsync([...argv], { from: 'user' }).finally(() => quiet.end(counting));
     reporting.end(code);
     return code;
-  } catch (error) {
+  } catch (thrown) {
+    const error = blameDisk(thrown);
     // Commander also throws after `--help` and `--version`.
     if (error instanceof CommanderError && error.exitCode === 0) return EXIT.ok;
     const failure = explain(error, argv, counting);

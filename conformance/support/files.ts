@@ -4,8 +4,8 @@ import {
   accessSync,
   closeSync,
   constants,
-  existsSync,
   fsyncSync,
+  lstatSync,
   mkdirSync,
   openSync,
   renameSync,
@@ -14,7 +14,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { type TlaError, usageError } from '../checker/index.ts';
+import { usageError } from '../checker/index.ts';
+import { attempt } from './collections.ts';
 import { errorCode, messageOf } from './text/message.ts';
 
 /**
@@ -24,6 +25,7 @@ import { errorCode, messageOf } from './text/message.ts';
 export function writeWhole(cwd: string, path: string, text: string | Uint8Array): void {
   const target = resolve(cwd, path);
   const draft = join(dirname(target), `.${basename(target)}.${process.pid}.tmp`);
+  refuseSpecialFile(cwd, path);
   try {
     const file = openSync(draft, 'w');
     try {
@@ -34,9 +36,16 @@ export function writeWhole(cwd: string, path: string, text: string | Uint8Array)
     }
     renameSync(draft, target);
   } catch (error) {
-    rmSync(draft, { force: true });
+    attempt(() => rmSync(draft));
     throw usageError(`The file ${path} cannot be written: ${reason(error)}`);
   }
+}
+
+/** A rename would put a regular file in the place of a device or a pipe. */
+function refuseSpecialFile(cwd: string, path: string): void {
+  const found = attempt(() => statSync(resolve(cwd, path)));
+  if (found !== undefined && !found.isFile() && !found.isDirectory())
+    throw usageError(`The file ${path} cannot be written: it is not a regular file`);
 }
 
 /** A pipe counts as a file. */
@@ -73,14 +82,53 @@ export function reason(error: unknown): string {
 }
 
 /**
- * Checks that an output file's path is usable, so that a long run does not fail at its end.
+ * Turns a failure that no early check can rule out into a usage error: a full or read-only disk, or
+ * a temporary folder that cannot be made. Returns any other error unchanged.
+ */
+export function blameDisk(error: unknown): unknown {
+  if (!(error instanceof Error && 'syscall' in error)) return error;
+  const isFolderCall = error.syscall === 'mkdir' || error.syscall === 'mkdtemp';
+  if (!isFolderCall && !/^(ENOSPC|EDQUOT|EROFS)$/.test(errorCode(error) ?? '')) return error;
+  const place = 'path' in error ? String(error.path) : 'A file';
+  return usageError(`${place} cannot be written: ${reason(error)}`);
+}
+
+/** Checks that a path can name a file in an existing folder. @throws TlaError `usage` */
+export function checkFilePath(cwd: string, path: string): void {
+  const folder = dirname(path);
+  const why = reasonOf(() => {
+    if (!isFolder(cwd, folder)) return `there is no folder ${folder}`;
+    return isFolder(cwd, path) ? 'it is a folder' : undefined;
+  });
+  if (why !== undefined) throw usageError(`The file ${path} cannot be written: ${why}`);
+}
+
+/**
+ * Checks that `writeWhole` can write a file, so that a long run does not fail at its end.
  * @throws TlaError `usage`
  */
 export function checkOutput(cwd: string, path: string): void {
-  const folder = dirname(path);
-  if (!isFolder(cwd, folder))
-    throw usageError(`The file ${path} cannot be written: there is no folder ${folder}`);
-  if (isFolder(cwd, path)) throw usageError(`The file ${path} cannot be written: it is a folder`);
+  checkFilePath(cwd, path);
+  refuseSpecialFile(cwd, path);
+  const why = whyUnwritable(dirname(resolve(cwd, path)));
+  if (why !== undefined) throw usageError(`The file ${path} cannot be written: ${why}`);
+}
+
+/** Returns the reason that a probe returns or throws. */
+function reasonOf(probe: () => string | undefined): string | undefined {
+  try {
+    return probe();
+  } catch (error) {
+    return reason(error);
+  }
+}
+
+function whyUnwritable(folder: string): string | undefined {
+  return reasonOf(() => {
+    if (!isFolder(folder, '.')) return 'a part of the path is not a folder';
+    accessSync(folder, constants.W_OK | constants.X_OK);
+    return undefined;
+  });
 }
 
 /** Creates a folder if it is missing. @throws TlaError `usage` */
@@ -99,25 +147,27 @@ export function makeFolder(cwd: string, path: string): void {
 export function checkWritable(cwd: string, path: string): void {
   const folder = resolve(cwd, path);
   let existing = folder;
-  while (!existsSync(existing) && existing !== dirname(existing)) existing = dirname(existing);
-  const refusal = (why: string): TlaError =>
-    usageError(`The folder ${path} cannot be ${existing === folder ? 'written' : 'made'}: ${why}`);
-  if (!isFolder(cwd, existing)) throw refusal('a part of the path is not a folder');
-  try {
-    accessSync(existing, constants.W_OK | constants.X_OK);
-  } catch (error) {
-    throw refusal(reason(error));
-  }
+  // A broken link counts as existing, because no folder can be made in its place.
+  while (attempt(() => lstatSync(existing)) === undefined && existing !== dirname(existing))
+    existing = dirname(existing);
+  const why = whyUnwritable(existing);
+  if (why === undefined) return;
+  const found = attempt(() => statSync(folder));
+  const failure = found?.isDirectory() ? 'written' : 'made';
+  throw usageError(
+    `The folder ${path} cannot be ${failure}: ${found?.isFile() ? 'it is a file' : why}`,
+  );
 }
 
 /** Like `checkOutput`, for a folder of behaviours. */
 export function checkFolder(cwd: string, path: string): void {
-  const found = statSync(resolve(cwd, path), { throwIfNoEntry: false });
-  if (found === undefined) return checkOutput(cwd, join(dirname(path), 'behaviours'));
-  if (!found.isDirectory())
+  if (attempt(() => isFile(cwd, path)))
     throw usageError(
       `The behaviours cannot be written to ${path}: it is a file; --runs writes a folder`,
     );
+  checkWritable(cwd, path);
+  if (!isFolder(cwd, dirname(path)))
+    throw usageError(`The folder ${path} cannot be made: there is no folder ${dirname(path)}`);
 }
 
 /** Returns the path from a folder to a file, or undefined if the file is outside the folder. */

@@ -9,6 +9,8 @@ export {
   withPlainCommands,
 } from './command-line.ts';
 export {
+  blameDisk,
+  checkFilePath,
   checkFolder,
   checkOutput,
   checkWritable,
@@ -22,6 +24,14 @@ export {
 } from './files.ts';
 export { git } from './git.ts';
 export { buildInputs, type Inputs, inputsOf, loadedDigest } from './inputs.ts';
+export {
+  checkReplaceable,
+  checkSeries,
+  type FileSeries,
+  inTheWay,
+  isOwnFile,
+  outputNames,
+} from './own-files.ts';
 export { folderOfProtocol, packageOf } from './package.ts';
 export type { JobContext } from './pool/messages.ts';
 export {

@@ -10,7 +10,7 @@ import { MAX_SEED, usageError } from '../checker/index.ts';
 import { sha256 } from './build-record.ts';
 import { attempt, groupBy } from './collections.ts';
 import { shellLine } from './command-line.ts';
-import { isFile, makeFolder, writeWhole } from './files.ts';
+import { checkWritable, isFile, makeFolder, writeWhole } from './files.ts';
 import { fromJson, toJson } from './inputs.ts';
 import { packageOf } from './package.ts';
 import { anySeed } from './random.ts';
@@ -113,9 +113,11 @@ function fileOf(cwd: string, argv: readonly string[], { index, count }: Shard): 
 /**
  * Deletes this shard's earlier result, which would otherwise stand in for a run that fails or is
  * killed.
+ * @throws TlaError `usage` if the new result could not be saved
  */
 export function dropShare(cwd: string, argv: readonly string[], shard: Shard): void {
   const file = fileOf(cwd, argv, shard);
+  checkWritable(cwd, SHARDS);
   if (isFile(cwd, file)) orUsageError('The earlier share', file, () => rmSync(resolve(cwd, file)));
 }
 

@@ -137,6 +137,7 @@ function labOf(
   { reader, snapshots, level, prints, schedule }: LabFlags,
 ): Lab {
   if (prints !== undefined && schedule === undefined) throw usageError('--prints needs --schedule');
+  if (prints !== undefined) checkOutput(cwd, prints);
   const layout = findLayout(cwd, folder);
   const sources = new Map(sourcesIn(layout.raft));
   if (reader !== undefined) {
@@ -150,10 +151,7 @@ function labOf(
     throw usageError(
       '--level steps needs --reader, because its rules are about logs. See docs/raft-lab.md',
     );
-  if (prints !== undefined) {
-    checkOutput(cwd, prints);
-    writeWhole(cwd, prints, '');
-  }
+  if (prints !== undefined) writeWhole(cwd, prints, '');
   return { layout, sources, service, prints: prints && resolve(cwd, prints) };
 }
 

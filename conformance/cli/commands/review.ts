@@ -12,7 +12,7 @@ import {
   isInLockstep,
 } from '../../runner/index-node.ts';
 import { counted, duration, stopwatch } from '../../support/index.ts';
-import { isRegularFile, shellLine, writeWhole } from '../../support/index-node.ts';
+import { checkOutput, isRegularFile, shellLine, writeWhole } from '../../support/index-node.ts';
 import {
   defaultEntryIn,
   isBindingFile,
@@ -189,6 +189,7 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
     mutantSeconds: slipSeconds = flags.slips,
     workers = availableParallelism(),
   } = flags;
+  if (flags.markdown !== undefined) checkOutput(io.cwd, flags.markdown);
   const elapsed = stopwatch();
   const explorer = flags.explorer ?? hostedExplorer(io.cwd);
   const listed = Object.values(known).flatMap(({ equivalent = [], surviving = [] }) => [

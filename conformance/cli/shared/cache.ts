@@ -1,8 +1,8 @@
 /** The option `--cache` of `check`, `conform` and `mutate`. */
 import { Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
-import { oneLine } from '../../support/index.ts';
-import { isFile, ResultCache } from '../../support/index-node.ts';
+import { attempt, oneLine } from '../../support/index.ts';
+import { checkWritable, isFile, isFolder, ResultCache } from '../../support/index-node.ts';
 import type { Io } from './host.ts';
 
 export const RANDOM_SEED = 'the seed is random; --seed fixes it';
@@ -21,10 +21,12 @@ export async function withCache<T>(
   run: (cache?: ResultCache) => Promise<T>,
 ): Promise<T> {
   if (folder === undefined) return run();
-  if (folder === '' || isFile(io.cwd, folder))
+  if (folder === '' || attempt(() => isFile(io.cwd, folder)))
     throw usageError(
       `--cache needs a folder, not ${folder === '' ? 'an empty name' : `the file ${folder}`}`,
     );
+  // A read-only cache still provides its results.
+  if (!attempt(() => isFolder(io.cwd, folder))) checkWritable(io.cwd, folder);
   const notes: string[] = [];
   const cache = new ResultCache(io.cwd, folder, (why) => notes.push(why));
   try {
