@@ -16,6 +16,7 @@ import {
 } from '../../checker/index.ts';
 import type { ModelSources } from '../engine.ts';
 import {
+  checkCheckpointFolder,
   digestOf,
   hasCheckpoint,
   openCheckpoint,
@@ -155,6 +156,7 @@ function checkpointOf(sources: ModelSources, options: ParallelOptions): Saved | 
     checkpointEvery: every = MINUTE,
   } = options;
   if (folder === undefined) return undefined;
+  checkCheckpointFolder(folder);
   const digest = digestOf(sources, { checkDeadlock });
   if (resume) return { folder, digest, every, resume: openCheckpoint(folder, digest) };
   if (hasCheckpoint(folder))

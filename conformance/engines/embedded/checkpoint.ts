@@ -10,12 +10,14 @@ import {
   existsSync,
   fsyncSync,
   linkSync,
+  lstatSync,
   mkdirSync,
   openSync,
   readdirSync,
   readFileSync,
   readSync,
   renameSync,
+  rmdirSync,
   rmSync,
   statSync,
 } from 'node:fs';
@@ -32,6 +34,8 @@ import {
   TlaError,
   type ValuesImage,
 } from '../../checker/index.ts';
+import { attempt } from '../../support/index.ts';
+import { checkReplaceable, inTheWay, isOwnFile, outputNames } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import { readAll, withFile, writeAll } from './bytes.ts';
 import type { WorkQueue } from './queue.ts';
@@ -43,6 +47,16 @@ import type { KnownStates } from './states.ts';
  */
 const FORMAT = 2;
 const ENTRY = 'checkpoint.json';
+const DRAFT = `${ENTRY}.tmp`;
+const DRAFT_SIGNATURE = /^\{.*"digest":"[\da-f]{64}"/;
+
+/** Checkpoints alternate between these subfolders, which may also contain files of the user. */
+const SUBFOLDERS: readonly string[] = ['a', 'b'];
+const ARRAY_FILE = /^(control|arena|table|names|states|waiting|parents|fingerprints-\d+)$/;
+
+/** This binary file is written first and removed last, so it marks the arrays as a checkpoint's. */
+const MARK = 'control';
+const MARK_SIGNATURE = /\0\0/;
 
 /** The metadata of a checkpoint. */
 export interface CheckpointHead {
@@ -90,6 +104,29 @@ export function hasCheckpoint(folder: string): boolean {
   return existsSync(join(folder, ENTRY));
 }
 
+/** @throws TlaError `usage` if a checkpoint would replace a file of the user */
+export function checkCheckpointFolder(folder: string): void {
+  checkReplaceable('.', join(folder, DRAFT), DRAFT_SIGNATURE);
+  for (const name of outputNames('.', folder).filter((one) => SUBFOLDERS.includes(one))) {
+    const path = join(folder, name);
+    if (!lstatSync(path).isDirectory()) throw inTheWay(path);
+    const taken = outputNames('.', path).find((one) => ARRAY_FILE.test(one));
+    if (taken !== undefined && !hasArrays(path)) throw inTheWay(join(path, taken));
+  }
+}
+
+function hasArrays(subfolder: string): boolean {
+  return isOwnFile(join(subfolder, MARK), MARK_SIGNATURE);
+}
+
+/** Removes a checkpoint's files from a subfolder, and then the subfolder if it is empty. */
+function removeArrays(subfolder: string): void {
+  if (!hasArrays(subfolder)) return;
+  const others = readdirSync(subfolder).filter((name) => ARRAY_FILE.test(name) && name !== MARK);
+  for (const name of [...others, MARK]) rmSync(join(subfolder, name));
+  attempt(() => rmdirSync(subfolder));
+}
+
 /**
  * Writes a checkpoint, and removes the previous one. No other thread may be working.
  * @throws Error if a write fails
@@ -99,10 +136,11 @@ export function saveCheckpoint(
   head: Omit<CheckpointHead, 'format' | 'states' | 'archive' | 'folder'>,
   parts: SearchParts,
 ): void {
+  checkCheckpointFolder(folder);
   const before = hasCheckpoint(folder) ? readHead(folder).folder : undefined;
   const name = before === 'a' ? 'b' : 'a';
   const target = join(folder, name);
-  rmSync(target, { recursive: true, force: true });
+  removeArrays(target);
   mkdirSync(target, { recursive: true });
   const { control, arena, table, names } = imageOf(parts.values);
   for (const [file, words] of Object.entries({ control, arena, table, names }))
@@ -120,18 +158,18 @@ export function saveCheckpoint(
     folder: name,
   };
   const text = JSON.stringify(full, (_, v: unknown) => (v instanceof Float64Array ? [...v] : v));
-  write(join(folder, `${ENTRY}.tmp`), [Buffer.from(text)]);
+  write(join(folder, DRAFT), [Buffer.from(text)]);
   flush(target);
-  renameSync(join(folder, `${ENTRY}.tmp`), join(folder, ENTRY));
+  renameSync(join(folder, DRAFT), join(folder, ENTRY));
   flush(folder);
-  if (before !== undefined) rmSync(join(folder, before), { recursive: true, force: true });
+  if (before !== undefined) removeArrays(join(folder, before));
 }
 
 /** Removes the checkpoint of a search that is over. */
 export function removeCheckpoint(folder: string): void {
-  for (const name of [ENTRY, `${ENTRY}.tmp`, 'a', 'b'])
-    rmSync(join(folder, name), { recursive: true, force: true });
-  if (existsSync(folder) && readdirSync(folder).length === 0) rmSync(folder, { recursive: true });
+  for (const name of [ENTRY, DRAFT]) rmSync(join(folder, name), { force: true });
+  for (const name of SUBFOLDERS) removeArrays(join(folder, name));
+  attempt(() => rmdirSync(folder));
 }
 
 /**
