@@ -43,6 +43,16 @@ function newFolder(name) {
 }
 
 /**
+ * Reads the summary of a report. The folder of `--report` may contain a user's file of that name,
+ * which must be neither deleted nor posted.
+ * @param {string} file
+ */
+function ownSummary(file) {
+  const text = textOf(file);
+  return text?.startsWith('### lockstep') ? text : undefined;
+}
+
+/**
  * @returns {{ code: number, markdown: string | undefined }} the exit code, and the text of a review
  * @throws if Lockstep could not start, or ended without a report
  */
@@ -52,7 +62,8 @@ function runLockstep() {
   const summary = join(report, 'summary.md');
 
   // A file of an earlier run must not pass for this run's result.
-  for (const file of [markdown, summary]) rmSync(file, { force: true });
+  rmSync(markdown, { force: true });
+  if (ownSummary(summary) !== undefined) rmSync(summary);
   // Reports would print the path of the action's own copy, which exists only on the runner.
   const passed = {
     ...(isOwnCopy && { LOCKSTEP_COMMAND: 'lockstep' }),
@@ -72,7 +83,7 @@ function runLockstep() {
   append('GITHUB_OUTPUT', `report=${report}\nsarif=${sarif}`);
   process.stdout.write(textOf(annotations) ?? '');
   // A review that fails writes no comment, but its report explains the failure.
-  const review = run === 'review' ? (textOf(markdown) ?? textOf(summary)) : undefined;
+  const review = run === 'review' ? (textOf(markdown) ?? ownSummary(summary)) : undefined;
   if (run === 'review' && review === undefined)
     throw new Error(`Lockstep ${ending}, and wrote no review. The log of the step shows why.`);
   if (status !== 0) annotate('error', `lockstep ${run} ${ending}.`);

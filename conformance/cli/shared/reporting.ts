@@ -25,6 +25,7 @@ import {
 import { attempt, getOrCompute } from '../../support/index.ts';
 import {
   checkOutput,
+  checkReplaceable,
   isRegularFile,
   makeFolder,
   pathIn,
@@ -99,6 +100,7 @@ export class Reporting {
     const twice = files.find((file, i) => files.indexOf(file) < i);
     if (twice !== undefined)
       throw usageError(`Two reporters cannot write to the same file, ${twice}`);
+    this.checkReport();
     this.begun = true;
     const { stdout, exitCode } = this.setOutputOnAbort({
       stdout: '',
@@ -114,12 +116,19 @@ export class Reporting {
       });
     for (const { reporter, file } of this.wanted) {
       if (file === undefined) continue;
-      if (REPORT_FILES.some((name) => name === reporter)) makeFolder(this.io.cwd, dirname(file));
+      if (isReportFile(reporter)) makeFolder(this.io.cwd, dirname(file));
       checkOutput(this.io.cwd, file);
       writeWhole(this.io.cwd, file, RENDER[reporter](this.unended()));
       // This is said now, so that the verdict stays the last line.
       if (reporter === 'index.html') this.io.err(`Report: ${file}\n`);
     }
+  }
+
+  /** @throws TlaError `usage` unless both files of `--report` can be written without loss */
+  private checkReport(): void {
+    for (const { reporter, file } of this.wanted)
+      if (file !== undefined && isReportFile(reporter))
+        checkReplaceable(this.io.cwd, file, SIGNATURES[reporter]);
   }
 
   report(found: Report): void {
@@ -158,16 +167,21 @@ export class Reporting {
     // The failure may be a conflict over stdout, so at most one document is printed, and none
     // with --json.
     const printed = this.argv.includes('--json') ? undefined : this.printed;
-    const writes = this.wanted
-      .filter((w) => w.file !== undefined || w === printed)
-      .map((w) => () => this.write(w, run));
-    for (const write of [...writes, () => this.summarize(run)]) {
+    const tries = (step: () => void): boolean => {
       try {
-        write();
+        step();
+        return true;
       } catch (error) {
-        this.io.err(`${reason(error)}\n`);
+        if (reason(error) !== failure.message) this.io.err(`${reason(error)}\n`);
+        return false;
       }
-    }
+    };
+    // A wrong command line fails before `begin` has checked the folder.
+    const hasReport = tries(() => this.checkReport());
+    for (const w of this.wanted)
+      if (isReportFile(w.reporter) ? hasReport : w.file !== undefined || w === printed)
+        tries(() => this.write(w, run));
+    tries(() => this.summarize(run));
   }
 
   private get suite(): string {
@@ -291,6 +305,17 @@ const REPORTERS = ['junit', 'github', 'sarif'] as const;
 /** The documents in the folder of `--report`. */
 const REPORT_FILES = ['index.html', 'summary.md'] as const;
 const RENDER = { junit, github, sarif, 'index.html': page, 'summary.md': summary };
+
+type ReportFile = (typeof REPORT_FILES)[number];
+
+const SIGNATURES: Readonly<Record<ReportFile, RegExp>> = {
+  'index.html': /<title>lockstep[^<]*: [^<]*<\/title>\s*<style>/,
+  'summary.md': /^### lockstep.*: /,
+};
+
+function isReportFile(reporter: Wanted['reporter']): reporter is ReportFile {
+  return reporter in SIGNATURES;
+}
 
 /** A requested document. */
 interface Wanted {

@@ -60,6 +60,12 @@ describe('the inputs', () => {
     expect((await act()).outputs.sarif).toBe(`${folder.path}/temp/lockstep-review-2.sarif`);
   });
 
+  it("the action does not delete the user's summary.md in the folder of --report", async () => {
+    folder.write({ 'repo/docs/summary.md': 'mine' });
+    await act({ arguments: '--report docs' });
+    expect(folder.read('repo/docs/summary.md')).toBe('mine');
+  });
+
   it('on a push, the action reviews the last commit and writes no comment', async () => {
     const { summary } = await act({}, { env: { GITHUB_EVENT_NAME: 'push', GITHUB_BASE_REF: '' } });
     expect(called().argv[1]).toBe('HEAD~1');
