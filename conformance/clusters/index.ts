@@ -20,6 +20,7 @@ export { requiredPairs } from './simulation/pairs.ts';
 export type { RunOptions } from './simulation/run.ts';
 export {
   addTally,
+  checkLogFolder,
   type FailureReport,
   jobsOf,
   type LogOptions,

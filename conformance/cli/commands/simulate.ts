@@ -13,6 +13,7 @@ import { traceSpecifications } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import {
   addTally,
+  checkLogFolder,
   emptyTally,
   type FailureReport,
   jobsOf,
@@ -231,6 +232,7 @@ async function run(host: Host, argument: string, flags: Flags): Promise<number> 
   };
   const seeds = flags.seeds ?? (flags.seed === undefined ? SEEDS : 1);
   const jobs = jobsOf(firsts, seeds, logs, flags.shard);
+  if (flags.trace !== undefined) checkLogFolder(io.cwd, flags.trace, jobs);
   const keepShare = await beginShare(host, flags.shard, async (find) =>
     machine === undefined ? [] : [await find.readByCode(io.cwd, machine)],
   );

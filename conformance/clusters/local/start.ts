@@ -4,6 +4,8 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { usageError } from '../../checker/index.ts';
+import { checkSeries, checkWritable } from '../../support/index-node.ts';
+import { TRACE_LOGS } from '../trace-logs-node.ts';
 import { type Folder, openFolder, Roster } from './folder.ts';
 import { Members, Nodes, Ports } from './nodes.ts';
 
@@ -50,6 +52,8 @@ export async function startCluster(
   const { nodes, protocol, groups, data, respPort, httpPort, replace } = options;
   if (nodes !== undefined && nodes > MAX_NODES)
     throw usageError(`--nodes ${nodes}: at most ${MAX_NODES}`);
+  if (data !== undefined) checkWritable(cwd, data);
+  if (options.trace !== undefined) checkSeries(cwd, options.trace, TRACE_LOGS);
   const trace = options.trace === undefined ? undefined : resolve(cwd, options.trace);
   const wanted = {
     ...(nodes && { nodes }),

@@ -3,7 +3,6 @@
  * the first failure to describe it.
  */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 
@@ -21,12 +20,17 @@ import { findSpec, packageRoot } from '../../runner/index-node.ts';
 import { counted, getOrCompute } from '../../support/index.ts';
 import {
   answerOf,
+  checkSeries,
+  makeFolder,
+  outputNames,
   type PoolWorker,
   runInPool,
   type Shard,
   shareOf,
   shellLine,
+  writeWhole,
 } from '../../support/index-node.ts';
+import { TRACE_LOGS } from '../trace-logs-node.ts';
 import type { Found } from './checks/findings.ts';
 import {
   added,
@@ -115,14 +119,18 @@ function validated(
   return { explained, violation: undefined };
 }
 
+function runName(protocol: ProtocolName, seed: number): string {
+  return `${protocol}-${seed}`;
+}
+
 /**
  * Writes the logs for `lockstep validate`, with a folder for each run and a file for each server.
  */
 function write(folder: string, { protocol, seed }: RunOptions, logs: Logs): void {
-  const run = join(folder, `${protocol}-${seed}`);
-  mkdirSync(run, { recursive: true });
+  const run = join(folder, runName(protocol, seed));
+  makeFolder(folder, run);
   for (const [server, lines] of logs)
-    writeFileSync(join(run, `${server}.ndjson`), `${lines.join('\n')}\n`);
+    writeWhole(folder, join(run, `${server}.ndjson`), `${lines.join('\n')}\n`);
 }
 
 /** A range of consecutive seeds for one protocol. */
@@ -131,6 +139,16 @@ export interface Job {
   readonly options: RunOptions;
   readonly seeds: number;
   readonly logs: LogOptions;
+}
+
+/** Checks that the jobs can write their logs without loss. @throws TlaError `usage` */
+export function checkLogFolder(cwd: string, folder: string, jobs: readonly Job[]): void {
+  const names = new Set(outputNames(cwd, folder));
+  for (const { options, seeds } of jobs)
+    for (let n = 0; n < seeds; n++) {
+      const name = runName(options.protocol, options.seed + n);
+      if (names.has(name)) checkSeries(cwd, join(folder, name), TRACE_LOGS);
+    }
 }
 
 /** Simulates seeds in a thread. */

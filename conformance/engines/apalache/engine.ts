@@ -3,7 +3,7 @@
  * given length.
  */
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import {
   type CfgName,
@@ -15,7 +15,7 @@ import {
   TlaError,
 } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
-import { orUsageError, readTextFile } from '../../support/index-node.ts';
+import { orUsageError, readTextFile, writeWhole } from '../../support/index-node.ts';
 import { type ItfTrace, type Json, readItfTrace, writeItfTrace } from '../../traces/index.ts';
 import {
   type Answer,
@@ -373,8 +373,9 @@ function keepBehaviours(folder: string, outcome: CheckOutcome, renamed: Renamed)
   if (behaviours.length > 0) mkdirSync(folder, { recursive: true });
   behaviours.forEach((behaviour, i) => {
     const { trace } = readTrace(behaviour, renamed);
-    writeFileSync(
-      join(folder, `behaviour-${i + 1}.itf.json`),
+    writeWhole(
+      folder,
+      `behaviour-${i + 1}.itf.json`,
       trace === undefined ? behaviour.text : writeItfTrace(trace.itf, trace.heap),
     );
   });

@@ -1,13 +1,13 @@
 /** Runs a model checker to generate behaviours for `lockstep replay`. */
 
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, relative, resolve } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
 import type { EngineName } from '../../engines/index.ts';
 import { generateBehaviours } from '../../engines/index-node.ts';
 import { counted, uniqueBy } from '../../support/index.ts';
-import { checkFolder, Interrupted, isFolder } from '../../support/index-node.ts';
+import { checkFolder, Interrupted, outputNames } from '../../support/index-node.ts';
 import { type Catalogue, modelsOf, pathsOf, selectModels } from '../project/catalogue.ts';
 import { configurationFile, findSpec } from '../project/spec-files.ts';
 import { Configs } from './configs-node.ts';
@@ -123,7 +123,7 @@ export async function generateTraces(
 /** Traces of an earlier run must be neither overwritten nor mixed with the new ones. */
 function refuseUsed(cwd: string, folder: string): void {
   checkFolder(cwd, folder);
-  if (isFolder(cwd, folder) && readdirSync(resolve(cwd, folder)).length > 0)
+  if (outputNames(cwd, folder).length > 0)
     throw usageError(`--trace-out needs a new or empty folder, but ${folder} is not empty`);
 }
 

@@ -14,11 +14,13 @@ import { refuseMisspelledOverrides, subjectOf } from '../../runner/index.ts';
 import { findModel, modelInputs, recordedStates } from '../../runner/index-node.ts';
 import {
   buildInputs,
+  checkSeries,
   checkWritable,
   type Inputs,
   inputsOf,
   randomShare,
 } from '../../support/index-node.ts';
+import { ITF_BEHAVIOURS, tlcBehaviours } from './behaviour-files.ts';
 import {
   type CheckFlags,
   type CheckTask,
@@ -34,6 +36,12 @@ export async function checkTask(
   flags: CheckFlags,
   load?: ModelLoader,
 ): Promise<CheckTask> {
+  if (flags.simulate !== undefined && flags.traceOut !== undefined)
+    checkSeries(
+      cwd,
+      flags.traceOut,
+      flags.engine === 'tlc' ? tlcBehaviours('behaviour') : ITF_BEHAVIOURS,
+    );
   // The code for TLC and Apalache is only loaded when it is needed.
   if (flags.engine !== 'embedded')
     return (await import('./external.ts')).externalTask({ cwd, argv }, spec, flags);

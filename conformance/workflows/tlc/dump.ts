@@ -1,8 +1,16 @@
 /** `-dump`: writes all states to a text file, or the whole state graph in GraphViz format. */
 import { closeSync, copyFileSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
-import { resolve } from 'node:path';
-import type { ActionInstance, CheckOptions } from '../../checker/index.ts';
-import { reason } from '../../support/index-node.ts';
+import { basename, dirname, resolve } from 'node:path';
+import { type ActionInstance, type CheckOptions, TlaError } from '../../checker/index.ts';
+import {
+  checkOutput,
+  checkReplaceable,
+  checkSeries,
+  checkWritable,
+  isFolder,
+  reason,
+} from '../../support/index-node.ts';
+import { tlcBehaviours } from '../check/behaviour-files.ts';
 import type { Behaviours } from './behaviour.ts';
 import { type Dump, type TlcCommand, WrongCommandLine } from './options.ts';
 
@@ -22,6 +30,11 @@ const METADIR = /^\$\{metadir\}/;
  */
 export function prepareOutputs(cwd: string, command: TlcCommand): TlcCommand {
   const { dump, userFile, folder } = command;
+  try {
+    checkLaterOutputs(cwd, command);
+  } catch (error) {
+    throw error instanceof TlaError ? new WrongCommandLine(error.message) : error;
+  }
   const create = (option: string, typed: string): string => {
     const file = typed.replace(METADIR, () => folder);
     try {
@@ -39,6 +52,30 @@ export function prepareOutputs(cwd: string, command: TlcCommand): TlcCommand {
     ...(dump === undefined ? {} : { dump: { ...dump, file: create('-dump', dump.file) } }),
     ...(userFile === undefined ? {} : { userFile: create('-userFile', userFile) }),
   };
+}
+
+/** Checks the files that are only written after the search. @throws TlaError `usage` */
+function checkLaterOutputs(cwd: string, { dump, folder, traces, simulation }: TlcCommand): void {
+  if (dump?.dot?.includes('snapshot') === true)
+    checkReplaceable(
+      cwd,
+      snapshotOf(dump.file.replace(METADIR, () => folder)),
+      /^(strict )?digraph DiskGraph /,
+    );
+  for (const { file } of traces) {
+    checkWritable(cwd, dirname(file));
+    if (isFolder(cwd, dirname(file))) checkOutput(cwd, file);
+  }
+  if (simulation?.file === undefined) return;
+  // The prefix may end in a slash, so it is split with a suffix attached.
+  const suffix = '_0_0';
+  const first = simulation.file + suffix;
+  checkOutput(cwd, first);
+  checkSeries(cwd, dirname(first), tlcBehaviours(basename(first).slice(0, -suffix.length)));
+}
+
+function snapshotOf(file: string): string {
+  return file.replace(/\.dot$/, '_snapshot.dot');
 }
 
 /** Writes each state as soon as the search finds it. */
@@ -89,7 +126,7 @@ export class StatesFile {
     this.flush();
     closeSync(this.file);
     if (this.dump.dot?.includes('snapshot') === true)
-      copyFileSync(this.path, this.path.replace(/\.dot$/, '_snapshot.dot'));
+      copyFileSync(this.path, snapshotOf(this.path));
   }
 
   private label(action: ActionInstance | undefined): string {

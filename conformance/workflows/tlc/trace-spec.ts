@@ -6,12 +6,15 @@
 import { mkdirSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { type CfgValue, type Config, parseConfig, type Trace } from '../../checker/index.ts';
-import { reason, writeWhole } from '../../support/index-node.ts';
+import { checkReplaceable, reason, writeWhole } from '../../support/index-node.ts';
 import type { TlcRun } from './answer.ts';
 import type { Behaviours } from './behaviour.ts';
 import { CODE } from './codes.ts';
 import type { TlcCommand } from './options.ts';
 import { recordText, traceBytes } from './trace-files.ts';
+
+/** The fields of a binary trace, each after its length. */
+const BINARY_SIGNATURE = /\0.(counterexample|vars|action|state)/s;
 
 /**
  * By default, `-tool`, `-continue` and a specification that was itself generated from a trace turn
@@ -44,6 +47,7 @@ export function writeTraceSpec({
   const path = `${isNamed ? dirname(explanation) : explanation}/${name}`;
   const binary = hasBinary ? `${name}.bin` : undefined;
   try {
+    if (hasBinary) checkReplaceable(cwd, `${path}.bin`, BINARY_SIGNATURE);
     mkdirSync(resolve(cwd, dirname(path)), { recursive: true });
     if (hasBinary) writeWhole(cwd, `${path}.bin`, traceBytes(behaviours.model, trace));
     writeWhole(
