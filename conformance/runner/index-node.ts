@@ -83,7 +83,7 @@ export {
   isChanged,
   type TranslatedFile,
   translateFile,
-  writeTranslation,
+  writeTranslations,
 } from './project/pluscal.ts';
 export { hostedExplorer } from './project/settings.ts';
 export {

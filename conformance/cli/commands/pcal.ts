@@ -6,7 +6,7 @@ import {
   isChanged,
   type TranslatedFile,
   translateFile,
-  writeTranslation,
+  writeTranslations,
 } from '../../runner/index-node.ts';
 import { lockstepCommand, shellLine } from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';
@@ -74,7 +74,7 @@ function pcal(host: Host, words: readonly string[], flags: PcalFlags): number {
   const all = [...optionsOf(flags), ...options];
   // All files are translated before any is written, so that an error leaves them all unchanged.
   const works = files.map((file) => translateFile(io.cwd, file, all));
-  if (!check) for (const work of works) writeTranslation(io.cwd, work);
+  if (!check) writeTranslations(io.cwd, works);
   const isStale = check && works.some(isChanged);
   const say = json ? io.err : io.out;
   for (const work of works) {

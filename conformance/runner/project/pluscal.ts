@@ -1,5 +1,5 @@
 /** Translates the PlusCal algorithms in a user's files, and writes the results back. */
-import { readFileSync } from 'node:fs';
+import { lstatSync, readFileSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import {
   type AlgorithmWarning,
@@ -11,7 +11,14 @@ import {
   usageError,
 } from '../../checker/index.ts';
 import { moduleReader } from '../../engines/index-node.ts';
-import { isFile, reason, writeWhole } from '../../support/index-node.ts';
+import {
+  checkOutput,
+  checkReplaceable,
+  inTheWay,
+  isFile,
+  reason,
+  writeWhole,
+} from '../../support/index-node.ts';
 
 /** A translated file, before it is written. */
 export interface TranslatedFile {
@@ -83,12 +90,53 @@ export function isChanged({ before, translation }: TranslatedFile): boolean {
   return translation.text !== before;
 }
 
-export function writeTranslation(cwd: string, work: TranslatedFile): void {
-  const { path, before, translation, config } = work;
-  if (isChanged(work)) {
-    if (!translation.options.noold) writeWhole(cwd, path.replace(/\.tla$/i, '.old'), before);
-    writeWhole(cwd, path, translation.text);
-  }
-  if (config !== undefined && config.text !== config.before)
-    writeWhole(cwd, config.path, config.text);
+/** A backup is an earlier version of the module, so it contains an algorithm. */
+const BACKUP_SIGNATURE = /--(algorithm|fair)/;
+
+/** The lines of a configuration that the translator writes. */
+const GENERATED =
+  /^(SPECIFICATION Spec|PROPERTY Termination|CONSTANT defaultInitValue = defaultInitValue|)$/;
+
+interface Output {
+  readonly path: string;
+  readonly text: string;
+}
+
+/** Checks all files before it writes the first. @throws TlaError `usage` */
+export function writeTranslations(cwd: string, works: readonly TranslatedFile[]): void {
+  const outputs = works.flatMap((work) => [
+    ...moduleOutputs(cwd, work),
+    ...configOutputs(cwd, work),
+  ]);
+  for (const { path } of outputs) checkOutput(cwd, path);
+  for (const { path, text } of outputs) writeWhole(cwd, path, text);
+}
+
+function moduleOutputs(cwd: string, work: TranslatedFile): readonly Output[] {
+  const { path, before, translation } = work;
+  if (!isChanged(work)) return [];
+  const module = { path, text: translation.text };
+  if (translation.options.noold) return [module];
+  const backup = path.replace(/\.tla$/i, '.old');
+  checkReplaceable(cwd, backup, BACKUP_SIGNATURE, 'add --noold');
+  return [{ path: backup, text: before }, module];
+}
+
+function configOutputs(cwd: string, { config }: TranslatedFile): readonly Output[] {
+  if (config === undefined || config.text === config.before) return [];
+  const { path, before = '', text } = config;
+  // pcal.trans drops every line above its marker, and keeps no backup of the configuration.
+  const linesOf = (all: string): readonly string[] =>
+    all.split(/[\r\n]/).map((line) => line.trim());
+  const kept = new Set(linesOf(text));
+  const lost = linesOf(before).find((line) => !kept.has(line) && !GENERATED.test(line));
+  if (lost !== undefined)
+    throw usageError(
+      `${path} would lose the line "${lost}". Move it below "Add statements after this line", or add --nocfg`,
+    );
+  const target = resolve(cwd, path);
+  if (lstatSync(target, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return [config];
+  if (config.before === undefined) throw inTheWay(path, 'add --nocfg');
+  // As in pcal.trans, the link stays, and its target is updated.
+  return [{ path: realpathSync(target), text }];
 }
