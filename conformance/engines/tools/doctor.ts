@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { checkModel, loadModel, TlaError } from '../../checker/index.ts';
-import { errorCode, messageOf } from '../../support/index.ts';
+import { attempt, errorCode, messageOf } from '../../support/index.ts';
 import { isRegularFile, lockstepCommand, packageOf, reason } from '../../support/index-node.ts';
 import { apalacheEngine } from '../apalache/engine.ts';
 import { EngineFailure, type EngineName } from '../engine.ts';
@@ -249,6 +249,7 @@ async function install(
       throw new InstallError(
         `The archive of ${tool.title} ${tool.version} does not hold what it must: ${wrong}`,
       );
+    refuseOtherFiles(target, staging);
     await appear(staging, target, tool, folder);
   } finally {
     rmSync(staging, { recursive: true, force: true });
@@ -297,6 +298,19 @@ function stagingFolder(folder: string): string {
   return join(folder, `.${process.pid}.${randomUUID()}.new`);
 }
 
+/** A build of TLC that the user pinned earlier, which is installed under its checksum. */
+const PINNED_JAR = /^[\da-f]{64}\.jar$/;
+
+/** A repair replaces the whole folder, so it would delete the files that the user keeps there. */
+function refuseOtherFiles(target: string, staging: string): void {
+  const names = attempt(() => readdirSync(target, { recursive: true, encoding: 'utf8' })) ?? [];
+  const other = names.find((name) => !existsSync(join(staging, name)) && !PINNED_JAR.test(name));
+  if (other !== undefined)
+    throw new InstallError(
+      `${join(target, other)} would be deleted, but Lockstep did not install it. Move it first`,
+    );
+}
+
 /** Removes the staging folders of killed installations. Partial downloads are kept. */
 function sweep(folder: string): void {
   for (const name of readdirSync(folder)) {
@@ -313,12 +327,12 @@ async function appear(
   tool: PinnedTool,
   folder: string,
 ): Promise<void> {
-  for (let attempt = 0; ; attempt++) {
+  for (let round = 0; ; round++) {
     try {
       renameSync(staging, target);
       return;
     } catch (error) {
-      if (attempt > 9 || !/^(ENOTEMPTY|EEXIST|EPERM|EACCES)$/.test(errorCode(error) ?? ''))
+      if (round > 9 || !/^(ENOTEMPTY|EEXIST|EPERM|EACCES)$/.test(errorCode(error) ?? ''))
         throw error;
     }
     if ((await damageOf(target, tool)) === undefined) return;

@@ -298,6 +298,14 @@ describe('an installed tool', () => {
     expect(leftovers()).toEqual([]);
   });
 
+  it("a repair does not delete the user's files in the tool's folder", async () => {
+    await install(pinned(jar));
+    writeFileSync(join(target(), 'tool.jar'), 'damaged');
+    writeFileSync(join(target(), 'notes'), 'mine');
+    expect(await refusal(pinned(jar))).toContain('notes would be deleted');
+    expect(readFileSync(join(target(), 'notes'), 'utf8')).toBe('mine');
+  });
+
   it('six concurrent installs of the same tool leave one intact copy', async () => {
     serve(ranged(jar));
     for (const damaged of [false, true]) {
