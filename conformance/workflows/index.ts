@@ -93,7 +93,12 @@ export {
 } from './init/project.ts';
 export { raftProject } from './init/raft.ts';
 export { repositoryRoot } from './init/survey.ts';
-export { addParseRows, PATH as WORKFLOW_PATH, workflowFor } from './init/workflow.ts';
+export {
+  addParseRows,
+  PATH as WORKFLOW_PATH,
+  removeIdleCheck,
+  workflowFor,
+} from './init/workflow.ts';
 export { buildLab } from './lab/build.ts';
 export type { Lab } from './lab/copy.ts';
 export { sourcesIn } from './lab/go-source.ts';

@@ -5,17 +5,18 @@
 
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { orUndefined, type Source, usageError } from '../../checker/index.ts';
 import { modelsBelow, NOT_SEARCHED, repositoryFiles } from '../../runner/index-node.ts';
 import { counted, oneLine } from '../../support/index.ts';
-import { readText } from '../../support/index-node.ts';
+import { checkWritable, readText } from '../../support/index-node.ts';
 import {
   addParseRows,
   existingTools,
   type Obstacle,
   parseEach,
   parseTargets,
+  removeIdleCheck,
   repositoryRoot,
   saveConfig,
   type Trial,
@@ -55,6 +56,7 @@ export async function prepareCi(
     throw usageError(
       `${WORKFLOW_PATH} already exists. Nothing was written. To make a new one, delete it first. To only add settings, use --accept`,
     );
+  if (!hasWorkflow) checkWritable(root, dirname(WORKFLOW_PATH));
 
   const inFolder = new Set(repositoryFiles(folder, root));
   const configs = seconds === 0 ? [] : configsToTry(root, inFolder);
@@ -83,11 +85,11 @@ export async function prepareCi(
   const offersParsing = tools.sany.length > 0 || accept.some(({ kind }) => kind === 'parse');
   const parsed = offersParsing ? await confirmParsing(io, root, inFolder, confirm) : [];
   if (!hasWorkflow) return workflowFor(folder, parsed);
-  io.out(
-    addParseRows(root, parsed)
-      ? `Added check --parse-only to ${WORKFLOW_PATH}\n`
-      : `Left unchanged: ${WORKFLOW_PATH}\n`,
-  );
+  const isExtended = addParseRows(root, parsed);
+  if (isExtended) io.out(`Added check --parse-only to ${WORKFLOW_PATH}\n`);
+  const removal = removeIdleCheck(root);
+  if (removal !== undefined) io.out(`${removal}\n`);
+  else if (!isExtended) io.out(`Left unchanged: ${WORKFLOW_PATH}\n`);
   return undefined;
 }
 

@@ -17,12 +17,26 @@ import { foldersAbove, type Installation, installationFor } from './installation
 /** All paths are relative to the root of the repository. */
 export interface Survey {
   readonly root: string;
-  /** The deepest folder that contains all configurations, if there are any. */
+  /** The deepest folder that contains all configurations, if `check` would run any of them. */
   readonly models: string | undefined;
   readonly bindings: readonly FoundBinding[];
   readonly installation: Installation;
   /** What the workflow leaves out, or would fail on. */
   readonly notes: readonly string[];
+}
+
+export const ALL_LEFT_OUT =
+  'No job checks the models, because each one is marked skip or slow. After you remove a mark, make a new workflow.';
+
+/** The folders that contain configurations, but none that `check` would run in a fresh checkout. */
+export function idleFolders(root: string): readonly string[] {
+  const files = new Set(repositoryFiles(root));
+  const { models, unusable } = modelsBelow(root, '.');
+  const found = [...models, ...unusable].filter(({ config }) => files.has(config));
+  const active = new Set(
+    found.flatMap(({ config, mark }) => (mark === undefined ? foldersAbove(config) : [])),
+  );
+  return found.flatMap(({ config }) => foldersAbove(config)).filter((one) => !active.has(one));
 }
 
 /** @throws TlaError `usage` outside a repository */
@@ -46,13 +60,14 @@ export function survey(folder: string): Survey {
 
   const { models, unusable } = modelsBelow(root, '.');
   const broken = unusable.filter(({ config }) => files.has(config));
-  const configs = [...models, ...broken]
-    .map(({ config }) => config)
-    .filter((config) => files.has(config));
+  const found = [...models, ...broken].filter(({ config }) => files.has(config));
+  const configs = found.map(({ config }) => config);
+  const isChecked = found.some(({ mark }) => mark === undefined);
   for (const { config, error, mark } of broken)
     if (mark === undefined) notes.push(`${config} will fail the check: ${error.message}`);
   if (configs.length === 0)
     notes.push('No specification is checked, because none has a .cfg file.');
+  else if (!isChecked) notes.push(ALL_LEFT_OUT);
 
   const { bindings, leftOut } = bindingsAmong(root, [...files]);
   notes.push(...leftOut.map((note) => `${note} Add a step that runs your tests.`));
@@ -61,5 +76,5 @@ export function survey(folder: string): Survey {
   const shared = foldersAbove(configs[0] ?? '').find((one) =>
     configs.every((config) => foldersAbove(config).includes(one)),
   );
-  return { root, models: configs.length === 0 ? undefined : shared, bindings, installation, notes };
+  return { root, models: isChecked ? shared : undefined, bindings, installation, notes };
 }

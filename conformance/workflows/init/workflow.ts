@@ -9,9 +9,11 @@ import type { Scaffold } from './language.ts';
 import { DEFAULT_NODE } from './node-version.ts';
 import { COPY, COPY_FOLDER, copyFiles } from './packed-copy.ts';
 import { type BinaryFile, type ProjectFile, templateFiles } from './project.ts';
-import { type Survey, survey } from './survey.ts';
+import { ALL_LEFT_OUT, idleFolders, type Survey, survey } from './survey.ts';
 
 export const PATH = '.github/workflows/lockstep.yml';
+
+const ONLY_PARSE = 'For a job that only parses the modules, use --accept parse.';
 
 interface Workflow extends Omit<Scaffold, 'files'> {
   readonly root: string;
@@ -30,7 +32,9 @@ export function workflowFor(folder: string, parsed: readonly string[]): Workflow
   if (models === undefined && bindings.length === 0 && parsed.length === 0)
     throw usageError(
       [
-        'There is nothing to check, because no .cfg file and no binding was found. Nothing was written.',
+        found.notes.includes(ALL_LEFT_OUT)
+          ? `There is nothing to check, so no workflow was written. ${ONLY_PARSE}`
+          : 'There is nothing to check, because no .cfg file and no binding was found. Nothing was written.',
         ...found.notes,
       ].join('\n'),
     );
@@ -63,10 +67,8 @@ function workflowText(
   parsed: readonly string[],
 ): string {
   const { nodeFile, needsBun, steps, action } = installation;
-  const row = (name: string, run: string, folder: string, path: string): string =>
-    `- { name: ${scalar(name)}, run: ${run}, folder: ${scalar(folder)}, arguments: ${scalar(argument(path))} }`;
   const checks = [
-    ...(models === undefined ? [] : [row('check', 'check', '.', models)]),
+    ...(models === undefined ? [] : [checkRow(models)]),
     ...parsed.map(parseRow),
     ...bindings.map(({ file }) =>
       row(`conform ${file}`, 'conform', dirname(file), `./${basename(file)}`),
@@ -111,6 +113,14 @@ function workflowText(
   );
 }
 
+function row(name: string, run: string, folder: string, path: string): string {
+  return `- { name: ${scalar(name)}, run: ${run}, folder: ${scalar(folder)}, arguments: ${scalar(argument(path))} }`;
+}
+
+function checkRow(folder: string): string {
+  return row('check', 'check', '.', folder);
+}
+
 function parseRow(path: string): string {
   return `- { name: ${scalar(`parse ${path}`)}, run: check, folder: ".", arguments: ${scalar(`--parse-only ${argument(path)}`)} }`;
 }
@@ -137,6 +147,25 @@ export function addParseRows(root: string, paths: readonly string[]): boolean {
       text.slice(first.index),
   );
   return true;
+}
+
+/**
+ * Removes the job `check` from the existing workflow if it has no model left, because a run that
+ * checks nothing fails. A row that the user has edited stays.
+ * @returns a note for the user, if the workflow changed
+ * @throws TlaError `usage` if no job would remain
+ */
+export function removeIdleCheck(root: string): string | undefined {
+  const idle = new Set(idleFolders(root).map((folder) => orUndefined(() => checkRow(folder))));
+  const lines = readText(root, PATH, 'The workflow').split('\n');
+  const kept = lines.filter((line) => !idle.has(line.trim()));
+  if (kept.length === lines.length) return undefined;
+  if (!kept.some((line) => /^[^#]*\brun: (check|conform|validate)\b/.test(line)))
+    throw usageError(
+      `${PATH} has nothing to check and will fail, because each model is marked skip or slow. Remove a mark, or delete the workflow. ${ONLY_PARSE}`,
+    );
+  writeWhole(root, PATH, kept.join('\n'));
+  return `Removed the job check from ${PATH}\nWarning: ${ALL_LEFT_OUT}`;
 }
 
 function stepLines({ folder, commands }: InstallStep): readonly string[] {
