@@ -26,8 +26,8 @@ export {
   subjectOf,
   wordsFor,
 } from './open/links-node.ts';
-export { resolvePreviews } from './open/previews-node.ts';
 export { type Made, openBrowser, pageFolder, serve } from './open/serve-node.ts';
+export { checkSite, writeSite } from './open/site-node.ts';
 export { stepDifference } from './open/step-difference.ts';
 export {
   LOG,

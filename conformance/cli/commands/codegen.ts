@@ -12,6 +12,7 @@ import { makeModel } from '../../engines/index-node.ts';
 import { findModel, type SpecOptions } from '../../runner/index-node.ts';
 import { shellWords } from '../../support/index.ts';
 import {
+  checkFilePath,
   checkOutput,
   Interrupted,
   readTextFile,
@@ -98,7 +99,7 @@ async function codegen(host: Host, spec: string, flags: CodegenFlags): Promise<n
   const { out } = flags;
   if (flags.check === true && out === undefined)
     throw usageError('--check needs --out FILE, the file to be checked');
-  if (out !== undefined) checkOutput(io.cwd, out);
+  if (out !== undefined) (flags.check === true ? checkFilePath : checkOutput)(io.cwd, out);
   refuseOptions(flags);
   const words = argumentsFor(spec, flags);
   let text: string;

@@ -3,13 +3,12 @@
  * that page to a folder.
  */
 
-import { cpSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { usageError } from '../../checker/index.ts';
 import {
   actionOf,
+  checkSite,
   differenceQuery,
   formatCycle,
   functionAt,
@@ -23,7 +22,6 @@ import {
   parseDifference,
   protocolLink,
   protocolNames,
-  resolvePreviews,
   SUBJECT_FILE,
   serve,
   storyLink,
@@ -31,6 +29,7 @@ import {
   subjectOf,
   type UserFunction,
   withCommitted,
+  writeSite,
 } from '../../explorer/index.ts';
 import type { Overrides } from '../../runner/index.ts';
 import {
@@ -313,16 +312,12 @@ async function run(host: Host, subjects: readonly string[], flags: Flags): Promi
     url: hostedExplorer(io.cwd),
     command: flags.out === undefined ? lockstepCommand() : undefined,
   });
+  if (flags.out !== undefined) checkSite(io.cwd, flags.out);
   const made: Made = new Map([...subject, ['/hosted.json', () => hosted]]);
   const showsFailure = flags.at !== undefined && flags.out === undefined;
   const folder = pageFolder(showsFailure);
   if (flags.out !== undefined) {
-    const out = resolve(io.cwd, flags.out);
-    if (existsSync(out) && readdirSync(out).length > 0 && !existsSync(join(out, 'index.html')))
-      throw usageError(`${flags.out} has other files; name an empty folder with --out`);
-    cpSync(folder, out, { recursive: true });
-    resolvePreviews(out, hostedExplorer(io.cwd));
-    for (const [path, make] of made) writeFileSync(join(out, path), make());
+    writeSite(io.cwd, flags.out, folder, made);
     io.out(
       `The page is in ${flags.out}; any static web server can host it${link === '' ? '' : `; append ${link} to its URL`}.\n`,
     );
