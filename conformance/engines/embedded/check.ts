@@ -1,6 +1,6 @@
 /** Model checking with several threads, and with states on disk. */
 import { randomUUID } from 'node:crypto';
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -121,7 +121,7 @@ export function checkInParallel(
       (program, searchOptions) => {
         search?.close();
         // A search that starts again with another layout must not append to the files of the first.
-        rmSync(folder, { recursive: true, force: true });
+        removeScratch(folder);
         search = new ParallelSearch(program, searchOptions, {
           sources,
           workers,
@@ -141,8 +141,13 @@ export function checkInParallel(
     return result;
   } finally {
     search?.close();
-    rmSync(folder, { recursive: true, force: true });
+    removeScratch(folder);
   }
+}
+
+/** Most searches never make the folder, and must not fail because its place is unusable. */
+function removeScratch(folder: string): void {
+  if (existsSync(folder)) rmSync(folder, { recursive: true, force: true });
 }
 
 type Saved = NonNullable<Setup['checkpoint']> & Pick<Setup, 'resume'>;

@@ -77,6 +77,11 @@ it('a temporary folder that cannot be made is a usage error', async () => {
   expect(await run('cluster --resp-port 0')).toMatchObject(refusal('cannot be written'));
 });
 
+it('a search that fits in memory needs no temporary folder', async () => {
+  vi.stubEnv('TMPDIR', join(folder.path, 'Ring.cfg'));
+  expect(await run('check Ring.tla --workers 2')).toMatchObject({ code: 0 });
+});
+
 it("tlc replaces its own binary trace, but not the user's file of that name", async () => {
   folder.write({ 'Low.cfg': 'INIT Init NEXT Next INVARIANT Low' });
   const line = 'tlc -config Low.cfg -teSpecOutDir Seen.tla Ring.tla';
