@@ -28,6 +28,11 @@ project that depends on the package, use \`npx lockstep COMMAND ...\`. Every com
 An option that cannot take effect is refused or gets a warning. If an option is given twice and is
 not repeatable, its last value is used, with a warning.
 
+Six commands take [the same names for a model](model-names.md).
+
+A command replaces a file only if you named it, or if it is earlier output of the same kind. If
+another file is in the way, or the place cannot be written, the command exits with 1.
+
 Commands in the output start with the form that works in the current folder. A wrapper script can
 set \`LOCKSTEP_COMMAND\` to its own name instead. The \`command\` fields of \`--json\` always start
 with \`lockstep\`.

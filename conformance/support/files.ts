@@ -25,8 +25,12 @@ import { errorCode, messageOf } from './text/message.ts';
 export function writeWhole(cwd: string, path: string, text: string | Uint8Array): void {
   const target = resolve(cwd, path);
   const draft = join(dirname(target), `.${basename(target)}.${process.pid}.tmp`);
-  refuseSpecialFile(cwd, path);
   try {
+    // A rename would put a regular file in the place of a device or a pipe.
+    if (isSpecialFile(cwd, path)) {
+      writeFileSync(target, text);
+      return;
+    }
     const file = openSync(draft, 'w');
     try {
       writeFileSync(file, text);
@@ -41,11 +45,10 @@ export function writeWhole(cwd: string, path: string, text: string | Uint8Array)
   }
 }
 
-/** A rename would put a regular file in the place of a device or a pipe. */
-function refuseSpecialFile(cwd: string, path: string): void {
+/** Whether a path is a device, such as /dev/null, or a pipe. */
+export function isSpecialFile(cwd: string, path: string): boolean {
   const found = attempt(() => statSync(resolve(cwd, path)));
-  if (found !== undefined && !found.isFile() && !found.isDirectory())
-    throw usageError(`The file ${path} cannot be written: it is not a regular file`);
+  return found !== undefined && !found.isFile() && !found.isDirectory();
 }
 
 /** A pipe counts as a file. */
@@ -109,7 +112,7 @@ export function checkFilePath(cwd: string, path: string): void {
  */
 export function checkOutput(cwd: string, path: string): void {
   checkFilePath(cwd, path);
-  refuseSpecialFile(cwd, path);
+  if (isSpecialFile(cwd, path)) return;
   const why = whyUnwritable(dirname(resolve(cwd, path)));
   if (why !== undefined) throw usageError(`The file ${path} cannot be written: ${why}`);
 }

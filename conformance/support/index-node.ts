@@ -17,6 +17,7 @@ export {
   isFile,
   isFolder,
   isRegularFile,
+  isSpecialFile,
   makeFolder,
   pathIn,
   reason,

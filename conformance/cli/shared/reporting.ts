@@ -27,6 +27,7 @@ import {
   checkOutput,
   checkReplaceable,
   isRegularFile,
+  isSpecialFile,
   makeFolder,
   pathIn,
   readTextFile,
@@ -115,7 +116,8 @@ export class Reporting {
         unended: stdout,
       });
     for (const { reporter, file } of this.wanted) {
-      if (file === undefined) continue;
+      // In a pipe, the final report could not replace this one.
+      if (file === undefined || isSpecialFile(this.io.cwd, file)) continue;
       if (isReportFile(reporter)) makeFolder(this.io.cwd, dirname(file));
       checkOutput(this.io.cwd, file);
       writeWhole(this.io.cwd, file, RENDER[reporter](this.unended()));

@@ -1,6 +1,14 @@
 /** The writes that do not fit the table in writers.ts, and the completeness of that table. */
 import { execFileSync } from 'node:child_process';
-import { lstatSync, readlinkSync, symlinkSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  lstatSync,
+  openSync,
+  readFileSync,
+  readlinkSync,
+  symlinkSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -57,11 +65,12 @@ it('a file that the user names is replaced', async () => {
   expect(folder.read('out.xml')).toContain('<testsuites');
 });
 
-it('a pipe is not replaced with a regular file', async () => {
+it('a pipe gets one report, and is not replaced with a regular file', async () => {
   execFileSync('mkfifo', ['pipe'], { cwd: folder.path });
-  expect(await run('check Ring.tla --reporter junit=pipe')).toMatchObject(
-    refusal('not a regular file'),
-  );
+  const pipe = openSync(join(folder.path, 'pipe'), constants.O_RDONLY | constants.O_NONBLOCK);
+  expect(await run('check Ring.tla --reporter junit=pipe')).toMatchObject({ code: 0 });
+  expect(readFileSync(pipe, 'utf8').match(/<testsuites/g)).toHaveLength(1);
+  closeSync(pipe);
   expect(lstatSync(join(folder.path, 'pipe')).isFIFO()).toBe(true);
 });
 
