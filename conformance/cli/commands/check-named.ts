@@ -46,10 +46,14 @@ export async function checkNamed(
 /** A model that is too large to search gets its random walks, unless the user bounds a search. */
 function walkFlags(
   { walks }: NamedModel,
-  { engine, maxStates, maxDepth }: CheckFlags,
+  { engine, maxStates, maxDepth, guided }: CheckFlags,
 ): Partial<CheckFlags> {
   if (walks === undefined || engine === 'apalache' || (maxStates ?? maxDepth) !== undefined)
     return {};
   const { count, depth, rare } = walks;
-  return { simulate: count, depth, ...(rare && engine === 'embedded' && { rare }) };
+  return {
+    simulate: count,
+    depth,
+    ...(rare && guided !== true && engine === 'embedded' && { rare }),
+  };
 }

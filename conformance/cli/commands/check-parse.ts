@@ -30,6 +30,7 @@ import { pageStyle } from '../shared/page-style.ts';
 /** `--cache` is here because the action adds it to every check. */
 const ALLOWED: readonly string[] = [
   '--parse-only',
+  '--model',
   '--library',
   '--json',
   '--reporter',
@@ -53,7 +54,7 @@ export async function checkParsing(
     throw usageError(`${refused.long} does not go with --parse-only, which checks no model`);
   const paths = isFolder
     ? modulesBelow(io.cwd, path)
-    : [...new Set((await findModels(io, path, {})).map(({ spec }) => spec))];
+    : [...new Set((await findModels(io, path, flags)).map(({ spec }) => spec))];
   const folders = isFolder ? [path] : [...new Set(paths.map((one) => dirname(one)))];
   const models = folders.flatMap((folder) => modelsBelow(io.cwd, folder).models);
   const modules = parseEach(io.cwd, paths, models, flags.library);

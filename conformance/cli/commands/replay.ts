@@ -155,7 +155,7 @@ async function replay(host: Host, args: readonly string[], typed: ReplayFlags): 
     });
     let code: number | undefined;
     try {
-      code = await conform(repeating, argument, { ...common, ...found });
+      code = await conform(repeating, argument, { ...common, ...model, ...found });
       return code;
     } finally {
       // The report of a divergence refers to the traces.

@@ -4,9 +4,10 @@
  */
 
 import { join, resolve, sep } from 'node:path';
-import { usageError } from '../../checker/index.ts';
+import { usageError, withHint } from '../../checker/index.ts';
 import { isRaftBinding } from '../../clusters/index.ts';
 import {
+  BindingError,
   type BoundModel,
   DEFAULT_SEED,
   type LockstepProgress,
@@ -31,7 +32,7 @@ import {
   withPlaces,
 } from '../../runner/index-node.ts';
 import { INTERRUPTED } from '../../support/index.ts';
-import { Interrupted, type JobContext } from '../../support/index-node.ts';
+import { Interrupted, type JobContext, shellLine } from '../../support/index-node.ts';
 import { catalogueFor } from './load.ts';
 import type { Job, ModelReport, Search, Walking } from './model-report.ts';
 import { runKit } from './raft-kit.ts';
@@ -155,6 +156,13 @@ export async function compare(
         })
       : { result: binding.open((typed) => run.pure(typed)), paths: undefined };
   } catch (error) {
+    // Many of our unlisted models have actions or variables that the code lacks.
+    if (error instanceof BindingError && isOwnCatalogue(catalogue) && catalogue.choice?.models)
+      throw withHint(
+        error,
+        () =>
+          `This model changes the specification. To check it alone: ${shellLine(['check', paths.spec, '--config', paths.config])}`,
+      );
     throw withPlaces(error, binding, cwd);
   }
   const { trace, ...explanation } = explain(

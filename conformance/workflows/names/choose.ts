@@ -272,6 +272,10 @@ export function chooseForReplay(
   refuseTwoModels({ model, config });
   refuseWithoutModels(catalogue, { constant });
   const choice = constant && { constant };
+  // A replay tries a model that has its own module only by name.
+  const [own] = config === undefined ? [] : listedWith(cwd, catalogue, config);
+  if (own?.model.spec !== undefined) return { choice, model: own.name, config: undefined };
+
   const { listed = [], unlisted = [] } = model === undefined ? {} : lookUp(cwd, catalogue, model);
   const [first] = unlisted;
   if (first === undefined) return { choice, model, config };

@@ -146,3 +146,13 @@ test.each(['conform basic-raft', 'check basic-pull-raft', 'check ours/paxos'])(
     await passing(suggested(err, 'for example:'));
   },
 );
+
+test('a replay takes a listed configuration that has a module of its own', async () => {
+  const { models } = await documentOf('replay ours/paxos/models/MCPaxosDeep_three.cfg --runs 2');
+  expect(models).toMatchObject([{ name: 'paxos/three' }]);
+});
+
+test('conform suggests check for a planted bug whose actions the code lacks', async () => {
+  const { err } = await run('conform paxos --model agreement-bug');
+  expect(await run(suggested(err, 'To check it alone:'))).toMatchObject({ code: 12 });
+});
