@@ -80,6 +80,15 @@ export {
 } from './project/module-models.ts';
 export { loadSharedModel, loadSharedModule } from './project/modules.ts';
 export {
+  type Caller,
+  fileKindOf,
+  isBindingFile,
+  isPlainModule,
+  isSpecFile,
+  type ModelOptions,
+  modelWords,
+} from './project/names.ts';
+export {
   isChanged,
   type TranslatedFile,
   translateFile,

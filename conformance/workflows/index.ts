@@ -107,14 +107,6 @@ export { serviceFor } from './lab/service.ts';
 export { firstModels, MANY_MODELS } from './long-runs.ts';
 export { chooseForReplay, chooseModels } from './names/choose.ts';
 export { findBindingOf, onlyBinding, requireBindingOf } from './names/find-binding.ts';
-export {
-  fileKindOf,
-  isBindingFile,
-  isPlainModule,
-  isSpecFile,
-  type ModelOptions,
-  modelWords,
-} from './names/kind.ts';
 export { withChosenModels } from './names/mutants.ts';
 export {
   findCode,

@@ -1,12 +1,8 @@
 /** `lockstep check` for a protocol, a binding, a configuration, or the models of `--model`. */
 import type { Option } from 'commander';
+import type { ModelOptions } from '../../runner/index-node.ts';
 import type { ResultCache } from '../../support/index-node.ts';
-import {
-  type CheckFlags,
-  findModels,
-  type ModelOptions,
-  type NamedModel,
-} from '../../workflows/index.ts';
+import { type CheckFlags, findModels, type NamedModel } from '../../workflows/index.ts';
 import type { Host } from '../shared/host.ts';
 import { checkSeveral } from './check-folder.ts';
 

@@ -20,7 +20,14 @@ import {
   verdictFields,
   verdictText,
 } from '../../runner/index.ts';
-import { hostedExplorer, joined, type Report } from '../../runner/index-node.ts';
+import {
+  fileKindOf,
+  hostedExplorer,
+  isPlainModule,
+  joined,
+  type ModelOptions,
+  type Report,
+} from '../../runner/index-node.ts';
 import { anySeed, counted, DEPTH, joinBlocks } from '../../support/index.ts';
 import {
   checkFolder,
@@ -37,9 +44,6 @@ import { writeItfTrace } from '../../traces/index.ts';
 import {
   type CheckFlags,
   checkTask,
-  fileKindOf,
-  isPlainModule,
-  type ModelOptions,
   seededCommand,
   type CheckTask as Task,
   TLC_PORT,

@@ -9,7 +9,12 @@ import { type Command, Option } from 'commander';
 import { type Progress, usageError } from '../../checker/index.ts';
 import { EngineFailure } from '../../engines/index.ts';
 import { makeModel } from '../../engines/index-node.ts';
-import { findModel, type SpecOptions } from '../../runner/index-node.ts';
+import {
+  findModel,
+  type ModelOptions,
+  modelWords,
+  type SpecOptions,
+} from '../../runner/index-node.ts';
 import { shellWords } from '../../support/index.ts';
 import {
   checkFilePath,
@@ -23,9 +28,7 @@ import {
   askApalache,
   findModels,
   generateTypes,
-  type ModelOptions,
   missingType,
-  modelWords,
   noteChoice,
 } from '../../workflows/index.ts';
 import { engineFailed } from '../print/check.ts';

@@ -1,5 +1,5 @@
 import { demandOf, meetsDemand, usageError, wantsCoverage } from '../../checker/index.ts';
-import { protocolCoverage } from '../../runner/index-node.ts';
+import { type ModelOptions, modelWords, protocolCoverage } from '../../runner/index-node.ts';
 import { INTERRUPTED, sumOf } from '../../support/index.ts';
 import { foundIn, type Shares, shellLine } from '../../support/index-node.ts';
 import {
@@ -8,9 +8,7 @@ import {
   type ConformReport,
   conformReport,
   isWide,
-  type ModelOptions,
   type ModelReport,
-  modelWords,
   neverTaken,
   overallVerdict,
   type Replaying,
@@ -53,7 +51,7 @@ export interface Found {
   readonly task: Task;
   readonly flags: ConformFlags;
   readonly models: readonly ModelReport[];
-  /** The shards of earlier releases lack these two fields. */
+  /** The name to give to `check`. The shards of earlier releases lack this field and the next. */
   readonly argument?: string | undefined;
   readonly notRun?: readonly string[];
 }
@@ -145,7 +143,7 @@ function checkCommandOf({ task, flags, argument, models }: Found): string | unde
     flags.config !== undefined ||
     (flags.model === undefined ? task.mode === 'exhaustive' : names.length === models.length);
   const options = isSame ? flags : { ...flags, model: names.join(',') };
-  return shellLine(['check', flags.module ?? argument, ...modelWords(options)]);
+  return shellLine(['check', argument, ...modelWords(options)]);
 }
 
 export function reportOf(found: Found, command: string): ConformReport {

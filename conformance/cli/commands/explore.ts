@@ -33,19 +33,15 @@ import {
 } from '../../explorer/index.ts';
 import type { Overrides } from '../../runner/index.ts';
 import {
+  fileKindOf,
   findModel,
   hostedExplorer,
+  isBindingFile,
   type SpecFiles,
   type SpecOptions,
 } from '../../runner/index-node.ts';
 import { isFolder, lockstepCommand } from '../../support/index-node.ts';
-import {
-  fileKindOf,
-  findModels,
-  isBindingFile,
-  isProtocol,
-  noteChoice,
-} from '../../workflows/index.ts';
+import { findModels, isProtocol, noteChoice } from '../../workflows/index.ts';
 import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { configOption, constantOption, MODEL_NAMES, modelOption } from '../shared/model-options.ts';

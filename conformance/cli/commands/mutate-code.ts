@@ -23,7 +23,9 @@ import {
 import { type AnyBinding, titleOf } from '../../runner/index.ts';
 import {
   hostedExplorer,
+  isBindingFile,
   isChild,
+  type ModelOptions,
   modelsOf,
   selectModels,
   typedPath,
@@ -31,13 +33,7 @@ import {
 } from '../../runner/index-node.ts';
 import { counted } from '../../support/index.ts';
 import { inOrder, shellLine, withAbortSignal } from '../../support/index-node.ts';
-import {
-  catalogueFor,
-  chooseModels,
-  isBindingFile,
-  type ModelOptions,
-  withChosenModels,
-} from '../../workflows/index.ts';
+import { catalogueFor, chooseModels, withChosenModels } from '../../workflows/index.ts';
 import { statusLine } from '../print/progress.ts';
 import type { Host, Io } from '../shared/host.ts';
 import type { beginShare } from '../shared/shards.ts';
@@ -87,7 +83,7 @@ export async function codeJob(
     ? { ...given, leftOut: [] }
     : await withChosenModels(io, given, options);
   const judge = (watcher: Watcher): Promise<MutationResult> => {
-    if (isBindingFile(protocol)) return runBindingFile(cwd, protocol, request, options, watcher);
+    if (isBindingFile(protocol)) return runBindingFile(io, protocol, request, options, watcher);
     return kind === 'known'
       ? runCatalogued(request, JUDGE, watcher)
       : runGenerated(protocolTargets(request), request, JUDGE, watcher);
@@ -97,7 +93,7 @@ export async function codeJob(
       if (!isBindingFile(protocol))
         return config === undefined ? [] : [{ files: [config], unknown: [] }];
       const listed = await catalogueFor(protocol, cwd);
-      const catalogue = withChoice(listed, chooseModels(cwd, listed, options).choice);
+      const catalogue = withChoice(listed, chooseModels(io, listed, options).choice);
       return [
         await find.readByCode(cwd, protocol),
         ...find.readByBindings(cwd, catalogue, modelsOf(catalogue)),
@@ -172,15 +168,16 @@ async function withProgress<T>(
 }
 
 async function runBindingFile(
-  cwd: string,
+  io: Io,
   path: string,
   request: Request,
   options: ModelOptions,
   watcher: Watcher,
 ): Promise<MutationResult> {
+  const { cwd } = io;
   const code = request.cache && (await codeInputs(cwd, path));
   const listed = await catalogueFor(path, cwd);
-  const { choice, model } = chooseModels(cwd, listed, options);
+  const { choice, model } = chooseModels(io, listed, options);
   const { bindings } = withChoice(listed, choice);
   if (bindings.some(isRaftBinding))
     throw usageError(

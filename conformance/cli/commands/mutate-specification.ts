@@ -20,6 +20,7 @@ import { type Overrides, refuseMisspelledOverrides } from '../../runner/index.ts
 import {
   entriesOf,
   findModel,
+  isBindingFile,
   manifestOf,
   modelsOf,
   packageRoot,
@@ -31,7 +32,6 @@ import { inOrder } from '../../support/index-node.ts';
 import {
   catalogueFor,
   findModels,
-  isBindingFile,
   type NamedModel,
   namesSpecification,
 } from '../../workflows/index.ts';

@@ -10,12 +10,13 @@ import { type MutationVerdict, overall, scoreOf, verdictByScore } from '../../mu
 import {
   BINDING_FILES,
   bindingFileIn,
+  isBindingFile,
   isInLockstep,
   type Report,
 } from '../../runner/index-node.ts';
 import { stopwatch } from '../../support/index.ts';
 import { foundIn, lockstepCommand, type Shares, shellLine } from '../../support/index-node.ts';
-import { isBindingFile, namesSpecification, onlyBinding } from '../../workflows/index.ts';
+import { namesSpecification, onlyBinding } from '../../workflows/index.ts';
 import {
   generatedDocument,
   generatedText,

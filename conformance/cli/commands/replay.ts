@@ -9,6 +9,8 @@ import { readTraceFile } from '../../engines/index-node.ts';
 import {
   type Generating,
   generateTraces,
+  isSpecFile,
+  type ModelOptions,
   RUNS,
   STEPS,
   withChoice,
@@ -21,8 +23,6 @@ import {
   findBindingOf,
   findCode,
   isProtocol,
-  isSpecFile,
-  type ModelOptions,
   namesSpecification,
   protocolList,
 } from '../../workflows/index.ts';
@@ -141,7 +141,7 @@ async function replay(host: Host, args: readonly string[], typed: ReplayFlags): 
       : host;
   try {
     const listed = await catalogueFor(argument, io.cwd);
-    const { choice, ...model } = chooseForReplay(io.cwd, listed, flags);
+    const { choice, ...model } = chooseForReplay(io, listed, flags, true);
     const catalogue = withChoice(listed, choice);
     const options = { ...flags, ...model, seed: chosen };
     const { remove, ...found } = await generateTraces(catalogue, io.cwd, options, {
@@ -155,7 +155,11 @@ async function replay(host: Host, args: readonly string[], typed: ReplayFlags): 
     });
     let code: number | undefined;
     try {
-      code = await conform(repeating, argument, { ...common, ...model, ...found });
+      code = await conform(repeating, argument, {
+        ...common,
+        ...(model.config === undefined && model),
+        ...found,
+      });
       return code;
     } finally {
       // The report of a divergence refers to the traces.

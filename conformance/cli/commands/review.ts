@@ -9,14 +9,14 @@ import {
   bindingFileIn,
   bindingsBelow,
   hostedExplorer,
+  isBindingFile,
   isInLockstep,
+  isSpecFile,
 } from '../../runner/index-node.ts';
 import { counted, duration, stopwatch } from '../../support/index.ts';
 import { checkOutput, isRegularFile, shellLine, writeWhole } from '../../support/index-node.ts';
 import {
   defaultEntryIn,
-  isBindingFile,
-  isSpecFile,
   type Review,
   type ReviewVerdict,
   type ReviewWatcher,

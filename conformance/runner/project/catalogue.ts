@@ -31,15 +31,17 @@ export interface ModelChoice {
     readonly title: string;
     readonly model: BoundModel;
   }[];
+  /** If set, only the bindings with these titles remain, with all their models. */
+  readonly titles?: readonly string[];
   /** These constants are set in every model. */
   readonly constant?: readonly string[] | undefined;
 }
 
 export function withChoice(catalogue: Catalogue, choice: ModelChoice | undefined): Catalogue {
   const chosen = choice?.models;
-  if (chosen === undefined) return { ...catalogue, choice };
-
   const bindings = catalogue.bindings.flatMap((binding, i) => {
+    if (choice?.titles?.includes(titleOf(binding)) === false) return [];
+    if (chosen === undefined) return [binding];
     const models = chosen.filter((one) => one.binding === i).map(({ model }) => model);
     return models.length === 0 ? [] : [{ ...binding, models, wide: undefined }];
   });

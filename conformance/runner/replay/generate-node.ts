@@ -58,7 +58,7 @@ interface Source {
   readonly model?: string;
 }
 
-/** Generates traces for one model of each protocol. @throws TlaError, EngineFailure */
+/** Generates traces for the models that `sourcesOf` chooses. @throws TlaError, EngineFailure */
 export async function generateTraces(
   catalogue: Catalogue,
   cwd: string,
@@ -128,8 +128,8 @@ function refuseUsed(cwd: string, folder: string): void {
 }
 
 /**
- * Chooses one model for each protocol: the named model, else the model for random walks (a small
- * one for Apalache), else the first default model.
+ * Chooses each model of a list in `--model`. Otherwise each protocol gets the named model, else its
+ * model for random walks (a small one for Apalache), else its first default model.
  */
 async function sourcesOf(
   catalogue: Catalogue,
@@ -145,7 +145,9 @@ async function sourcesOf(
   );
   const replayed = all.filter(({ binding }) => isReplayed(binding, all));
   if (config === undefined)
-    return uniqueBy(replayed, (one) => one.binding.protocol).map((one) => ({
+    return uniqueBy(replayed, ({ binding, name }) =>
+      model?.includes(',') ? name : binding.protocol,
+    ).map((one) => ({
       ...pathsOf(catalogue, one, cwd),
       model: one.name,
     }));

@@ -180,7 +180,7 @@ export class Session {
       return this.runRecorded(binding, own, file);
     }
     const isOnlyChoice =
-      (this.wanted.model ?? this.wanted.config) !== undefined ||
+      ((this.wanted.model ?? this.wanted.config) !== undefined && listed().length === 1) ||
       !hasVariables(configs.base, file.trace);
     const fitting = isOnlyChoice ? own.slice(0, 1) : fittingOf(own);
     const rest = fitting.length > 0 ? [] : decodedFor(others(), file);

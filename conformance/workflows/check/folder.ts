@@ -4,7 +4,12 @@ import { totalmem } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import { orUndefined } from '../../checker/index.ts';
 import { HOLDS, type Mark } from '../../runner/index.ts';
-import { type ConfigModel, modelOfConfig, modelsBelow } from '../../runner/index-node.ts';
+import {
+  type ConfigModel,
+  type ModelOptions,
+  modelOfConfig,
+  modelsBelow,
+} from '../../runner/index-node.ts';
 import { grouped, INTERRUPTED, stopwatch } from '../../support/index.ts';
 import {
   type Ending,
@@ -13,7 +18,6 @@ import {
   type PoolWorker,
   runInPool,
 } from '../../support/index-node.ts';
-import type { ModelOptions } from '../names/kind.ts';
 import type { NamedModel } from '../names/resolve.ts';
 import { about, type FolderJob, type Row } from './folder-job.ts';
 import { PAST_DEADLOCK, pastDeadlockJob, withPastDeadlock } from './past-deadlock.ts';

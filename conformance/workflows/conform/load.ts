@@ -11,6 +11,7 @@ import {
   type Catalogue,
   hasName,
   importBindings,
+  isBindingFile,
   isInLockstep,
   modelsOf,
   packageRoot,
@@ -18,7 +19,6 @@ import {
 } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
 import { isFolder, messageWithLine } from '../../support/index-node.ts';
-import { isBindingFile } from '../names/kind.ts';
 
 /**
  * Lockstep's own protocols load on demand, because they are a quarter of the command's code and a

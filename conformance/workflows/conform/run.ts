@@ -62,6 +62,7 @@ import {
   type LiveBinding,
   type LiveCheck,
   type LiveResult,
+  modelWords,
   packageRoot,
   pathsOf,
   type Selected,
@@ -71,7 +72,6 @@ import {
 import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted, outOfMemory, stackOverflow } from '../../support/index-node.ts';
 import { writeItfTrace } from '../../traces/index.ts';
-import { modelWords } from '../names/kind.ts';
 import { causeInCode, causeInSpecification } from './cause.ts';
 import { Inspection } from './inspection.ts';
 import type { ModelReport, Search, Task, Widening } from './model-report.ts';

@@ -1,36 +1,23 @@
 /** Applies `--model`, `--config` and `--constant` to the bindings of a protocol or a file. */
-import { basename, dirname, join, parse, relative, resolve } from 'node:path';
-import { loadModel, nearest, orUndefined, type Source, usageError } from '../../checker/index.ts';
-import { type AnyBinding, commentsOf, isDefault, titleOf } from '../../runner/index.ts';
+import { basename } from 'node:path';
+import { nearest, orUndefined, usageError } from '../../checker/index.ts';
+import { isDefault, titleOf } from '../../runner/index.ts';
 import {
+  type Caller,
   type Catalogue,
-  extensionDistance,
-  findConfig,
-  findSpec,
   hasName,
   isOwnCatalogue,
   type ModelChoice,
-  modelOfConfig,
+  type ModelOptions,
   modelsOf,
   namesIn,
-  pathsOf,
-  realPath,
-  recordedFor,
   type Selected,
   selectModels,
-  shownPath,
   wideModelsOf,
 } from '../../runner/index-node.ts';
-import { DEPTH, uniqueBy } from '../../support/index.ts';
-import { isFile, isPipe, shellLine } from '../../support/index-node.ts';
-import type { ModelOptions } from './kind.ts';
-import { isCalled, type Unlisted, unlistedModels } from './unlisted.ts';
-
-/** The walks for a model that is too large to search, and whose binding sets none. */
-export const USUAL_WALKS: { readonly count: number; readonly depth: number } = {
-  count: 100,
-  depth: DEPTH,
-};
+import { once, uniqueBy } from '../../support/index.ts';
+import { boundTo, listedWith } from './of-config.ts';
+import { fullName, isCalled, type Unlisted, unlistedModels } from './unlisted.ts';
 
 /** @throws TlaError `usage` */
 export function refuseTwoModels({ model, config }: ModelOptions): void {
@@ -43,7 +30,7 @@ export function refuseTwoModels({ model, config }: ModelOptions): void {
  * @throws TlaError `usage`
  */
 export function lookUp(
-  cwd: string,
+  caller: Caller,
   catalogue: Catalogue,
   asked: string,
 ): { readonly listed: readonly Selected[]; readonly unlisted: readonly Unlisted[] } {
@@ -53,25 +40,32 @@ export function lookUp(
   const rest = names.filter((name) => !listed.some((one) => hasName(one, name)));
   // A trace binding has no models, which `selectModels` explains.
   if (all.length === 0) selectModels(catalogue, asked, false);
-  if (rest.length === 0) return { listed, unlisted: [] };
 
-  const others = unlistedModels(cwd, catalogue);
-  const titles = catalogue.bindings.map(titleOf);
+  const others = once(() => unlistedModels(caller.cwd, catalogue));
+  // A name that a binding lists selects no unlisted model, as in earlier releases.
+  if (catalogue.bindings.length > 1 && !isOwnCatalogue(catalogue))
+    for (const one of others()) {
+      const same = names.includes(one.name) ? listed.filter((own) => hasName(own, one.name)) : [];
+      if (same.length > 0)
+        caller.err(
+          `Warning: ${one.config} is left out, because its binding does not list it. Its name is ${fullName(one)}\n`,
+        );
+    }
+
   const unlisted = rest.flatMap((name) => {
-    // A report prints the name after the binding's title.
-    const short = titles.includes(dirname(name)) ? basename(name) : name;
-    const exact = others.filter((one) => isCalled(one, name));
-    const found = exact.length > 0 ? exact : others.filter((one) => isCalled(one, short));
-    if (found.length > 0) return found;
+    const found = others().filter((one) => isCalled(one, name));
+    // With a title, the name selects the model of that binding only.
+    if (found.length > 0)
+      return found.map((one) => {
+        const titles = one.titles.filter((title) => name.startsWith(`${title}/`));
+        return titles.length === 0 || isOwnCatalogue(catalogue) ? one : { ...one, titles };
+      });
 
     const used = new Set(all.map(({ model }) => basename(model.config)));
-    const further = others.filter(({ config }) => !used.has(basename(config)));
-    throw noSuchModel(
-      name,
-      [...all, ...further].map((one) => one.name),
-    );
+    const further = others().filter(({ config }) => !used.has(basename(config)));
+    throw noSuchModel(name, [...all.map((one) => one.name), ...further.map(fullName)]);
   });
-  return { listed, unlisted: uniqueBy(unlisted, ({ config }) => config) };
+  return { listed, unlisted: uniqueBy(unlisted, fullName) };
 }
 
 export function noSuchModel(name: string, known: readonly string[]): Error {
@@ -79,128 +73,6 @@ export function noSuchModel(name: string, known: readonly string[]): Error {
   const near = short.find((one) => one === `${name}-bug`) ?? nearest(name, short);
   const list = known.length === 0 ? '' : `; there are: ${[...new Set(known)].join(', ')}`;
   return usageError(`There is no model ${name}${list}${near ? `\nDid you mean ${near}?` : ''}`);
-}
-
-/** The bindings with the least finite distance. */
-export function closest(
-  bindings: readonly AnyBinding[],
-  distanceOf: (binding: AnyBinding) => number,
-): readonly AnyBinding[] {
-  const least = Math.min(...bindings.map(distanceOf));
-  return least === Infinity ? [] : bindings.filter((one) => distanceOf(one) === least);
-}
-
-/** The models that the bindings list with this configuration. */
-export function listedWith(cwd: string, catalogue: Catalogue, config: string): readonly Selected[] {
-  return modelsOf(catalogue).filter(
-    (one) =>
-      !('kit' in one.binding) &&
-      realPath(cwd, pathsOf(catalogue, one, cwd).config) === realPath(cwd, config),
-  );
-}
-
-/**
- * The module that a configuration is written for, if that can be told. A copy of a configuration
- * may lie anywhere, so the module in its comment is also sought beside the specifications.
- */
-function moduleOf(
-  cwd: string,
-  config: Source,
-  specs: readonly string[],
-): { readonly path: string; readonly isStated: boolean } | undefined {
-  const stated = commentsOf(config).module?.name;
-  const isStated = stated !== undefined || recordedFor(cwd, config.path) !== undefined;
-  const usual = orUndefined(() => modelOfConfig(cwd, config.path).spec);
-  if (usual !== undefined) return { path: usual, isStated };
-  if (stated === undefined) return undefined;
-
-  const beside = specs.map((spec) => join(dirname(spec), `${stated}.tla`));
-  // If the module is nowhere, `modelOfConfig` says so.
-  return {
-    path: beside.find((one) => isFile(cwd, one)) ?? modelOfConfig(cwd, config.path).spec,
-    isStated,
-  };
-}
-
-/**
- * The bindings that can run an unlisted configuration. `module` is set if the configuration is
- * written for their specification or for an extension of it.
- * @throws TlaError `usage` if the configuration belongs to a module without code
- */
-function bindingsFor(
-  cwd: string,
-  catalogue: Catalogue,
-  config: Source,
-  named: string | undefined,
-): { readonly bindings: readonly AnyBinding[]; readonly module?: string } {
-  const all = catalogue.bindings.filter((one) => one.spec && !('kit' in one));
-  const specOf = ({ spec }: AnyBinding): string => shownPath(catalogue, spec, cwd);
-  const distance = extensionDistance(cwd);
-  const module =
-    named !== undefined ? { path: named, isStated: true } : moduleOf(cwd, config, all.map(specOf));
-
-  if (module !== undefined) {
-    const extended = closest(all, (one) => distance(module.path, specOf(one)));
-    if (extended.length > 0) return { bindings: extended, module: module.path };
-    const extending = closest(all, (one) => distance(specOf(one), module.path));
-    if (extending.length > 0) return { bindings: extending };
-    if (module.isStated)
-      throw usageError(
-        `${config.path} is a model of ${module.path}, which this code is not bound to.\n  To check the specification alone: ${shellLine(['check', module.path, '--config', config.path])}`,
-      );
-  }
-
-  const fitting = all.filter((one) => {
-    const files = findSpec(cwd, specOf(one), { config: config.path });
-    return (
-      orUndefined(() => loadModel(files.spec, files.config, files.read))?.warnings.length === 0
-    );
-  });
-  // If it fits none, the run with the first specification reports why.
-  return {
-    bindings: fitting.length > 0 ? fitting : all.filter(({ spec }) => spec === all[0]?.spec),
-  };
-}
-
-/** Makes a configuration a model of each binding that can run it. @throws TlaError */
-export function boundTo(
-  cwd: string,
-  catalogue: Catalogue,
-  {
-    config: given,
-    name: shortName,
-    module: named,
-  }: { readonly config: string; readonly name?: string; readonly module?: string | undefined },
-): readonly Selected[] {
-  if (isPipe(resolve(cwd, given)))
-    throw usageError(
-      `${given} is a pipe, but a binding's model is read several times; save it as a file`,
-    );
-  const config = findConfig(cwd, '', { config: given });
-  const listed = listedWith(cwd, catalogue, config.path);
-  if (listed.length > 0 && named === undefined) return listed;
-
-  const { bindings, module } = bindingsFor(cwd, catalogue, config, named);
-  const name = shortName ?? parse(config.path).base;
-  const isWalked = recordedFor(cwd, config.path)?.size === 'walks';
-  // A further binding of one of our specifications runs whole steps of a server, and needs
-  // configurations that are written for it.
-  const chosen = isOwnCatalogue(catalogue) ? uniqueBy(bindings, ({ spec }) => spec) : bindings;
-  return chosen.map((binding): Selected => {
-    const spec =
-      module === undefined ? resolve(catalogue.root, binding.spec) : resolve(cwd, module);
-    const paths = {
-      spec: relative(catalogue.root, spec),
-      config: relative(dirname(spec), resolve(cwd, config.path)),
-    };
-    return {
-      name: `${titleOf(binding)}/${name}`,
-      binding,
-      model: isWalked
-        ? { name, ...paths, size: 'walks', walks: USUAL_WALKS }
-        : { name, ...paths, size: 'default' },
-    };
-  });
 }
 
 /** The options need a binding with a specification of its own. @throws TlaError `usage` */
@@ -241,14 +113,16 @@ export function choiceOf(
  * @throws TlaError
  */
 export function chooseModels(
-  cwd: string,
+  caller: Caller,
   catalogue: Catalogue,
   options: ModelOptions,
 ): { readonly choice: ModelChoice | undefined; readonly model: string | undefined } {
+  const { cwd } = caller;
   const { model, config, constant } = options;
   refuseTwoModels(options);
   refuseWithoutModels(catalogue, options);
-  const { listed = [], unlisted = [] } = model === undefined ? {} : lookUp(cwd, catalogue, model);
+  const { listed = [], unlisted = [] } =
+    model === undefined ? {} : lookUp(caller, catalogue, model);
   if (config === undefined && unlisted.length === 0)
     return { choice: constant && { constant }, model };
 
@@ -262,27 +136,43 @@ export function chooseModels(
 /**
  * Like `chooseModels`, for traces. A replay reads `--config` itself, because it compares a broken
  * variant's traces with the intact specification (runner/replay/configs-node.ts).
+ * @param isGenerated whether the traces come from this run. The variables of given traces select
+ *   their bindings, but generated ones would have those of whichever binding fits first.
  * @throws TlaError `usage`
  */
 export function chooseForReplay(
-  cwd: string,
+  caller: Caller,
   catalogue: Catalogue,
-  { model, config, constant }: ModelOptions,
+  { model, config, constant, module }: ModelOptions,
+  isGenerated: boolean,
 ): Pick<ModelOptions, 'model' | 'config'> & { readonly choice: ModelChoice | undefined } {
+  const { cwd } = caller;
   refuseTwoModels({ model, config });
   refuseWithoutModels(catalogue, { constant });
-  const choice = constant && { constant };
-  // A replay tries a model that has its own module only by name.
-  const [own] = config === undefined ? [] : listedWith(cwd, catalogue, config);
-  if (own?.model.spec !== undefined) return { choice, model: own.name, config: undefined };
+  const unchanged = { choice: constant && { constant }, model, config };
+  const only = (selected: readonly Selected[]): ModelChoice => ({
+    constant,
+    titles: selected.map(({ binding }) => titleOf(binding)),
+  });
 
-  const { listed = [], unlisted = [] } = model === undefined ? {} : lookUp(cwd, catalogue, model);
+  if (config !== undefined) {
+    // A replay tries a model that has its own module only by name.
+    const [own] = listedWith(cwd, catalogue, config);
+    if (own?.model.spec !== undefined) return { ...unchanged, model: own.name, config: undefined };
+    const bound = isGenerated
+      ? orUndefined(() => boundTo(cwd, catalogue, { config, module }))
+      : undefined;
+    return bound?.length ? { ...unchanged, choice: only(bound) } : unchanged;
+  }
+
+  const { listed = [], unlisted = [] } =
+    model === undefined ? {} : lookUp(caller, catalogue, model);
   const [first] = unlisted;
-  if (first === undefined) return { choice, model, config };
-
-  if (listed.length + unlisted.length > 1)
-    throw usageError(`No binding lists the model ${first.name}, so it must be replayed alone`);
-  // This refuses a model of a module without code.
-  boundTo(cwd, catalogue, first);
-  return { choice, model: undefined, config: first.config };
+  if (first === undefined) return unchanged;
+  const names = [...listed.map(({ name }) => name), ...unlisted.map(fullName)];
+  if (names.length > 1)
+    throw usageError(
+      `A model that no binding lists must be replayed alone. Give --model one of: ${names.join(', ')}`,
+    );
+  return { choice: only(boundTo(cwd, catalogue, first)), model: undefined, config: first.config };
 }

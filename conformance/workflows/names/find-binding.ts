@@ -7,16 +7,18 @@ import { titleOf } from '../../runner/index.ts';
 import {
   bindingFileIn,
   bindingsBelow,
+  type Caller,
   type Catalogue,
   extensionDistance,
+  isBindingFile,
   isInLockstep,
+  isSpecFile,
   modelOfConfig,
   packageRoot,
 } from '../../runner/index-node.ts';
 import { readText, readTextFile, shellLine } from '../../support/index-node.ts';
 import { catalogueFor } from '../conform/load.ts';
-import { closest, listedWith } from './choose.ts';
-import { type Caller, isBindingFile, isSpecFile } from './kind.ts';
+import { closest, listedWith } from './of-config.ts';
 
 /**
  * The project's only file of bindings, for a command that runs one file.
@@ -78,7 +80,7 @@ export async function requireBindingOf(io: Caller, spec: string): Promise<string
 export function noBinding(spec: string, model: string = spec): Error {
   return usageError(
     [
-      `No binding of ${spec} was found. Name the file that binds the specification to your code.`,
+      `No binding of ${spec} was found. Name the file that binds the specification to your code, or run the command in a folder above that file.`,
       `To write a binding: ${shellLine(['init', '--from', spec])}`,
       `To check the specification alone: ${shellLine(['check', model])}`,
     ].join('\n  '),

@@ -3,12 +3,18 @@ import { usageError } from '../../checker/index.ts';
 import type { Catalogue as Mutants } from '../../mutation/index.ts';
 import { cataloguesOf, type Request } from '../../mutation/index-node.ts';
 import { isNamed } from '../../runner/index.ts';
-import { type Catalogue, selectModels, withChoice } from '../../runner/index-node.ts';
+import {
+  type Caller,
+  type Catalogue,
+  type ModelOptions,
+  modelWords,
+  selectModels,
+  withChoice,
+} from '../../runner/index-node.ts';
 import { Interrupted, shellLine } from '../../support/index-node.ts';
 import { compare } from '../conform/job.ts';
 import { catalogueFor } from '../conform/load.ts';
 import { choiceOf, chooseModels } from './choose.ts';
-import { type Caller, type ModelOptions, modelWords } from './kind.ts';
 
 type ProtocolRequest = Request & { readonly protocol: string; readonly generated?: boolean };
 type Interruptible = Caller & { interrupted(): boolean };
@@ -40,7 +46,7 @@ export async function withChosenModels(
   if ((options.config ?? options.constant) === undefined && wanted.every(lists)) return request;
 
   const listed = await catalogueFor(protocol, io.cwd);
-  const chosen = chooseModels(io.cwd, listed, options);
+  const chosen = chooseModels(io, listed, options);
   const { models = [], constant } = chosen.choice?.models
     ? chosen.choice
     : choiceOf(listed, selectModels(listed, chosen.model, false), options.constant);

@@ -10,9 +10,13 @@ import { parse } from 'node:path';
 import { usageError, withHint } from '../../checker/index.ts';
 import type { BoundModel } from '../../runner/index.ts';
 import {
+  type Caller,
   type Catalogue,
-  extensionDistance,
+  fileKindOf,
   isInLockstep,
+  isOwnCatalogue,
+  isPlainModule,
+  type ModelOptions,
   modelOfConfig,
   namesIn,
   pathsOf,
@@ -23,17 +27,11 @@ import {
 import { uniqueBy } from '../../support/index.ts';
 import { readText, shellLine } from '../../support/index-node.ts';
 import { catalogueFor, isProtocol, protocolList } from '../conform/load.ts';
-import {
-  boundTo,
-  lookUp,
-  noSuchModel,
-  refuseTwoModels,
-  refuseWithoutModels,
-  USUAL_WALKS,
-} from './choose.ts';
+import { lookUp, noSuchModel, refuseTwoModels, refuseWithoutModels } from './choose.ts';
 import { codeOfConfig, codeOfModule, noBinding } from './find-binding.ts';
-import { type Caller, fileKindOf, isPlainModule, type ModelOptions } from './kind.ts';
-import { isCalled, nearModule } from './unlisted.ts';
+import { boundTo, USUAL_WALKS } from './of-config.ts';
+import { selectOfModule } from './of-module.ts';
+import { fullName, isCalled, nearModule } from './unlisted.ts';
 
 /** The argument for `catalogueFor`, and the options that select the named model from it. */
 export interface NamedCode extends ModelOptions {
@@ -93,15 +91,26 @@ export async function findCode(
   const spec = modulePath(cwd, name);
   const found = await codeOfModule(caller, spec);
   if (found === undefined) throw noBinding(spec);
-  if (!found.isExtension) return { argument: found.argument };
+  const { argument, isExtension } = found;
+  const { model, config, constant } = options;
+  if (config !== undefined) return { argument, module: spec };
 
-  // The binding's own models would leave out the module that the user has named.
-  refuseTwoModels(options);
-  const [model, ...others] =
-    options.model === undefined ? [] : modelsNear(cwd, spec, options.model);
-  if (others.length > 0) throw usageError(`--model must name one model of ${spec}`);
-  const config = model?.config ?? options.config ?? spec.replace(/tla$/i, 'cfg');
-  return { argument: found.argument, model: undefined, config, module: model?.spec ?? spec };
+  const catalogue = await catalogueFor(argument, cwd);
+  if (isExtension)
+    return {
+      argument,
+      model: selectOfModule(cwd, catalogue, spec, { model, config: spec.replace(/tla$/i, 'cfg') })
+        .model,
+    };
+  // A module stands for its whole file of bindings, as long as its own models are among those that
+  // run. Constants apply to the module alone.
+  if (
+    model === undefined &&
+    (constant === undefined || isOwnCatalogue(catalogue) || catalogue.bindings.length === 1)
+  )
+    return { argument };
+  const own = selectOfModule(cwd, catalogue, spec, { model });
+  return own.isListed && constant === undefined ? { argument } : { argument, model: own.model };
 }
 
 function ofConfig(cwd: string, path: string, name: string = parse(path).name): NamedModel {
@@ -125,10 +134,11 @@ function modelsNear(cwd: string, spec: string, asked: string): readonly NamedMod
 
 /** The models of a protocol or a file of bindings. Wide models have nothing to check but code. */
 async function modelsOfCode(
-  { cwd }: Caller,
+  caller: Caller,
   argument: string,
   options: ModelOptions,
 ): Promise<readonly NamedModel[]> {
+  const { cwd } = caller;
   const catalogue = await catalogueFor(argument, cwd);
   refuseWithoutModels(catalogue, options);
   const named = (selected: Selected): NamedModel => ({
@@ -141,12 +151,12 @@ async function modelsOfCode(
     return boundTo(cwd, catalogue, { config: options.config }).map(named);
   if (options.model === undefined) return selectModels(catalogue, undefined, false).map(named);
 
-  const { listed, unlisted } = lookUp(cwd, catalogue, options.model);
+  const { listed, unlisted } = lookUp(caller, catalogue, options.model);
   const wide = listed.filter((one) => one.wide !== undefined).map(({ name }) => name);
   if (wide.length === 0)
     return [
       ...listed.map(named),
-      ...unlisted.map(({ config, name }) => ofConfig(cwd, config, name)),
+      ...unlisted.map((one) => ofConfig(cwd, one.config, fullName(one))),
     ];
   throw usageError(
     `${wide[0]} is a wide model, which only tests code: ${shellLine(['conform', argument, '--model', wide.join(',')])}`,
@@ -172,11 +182,9 @@ async function modelsOfName(
   if (kind === 'module' && options.model !== undefined) {
     const spec = modulePath(cwd, name);
     const found = await codeOfModule(caller, spec);
-    if (found === undefined || found.isExtension) return modelsNear(cwd, spec, options.model);
-    const distance = extensionDistance(cwd);
-    const models = await modelsOfCode(caller, found.argument, options);
-    // The file may bind other modules too.
-    return models.filter((one) => distance(one.spec, spec) < Infinity);
+    if (found === undefined) return modelsNear(cwd, spec, options.model);
+    const { model } = selectOfModule(cwd, await catalogueFor(found.argument, cwd), spec, options);
+    return modelsOfCode(caller, found.argument, { model });
   }
   if (kind === 'binding') return modelsOfCode(caller, name, options);
 

@@ -66,9 +66,9 @@ async function conform(list: string, argv: readonly string[], around?: Surroundi
   return folder.run(['conform', `b${runs}.mjs`, ...argv], around);
 }
 
-/** The output without timings and the Repeat line. */
+/** The output without timings and the commands, which name the file. */
 function said({ out }: Ran): string {
-  return out.replace(/\d+\.\d+ s/g, 'T').replace(/^Repeat .*$/m, '');
+  return out.replace(/\d+\.\d+ s/g, 'T').replace(/^(Repeat|To check) .*$/gm, '');
 }
 
 describe('several models', () => {

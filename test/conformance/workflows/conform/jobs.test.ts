@@ -80,12 +80,7 @@ test('after an interrupt, a model that never started is counted as not run, even
   };
   const reports = await compareAll(jobs, options, { ...observer, interrupted: () => true });
   expect(reports.map(({ result }) => result.verdict)).toEqual(['identical', 'identical']);
-  expect(
-    withoutReport(
-      jobs.map(({ name }) => name),
-      reports,
-    ),
-  ).toEqual(['one/c']);
+  expect(withoutReport(['one/a', 'one/b', 'one/c'], reports)).toEqual(['one/c']);
 });
 
 test('when two conformance reports are merged, a warning that the code omits a choice that the specification allows is kept', () => {

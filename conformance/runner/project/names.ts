@@ -9,7 +9,7 @@ export interface ModelOptions {
   readonly model?: string | undefined;
   readonly config?: string | undefined;
   readonly constant?: readonly string[] | undefined;
-  /** The module of `config`, if the user named one that extends the binding's specification. */
+  /** The module of `config`, if the user has named it. */
   readonly module?: string | undefined;
 }
 
