@@ -67,8 +67,11 @@ export default defineConfig({
     testTimeout: 600_000,
     hookTimeout: 600_000,
     expect: { poll: { timeout: 240_000, interval: 20 } },
-    // The default would leave one processor unused.
-    maxWorkers: availableParallelism(),
+    // The default would leave one processor unused. The projects inherit this value, and it would
+    // then override the command line.
+    ...(process.argv.some((word) => /^--max-?workers\b/i.test(word))
+      ? {}
+      : { maxWorkers: availableParallelism() }),
     env: {
       // Printed commands are then the same wherever the tests run.
       // test/conformance/cli/terminal.slow.test.ts tests the other forms.
