@@ -2,16 +2,15 @@
  * One end-to-end test of each command, in a process of the built program. Options and errors are
  * tested with each part.
  */
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { Ports } from '../conformance/clusters/local/nodes.ts';
 import { packageRoot } from '../conformance/runner/project/folder.ts';
 import { Folder, spec } from './conformance/cli/support.ts';
 import { LOCKSTEP } from './processes.ts';
+import { startServing } from './serving.ts';
 
 let folder: Folder;
 const stops: (() => Promise<unknown>)[] = [];
@@ -23,40 +22,27 @@ afterEach(async () => {
   folder.remove();
 });
 
+function run(line: string, env = process.env) {
+  return spawnSync(process.execPath, [...LOCKSTEP, ...line.split(' ')], {
+    cwd: folder.path,
+    env,
+    encoding: 'utf8',
+    // Vitest cannot end a synchronous call that hangs.
+    timeout: 600_000,
+  });
+}
+
 /** Runs a command, and checks its exit code. @returns its stdout */
 function lockstep(line: string, code = 0, env = process.env): string {
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    [...LOCKSTEP, ...line.split(' ')],
-    {
-      cwd: folder.path,
-      env,
-      encoding: 'utf8',
-      // Vitest cannot end a synchronous call that hangs.
-      timeout: 600_000,
-    },
-  );
+  const { status, stdout, stderr } = run(line, env);
   expect(status, stdout + stderr).toBe(code);
   return stdout;
 }
 
-/** Starts a command that serves until it is stopped. `stop` returns the exit code. */
 function serve(line: string) {
-  const child = spawn(process.execPath, [...LOCKSTEP, ...line.split(' ')], { cwd: folder.path });
-  const ended = once(child, 'close');
-  let stderr = '';
-  child.stderr.on('data', (text) => {
-    stderr += text;
-  });
-  const stop = async (signal: NodeJS.Signals = 'SIGTERM') => {
-    child.kill(signal);
-    return (await ended)[0];
-  };
-  stops.push(stop);
-  const printed = once(createInterface(child.stdout), 'line');
-  const firstLine = async () =>
-    (await Promise.race([printed, ended.then(() => expect.fail(stderr))]))[0];
-  return { firstLine, stop };
+  const server = startServing(line, folder.path);
+  stops.push(server.stop);
+  return server;
 }
 
 async function put(port: number, value: string): Promise<void> {
@@ -262,20 +248,11 @@ commandTest(
   },
 );
 
-commandTest(['explore'], 'the page is served with its script and data', async () => {
-  const { firstLine, stop } = serve('explore --port 0');
-  const url = await firstLine();
-  const [script] =
-    /(?<=src=")[^"]+\.js/.exec(await (await fetch(url)).text()) ??
-    expect.fail('The page has no script');
-  for (const path of [script, 'specifications.json.gz', 'code.json.gz']) {
-    const response = await fetch(new URL(path, url));
-    expect([response.status, (await response.arrayBuffer()).byteLength > 0], path).toEqual([
-      200,
-      true,
-    ]);
-  }
-  expect(await stop()).toBe(0);
+// Serving must first build the page, so conformance/explorer/served.test.ts tests it in the gate.
+commandTest(['explore'], 'an unknown subject is refused', () => {
+  const { status, stderr } = run('explore nothing --port 0');
+  expect(stderr).toContain('There is no protocol or specification nothing; protocols are: paxos');
+  expect(status).toBe(1);
 });
 
 commandTest(['engines'], 'missing engines are reported', () => {

@@ -1,6 +1,6 @@
 /**
- * Starts an endless child and grandchild for guarded.test.ts, and prints the scratch folder and
- * their pids.
+ * Starts an endless child and grandchild for killed-parent.test.ts, and prints the scratch folder
+ * and their pids.
  */
 import { withScratch } from '../../../../conformance/engines/process/guarded.ts';
 
