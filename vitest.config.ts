@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import manifest from './package.json' with { type: 'json' };
+import { GATE_TESTS } from './scripts/ci/gate-tests.ts';
 
 /**
  * These tests need vitest's loader, because they mock modules or load a project that imports this
@@ -31,21 +32,25 @@ function sourceOf(built: string): string {
   );
 }
 
+const replacing = (suffix: string): readonly string[] =>
+  REPLACING.map((path) => `${path}${suffix}`);
+
 /**
- * The projects for the test files with this suffix. docs/development.md describes the two tiers.
+ * The projects for a set of test files. docs/development.md describes the two tiers.
+ * @param isolated the files of the set that need vitest's loader
  */
-function tier(
+function projects(
   name: string,
-  suffix: string,
-  exclude: readonly string[],
+  include: readonly string[],
+  isolated: readonly string[],
+  exclude: readonly string[] = [],
 ): readonly TestProjectInlineConfiguration[] {
-  const isolated = REPLACING.map((path) => `${path}${suffix}`);
   return [
     {
       extends: true,
       test: {
         name,
-        include: [`test/**/*${suffix}`],
+        include: [...include],
         exclude: [...exclude, ...isolated],
         // The engine is loaded once for each worker, not once for each file.
         isolate: false,
@@ -54,7 +59,10 @@ function tier(
         experimental: { viteModuleRunner: process.argv.includes('--coverage'), nodeLoader: false },
       },
     },
-    { extends: true, test: { name: `${name}-isolated`, include: isolated } },
+    {
+      extends: true,
+      test: { name: `${name}-isolated`, include: [...isolated], exclude: [...exclude] },
+    },
   ];
 }
 
@@ -86,8 +94,16 @@ export default defineConfig({
     unstubGlobals: true,
     setupFiles: ['test/cost.ts', 'test/seed.ts', 'test/environment.ts'],
     projects: [
-      ...tier('fast', '.test.ts', ['**/*.slow.test.ts']),
-      ...tier('slow', '.slow.test.ts', []),
+      ...projects('fast', ['test/**/*.test.ts'], replacing('.test.ts'), [
+        '**/*.slow.test.ts',
+        ...GATE_TESTS,
+      ]),
+      ...projects(
+        'slow-gate',
+        GATE_TESTS,
+        replacing('.test.ts').filter((path) => GATE_TESTS.includes(path)),
+      ),
+      ...projects('slow', ['test/**/*.slow.test.ts'], replacing('.slow.test.ts')),
     ],
     coverage: { include: ['{src,conformance}/**/*.{ts,tsx}'], reportsDirectory: 'coverage' },
   },

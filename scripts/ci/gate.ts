@@ -16,6 +16,7 @@ import { counted, groupBy, sumOf } from '../../conformance/support/index.ts';
 import { folderOfProtocol } from '../../conformance/support/package.ts';
 import type { Changes } from './checkout.ts';
 import { COSTS_FILE, type Costs, costOf, total } from './costs.ts';
+import { GATE_TESTS } from './gate-tests.ts';
 import { distanceToChange } from './nearness.ts';
 import { isOtherLanguage, isSlowTest } from './paths.ts';
 import {
@@ -43,7 +44,7 @@ const CHEAP_MODELS = 0.05;
  */
 const SHARDS = 12;
 
-/** Second opinions on the checker, and the promises to users. */
+/** Second opinions on the checker, the promises to users, and the costly ordinary tests. */
 export const ALWAYS: readonly string[] = [
   'test/conformance/checker/oracle/expressions.slow.test.ts',
   'test/conformance/checker/oracle/operators.slow.test.ts',
@@ -54,6 +55,7 @@ export const ALWAYS: readonly string[] = [
   'test/compat/templates-oldest.slow.test.ts',
   'test/compat/surface.slow.test.ts',
   'test/src/node/library/replicate.slow.test.ts',
+  ...GATE_TESTS,
 ];
 
 /** The steps that are the same in both runs. `.ci/run` lists them. */

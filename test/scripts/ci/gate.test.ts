@@ -1,4 +1,7 @@
 /** Which checks the gate selects, with the recorded costs and this repository's files. */
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -6,7 +9,8 @@ import { readCheckout } from '../../../scripts/ci/checkout.ts';
 import { COSTS_FILE, readCosts, total } from '../../../scripts/ci/costs.ts';
 import { selectFull } from '../../../scripts/ci/full.ts';
 import { ALWAYS, type Gate, selectGate } from '../../../scripts/ci/gate.ts';
-import { isSlowTest } from '../../../scripts/ci/paths.ts';
+import { GATE_TESTS } from '../../../scripts/ci/gate-tests.ts';
+import { isSlowTest, isTest } from '../../../scripts/ci/paths.ts';
 import { readRepository } from '../../../scripts/ci/repository.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -32,6 +36,34 @@ it('without a change, the gate runs its fixed tests and a model of every binding
     bindings(repository.models.filter(({ name }) => modelsOf(unchanged).includes(name))),
   ).toEqual(bindings(repository.models));
   expect(after(COSTS_FILE)).toEqual(unchanged);
+});
+
+it('every test file is in one tier, and the gate may omit only those named *.slow.test.ts', () => {
+  const listed: readonly { readonly file: string; readonly projectName: string }[] = JSON.parse(
+    execFileSync(
+      process.execPath,
+      ['node_modules/vitest/vitest.mjs', 'list', '--filesOnly', '--json'],
+      { cwd: root, encoding: 'utf8' },
+    ),
+  );
+  const filesOf = (tier: string) =>
+    listed
+      .filter(({ projectName }) => projectName.startsWith(tier))
+      .map(({ file }) => relative(root, file));
+  const tests = files.filter(isTest).toSorted();
+  expect([...filesOf('fast'), ...filesOf('slow')].toSorted()).toEqual(tests);
+  expect(filesOf('slow').toSorted()).toEqual(tests.filter(isSlowTest));
+
+  const inGate = new Set([...filesOf('fast'), ...unchanged.slowTests]);
+  expect(tests.filter((path) => !inGate.has(path) && !path.endsWith('.slow.test.ts'))).toEqual([]);
+});
+
+it('`npm test` keeps a test of each source folder that has tests in GATE_TESTS', () => {
+  const fast = files.filter((path) => isTest(path) && !isSlowTest(path));
+  const untested = GATE_TESTS.map((path) => dirname(path))
+    .filter((folder) => existsSync(join(root, relative('test', folder))))
+    .filter((folder) => !fast.some((path) => path.startsWith(`${folder}/`)));
+  expect(untested).toEqual([]);
 });
 
 it('the gate always runs every wide model, and every binding has one', () => {
@@ -62,7 +94,10 @@ it('for any change, the recorded cost of the gate is below a quarter of the full
 it('a change selects the slow tests of its own folder first, and then those of the parent folder', () => {
   const added = addedTests(after('conformance/runner/replay/guards.ts'));
   const own = files.filter(
-    (path) => isSlowTest(path) && path.startsWith('test/conformance/runner/replay/'),
+    (path) =>
+      isSlowTest(path) &&
+      !ALWAYS.includes(path) &&
+      path.startsWith('test/conformance/runner/replay/'),
   );
   expect(added.slice(0, own.length).toSorted()).toEqual(own);
   expect(added[own.length]).toMatch(/^test\/conformance\/runner\//);
@@ -141,7 +176,10 @@ it('the gate counts what it leaves out, and says if that concerns a changed fold
 it('the full run has every slow test, and requires coverage, pairs and no vacuity', () => {
   const { steps, slowTests } = selectFull(files, new Set(), undefined);
   expect(slowTests).toEqual(
-    files.filter((path) => path.startsWith('test/') && path.endsWith('.slow.test.ts')),
+    files.filter(
+      (path) =>
+        (path.startsWith('test/') && path.endsWith('.slow.test.ts')) || GATE_TESTS.includes(path),
+    ),
   );
   const commands = steps.map(({ command }) => command.join(' ')).join('\n');
   for (const words of [
