@@ -25,6 +25,7 @@ export const GATE_TESTS: readonly string[] = [
   'test/conformance/cli/conform-wide.test.ts',
   'test/conformance/cli/coverage.test.ts',
   'test/conformance/cli/engines.test.ts',
+  'test/conformance/cli/model-names.test.ts',
   'test/conformance/cli/nothing-dropped.test.ts',
   'test/conformance/cli/tlc-options.test.ts',
   'test/conformance/cli/validate-configuration.test.ts',
