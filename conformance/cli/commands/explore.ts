@@ -186,17 +186,18 @@ function withSubjectFile(make: () => string, at = ''): Wanted {
   return { link: `#file/${SUBJECT_FILE}${at}`, made: new Map([[`/${SUBJECT_FILE}`, make]]) };
 }
 
-const SPEC_OPTIONS: readonly (keyof Flags)[] = [
-  'config',
+/** The options that a protocol does not take. */
+const FILE_OPTIONS: readonly (keyof Flags)[] = [
   'init',
   'next',
   'spec',
   'invariant',
   'inv',
   'property',
-  'constant',
   'code',
 ];
+
+const SPEC_OPTIONS: readonly (keyof Flags)[] = ['config', ...FILE_OPTIONS, 'constant'];
 
 /** Refuses options that would have no effect. @throws TlaError `usage` */
 function refuseOptions(flags: Flags, options: readonly (keyof Flags)[], needed: string): void {
@@ -214,7 +215,8 @@ async function wantedBy(host: Host, subjects: readonly string[], flags: Flags): 
   const none: Made = new Map();
   const [subject, ...others] = subjects;
   const isOwn = subject !== undefined && (await isProtocol(subject));
-  if (!isOwn) refuseOptions(flags, ['mutant'], 'a protocol');
+  if (isOwn) refuseOptions(flags, FILE_OPTIONS, 'a specification, SPEC.tla');
+  else refuseOptions(flags, ['mutant'], 'a protocol');
   if (subject === undefined || subject.endsWith(LOG)) {
     refuseOptions(flags, ['model'], 'a protocol');
     refuseOptions(flags, SPEC_OPTIONS, 'a specification, SPEC.tla');
