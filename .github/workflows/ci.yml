@@ -79,6 +79,7 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm run test
+      - run: npx vitest run --project "slow-gate*"
 
   # The job "ci" covers Linux. This job runs the fast tier, and the slow tests that depend most on the system's files and sockets.
   macos:
@@ -96,3 +97,5 @@ jobs:
       - run: npm run test:slow -- test/src/node/server test/src/node/library test/compat/stored test/scripts/user-bundles
       - if: ${{ !cancelled() }}
         run: npm run test
+      - if: ${{ !cancelled() }}
+        run: npx vitest run --project "slow-gate*"

@@ -76,7 +76,7 @@ describe('a name that does not exist', () => {
       'has no constant Floors; there is Keys',
     ],
     [['explore', 'Door.tla', '--constant', 'Key=2', '--port', '0'], 'did you mean Keys?'],
-    [['explore', 'Door.tla', '--model', 'key', '--port', '0'], 'There is no model key'],
+    [['explore', 'Door.tla', '--model', 'nope', '--port', '0'], 'There is no model nope'],
     [
       ['explore', 'paxos', '--invariant', 'Nope', '--port', '0'],
       '--invariant needs a specification',
