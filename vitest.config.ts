@@ -15,7 +15,8 @@ const REPLACING: readonly string[] = [
   ),
   ...['init', 'init-from'].map((name) => `test/conformance/workflows/init/${name}`),
   'test/src/node/server/specified/log-folder',
-  // This file uses V8's debugger, and is much slower in a worker that it shares with other files.
+  // These files use V8's debugger, and are much slower in a worker that they share with others.
+  'test/conformance/cli/model-modules',
   'test/conformance/traces/recorded',
 ];
 

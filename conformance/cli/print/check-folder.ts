@@ -262,7 +262,7 @@ function folderHeadline(run: FolderRun): Headline {
     return {
       outcome: status === 'unexpected' ? 'failed' : 'incomplete',
       label: status.toUpperCase(),
-      summary: `${basename(worst.config)}: ${cause}.`,
+      summary: `${basename(worst.config)}: ${cause}${cause?.endsWith('?') ? '' : '.'}`,
     };
   }
 
@@ -308,7 +308,6 @@ export function folderDocument(run: FolderRun): object {
       },
       ...{ message: problem?.message, details: problem?.details, places: problem?.places },
       warnings: warnings.map(({ rule, message, places }) => ({ rule, message, places })),
-      notRun: row.notRun,
       simulated: row.isSimulated,
       cutShort: row.isCutShort,
       unproved: row.unproved,
@@ -322,6 +321,7 @@ export function folderDocument(run: FolderRun): object {
       },
     }),
   );
+  const notRun = rows.filter((row) => row.notRun).map(({ config }) => config);
   const verdict = folderVerdict(run);
   return {
     verdict: folderStatus(run),
@@ -329,6 +329,7 @@ export function folderDocument(run: FolderRun): object {
     folder,
     share,
     models,
+    notRun: notRun.length === 0 ? undefined : notRun,
     leftOut,
     foreign,
     seconds: roundSeconds(seconds),

@@ -33,6 +33,8 @@ export interface ModelChoice {
   }[];
   /** If set, only the bindings with these titles remain, with all their models. */
   readonly titles?: readonly string[];
+  /** The module of `--config`, if the user has named one. */
+  readonly module?: string | undefined;
   /** These constants are set in every model. */
   readonly constant?: readonly string[] | undefined;
 }

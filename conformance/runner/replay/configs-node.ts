@@ -22,8 +22,14 @@ import { readText } from '../../support/index-node.ts';
 import { isLive } from '../adapters/binding.ts';
 import { titleOf } from '../compare/binding.ts';
 import { constantReader } from '../compare/tla.ts';
-import { type Catalogue, type ModelPaths, pathsOf, type Selected } from '../project/catalogue.ts';
+import { type Catalogue, pathsOf, type Selected } from '../project/catalogue.ts';
 import { unusedParts } from '../project/keywords.ts';
+import {
+  type Distance,
+  extensionDistance,
+  modelOfConfig,
+  realPath,
+} from '../project/module-models.ts';
 import { refuseMisspelledOverrides, withOverrides } from '../project/overrides.ts';
 import { findSpec, loadSpec, NO_PROPERTIES, type SpecFiles } from '../project/spec-files.ts';
 import { unbounded, wideConfig } from '../wide/models-node.ts';
@@ -31,12 +37,14 @@ import type { Configured } from './model.ts';
 
 /** The configurations of one binding. */
 export class Configs {
-  /** The model that was loaded first. All others share its parsed specification. */
+  /** The model that was loaded first. Models of the same module share it in parsed form. */
   readonly base: Model;
   private readonly cwd: string;
   private readonly first: Selected;
   private readonly files: SpecFiles;
-  private readonly constant: ModelPaths['constant'];
+  private readonly catalogue: Catalogue;
+  private readonly modules: Map<string, ResolvedModule> = new Map();
+  private readonly distance: Distance;
   private readonly parsed: Map<string, Config> = new Map();
   private readonly paths: Map<ResolvedModule, string> = new Map();
   private readonly extensions: Map<string, readonly ResolvedModule[]> = new Map();
@@ -44,7 +52,7 @@ export class Configs {
   static async open(catalogue: Catalogue, first: Selected, cwd: string): Promise<Configs> {
     const { spec, config, constant } = pathsOf(catalogue, first, cwd);
     const { model, files } = await loadSpec(cwd, spec, { config, constant });
-    return new Configs(cwd, first, model, files, constant);
+    return new Configs(cwd, first, model, files, catalogue);
   }
 
   private constructor(
@@ -52,10 +60,11 @@ export class Configs {
     first: Selected,
     base: Model,
     files: SpecFiles,
-    constant: ModelPaths['constant'],
+    catalogue: Catalogue,
   ) {
-    this.constant = constant;
+    this.catalogue = catalogue;
     this.cwd = cwd;
+    this.distance = extensionDistance(cwd);
     this.first = first;
     this.base = base;
     this.files = files;
@@ -64,13 +73,14 @@ export class Configs {
   /** One of the binding's own models. @throws TlaError */
   listed(selected: Selected): Configured {
     const config = this.pathOf(selected.model.config);
-    const model = this.modelOf(selected, this.read(config));
+    const root = pathsOf(this.catalogue, selected, this.cwd).spec;
+    const model = this.modelOf(selected, this.moduleAt(root), this.read(config));
     refuseMisspelledOverrides(model, this.read(config).source);
     const unused = unusedParts(this.read(config), 'replay');
     return {
       selected,
       spec: this.files.spec.path,
-      root: this.files.spec.path,
+      root,
       config,
       model,
       unused,
@@ -79,18 +89,42 @@ export class Configs {
     };
   }
 
-  private modelOf({ model, wide }: Selected, config: Config): Model {
+  private moduleAt(path: string): ResolvedModule {
+    const { cwd, base, files } = this;
+    if (realPath(cwd, path) === realPath(cwd, files.spec.path)) return base.module;
+    return getOrCompute(this.modules, path, () => {
+      const module = loadModule({ path, text: readText(cwd, path, 'The module') }, files.read);
+      this.paths.set(module, path);
+      return module;
+    });
+  }
+
+  /**
+   * The module that the user or the configuration names, if it extends the binding's specification
+   * and adds no variable. Two such modules may define the same names with different values.
+   */
+  private namedModule(config: string): ResolvedModule | undefined {
+    const { cwd, catalogue, first, base } = this;
+    const path = catalogue.choice?.module ?? orUndefined(() => modelOfConfig(cwd, config).spec);
+    if (
+      path === undefined ||
+      this.distance(path, resolve(catalogue.root, first.binding.spec)) === Infinity
+    )
+      return undefined;
+    const module = this.moduleAt(path);
+    return module.variables.length === base.module.variables.length ? module : undefined;
+  }
+
+  private modelOf({ model, wide }: Selected, module: ResolvedModule, config: Config): Model {
     if (wide !== undefined)
       return unbounded(
         this.build(
-          this.base.module,
-          parseConfig(wideConfig(config.source, wide.constants, this.constant)),
+          module,
+          parseConfig(wideConfig(config.source, wide.constants, this.catalogue.choice?.constant)),
           new Heap(),
         ),
       );
-    return model === this.first.model
-      ? this.base
-      : this.build(this.base.module, config, new Heap());
+    return model === this.first.model ? this.base : this.build(module, config, new Heap());
   }
 
   /** The model of a configuration that the user named. @throws TlaError */
@@ -100,7 +134,7 @@ export class Configs {
     const model = binding.models.find(
       (own) => resolve(this.cwd, this.pathOf(own.config)) === resolve(this.cwd, config),
     );
-    if (model !== undefined)
+    if (model !== undefined && this.catalogue.choice?.module === undefined)
       return this.listed({ name: `${titleOf(binding)}/${model.name}`, binding, model });
     return this.unlisted(config, this.rootOf(config));
   }
@@ -252,6 +286,9 @@ export class Configs {
     ];
     const fits = (module: ResolvedModule): boolean =>
       names.every((name) => module.lookup(name) !== undefined);
+    const named = this.namedModule(path);
+    if (named !== undefined && (fits(named) || this.catalogue.choice?.module !== undefined))
+      return named;
     if (fits(this.base.module)) return this.base.module;
     const folders = [dirname(path), dirname(this.files.spec.path)];
     return folders
@@ -297,7 +334,9 @@ export class Configs {
   private read(path: string): Config {
     return getOrCompute(this.parsed, path, () => {
       const source = { path, text: readText(this.cwd, path, 'The configuration') };
-      return parseConfig(withOverrides(source, { constant: this.constant }, true));
+      return parseConfig(
+        withOverrides(source, { constant: this.catalogue.choice?.constant }, true),
+      );
     });
   }
 

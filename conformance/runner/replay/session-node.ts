@@ -25,7 +25,7 @@ import { isTraceBinding } from '../adapters/trace-binding.ts';
 import { Values } from '../adapters/values.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { withPlaces } from '../project/binding-errors.ts';
-import { type Catalogue, modelsOf, type Selected } from '../project/catalogue.ts';
+import { type Catalogue, isOwnCatalogue, modelsOf, type Selected } from '../project/catalogue.ts';
 import { settingsOf } from '../project/subject.ts';
 import { selectWithWide } from '../wide/models-node.ts';
 import { Configs } from './configs-node.ts';
@@ -83,15 +83,16 @@ export class Session {
         '--config needs a specification, but a trace binding has none; leave it out',
       );
     const session = new Session(wanted, warn);
-    // A model with its own module is tried only by name, because the models of a binding share one
-    // parsed specification.
-    const usual = modelsOf(catalogue).filter((selected) => selected.model.spec === undefined);
+    // Our models with a module of their own start in deep states, and are tried only by name.
+    const isOwn = isOwnCatalogue(catalogue);
+    const usual = modelsOf(catalogue).filter((one) => !isOwn || one.model.spec === undefined);
     const all =
       model === undefined ? defaultsFirst(usual) : selectWithWide(catalogue, model, 'replay');
     for (const binding of catalogue.bindings) {
       const own = all.filter((selected) => selected.binding === binding);
-      if (own[0] !== undefined && isReplayed(binding, all))
-        session.add(await Configs.open(catalogue, own[0], cwd), own);
+      const first = own.find((one) => one.model.spec === undefined) ?? own[0];
+      if (first !== undefined && isReplayed(binding, all))
+        session.add(await Configs.open(catalogue, first, cwd), own);
     }
     return session;
   }

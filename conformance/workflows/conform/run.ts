@@ -450,6 +450,13 @@ function draftOf(
   );
   return {
     text: writeItfTrace(trace, model.heap),
-    replay: ['conform', protocol, ...words, '--mode', 'replay', '--traces'],
+    replay: [
+      'conform',
+      catalogue.choice?.module ?? protocol,
+      ...words,
+      '--mode',
+      'replay',
+      '--traces',
+    ],
   };
 }

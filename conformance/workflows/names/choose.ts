@@ -11,12 +11,13 @@ import {
   type ModelOptions,
   modelsOf,
   namesIn,
+  pathsOf,
   type Selected,
   selectModels,
   wideModelsOf,
 } from '../../runner/index-node.ts';
 import { once, uniqueBy } from '../../support/index.ts';
-import { boundTo, listedWith } from './of-config.ts';
+import { boundTo } from './of-config.ts';
 import { fullName, isCalled, type Unlisted, unlistedModels } from './unlisted.ts';
 
 /** @throws TlaError `usage` */
@@ -130,7 +131,20 @@ export function chooseModels(
     config === undefined
       ? unlisted.flatMap((one) => boundTo(cwd, catalogue, one))
       : boundTo(cwd, catalogue, { config, module: options.module });
-  return { choice: choiceOf(catalogue, [...listed, ...added], constant), model: undefined };
+  const module = options.module && moduleOf(cwd, catalogue, added);
+  return {
+    choice: { ...choiceOf(catalogue, [...listed, ...added], constant), module },
+    model: undefined,
+  };
+}
+
+/** The module that runs. It extends the named one if the binding's specification does. */
+function moduleOf(
+  cwd: string,
+  catalogue: Catalogue,
+  [first]: readonly Selected[],
+): string | undefined {
+  return first && pathsOf(catalogue, first, cwd).spec;
 }
 
 /**
@@ -156,13 +170,15 @@ export function chooseForReplay(
   });
 
   if (config !== undefined) {
-    // A replay tries a model that has its own module only by name.
-    const [own] = listedWith(cwd, catalogue, config);
-    if (own?.model.spec !== undefined) return { ...unchanged, model: own.name, config: undefined };
-    const bound = isGenerated
-      ? orUndefined(() => boundTo(cwd, catalogue, { config, module }))
-      : undefined;
-    return bound?.length ? { ...unchanged, choice: only(bound) } : unchanged;
+    const bound = orUndefined(() => boundTo(cwd, catalogue, { config, module })) ?? [];
+    const listed = bound.filter(({ binding, model: own }) => binding.models.includes(own));
+    // Listed models can share a configuration, and differ in their modules.
+    if (listed.length === bound.length && listed.some((one) => one.model.spec !== undefined))
+      return { ...unchanged, model: listed.map(({ name }) => name).join(','), config: undefined };
+    const named =
+      listed.length < bound.length ? module && moduleOf(cwd, catalogue, bound) : undefined;
+    const isNarrowed = bound.length > 0 && (isGenerated || named !== undefined);
+    return isNarrowed ? { ...unchanged, choice: { ...only(bound), module: named } } : unchanged;
   }
 
   const { listed = [], unlisted = [] } =

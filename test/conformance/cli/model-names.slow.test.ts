@@ -6,7 +6,7 @@ import { bindings } from '../../../conformance/bindings/index.ts';
 import { packageRoot } from '../../../conformance/runner/index-node.ts';
 import { catalogueFor, findModels } from '../../../conformance/workflows/index.ts';
 import { unlistedModels } from '../../../conformance/workflows/names/unlisted.ts';
-import { IMPORTS, suggested, tankBinding, tankProject } from './tank.ts';
+import { suggested, tankProject } from './tank.ts';
 
 const project = tankProject();
 symlinkSync(join(packageRoot(), 'spec'), join(project.path, 'ours'));
@@ -155,62 +155,4 @@ test('a replay takes a listed configuration that has a module of its own', async
 test('conform suggests check for a planted bug whose actions the code lacks', async () => {
   const { err } = await run('conform paxos --model agreement-bug');
   expect(await run(suggested(err, 'To check it alone:'))).toMatchObject({ code: 12 });
-});
-
-describe('in a file that binds two modules, a pass of one does not stand in for the other', () => {
-  const two = tankProject();
-  afterAll(() => two.remove());
-  const sized = (n: number) => two.read('Tank.cfg').replace('2', String(n));
-  const model = (name: string, config: string, more = {}) => ({
-    name,
-    config,
-    size: 'large',
-    ...more,
-  });
-  const tank = tankBinding([
-    model('default', 'Tank.cfg', { size: 'default' }),
-    model('large', 'Three.cfg'),
-    model('full', 'Full.cfg'),
-    model('mc', 'Wrong.cfg', { spec: 'MCTank.tla', size: 'default' }),
-  ]);
-  const vat = tankBinding([model('default', 'Vat.cfg', { size: 'default' })], 'vat');
-  two.write({
-    'Vat.tla': two.read('Tank.tla').replace('Tank', 'Vat'),
-    'Vat.cfg': sized(2),
-    'Full.cfg': sized(7),
-    'Wrong.cfg': sized(7),
-    'models/Vat_large.cfg': sized(7),
-    'a/Vat_twin.cfg': sized(2),
-    'b/Vat_twin.cfg': sized(7),
-    'binding.mjs': `${IMPORTS}export const both = [${tank}, ${vat.replace('Tank.tla', 'Vat.tla')}];`,
-  });
-
-  describe.each(['conform', 'replay --seed 1'])('%s', (command) => {
-    test.each([
-      ['Vat.tla --model large', 'vat'],
-      ['Vat.tla --config Full.cfg', 'vat'],
-      ['Vat.tla --constant Size=7', 'vat'],
-      ['models/Vat_large.cfg', 'vat'],
-      ['binding.mjs --model vat/large', 'vat'],
-      ['binding.mjs --model b/Vat_twin.cfg', 'vat'],
-      ['binding.mjs --model large,full', 'tank'],
-      ['MCTank.tla --model mc', 'tank'],
-    ])('%s finds the bug in %s', async (name, title) => {
-      const { code, out, err } = await two.run(`${command} ${name} --workers 1 --json`.split(' '));
-      expect(code, err).toBe(20);
-      for (const one of JSON.parse(out).models) expect(one.name).toMatch(`${title}/`);
-    });
-  });
-
-  test.each([
-    ['conform MCTank.tla', 20, 'tank/mc'],
-    ['check Vat.tla --model large', 0, 'Size = 7'],
-    ['conform Vat.tla --model full', 1, 'There is no model full'],
-    ['conform binding.mjs --model vat/four', 1, 'There is no model vat/four'],
-    ['conform binding.mjs --model large', 0, 'Vat_large.cfg is left out'],
-    ['mutate binding.mjs --model twin --min-score 0', 1, 'The original code must pass'],
-  ])('%s exits with %i', async (line, exit, text) => {
-    const { code, out, err } = await two.run(line.split(' '));
-    expect([code, out + err]).toEqual([exit, expect.stringContaining(text)]);
-  });
 });

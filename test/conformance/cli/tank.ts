@@ -18,11 +18,14 @@ export const tankBinding = (models: readonly object[], protocol = 'tank') => `an
   protocol: '${protocol}',
   spec: 'Tank.tla',
   models: ${JSON.stringify(models)},
-  code: (constant) => ({
-    init: () => [0],
-    actions: () => [{ type: 'Fill' }, { type: 'Drain' }],
-    next: (x, { type }) => step(x, type, constant('Size')),
-  }),
+  code(constant) {
+    const size = constant('Size');
+    return {
+      init: () => [0],
+      actions: () => [{ type: 'Fill' }, { type: 'Drain' }],
+      next: (x, { type }) => step(x, type, size),
+    };
+  },
   refinement: (t) => ({
     variables: { x: (x) => t.int(x) },
     actions: { Fill: () => [{ name: 'Fill', parameters: [] }], Drain: () => [{ name: 'Drain', parameters: [] }] },
