@@ -41,11 +41,10 @@ test('the TypeScript examples pass a strict type check', () => {
   );
 });
 
-test('the three main code examples in docs/library.md stay short', () => {
+test('the two main code examples in docs/library.md stay short', () => {
   const text = readFileSync(new URL('../../docs/library.md', import.meta.url), 'utf8');
   expect(text.match(/^```[jt]s$/gm)).toHaveLength(Object.keys(page.files).length);
   const lines = (name: string): number => example(name).trimEnd().split('\n').length;
-  expect(lines('readme.mjs')).toBeLessThanOrEqual(15);
   expect(lines('todo.ts')).toBeLessThan(30);
   expect(lines('raw-todo.ts')).toBeLessThan(120);
 });

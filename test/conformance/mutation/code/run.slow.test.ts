@@ -180,7 +180,7 @@ describe('lockstep mutate', () => {
     [['mutate', '--only', ','], /--only needs the ids/],
     [
       ['mutate', 'paxos', '--model', 'huge'],
-      /paxos has no model huge; it has: small, votes, .*default/,
+      /There is no model huge; there are: paxos\/small, paxos\/votes, .*default/,
     ],
     [['mutate', '--workers', '0'], /--workers needs a positive whole number/],
   ])('mutate rejects the invalid arguments %j as a usage error', async (argv, message) => {
