@@ -128,8 +128,8 @@ function refuseUsed(cwd: string, folder: string): void {
 }
 
 /**
- * Chooses each model of a list in `--model`. Otherwise each protocol gets the named model, else its
- * model for random walks (a small one for Apalache), else its first default model.
+ * Chooses each model that `--model` names. Without it, each protocol gets its model for random walks
+ * (a small one for Apalache), else its first default model.
  */
 async function sourcesOf(
   catalogue: Catalogue,
@@ -146,7 +146,7 @@ async function sourcesOf(
   const replayed = all.filter(({ binding }) => isReplayed(binding, all));
   if (config === undefined)
     return uniqueBy(replayed, ({ binding, name }) =>
-      model?.includes(',') ? name : binding.protocol,
+      model === undefined ? binding.protocol : name,
     ).map((one) => ({
       ...pathsOf(catalogue, one, cwd),
       model: one.name,

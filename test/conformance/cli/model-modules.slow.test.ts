@@ -1,5 +1,5 @@
 /** In a project with several modules, a name selects the models of the right one. */
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { IMPORTS, suggested, tankBinding, tankProject } from './tank.ts';
 
 describe('in a file that binds two modules, a pass of one does not stand in for the other', () => {
@@ -104,4 +104,22 @@ describe('if two extensions define the same name, a replay uses the right one', 
     const { out } = await ran('replay C.tla --config A.cfg --seed 1');
     expect(suggested(out, 'To check')).toBe('check C.tla --config A.cfg');
   });
+});
+
+test('a replay uses every model that has the given name', async () => {
+  const parts = tankProject();
+  onTestFinished(() => parts.remove());
+  const part = (name: string, config: string) =>
+    tankBinding([{ name: 'same', config, size: 'default' }]).replace(
+      'spec:',
+      `part: '${name}', spec:`,
+    );
+  parts.write({
+    'Full.cfg': parts.read('Tank.cfg').replace('2', '7'),
+    'binding.mjs': `${IMPORTS}export const both = [${part('a', 'Tank.cfg')}, ${part('b', 'Full.cfg')}];`,
+  });
+  const { out } = await parts.run('replay binding.mjs --model same --seed 1 --json'.split(' '));
+  expect(JSON.parse(out).models).toContainEqual(
+    expect.objectContaining({ name: 'tank/b/same', verdict: 'divergent' }),
+  );
 });
