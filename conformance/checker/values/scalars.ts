@@ -116,13 +116,19 @@ export abstract class HeapScalars extends HeapTrees {
 
   /** Runs `work` without letting it change the order of names. @throws NewName */
   static withoutNewNames<T>(heap: HeapScalars, work: () => T): T {
-    const { refusesNames } = heap;
-    heap.refusesNames = true;
+    const refusesNames = HeapScalars.refuseNames(heap, true);
     try {
       return work();
     } finally {
       heap.refusesNames = refusesNames;
     }
+  }
+
+  /** @returns the setting before */
+  static refuseNames(heap: HeapScalars, refuses: boolean): boolean {
+    const { refusesNames } = heap;
+    heap.refusesNames = refuses;
+    return refusesNames;
   }
 
   private addName(text: string): number {

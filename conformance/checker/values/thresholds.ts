@@ -72,6 +72,10 @@ export interface Thresholds {
   readonly cachedReads: number;
   /** An expression that is estimated to take fewer nanoseconds gets no cache. */
   readonly cachedCost: number;
+  /** The same for a loop that is cached by the values of its inputs. */
+  readonly valueCost: number;
+  /** Those inputs may take this many nanoseconds, even if the expression is cheap. */
+  readonly inputCost: number;
   /**
    * An action or expression may miss its cache this often before the misses must be paid for by
    * hits.
@@ -166,6 +170,8 @@ export const THRESHOLDS: Thresholds = {
   cachedEdges: 2 ** 20,
   cachedReads: 1024,
   cachedCost: 120,
+  valueCost: 1000,
+  inputCost: 16,
   cacheMisses: 160,
   listedConstant: 4096,
   unrolled: 8,

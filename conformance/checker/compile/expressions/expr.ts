@@ -39,7 +39,7 @@ import { outlined } from '../generator/outline.ts';
 import { isShared, pathOf, readVariable } from '../generator/state.ts';
 import { NATIVES } from '../natives/natives.ts';
 import { hosted } from '../natives/support.ts';
-import { rememberedCall } from '../passes/pure-calls.ts';
+import { cachedBody } from '../passes/by-value.ts';
 import { Source } from '../runtime/reads.ts';
 import { attempt } from '../runtime/tentative.ts';
 import {
@@ -253,13 +253,10 @@ function genCallee(
   const kept = sharedFunction(g, op, ctx);
   if (kept !== undefined) return kept;
   if (isLargeCall(g, op, captured?.at)) return callLarge(g, op, args, captured?.at, ctx);
-  return (
-    rememberedCall(g, op, args, ctx) ??
-    g.gen(op.body, {
-      ...ctx,
-      env: bindArgs(g, op, args, op.captures ? (captured?.at ?? env) : undefined, ctx),
-    })
-  );
+  return cachedBody(g, op, {
+    ...ctx,
+    env: bindArgs(g, op, args, op.captures ? (captured?.at ?? env) : undefined, ctx),
+  });
 }
 
 /**

@@ -38,7 +38,7 @@ import type { Gen } from '../generator/gen.ts';
 import { lazily, stampOf } from '../generator/large.ts';
 import { RECURSION_AROUND_SEARCH, variableOf } from '../generator/names.ts';
 import { readsAll } from '../generator/state.ts';
-import { isPureOperator, remembered } from '../passes/pure-calls.ts';
+import { isPureOperator, lookUp } from '../passes/by-value.ts';
 
 /** Marks a function value that is being computed. No value has this id. */
 const BEGUN = -4;
@@ -370,7 +370,8 @@ function operatorBody(
     rep: 'id',
     lazy: true,
   };
-  const areValues = names.map((js) => `typeof ${js} === 'number'`).join(' && ');
-  const { js } = isPure ? remembered(g, op, names, result, body, inner, areValues) : result;
+  const hasKeys = names.map((js) => `typeof ${js} === 'number'`).join(' && ');
+  const call = { signature: `recursive ${g.ordinal(op)}`, keys: names, hasKeys };
+  const { js } = isPure ? lookUp(g, call, result, body, inner) : result;
   ctx.block.out.enclose(`function ${name}(${names.join(', ')}) {`, inner, `return ${js};\n}`);
 }

@@ -52,6 +52,9 @@ export const readsState: Question<boolean> = question(
   hasTwoStates,
 );
 
+/** Whether an expression has a side effect, or depends on the run. */
+export const isImpure: Question<boolean> = question((analysis, x) => !analysis.isPure(x), or);
+
 /** Whether a conjunct may lead to more than one state. If in doubt, the answer is true. */
 export const branches: Question<boolean> = question(
   (analysis, x) => analysis.recurses(x) || analysis.hasChoice(x),

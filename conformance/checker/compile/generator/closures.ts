@@ -26,6 +26,8 @@ export function force(g: Gen, c: Closure, ctx: Ctx): Code {
 }
 
 function compute(g: Gen, c: Closure, ctx: Ctx, inner: Ctx): Code {
+  if (ctx.isInput === true) return g.tmp(ctx, g.gen(c.x, inner));
+
   const { analysis } = g;
   // A primed value can differ between loop iterations, unless nothing was assigned since the
   // declaration.

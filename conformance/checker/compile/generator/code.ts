@@ -269,10 +269,17 @@ export interface Ctx {
   readonly recursive?: boolean;
   /** Within a function whose caller has just started a new epoch (see large.ts). */
   readonly inEpoch?: boolean;
-  /** Within an expression whose values are kept in a table. */
+  /** Within an expression whose values are kept in a table, or the input of a cache. */
   readonly tabulating?: boolean;
+  /**
+   * Within the input of a cache (see passes/by-value.ts). Its evaluation may be abandoned or left
+   * out, so it keeps no value for later code.
+   */
+  readonly isInput?: boolean;
   /** The innermost cached expression around this one (see memo.ts). */
   readonly cached?: Cached | undefined;
+  /** The cost of the innermost expression around this one that is cached by its inputs. */
+  readonly valueCost?: number | undefined;
   /**
    * This code never runs while reads are recorded (see runtime/reads.ts), so it reads slots
    * directly.

@@ -8,7 +8,7 @@ import { type Binder, type Expr, type ExprOf, forEachChild } from '../../semanti
 import type { Gen } from './gen.ts';
 
 /** Making a set, a record or a sequence. */
-const BUILDING = 20;
+export const BUILDING = 20;
 const RECURSION = 400;
 /**
  * The number of elements that is assumed for a set which depends on the state, and the most that

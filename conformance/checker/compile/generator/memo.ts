@@ -111,7 +111,7 @@ export function memoized(g: Gen, x: Expr, ctx: Ctx, compile: (ctx: Ctx) => Code)
     ctx.recursive === true
   )
     return undefined;
-  // Actions use the step cache instead.
+  // Actions use the step cache instead, and passes/by-value.ts.
   if (!ctx.frozen) return undefined;
   const cost = costOf(g, x);
   if (

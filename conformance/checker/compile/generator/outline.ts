@@ -49,7 +49,11 @@ export function outlineAll(
   outer: Ctx,
   own?: Code,
 ): (Outline & { envs: (Env | undefined)[] }) | undefined {
-  const ctx: Ctx = { ...g.root(outer.mode, true, outer.assigned), cached: outer.cached };
+  const ctx: Ctx = {
+    ...g.root(outer.mode, true, outer.assigned),
+    cached: outer.cached,
+    valueCost: outer.valueCost,
+  };
   const isOneState = parts.every((at) => !primed(g.analysis, at.x, at.ctx.env));
   const surroundings = new Surroundings(g, outer, ctx, isOneState, own);
   const envs = parts.map((at) => surroundings.bring(g.analysis.free(at.x), at.ctx.env));

@@ -13,7 +13,7 @@ import { compileAction } from '../actions/actions.ts';
 import { genComposed } from '../actions/composition.ts';
 import { genEnabled } from '../actions/enabled.ts';
 import { type Analysis, analysisOf } from '../analysis/analysis.ts';
-import { changedOf, prim, unchangedOf } from '../analysis/forms.ts';
+import { changedOf, nativeOf, prim, unchangedOf } from '../analysis/forms.ts';
 import {
   FUNCTIONS,
   genEndlessFunction,
@@ -43,8 +43,10 @@ import {
 } from '../generator/code.ts';
 import { Gen, type Handler, type Handlers } from '../generator/gen.ts';
 import { memoized } from '../generator/memo.ts';
+import { unfold } from '../generator/names.ts';
 import { link } from '../generator/runtime.ts';
 import { domainOfPath, keysOf, segmentName } from '../generator/state.ts';
+import { cachedLoop } from '../passes/by-value.ts';
 import { type Layout, plainLayout } from '../runtime/layout.ts';
 
 type Primitive = (g: Gen, x: ExprOf<'prim'>, ctx: Ctx) => Code;
@@ -269,6 +271,19 @@ function memoizing<K extends Expr['k']>(
       : memoized(g, x, ctx, (inner) => handler(g, x, inner))) ?? handler(g, x, ctx);
 }
 
+/** Wraps the handler of a loop with a cache by the values of its inputs. */
+function byValue<K extends Expr['k']>(handler: Handler<K>): Handler<K> {
+  return (g, x, ctx) => cachedLoop(g, x, ctx, (inner) => handler(g, x, inner));
+}
+
+/** `Cardinality` counts a filter in a loop of its own, and a fold loops over its operator. */
+function isNativeLoop(g: Gen, x: ExprOf<'call'>, ctx: Ctx): boolean {
+  return (
+    nativeOf(x) !== '' &&
+    x.args.some((arg) => arg.k === 'opArg' || unfold(g, arg, ctx).x.k === 'setFilter')
+  );
+}
+
 const HANDLERS: Handlers = {
   ...PLAIN,
   // Each conjunct of an invariant reads less than all of them.
@@ -281,18 +296,18 @@ const HANDLERS: Handlers = {
   record: tabulating(PLAIN.record),
   tuple: tabulating(PLAIN.tuple),
   setEnum: tabulating(PLAIN.setEnum),
-  setFilter: tabulating(memoizing(PLAIN.setFilter)),
-  setMap: tabulating(memoizing(PLAIN.setMap)),
-  quant: tabulating(memoizing(PLAIN.quant)),
-  choose: tabulating(memoizing(PLAIN.choose)),
-  fcn: tabulating(memoizing(PLAIN.fcn)),
+  setFilter: tabulating(memoizing(byValue(PLAIN.setFilter))),
+  setMap: tabulating(memoizing(byValue(PLAIN.setMap))),
+  quant: tabulating(memoizing(byValue(PLAIN.quant))),
+  choose: tabulating(memoizing(byValue(PLAIN.choose))),
+  fcn: tabulating(memoizing(byValue(PLAIN.fcn))),
   except: tabulating(PLAIN.except),
   fcnApply: tabulating(PLAIN.fcnApply),
   if: memoizing(PLAIN.if),
   case: memoizing(PLAIN.case),
   let: memoizing(PLAIN.let),
   call: memoizing(
-    PLAIN.call,
+    (g, x, ctx) => (isNativeLoop(g, x, ctx) ? byValue(PLAIN.call) : PLAIN.call)(g, x, ctx),
     (g, { op, args }) =>
       args.length === 0 && !(op.k === 'op' && op.body !== undefined && g.isLarge(op.body)),
   ),

@@ -27,9 +27,13 @@ export function attempt<T>(model: Model, work: () => T): T | typeof NONE {
   try {
     return tentatively(model, work);
   } catch (error) {
-    if (![TlaError, RangeError, NewName, EarlyWarning].some((kind) => error instanceof kind))
-      throw error;
+    if (!isAbandoned(error)) throw error;
     heap.sp = sp;
     return NONE;
   }
+}
+
+/** Whether an error only ends a tentative evaluation, and not the run. */
+export function isAbandoned(error: unknown): boolean {
+  return [TlaError, RangeError, NewName, EarlyWarning].some((kind) => error instanceof kind);
 }

@@ -2,8 +2,9 @@
  * The caches of steps and values, and the segments of messages, change nothing that a user sees.
  * Each case is compared with the plain evaluation.
  */
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { sequenceOf } from '../../../../conformance/checker/compile/natives/support.ts';
+import { CacheSite } from '../../../../conformance/checker/compile/runtime/cache-site.ts';
 import { Credit } from '../../../../conformance/checker/compile/runtime/credit.ts';
 import { DecisionTrees } from '../../../../conformance/checker/compile/runtime/decision-trees.ts';
 import {
@@ -126,6 +127,8 @@ function outcome(
 
 const EAGER: Partial<Thresholds> = {
   cachedCost: 0,
+  valueCost: 0,
+  inputCost: 100_000,
   splitAlternative: 0,
   sharedDefinition: 0,
   cacheMisses: 100_000,
@@ -247,6 +250,16 @@ RECURSIVE Among(_, _)
 Among(S, i) == (IF i \\in S THEN 1 ELSE 0) + (IF i = 0 THEN 0 ELSE Among(S, i - 1))`,
     value: 'Among(Above(0), 2) + y',
   },
+  'an input that only the lookup needs, until a loop over messages uses it': {
+    definitions: 'Above(k, n) == Cardinality({i \\in 5..k : i > n})',
+    action: `y >= 0 /\\ LET c == x + 1 IN \\E i \\in 0..y : Above(f[1], c) = 0 /\\ \\E m \\in set : y' = (c + m.v) % 3`,
+  },
+  'inputs that are not needed, and would fail, warn or make a string': {
+    definitions: 'Unused(k, v) == Cardinality({i \\in 5..k : i = v})',
+    action: "y' = (y + 1) % 2",
+    value: `<<Unused(y, f[x]), Unused(y, [f EXCEPT ![x] = 0]), Unused(y, "b" \\o (IF x = 0 THEN "c" ELSE "d")),
+      IF y = 1 THEN {(IF i = y THEN "a" ELSE "b") \\o "c" : i \\in 1..2} ELSE {}>>`,
+  },
   'a split action': SPLIT,
   'operators on bags': {
     action: `\\/ bag' = (Msg(1, x) :> 2) @@ bag
@@ -318,6 +331,15 @@ describe('cached searches', () => {
       expect(expected['verdict'], String(expected['message'])).toBe(one.verdict ?? 'incomplete');
       for (const [name, thresholds] of Object.entries(SETTINGS))
         expect(outcome(one, thresholds), name).toEqual(expected);
+
+      // A cache by values may pause between any two evaluations.
+      let seed = 1;
+      const isUsed = vi.spyOn(CacheSite.prototype, 'isUsed').mockImplementation(() => {
+        seed = (seed * 48_271) % (2 ** 31 - 1);
+        return seed % 2 === 0;
+      });
+      onTestFinished(() => isUsed.mockRestore());
+      expect(outcome(one, EAGER), 'random pauses').toEqual(expected);
     },
   );
 });

@@ -2,7 +2,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
+import { CacheSite } from '../../../../conformance/checker/compile/runtime/cache-site.ts';
 import { learnLayout } from '../../../../conformance/checker/explore/sampling.ts';
 import {
   auditOf,
@@ -60,6 +61,21 @@ export const atRealThresholds: Mode = (trial) => {
 export const oneThread: Mode = (trial) => {
   const model = trial.subject.model(trial.thresholds);
   expectResult(trial, checkModel(model, { maxStates: MAX_STATES, heavy: 1, vacuity: true }));
+};
+
+/** Caches every loop by its inputs. Short recordings make the other caches give up early. */
+export const cachedByValue: Mode = (trial) => {
+  const hit = vi.spyOn(CacheSite.prototype, 'hit');
+  try {
+    for (const inputCost of [THRESHOLDS.inputCost, 100_000]) {
+      const eager = { valueCost: 0, inputCost, cachedReads: 1, sampledStates: 3 };
+      const model = trial.subject.model({ ...THRESHOLDS, ...eager });
+      expectResult(trial, checkModel(model, { maxStates: MAX_STATES }));
+    }
+    if (hit.mock.calls.length > 0) trial.count('searches with hits by value');
+  } finally {
+    hit.mockRestore();
+  }
 };
 
 /** Compares nothing, but counts whether the other modes get to see a bag. */

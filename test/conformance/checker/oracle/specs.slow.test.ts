@@ -9,6 +9,7 @@ import { randomLoopSpecification } from './loops.ts';
 import { randomMessageSpecification } from './messages.ts';
 import * as modes from './modes.ts';
 import { randomSpecification } from './specs.ts';
+import { randomSpelledSpecification } from './spellings.ts';
 import { MORE, tapes } from './tape.ts';
 import { lowThresholds, withSegments } from './thresholds.ts';
 
@@ -95,6 +96,13 @@ const ROWS: readonly Row[] = [
     runs: 200,
     generate: randomLoopSpecification,
     atLeast: { ok: 30, safety: 10, error: 10 },
+  },
+  {
+    name: 'costly expressions in many spellings',
+    modes: [modes.atRealThresholds, modes.oneThread, modes.cachedByValue],
+    runs: 80,
+    generate: randomSpelledSpecification,
+    atLeast: { ok: 40, error: 2, 'searches with hits by value': 50 },
   },
 ];
 

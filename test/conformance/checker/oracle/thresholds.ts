@@ -37,6 +37,8 @@ const LOWERED: { readonly [K in keyof Thresholds]: fc.Arbitrary<number> } = {
   cachedEdges: fc.constantFrom(0, 8, 60, THRESHOLDS.cachedEdges, THRESHOLDS.cachedEdges),
   cachedReads: fc.constantFrom(1, 4, THRESHOLDS.cachedReads, THRESHOLDS.cachedReads),
   cachedCost: low('cachedCost', 0, 10),
+  valueCost: low('valueCost', 0, 10),
+  inputCost: low('inputCost', 100_000, 30),
   cacheMisses: fc.constantFrom(2, THRESHOLDS.cacheMisses, THRESHOLDS.cacheMisses),
   listedConstant: low('listedConstant', 0, 2),
   unrolled: low('unrolled', 0, 2),

@@ -1,10 +1,10 @@
-/** Remembers the results of a recursive operator that reads no state. */
+/** Remembers the results of an expression by the values of its inputs (passes/by-value.ts). */
 
-/** The number of results that are cached per operator. */
+/** The number of results that are cached per expression. */
 const ENTRIES = 1 << 14;
 
-/** A cache of one operator's recent results, keyed by its arguments. */
-export class CallCache {
+/** A cache of one expression's recent results. Its inputs are the arguments of a call. */
+export class ValueCache {
   private readonly width: number;
   /** Entries of `width` words: the arguments, and the result. */
   private readonly words: Int32Array;
