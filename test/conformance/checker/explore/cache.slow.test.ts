@@ -257,7 +257,7 @@ Among(S, i) == (IF i \\in S THEN 1 ELSE 0) + (IF i = 0 THEN 0 ELSE Among(S, i - 
   'inputs that are not needed, and would fail, warn or make a string': {
     definitions: 'Unused(k, v) == Cardinality({i \\in 5..k : i = v})',
     action: "y' = (y + 1) % 2",
-    value: `<<Unused(y, f[x]), Unused(y, [f EXCEPT ![x] = 0]), Unused(y, "b" \\o (IF x = 0 THEN "c" ELSE "d")),
+    value: `<<Unused(y, f[x]), Unused(y, [<<y>> EXCEPT ![x] = 0]), Unused(y, "b" \\o (IF x = 0 THEN "c" ELSE "d")),
       IF y = 1 THEN {(IF i = y THEN "a" ELSE "b") \\o "c" : i \\in 1..2} ELSE {}>>`,
   },
   'a split action': SPLIT,
