@@ -190,6 +190,7 @@ export {
   forEachChild,
   type OpSym,
   type ResolvedModule,
+  reachedFrom,
 } from './semantics/ir.ts';
 export { levelOf, levelOfOperator } from './semantics/levels.ts';
 export {

@@ -11,6 +11,8 @@ export interface ModelOptions {
   readonly constant?: readonly string[] | undefined;
   /** The module of `config`, if the user has named it. */
   readonly module?: string | undefined;
+  /** The module or configuration through which the file of bindings was found. */
+  readonly subject?: string | undefined;
 }
 
 /** The folder that names are relative to, and the stream for notes on what they have selected. */

@@ -122,7 +122,7 @@ export class Session {
         `No specification here has the variables of the trace ${file.name}: ${file.trace.vars.join(', ')}`,
       );
     return [
-      ...(await inTurn(fitting, (candidates) => this.replayWith(candidates, file))),
+      ...(await inTurn(fitting, (candidates) => this.replayWith(candidates, file))).flat(),
       ...(await inTurn(plain, (binding) =>
         new PlainReplay(binding, file, { root: catalogue.root, warn: this.warn }).run(),
       )),
@@ -162,7 +162,7 @@ export class Session {
   private async replayWith(
     { configs, listed, others }: Candidates,
     file: TraceInFile,
-  ): Promise<Replayed | PlainReplayed> {
+  ): Promise<Replayed | PlainReplayed | readonly Replayed[]> {
     const run = (one: Decoded): Promise<Replayed> => this.run(configs, one, file);
     const own = decodedFor(listed(), file);
     if (own.length === 0 && hasVariables(configs.base, file.trace) && hasLargeInteger(file.trace))
@@ -193,6 +193,9 @@ export class Session {
       results.find(({ result }) => result.divergence !== undefined) ??
       results.find(({ result }) => result.verdict === 'identical') ??
       results[0];
+    // Each model that the user has named gets a report.
+    if (this.wanted.model !== undefined && worst?.result.verdict === 'identical')
+      return results.filter(({ result }) => result.verdict === 'identical');
     if (worst !== undefined) return worst;
     const broken = rest.find(
       ({ on, trace, match }) => on.followChanged?.(trace).isWhole === true && !match().isWhole,

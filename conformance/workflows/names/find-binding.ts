@@ -80,7 +80,7 @@ export async function requireBindingOf(io: Caller, spec: string): Promise<string
 export function noBinding(spec: string, model: string = spec): Error {
   return usageError(
     [
-      `No binding of ${spec} was found. Name the file that binds the specification to your code, or run the command in a folder above that file.`,
+      `No binding of ${spec} was found. Name the file that binds the specification to your code, or run the command in a folder above that file, within a git repository or beside a package.json.`,
       `To write a binding: ${shellLine(['init', '--from', spec])}`,
       `To check the specification alone: ${shellLine(['check', model])}`,
     ].join('\n  '),

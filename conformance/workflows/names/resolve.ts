@@ -85,10 +85,19 @@ export async function findCode(
   if (!(await namesSpecification(cwd, name))) return { argument: name };
   if (fileKindOf(cwd, name) === 'configuration') {
     refuseSecondModel(name, options);
-    return { argument: await codeOfConfig(caller, name), config: name };
+    return { argument: await codeOfConfig(caller, name), config: name, subject: name };
   }
 
   const spec = modulePath(cwd, name);
+  return { ...(await findModuleCode(caller, spec, options)), subject: spec };
+}
+
+async function findModuleCode(
+  caller: Caller,
+  spec: string,
+  options: ModelOptions,
+): Promise<NamedCode> {
+  const { cwd } = caller;
   const found = await codeOfModule(caller, spec);
   if (found === undefined) throw noBinding(spec);
   const { argument, isExtension } = found;

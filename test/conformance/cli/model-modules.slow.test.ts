@@ -123,3 +123,46 @@ test('a replay uses every model that has the given name', async () => {
     expect.objectContaining({ name: 'tank/b/same', verdict: 'divergent' }),
   );
 });
+
+describe('a replay does not pass in the name of a model that it has not used', () => {
+  const project = tankProject();
+  afterAll(() => project.remove());
+  const model = (name: string, config: string) => ({ name, config, size: 'default' });
+  const tank = tankBinding([model('five', 'MCTank.cfg'), model('two', 'Tank.cfg')]);
+  const vat = tankBinding([model('two', 'Vat.cfg')], 'vat').replace('{ x:', '{ y:');
+  const sibling = (name: string, n: string) => ({
+    [`${name}.tla`]: project.read('MCTank.tla').replace('MCTank', name).replace('5', n),
+    [`${name}.cfg`]: project.read('MCTank.cfg'),
+  });
+  const upTo = (n: number) =>
+    JSON.stringify({ vars: ['x'], states: Array.from({ length: n + 1 }, (_, x) => ({ x })) });
+  project.write({
+    ...sibling('Big', '7'),
+    ...sibling('Same', '5'),
+    'Stated.cfg': `\\* module: Big\n${project.read('MCTank.cfg')}`,
+    'Vat.tla': project.read('Tank.tla').replace('Tank', 'Vat').replace(/\bx\b/g, 'y'),
+    'Vat.cfg': project.read('Tank.cfg'),
+    'low.itf.json': upTo(2),
+    'high.itf.json': upTo(4),
+    'binding.mjs': `${IMPORTS}export const both = [${tank.replace('Tank.tla', 'MCTank.tla')}, ${vat.replace('Tank.tla', 'Vat.tla')}];`,
+  });
+
+  test.each([
+    ['conform binding.mjs --config Big.cfg', 1, 'defines Five differently'],
+    ['replay binding.mjs --config Big.cfg', 1, 'defines Five differently'],
+    ['replay binding.mjs --config Stated.cfg low.itf.json', 1, 'defines Five differently'],
+    ['replay binding.mjs --config Same.cfg low.itf.json', 0, 'tank/Same.cfg'],
+    ['replay Vat.tla low.itf.json', 1, 'No trace has the variables of the named model'],
+    ['replay Vat.cfg low.itf.json', 1, 'No trace has the variables of the named model'],
+    ['replay Tank.tla low.itf.json', 0, 'tank/five'],
+    [
+      'replay binding.mjs --model five,tank/two high.itf.json',
+      0,
+      'no trace was replayed in tank/two',
+    ],
+    ['replay binding.mjs --model five,tank/two low.itf.json --json', 0, '"name":"tank/two"'],
+  ])('%s exits with %i', async (line, exit, text) => {
+    const { code, out, err } = await project.run(`${line} --workers 1`.split(' '));
+    expect([code, out + err]).toEqual([exit, expect.stringContaining(text)]);
+  });
+});
