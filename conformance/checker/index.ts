@@ -206,7 +206,7 @@ export { anyDefinition, type DefinitionOf, type Edit, Rewriter } from './semanti
 export type { RunOptions } from './semantics/run.ts';
 export type { CfgName, CfgValue, Config } from './syntax/ast.ts';
 export { cfgTokens, configInModuleFile, parseConfig } from './syntax/config.ts';
-export { parseModules } from './syntax/parser.ts';
+export { endOfModule, parseModule, parseModules } from './syntax/parser.ts';
 // TLC's conventions, for `lockstep tlc`.
 export { failureIn, isInitialSet } from './tlc/failure.ts';
 export { InstanceActions, UNNAMED_ACTION } from './tlc/instance-actions.ts';

@@ -36,8 +36,8 @@ export function flatten(module: ResolvedModule, overrides: Overrides): ResolvedM
   const flat: ResolvedModule = {
     ...module,
     written: module,
-    assumes: module.assumes.map(({ name, body }) => ({
-      name,
+    assumes: module.assumes.map(({ body, ...assumption }) => ({
+      ...assumption,
       body: copier.finished(copier.expression(body)),
     })),
     definitions: module.definitions.filter((op) => overrides.of(op)?.k !== 'op').map(meant),

@@ -276,7 +276,11 @@ export interface ResolvedModule {
   readonly name: string;
   readonly constants: readonly ConstSym[];
   readonly variables: readonly VarSym[];
-  readonly assumes: readonly { readonly name: string | undefined; readonly body: Expr }[];
+  readonly assumes: readonly {
+    readonly name: string | undefined;
+    readonly body: Expr;
+    readonly isAxiom?: true;
+  }[];
   /**
    * Names visible in the module (its own, extended, instantiated without a name); `Inst!Op` under
    * that text.

@@ -41,7 +41,7 @@ export interface Model {
   readonly modelValues: ReadonlySet<string>;
   /** Warnings about definitions and parts of the configuration that have no effect. */
   readonly warnings: readonly string[];
-  readonly assumes: readonly Named[];
+  readonly assumes: readonly (Named & { readonly isAxiom?: true })[];
   readonly init: Named | undefined;
   readonly next: Named | undefined;
   /** The subscript of `[][Next]_vars`, where there is a SPECIFICATION. */
@@ -116,7 +116,11 @@ function modelOf(written: ResolvedModule, config: Config, heap: Heap): Model {
         ({ name, loc }) => `${formatLoc(loc)}: _PERIODIC ${name} is never evaluated`,
       ),
     ],
-    assumes: module.assumes.map((a, i) => ({ name: a.name ?? `assumption ${i + 1}`, x: a.body })),
+    assumes: module.assumes.map(({ name, body, ...keyword }, i) => ({
+      ...keyword,
+      name: name ?? `assumption ${i + 1}`,
+      x: body,
+    })),
     ...behaviour,
     ...implied,
     invariants: [...invariants, ...implied.invariants],

@@ -66,7 +66,7 @@ interface Context {
   readonly variables: VarSym[];
   /** The constants and variables, by kind and name. */
   readonly declared: Map<string, ConstSym | VarSym>;
-  readonly assumes: { name: string | undefined; body: Expr }[];
+  readonly assumes: ResolvedModule['assumes'][number][];
   /** In an instance: its variables with their substitutes. */
   readonly replaced: { readonly sym: VarSym; readonly value: Expr }[];
 }
@@ -372,7 +372,7 @@ class Loader {
         if (unit.body === undefined) return;
         const body = new Resolver(rctx).expr(unit.body, scope);
         defineFact(unit, body, scope, rctx);
-        ctx.assumes.push({ name: unit.name, body });
+        ctx.assumes.push({ name: unit.name, body, ...(unit.isAxiom && { isAxiom: true }) });
         return;
       }
       case 'theorem':

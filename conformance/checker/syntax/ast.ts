@@ -177,7 +177,13 @@ export type Unit = { readonly loc: Loc } & (
   // INSTANCE M WITH ...
   | { readonly k: 'instance'; readonly local: boolean; readonly instance: InstanceOf }
   // body undefined: ASSUME ... PROVE
-  | { readonly k: 'assume'; readonly name: string | undefined; readonly body: AstExpr | undefined }
+  | {
+      readonly k: 'assume';
+      readonly name: string | undefined;
+      readonly body: AstExpr | undefined;
+      /** Set if the keyword is AXIOM. */
+      readonly isAxiom?: true;
+    }
   | { readonly k: 'theorem'; readonly name: string | undefined; readonly body: AstExpr | undefined }
   | { readonly k: 'module'; readonly module: Module }
 );

@@ -39,6 +39,15 @@ export function parseModules(source: Source): readonly Module[] {
   return modules.length > 0 ? modules : noModule(source);
 }
 
+/**
+ * The offset of the `====` that ends the first module of a file.
+ * @throws TlaError if the module cannot be split into tokens
+ */
+export function endOfModule(source: Source): number {
+  const tokens = tokensOf(source, nextModule(source.text, 0) ?? noModule(source));
+  return tokens.at(-1)?.start ?? source.text.length;
+}
+
 function noModule(source: Source): never {
   const loc = { source, line: 1, col: 1, endLine: 1, endCol: 1 };
   throw new TlaError(

@@ -77,12 +77,16 @@ function readUnit(r: Reader): Unit | undefined {
     return { k: 'variables', decls: commaList(r, readPlacedName), loc: placeFrom(r, first) };
   if (begins('CONSTANT', 'CONSTANTS'))
     return { k: 'constants', decls: commaList(r, readParam), loc: placeFrom(r, first) };
-  if (begins('ASSUME', 'ASSUMPTION', 'AXIOM'))
-    return { k: 'assume', name: optionalName(r), body: r.expr(r), loc: placeFrom(r, first) };
+  if (begins('ASSUME', 'ASSUMPTION')) return readAssumption(r, first);
+  if (begins('AXIOM')) return { ...readAssumption(r, first), isAxiom: true };
   if (begins('THEOREM', 'LEMMA', 'PROPOSITION', 'COROLLARY')) return readTheorem(r, first);
   if (begins('USE')) return readUsed(r);
   if (begins('HIDE')) return readHidden(r);
   return readDefinition(r, begins('LOCAL') ? first : undefined);
+}
+
+function readAssumption(r: Reader, first: Token): Extract<Unit, { k: 'assume' }> {
+  return { k: 'assume', name: optionalName(r), body: r.expr(r), loc: placeFrom(r, first) };
 }
 
 function optionalName(r: Reader): string | undefined {

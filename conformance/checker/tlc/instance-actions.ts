@@ -3,6 +3,7 @@
  * and the location of the INSTANCE statement.
  */
 import { type Loc, orUndefined } from '../common/errors.ts';
+import { codeOf } from '../common/source-text.ts';
 import type { ActionInstance } from '../compile/actions/split.ts';
 import {
   calledBody,
@@ -58,7 +59,7 @@ export class InstanceActions {
       return undefined;
     const { name, loc, module: from } = next.op;
     if (this.names.includes(from)) return undefined;
-    const text = this.units[0]?.loc.source.text ?? '';
+    const text = this.units.map((unit) => codeOf(unit.loc)).join('\n');
     // If the module is instantiated several times, take the instance that the text uses.
     return this.units.find((unit) => {
       if (unit.k === 'instance') return module.lookup(name)?.loc === loc;

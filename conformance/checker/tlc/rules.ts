@@ -75,7 +75,7 @@ export function withTlcRules(
   const invariants = withoutConstantInvariants(model, config, warn, onPrint);
   if (model.vars !== undefined) checkSubscript(model, model.vars, warn);
   checkProperties(model, config, warn);
-  return { ...model, invariants, assumes: model.assumes.filter(({ x }) => !isAxiom(x.loc)) };
+  return { ...model, invariants, assumes: model.assumes.filter(({ isAxiom }) => isAxiom !== true) };
 }
 
 /**
@@ -88,17 +88,6 @@ export function withoutNext({ invariants, properties }: Config): RuleViolation {
     rule,
     'The configuration gives an initial predicate but no next-state relation',
   );
-}
-
-/**
- * The parser treats AXIOM like ASSUME, so this looks for the last such keyword before the formula.
- */
-function isAxiom({ source, line, col }: Loc): boolean {
-  const lines = source.text.split('\n').slice(0, line);
-  const before = lines
-    .map((text, i) => (i === line - 1 ? text.slice(0, col - 1) : text))
-    .join('\n');
-  return (before.match(/\b(?:ASSUME|ASSUMPTION|AXIOM)\b/g) ?? []).at(-1) === 'AXIOM';
 }
 
 function bodyNamed({ module }: Model, name: string): Expr | undefined {

@@ -10,6 +10,8 @@ import {
   loadModel,
   type Model,
   type ModuleReader,
+  orUndefined,
+  parseModule,
   type Source,
   TlaError,
   translationState,
@@ -160,8 +162,7 @@ function olderTranslations(
 ): readonly string[] {
   const extended = new Set([spec]);
   for (const module of extended) {
-    const names = EXTENDS.exec(module.text)?.[1]?.split(/[\s,]+/) ?? [];
-    for (const name of names) {
+    for (const { name } of orUndefined(() => parseModule(module))?.extends ?? []) {
       const source = modules.get(moduleKey(name, module));
       if (source !== undefined) extended.add(source);
     }
@@ -175,9 +176,6 @@ function olderTranslations(
         ];
   });
 }
-
-/** Matches a module's EXTENDS clause. */
-const EXTENDS = /(?:^|-{4})[ \t]*EXTENDS\s+(\w+(?:\s*,\s*\w+)*)/m;
 
 /** The key of a module in `ModelSources.modules`. */
 function moduleKey(name: string, from: Source): string {

@@ -4,8 +4,10 @@ import {
   type Config,
   cfgTokens,
   drawConstants,
+  endOfModule,
   type Model,
   type ModuleReader,
+  orUndefined,
   parseConfig,
   type Source,
   TlaError,
@@ -232,7 +234,7 @@ function filesOf(
   ].join('');
   const more = names.map((name) => `\nINVARIANT ${name}`).join('');
   const { sources, read } = remembering(
-    { ...found.spec, text: withDefinitions(found.spec.text, definitions) },
+    { ...found.spec, text: withDefinitions(found.spec, definitions) },
     { ...config, text: config.text + more },
     found.read,
   );
@@ -243,11 +245,9 @@ function filesOf(
  * Inserts definitions at the end of the first module in a file, so that its other lines keep their
  * numbers.
  */
-function withDefinitions(text: string, definitions: string): string {
-  let depth = 0;
-  for (const { 0: found, index } of text.matchAll(/-{4,}[ \t]*MODULE\b|^[ \t]*={4,}/gm)) {
-    depth += found.startsWith('-') ? 1 : -1;
-    if (depth === 0) return text.slice(0, index) + definitions + text.slice(index);
-  }
-  return text;
+function withDefinitions(spec: Source, definitions: string): string {
+  const { text } = spec;
+  // A syntax error is reported later, when the module is loaded.
+  const end = definitions === '' ? undefined : orUndefined(() => endOfModule(spec));
+  return end === undefined ? text : text.slice(0, end) + definitions + text.slice(end);
 }

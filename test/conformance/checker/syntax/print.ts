@@ -80,7 +80,7 @@ function putUnit(w: Writer, unit: Unit): void {
       put(w, localText(unit.local));
       return putInstance(w, unit.instance);
     case 'assume':
-      put(w, `ASSUME ${nameText(unit.name)}`);
+      put(w, `${unit.isAxiom ? 'AXIOM' : 'ASSUME'} ${nameText(unit.name)}`);
       return unit.body === undefined ? put(w, 'TRUE') : putExpr(w, unit.body, putUnit);
     case 'theorem':
       put(w, `THEOREM ${nameText(unit.name)}`);

@@ -59,6 +59,7 @@ function buildUnit(cx: Build, node: Cst): Unit {
     case 'assumption':
       return {
         k: 'assume',
+        ...(childOf(node, 'AXIOM') && { isAxiom: true }),
         name: optionalName(cx, node),
         body: cx.expr(need(cx, node, operandsOf(node).at(-1))),
         loc,
