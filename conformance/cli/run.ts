@@ -13,6 +13,7 @@ import {
   Interrupted,
   lockstepCommand,
   outOfMemory,
+  outOfMemoryText,
   packageOf,
   type Shard,
   shellLine,
@@ -164,7 +165,7 @@ function explain(
     return { code: exitCodeOf(errorClass), problem };
   }
   if (error instanceof Interrupted || outOfMemory(error)) {
-    const message = error instanceof Interrupted ? 'interrupted' : 'out of memory';
+    const message = error instanceof Interrupted ? 'interrupted' : outOfMemoryText(error);
     io.err(`${colors.yellow('incomplete:')} ${message}\n`);
     return { code: EXIT.incomplete, problem: { rule: 'incomplete', message } };
   }

@@ -81,6 +81,7 @@ export {
   moduleAddress,
   nodeArgs,
   outOfMemory,
+  outOfMemoryText,
   type PackedError,
   packError,
   stackOverflow,

@@ -9,7 +9,7 @@ import {
   receiveMessageOnPort,
   Worker,
 } from 'node:worker_threads';
-import { type Advice, adviceOf, TlaError, withAdvice } from '../checker/index.ts';
+import { type Advice, adviceOf, CapacityError, TlaError, withAdvice } from '../checker/index.ts';
 import { errorCode } from './text/message.ts';
 
 /**
@@ -55,6 +55,7 @@ export function unpackError(packed: PackedError): Error {
     return withAdvice(new TlaError(errorClass, message, loc, feature), () => packed.advice);
   }
   // `outOfMemory` and `stackOverflow` recognize errors by their class.
+  if (packed.name === 'CapacityError') return new CapacityError(packed.message);
   const error =
     packed.name === 'RangeError' ? new RangeError(packed.message) : new Error(packed.message);
   error.name = packed.name;
@@ -64,10 +65,16 @@ export function unpackError(packed: PackedError): Error {
 
 /** Whether an error means that memory ran out, which is reported as a limit and not as a bug. */
 export function outOfMemory(error: unknown): boolean {
+  if (error instanceof CapacityError) return true;
   return (
     error instanceof RangeError &&
     /array length|allocation|maximum size exceeded|invalid string length/i.test(error.message)
   );
+}
+
+/** The message for an error that `outOfMemory` recognizes. It names the limit, if that is known. */
+export function outOfMemoryText(error: unknown, otherwise = 'out of memory'): string {
+  return error instanceof CapacityError ? error.message : otherwise;
 }
 
 /** Whether a thread ended because its heap was full. */

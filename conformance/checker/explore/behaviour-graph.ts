@@ -4,6 +4,7 @@
  * first edge of every state.
  */
 
+import { GRAPH_EDGES } from '../common/capacity.ts';
 import { nth } from '../common/cast.ts';
 import { analysisOf } from '../compile/analysis/analysis.ts';
 import type { Formula } from '../compile/program/temporal.ts';
@@ -335,7 +336,7 @@ export class BehaviourGraph {
    */
   private add(target: number): number {
     const edge = this.edges;
-    if (edge === this.to.length) this.to = doubled(this.to);
+    if (edge === this.to.length) this.to = doubled(this.to, GRAPH_EDGES);
     while (((edge >> 5) + 1) * this.tests.length > this.bits.length) this.bits = doubled(this.bits);
     this.to[edge] = target;
     if (target >= this.found) this.found = target + 1;

@@ -4,6 +4,7 @@
  * loses the edges that oblige it, and is searched again (Emerson and Lei, 1987).
  */
 
+import { exceeded, GRAPH_NODES } from '../common/capacity.ts';
 import { nth } from '../common/cast.ts';
 import { type EdgeSet, get } from './behaviour-graph.ts';
 import type { InParts } from './parts.ts';
@@ -85,6 +86,7 @@ class Finder {
 
   constructor(graph: Digraph, demands: Demands, onFair: OnFair) {
     const { count, first } = graph;
+    if (count > GRAPH_NODES.most) throw exceeded(GRAPH_NODES);
     this.graph = graph;
     this.demands = demands;
     this.onFair = onFair;

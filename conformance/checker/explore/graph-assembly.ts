@@ -3,6 +3,7 @@
  * order, so the states are numbered again, breadth first. The result is the graph that one thread
  * would record, and it grows in the same order.
  */
+import { CapacityError } from '../common/capacity.ts';
 import { withRoom } from '../values/storage.ts';
 import type { BehaviourGraph, GraphPiece } from './behaviour-graph.ts';
 
@@ -36,8 +37,8 @@ export class GraphAssembly {
     const { first, to } = piece;
     // A state on disk has no number, so a step to it cannot be recorded.
     if (to.includes(-1))
-      throw new RangeError(
-        'Array buffer allocation failed: the states of the graph do not fit into memory',
+      throw new CapacityError(
+        'the states of the graph do not fit into memory, where several workers can keep about 2^27 states',
       );
     const key = ++this.lastKey;
     this.pieces.set(key, { piece, left: first.length - 1 });

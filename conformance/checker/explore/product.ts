@@ -3,6 +3,7 @@
  * are shown as counterexamples.
  */
 
+import { GRAPH_EDGES } from '../common/capacity.ts';
 import { doubled } from '../values/storage.ts';
 import type { Automaton } from './automaton.ts';
 import { type BehaviourGraph, type EdgeSet, get } from './behaviour-graph.ts';
@@ -58,8 +59,8 @@ export class Product {
     this.places = nodes();
     this.parents = nodes();
     this.first = nodes();
-    this.to = new Int32Array(graph.edges + 1);
-    this.over = new Int32Array(graph.edges + 1);
+    this.to = new Int32Array(Math.max(1, graph.edges));
+    this.over = new Int32Array(this.to.length);
   }
 
   /**
@@ -184,7 +185,7 @@ export class Product {
 
   private link(target: number, over: number): void {
     if (this.edges === this.to.length) {
-      this.to = doubled(this.to);
+      this.to = doubled(this.to, GRAPH_EDGES);
       this.over = doubled(this.over);
     }
     this.to[this.edges] = target;

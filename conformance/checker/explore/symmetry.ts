@@ -30,6 +30,7 @@
  * value by value, and requires that each method here gives the same classes. The audit does not
  * check fingerprints.
  */
+import { exceeded, PERMUTED_VALUES } from '../common/capacity.ts';
 import { nth } from '../common/cast.ts';
 import { TlaError } from '../common/errors.ts';
 import { type Analysis, analysisOf } from '../compile/analysis/analysis.ts';
@@ -85,6 +86,7 @@ export function permutationsOf(model: Model): readonly Permutation[] {
  */
 function closure(generators: readonly Permutation[]): readonly Permutation[] | undefined {
   const values = [...new Set(generators.flatMap((p) => [...p].flat()))];
+  if (values.length > PERMUTED_VALUES.most) throw exceeded(PERMUTED_VALUES);
   const positions = new Map(values.map((value, i) => [value, i]));
   // A permutation is a string with the position of each value's image, so that a Set finds it.
   const encoded = (p: Permutation): string =>

@@ -3,6 +3,7 @@
  * rows.
  */
 
+import { exceeded, STATES_IN_MEMORY } from '../common/capacity.ts';
 import type { Program } from '../compile/program/program.ts';
 import { doubled } from '../values/storage.ts';
 
@@ -83,6 +84,7 @@ export class Visited {
   }
 
   private growTable(): void {
+    if (this.count > STATES_IN_MEMORY.most) throw exceeded(STATES_IN_MEMORY);
     const mask = this.mask * 2 + 1;
     const table = new Int32Array(mask + 1);
     const { fpA, fpB, count } = this;

@@ -111,7 +111,7 @@ export abstract class HeapScalars extends HeapTrees {
     const { area } = this;
     return area === undefined
       ? this.addName(text)
-      : locked(area.control, NAMES_LOCK, () => this.addShared(area, text));
+      : locked(area.control, NAMES_LOCK, () => this.addShared(text));
   }
 
   /** Runs `work` without letting it change the order of names. @throws NewName */
@@ -160,21 +160,22 @@ export abstract class HeapScalars extends HeapTrees {
     this.catchUp();
   }
 
-  private addShared(area: NonNullable<HeapScalars['area']>, text: string): number {
+  private addShared(text: string): number {
     this.catchUp();
     const known = this.nameIndex.get(text);
     if (known !== undefined) return known;
-    if (this.readNames + text.length + 2 > area.words.length)
-      fail('The strings of this model do not fit into the memory that is reserved for them.');
-    const index = this.addName(text);
-    this.writeName(text, this.ranks[index] ?? SEALED_RANK);
-    return index;
+    this.writeName(text, SEALED_RANK);
+    return this.addName(text);
   }
 
   private writeName(text: string, rank: number): void {
     const { area } = this;
     if (area === undefined) return;
     const at = this.readNames;
+    if (at + 2 + text.length > area.words.length)
+      fail(
+        'The strings of this model do not fit into the memory that is reserved for them, at most 2^24 characters.',
+      );
     area.words[at] = rank;
     area.words[at + 1] = text.length;
     for (let i = 0; i < text.length; i++) area.words[at + 2 + i] = text.charCodeAt(i);

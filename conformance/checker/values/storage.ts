@@ -14,6 +14,7 @@
  * depend on the order of its elements.
  */
 
+import { ARRAY_WORDS, type Capacity, exceeded, PENDING_PARTS } from '../common/capacity.ts';
 import { TlaError } from '../common/errors.ts';
 import {
   BLOCK,
@@ -63,9 +64,13 @@ export function spread(n: number): number {
   return x ^ (x >>> 16);
 }
 
-/** Copies an array into one of twice the length. */
-export function doubled(a: Int32Array): Int32Array<ArrayBuffer> {
-  const b = new Int32Array(a.length * 2);
+/**
+ * Copies an array into one of twice the length, or of the greatest length that is allowed.
+ * @throws CapacityError if it has that length already
+ */
+export function doubled(a: Int32Array, capacity: Capacity = ARRAY_WORDS): Int32Array<ArrayBuffer> {
+  if (a.length >= capacity.most) throw exceeded(capacity);
+  const b = new Int32Array(Math.min(a.length * 2, capacity.most));
   b.set(a);
   return b;
 }
@@ -73,7 +78,8 @@ export function doubled(a: Int32Array): Int32Array<ArrayBuffer> {
 /** The array itself if it has this index, and otherwise a copy with room to spare. */
 export function withRoom(words: Int32Array, index: number): Int32Array {
   if (index < words.length) return words;
-  const larger = new Int32Array(2 * index + 64);
+  if (index >= ARRAY_WORDS.most) throw exceeded(ARRAY_WORDS);
+  const larger = new Int32Array(Math.min(2 * index + 64, ARRAY_WORDS.most));
   larger.set(words);
   return larger;
 }
@@ -84,7 +90,9 @@ export function fail(message: string): never {
 }
 
 function full(): never {
-  fail('The values of this model do not fit into the memory that is reserved for them.');
+  fail(
+    'The values of this model do not fit into the memory that is reserved for them, at most 4 GiB.',
+  );
 }
 
 /** The arena is not grown beyond this many words (4 GiB). */
@@ -339,14 +347,14 @@ export abstract class HeapStorage {
     const need = BLOCK + ((n + BLOCK - 1) & -BLOCK);
     if (this.top + need > this.limit) {
       const size = Math.max(CHUNK, need);
-      this.top = Atomics.add(control, ARENA_TOP, size);
-      this.limit = this.top + size;
-      // Other threads go on until they need room themselves.
-      if (this.limit > this.arena.length || this.limit < 0) {
-        this.top = 0;
-        this.limit = 0;
-        full();
-      }
+      // A refused request must leave the counter alone, or repeated requests would make it wrap.
+      let start: number;
+      do {
+        start = Atomics.load(control, ARENA_TOP);
+        if (start + size > this.arena.length) full();
+      } while (Atomics.compareExchange(control, ARENA_TOP, start, start + size) !== start);
+      this.top = start;
+      this.limit = start + size;
     }
     const at = this.top;
     this.top += need;
@@ -389,13 +397,13 @@ export abstract class HeapStorage {
   }
 
   push(id: Id): void {
-    if (this.sp === this.st.length) this.st = doubled(this.st);
+    if (this.sp === this.st.length) this.st = doubled(this.st, PENDING_PARTS);
     this.st[this.sp++] = id;
   }
 
   /** Makes room for `n` more words on the stack. */
   protected reserve(n: number): void {
-    while (this.sp + n > this.st.length) this.st = doubled(this.st);
+    while (this.sp + n > this.st.length) this.st = doubled(this.st, PENDING_PARTS);
   }
 
   /** Pushes the payload words `from .. to - 1` of a value. */

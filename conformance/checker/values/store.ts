@@ -3,6 +3,7 @@
  * second.
  */
 
+import { exceeded, VALUE_PARTS } from '../common/capacity.ts';
 import { BLOCK, HEADER_BITS, type Id, K_LAZY, K_SET, KIND_MASK, NONE } from './kinds.ts';
 import { FIBONACCI, HEADER_MIX, HeapStorage, POSITION, slotMix } from './storage.ts';
 
@@ -45,7 +46,7 @@ export abstract class HeapStore extends HeapStorage {
       }
       s = (s + 2) & tableMask;
     }
-    return this.create(header, base, hash);
+    return this.create(header, n, base, hash);
   }
 
   /** The value of this kind with a payload of one or two words. */
@@ -110,7 +111,7 @@ export abstract class HeapStore extends HeapStorage {
     this.st.copyWithin(base + 1, base, base + n);
     this.st[base] = keys;
     this.sp = base;
-    return this.create(header, base, hash);
+    return this.create(header, n + 1, base, hash);
   }
 
   /** The value that equals the payload of `id` except that word `at` is `word`. */
@@ -141,7 +142,7 @@ export abstract class HeapStore extends HeapStorage {
     this.pushParts(id, 0, n);
     this.st[base + at] = word;
     this.sp = base;
-    return this.create(header, base, hash);
+    return this.create(header, n, base, hash);
   }
 
   /** The value that equals the payload of the sequence `id` with `word` after it. */
@@ -171,16 +172,17 @@ export abstract class HeapStore extends HeapStorage {
     this.pushParts(id, 0, n);
     this.push(word);
     this.sp = base;
-    return this.create(header, base, hash);
+    return this.create(header, n + 1, base, hash);
   }
 
   /**
    * Stores the payload `st[base ..]` as a new value, unless it contains a lazy set that must be
    * enumerated first.
+   * @param n the length of the payload, which has wrapped in `header` if it is too large
    */
-  private create(header: number, base: number, hash: number): Id {
+  private create(header: number, n: number, base: number, hash: number): Id {
+    if (n > VALUE_PARTS.most) throw exceeded(VALUE_PARTS);
     const kind = header & KIND_MASK;
-    const n = header >>> HEADER_BITS;
     if (kind >= K_SET && kind < K_LAZY) {
       this.sp = base + n;
       if (this.enumerateParts(base)) return this.intern(kind, base);

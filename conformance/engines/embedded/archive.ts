@@ -8,7 +8,7 @@
  */
 import { closeSync, mkdirSync, openSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { reserve } from '../../checker/index.ts';
+import { exceeded, reserve } from '../../checker/index.ts';
 import { readAll, withFile, writeAll } from './bytes.ts';
 
 /** The shared buffers, which can be sent to other threads. */
@@ -229,9 +229,10 @@ export class Archive {
     const pages = Math.ceil(keys / PAGE);
     const index = filter + blocks * BLOCK;
     if (index + pages > memory.length)
-      throw new RangeError(
-        'Array buffer allocation failed: no room for the filters of the states on disk',
-      );
+      throw exceeded({
+        most: memory.byteLength,
+        what: 'bytes for the index of the states on disk',
+      });
     memory.fill(0, filter, index);
     withFile(this.path(name), 'r', (handle) => {
       const piece = new Int32Array(PAGE * 2 * 64);

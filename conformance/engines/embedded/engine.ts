@@ -20,6 +20,7 @@ import {
 import { stopwatch } from '../../support/index.ts';
 import {
   outOfMemory,
+  outOfMemoryText,
   packageOf,
   readText,
   stackOverflow,
@@ -85,7 +86,7 @@ async function check(question: Question, version: string): Promise<Answer> {
     if (error instanceof Stopped || outOfMemory(error))
       return stoppedAnswer(
         version,
-        error instanceof Stopped ? error.message : 'out of memory',
+        error instanceof Stopped ? error.message : outOfMemoryText(error),
         last,
       );
     const isTooDeep = stackOverflow(error);

@@ -7,6 +7,7 @@
 import { closeSync, mkdirSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import {
+  exceeded,
   type Gate,
   type Layout,
   locked,
@@ -194,7 +195,7 @@ export class WorkQueue implements Waiting {
       return top;
     });
     if ((block + count) * this.blockWords > words.length)
-      throw new RangeError('Array buffer allocation failed: no room for the states that wait');
+      throw exceeded({ most: words.byteLength, what: 'bytes of queued states in memory' });
     words[block * this.blockWords + USED] = HEAD;
     words[block * this.blockWords + NEXT] = HEAD;
     return block;
@@ -220,8 +221,11 @@ export class WorkQueue implements Waiting {
         control[FILE_FREE] = n - 1;
         return this.fileFree[n - 1] as number;
       }
-      control[FILE_TOP] = (control[FILE_TOP] as number) + 1;
-      return (control[FILE_TOP] as number) - 1;
+      const top = control[FILE_TOP] as number;
+      if (top >= this.fileFree.length)
+        throw exceeded({ most: top, what: 'blocks of queued states on disk' });
+      control[FILE_TOP] = top + 1;
+      return top;
     });
     writeAll(
       this.handle(),
@@ -243,7 +247,7 @@ export class WorkQueue implements Waiting {
     const { control } = this;
     const n = control[LENGTHS + which] as number;
     if (n >= this.listOf(which).length)
-      throw new RangeError('Array buffer allocation failed: too many states wait');
+      throw exceeded({ most: n, what: 'blocks of queued states in one level' });
     this.listOf(which)[n] = block;
     control[LENGTHS + which] = n + 1;
   }

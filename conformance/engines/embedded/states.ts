@@ -5,7 +5,15 @@
  */
 import { truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Gate, type Known, type Reached, reserve } from '../../checker/index.ts';
+import {
+  CapacityError,
+  exceeded,
+  type Gate,
+  type Known,
+  type Reached,
+  reserve,
+  STATE_NUMBERS,
+} from '../../checker/index.ts';
 import { Archive, type SharedArchive } from './archive.ts';
 import { readAll, withFile, writeAll } from './bytes.ts';
 
@@ -40,7 +48,7 @@ const CONTROL_WORDS = 4;
 const WORDS = 3;
 /** The file with the words of the states on disk, indexed by state number. */
 const PARENTS = 'parents';
-/** Places beyond the capacity, for chunks that several threads take at the same time. */
+/** Places beyond the capacity, for the last chunk that is claimed. */
 const SLACK = 2 ** 16;
 const MIN_TABLE_BITS = 18;
 /** The maximum number of states in memory, regardless of the budget. */
@@ -155,9 +163,10 @@ export class KnownStates implements Known, Reached {
 
   /**
    * Claims places for this thread. Returns true if it had to grow the table or move states to disk
-   * instead.
+   * instead, or if another thread claimed the same places first.
    */
   private takePlaces(): boolean {
+    const next = Atomics.load(this.control, NEXT);
     const full = (): boolean => Atomics.load(this.control, NEXT) >= this.capacity;
     const crowded = (): boolean => Atomics.load(this.control, NEXT) * 2 > this.mask;
     if (full()) {
@@ -168,8 +177,11 @@ export class KnownStates implements Known, Reached {
       this.gate.alone(crowded, () => this.growTable());
       return true;
     }
-    this.next = Atomics.add(this.control, NEXT, this.shared.chunk);
-    this.limit = this.next + this.shared.chunk;
+    const limit = next + this.shared.chunk;
+    if (this.base + limit > STATE_NUMBERS.most) throw exceeded(STATE_NUMBERS);
+    if (Atomics.compareExchange(this.control, NEXT, next, limit) !== next) return true;
+    this.next = next;
+    this.limit = limit;
     return false;
   }
 
@@ -279,15 +291,15 @@ export class KnownStates implements Known, Reached {
 
   /**
    * Restores an image into an empty set. The archive's files must exist.
-   * @throws RangeError if the image exceeds the memory budget
+   * @throws CapacityError if the image exceeds the memory budget
    */
   restore(image: StatesImage, archive: readonly number[]): void {
     if (
       image.words.length / WORDS > this.capacity + SLACK ||
       2 ** (image.bits + 1) * 4 > this.shared.table.byteLength
     )
-      throw new RangeError(
-        'Array buffer allocation failed: the states of the checkpoint need more memory than is given',
+      throw new CapacityError(
+        'the states of the checkpoint need more memory than is given (--memory)',
       );
     this.archive.restore(archive);
     this.words.set(image.words);

@@ -70,7 +70,12 @@ import {
   unambiguous,
 } from '../../runner/index-node.ts';
 import { INTERRUPTED } from '../../support/index.ts';
-import { Interrupted, outOfMemory, stackOverflow } from '../../support/index-node.ts';
+import {
+  Interrupted,
+  outOfMemory,
+  outOfMemoryText,
+  stackOverflow,
+} from '../../support/index-node.ts';
 import { writeItfTrace } from '../../traces/index.ts';
 import { causeInCode, causeInSpecification } from './cause.ts';
 import { Inspection } from './inspection.ts';
@@ -235,7 +240,7 @@ export class ModelRun {
 /** Names the limit that has caused an error. Any other error is thrown again. */
 export function limitOf(error: unknown): string {
   if (error instanceof Interrupted) return INTERRUPTED;
-  if (outOfMemory(error)) return OUT_OF_MEMORY;
+  if (outOfMemory(error)) return outOfMemoryText(error, OUT_OF_MEMORY);
   if (stackOverflow(error))
     throw new TlaError(
       'evaluation',

@@ -28,6 +28,7 @@ import {
   checkWritable,
   Interrupted,
   outOfMemory,
+  outOfMemoryText,
   stackOverflow,
 } from '../../support/index-node.ts';
 import { type TlcRun, tellFormula, tellVerdict, tellViolation } from './answer.ts';
@@ -192,7 +193,10 @@ export function resultOrExitCode<T>(work: () => T, messages: Messages): T | numb
     else if (outOfMemory(error))
       messages.error(
         CODE.outOfMemory,
-        'Out of memory. A larger heap: NODE_OPTIONS=--max-old-space-size=<MB>',
+        outOfMemoryText(
+          error,
+          'Out of memory. A larger heap: NODE_OPTIONS=--max-old-space-size=<MB>',
+        ),
       );
     else throw error;
     return exitOf(CODE.general);
