@@ -26,7 +26,7 @@ export interface Shard {
 /** The folder for the files. */
 export const SHARDS = 'lockstep-shards';
 
-const FORMAT = 2;
+const FORMAT = 3;
 
 /** The saved result of one machine. */
 export interface SavedShare {
@@ -143,7 +143,8 @@ export function writeShare(
   };
   const file = fileOf(cwd, argv, shard);
   makeFolder(cwd, SHARDS);
-  writeWhole(cwd, file, `${JSON.stringify(kept)}\n`);
+  const checksum = sha256(JSON.stringify(kept));
+  writeWhole(cwd, file, `${JSON.stringify({ ...kept, checksum })}\n`);
   return file;
 }
 
@@ -216,9 +217,12 @@ function namesIn(cwd: string, folder: string): readonly string[] {
   throw usageError(`There is no share of a run in ${folder}; --shard writes them there`);
 }
 
+/** The checksum covers all other fields, because a changed digit could turn a failure into a pass. */
+type ShareFile = Partial<SavedShare> & { readonly checksum?: string };
+
 function keptIn(file: string, text: string): SavedShare {
   const version = packageOf().version;
-  const kept = attempt((): Partial<SavedShare> | null => JSON.parse(text));
+  const kept = attempt((): ShareFile | null => JSON.parse(text));
   if (kept === undefined) throw usageError(`${file} is not a share of a run: it is not JSON`);
   const { format, argv, shard, seen, found } = kept ?? {};
   if (argv === undefined || shard === undefined || found === undefined)
@@ -231,6 +235,9 @@ function keptIn(file: string, text: string): SavedShare {
     throw usageError(
       `${file} was written by another build of lockstep, so its inputs cannot be compared: run that shard again`,
     );
+  const { checksum, ...contents } = kept;
+  if (checksum !== sha256(JSON.stringify(contents)))
+    throw usageError(`${file} is damaged, because its checksum is wrong: run that shard again`);
   return { format, version, argv, shard, seen, found };
 }
 

@@ -118,7 +118,7 @@ export const TABLE_BITS = 2;
 export const UNSETTLED = 3;
 export const NAMES_LOCK = 4;
 export const NAMES_END = 5;
-const CONTROL_WORDS = 8;
+export const CONTROL_WORDS = 8;
 
 /** The largest buffer in bytes: 4 GiB minus a page, to stay within the limit of typed arrays. */
 const MOST = 2 ** 32 - 4096;

@@ -5,11 +5,15 @@
  *
  * A fingerprint is stored as eight bytes, second half first. On a little-endian machine that is a
  * 64-bit integer with the first half on top.
+ *
+ * A lookup tests no checksum, because that would cost as much as the read. Instead, each file is
+ * verified as a whole after its last use: when it is merged, or before the verdict.
  */
 import { closeSync, mkdirSync, openSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { exceeded, reserve } from '../../checker/index.ts';
 import { readAll, withFile, writeAll } from './bytes.ts';
+import { checksumOf, readingBack, type SearchFile, verifyFiles } from './checksums.ts';
 
 /** The shared buffers, which can be sent to other threads. */
 export interface SharedArchive {
@@ -31,9 +35,9 @@ const USED = 2;
 const FIRST_RECORD = 3;
 /**
  * The words in a record: the file's name, its number of fingerprints, the filter's offset and block
- * count, and the index's offset.
+ * count, the index's offset, and the file's checksum.
  */
-const RECORD = 5;
+const RECORD = 6;
 /** When there are this many files, the next `add` merges them. */
 const MOST_FILES = 8;
 
@@ -52,6 +56,7 @@ interface File {
   readonly filter: number;
   readonly blocks: number;
   readonly index: number;
+  readonly checksum: number;
   readonly handle: number;
 }
 
@@ -82,19 +87,18 @@ export class Archive {
     const before = new Map(this.files.map((f) => [f.name, f]));
     this.files = Array.from({ length: Atomics.load(control, FILES) }, (_, i): File => {
       const at = FIRST_RECORD + i * RECORD;
-      const [name = 0, keys = 0, filter = 0, blocks = 0, index = 0] = control.subarray(
-        at,
-        at + RECORD,
-      );
-      const handle = before.get(name)?.handle ?? openSync(this.path(name), 'r');
+      const [name = 0, keys = 0, filter = 0, blocks = 0, index = 0, checksum = 0] =
+        control.subarray(at, at + RECORD);
+      const path = this.path(name);
+      const handle = before.get(name)?.handle ?? readingBack(path, () => openSync(path, 'r'));
       before.delete(name);
-      return { name, keys, filter, blocks, index, handle };
+      return { name, keys, filter, blocks, index, checksum, handle };
     });
     for (const gone of before.values()) closeSync(gone.handle);
   }
 
   private path(name: number): string {
-    return join(this.shared.folder, `${PREFIX}${name}`);
+    return join(this.shared.folder, Archive.fileName(name));
   }
 
   /** Is this fingerprint in a file? */
@@ -151,7 +155,7 @@ export class Archive {
     const { page } = this;
     const bytes = readSync(file.handle, page, 0, PAGE * 8, number * PAGE * 8);
     let from = 0;
-    let to = bytes / 8;
+    let to = bytes >> 3;
     while (from < to) {
       const middle = (from + to) >> 1;
       const upper = (page[middle * 2 + 1] as number) >>> 0;
@@ -172,14 +176,19 @@ export class Archive {
     keys.sort();
     const name = Atomics.add(control, NEXT_NAME, 1);
     mkdirSync(this.shared.folder, { recursive: true });
+    let checksum = 0;
     withFile(this.path(name), 'w', (file) => {
-      for (const part of old === 0 ? [keys] : this.mergedWith(merged, keys)) writeAll(file, part);
+      for (const part of old === 0 ? [keys] : this.mergedWith(merged, keys)) {
+        checksum = checksumOf(part, checksum);
+        writeAll(file, part);
+      }
     });
     if (merged.length > 0) {
+      verifyFiles(this.list());
       Atomics.store(control, FILES, 0);
       Atomics.store(control, USED, 0);
     }
-    this.register(name, old + keys.length);
+    this.register(name, old + keys.length, checksum);
     for (const file of merged) rmSync(this.path(file.name), { force: true });
     this.look();
   }
@@ -211,7 +220,7 @@ export class Archive {
     const found: BigUint64Array[] = [];
     for (let at = from; at < file.keys; ) {
       const piece = new BigUint64Array(Math.min(file.keys - at, 2 ** 16));
-      readAll(file.handle, piece, at * 8);
+      readingBack(this.path(file.name), () => readAll(file.handle, piece, at * 8));
       const within = end === undefined ? piece.length : lowerBound(piece, end);
       found.push(piece.subarray(0, within));
       at += within;
@@ -222,7 +231,7 @@ export class Archive {
   }
 
   /** Builds a file's filter and index, and adds the file to the list. */
-  private register(name: number, keys: number): void {
+  private register(name: number, keys: number, checksum: number): void {
     const { control, memory } = this;
     const filter = Atomics.load(control, USED);
     const blocks = Math.max(1, Math.ceil((keys * BITS_A_KEY) / (BLOCK * 32)));
@@ -237,7 +246,8 @@ export class Archive {
     withFile(this.path(name), 'r', (handle) => {
       const piece = new Int32Array(PAGE * 2 * 64);
       for (let at = 0; at < keys; at += PAGE * 64) {
-        const read = readSync(handle, piece, 0, piece.byteLength, at * 8) / 8;
+        const read = Math.min(PAGE * 64, keys - at);
+        readingBack(this.path(name), () => readAll(handle, piece.subarray(0, read * 2), at * 8));
         for (let i = 0; i < read; i++) {
           const b = piece[i * 2] as number;
           const a = piece[i * 2 + 1] as number;
@@ -247,13 +257,22 @@ export class Archive {
       }
     });
     const files = Atomics.load(control, FILES);
-    control.set([name, keys, filter, blocks, index], FIRST_RECORD + files * RECORD);
+    control.set([name, keys, filter, blocks, index, checksum], FIRST_RECORD + files * RECORD);
     Atomics.store(control, USED, index + pages);
     Atomics.store(control, FILES, files + 1);
   }
 
-  list(): readonly { readonly name: string; readonly path: string }[] {
-    return this.files.map((f) => ({ name: `${PREFIX}${f.name}`, path: this.path(f.name) }));
+  list(): readonly SearchFile[] {
+    return this.files.map(({ name, keys, checksum }) => ({
+      name: Archive.fileName(name),
+      path: this.path(name),
+      bytes: keys * 8,
+      checksum,
+    }));
+  }
+
+  static fileName(name: number): string {
+    return `${PREFIX}${name}`;
   }
 
   /** Whether a file name belongs to an archive. */
@@ -267,13 +286,14 @@ export class Archive {
   }
 
   /** Restores the archive from an image. Exactly the image's files must exist. */
-  restore(image: readonly number[]): void {
+  restore(image: readonly number[], checksumFor: (file: string) => number): void {
     for (let i = 0; i < image.length; i += 2) {
-      this.register(image[i] ?? 0, image[i + 1] ?? 0);
+      const name = image[i] ?? 0;
+      this.register(name, image[i + 1] ?? 0, checksumFor(Archive.fileName(name)));
       Atomics.store(
         this.control,
         NEXT_NAME,
-        Math.max(Atomics.load(this.control, NEXT_NAME), (image[i] ?? 0) + 1),
+        Math.max(Atomics.load(this.control, NEXT_NAME), name + 1),
       );
     }
     this.look();

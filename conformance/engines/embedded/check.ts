@@ -161,9 +161,11 @@ function checkpointOf(sources: ModelSources, options: ParallelOptions): Saved | 
     checkpointEvery: every = MINUTE,
   } = options;
   if (folder === undefined) return undefined;
-  checkCheckpointFolder(folder);
   const digest = digestOf(sources, { checkDeadlock });
-  if (resume) return { folder, digest, every, resume: openCheckpoint(folder, digest) };
+  // It is opened first, because a damaged file could be mistaken for a file of the user.
+  const opened = resume ? openCheckpoint(folder, digest) : undefined;
+  checkCheckpointFolder(folder);
+  if (opened !== undefined) return { folder, digest, every, resume: opened };
   if (hasCheckpoint(folder))
     throw new TlaError(
       'usage',

@@ -2,6 +2,13 @@
  * Saves a search to disk so that it can be resumed, with its values, states, queue and counts.
  * Saving is atomic. The files are written to a new subfolder and synced, and then the one file that
  * names the current subfolder is replaced.
+ *
+ * That file holds the length and checksum of every other file, and nothing is restored until all of
+ * them match. Earlier formats have no checksums, and get weaker checks (old-checkpoint.ts). Damage
+ * must not select those checks, so the file `control` shows the format too: it has one more word
+ * than the earlier formats allow.
+ *
+ * Tests: test/conformance/engines/embedded/damage.slow.test.ts damages every file in many ways.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -14,8 +21,6 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
-  readFileSync,
-  readSync,
   renameSync,
   rmdirSync,
   rmSync,
@@ -23,14 +28,13 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import {
+  areValuesConsistent,
   coversDomains,
   type Heap,
   imageOf,
-  type Layout,
+  type Program,
   restoreValues,
-  type SavedWitnesses,
   type SharedValues,
-  type Tally,
   TlaError,
   type ValuesImage,
 } from '../../checker/index.ts';
@@ -38,44 +42,31 @@ import { attempt } from '../../support/index.ts';
 import { checkReplaceable, inTheWay, isOwnFile, outputNames } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import { readAll, withFile, writeAll } from './bytes.ts';
+import {
+  type CheckpointHead,
+  damagedCheckpoint,
+  ENTRY,
+  FORMAT,
+  headText,
+  readHead,
+  SUBFOLDERS,
+} from './checkpoint-head.ts';
+import { checksumOf, damageOf, type FileSum } from './checksums.ts';
+import { inconsistencyOf, sumOldFiles } from './old-checkpoint.ts';
 import type { WorkQueue } from './queue.ts';
-import type { KnownStates } from './states.ts';
+import { type KnownStates, PARENTS } from './states.ts';
 
-/**
- * Increase this whenever the meaning of the files changes. Format 1 is still read. It has no
- * segments of pairs, and other fingerprints under SYMMETRY and VIEW.
- */
-const FORMAT = 2;
-const ENTRY = 'checkpoint.json';
 const DRAFT = `${ENTRY}.tmp`;
 const DRAFT_SIGNATURE = /^\{.*"digest":"[\da-f]{64}"/;
 
-/** Checkpoints alternate between these subfolders, which may also contain files of the user. */
-const SUBFOLDERS: readonly string[] = ['a', 'b'];
 const ARRAY_FILE = /^(control|arena|table|names|states|waiting|parents|fingerprints-\d+)$/;
 
 /** This binary file is written first and removed last, so it marks the arrays as a checkpoint's. */
 const MARK = 'control';
 const MARK_SIGNATURE = /\0\0/;
 
-/** The metadata of a checkpoint. */
-export interface CheckpointHead {
-  readonly format: number;
-  /** See `digestOf`. */
-  readonly digest: string;
-  readonly layout: Layout;
-  /** Whether the search began in format 1, and so keeps that format's fingerprints. */
-  readonly isExhaustive: boolean;
-  readonly tally: Tally;
-  readonly expanded: number;
-  readonly depth: number;
-  /** Absent in older checkpoints, and if vacuity warnings were not requested. */
-  readonly witnesses?: SavedWitnesses | undefined;
-  readonly states: { readonly base: number; readonly bits: number };
-  readonly archive: readonly number[];
-  /** The folder with the arrays. */
-  readonly folder: string;
-}
+/** The head of a checkpoint whose files have the stated lengths and checksums. */
+export type OpenCheckpoint = CheckpointHead & Required<Pick<CheckpointHead, 'files'>>;
 
 /** The parts of a search that a checkpoint saves and restores. */
 export interface SearchParts {
@@ -133,7 +124,7 @@ function removeArrays(subfolder: string): void {
  */
 export function saveCheckpoint(
   folder: string,
-  head: Omit<CheckpointHead, 'format' | 'states' | 'archive' | 'folder'>,
+  head: Omit<CheckpointHead, 'format' | 'states' | 'archive' | 'folder' | 'files'>,
   parts: SearchParts,
 ): void {
   checkCheckpointFolder(folder);
@@ -143,12 +134,23 @@ export function saveCheckpoint(
   removeArrays(target);
   mkdirSync(target, { recursive: true });
   const { control, arena, table, names } = imageOf(parts.values);
-  for (const [file, words] of Object.entries({ control, arena, table, names }))
-    write(join(target, file), [words]);
   const { base, bits, words } = parts.states.image();
-  write(join(target, 'states'), [words]);
-  write(join(target, 'waiting'), waitingWords(parts.queue));
-  for (const file of parts.states.files()) linkOrCopy(file.path, join(target, file.name));
+  const contents = {
+    control: [control, Int32Array.of(FORMAT)],
+    arena: [arena],
+    table: [table],
+    names: [names],
+    states: [words],
+    waiting: waitingWords(parts.queue),
+  };
+  const files: Record<string, FileSum> = {};
+  for (const [file, arrays] of Object.entries(contents))
+    files[file] = write(join(target, file), arrays);
+  for (const { name: file, path, ...sum } of parts.states.files()) {
+    linkOrCopy(path, join(target, file));
+    withFile(join(target, file), 'r+', fsyncSync);
+    files[file] = sum;
+  }
   const archive = parts.states.archive.image();
   const full: CheckpointHead = {
     ...head,
@@ -156,9 +158,9 @@ export function saveCheckpoint(
     states: { base, bits },
     archive,
     folder: name,
+    files,
   };
-  const text = JSON.stringify(full, (_, v: unknown) => (v instanceof Float64Array ? [...v] : v));
-  write(join(folder, DRAFT), [Buffer.from(text)]);
+  write(join(folder, DRAFT), [Buffer.from(headText(full))]);
   flush(target);
   renameSync(join(folder, DRAFT), join(folder, ENTRY));
   flush(folder);
@@ -173,10 +175,10 @@ export function removeCheckpoint(folder: string): void {
 }
 
 /**
- * Reads a checkpoint's metadata.
- * @throws TlaError `usage` if there is no checkpoint, or it belongs to another model
+ * Reads a checkpoint's metadata, and verifies its files.
+ * @throws TlaError `usage` if there is no checkpoint, or it is damaged or for another model
  */
-export function openCheckpoint(folder: string, digest: string): CheckpointHead {
+export function openCheckpoint(folder: string, digest: string): OpenCheckpoint {
   if (!hasCheckpoint(folder)) throw new TlaError('usage', `There is no checkpoint in ${folder}`);
   const head = readHead(folder);
   if (head.digest !== digest)
@@ -184,33 +186,14 @@ export function openCheckpoint(folder: string, digest: string): CheckpointHead {
       'usage',
       `The checkpoint in ${folder} is for another model, or for this one with other files or options`,
     );
-  return head;
-}
-
-function readHead(folder: string): CheckpointHead {
-  const unreadable = (): TlaError =>
-    new TlaError(
-      'usage',
-      `The checkpoint in ${folder} cannot be read: ${ENTRY} is not one of this version`,
-    );
-  let head: Partial<CheckpointHead> & Pick<CheckpointHead, 'format'>;
-  try {
-    head = JSON.parse(readFileSync(join(folder, ENTRY), 'utf8'));
-  } catch {
-    throw unreadable();
+  const files = head.files ?? sumOldFiles(folder, head);
+  for (const [name, sum] of Object.entries(files)) {
+    const file = join(head.folder, name);
+    // The search appends to the parents through a hard link.
+    const damage = damageOf(join(folder, file), sum, name === PARENTS);
+    if (damage !== undefined) throw damagedCheckpoint(folder, `${file} ${damage}`);
   }
-  if (head?.format === 1 && isComplete(head)) return { ...head, isExhaustive: true };
-  if (head?.format !== FORMAT || !isComplete(head)) throw unreadable();
-  return head;
-}
-
-function isComplete(head: Partial<CheckpointHead>): head is CheckpointHead {
-  return (
-    head.digest !== undefined &&
-    head.layout !== undefined &&
-    head.tally !== undefined &&
-    head.folder !== undefined
-  );
+  return { ...head, files };
 }
 
 /**
@@ -224,12 +207,15 @@ export function restoreCheckpointValues(
   values: SharedValues,
 ): void {
   const at = (file: keyof ValuesImage): Int32Array => read(join(folder, head.folder, file));
+  const isOld = head.format < FORMAT;
   const image = {
-    control: at('control'),
+    control: isOld ? at('control') : at('control').subarray(0, -1),
     arena: at('arena'),
     table: at('table'),
     names: at('names'),
   };
+  if (isOld && !areValuesConsistent(image))
+    throw damagedCheckpoint(folder, 'the files of its values do not fit together');
   let fits = false;
   heap.gate?.alone(
     () => true,
@@ -252,19 +238,27 @@ export function restoreCheckpointValues(
 /**
  * Restores the states and the queue into an empty search.
  * @param scratch the folder for the search's files
+ * @throws TlaError `usage` if they contradict each other
  */
 export function restoreCheckpointStates(
   folder: string,
-  head: CheckpointHead,
+  head: OpenCheckpoint,
   scratch: string,
+  program: Program,
   { states, queue }: SearchParts,
 ): void {
   const from = join(folder, head.folder);
   mkdirSync(scratch, { recursive: true });
-  for (const name of readdirSync(from))
+  for (const name of Object.keys(head.files))
     if (states.isFile(name)) copyFileSync(join(from, name), join(scratch, name));
-  states.restore({ ...head.states, words: read(join(from, 'states')) }, head.archive);
-  queue.restore(blocksIn(join(from, 'waiting')), head.depth);
+  states.restore(
+    { ...head.states, words: read(join(from, 'states')) },
+    head.archive,
+    (name) => head.files[name]?.checksum ?? 0,
+  );
+  queue.restore(blocksIn(folder, join(from, 'waiting')), head.depth);
+  const wrong = head.format < FORMAT ? inconsistencyOf(head, program, states, queue) : undefined;
+  if (wrong !== undefined) throw damagedCheckpoint(folder, wrong);
 }
 
 /** Serializes the queue as blocks, each preceded by its level and its length. */
@@ -275,14 +269,24 @@ function* waitingWords(queue: WorkQueue): Generator<Int32Array> {
   }
 }
 
-function* blocksIn(path: string): Generator<{ readonly level: 0 | 1; readonly words: Int32Array }> {
+function* blocksIn(
+  folder: string,
+  path: string,
+): Generator<{ readonly level: 0 | 1; readonly words: Int32Array }> {
   const handle = openSync(path, 'r');
   try {
-    const head = new Int32Array(2);
-    while (readSync(handle, head, 0, 8, null) === 8) {
-      const words = new Int32Array(head[1] ?? 0);
+    let left = statSync(path).size / 4;
+    const take = (length: number): Int32Array => {
+      if (length <= 0 || length > left)
+        throw damagedCheckpoint(folder, 'a block of its queue is incomplete');
+      const words = new Int32Array(length);
       readAll(handle, words);
-      yield { level: head[0] === 0 ? 0 : 1, words };
+      left -= length;
+      return words;
+    };
+    while (left > 0) {
+      const [level, length = 0] = take(2);
+      yield { level: level === 0 ? 0 : 1, words: take(length) };
     }
   } finally {
     closeSync(handle);
@@ -295,11 +299,18 @@ function read(path: string): Int32Array {
   return words;
 }
 
-function write(path: string, parts: Iterable<ArrayBufferView>): void {
+function write(path: string, parts: Iterable<ArrayBufferView>): FileSum {
+  let bytes = 0;
+  let checksum = 0;
   withFile(path, 'w', (handle) => {
-    for (const part of parts) writeAll(handle, part);
+    for (const part of parts) {
+      writeAll(handle, part);
+      bytes += part.byteLength;
+      checksum = checksumOf(part, checksum);
+    }
     fsyncSync(handle);
   });
+  return { bytes, checksum };
 }
 
 /** A hard link is enough, because the files are immutable or append-only. */

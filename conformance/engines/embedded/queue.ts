@@ -16,6 +16,7 @@ import {
   type Waiting,
 } from '../../checker/index.ts';
 import { readAll, writeAll } from './bytes.ts';
+import { checksumOf, damagedFile, readingBack } from './checksums.ts';
 
 /** The shared buffers, which can be sent to other threads. */
 export interface SharedQueue {
@@ -26,8 +27,8 @@ export interface SharedQueue {
    */
   readonly blocks: SharedArrayBuffer;
   /**
-   * Four lists: the blocks of this level and of the next, the free blocks, and the free slots in
-   * the file. A block in the file is listed as `~slot`.
+   * Five lists: the blocks of this level and of the next, the free blocks, the free slots in the
+   * file, and the checksum of each slot. A block in the file is listed as `~slot`.
    */
   readonly lists: SharedArrayBuffer;
   readonly control: SharedArrayBuffer;
@@ -74,9 +75,10 @@ const USED = 0;
 const NEXT = 1;
 const HEAD = 2;
 /** Words before each row. */
-const LABEL = 3;
+export const LABEL = 3;
 /** The capacity of each list. */
 const LIST = 2 ** 22;
+const LISTS = 5;
 /** Bytes that are reserved for blocks. */
 const MEMORY = 2 ** 32;
 /** The longest wait before a thread checks its condition again, in milliseconds. */
@@ -90,7 +92,7 @@ export function reserveQueue(bytes: number, folder: string, blockWords: number):
     folder,
     blockWords,
     blocks,
-    lists: reserve(LIST * 4 * 4),
+    lists: reserve(LIST * LISTS * 4),
     control: new SharedArrayBuffer(CONTROL_WORDS * 4),
     resident: Math.max(4, Math.min(most, Math.floor(bytes / (blockWords * 4)))),
   };
@@ -113,6 +115,8 @@ export class WorkQueue implements Waiting {
   private readonly lists: readonly [Int32Array, Int32Array];
   private readonly free: Int32Array;
   private readonly fileFree: Int32Array;
+  private readonly checksums: Int32Array;
+  private readonly path: string;
   private readonly maxDepth: number;
   /** Whether this thread is working on the current level. */
   private busy = false;
@@ -130,11 +134,13 @@ export class WorkQueue implements Waiting {
     this.maxDepth = maxDepth;
     this.control = new Int32Array(shared.control);
     this.words = new Int32Array(shared.blocks);
-    const length = Math.floor(shared.lists.byteLength / 16);
+    const length = Math.floor(shared.lists.byteLength / (LISTS * 4));
     const list = (i: number): Int32Array => new Int32Array(shared.lists, i * length * 4, length);
     this.lists = [list(0), list(1)];
     this.free = list(2);
     this.fileFree = list(3);
+    this.checksums = list(4);
+    this.path = join(shared.folder, 'waiting');
   }
 
   // ---- filling ----------------------------------------------------------------------------------
@@ -227,11 +233,9 @@ export class WorkQueue implements Waiting {
       control[FILE_TOP] = top + 1;
       return top;
     });
-    writeAll(
-      this.handle(),
-      words.subarray(block * this.blockWords, (block + 1) * this.blockWords),
-      place * this.blockWords * 4,
-    );
+    const contents = words.subarray(block * this.blockWords, (block + 1) * this.blockWords);
+    this.checksums[place] = checksumOf(contents);
+    writeAll(this.handle(), contents, place * this.blockWords * 4);
     locked(control, LOCK, () => {
       this.list(~place, which);
       this.release(block, 1);
@@ -263,9 +267,8 @@ export class WorkQueue implements Waiting {
   private handle(): number {
     if (this.file === undefined) {
       mkdirSync(this.shared.folder, { recursive: true });
-      const path = join(this.shared.folder, 'waiting');
-      closeSync(openSync(path, 'a'));
-      this.file = openSync(path, 'r+');
+      closeSync(openSync(this.path, 'a'));
+      this.file = openSync(this.path, 'r+');
     }
     return this.file;
   }
@@ -317,9 +320,16 @@ export class WorkQueue implements Waiting {
     };
   }
 
+  /** Reads a slot of the file into `copy`. @throws TlaError if it is damaged */
+  private readBlock(place: number): void {
+    const { copy, path } = this;
+    readingBack(path, () => readAll(this.handle(), copy, place * this.blockWords * 4));
+    if (checksumOf(copy) !== this.checksums[place]) throw damagedFile(path, 'has a wrong checksum');
+  }
+
   private fromFile(place: number): Block {
     const { control, copy } = this;
-    readAll(this.handle(), copy, place * this.blockWords * 4);
+    this.readBlock(place);
     locked(control, LOCK, () => {
       this.fileFree[control[FILE_FREE] as number] = place;
       control[FILE_FREE] = (control[FILE_FREE] as number) + 1;
@@ -497,7 +507,7 @@ export class WorkQueue implements Waiting {
         i++
       ) {
         const block = list[i] as number;
-        if (block < 0) readAll(this.handle(), this.copy, ~block * this.blockWords * 4);
+        if (block < 0) this.readBlock(~block);
         const [words, at] = block < 0 ? [this.copy, 0] : [this.words, block * this.blockWords];
         yield { level, words: words.subarray(at, at + (words[at] as number)) };
       }
@@ -568,6 +578,23 @@ export class WorkQueue implements Waiting {
     if (this.file !== undefined) closeSync(this.file);
     this.file = undefined;
   }
+}
+
+/**
+ * The offsets of the unexpanded rows in a block from `image`, each at its state's number. Returns
+ * `undefined` if the block is malformed.
+ */
+export function rowsIn(words: Int32Array, layout: Layout): readonly number[] | undefined {
+  const starts: number[] = [];
+  let row = words[NEXT] ?? 0;
+  if (words[USED] !== words.length || row < HEAD) return undefined;
+  while (row < words.length) {
+    starts.push(row);
+    const end = endOfRow(layout, words, row + LABEL);
+    if (end <= row) return undefined;
+    row = end;
+  }
+  return row === words.length ? starts : undefined;
 }
 
 /** A row has its slots, and then the length and the elements of each segment. */

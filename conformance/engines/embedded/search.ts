@@ -26,11 +26,12 @@ import {
 import { dismissHelper, type Helper, hearHelper, startHelper } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import {
-  type CheckpointHead,
+  type OpenCheckpoint,
   restoreCheckpointStates,
   type SearchParts,
   saveCheckpoint,
 } from './checkpoint.ts';
+import { verifyFiles } from './checksums.ts';
 import { reserveQueue } from './queue.ts';
 import { unpackStop, unpackThrown } from './runs.ts';
 import { reserveStates } from './states.ts';
@@ -74,7 +75,7 @@ export interface Setup {
     | { readonly folder: string; readonly digest: string; readonly every: number }
     | undefined;
   /** The checkpoint to resume from. Its values must already be restored. */
-  readonly resume?: CheckpointHead | undefined;
+  readonly resume?: OpenCheckpoint | undefined;
   readonly coverage: Counted;
   readonly onPrint: (text: string) => void;
 }
@@ -157,7 +158,7 @@ export class ParallelSearch implements Explored {
   private begin(): void {
     const { resume, checkpoint, folder } = this.setup;
     if (resume === undefined || checkpoint === undefined) return this.init();
-    restoreCheckpointStates(checkpoint.folder, resume, folder, this.parts());
+    restoreCheckpointStates(checkpoint.folder, resume, folder, this.program, this.parts());
     this.worker.resume(resume.tally, resume.expanded);
   }
 
@@ -303,6 +304,7 @@ export class ParallelSearch implements Explored {
 
   private judge(): void {
     if (this.failure !== undefined) throw this.failure;
+    verifyFiles(this.worker.states.files());
     this.assemble();
     const { worker, reports, control, options, violation } = this;
     const other = reports.find((r) => r.stop !== undefined)?.stop;
@@ -320,6 +322,8 @@ export class ParallelSearch implements Explored {
       options.graph.states !== worker.tally().distinct
     )
       throw new Error('internal: the graph lacks states that the threads have found');
+    if (this.stop === undefined && worker.expandedByAll() !== worker.tally().distinct)
+      throw new Error('internal: the search did not expand each state exactly once');
   }
 
   private progress(): Omit<Progress, 'seconds'> {

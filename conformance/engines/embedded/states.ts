@@ -16,6 +16,7 @@ import {
 } from '../../checker/index.ts';
 import { Archive, type SharedArchive } from './archive.ts';
 import { readAll, withFile, writeAll } from './bytes.ts';
+import { checksumOf, type SearchFile } from './checksums.ts';
 
 /** The shared buffers, which can be sent to other threads. */
 export interface SharedStates {
@@ -37,17 +38,18 @@ export interface SharedStates {
 }
 
 /**
- * Control words: the first unclaimed place, the table's size in bits, and the number of the state
- * at place 0.
+ * Control words: the first unclaimed place, the table's size in bits, the number of the state at
+ * place 0, and the checksum of the file `PARENTS`.
  */
 const NEXT = 0;
 const TABLE_BITS = 1;
 const BASE = 2;
+const CHECKSUM = 3;
 const CONTROL_WORDS = 4;
 
-const WORDS = 3;
+export const WORDS = 3;
 /** The file with the words of the states on disk, indexed by state number. */
-const PARENTS = 'parents';
+export const PARENTS = 'parents';
 /** Places beyond the capacity, for the last chunk that is claimed. */
 const SLACK = 2 ** 16;
 const MIN_TABLE_BITS = 18;
@@ -211,8 +213,10 @@ export class KnownStates implements Known, Reached {
     const { words, control } = this;
     const places = Atomics.load(control, NEXT);
     this.archive.add(keysOf(words, places));
-    withFile(this.logPath(), 'a', (log) => writeAll(log, words.subarray(0, places * WORDS)));
-    words.fill(0, 0, places * WORDS);
+    const used = words.subarray(0, places * WORDS);
+    withFile(this.logPath(), 'a', (log) => writeAll(log, used));
+    Atomics.store(control, CHECKSUM, checksumOf(used, Atomics.load(control, CHECKSUM)));
+    used.fill(0);
     this.table.fill(0);
     Atomics.store(control, NEXT, 0);
     Atomics.add(control, BASE, places);
@@ -240,9 +244,14 @@ export class KnownStates implements Known, Reached {
     return this.wordsOf(n)[1] as number;
   }
 
+  /** The number of the state's parent, or -1 for an initial state. */
+  parentOf(n: number): number {
+    return (this.wordsOf(n)[2] as number) - 2;
+  }
+
   path(n: number): number[] {
     const out: number[] = [];
-    for (let i = n; i >= 0; i = (this.wordsOf(i)[2] as number) - 2) out.push(i);
+    for (let i = n; i >= 0; i = this.parentOf(i)) out.push(i);
     return out.reverse();
   }
 
@@ -268,19 +277,20 @@ export class KnownStates implements Known, Reached {
     return this.base * WORDS * 4 + this.archive.diskBytes();
   }
 
-  /** Returns the states in memory, for a checkpoint. The other states are already in files. */
+  /** A view of the states in memory, for a checkpoint. The other states are already in files. */
   image(): StatesImage {
     const places = Atomics.load(this.control, NEXT);
     return {
       base: this.base,
       bits: Atomics.load(this.control, TABLE_BITS),
-      words: this.words.slice(0, places * WORDS),
+      words: this.words.subarray(0, places * WORDS),
     };
   }
 
   /** The files that hold the states which are not in memory. */
-  files(): readonly { readonly name: string; readonly path: string }[] {
-    const log = this.base === 0 ? [] : [{ name: PARENTS, path: this.logPath() }];
+  files(): readonly SearchFile[] {
+    const sum = { bytes: this.base * WORDS * 4, checksum: Atomics.load(this.control, CHECKSUM) };
+    const log = this.base === 0 ? [] : [{ name: PARENTS, path: this.logPath(), ...sum }];
     return [...log, ...this.archive.list()];
   }
 
@@ -293,7 +303,11 @@ export class KnownStates implements Known, Reached {
    * Restores an image into an empty set. The archive's files must exist.
    * @throws CapacityError if the image exceeds the memory budget
    */
-  restore(image: StatesImage, archive: readonly number[]): void {
+  restore(
+    image: StatesImage,
+    archive: readonly number[],
+    checksumFor: (file: string) => number,
+  ): void {
     if (
       image.words.length / WORDS > this.capacity + SLACK ||
       2 ** (image.bits + 1) * 4 > this.shared.table.byteLength
@@ -301,10 +315,13 @@ export class KnownStates implements Known, Reached {
       throw new CapacityError(
         'the states of the checkpoint need more memory than is given (--memory)',
       );
-    this.archive.restore(archive);
+    this.archive.restore(archive, checksumFor);
     this.words.set(image.words);
-    // The log may have grown after the checkpoint was saved.
-    if (image.base > 0) truncateSync(this.logPath(), image.base * WORDS * 4);
+    if (image.base > 0) {
+      // The log may have grown after the checkpoint was saved.
+      truncateSync(this.logPath(), image.base * WORDS * 4);
+      Atomics.store(this.control, CHECKSUM, checksumFor(PARENTS));
+    }
     Atomics.store(this.control, NEXT, image.words.length / WORDS);
     Atomics.store(this.control, BASE, image.base);
     Atomics.store(this.control, TABLE_BITS, image.bits);

@@ -7,7 +7,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Compiler, transpile } from '../../mutation/index-node.ts';
 import { attempt, getOrCompute } from '../../support/index.ts';
-import { writeWhole } from '../../support/index-node.ts';
+import { sha256, writeWhole } from '../../support/index-node.ts';
 
 export type Compile = (path: string, text: string) => string;
 
@@ -23,10 +23,13 @@ export class CompiledModules {
   constructor(ts: Compiler, root: string) {
     this.ts = ts;
     this.folder = join(root, 'node_modules', '.cache', 'lockstep');
-    this.stored =
-      attempt(
-        () => new Map<string, string>(JSON.parse(readFileSync(join(this.folder, FILE), 'utf8'))),
-      ) ?? new Map();
+    this.stored = new Map(attempt(() => this.read()));
+  }
+
+  /** A damaged file counts as empty, because its code would decide the review. */
+  private read(): readonly (readonly [string, string])[] {
+    const { checksum, modules } = JSON.parse(readFileSync(join(this.folder, FILE), 'utf8'));
+    return checksum === sha256(JSON.stringify(modules)) ? modules : [];
   }
 
   readonly compile: Compile = (path, text) => {
@@ -46,7 +49,9 @@ export class CompiledModules {
     if ([...this.used.keys()].every((key) => this.stored.has(key))) return;
     attempt(() => {
       mkdirSync(this.folder, { recursive: true });
-      writeWhole(this.folder, FILE, JSON.stringify([...this.used]));
+      const modules = [...this.used];
+      const checksum = sha256(JSON.stringify(modules));
+      writeWhole(this.folder, FILE, JSON.stringify({ checksum, modules }));
     });
   }
 }

@@ -2,7 +2,7 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { SHARDS } from '../../../conformance/support/shards.ts';
+import { readShares, SHARDS } from '../../../conformance/support/shards.ts';
 import { COUNT_FILES } from './count-example.ts';
 import { Folder, type Ran } from './support.ts';
 
@@ -118,10 +118,10 @@ describe('the files of two shards', () => {
       'run that shard again',
     ],
     [
-      'a shard with other options',
+      'a shard whose options were edited',
       (text: string) => text.replace('"4"', '"5"'),
       false,
-      'another command line',
+      'is damaged',
     ],
   ])('merge refuses %s', async (_, edit, isCopy, message) => {
     const [folder, file] = await both();
@@ -130,6 +130,24 @@ describe('the files of two shards', () => {
       code: 1,
       err: expect.stringContaining(message),
     });
+  });
+
+  it('merge refuses shards that ran with different options', async () => {
+    const folder = await shard(SIMULATION, COUNT_FILES, '1/2');
+    await folder.run([...SIMULATION.split(' '), '--no-deadlock', '--shard', '2/2']);
+    expect((await folder.run(['merge'])).err).toContain('another command line');
+  });
+
+  it('are refused if any character has changed, or if the end is missing', async () => {
+    const [folder, file] = await both();
+    const text = folder.read(file).trimEnd();
+    for (let at = 0; at < text.length; at++) {
+      const other = String.fromCharCode(text.charCodeAt(at) ^ 1);
+      for (const rest of ['', other + text.slice(at + 1)]) {
+        folder.write({ [file]: text.slice(0, at) + rest });
+        expect(() => readShares(folder.path, SHARDS), `at ${at}`).toThrow(file);
+      }
+    }
   });
 
   it('are out of date once the specification in the folder has changed', async () => {

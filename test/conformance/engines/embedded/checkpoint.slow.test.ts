@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ATOM, layoutOf } from '../../../../conformance/checker/compile/runtime/layout.ts';
 import { checkModel } from '../../../../conformance/checker/published.ts';
 import type { ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
+import { headText, readHead } from '../../../../conformance/engines/embedded/checkpoint-head.ts';
 import { unpack } from '../../../compat/stored/pack.ts';
 import { counts, loaded, CFG as SMALL, VALUES } from './support.ts';
 
@@ -109,7 +110,7 @@ describe('checkpoints', () => {
     expect(() => first.run({ workers: 1, checkpoint, onProgress })).toThrow(Enough);
     const file = join(checkpoint, 'checkpoint.json');
     const saved = readFileSync(file, 'utf8');
-    writeFileSync(file, JSON.stringify({ ...JSON.parse(saved), layout: layoutOf([slots, ATOM]) }));
+    writeFileSync(file, headText({ ...readHead(checkpoint), layout: layoutOf([slots, ATOM]) }));
     expect(() => loaded(spec, cfg).run({ workers: 1, checkpoint, resume: true })).toThrow(
       /only two elements of each sequence/,
     );
@@ -126,7 +127,7 @@ describe('checkpoints', () => {
     ['view', { generated: 84, distinct: 27, depth: 7 }],
     ['both', { generated: 57, distinct: 18, depth: 8 }],
   ])(
-    'a search with SYMMETRY or VIEW ends with the correct state counts after its checkpoint is upgraded from format 1 to format 2 (%s)',
+    'a search with SYMMETRY or VIEW ends with the correct state counts after its checkpoint is upgraded from format 1 to the current format (%s)',
     (name, expected) => {
       unpack(
         readFileSync(new URL('../../../fixtures/reduced-checkpoints.gz', import.meta.url)),
@@ -144,7 +145,7 @@ describe('checkpoints', () => {
       };
       expect(JSON.parse(text(`${name}/checkpoint.json`))).toMatchObject({ format: 1 });
       expect(() => run({ workers: 1, onProgress })).toThrow(Enough);
-      expect(JSON.parse(text(`${name}/checkpoint.json`))).toMatchObject({ format: 2 });
+      expect(JSON.parse(text(`${name}/checkpoint.json`))).toMatchObject({ format: 3 });
       expect(run({ workers: 1 })).toMatchObject({ verdict: 'ok', ...expected });
     },
   );

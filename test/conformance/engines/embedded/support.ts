@@ -1,5 +1,6 @@
 import {
   type CheckResult,
+  type Heap,
   loadModel,
   type Model,
 } from '../../../../conformance/checker/published.ts';
@@ -15,11 +16,11 @@ export interface Loaded {
   readonly run: (options: ParallelOptions) => CheckResult;
 }
 
-export function loaded(body: string, cfg: string): Loaded {
+export function loaded(body: string, cfg: string, heap?: Heap): Loaded {
   const spec = { path: 'M.tla', text: `---- MODULE M ----\n${body}\n====\n` };
   const config = { path: 'M.cfg', text: cfg };
   const { sources, read } = remembering(spec, config, () => undefined);
-  const model = loadModel(spec, config, read);
+  const model = loadModel(spec, config, read, heap);
   return {
     model,
     run: (options) => checkInParallel(model, { ...sources, cwd: '.' }, { alone: 0, ...options }),

@@ -1,9 +1,10 @@
 /** Vacuity warnings with several threads, and across checkpoints. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
+import { headText, readHead } from '../../../../conformance/engines/embedded/checkpoint-head.ts';
 import { loaded } from './support.ts';
 
 /** Each `Rare` premise holds in one state, which any thread may find. */
@@ -47,10 +48,7 @@ describe('vacuity warnings', () => {
   it('if a checkpoint does not record whether P ever held, the resumed search cannot say if P => Q is vacuously true', () => {
     const checkpoint = interrupted();
     const file = join(checkpoint, 'checkpoint.json');
-    writeFileSync(
-      file,
-      JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), witnesses: undefined }),
-    );
+    writeFileSync(file, headText({ ...readHead(checkpoint), witnesses: undefined }));
     expect(warnings({ workers: 1, checkpoint, resume: true })).toEqual([
       'First undecided',
       'Never undecided',
