@@ -53,10 +53,13 @@ const MIN_HEAP = 2 ** 30;
  * Decides where a command runs: `here` in the main thread, `tried` in the main thread with a worker
  * as fallback, or in a worker `thread`.
  * @param room the heap limit in bytes
+ * @param isConfined whether a container limits the memory. The main thread must then stay free to
+ *   watch the memory, because the system kills the process at that limit.
  */
 export function placeFor(
   [name = '-', ...rest]: readonly string[],
   room: number,
+  isConfined = false,
 ): 'here' | 'tried' | 'thread' {
   // Help needs no worker, and `init` reads answers from the terminal and runs its trials in other
   // threads.
@@ -74,7 +77,7 @@ export function placeFor(
       isOneWorker(word, i) ||
       RESTARTABLE_OPTIONS.has(word.replace(/=.*/s, '')),
   );
-  return name === 'check' && reads && room >= MIN_HEAP ? 'tried' : 'thread';
+  return name === 'check' && reads && room >= MIN_HEAP && !isConfined ? 'tried' : 'thread';
 }
 
 type Run = (argv: readonly string[], io: Io) => Promise<number>;
@@ -141,7 +144,11 @@ export class FirstThread {
       },
       out: (text) => this.say('stdout', text),
       err: (text) => this.say('stderr', text),
-      interrupted: () => this.isStopped,
+      interrupted: () => {
+        // A huge Init never pauses, but its progress must be shown.
+        this.settleIfDue();
+        return this.isStopped;
+      },
       setOutputOnAbort: (words) => {
         this.words = words;
       },
@@ -163,7 +170,7 @@ export class FirstThread {
       const part = this.within(limit, () => runSlice(parts));
       if (part.done === true) return part.value;
       await setImmediate();
-      if (performance.now() - this.began > BUFFER_MS) this.settle();
+      this.settleIfDue();
       const { used_heap_size: used, heap_size_limit: room } = getHeapStatistics();
       if (used > MAX_HEAP_FRACTION * room) this.lose('too little memory');
     }
@@ -205,6 +212,10 @@ export class FirstThread {
     if (!this.isSettled) return void this.kept.push([to, text]);
     this.write(to, text);
     if (to === 'stdout') this.written += text.length;
+  }
+
+  private settleIfDue(): void {
+    if (!this.isSettled && performance.now() - this.began > BUFFER_MS) this.settle();
   }
 
   private settle(): void {

@@ -154,6 +154,8 @@ export interface Question
   readonly onNotice?: (text: string) => void;
   /** Polled periodically. If it returns true, the check stops. */
   readonly interrupted?: () => boolean;
+  /** Embedded engine only: polled periodically. Once it is exceeded, the answer is incomplete. */
+  readonly watchdog?: { isExceeded(): boolean; readonly message: string };
   /**
    * Embedded engine only: drives a single-threaded search in parts. By default, the search runs
    * without pauses.

@@ -9,6 +9,7 @@ export {
   whyInMemory,
   whyInOrder,
 } from './embedded/check.ts';
+export { hasCheckpoint } from './embedded/checkpoint.ts';
 export { allowEffects } from './embedded/effects.ts';
 export { embeddedEngine, stoppedAnswer } from './embedded/engine.ts';
 export {

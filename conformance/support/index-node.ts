@@ -25,6 +25,7 @@ export {
 } from './files.ts';
 export { git } from './git.ts';
 export { buildInputs, type Inputs, inputsOf, loadedDigest } from './inputs.ts';
+export { MemoryWatchdog, usableMemory } from './memory.ts';
 export {
   checkReplaceable,
   checkSeries,

@@ -113,7 +113,9 @@ export class Search implements Explored {
     run.behaviour = () => this.leading();
     this.program.setSink(this.expander);
     const started = performance.now();
-    this.stop = this.expander.init();
+    this.stop = this.expander.init((progress) =>
+      options.onProgress?.({ ...progress, seconds: (performance.now() - started) / 1000 }),
+    );
     if (this.violations.length > 0) this.tell();
     if (this.stop === undefined) {
       options.onInitial?.({ generated: this.expander.initial, distinct: this.visited.count });

@@ -14,7 +14,13 @@ import type { Observer } from '../vacuity/observer.ts';
 import type { Watch } from '../vacuity/watch.ts';
 import { Heap, type Permutation } from '../values/heap.ts';
 import { type BehaviourGraph, cutsStepsToKnown } from './behaviour-graph.ts';
-import { type CheckResult, type Coverage, emptyResult, type Verdict } from './result.ts';
+import {
+  type CheckResult,
+  type Coverage,
+  emptyResult,
+  type Progress,
+  type Verdict,
+} from './result.ts';
 import { Canonical } from './symmetry.ts';
 import { collisionProbability, Recent } from './visited.ts';
 
@@ -57,6 +63,11 @@ export function limitReached(limit: number, what: string): Stop {
 
 /** Damps the ratio of generated to distinct states, which says little at the start of a search. */
 const FIRST_STATES = 64;
+
+/** The number of initial states between two reports of progress. */
+const INITIAL_REPORT = 1024;
+
+type InitialListener = (progress: Omit<Progress, 'seconds'>) => void;
 
 /** Thrown to leave generated code when the search is over. */
 class Halt extends Error {
@@ -201,6 +212,7 @@ export class Expander implements Sink {
   private readonly isWitnessed: boolean;
   private readonly observer: Observer | undefined;
   private readonly audit: Audit | undefined;
+  private onInitialProgress: InitialListener | undefined = undefined;
   private successors = 0;
   /** Expansion of the current state stops at this number of distinct states. */
   private most = Infinity;
@@ -253,7 +265,7 @@ export class Expander implements Sink {
       this.successors += 1;
       this.audit?.sample.step(this.action);
       this.taken[this.action] = (this.taken[this.action] as number) + 1;
-    } else this.initial += 1;
+    } else this.countInitial();
     this.newState = -1;
     if (this.whole) return this.recent === undefined || !this.recent.has(fpA, fpB);
     // A state that was recorded satisfies the constraints.
@@ -266,6 +278,19 @@ export class Expander implements Sink {
     }
     this.newState = this.record();
     return this.newState >= 0;
+  }
+
+  private countInitial(): void {
+    this.initial += 1;
+    if (this.initial % INITIAL_REPORT !== 0) return;
+    const { generated, distinct, initial } = this;
+    this.onInitialProgress?.({
+      generated,
+      distinct,
+      depth: 0,
+      queue: distinct,
+      initialSoFar: initial,
+    });
   }
 
   passed(states: number): void {
@@ -376,7 +401,8 @@ export class Expander implements Sink {
   }
 
   /** Generates the initial states. @returns the reason to stop the search, if any */
-  init(): Stop | undefined {
+  init(onProgress?: InitialListener): Stop | undefined {
+    this.onInitialProgress = onProgress;
     this.program.model.run.begin(false);
     this.most = this.distinct + this.maxStates;
     try {

@@ -171,6 +171,8 @@ export interface Progress {
   readonly depth: number;
   readonly queue: number;
   readonly seconds: number;
+  /** While the initial predicate is being evaluated, the number of states that it has generated. */
+  readonly initialSoFar?: number | undefined;
 }
 
 /**

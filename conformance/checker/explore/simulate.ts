@@ -343,6 +343,7 @@ class Simulation {
       depth,
       queue: 0,
       seconds: this.seconds(),
+      initialSoFar: walker.initialSoFar,
     });
   }
 

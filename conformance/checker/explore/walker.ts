@@ -176,6 +176,9 @@ class Behaviour {
   }
 }
 
+/** For reports of progress, this many initial states count as one step. */
+const INITIAL_PER_STEP = 64;
+
 export class Walker implements Sink {
   action = -1;
   readonly steps = true;
@@ -198,6 +201,8 @@ export class Walker implements Sink {
   private start:
     | { readonly rows: Frontier; readonly candidates: readonly Candidate[]; readonly count: number }
     | undefined;
+  /** Set while the initial states are being generated. */
+  private duringInit: (() => void) | undefined = undefined;
   private guide: Guide | undefined;
   private current: Behaviour;
   private readonly everTaken: Set<number> = new Set();
@@ -220,6 +225,7 @@ export class Walker implements Sink {
     this.successors += 1;
     if (this.action >= 0)
       this.current.taken[this.action] = (this.current.taken[this.action] ?? 0) + 1;
+    else if (this.successors % INITIAL_PER_STEP === 0) this.duringInit?.();
     this.fingerprintA = fpA;
     this.fingerprintB = fpB;
     return true;
@@ -262,6 +268,11 @@ export class Walker implements Sink {
       this.current.states.push(this.program.readT());
       throw new Violation(`${kind} ${p.name} is violated`, p.name);
     }
+  }
+
+  /** See `Progress.initialSoFar`. */
+  get initialSoFar(): number | undefined {
+    return this.duringInit === undefined ? undefined : this.successors;
   }
 
   /** How often each action was taken on the way to the current state. */
@@ -333,7 +344,7 @@ export class Walker implements Sink {
   private guarded(index: number, goesOn: () => boolean): Outcome | undefined {
     try {
       this.program.setSink(this);
-      const start = this.start ?? this.initialStates(index === 0);
+      const start = this.start ?? this.initialStates(index === 0, goesOn);
       const outcome = this.behaviour(start, Random.forRun(this.options.seed, index), goesOn);
       return outcome === undefined || outcome.end !== undefined
         ? outcome
@@ -354,8 +365,9 @@ export class Walker implements Sink {
   /**
    * @param isTold whether to print and count, which only the first behaviour does, on whichever
    *   thread it runs
+   * @param look is called regularly
    */
-  private initialStates(isTold: boolean): NonNullable<Walker['start']> {
+  private initialStates(isTold: boolean, look: () => void): NonNullable<Walker['start']> {
     const { program, transcript } = this;
     const { run } = program.model;
     const { held } = transcript;
@@ -364,7 +376,9 @@ export class Walker implements Sink {
     run.action = undefined;
     run.behaviour = () => this.current.states;
     if (!isTold) transcript.held = [];
+    this.duringInit = look;
     program.init();
+    this.duringInit = undefined;
     transcript.held = held;
     if (!isTold) this.current.generated = 0;
     this.start = { rows: this.rows, candidates: this.candidates, count: this.successors };

@@ -12,7 +12,7 @@ import {
   wantsCoverage,
 } from '../../checker/index.ts';
 import { type Answer, ENGINE_NAMES, EngineFailure } from '../../engines/index.ts';
-import { stoppedAnswer } from '../../engines/index-node.ts';
+import { hasCheckpoint, stoppedAnswer } from '../../engines/index-node.ts';
 import {
   hasOverrides,
   stoppedVerdict,
@@ -33,7 +33,7 @@ import {
   checkFolder,
   checkOutput,
   foundIn,
-  isFolder,
+  MemoryWatchdog,
   type ResultCache,
   type Shares,
   shellLine,
@@ -56,7 +56,7 @@ import { expectedNote, workersNote } from '../print/check-notes.ts';
 import { progressLine } from '../print/progress.ts';
 import { cacheOption, RANDOM_SEED, withCache } from '../shared/cache.ts';
 import { isTyped, RenamedOption } from '../shared/former-names.ts';
-import { EXIT, type Host } from '../shared/host.ts';
+import { EXIT, type Host, type OutputOnAbort } from '../shared/host.ts';
 import { configOption, constantOption, MODEL_NAMES, modelOption } from '../shared/model-options.ts';
 import {
   auditOption,
@@ -117,7 +117,7 @@ export function registerCheck(program: Command, host: Host): void {
     )
     .option(
       '--memory <size>',
-      'approximate memory limit, such as 2GB; states that do not fit go to disk, but for a folder the largest search is stopped',
+      'approximate memory limit, such as 2GB; states go to disk, and the search stops if it still does not fit; for a folder, the largest search stops',
       byteCount('--memory'),
     )
     .option(
@@ -388,26 +388,27 @@ async function ask(
   const { io } = host;
   const { engine, question } = task;
   const line = progressLine(io, flags.quiet !== true, task.states);
+  const watchdog = MemoryWatchdog.forSearch(flags.memory, flags.workers);
   let spoken = 0;
+  let onAbort: OutputOnAbort | undefined;
   // The embedded engine blocks its thread, so the output for a forced stop has to be prepared in
   // advance.
   const updateOutputOnAbort = (progress: Progress | undefined): void => {
     if (engine.name !== 'embedded') return;
-    const stdout = outputOf(
-      host,
-      task,
-      stoppedAnswer(engine.version, 'interrupted', progress),
-      flags,
-      [],
-    );
+    const outputFor = (why: string): string =>
+      outputOf(host, task, stoppedAnswer(engine.version, why, progress), flags, []);
+    const stdout = outputFor('interrupted');
+    const memory = { limit: watchdog.forcedLimit, stdout: outputFor(watchdog.message) };
     // Saving a large search takes a while. A second Ctrl-C skips it.
     const patience = flags.checkpoint === undefined ? {} : { patience: 10 * 60_000 };
-    io.setOutputOnAbort({ stdout, stderr: '', exitCode: EXIT.incomplete, ...patience });
+    onAbort = { stdout, stderr: '', exitCode: EXIT.incomplete, ...patience };
+    io.setOutputOnAbort({ ...onAbort, memory });
   };
   updateOutputOnAbort(undefined);
   try {
     const answer = await engine.check({
       ...question,
+      watchdog,
       onProgress(progress) {
         if (progress.seconds - spoken > 1) {
           spoken = progress.seconds;
@@ -429,18 +430,20 @@ async function ask(
       overflowed: () => io.overflowed?.(),
       ...(io.inParts === undefined ? {} : { inParts: io.inParts }),
     });
-    // A search with random choices writes no checkpoint, so the folder may not exist.
+    // A search with random choices writes no checkpoint.
     const saved =
-      answer.message === 'interrupted' &&
-      flags.checkpoint !== undefined &&
-      isFolder(io.cwd, flags.checkpoint);
+      (answer.message === 'interrupted' || answer.message === watchdog.message) &&
+      question.checkpoint !== undefined &&
+      hasCheckpoint(question.checkpoint.folder);
     return saved
       ? {
           ...answer,
-          message: `interrupted; --resume continues the search saved in ${flags.checkpoint}`,
+          message: `${answer.message}; --resume continues the search saved in ${flags.checkpoint}`,
         }
       : answer;
   } finally {
+    // The memory limit ends with the search, so that it cannot cut off the verdict.
+    if (onAbort !== undefined) io.setOutputOnAbort(onAbort);
     line.clear();
   }
 }

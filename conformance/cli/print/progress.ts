@@ -104,6 +104,8 @@ export function progressLine(io: Io, enabled: boolean, states?: number): Progres
 }
 
 export function progressText(p: Progress, rate: number): string {
+  if (p.initialSoFar !== undefined)
+    return `${counted(p.initialSoFar, 'initial state')} so far · ${duration(p.seconds)}`;
   return `${counted(p.distinct, 'distinct state')} · ${grouped(rate)}/s · ${grouped(p.queue)} waiting · depth ${p.depth} · ${duration(p.seconds)}`;
 }
 

@@ -70,6 +70,8 @@ export interface OutputOnAbort {
   readonly unended?: string;
   /** The time for a graceful stop, in milliseconds. The default is a few seconds. */
   readonly patience?: number;
+  /** If the process grows beyond this many bytes, the command is terminated with this output. */
+  readonly memory?: { readonly limit: number; readonly stdout: string };
 }
 
 export interface Io {

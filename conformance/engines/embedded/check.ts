@@ -1,7 +1,7 @@
 /** Model checking with several threads, and with states on disk. */
 import { randomUUID } from 'node:crypto';
 import { existsSync, rmSync } from 'node:fs';
-import { availableParallelism, tmpdir, totalmem } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   type CheckOptions,
@@ -14,6 +14,7 @@ import {
   usesChance,
   usesRegisters,
 } from '../../checker/index.ts';
+import { usableMemory } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import {
   checkCheckpointFolder,
@@ -30,7 +31,7 @@ export interface ParallelOptions extends CheckOptions {
   readonly workers?: number;
   /**
    * The approximate memory budget of the process, in bytes. States beyond it go to disk. Default:
-   * the machine's memory.
+   * the memory of the machine or container.
    */
   readonly memory?: number;
   /**
@@ -180,7 +181,8 @@ function checkpointOf(sources: ModelSources, options: ParallelOptions): Saved | 
  */
 function budgetOf(memory: number | undefined, workers: number): Budget {
   const values = 2 ** 32;
-  if (memory === undefined) return { values, states: totalmem() * 0.5, queue: totalmem() * 0.2 };
-  const free = Math.max(0, memory - PROCESS - THREAD * workers);
+  const wanted = Math.max(0, (memory ?? Infinity) - PROCESS - THREAD * workers);
+  // A budget of Infinity keeps all states in memory.
+  const free = memory === Infinity ? wanted : Math.min(wanted, usableMemory());
   return { values, states: free * 0.5, queue: free * 0.2 };
 }

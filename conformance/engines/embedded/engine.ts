@@ -58,17 +58,22 @@ async function check(question: Question, version: string): Promise<Answer> {
   let last: Progress | undefined;
   let known: Model | undefined;
   const seconds = stopwatch();
+  const watchMemory = (): void => {
+    if (question.watchdog?.isExceeded() === true) throw new Stopped(question.watchdog.message);
+  };
   const onProgress = (progress: Progress): void => {
     last = progress;
     question.onProgress?.(progress);
     if (question.interrupted?.() === true) throw new Stopped('interrupted');
+    watchMemory();
     if (question.timeLimit !== undefined && seconds() > question.timeLimit)
       throw new Stopped(`the time limit of ${question.timeLimit} s`);
   };
   try {
     const { model, sources } = question.model ?? (await read(question));
     known = model;
-    const search = explore(model, sources, question, onProgress);
+    // The search for cycles pauses, but reports no progress.
+    const search = atEachPause(explore(model, sources, question, onProgress), watchMemory);
     const result = question.inParts === undefined ? whole(search) : await question.inParts(search);
     if (stackOverflow(result.error?.cause)) question.overflowed?.();
     const kept = isSimulation(result)
@@ -108,6 +113,15 @@ async function check(question: Question, version: string): Promise<Answer> {
       error: wrong,
       seconds: seconds(),
     };
+  }
+}
+
+function* atEachPause<T>(parts: InParts<T>, act: () => void): InParts<T> {
+  for (;;) {
+    const part = parts.next();
+    if (part.done === true) return part.value;
+    act();
+    yield;
   }
 }
 

@@ -164,11 +164,33 @@ export class ParallelSearch implements Explored {
 
   private init(): void {
     const { graph, onInitial } = this.options;
-    this.worker.init();
+    this.generateInitial();
     if (graph === undefined || this.worker.stop !== undefined) return;
     const { initial, distinct } = this.worker.expander;
     this.assembly = new GraphAssembly(graph, distinct);
     onInitial?.({ generated: initial, distinct });
+  }
+
+  /**
+   * A checkpoint needs all initial states. So if `onProgress` throws to stop a search that is to be
+   * saved, the search first completes them.
+   */
+  private generateInitial(): void {
+    let interruption: { readonly error: unknown } | undefined;
+    this.worker.init((progress) => {
+      try {
+        this.options.onProgress?.({
+          ...progress,
+          seconds: (performance.now() - this.started) / 1000,
+        });
+      } catch (error) {
+        if (this.setup.checkpoint === undefined) throw error;
+        interruption ??= { error };
+      }
+    });
+    if (interruption === undefined || this.worker.queue.ended) return;
+    this.save();
+    throw interruption.error;
   }
 
   /**

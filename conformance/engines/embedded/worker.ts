@@ -16,6 +16,7 @@ import {
   type Layout,
   limitReached,
   type Program,
+  type Progress,
   type SearchOptions,
   type SharedValues,
   type Stop,
@@ -131,8 +132,8 @@ export class SearchWorker {
   }
 
   /** Generates the initial states. One thread does this before the others start. */
-  init(): void {
-    this.declare(this.expander.init());
+  init(onProgress: (progress: Omit<Progress, 'seconds'>) => void): void {
+    this.declare(this.expander.init(onProgress));
     this.publish();
     if (this.stop === undefined) this.queue.begin();
   }

@@ -1,6 +1,5 @@
 /** Selects the models below a folder, and checks them in threads. */
 
-import { totalmem } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import { orUndefined } from '../../checker/index.ts';
 import { HOLDS, type Mark } from '../../runner/index.ts';
@@ -13,6 +12,7 @@ import {
 import { grouped, INTERRUPTED, stopwatch } from '../../support/index.ts';
 import {
   type Ending,
+  MemoryWatchdog,
   OPTIMIZE_LATER_STILL,
   type PoolOptions,
   type PoolWorker,
@@ -110,7 +110,7 @@ export async function runFolder(
   progress: FolderProgress,
 ): Promise<void> {
   const { rows, running } = progress;
-  const isOutOfMemory = memoryLimit(running, flags.memory);
+  const isOutOfMemory = largestJobOver(MemoryWatchdog.forFolder(flags.memory), running);
   setFlagsFromString(OPTIMIZE_LATER_STILL);
   const search = async (
     worker: FolderWorker,
@@ -160,22 +160,16 @@ export function wasTooLarge({ problem }: Row): boolean {
   );
 }
 
-/**
- * Returns a test that picks the job with the most states once the process uses too much memory, by
- * default three quarters of the machine's.
- */
-function memoryLimit(
+/** Returns a test that picks the job with the most states once the process uses too much memory. */
+function largestJobOver(
+  watchdog: MemoryWatchdog,
   running: ReadonlyMap<FolderJob, number>,
-  given: number | undefined,
 ): (job: FolderJob) => boolean {
-  const bytes =
-    given ?? 0.75 * Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
   let picked: FolderJob | undefined;
   return (job) => {
     // The previous pick keeps its memory until its thread has ended.
     if (picked !== undefined && running.has(picked)) return false;
-    if (running.get(job) === Math.max(...running.values()) && process.memoryUsage.rss() > bytes)
-      picked = job;
+    if (running.get(job) === Math.max(...running.values()) && watchdog.isExceeded()) picked = job;
     return picked === job;
   };
 }

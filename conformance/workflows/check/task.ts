@@ -122,12 +122,14 @@ function withoutEffect(
   const alone = workers > 1 || usesDisk ? whyAlone(model) : undefined;
   if (alone !== undefined)
     return [
-      `--workers, --memory and --checkpoint have no effect: one thread checks the model in memory, because ${alone}`,
+      `--workers and --checkpoint have no effect, and --memory can only stop the search: one thread checks the model in memory, because ${alone}`,
     ];
   const why = usesDisk ? whyInMemory(model) : undefined;
   return why === undefined
     ? []
-    : [`--memory and --checkpoint have no effect: all states stay in memory, because ${why}`];
+    : [
+        `--checkpoint has no effect, and --memory can only stop the search: all states stay in memory, because ${why}`,
+      ];
 }
 
 /** Warns that liveness needs a second search, without SYMMETRY or VIEW. */

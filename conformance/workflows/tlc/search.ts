@@ -7,6 +7,7 @@ import { mkdirSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import {
   branchesOf,
+  CapacityError,
   type CheckOptions,
   type CheckResult,
   checkModel,
@@ -27,6 +28,7 @@ import {
 import {
   checkWritable,
   Interrupted,
+  MemoryWatchdog,
   outOfMemory,
   outOfMemoryText,
   stackOverflow,
@@ -262,8 +264,11 @@ function untilLate(
 
 function optionsOf({ io, command, messages, options }: TlcRun, start: Start): CheckOptions {
   let told = FIRST_PROGRESS - PROGRESS_PERIOD;
+  const watchdog = MemoryWatchdog.forSearch();
   const onProgress = (progress: Progress): void => {
     if (io.interrupted()) throw new Interrupted();
+    if (watchdog.isExceeded()) throw new CapacityError(watchdog.message);
+    if (progress.initialSoFar !== undefined) return start.progress(progress.initialSoFar);
     if (progress.seconds - told < PROGRESS_PERIOD) return;
     told = progress.seconds;
     messages.say(CODE.progress, progressText(progress, progress.seconds / 60));
@@ -283,6 +288,7 @@ class Start {
   private readonly messages: Messages;
   private hasBegun = false;
   private isOver = false;
+  private nextCount = 2;
 
   constructor(messages: Messages) {
     this.messages = messages;
@@ -295,6 +301,10 @@ class Start {
   begin(): void {
     if (!this.hasBegun) this.messages.say(CODE.computing, 'Computing initial states...');
     this.hasBegun = true;
+  }
+
+  progress(generated: number): void {
+    if (this.isRunning) this.counted(generated);
   }
 
   found({ generated, distinct }: { readonly generated: number; readonly distinct: number }): void {
@@ -327,8 +337,8 @@ class Start {
 
   /** TLC prints a line each time the number of initial states doubles. */
   private counted(generated: number): void {
-    for (let n = 2; n < generated; n *= 2)
-      this.messages.say(CODE.computed, `Computed ${n} initial states...`);
+    for (; this.nextCount < generated; this.nextCount *= 2)
+      this.messages.say(CODE.computed, `Computed ${this.nextCount} initial states...`);
   }
 }
 

@@ -114,6 +114,28 @@ describe('the embedded engine', () => {
     });
   });
 
+  it.each([{ workers: 1 }, { workers: 2 }, { simulate: { runs: 1, depth: 1, seed: 1 } }])(
+    'a huge Init reports its progress, and can be interrupted (%o)',
+    async (options) => {
+      let initial = 0;
+      const answer = await ask("Init == x \\in 1..100000\nNext == x' = x\n", undefined, {
+        ...options,
+        onProgress: ({ initialSoFar = 0 }) => (initial = initialSoFar),
+        interrupted: () => initial > 5000,
+      });
+      expect(answer).toMatchObject({ verdict: 'incomplete', message: 'interrupted' });
+      expect(answer.generated).toBeLessThan(10_000);
+    },
+  );
+
+  it('a search that is interrupted during Init saves all initial states', async () => {
+    const body = "Init == x \\in 1..5000\nNext == x' = x\n";
+    const checkpoint = { folder: join(folder.path, 'saved'), resume: false };
+    await ask(body, undefined, { checkpoint, interrupted: () => true });
+    const answer = await ask(body, undefined, { checkpoint: { ...checkpoint, resume: true } });
+    expect(answer).toMatchObject({ verdict: 'ok', generated: 10_000, distinct: 5000 });
+  });
+
   it('the built-in checker ignores a deadlock if checkDeadlock is false', async () => {
     const once = "Init == x = 0\nNext == x = 0 /\\ x' = 1\n";
     expect(await ask(once)).toMatchObject({ verdict: 'deadlock' });
