@@ -221,7 +221,7 @@ export { inTlcOrder } from './tlc/variable-order.ts';
 export { type SavedWitnesses, Watch } from './vacuity/watch.ts';
 // Values, and their transfer between threads.
 export { MAX_SEED, Random } from './values/chance.ts';
-export { areValuesConsistent } from './values/consistency.ts';
+export { areLengthsConsistent, areValuesConsistent } from './values/consistency.ts';
 export {
   Heap,
   type Id,

@@ -13,14 +13,21 @@ import { HEADER_MIX, POSITION, slotMix } from './storage.ts';
 /** FALSE and TRUE count as values, but have no entry in the table. */
 const BOOLEANS = 2;
 
-/** It tests the lengths of the arrays, and that every value has the hash of its table entry. */
-export function areValuesConsistent({ control, arena, table, names }: ValuesImage): boolean {
-  const lengthsAgree =
+/** Whether the arrays have the lengths, in words, that the control words state. */
+export function areLengthsConsistent(
+  control: Int32Array,
+  lengthOf: (name: keyof ValuesImage) => number,
+): boolean {
+  return (
     control.length === CONTROL_WORDS &&
-    arena.length === control[ARENA_TOP] &&
-    names.length === control[NAMES_END] &&
-    table.length === 2 ** ((control[TABLE_BITS] ?? 0) + 1);
-  if (!lengthsAgree) return false;
+    lengthOf('arena') === control[ARENA_TOP] &&
+    lengthOf('names') === control[NAMES_END] &&
+    lengthOf('table') === 2 ** ((control[TABLE_BITS] ?? 0) + 1)
+  );
+}
+
+/** Whether the table has an entry for every value, with that value's hash. */
+export function areValuesConsistent({ control, arena, table }: ValuesImage): boolean {
   let values = BOOLEANS;
   for (let s = 0; s < table.length; s += 2) {
     const entry = table[s + 1] ?? 0;

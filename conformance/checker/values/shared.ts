@@ -174,18 +174,23 @@ export function imageOf(values: SharedValues): ValuesImage {
 }
 
 /**
- * Replaces the heap's values by an image. The image must start with the current values, so that
- * they keep their ids.
- * @returns false, and changes nothing, if it does not
+ * Replaces the heap's values by saved values. They must start with the current values, so that
+ * those keep their ids.
+ * @param fill reads a saved array in place, because a copy would count against the memory limit
+ * @returns false if they do not, and the heap is then unusable
  */
-export function restoreValues(values: SharedValues, image: ValuesImage): boolean {
-  const now = imageOf(values);
-  if (!isPrefix(now.arena, image.arena) || !isPrefix(now.names, image.names)) return false;
-  new Int32Array(values.arena).set(image.arena);
-  new Int32Array(values.names).set(image.names);
-  now.control.set(image.control);
-  imageOf(values).table.set(image.table);
-  return true;
+export function restoreValues(
+  values: SharedValues,
+  control: Int32Array,
+  fill: (name: keyof ValuesImage, into: Int32Array) => void,
+): boolean {
+  const before = imageOf(values);
+  const arena = before.arena.slice();
+  const names = before.names.slice();
+  before.control.set(control);
+  const after = imageOf(values);
+  for (const name of ['arena', 'table', 'names'] as const) fill(name, after[name]);
+  return isPrefix(arena, after.arena) && isPrefix(names, after.names);
 }
 
 function isPrefix(short: Int32Array, long: Int32Array): boolean {

@@ -28,6 +28,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import {
+  areLengthsConsistent,
   areValuesConsistent,
   coversDomains,
   type Heap,
@@ -206,23 +207,23 @@ export function restoreCheckpointValues(
   heap: Heap,
   values: SharedValues,
 ): void {
-  const at = (file: keyof ValuesImage): Int32Array => read(join(folder, head.folder, file));
+  const pathOf = (file: keyof ValuesImage): string => join(folder, head.folder, file);
   const isOld = head.format < FORMAT;
-  const image = {
-    control: isOld ? at('control') : at('control').subarray(0, -1),
-    arena: at('arena'),
-    table: at('table'),
-    names: at('names'),
-  };
-  if (isOld && !areValuesConsistent(image))
-    throw damagedCheckpoint(folder, 'the files of its values do not fit together');
+  const marked = read(pathOf(MARK));
+  const control = isOld ? marked : marked.subarray(0, -1);
+  if (!areLengthsConsistent(control, (file) => statSync(pathOf(file)).size / 4))
+    throw damagedCheckpoint(folder, 'a file of its values has the wrong length');
   let fits = false;
   heap.gate?.alone(
     () => true,
     () => {
-      fits = restoreValues(values, image);
+      fits = restoreValues(values, control, (file, words) =>
+        withFile(pathOf(file), 'r', (handle) => readAll(handle, words)),
+      );
     },
   );
+  if (isOld && !areValuesConsistent(imageOf(values)))
+    throw damagedCheckpoint(folder, 'its values do not match their hashes');
   if (!fits)
     throw new TlaError(
       'usage',

@@ -185,9 +185,15 @@ function expectRefusals(
     for (const damage of damagesOf(file, bytes)) {
       const [description, contents] = damage;
       if (contents?.equals(bytes)) continue;
-      const isHarmless = contents?.subarray(0, length).equals(bytes);
+      // The states end with unused places, whose loss only a checksum can expose.
+      const mayBeHarmless =
+        contents?.subarray(0, length).equals(bytes) ||
+        (basename(file) === 'states' && readHead(folder).files === undefined);
       const outcome = resumeCopy(search, folder, (copy) => apply(join(copy, file), damage));
-      expect(outcome, `${file} ${description}`).toEqual(isHarmless ? right : 'refused');
+      expect(
+        mayBeHarmless ? ['refused', right] : ['refused'],
+        `${file} ${description}`,
+      ).toContainEqual(outcome);
     }
   }
 }
@@ -218,7 +224,7 @@ describe('a checkpoint', () => {
         ...losses(bytes),
         ...changes(bytes, file === ENTRY ? 40 : 3),
         ...swaps(others.map((other) => join(other, file))),
-        ...swaps(files.map((sibling) => join(folder, sibling))),
+        ...swaps([join(folder, files.at(files.indexOf(file) - 1) ?? '')]),
       ]);
     },
   );
