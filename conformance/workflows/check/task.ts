@@ -119,17 +119,16 @@ function withoutEffect(
     ];
   }
   const usesDisk = memory !== undefined || checkpoint !== undefined;
+  const onlyStops = memory === undefined ? '' : '. So --memory can only stop the search';
   const alone = workers > 1 || usesDisk ? whyAlone(model) : undefined;
   if (alone !== undefined)
     return [
-      `--workers and --checkpoint have no effect, and --memory can only stop the search: one thread checks the model in memory, because ${alone}`,
+      `--workers and --checkpoint have no effect: one thread checks the model in memory, because ${alone}${onlyStops}`,
     ];
   const why = usesDisk ? whyInMemory(model) : undefined;
   return why === undefined
     ? []
-    : [
-        `--checkpoint has no effect, and --memory can only stop the search: all states stay in memory, because ${why}`,
-      ];
+    : [`--checkpoint has no effect: all states stay in memory, because ${why}${onlyStops}`];
 }
 
 /** Warns that liveness needs a second search, without SYMMETRY or VIEW. */
