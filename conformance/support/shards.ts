@@ -217,7 +217,7 @@ function namesIn(cwd: string, folder: string): readonly string[] {
   throw usageError(`There is no share of a run in ${folder}; --shard writes them there`);
 }
 
-/** The checksum covers all other fields, because a changed digit could turn a failure into a pass. */
+/** The checksum covers all other fields, because one digit can turn a failure into a pass. */
 type ShareFile = Partial<SavedShare> & { readonly checksum?: string };
 
 function keptIn(file: string, text: string): SavedShare {

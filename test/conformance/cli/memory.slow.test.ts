@@ -9,12 +9,17 @@ const MAIN = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.ur
 const folder = new Folder();
 afterAll(() => folder.remove());
 
-// Both models need about 2 GB, and would pass without the limit.
+// Both models need about 2 GB. The false assumption ends its check before any report of progress,
+// so only the main thread can stop that check.
 it.each([
-  ['many states', "x[1] < 25000 /\\ x' = [x EXCEPT ![1] = @ + 1]"],
-  ['one evaluation', "Cardinality({Append(x, n) : n \\in 1..25000}) > 0 /\\ x' = x"],
-])('`check --memory` ends with one verdict if the values of %s do not fit', (_, next) => {
-  folder.write(spec('Wide', `Init == x = [i \\in 1..20000 |-> 0]\nNext == ${next}`));
+  ['many states', ''],
+  ['one evaluation', 'ASSUME Cardinality({Append(Zeros, n) : n \\in 1..25000}) = 0'],
+])('`check --memory` ends with one verdict if the values of %s do not fit', (_, assumption) => {
+  const body = String.raw`Zeros == [i \in 1..20000 |-> 0]
+${assumption}
+Init == x = Zeros
+Next == x[1] < 25000 /\ x' = [x EXCEPT ![1] = @ + 1]`;
+  folder.write(spec('Wide', body));
   const argv = ['check', 'Wide.tla', '--memory', '100MB', '--no-deadlock', '--json'];
   const { status, stdout } = spawnSync(process.execPath, [...MAIN, ...argv], {
     cwd: folder.path,
