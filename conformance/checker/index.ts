@@ -11,7 +11,6 @@ export {
   type Taken,
 } from './causes/accounts.ts';
 export { type Change, overlap, type Part } from './causes/changes.ts';
-// The text of expressions.
 export { CapacityError, exceeded, STATE_NUMBERS } from './common/capacity.ts';
 export {
   type Advice,
@@ -34,6 +33,7 @@ export {
   withPlace,
 } from './common/errors.ts';
 export { getOrCompute } from './common/memo.ts';
+// The text of expressions.
 export { codeOf, writtenText } from './common/source-text.ts';
 export { nearest } from './common/spelling.ts';
 export {

@@ -27,6 +27,7 @@ export interface Shard {
 export const SHARDS = 'lockstep-shards';
 
 const FORMAT = 3;
+const FORMAT_WITHOUT_CHECKSUM = 2;
 
 /** The saved result of one machine. */
 export interface SavedShare {
@@ -231,12 +232,13 @@ function keptIn(file: string, text: string): SavedShare {
     throw usageError(
       `${file} was written by lockstep ${kept?.version}, but this is ${version}: all machines need the same version`,
     );
-  if (format !== FORMAT || seen === undefined)
+  const { checksum, ...contents } = kept;
+  const isOld = format === FORMAT_WITHOUT_CHECKSUM && checksum === undefined;
+  if ((format !== FORMAT && !isOld) || seen === undefined)
     throw usageError(
       `${file} was written by another build of lockstep, so its inputs cannot be compared: run that shard again`,
     );
-  const { checksum, ...contents } = kept;
-  if (checksum !== sha256(JSON.stringify(contents)))
+  if (!isOld && checksum !== sha256(JSON.stringify(contents)))
     throw usageError(`${file} is damaged, because its checksum is wrong: run that shard again`);
   return { format, version, argv, shard, seen, found };
 }

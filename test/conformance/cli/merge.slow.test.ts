@@ -150,6 +150,13 @@ describe('the files of two shards', () => {
     }
   });
 
+  it('still merge in format 2, which has no checksum', async () => {
+    const [folder, file] = await both();
+    const old = { ...JSON.parse(folder.read(file)), format: 2, checksum: undefined };
+    folder.write({ [file]: JSON.stringify(old) });
+    expect(await folder.run(['merge'])).toMatchObject({ code: 0 });
+  });
+
   it('are out of date once the specification in the folder has changed', async () => {
     const [folder] = await both();
     folder.write({ 'Steps.tla': COUNT_FILES['Steps.tla'].replace('n < Max', 'TRUE') });
