@@ -60,6 +60,10 @@ export class Timer {
     return this.isReferenced;
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   [Symbol.toPrimitive](): number {
     return this.id;
   }

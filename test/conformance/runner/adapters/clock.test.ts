@@ -1,4 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { uptime } from 'node:os';
+import { setInterval as every, scheduler, setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { check, counter, module, project } from './support.ts';
@@ -36,6 +37,7 @@ const watch = (now: () => number) => (ms: number) => {
   const start = now();
   return () => now() - start >= ms;
 };
+const seconds = new Intl.DateTimeFormat('en', { second: 'numeric' });
 const kept = { performance, Date, setTimeout, random: Math.random };
 
 test.each([
@@ -60,6 +62,41 @@ test.each([
     'an aborted sleep',
     timer((ring, ms) => sleep(1e6, 0, { signal: AbortSignal.timeout(ms) }).catch(ring)),
   ],
+  ['scheduler.wait', timer((ring, ms) => scheduler.wait(ms).then(ring))],
+  [
+    'an aborted scheduler.wait',
+    timer((ring, ms) => scheduler.wait(1e6, { signal: AbortSignal.timeout(ms) }).catch(ring)),
+  ],
+  [
+    'the second round of a promised interval',
+    timer(async (ring, ms) => {
+      let rounds = 0;
+      for await (const _ of every(ms / 2)) if (++rounds === 2) break;
+      ring();
+    }),
+  ],
+  [
+    'an aborted promised interval',
+    timer((ring, ms) =>
+      every(1e6, 0, { signal: AbortSignal.timeout(ms) })
+        .next()
+        .catch(ring),
+    ),
+  ],
+  [
+    'a timer beside a disposed one',
+    timer((ring, ms) => [setTimeout(ring)[Symbol.dispose](), setTimeout(ring, ms)]),
+  ],
+  [
+    'a timer beside one that is cleared by a string',
+    timer((ring, ms) => [clearTimeout(String(setTimeout(ring))), setTimeout(ring, ms)]),
+  ],
+  ['process.uptime', watch(() => process.uptime() * 1000)],
+  ['os.uptime', watch(() => uptime() * 1000)],
+  ['performance.mark', watch(() => performance.mark('now').startTime)],
+  ['performance.measure', watch(() => performance.measure('so far').duration)],
+  ["Intl's format", watch(() => Number(seconds.format()) * 1000)],
+  ["Intl's formatToParts", watch(() => Number(seconds.formatToParts()[0]?.value) * 1000)],
   ['new Date', watch(() => Date.parse(new Date().toISOString()))],
   ['a Date kept at import', watch(() => kept.Date.now())],
   ['a performance kept at import', watch(() => kept.performance.now())],

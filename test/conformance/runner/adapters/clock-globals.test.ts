@@ -1,0 +1,165 @@
+/** Compares the virtual clock's replacements with what the running Node exports. */
+import os from 'node:os';
+import timers from 'node:timers';
+import promises from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { beforeEach, expect, test, vi } from 'vitest';
+import { Clock, Timer } from '../../../../conformance/runner/adapters/clock.ts';
+import {
+  releaseGlobals,
+  withClock,
+} from '../../../../conformance/runner/adapters/clock-globals.ts';
+import { rounds } from '../../../../conformance/runner/adapters/clock-promises.ts';
+
+/** Before version 26, Node has a draft of Temporal behind a flag. Some later builds have none. */
+function draftOfTemporal() {
+  setFlagsFromString('--harmony-temporal');
+  const draft = runInNewContext('globalThis.Temporal');
+  setFlagsFromString('--no-harmony-temporal');
+  return draft;
+}
+
+const temporal = Reflect.get(globalThis, 'Temporal') ?? draftOfTemporal();
+beforeEach(() => void vi.stubGlobal('Temporal', temporal));
+
+function virtually<T>(code: () => T, clock = new Clock()): T {
+  try {
+    return withClock(clock, clock, code);
+  } finally {
+    releaseGlobals(clock);
+  }
+}
+
+/** The functions and getters of an object and of its class. */
+function membersOf(owner: object): Map<string, unknown> {
+  const prototype = Object.getPrototypeOf(owner);
+  const isPlain = Object.getPrototypeOf(prototype) === null;
+  const all = {
+    ...(isPlain ? {} : Object.getOwnPropertyDescriptors(prototype)),
+    ...Object.getOwnPropertyDescriptors(owner),
+  };
+  return new Map(
+    Object.entries(all)
+      .filter(
+        ([name, { value, get }]) => name !== 'constructor' && typeof (get ?? value) === 'function',
+      )
+      .map(([name, { value, get }]) => [name, get ?? value]),
+  );
+}
+
+/** The members that stay real, by the reason. */
+const LEFT_ALONE = {
+  'it has no delay, and the runner waits for it': ['setImmediate', 'clearImmediate', 'yield'],
+  'it is deprecated, and its timer is reported as real': [
+    'active',
+    '_unrefActive',
+    'enroll',
+    'unenroll',
+  ],
+  'only the draft of Temporal has it': ['plainDate', 'plainDateTime', 'zonedDateTime'],
+  'it profiles the real process': ['eventLoopUtilization', 'timerify', 'toJSON'],
+  'it reads no clock': [
+    'promises',
+    'timeZone',
+    'timeZoneId',
+    'clearMarks',
+    'clearMeasures',
+    'clearResourceTimings',
+    'getEntries',
+    'getEntriesByName',
+    'getEntriesByType',
+    'markResourceTiming',
+    'setResourceTimingBufferSize',
+    'onresourcetimingbufferfull',
+  ],
+};
+
+const ALL = /./;
+const ABOUT_TIME = /time|interval|immediate|now|clock|sleep|schedul|^date/i;
+const OWNERS: [string, object, RegExp][] = [
+  ['node:timers', timers, ALL],
+  ['node:timers/promises', promises, ALL],
+  ['scheduler', promises.scheduler, ALL],
+  ['performance', performance, ALL],
+  ['Temporal.Now', temporal?.Now, ALL],
+  ['globalThis', globalThis, ABOUT_TIME],
+  ['process', process, ABOUT_TIME],
+  ['node:os', os, ABOUT_TIME],
+  ['AbortSignal', AbortSignal, ABOUT_TIME],
+  ['Date', Date, ABOUT_TIME],
+];
+
+test.for(OWNERS)(
+  'each timer and clock of %s is replaced and restored, or is left alone for a reason',
+  ([, owner, pattern], { skip }) => {
+    skip(owner === undefined, 'this build of Node has no Temporal');
+    const excused = Object.values(LEFT_ALONE).flat();
+    const real = membersOf(owner);
+    const names = [...real.keys()].filter((name) => pattern.test(name) && !excused.includes(name));
+    const realIn = (members: Map<string, unknown>) =>
+      names.filter((name) => members.get(name) === real.get(name));
+    expect(names).not.toEqual([]);
+    expect(realIn(virtually(() => membersOf(owner)))).toEqual([]);
+    expect(realIn(membersOf(owner))).toEqual(names);
+  },
+);
+
+test("a virtual timer has each method of Node's timers", () => {
+  const real = setTimeout(() => {});
+  clearTimeout(real);
+  const missing = Reflect.ownKeys(Object.getPrototypeOf(real)).filter(
+    (name) => !(name in Timer.prototype),
+  );
+  expect(missing).toEqual([Symbol.for('nodejs.util.inspect.custom')]);
+});
+
+test.skipIf(temporal === undefined)('Temporal.Now gives the virtual time in the given zone', () => {
+  const clock = Object.assign(new Clock(), { now: 1500 });
+  const names = ['instant', 'zonedDateTimeISO', 'plainDateTimeISO', 'plainDateISO', 'plainTimeISO'];
+  expect(virtually(() => names.map((name) => String(temporal.Now[name]('-02:00'))), clock)).toEqual(
+    [
+      '2025-01-01T00:00:01.5Z',
+      '2024-12-31T22:00:01.5-02:00[-02:00]',
+      '2024-12-31T22:00:01.5',
+      '2024-12-31',
+      '22:00:01.5',
+    ],
+  );
+  expect(clock.isUsed).toBe(true);
+});
+
+test('performance.timeOrigin agrees with Date', () => {
+  expect(virtually(() => performance.timeOrigin + performance.now() - Date.now())).toBe(0);
+});
+
+test('a function that is given a time keeps it, and does not use the clock', () => {
+  const clock = new Clock();
+  const times = () => [
+    new Intl.DateTimeFormat().format(0),
+    new Intl.DateTimeFormat().formatToParts(0),
+    performance.mark('given', { startTime: 7 }).startTime,
+    performance.measure('given', undefined, 'given').duration,
+    performance.measure('given', { start: 1, duration: 2 }).duration,
+    performance.measure('given', { start: 1, end: 5 }).duration,
+  ];
+  expect(virtually(times, clock)).toEqual(times());
+  expect(clock.isUsed).toBe(false);
+});
+
+test.each(['abort', 'return'])(
+  'a promised interval keeps the missed rounds, and stops its timer at %s',
+  async (end) => {
+    const clock = new Clock();
+    const controller = new AbortController();
+    const iterator = rounds(clock, 10, 'tick', controller);
+    const first = iterator.next();
+    void clock.advance(20);
+    while (clock.step());
+    if (end === 'abort') controller.abort();
+    expect([(await first).value, (await iterator.next()).value]).toEqual(['tick', 'tick']);
+    if (end === 'abort') await expect(iterator.next()).rejects.toMatchObject({ code: 'ABORT_ERR' });
+    else await iterator.return(undefined);
+    expect(clock.timers.size).toBe(0);
+  },
+);
