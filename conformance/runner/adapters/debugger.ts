@@ -2,7 +2,12 @@
  * Reads `#private` fields and the variables of closures through V8's debugger, which is the only
  * way to see them from outside.
  */
+import { Buffer } from 'node:buffer';
+import { EventEmitter } from 'node:events';
 import { type Runtime, Session } from 'node:inspector';
+import { URL } from 'node:url';
+import { inspect } from 'node:util';
+import { runInThisContext } from 'node:vm';
 import { nodeGlobal } from '../../support/index-node.ts';
 
 /** Tests the source of an object's class, and of the classes above it. */
@@ -64,7 +69,29 @@ type Properties = Runtime.GetPropertiesReturnType & {
 
 /** An object's private fields, or undefined if the debugger cannot reach the object. */
 export function privateFields(x: object): NamedValues | undefined {
-  return inspected(x, ({ privateProperties = [] }) => privateProperties);
+  return isDebuggerComplete()
+    ? inspected(x, ({ privateProperties = [] }) => privateProperties)
+    : undefined;
+}
+
+let isComplete: boolean | undefined;
+
+/**
+ * Private fields and scopes are experimental parts of the debugger's protocol. Without them, an
+ * object would seem to have no hidden state, so they are tried once on a class that has both.
+ */
+function isDebuggerComplete(): boolean {
+  isComplete ??=
+    inspected(
+      runInThisContext('((outer) => class { static #own = 1; read() { return outer; } })(2)'),
+      (all) => [
+        ...(all.privateProperties ?? []),
+        ...scopesOf(all)
+          .flat()
+          .filter(({ name }) => name === 'outer'),
+      ],
+    )?.length === 2;
+  return isComplete;
 }
 
 /** The functions for which `outerVariables` has found nothing. */
@@ -72,28 +99,66 @@ const closed: WeakSet<object> = new WeakSet();
 
 /**
  * The variables around a function or class whose names occur in its source, and its static private
- * fields. Globals are left out.
+ * fields. Globals and the variables of Node's own modules are left out.
  */
 export function outerVariables(x: object): NamedValues {
   if (closed.has(x)) return [];
+  if (!isDebuggerComplete()) throw new Error("this runtime's debugger does not show all variables");
   const names = new Set(
     Function.prototype.toString
       .call(x)
       .match(/(?<![^.]\.|[\p{ID_Continue}$])[\p{ID_Continue}$]+/gu),
   );
-  const found = inspected(x, ({ internalProperties, privateProperties = [] }) => {
-    const scopes =
-      remoteProperties(internalProperties?.find(({ name }) => name === '[[Scopes]]')?.value)
-        ?.result ?? [];
-    const variables = scopes.flatMap(({ value }) =>
-      value?.description === 'Global' ? [] : (remoteProperties(value)?.result ?? []),
-    );
+  nodeHelpers ??= findNodeHelpers();
+  const found = inspected(x, (all) => {
+    const scopes = scopesOf(all);
+    // The inner scopes of Node's functions count, because they may lead back to the user's code, as
+    // the result of `promisify` does.
+    const variables = scopes.filter((scope) => !isNodeModule(scope)).flat();
+    const { privateProperties = [] } = all;
     // Each name counts once, because an inner variable hides an outer one.
     return [...variables.filter(({ name }) => names.delete(name)), ...privateProperties];
   });
   const others = found?.filter(([, value]) => value !== x) ?? [];
   if (others.length === 0) closed.add(x);
   return others;
+}
+
+/** The variables of each scope around a function, from the innermost to its module. */
+function scopesOf({ internalProperties }: Properties): readonly (readonly Property[])[] {
+  const list = internalProperties?.find(({ name }) => name === '[[Scopes]]')?.value;
+  return (remoteProperties(list)?.result ?? [])
+    .filter(({ value }) => value?.type === 'object' && value.description !== 'Global')
+    .map(({ value }) => remoteProperties(value)?.result ?? []);
+}
+
+/** Functions that Node's modules share and do not export, by their names. */
+let nodeHelpers: ReadonlyMap<string, unknown> | undefined;
+const NODE_HELPER = /^(\w+Prototype[A-Z]|Safe[A-Z]|ERR_|validate[A-Z])/;
+
+function findNodeHelpers(): ReadonlyMap<string, unknown> {
+  const found = [inspect, EventEmitter, Buffer, URL].flatMap(
+    (x) =>
+      inspected(x, (all) =>
+        scopesOf(all)
+          .flat()
+          .filter(({ name }) => NODE_HELPER.test(name)),
+      ) ?? [],
+  );
+  return new Map(found.filter(([, value]) => typeof value === 'function'));
+}
+
+/**
+ * Recognizes a module of Node by a helper in its scope. The values are compared, so a user's module
+ * with the same names is never skipped. The script's URL would be simpler, but it needs
+ * `Debugger.enable`, and V8 discards the test runner's branch coverage when that session ends.
+ */
+function isNodeModule(scope: readonly Property[]): boolean {
+  const candidates = scope.filter(({ name }) => nodeHelpers?.has(name));
+  return (
+    candidates.length > 0 &&
+    valuesOf(candidates).some(([name, value]) => nodeHelpers?.get(name) === value)
+  );
 }
 
 function inspected(
@@ -103,14 +168,19 @@ function inspected(
   debug ??= connect();
   box.target = x;
   const all = remoteProperties(callOnBox('function () { return this.target; }', []));
+  const values = all && valuesOf(select(all));
+  debug.session.post('Runtime.releaseObjectGroup', { objectGroup: GROUP });
+  return values;
+}
+
+function valuesOf(properties: readonly Property[]): NamedValues {
   // Accessors have no value of their own.
-  const fields = all && select(all).filter(({ value }) => value !== undefined);
+  const fields = properties.filter(({ value }) => value !== undefined);
   callOnBox(
     'function (...values) { this.values = values; }',
-    fields?.flatMap(({ value }) => value ?? []) ?? [],
+    fields.flatMap(({ value }) => value ?? []),
   );
-  debug.session.post('Runtime.releaseObjectGroup', { objectGroup: GROUP });
-  return fields?.map(({ name }, i) => [name, box.values[i]]);
+  return fields.map(({ name }, i) => [name, box.values[i]]);
 }
 
 function callOnBox(
