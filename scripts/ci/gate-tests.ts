@@ -41,6 +41,7 @@ export const GATE_TESTS: readonly string[] = [
   'test/conformance/runner/adapters/child.test.ts',
   'test/conformance/runner/adapters/handlers.test.ts',
   'test/conformance/runner/adapters/objects.test.ts',
+  'test/conformance/runner/adapters/pending-work.test.ts',
   'test/conformance/runner/adapters/witnesses.test.ts',
   'test/conformance/runner/compare/sameness.test.ts',
   'test/conformance/runner/compare/walk.test.ts',

@@ -5,7 +5,6 @@
 import {
   type AsyncHook,
   AsyncLocalStorage,
-  AsyncResource,
   createHook,
   executionAsyncResource,
 } from 'node:async_hooks';
@@ -15,19 +14,19 @@ import { messageWithLine, nodeGlobal } from '../../support/index-node.ts';
 import { awaited, type Waiting } from '../compare/waiting.ts';
 import type { Clock } from './clock.ts';
 import { releaseGlobals, withClock } from './clock-globals.ts';
-
-/** Something that will call the code back. `type` is Node's name for it. */
-interface Resource {
-  readonly type: string;
-  readonly object: object;
-}
-
-/** Tasks that run before the next turn of the event loop. */
-const MICROTASK = /^(PROMISE|TickObject|Microtask)$/;
-/** Resources that call back only through another resource. */
-const PASSIVE = /^(FILEHANDLE|DIRHANDLE|DNSCHANNEL|BLOBREADER)$/;
-/** Work that ends by itself: file operations, cryptography and compression. */
-const OPERATION = /^(FSREQ|FILEHANDLECLOSEREQ$|ZLIB$)|REQUEST$/;
+import { engineTasks } from './engine-tasks.ts';
+import {
+  endsSoon,
+  endsWithCallback,
+  isHandle,
+  isOpen,
+  isOperation,
+  isTimer,
+  needsWatching,
+  type Resource,
+  watch,
+} from './resources.ts';
+import { requireTracking } from './self-test.ts';
 
 /** Work that has called back this often after one action counts as endless. */
 const MAX_CALLBACKS = 200;
@@ -75,18 +74,13 @@ export class Tracker {
   pending: string | undefined;
   private readonly current: AsyncLocalStorage<Work> = new AsyncLocalStorage();
   private readonly hook: AsyncHook = createHook({
-    init: (id, type, _trigger, object) => {
+    init: (id, type, trigger, object) => {
       // A virtual timer is no task for the event loop, because only its clock can fire it.
       if (type === 'VirtualTimer') return;
-      const work =
-        this.noticed() ?? (this.isWaking && OPERATION.test(type) ? this.running : undefined);
-      if (
-        work !== undefined &&
-        !MICROTASK.test(type) &&
-        !PASSIVE.test(type) &&
-        !(object instanceof AsyncResource)
-      )
-        work.open.set(id, { type, object });
+      if (this.ownerOf(type) === undefined || !needsWatching(id, type, trigger, object)) return;
+      const resource = { type, object };
+      // The owner is looked up again, because a stream may start work in a later action.
+      watch(resource, () => this.ownerOf(type)?.open.set(id, resource));
     },
     promiseResolve: () => {
       if (this.noticed() !== undefined) this.isWaking = true;
@@ -98,7 +92,7 @@ export class Tracker {
       if (work === undefined || resource === undefined || isHandle(resource)) return;
       this.isWaking = true;
       work.late?.push(resource);
-      if (resource.type !== 'Timeout' && resource.type !== 'ZLIB') work.open.delete(id);
+      if (endsWithCallback(resource)) work.open.delete(id);
     },
   });
   private running: Work | undefined;
@@ -133,6 +127,16 @@ export class Tracker {
       );
   };
 
+  /** @throws TlaError if pending work cannot be tracked on this runtime */
+  constructor() {
+    requireTracking();
+  }
+
+  /** The work that a resource belongs to if it starts now. */
+  private ownerOf(type: string): Work | undefined {
+    return this.noticed() ?? (this.isWaking && isOperation(type) ? this.running : undefined);
+  }
+
   /**
    * Work belongs to the system that runs now, because it may share a queue with a system of an
    * earlier replay.
@@ -156,6 +160,7 @@ export class Tracker {
       // Node opens these streams on their first use, which must not count as work of the code.
       void [process.stdout, process.stderr];
       this.hook.enable();
+      engineTasks.acquire(this);
       nodeGlobal().process.on('uncaughtException', this.onException);
       nodeGlobal().process.on('unhandledRejection', this.onRejection);
     }
@@ -172,7 +177,7 @@ export class Tracker {
   *drain(work: Work, seconds: number, waits: (hasOpen: boolean) => boolean): Waiting<boolean> {
     const deadline = performance.now() + seconds * 1000;
     for (let turn = 0, polls = 0; ; turn++) {
-      yield* awaited(turn < BUSY_TURNS ? setImmediate() : setTimeout(1));
+      yield* nextTurn(turn);
       const open = [...work.open.values()].filter(isOpen);
       const { onPolling } = work;
       if (
@@ -208,7 +213,7 @@ export class Tracker {
     let open: readonly Resource[];
     let turn = 0;
     do {
-      yield* awaited(turn++ < BUSY_TURNS ? setImmediate() : setTimeout(1));
+      yield* nextTurn(turn++);
       open = [...work.open.values()].filter(isOpen);
       this.hasGivenUp ||=
         open.length > 0 && (late.length > MAX_CALLBACKS || performance.now() > deadline);
@@ -231,6 +236,7 @@ export class Tracker {
   stop(): void {
     this.running = undefined;
     releaseGlobals(this);
+    engineTasks.release(this);
     this.hook.disable();
     this.current.disable();
     nodeGlobal().process.off('uncaughtException', this.onException);
@@ -238,33 +244,10 @@ export class Tracker {
   }
 }
 
-function isTimer({ type }: Resource): boolean {
-  return type === 'Timeout' || type === 'Immediate';
-}
-
-/** True for sockets, processes, ports and watchers, which may call back until they are closed. */
-function isHandle(resource: Resource): boolean {
-  return !isTimer(resource) && 'hasRef' in resource.object;
-}
-
-/** A resource of an unknown type counts as open until it calls back. */
-function isOpen(resource: Resource): boolean {
-  const { type, object } = resource;
-  if (isTimer(resource)) return Reflect.get(object, '_destroyed') !== true;
-  if (isHandle(resource)) return Reflect.get(object, 'hasRef').call(object) !== undefined;
-  // Synchronous compression and cryptography create resources too, but never call back.
-  if (type === 'ZLIB') return Boolean(Reflect.get(object, 'buffer'));
-  return !type.endsWith('REQUEST') || 'ondone' in object;
-}
-
-/**
- * A timer with a delay is left alone, because it usually stands for a later step, such as a
- * timeout.
- */
-function endsSoon({ type, object }: Resource): boolean {
-  if (type === 'Timeout')
-    return Reflect.get(object, '_idleTimeout') <= 1 && !Reflect.get(object, '_repeat');
-  return type === 'Immediate' || OPERATION.test(type);
+/** @throws TlaError if a probe of the self-test has failed meanwhile */
+function* nextTurn(turn: number): Waiting<void> {
+  yield* awaited(turn < BUSY_TURNS ? setImmediate() : setTimeout(1));
+  requireTracking();
 }
 
 /** How to prevent a late error. It advises only options that the binding can add. */
@@ -280,7 +263,7 @@ function describe(resource: Resource, { clock }: Work): string {
     return clock === undefined
       ? "the code leaves a real timer running after an action; set `clock: 'virtual'`, or with `concurrency` give it `world.setTimeout`"
       : 'the code starts a real timer despite the virtual clock; if a module keeps `setTimeout` when it loads, import it inside `create`';
-  const what = /^(FSREQ|FILE)/.test(resource.type)
+  const what = /^(FSREQ|FILE|BLOB)/.test(resource.type)
     ? 'a file operation'
     : `I/O or other work (${resource.type})`;
   return `the code leaves ${what} pending after an action; await it, or replace it with \`world.wrap\``;

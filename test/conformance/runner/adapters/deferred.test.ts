@@ -59,6 +59,11 @@ test.each<[string, Parameters<typeof checked>[0], RegExp]>([
     /^TESTED .* a file operation/,
   ],
   ['cryptography', (add) => () => pbkdf2('a', 'b', 1000, 8, 'sha1', add), /^TESTED .*PBKDF2/],
+  [
+    'WebCrypto',
+    (add) => () => crypto.subtle.digest('SHA-256', new Uint8Array(1)).then(add),
+    /^TESTED .*HASH/,
+  ],
   ['compression', (add) => () => gzip('a', add), /^TESTED .*ZLIB/],
 ])(
   "async work that an action does not await finishes before the code's state is read (work: %s)",
