@@ -18,7 +18,8 @@ export const engineTasks: Replacements = new Replacements(() => {
       announced(`WebAssembly.${name}`, real(...args)),
     );
   engineTasks.method(Atomics, 'waitAsync', (real, args) => {
-    const result: { readonly value?: unknown } = Object(real(...args));
+    const result = real(...args);
+    if (typeof result !== 'object' || result === null || !('value' in result)) return result;
     const [, , , timeout] = args;
     // With a virtual clock, a call may wait for a later action, and async code is never proved.
     if (hasVirtualClock() && !Number.isFinite(timeout)) return result;

@@ -5,6 +5,8 @@
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { type TestContext, vi } from 'vitest';
 import type { Engine } from '../../../conformance/engines/engine.ts';
 import { type Opened, openEngine } from '../../../conformance/engines/launch/open.ts';
@@ -94,6 +96,15 @@ const TOOLCHAINS = {
 export function realToolchain(ctx: TestContext, language: keyof typeof TOOLCHAINS): void {
   const [program, argument] = TOOLCHAINS[language];
   if (!succeeds(program, argument)) lacks(ctx, `no ${program}`);
+}
+
+/** Before version 26, Node has a draft of Temporal behind a flag. Some later builds have none. */
+export function realTemporal(ctx: TestContext): { Now: Record<string, (zone: string) => unknown> } {
+  if (Reflect.has(globalThis, 'Temporal')) return Reflect.get(globalThis, 'Temporal');
+  setFlagsFromString('--harmony-temporal');
+  const draft = runInNewContext('globalThis.Temporal');
+  setFlagsFromString('--no-harmony-temporal');
+  return draft ?? lacks(ctx, 'this build of Node has no Temporal');
 }
 
 const probes = new Map<string, boolean>();

@@ -2,26 +2,13 @@
 import os from 'node:os';
 import timers from 'node:timers';
 import promises from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
-import { beforeEach, expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { Clock, Timer } from '../../../../conformance/runner/adapters/clock.ts';
 import {
   releaseGlobals,
   withClock,
 } from '../../../../conformance/runner/adapters/clock-globals.ts';
 import { rounds } from '../../../../conformance/runner/adapters/clock-promises.ts';
-
-/** Before version 26, Node has a draft of Temporal behind a flag. Some later builds have none. */
-function draftOfTemporal() {
-  setFlagsFromString('--harmony-temporal');
-  const draft = runInNewContext('globalThis.Temporal');
-  setFlagsFromString('--no-harmony-temporal');
-  return draft;
-}
-
-const temporal = Reflect.get(globalThis, 'Temporal') ?? draftOfTemporal();
-beforeEach(() => void vi.stubGlobal('Temporal', temporal));
 
 function virtually<T>(code: () => T, clock = new Clock()): T {
   try {
@@ -57,12 +44,9 @@ const LEFT_ALONE = {
     'enroll',
     'unenroll',
   ],
-  'only the draft of Temporal has it': ['plainDate', 'plainDateTime', 'zonedDateTime'],
   'it profiles the real process': ['eventLoopUtilization', 'timerify', 'toJSON'],
   'it reads no clock': [
     'promises',
-    'timeZone',
-    'timeZoneId',
     'clearMarks',
     'clearMeasures',
     'clearResourceTimings',
@@ -82,7 +66,6 @@ const OWNERS: [string, object, RegExp][] = [
   ['node:timers/promises', promises, ALL],
   ['scheduler', promises.scheduler, ALL],
   ['performance', performance, ALL],
-  ['Temporal.Now', temporal?.Now, ALL],
   ['globalThis', globalThis, ABOUT_TIME],
   ['process', process, ABOUT_TIME],
   ['node:os', os, ABOUT_TIME],
@@ -90,10 +73,9 @@ const OWNERS: [string, object, RegExp][] = [
   ['Date', Date, ABOUT_TIME],
 ];
 
-test.for(OWNERS)(
+test.each(OWNERS)(
   'each timer and clock of %s is replaced and restored, or is left alone for a reason',
-  ([, owner, pattern], { skip }) => {
-    skip(owner === undefined, 'this build of Node has no Temporal');
+  (_, owner, pattern) => {
     const excused = Object.values(LEFT_ALONE).flat();
     const real = membersOf(owner);
     const names = [...real.keys()].filter((name) => pattern.test(name) && !excused.includes(name));
@@ -112,21 +94,6 @@ test("a virtual timer has each method of Node's timers", () => {
     (name) => !(name in Timer.prototype),
   );
   expect(missing).toEqual([Symbol.for('nodejs.util.inspect.custom')]);
-});
-
-test.skipIf(temporal === undefined)('Temporal.Now gives the virtual time in the given zone', () => {
-  const clock = Object.assign(new Clock(), { now: 1500 });
-  const names = ['instant', 'zonedDateTimeISO', 'plainDateTimeISO', 'plainDateISO', 'plainTimeISO'];
-  expect(virtually(() => names.map((name) => String(temporal.Now[name]('-02:00'))), clock)).toEqual(
-    [
-      '2025-01-01T00:00:01.5Z',
-      '2024-12-31T22:00:01.5-02:00[-02:00]',
-      '2024-12-31T22:00:01.5',
-      '2024-12-31',
-      '22:00:01.5',
-    ],
-  );
-  expect(clock.isUsed).toBe(true);
 });
 
 test('performance.timeOrigin agrees with Date', () => {
