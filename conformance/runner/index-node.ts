@@ -15,10 +15,14 @@ export { checkLive, type LiveCheck, type LiveResult } from './adapters/check.ts'
 export { ChildDriver, transportError, wrapIntegers } from './adapters/child.ts';
 export { Clock } from './adapters/clock.ts';
 export { Tracker, Work } from './adapters/deferred.ts';
+export { type Compiler, loadCompiler } from './loader/compiler.ts';
+export { Emitter } from './loader/emit.ts';
+export { DEFAULT_OPTIONS } from './loader/emit-options.ts';
+export { COMPILED_COMMONJS, declaredFormat, isTypeScript } from './loader/file-kinds.ts';
 export { importBindings } from './loader/import-bindings.ts';
 export { importFile } from './loader/import-file.ts';
 export { type Resolve, resolverFor } from './loader/resolve.ts';
-export { definesClassFields, readTsconfig } from './loader/tsconfig.ts';
+export { nearestTsconfig } from './loader/tsconfig.ts';
 export { callersOf, withPlaces } from './project/binding-errors.ts';
 export {
   bindingsIn,

@@ -1,6 +1,6 @@
 /** The exports of this folder that need Node. */
 
-export { BUILT, sha256 } from './build-record.ts';
+export { BUILD_RECORD, BUILT, sha256 } from './build-record.ts';
 export { type CacheEntry, ResultCache } from './cache.ts';
 export {
   lockstepCommand,

@@ -73,7 +73,7 @@ export function loadedDigest(root: string, folders?: readonly string[]): string 
   return getOrCompute(digests, root, () => distDigest(root, folders));
 }
 
-/** The installed packages that compile a binding or run a protocol. */
+/** The installed packages that resolve a binding's imports or run a protocol. */
 function dependencyDigests(): readonly (string | undefined)[] {
   return ['immer', 'ts-pattern', 'jiti'].map((name) => {
     const folders = createRequire(import.meta.url).resolve.paths(name) ?? [];

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { attempt, isAnyError, messageOf, uniqueBy } from './index.ts';
 import { packageOf } from './package.ts';
 
-/** A call on a stack. It has no column, because the loader of TypeScript keeps only the lines. */
+/** A call on a stack. */
 export interface Frame {
   /** The function's name as V8 prints it, or an empty string. */
   readonly name: string;

@@ -11,7 +11,6 @@ import {
   isLive,
   pathsOf,
   readsData,
-  readTsconfig,
   resolverFor,
   type Selected,
 } from '../../runner/index-node.ts';
@@ -71,10 +70,7 @@ const IMPORT = /\b(from|import|require)\s*\(?\s*["'`]([^"'`\n]+)["'`]/g;
 export async function readByCode(cwd: string, path: string): Promise<Read> {
   const entry = resolve(cwd, path);
   if (entry.endsWith('.json') || !isRegularFile(entry)) return { files: [entry], unknown: [] };
-  const locate = await resolverFor(
-    dirname(entry),
-    orUndefined(() => readTsconfig(dirname(entry)))?.path,
-  );
+  const locate = resolverFor(dirname(entry));
   const own = new Set([entry]);
   const others = new Set<string>();
   for (const file of own)

@@ -5,7 +5,7 @@
 import { existsSync, lstatSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import type { Node } from 'typescript';
-import { readTsconfig, resolverFor } from '../../runner/index-node.ts';
+import { declaredFormat, Emitter, isTypeScript, resolverFor } from '../../runner/index-node.ts';
 import { decodeText, messageOf } from '../../support/index.ts';
 import { BUILT, type Inputs, inputsOf, loadedDigest, pathIn } from '../../support/index-node.ts';
 import { type Compiler, loadCompiler } from './sources-node.ts';
@@ -144,36 +144,35 @@ export async function codeInputs(cwd: string, path: string): Promise<Inputs> {
     if (lstatSync(resolve(cwd, path)).isSymbolicLink()) return `${path} is a symbolic link`;
     const entry = realpathSync(resolve(cwd, path));
     const ts = loadCompiler();
-    const tsconfig = readTsconfig(dirname(entry));
-    // Node ignores the `paths` of a tsconfig.json, and either Node or the compiler may load a
-    // module.
-    const resolvers = await Promise.all(
-      [...new Set([tsconfig?.path, undefined])].map((one) => resolverFor(dirname(entry), one)),
-    );
+    const locate = resolverFor(dirname(entry));
+    const emitter = new Emitter(dirname(entry));
     const files = new Set([entry]);
     const modules: unknown[] = [];
     for (const file of files) {
       const text = decodeText(readFileSync(file));
-      const imported = new Map<string, readonly string[]>();
+      // The JavaScript reflects the module's tsconfig.json, and the declarations that it inlines.
+      const emitted = isTypeScript(file) ? emitter.emit(file, text) : undefined;
+      const isRequired = emitted?.format === 'commonjs';
+      const imported = new Map<string, string>();
       const follow = (specifier: string): boolean => {
         if (specifier.split('/')[0] === 'lockstep-consensus' && !PURE.test(specifier)) return false;
-        const found = resolvers.flatMap((locate) => locate(specifier, file, false)?.file ?? []);
-        const targets = found.map(
-          (one) => pureDigest(specifier, one) ?? (files.add(one) && relative(cwd, one)),
-        );
-        imported.set(specifier, targets);
-        return found.length > 0;
+        const found = locate(specifier, file, isRequired)?.file;
+        if (found === undefined) return false;
+        const digest = pureDigest(specifier, found);
+        if (digest === undefined) files.add(found);
+        imported.set(specifier, digest ?? relative(cwd, found));
+        return true;
       };
       if (!/\.([cm]?[jt]s|json)$/.test(file)) return `the code imports ${relative(cwd, file)}`;
       const way = file.endsWith('.json') ? undefined : escapeIn(ts, file, text, follow);
       if (way !== undefined)
         return `the code may depend on more than its imports: ${relative(cwd, file)}, ${way}`;
-      modules.push([relative(cwd, file), text, imported]);
+      modules.push([relative(cwd, file), text, emitted?.code, declaredFormat(file), imported]);
     }
     // The locale decides the order of `localeCompare`.
     return inputsOf(
       cwd,
-      [modules, tsconfig?.config, ts.version, new Intl.Collator().resolvedOptions().locale],
+      [modules, ts.version, new Intl.Collator().resolvedOptions().locale],
       [...files],
     );
   } catch (error) {

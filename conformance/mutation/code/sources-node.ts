@@ -1,23 +1,24 @@
 /** Reads the sources of a project, and writes a mutated copy of them as JavaScript. */
 
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, posix, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { TsConfigJson } from 'get-tsconfig';
-import type { CompilerOptions, Node, SourceFile, TypeChecker } from 'typescript';
+import type { Node, SourceFile, TypeChecker } from 'typescript';
 import {
-  definesClassFields,
+  COMPILED_COMMONJS,
+  type Compiler,
+  Emitter,
+  isTypeScript,
+  loadCompiler,
   type Resolve,
-  readTsconfig,
   resolverFor,
 } from '../../runner/index-node.ts';
-import { decodeText, getOrCompute } from '../../support/index.ts';
+import { decodeText, getOrCompute, messageOf } from '../../support/index.ts';
 import { type Edits, filesOf, mutate, StaleMutant } from '../edit.ts';
 import { MutationSetupError } from '../verdict.ts';
 
-export type Compiler = typeof import('typescript');
+export { type Compiler, loadCompiler };
 
 /** The entry module and everything that it imports, by path from the root of the project. */
 export interface Sources {
@@ -27,18 +28,8 @@ export interface Sources {
   /** The modules compiled to JavaScript. */
   readonly compiled: ReadonlyMap<string, string>;
   compile(path: string, text: string): string;
-}
-
-/**
- * Loads the TypeScript 6 that the build copies to `dist/typescript/`. A project may have no
- * compiler, or version 7, which lacks this API.
- */
-export function loadCompiler(): Compiler {
-  // `require` is faster than `import` here, because `import` makes Node.js scan the nine megabytes
-  // twice more.
-  return createRequire(import.meta.url)(
-    import.meta.url.endsWith('.ts') ? 'typescript' : '../../../typescript/typescript.cjs',
-  );
+  /** The path of a module in the copy. */
+  nameInCopy(path: string): string;
 }
 
 /**
@@ -51,24 +42,28 @@ export async function readSources(
 ): Promise<Sources> {
   const root = realpathSync(folder);
   const ts = loadCompiler();
-  const tsconfig = readTsconfig(root);
-  const options = classOptions(tsconfig?.config.compilerOptions ?? {});
-  const locate = await resolverFor(root, tsconfig?.path);
+  const emitter = new Emitter(root);
+  const locate = resolverFor(root);
   const texts = new Map<string, string>();
   const compiled = new Map<string, string>();
+  const names = new Map<string, string>();
+  const nameInCopy = (path: string): string => names.get(path) ?? path;
   const visit = (path: string): string => {
     if (!texts.has(path)) {
       const text = readSource(root, path);
       texts.set(path, text);
       compiled.set(path, translate(path, text));
     }
-    return copyName(path, texts);
+    return nameInCopy(path);
   };
   const translate = (path: string, text: string): string => {
-    const javascript = /ts$/.test(path) ? transpile(ts, path, text, options) : text;
-    return relocated(ts, join(root, path), javascript, locate, (file) => {
+    const { code, suffix } = javaScriptOf(emitter, root, path, text);
+    const own = getOrCompute(names, path, () =>
+      path.replaceAll('../', '_parent/').replace(/\.\w+$/, suffix),
+    );
+    return relocated(ts, join(root, path), code, locate, (file) => {
       const name = visit(relative(root, file).replaceAll('\\', '/'));
-      return `./${posix.relative(posix.dirname(copyName(path, texts)), name)}`;
+      return `./${posix.relative(posix.dirname(own), name)}`;
     });
   };
   // The schemata are compiled for every model, so the latest result for each file is kept.
@@ -80,32 +75,32 @@ export async function readSources(
     return output;
   };
   visit(entry);
-  return { root, entry, texts, compiled, compile };
+  return { root, entry, texts, compiled, compile, nameInCopy };
 }
 
 /**
- * The options of a tsconfig.json that change what a class does. Imports of types are dropped even
- * if they are not marked.
+ * Compiles a module as the loader does. The suffix of its copy tells Node whether it is CommonJS.
+ * @throws MutationSetupError
  */
-function classOptions(options: TsConfigJson.CompilerOptions): CompilerOptions {
-  return {
-    useDefineForClassFields: definesClassFields(options),
-    experimentalDecorators: options.experimentalDecorators === true,
-    verbatimModuleSyntax: false,
-    rewriteRelativeImportExtensions: false,
-  };
-}
-
-/** The path of a module in the copy. Its suffix tells Node whether it is CommonJS. */
-function copyName(path: string, texts: Sources['texts']): string {
-  const text = texts.get(path) ?? '';
-  const isCommonJs =
-    /\.c[jt]s$/.test(path) ||
-    (path.endsWith('.js') && !/^\s*(import|export)\b(?!\s*\()/m.test(text));
+function javaScriptOf(
+  emitter: Emitter,
+  root: string,
+  path: string,
+  text: string,
+): { readonly code: string; readonly suffix: string } {
   const moduleSuffix = /\.m[jt]s$/.test(path) ? '.mjs' : '.js';
-  return path
-    .replaceAll('../', '_parent/')
-    .replace(/\.[cm]?[jt]s$/, isCommonJs ? '.cjs' : moduleSuffix);
+  if (!isTypeScript(path)) {
+    const isCommonJs =
+      path.endsWith('.cjs') ||
+      (path.endsWith('.js') && !/^\s*(import|export)\b(?!\s*\()/m.test(text));
+    return { code: text, suffix: isCommonJs ? '.cjs' : moduleSuffix };
+  }
+  try {
+    const { code, format } = emitter.emit(join(root, path), text);
+    return { code, suffix: format === 'commonjs' ? COMPILED_COMMONJS : moduleSuffix };
+  } catch (error) {
+    throw new MutationSetupError(`${path} cannot be compiled: ${messageOf(error)}`);
+  }
 }
 
 /**
@@ -224,13 +219,8 @@ function readSource(root: string, path: string): string {
   }
 }
 
-/** Strips the types from one module. A mutant does not have to pass the type checker. */
-export function transpile(
-  ts: Compiler,
-  path: string,
-  text: string,
-  options: CompilerOptions = {},
-): string {
+/** Strips the types from one of Lockstep's own modules. */
+export function transpile(ts: Compiler, path: string, text: string): string {
   const { outputText, diagnostics } = ts.transpileModule(text, {
     fileName: path,
     reportDiagnostics: true,
@@ -239,7 +229,6 @@ export function transpile(
       module: path.endsWith('.cts') ? ts.ModuleKind.CommonJS : ts.ModuleKind.ESNext,
       verbatimModuleSyntax: true,
       rewriteRelativeImportExtensions: true,
-      ...options,
     },
   });
   const [first] = diagnostics ?? [];
@@ -281,7 +270,7 @@ export function writeCopy(sources: Sources, mutant: Edits): Copy {
   try {
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n');
     for (const [path, text] of sources.compiled) {
-      const target = join(folder, copyName(path, sources.texts));
+      const target = join(folder, sources.nameInCopy(path));
       mkdirSync(dirname(target), { recursive: true });
       writeFileSync(target, mutated.get(path) ?? text);
     }
@@ -291,7 +280,7 @@ export function writeCopy(sources: Sources, mutant: Edits): Copy {
   }
   return {
     folder,
-    url: pathToFileURL(join(folder, copyName(sources.entry, sources.texts))).href,
+    url: pathToFileURL(join(folder, sources.nameInCopy(sources.entry))).href,
     remove,
   };
 }

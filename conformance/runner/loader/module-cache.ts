@@ -1,31 +1,32 @@
 /**
  * Stores a user's compiled modules, because loading the compiler takes longer than a small check.
  */
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { TransformOptions } from 'jiti';
 import { attempt, once } from '../../support/index.ts';
-import { packageOf, ResultCache, sha256 } from '../../support/index-node.ts';
+import { BUILD_RECORD, packageOf, ResultCache, sha256 } from '../../support/index-node.ts';
 
-type Compile = (module: TransformOptions) => string;
+export interface Slot<T> {
+  readonly found: T | undefined;
+  keep(value: T): void;
+}
+
+/** @param key plain data, which contains everything that the value depends on */
+export type ModuleCache = <T>(key: unknown) => Slot<T>;
 
 /** Room for about 2,000 modules. */
 const MAX_BYTES = 2 ** 25;
 
+const NO_CACHE: ModuleCache = () => ({ found: undefined, keep: () => {} });
+
 /**
- * Compiles a module only if its text, its path or the compiler is new. Imports are resolved when
- * the module runs, so no other file matters.
- * @param compiler plain data that identifies the compiler and its settings
  * @param root the folder of Lockstep, which holds the cache because a folder that others can write
  *   would let them run code
  */
-export function withModuleCache(
-  compile: Compile,
-  compiler: unknown,
-  root: string = packageOf().root,
-): Compile {
-  // Lockstep has no folder if it is part of a user's bundle.
-  if (root === '') return compile;
+export function moduleCacheIn(root: string): ModuleCache {
+  // The record identifies the loader and its compiler.
+  const build = attempt(() => readFileSync(join(root, BUILD_RECORD), 'utf8'));
+  if (build === undefined) return NO_CACHE;
   const folder = join(root, 'node_modules', '.cache', 'lockstep', 'modules');
   const cache = new ResultCache(root, folder, () => {});
   const prepareFolder = once(() => {
@@ -34,17 +35,19 @@ export function withModuleCache(
     attempt(() => mkdirSync(folder, { mode: 0o700 }));
     cache.prune(MAX_BYTES);
   });
-  return (module) => {
-    // The digest keeps the paths absolute, as they are in the compiled code.
-    const entry = cache.entry<{ readonly code: string }>(
-      sha256(JSON.stringify([root, compiler, module])),
-    );
-    if (entry.found !== undefined) return entry.found.code;
-    const code = compile(module);
-    // jiti returns an error as code. The cause may be temporary, such as a full stack.
-    if (code.includes('__JITI_ERROR__')) return code;
-    prepareFolder();
-    entry.keep({ code });
-    return code;
+  return <T>(key: unknown): Slot<T> => {
+    // The digest keeps the paths absolute.
+    const entry = cache.entry<{ readonly value: T }>(sha256(JSON.stringify([root, build, key])));
+    const keep = (value: T): void => {
+      prepareFolder();
+      entry.keep({ value });
+    };
+    return { found: entry.found?.value, keep };
   };
 }
+
+/** Lockstep has no folder if it is part of a user's bundle. */
+export const ownModuleCache: () => ModuleCache = once(() => {
+  const { root } = packageOf();
+  return root === '' ? NO_CACHE : moduleCacheIn(root);
+});

@@ -1,6 +1,6 @@
 /**
- * Compiles Lockstep's own modules for a Node that cannot load TypeScript. That takes seconds, so
- * the results are kept for the next review.
+ * Compiles Lockstep's own modules once for all threads. That takes seconds, so the results are kept
+ * for the next review.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';

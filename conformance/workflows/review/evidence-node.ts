@@ -1,5 +1,7 @@
 /** Decides what the files of two versions prove about their code, before any model runs. */
+import type { Node } from 'typescript';
 import { type Compiler, escapeIn } from '../../mutation/index-node.ts';
+import { once } from '../../support/index.ts';
 import { BINDING_API } from './snapshot-node.ts';
 import type { Version } from './versions-node.ts';
 
@@ -31,6 +33,14 @@ export function isSameCode(
     verbatimModuleSyntax: true,
     removeComments: true,
   };
+  // Types affect the JavaScript through a `const enum`, and through the metadata of decorators.
+  const mayEmitTypes = (node: Node): boolean =>
+    ts.isEnumDeclaration(node) || ts.isDecorator(node) || node.forEachChild(mayEmitTypes) === true;
+  const areTypesErased = once(() =>
+    [...before.texts, ...after.texts].every(
+      ([name, text]) => !mayEmitTypes(ts.createSourceFile(name, text, ts.ScriptTarget.Latest)),
+    ),
+  );
   const isSame = (fileName: string): boolean => {
     const old = before.texts.get(fileName);
     const now = after.texts.get(fileName);
@@ -38,7 +48,10 @@ export function isSameCode(
     const stripped = (text: string): string =>
       ts.transpileModule(text, { fileName, compilerOptions }).outputText;
     return (
-      old === now || (/(?<!\.d)\.[cm]?[jt]s$/.test(fileName) && stripped(old) === stripped(now))
+      old === now ||
+      (/(?<!\.d)\.[cm]?[jt]s$/.test(fileName) &&
+        stripped(old) === stripped(now) &&
+        areTypesErased())
     );
   };
   return [

@@ -50,6 +50,7 @@ import {
   loadable,
   type Ready,
   readVersion,
+  type Version,
 } from './versions-node.ts';
 
 export interface Plan {
@@ -253,7 +254,12 @@ async function versionOf(
       `The bindings in ${name} cannot be loaded by this version of lockstep: ${messageOf(error).replaceAll(snapshot.root, '.')}`,
     );
   };
-  const version = await readVersion(snapshot, entry).catch(refuse);
+  let version: Version;
+  try {
+    version = readVersion(snapshot, entry);
+  } catch (error) {
+    return refuse(error);
+  }
   const { url } = loadable(version, compile);
   const exported = await importBindings('', fileURLToPath(url)).catch(refuse);
   const bindings = bindingsIn(exported);

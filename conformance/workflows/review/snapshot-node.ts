@@ -18,7 +18,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
 import { orUndefined } from '../../checker/index.ts';
-import { readTsconfig } from '../../runner/index-node.ts';
+import { DEFAULT_OPTIONS, nearestTsconfig } from '../../runner/index-node.ts';
 import {
   isFolder,
   isRegularFile,
@@ -70,8 +70,10 @@ export class Snapshot {
       this.linkPackages(join(dirname(below), 'node_modules'), join(folder, 'node_modules'));
     const above = existsSync(join(this.root, 'tsconfig.json'))
       ? undefined
-      : readTsconfig(dirname(this.working));
-    writeText(join(folder, 'tsconfig.json'), JSON.stringify({ extends: above?.path }));
+      : nearestTsconfig(dirname(this.working));
+    const tsconfig =
+      above === undefined ? { compilerOptions: DEFAULT_OPTIONS } : { extends: above };
+    writeText(join(folder, 'tsconfig.json'), JSON.stringify(tsconfig));
   }
 
   /**

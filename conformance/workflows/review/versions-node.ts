@@ -7,7 +7,7 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { AnyBinding } from '../../runner/index.ts';
-import { readTsconfig, resolverFor } from '../../runner/index-node.ts';
+import { resolverFor } from '../../runner/index-node.ts';
 import { decodeText } from '../../support/index.ts';
 import { isFile } from '../../support/index-node.ts';
 import type { Checks } from './checks-node.ts';
@@ -73,12 +73,12 @@ export function isOwnInput(path: string): boolean {
 }
 
 /** Reads the modules of a version. The entry must exist. */
-export async function readVersion(snapshot: Snapshot, entry: string): Promise<Version> {
+export function readVersion(snapshot: Snapshot, entry: string): Version {
   const { root } = snapshot;
   const read = (path: string): string => decodeText(readFileSync(join(root, path)));
   const isOwn = isOwnEntry(root, entry);
   const home = isOwn ? '' : posix.dirname(entry);
-  const resolve = await resolverFor(root, readTsconfig(join(root, home))?.path);
+  const resolve = resolverFor(join(root, home));
   const locate = (name: string, from: string): readonly (readonly [string, string])[] => {
     // The snapshot need not contain the engine.
     const beside = posix.join(posix.dirname(from), name);
@@ -117,9 +117,6 @@ function importedBy(text: string): readonly string[] {
   return [...named].map(([, one, other]) => one ?? other ?? '');
 }
 
-/** True if Node can load TypeScript directly. */
-const loadsTypes = Boolean(Reflect.get(process.features, 'typescript'));
-
 const TYPED = /\.([cm]?)ts$/;
 
 /**
@@ -135,13 +132,11 @@ export function loadable(
 ): { readonly folder: string; readonly url: string } {
   if (!isOwn) return { folder: snapshot.root, url: pathToFileURL(join(snapshot.root, entry)).href };
   const folder = join(snapshot.root, compile === undefined ? '.review-sources' : '.review-modules');
-  // There are many modules, so they are compiled once for all threads.
-  const compiler = loadsTypes ? undefined : compile;
   const fileOf = (path: string): string =>
-    join(folder, compiler === undefined ? path : path.replace(TYPED, '.$1js'));
+    join(folder, compile === undefined ? path : path.replace(TYPED, '.$1js'));
   for (const [path, text] of texts) {
-    const isCompiled = compiler !== undefined && TYPED.test(path);
-    writeText(fileOf(path), isCompiled ? compiler(path, text) : text);
+    const isCompiled = compile !== undefined && TYPED.test(path);
+    writeText(fileOf(path), isCompiled ? compile(path, text) : text);
   }
   for (const path of engine)
     writeText(fileOf(path), reexportOf(new URL('./engine.ts', import.meta.url)));

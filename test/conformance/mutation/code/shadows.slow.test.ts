@@ -65,6 +65,7 @@ async function load(): Promise<{
     entry: FILE,
     texts: new Map([[FILE, CODE]]),
     compiled: new Map(),
+    nameInCopy: (path) => path,
     compile,
   };
   const { copy, sites, ofMemory } = schemataOf(ts, sources, mutants);

@@ -1,58 +1,75 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { withModuleCache } from '../../../../conformance/runner/loader/module-cache.ts';
+import { ModuleCompiler } from '../../../../conformance/runner/loader/compile.ts';
+import { Emitter } from '../../../../conformance/runner/loader/emit.ts';
+import { moduleCacheIn } from '../../../../conformance/runner/loader/module-cache.ts';
+import { BUILD_RECORD } from '../../../../conformance/support/build-record.ts';
 import { Folder } from '../../cli/support.ts';
 
 let folder: Folder;
 beforeEach(() => {
   folder = new Folder();
+  folder.write({
+    [BUILD_RECORD]: 'first build',
+    'tsconfig.json': '{ "extends": "./base.json" }',
+    'base.json': '{ "compilerOptions": { "paths": { "limit": ["./limit"] } } }',
+    'limit/index.ts': limit('old'),
+    'other.ts': limit('new'),
+    'main.ts': "import { Limit } from 'limit';\nexport const top = Limit.Top;",
+  });
 });
-afterEach(() => folder.remove());
+afterEach(() => {
+  vi.restoreAllMocks();
+  folder.remove();
+});
 
 const CACHE = 'node_modules/.cache/lockstep/modules';
-const MODULE = { filename: '/project/a.ts', source: 'let x = 1;', async: true };
 
-/** Loads a module as a new process would. @param code the compiler's output, if it is called */
-function load(code: string, module = MODULE, compiler = 'v1'): string {
-  return withModuleCache(() => code, compiler, folder.path)(module);
+const limit = (value: string): string => `export const enum Limit { Top = "${value}" }`;
+
+/** Compiles main.ts as a new process would. */
+function compile(): string {
+  const compiler = new ModuleCompiler(folder.path, moduleCacheIn(folder.path));
+  return compiler.compile(join(folder.path, 'main.ts')).code;
 }
 
-test('an unchanged module is not compiled again', () => {
-  load('old');
-  const compile = vi.fn();
-  expect(withModuleCache(compile, 'v1', folder.path)(MODULE)).toBe('old');
-  expect(compile).not.toHaveBeenCalled();
+test('an unchanged module is compiled once for each build of Lockstep', () => {
+  const emit = vi.spyOn(Emitter.prototype, 'emit');
+  expect(compile()).toBe(compile());
+  expect(emit).toHaveBeenCalledTimes(1);
+  folder.write({ [BUILD_RECORD]: 'second build' });
+  compile();
+  expect(emit).toHaveBeenCalledTimes(2);
 });
 
 test.each([
-  ['text', { source: 'let x = 2;' }, 'v1'],
-  ['path', { filename: '/other/a.ts' }, 'v1'],
-  ['kind of import', { async: false }, 'v1'],
-  ['compiler', {}, 'v2'],
-])('a module is compiled again if its %s changes', (_, change, compiler) => {
-  load('old');
-  expect(load('new', { ...MODULE, ...change }, compiler)).toBe('new');
-});
-
-test('a failed compilation is not stored', () => {
-  load('exports.__JITI_ERROR__ = {}');
-  expect(load('new')).toBe('new');
+  ['its text changes', { 'main.ts': 'export const top = "new";' }],
+  ['an inlined constant changes', { 'limit/index.ts': limit('new') }],
+  ['a new file hides an imported folder', { 'limit.ts': limit('new') }],
+  [
+    'an inherited alias changes',
+    { 'base.json': '{ "compilerOptions": { "paths": { "limit": ["./other"] } } }' },
+  ],
+])('a module is compiled again if %s', (_, files) => {
+  expect(compile()).toContain('"old"');
+  folder.write(files);
+  expect(compile()).toContain('"new"');
 });
 
 test('a module is compiled again if its cached file is damaged', () => {
-  load('old');
-  const file = join(CACHE, ...readdirSync(join(folder.path, CACHE)));
-  folder.write({ [file]: folder.read(file).replace('old', 'bad') });
-  expect(load('new')).toBe('new');
+  compile();
+  for (const file of readdirSync(join(folder.path, CACHE)).map((name) => join(CACHE, name)))
+    folder.write({ [file]: folder.read(file).replace('\\"old', '\\"bad') });
+  expect(compile()).toContain('"old"');
 });
 
 test('modules still load if the cache cannot be written', () => {
   folder.write({ node_modules: '' });
-  expect([load('old'), load('new')]).toEqual(['old', 'new']);
+  expect(compile()).toContain('"old"');
 });
 
 test("other users cannot read a user's cached modules", () => {
-  load('old');
+  compile();
   expect(statSync(join(folder.path, CACHE)).mode & 0o077).toBe(0);
 });

@@ -1,13 +1,13 @@
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
 import { resolverFor } from '../../../../conformance/runner/loader/resolve.ts';
 import { Folder } from '../../cli/support.ts';
 
 const folder = new Folder();
 afterAll(() => folder.remove());
 
-test('the module loader resolves a package to its .mjs file for `import` and to its .cjs file for `require`', async () => {
+test('the module loader resolves a package to its .mjs file for `import` and to its .cjs file for `require`', () => {
   folder.write({
     'node_modules/dual/package.json':
       '{ "exports": { "require": "./index.cjs", "import": "./index.mjs" } }',
@@ -17,7 +17,7 @@ test('the module loader resolves a package to its .mjs file for `import` and to 
   });
   const packages = realpathSync(join(folder.path, 'node_modules'));
   const from = join(packages, 'project/main.ts');
-  const resolve = await resolverFor(join(packages, 'project'), undefined);
+  const resolve = resolverFor(join(packages, 'project'));
   expect(resolve('dual', from, false)).toEqual({
     file: join(packages, 'dual/index.mjs'),
     isCopied: false,
@@ -30,4 +30,17 @@ test('the module loader resolves a package to its .mjs file for `import` and to 
     file: join(packages, 'project/own.ts'),
     isCopied: true,
   });
+});
+
+test("a package's exports follow Node's --conditions", () => {
+  folder.write({
+    'node_modules/part/package.json': '{ "exports": { "source": "./a.ts", "default": "./a.js" } }',
+    'node_modules/part/a.ts': '',
+    'node_modules/part/a.js': '',
+  });
+  const find = (): string | undefined =>
+    resolverFor(folder.path)('part', join(folder.path, 'main.mjs'), false)?.file;
+  expect(find()).toMatch(/a\.js$/);
+  vi.stubEnv('NODE_OPTIONS', '--conditions=source');
+  expect(find()).toMatch(/a\.ts$/);
 });

@@ -19,7 +19,7 @@ test("review can load the bindings of Lockstep's own repository, with all their 
   const repository = new Repository(fileURLToPath(new URL('.', import.meta.url)));
   const folder = new Folder();
   onTestFinished(() => folder.remove());
-  const version = await readVersion(
+  const version = readVersion(
     new Snapshot(repository, undefined, realpathSync(folder.path), isOwnInput),
     'conformance/bindings/index.ts',
   );

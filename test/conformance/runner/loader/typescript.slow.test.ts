@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { importCompiled } from '../../../../conformance/runner/loader/typescript.ts';
+import { importFile } from '../../../../conformance/runner/loader/import-file.ts';
 import { LOCKSTEP } from '../../../processes.ts';
 import { Folder, spec } from '../../cli/support.ts';
 
@@ -11,9 +11,9 @@ beforeEach(() => {
 });
 afterEach(() => folder.remove());
 
-function load(files: Readonly<Record<string, string>>): ReturnType<typeof importCompiled> {
+function load(files: Readonly<Record<string, string>>): ReturnType<typeof importFile> {
   folder.write(files);
-  return importCompiled(join(folder.path, 'main.ts'));
+  return importFile(join(folder.path, 'main.ts'));
 }
 
 const COUNTER = {
@@ -65,6 +65,7 @@ test.each([
 
 test("loading a user's TypeScript keeps #private fields native, and keeps line numbers in stack traces", async () => {
   const { text, stack } = await load({
+    'tsconfig.json': '{ "compilerOptions": { "target": "es2020" } }',
     'main.ts': `enum A {
         B,
       }
@@ -81,72 +82,100 @@ test("loading a user's TypeScript keeps #private fields native, and keeps line n
   expect(stack).toContain('main.ts:9:');
 });
 
-test("a user's TypeScript file can import through a tsconfig.json path alias such as @/count", async () => {
+const tsconfig = (compilerOptions: object, rest: object = {}): string =>
+  JSON.stringify({ compilerOptions, ...rest });
+
+test.each(['commonjs', 'esnext'])(
+  'a stack has the positions in the source, although the compiler moves and joins lines (%s)',
+  async (module) => {
+    const lines = [
+      "import { call } from './call';",
+      'interface Unused {',
+      '}',
+      'class Box {',
+      '  constructor(public first = new Error()) {}',
+      '  method() { return new Error(); }',
+      '  field = call(',
+      '    () => call(() => new Error()),',
+      '    () => new Error(),',
+      '  );',
+      '}',
+      'const box = new Box();',
+      'export const stacks = [box.first, box.method(), box.field].flat(2).map((e) => e.stack);',
+    ];
+    const { stacks } = await load({
+      'tsconfig.json': tsconfig({ target: 'es2020', module }),
+      'call.ts': 'export const call = (...all) => all.map((one) => one());',
+      'main.ts': lines.join('\n'),
+    });
+    expect(stacks).toEqual(
+      lines.flatMap((text, i) =>
+        text.includes('new Error')
+          ? expect.stringMatching(`^Error\n.*main.ts:${i + 1}:${text.indexOf('new Error') + 1}\\b`)
+          : [],
+      ),
+    );
+  },
+);
+
+test("a user's TypeScript may rely on the conveniences of bundlers", async () => {
   const { seen } = await load({
-    'tsconfig.json': '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }',
-    'src/count.ts': 'export let n = 0;\nexport default function add() { n += 1; }',
-    'src/old.cjs': 'module.exports = () => 7;',
-    'main.ts':
-      "import add, { n } from '@/count';\nimport old from './src/old.cjs';\nexport const seen = [n, add(), n, old()];",
+    'package.json': '{ "type": "module" }',
+    'tsconfig.json': tsconfig({ paths: { '@/*': ['./src/*'] } }),
+    'src/count/index.ts': 'export let n = 0;\nexport default function add() { n += 1; }',
+    'old.cjs': "module.exports = Object.fromEntries([['seven', 7]]);",
+    'data.json': '{ "a": 1 }',
+    'main.ts': `import add, { n } from '@/count';
+      import { seven } from './old.cjs';
+      import data, { a } from './data.json';
+      export const seen = [n, add(), n, seven, data, a, require('@/count').n, __dirname === import.meta.dirname];`,
   });
-  expect(seen).toEqual([0, undefined, 1, 7]);
-});
-
-test("in a user's TypeScript with target ES2020, a field initialiser can read a `constructor(private ttl)` property", async () => {
-  const { seen, stack } = await load({
-    'tsconfig.json': '{ "compilerOptions": { "target": "ES2020" } }',
-    'main.ts': `class Base { name = 'base'; }
-      class Lease extends Base {
-        name: string;
-        #half = this.ttl / 2;
-        constructor(private ttl: number) {
-          super();
-          this.error = new Error();
-        }
-        all = [this.name, this.#half, this.ttl];
-      }
-      export const { all: seen, error: { stack } } = new Lease(4);`,
-  });
-  expect(seen).toEqual(['base', 2, 4]);
-  expect(stack).toContain('main.ts:7:');
-});
-
-const EXPERIMENTAL = {
-  'tsconfig.json': '{ "compilerOptions": { "experimentalDecorators": true } }',
-};
-
-test('experimental decorators run on classes, methods and parameters', async () => {
-  const { seen } = await load({
-    ...EXPERIMENTAL,
-    'main.ts': `export const seen: string[] = [];
-      const mark = (name: string) => () => { seen.push(name); };
-      @mark('class') class A { constructor(@mark('parameter') private b: number) {} @mark('method') m() {} }`,
-  });
-  expect(seen).toEqual(expect.arrayContaining(['class', 'method', 'parameter']));
+  expect(seen).toEqual([0, undefined, 1, 7, { a: 1 }, 1, 1, true]);
 });
 
 test.each([
-  ['a syntax error', {}, '\nconst x = ;', /other\.ts:2:11: Unexpected token$/],
+  ['5.9.3', [[], false]],
+  ['6.0.3', [['field'], true]],
+])("the default target is that of the project's TypeScript %s", async (version, expected) => {
+  const { seen } = await load({
+    'node_modules/typescript/package.json': JSON.stringify({ version }),
+    'tsconfig.json': tsconfig({ outDir: 'out' }),
+    'main.ts': `class Box { field?: number }
+      class Failure extends Error {}
+      export const seen = [Object.keys(new Box()), new Failure() instanceof Failure];`,
+  });
+  expect(seen).toEqual(expected);
+});
+
+test.each([
+  ['a syntax error', { 'other.ts': '\nconst x = ;' }, /other\.ts:2:11: Expression expected/],
+  ['a missing module', {}, /Cannot find module '\.\/other' imported from .*main\.ts/],
   [
-    'a standard decorator',
-    {},
-    'class A {\n@d m() {} }',
-    /other\.ts:2:1: Lockstep cannot compile a decorator without experimental/,
+    'a missing export',
+    { 'other.ts': "import { no } from './main'; export const f = () => no;" },
+    /other\.ts: '\.\/main' does not provide an export named 'no'/,
   ],
   [
-    'a decorated field',
-    EXPERIMENTAL,
-    'class A {\n@d x = 1; }',
-    /other\.ts:2:1: Lockstep cannot compile a decorator on a field/,
+    'a top-level await below CommonJS',
+    {
+      'other.ts': 'export const x = await 1;',
+      'tsconfig.json': tsconfig({ target: 'es2022', module: 'commonjs' }),
+    },
+    /main\.ts is CommonJS, so it cannot load .*other\.ts/,
   ],
-])(
-  'TypeScript that the loader cannot compile is reported with its file and line (%s)',
-  async (_, files, text, message) => {
-    await expect(
-      load({ ...files, 'main.ts': "import './other.ts';", 'other.ts': text }),
-    ).rejects.toThrow(message);
-  },
-);
+  ['a missing base', { 'tsconfig.json': '{ "extends": "./no" }' }, /tsconfig\.json cannot be read/],
+  [
+    'two projects that disagree',
+    {
+      'other.ts': 'export class Box { field?: number }',
+      'tsconfig.json': tsconfig({ target: 'es2020' }, { references: [{ path: 'new.json' }] }),
+      'new.json': tsconfig({ target: 'es2022' }),
+    },
+    /tsconfig\.json and .*new\.json compile the classes of .*other\.ts differently/,
+  ],
+])('the loader refuses %s, and names the file', async (_, files, message) => {
+  await expect(load({ ...files, 'main.ts': "import './other';" })).rejects.toThrow(message);
+});
 
 test("a second run does not load the compiler, but sees a change to the user's code or to an extended tsconfig.json", () => {
   const runWith = (files: Readonly<Record<string, string>>): string => {
@@ -162,7 +191,7 @@ test("a second run does not load the compiler, but sees a change to the user's c
     'base.json': '{ "compilerOptions": { "target": "ES2022" } }',
     'box.ts': 'export class Box { a: number; b = 1; }',
     'binding.ts': `import { Box } from './box';
-      const isCompiled = Object.keys(require.cache).some((file) => file.endsWith('babel.cjs'));
+      const isCompiled = Object.keys(require.cache).some((file) => file.endsWith('typescript.cjs'));
       throw new Error((isCompiled ? 'compiled ' : 'cached ') + Object.keys(new Box()));`,
   };
   expect(runWith(project)).toContain('compiled a,b');

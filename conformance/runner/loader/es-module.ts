@@ -1,0 +1,138 @@
+/** Links and runs an ES module that function-body.ts has rewritten. */
+import type { FunctionBody, Reference } from './function-body.ts';
+import {
+  defineGetter,
+  emptyNamespace,
+  fillNamespace,
+  type Getter,
+  type ModuleExports,
+  type Namespace,
+} from './module-exports.ts';
+
+/** The functions that the first line of the rewritten code calls. */
+export interface Linker {
+  cell(index: number): object;
+  export(name: string, getter: Getter): void;
+}
+
+export type Execution = Generator<undefined, void> | AsyncGenerator<undefined, void>;
+
+export class EsModule implements ModuleExports {
+  readonly id: string;
+  readonly body: FunctionBody;
+  /** The modules of the static imports, by specifier. */
+  readonly dependencies: Map<string, ModuleExports> = new Map();
+  /** The end of the run, while the module or one of its imports waits at a top-level `await`. */
+  private pending: Promise<void> | undefined;
+  hasStarted = false;
+  private failure: { readonly error: unknown } | undefined;
+  private readonly variables: Map<string, Getter> = new Map();
+  private readonly execution: Execution;
+  private ownNamespace: Namespace | undefined;
+
+  constructor(id: string, body: FunctionBody, instantiate: (linker: Linker) => Execution) {
+    this.id = id;
+    this.body = body;
+    const cells = body.cells.map((reference) => this.cellFor(reference));
+    this.execution = instantiate({
+      cell: (index) => cells[index] ?? {},
+      export: (name, getter) => this.variables.set(name, getter),
+    });
+    void this.execution.next();
+  }
+
+  /**
+   * Runs the module once. Its imports must have started, except for those that form a cycle with it.
+   * @throws the error of the run, in every later call too
+   */
+  start(): void {
+    if (this.failure !== undefined) throw this.failure.error;
+    if (this.hasStarted) return;
+    this.hasStarted = true;
+    const waits = this.unfinished();
+    try {
+      const running = waits.length === 0 ? this.run() : Promise.all(waits).then(() => this.run());
+      this.pending = running?.then(() => {
+        this.pending = undefined;
+      });
+      // The importer reports a failure, but it may still be loading its other imports.
+      this.pending?.catch(() => {});
+    } catch (error) {
+      this.failure = { error };
+      throw error;
+    }
+  }
+
+  /**
+   * The runs that this module and its imports have started and not ended. Indirect imports count,
+   * because a member of a cycle is ready only when the whole cycle is.
+   */
+  unfinished(): readonly Promise<void>[] {
+    const reached = new Set<EsModule>([this]);
+    for (const { dependencies } of reached)
+      for (const one of dependencies.values())
+        if (one instanceof EsModule && one.hasStarted) reached.add(one);
+    return [...reached].flatMap(({ pending }) => pending ?? []);
+  }
+
+  private run(): Promise<unknown> | undefined {
+    // A cycle may have asked for the namespace before every `export *` was loaded.
+    if (this.ownNamespace !== undefined) fillNamespace(this.ownNamespace, this);
+    const step = this.execution.next();
+    return 'then' in step ? step : undefined;
+  }
+
+  /** @throws SyntaxError if the code uses a name that the imported module does not export */
+  checkImports(): void {
+    for (const reference of this.body.cells) this.requireGetter(reference);
+  }
+
+  names(seen: Set<ModuleExports> = new Set()): readonly string[] {
+    if (seen.has(this)) return [];
+    seen.add(this);
+    const own = [...this.variables.keys(), ...this.body.reexports.map(([name]) => name)];
+    const starred = this.body.stars.flatMap((one) => this.dependencies.get(one)?.names(seen) ?? []);
+    return [...new Set([...own, ...starred])];
+  }
+
+  getter(name: string, seen: Set<string> = new Set()): Getter | undefined {
+    const key = JSON.stringify([this.id, name]);
+    if (seen.has(key)) return undefined;
+    seen.add(key);
+    const [, target] = this.body.reexports.find(([exported]) => exported === name) ?? [];
+    if (target !== undefined) return this.follow(target, seen);
+    if (this.variables.has(name) || name === 'default') return this.variables.get(name);
+    return this.body.stars.flatMap((specifier) => this.follow({ specifier, name }, seen) ?? [])[0];
+  }
+
+  namespace(): Namespace {
+    this.ownNamespace ??= fillNamespace(emptyNamespace(), this);
+    return this.ownNamespace;
+  }
+
+  private follow({ specifier, name }: Reference, seen?: Set<string>): Getter | undefined {
+    const exports = this.dependencies.get(specifier);
+    if (exports === undefined) return undefined;
+    return name === undefined ? () => exports.namespace() : exports.getter(name, seen);
+  }
+
+  private requireGetter(reference: Reference): Getter {
+    const getter = this.follow(reference);
+    if (getter !== undefined) return getter;
+    const { specifier, name = '*' } = reference;
+    if (!this.dependencies.has(specifier))
+      throw new ReferenceError(`${this.id} uses '${specifier}' before that module has loaded`);
+    throw new SyntaxError(`${this.id}: '${specifier}' does not provide an export named '${name}'`);
+  }
+
+  /** The first read looks the export up, and later reads call its getter directly. */
+  private cellFor(reference: Reference): object {
+    const cell = emptyNamespace();
+    defineGetter(cell, '', () => {
+      const getter = this.requireGetter(reference);
+      defineGetter(cell, '', getter);
+      return getter();
+    });
+    return cell;
+  }
+}
