@@ -27,6 +27,7 @@ export class EsModule implements ModuleExports {
   hasStarted = false;
   private failure: { readonly error: unknown } | undefined;
   private readonly variables: Map<string, Getter> = new Map();
+  private readonly unboundCells: Map<object, Reference> = new Map();
   private readonly execution: Execution;
   private ownNamespace: Namespace | undefined;
 
@@ -42,7 +43,7 @@ export class EsModule implements ModuleExports {
   }
 
   /**
-   * Runs the module once. Its imports must have started, except for those that form a cycle with it.
+   * Runs the module once. Its imports must have started, unless they form a cycle with it.
    * @throws the error of the run, in every later call too
    */
   start(): void {
@@ -83,8 +84,10 @@ export class EsModule implements ModuleExports {
   }
 
   /** @throws SyntaxError if the code uses a name that the imported module does not export */
-  checkImports(): void {
-    for (const reference of this.body.cells) this.requireGetter(reference);
+  bindImports(): void {
+    for (const [cell, reference] of this.unboundCells)
+      defineGetter(cell, '', this.requireGetter(reference));
+    this.unboundCells.clear();
   }
 
   names(seen: Set<ModuleExports> = new Set()): readonly string[] {
@@ -125,14 +128,17 @@ export class EsModule implements ModuleExports {
     throw new SyntaxError(`${this.id}: '${specifier}' does not provide an export named '${name}'`);
   }
 
-  /** The first read looks the export up, and later reads call its getter directly. */
+  /** The first read or `bindImports` gives the cell the export's own getter. */
   private cellFor(reference: Reference): object {
-    const cell = emptyNamespace();
-    defineGetter(cell, '', () => {
+    const unbound: object = Object.create(null);
+    const cell = emptyNamespace(unbound);
+    defineGetter(unbound, '', () => {
       const getter = this.requireGetter(reference);
       defineGetter(cell, '', getter);
+      this.unboundCells.delete(cell);
       return getter();
     });
+    this.unboundCells.set(cell, reference);
     return cell;
   }
 }

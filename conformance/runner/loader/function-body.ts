@@ -24,7 +24,7 @@ import type {
   Statement,
 } from 'typescript';
 import { type Compiler, loadCompiler, rejectSyntaxErrors } from './compiler.ts';
-import type { Format } from './file-kinds.ts';
+import { COMPILED_COMMONJS, type Format } from './file-kinds.ts';
 import { hasTopLevelAwait, isImportMeta } from './syntax.ts';
 
 /** The variable through which the code reaches the loader. */
@@ -60,8 +60,14 @@ export interface FunctionBody {
  * @throws SyntaxError
  */
 export function functionBodyOf(file: string, text: string, format: Format): FunctionBody {
-  const ts = loadCompiler();
   const script = text.replace(/^#!/, '//');
+  // Each mutant runs in a new process, which should not load the compiler for nothing.
+  if (file.endsWith(COMPILED_COMMONJS) && !/\bimport\b/.test(script)) {
+    const nothing = { requests: [], cells: [], reexports: [], stars: [], shifts: [] };
+    return { ...nothing, format, code: `\n${script}`, isAsync: false };
+  }
+
+  const ts = loadCompiler();
   // The added export makes the parser accept `await` everywhere that an ES module does.
   const marked = format === 'module' ? `${script}\nexport {};` : script;
   const source = ts.createSourceFile('/module.js', marked, ts.ScriptTarget.Latest, true);

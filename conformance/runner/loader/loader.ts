@@ -141,7 +141,7 @@ export class Loader implements Importer {
     const visited = new Set<EsModule>();
     const exports = yield* this.evaluate(url, visited);
     // Only now are the exports of Node's modules known.
-    for (const module of visited) module.checkImports();
+    for (const module of visited) module.bindImports();
     return exports;
   }
 
@@ -219,7 +219,7 @@ export class Loader implements Importer {
     }
   }
 
-  /** Node's error does not say where the syntax of an ES module is wrong, but the compiler's does. */
+  /** Node gives no position for a syntax error in an ES module, but the compiler does. */
   private findSyntaxError(file: string): void {
     for (const one of this.plain.graphOf(file) ?? [])
       if (isJavaScript(one) && !isInstalled(one) && !isOfLockstep(one)) this.compiler.compile(one);

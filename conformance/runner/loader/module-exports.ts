@@ -1,5 +1,6 @@
 /** The exports of a module, as other modules see them. */
 import { types } from 'node:util';
+import { asGiven } from '../../../src/core/assert.ts';
 
 export type Namespace = Readonly<Record<string, unknown>>;
 
@@ -13,17 +14,17 @@ export interface ModuleExports {
   namespace(): Namespace;
 }
 
-/** The tag also makes the search for state outside a system read the object's getters. */
-export function emptyNamespace(): Namespace {
-  return Object.defineProperty(Object.setPrototypeOf({}, null), Symbol.toStringTag, {
-    value: 'Module',
-  });
+/**
+ * The tag also makes the search for state outside a system read the object's getters. Each object
+ * has a prototype of its own, because V8 does not inline getters that differ within one shape.
+ */
+export function emptyNamespace(prototype: object = Object.create(null)): Namespace {
+  return Object.create(prototype, { [Symbol.toStringTag]: { value: 'Module' } });
 }
 
-/** The getter is bound, because that search would follow a closure into the loader. */
 export function defineGetter(target: object, name: string, get: Getter): void {
   Object.defineProperty(target, name, {
-    get: get.bind(undefined),
+    get,
     enumerable: true,
     configurable: true,
   });
@@ -54,7 +55,8 @@ export function namespaceExports(namespace: Namespace): ModuleExports {
  *   export in CommonJS, as it does in bundlers
  */
 export function requiredExports(value: unknown, isCompiled: boolean): ModuleExports {
-  const fields: Namespace = Object(value);
+  const hasFields = typeof value === 'function' || (typeof value === 'object' && value !== null);
+  const fields = asGiven<Namespace>(hasFields ? value : {});
   const hasOwnDefault =
     types.isModuleNamespaceObject(value) ||
     (isCompiled && fields.__esModule === true && 'default' in fields);

@@ -35,6 +35,16 @@ test.each<[string, string, string, string, Files?]>([
     { 'tsconfig.json': '{ "compilerOptions": { "paths": { "~/*": ["./lib/*"] } } }' },
   ],
   [
+    'a declared enum that the compiler inlines',
+    from('./own.ts'),
+    'sizes.ts',
+    'export declare const enum Sizes { Stride = 2 }',
+    {
+      'own.ts': "import { Sizes } from './sizes'; export const stride = Sizes.Stride;",
+      'tsconfig.json': '{}',
+    },
+  ],
+  [
     'a computed import',
     "export const { stride } = await import('./ow' + 'n.js');",
     'own.js',
