@@ -8,6 +8,7 @@ import {
   type ModuleExports,
   type Namespace,
 } from './module-exports.ts';
+import { TopLevelRun } from './top-level-run.ts';
 
 /** The functions that the first line of the rewritten code calls. */
 export interface Linker {
@@ -22,10 +23,9 @@ export class EsModule implements ModuleExports {
   readonly body: FunctionBody;
   /** The modules of the static imports, by specifier. */
   readonly dependencies: Map<string, ModuleExports> = new Map();
-  /** The end of the run, while the module or one of its imports waits at a top-level `await`. */
-  private pending: Promise<void> | undefined;
-  hasStarted = false;
-  private failure: { readonly error: unknown } | undefined;
+  private run: TopLevelRun | undefined;
+  /** Whether this module and all its imports are known to have run without an error. */
+  private isComplete = false;
   private readonly variables: Map<string, Getter> = new Map();
   private readonly unboundCells: Map<object, Reference> = new Map();
   private readonly execution: Execution;
@@ -47,36 +47,39 @@ export class EsModule implements ModuleExports {
    * @throws the error of the run, in every later call too
    */
   start(): void {
-    if (this.failure !== undefined) throw this.failure.error;
-    if (this.hasStarted) return;
-    this.hasStarted = true;
-    const waits = this.unfinished();
-    try {
-      const running = waits.length === 0 ? this.run() : Promise.all(waits).then(() => this.run());
-      this.pending = running?.then(() => {
-        this.pending = undefined;
-      });
-      // The importer reports a failure, but it may still be loading its other imports.
-      this.pending?.catch(() => {});
-    } catch (error) {
-      this.failure = { error };
-      throw error;
+    if (this.run === undefined) {
+      const earlier = this.importedModules().flatMap((one) => one.runsToAwait());
+      this.run = new TopLevelRun(earlier, () => this.execute());
+      this.run.start();
     }
+    this.run.throwIfFailed();
+  }
+
+  get hasStarted(): boolean {
+    return this.run !== undefined;
   }
 
   /**
-   * The runs that this module and its imports have started and not ended. Indirect imports count,
-   * because a member of a cycle is ready only when the whole cycle is.
+   * The runs that an importer of this module waits for. An importer within a cycle waits only for
+   * this module. Once the whole cycle has started, an importer waits for all of it.
    */
-  unfinished(): readonly Promise<void>[] {
+  runsToAwait(): readonly TopLevelRun[] {
+    if (this.run === undefined || this.isComplete) return [];
     const reached = new Set<EsModule>([this]);
-    for (const { dependencies } of reached)
-      for (const one of dependencies.values())
-        if (one instanceof EsModule && one.hasStarted) reached.add(one);
-    return [...reached].flatMap(({ pending }) => pending ?? []);
+    for (const one of reached) {
+      if (!one.hasStarted) return [this.run];
+      if (!one.isComplete) for (const imported of one.importedModules()) reached.add(imported);
+    }
+    const runs = [...reached].flatMap(({ run }) => run ?? []).filter((run) => run.canBlock);
+    this.isComplete = runs.length === 0;
+    return runs;
   }
 
-  private run(): Promise<unknown> | undefined {
+  private importedModules(): readonly EsModule[] {
+    return [...this.dependencies.values()].filter((one) => one instanceof EsModule);
+  }
+
+  private execute(): Promise<unknown> | undefined {
     // A cycle may have asked for the namespace before every `export *` was loaded.
     if (this.ownNamespace !== undefined) fillNamespace(this.ownNamespace, this);
     const step = this.execution.next();

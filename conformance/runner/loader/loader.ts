@@ -62,7 +62,10 @@ export class Loader implements Importer {
     for (; step.done !== true; step = walk.next())
       // An async generator needs a turn of the microtask queue to pause at its `yield`.
       await (typeof step.value === 'string' ? this.importWithNode(step.value) : undefined);
-    if (step.value instanceof EsModule) await Promise.all(step.value.unfinished());
+    for (const run of step.value instanceof EsModule ? step.value.runsToAwait() : []) {
+      await run.ended;
+      run.throwIfFailed();
+    }
     return step.value.namespace();
   }
 
@@ -161,7 +164,8 @@ export class Loader implements Importer {
         module.dependencies.set(specifier, yield* this.evaluate(target, visited));
       }
     }
-    if (module.hasStarted ? module.unfinished().length > 0 : module.body.isAsync) yield module;
+    if (module.hasStarted ? module.runsToAwait().some((run) => run.isPaused) : module.body.isAsync)
+      yield module;
     module.start();
     return module;
   }

@@ -78,6 +78,11 @@ test('every form of import and export behaves as in Node', () => {
       main: "for (const _ of [1, 2]) await import('./failing.mjs').catch(({ name }) => see(name));",
     },
     {
+      failing: 'await 1; throw new RangeError(); export {};',
+      importer: "import './failing.mjs'; see('must not run');",
+      main: "for (const _ of [1, 2]) await import('./importer.mjs').catch(({ name }) => see(name));",
+    },
+    {
       slow: "see('ran'); await new Promise(setImmediate); export const x = 1;",
       main: "for (const { x } of await Promise.all([1, 2].map(() => import('./slow.mjs')))) see(x);",
     },
@@ -102,5 +107,12 @@ test('generated modules with cycles and top-level awaits run in the same order a
   const modules = NAMES.map((name) =>
     fc.tuple(imports, fc.nat(3)).map(([names, n]) => [name, moduleOf(name, names, n === 0)]),
   );
-  expectSameAsNode(fc.sample(fc.tuple(...modules), 20).map(Object.fromEntries));
+  // `a` waits for `c`, but not for `b`, although `c` imports `b`.
+  const partOfCycle = {
+    main: moduleOf('main', ['b', 'a'], false),
+    a: moduleOf('a', ['c'], false),
+    b: moduleOf('b', ['c'], true),
+    c: moduleOf('c', ['b', 'main'], true),
+  };
+  expectSameAsNode([partOfCycle, ...fc.sample(fc.tuple(...modules), 20).map(Object.fromEntries)]);
 });
