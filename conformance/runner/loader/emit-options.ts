@@ -53,7 +53,7 @@ export function settingsOf(file: string, config: Tsconfig | undefined): Settings
   const emitsCommonJs =
     file.endsWith('.cts') || (isCommonJs && isEmitted && !keepsImports && !file.endsWith('.mts'));
   const commonJsModule = isForNode ? 'nodenext' : 'commonjs';
-  const isStrict = given.strict ?? !isOld();
+  const isStrict = (): boolean => given.strict ?? !isOld();
   return {
     year: isEmitted ? year : Math.max(year, 2021),
     module: emitsCommonJs ? commonJsModule : 'preserve',
@@ -61,8 +61,9 @@ export function settingsOf(file: string, config: Tsconfig | undefined): Settings
       ...Object.fromEntries(Object.entries(given).filter(([name]) => COPIED.test(name))),
       useDefineForClassFields: given.useDefineForClassFields ?? year >= 2022,
       verbatimModuleSyntax: keepsImports,
-      alwaysStrict: given.alwaysStrict ?? isStrict,
-      strictNullChecks: given.strictNullChecks ?? isStrict,
+      alwaysStrict: !emitsCommonJs || (given.alwaysStrict ?? isStrict()),
+      strictNullChecks:
+        given.emitDecoratorMetadata === true && (given.strictNullChecks ?? isStrict()),
       // Without these two, some ordinary code compiles to wrong JavaScript. `tsc` reports such
       // code, but only in the files of the build, and a binding is often outside of it.
       esModuleInterop: !isInBuild || !emitsCommonJs || (given.esModuleInterop ?? !isOld()),

@@ -246,6 +246,8 @@ function withPackages(code: string): Dial {
     'node_modules/gear/package.json': GEAR,
     'node_modules/gear/index.js': from('cog'),
     'node_modules/cog/index.js': 'exports.stride = 1;',
+    'node_modules/cog/optional.mjs': optional("'gone'"),
+    'node_modules/cog/computed.mjs': optional("'go' + 'ne'"),
     'node_modules/data/n.json': '1',
     'stride.js': code,
     'typed.ts': "import 'node:events'; export const stride: number = 1;",
@@ -273,8 +275,9 @@ test.each([
     "import n from 'data/n.json' with { type: 'json' }; export const stride = n;",
   ],
   ['data', 'loads data', reading("'node_modules/data/n.json'")],
-  ['gone', 'may import gone', optional("'gone'")],
-  ['gone', 'imports a module by a computed name', optional("'go' + 'ne'")],
+  ['gone', 'loads gone', optional("'gone'")],
+  ['gone', 'may import gone', from('cog/optional.mjs')],
+  ['gone', 'imports a module by a computed name', from('cog/computed.mjs')],
 ])('an update of %s is INCOMPLETE if the code %s (%#)', (name, reason, code) => {
   expect(review(withPackages(code).edit(update(name)))).toMatch(
     new RegExp(`the code ${reason}.*\nINCOMPLETE.*exit 21`, 's'),
