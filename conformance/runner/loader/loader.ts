@@ -8,7 +8,7 @@
  */
 import { createRequire, isBuiltin } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { getOrCompute, isAnyError } from '../../support/index.ts';
+import { attempt, getOrCompute, isAnyError } from '../../support/index.ts';
 import { ModuleCompiler } from './compile.ts';
 import { EsModule } from './es-module.ts';
 import { isFromTypeScript, isInstalled, isJavaScript, isOfLockstep } from './file-kinds.ts';
@@ -42,6 +42,9 @@ const requiredNamespaces: WeakMap<EsModule, Namespace> = new WeakMap();
  */
 type Walk = Generator<string | EsModule, ModuleExports, void>;
 
+/** A line that `tsc` emits for an import in CommonJS. */
+const COMPILED_IMPORT = /^(?:(?:const|var) [\w$]+ = )?(?:__\w+\()?require\("([^"]+)"\)/gm;
+
 export class Loader implements Importer {
   private readonly compiler: ModuleCompiler;
   private readonly plain: PlainJavaScript;
@@ -57,7 +60,41 @@ export class Loader implements Importer {
   async import(from: string, specifier: string): Promise<Namespace> {
     // The importing module runs to its end first.
     await undefined;
-    const walk = this.load(this.resolve(from, String(specifier), false));
+    const url = this.resolve(from, String(specifier), false);
+    for (const awaiting of this.requiredWithAwait(url, false, new Set())) await this.run(awaiting);
+    return this.run(url);
+  }
+
+  /**
+   * Finds the modules with a top-level `await` that an `import` reaches after it was compiled to
+   * `require`. They have to run first, because `require` cannot wait. `tsc` rejects such a program,
+   * but a binding and its helpers are often outside of the build.
+   */
+  private *requiredWithAwait(
+    url: string,
+    isRequired: boolean,
+    seen: Set<string>,
+  ): Generator<string> {
+    const key = `${isRequired} ${url}`;
+    if (seen.has(key) || this.routeOf(url) === 'node' || esModules.has(url)) return;
+    seen.add(key);
+
+    const file = fileURLToPath(url);
+    const { format, code, requests, isAsync } = this.compiler.compile(file);
+    const isCompiled = format === 'commonjs' && isFromTypeScript(file);
+    const specifiers = isCompiled
+      ? [...code.matchAll(COMPILED_IMPORT)].flatMap(([, name]) => name ?? [])
+      : requests;
+    for (const specifier of specifiers) {
+      const target = attempt(() => this.resolve(file, specifier, isCompiled));
+      if (target !== undefined)
+        yield* this.requiredWithAwait(target, isRequired || isCompiled, seen);
+    }
+    if (isRequired && isAsync) yield url;
+  }
+
+  private async run(url: string): Promise<Namespace> {
+    const walk = this.load(url);
     let step = walk.next();
     for (; step.done !== true; step = walk.next())
       // An async generator needs a turn of the microtask queue to pause at its `yield`.

@@ -12,6 +12,8 @@ export interface ModuleExports {
   names(seen?: Set<ModuleExports>): readonly string[];
   getter(name: string, seen?: Set<string>): Getter | undefined;
   namespace(): Namespace;
+  /** The former `export default` of a module that was compiled to CommonJS. */
+  readonly compiledDefault?: Getter | undefined;
 }
 
 /**
@@ -57,11 +59,11 @@ export function namespaceExports(namespace: Namespace): ModuleExports {
 export function requiredExports(value: unknown, isCompiled: boolean): ModuleExports {
   const hasFields = typeof value === 'function' || (typeof value === 'object' && value !== null);
   const fields = asGiven<Namespace>(hasFields ? value : {});
-  const hasOwnDefault =
-    types.isModuleNamespaceObject(value) ||
-    (isCompiled && fields.__esModule === true && 'default' in fields);
+  const hadDefault = fields.__esModule === true && 'default' in fields;
+  const hasOwnDefault = types.isModuleNamespaceObject(value) || (isCompiled && hadDefault);
   let namespace: Namespace | undefined;
   const exports: ModuleExports = {
+    compiledDefault: hadDefault ? () => fields.default : undefined,
     names: () => [...new Set(['default', ...Object.keys(fields)])],
     getter(name) {
       if (name === 'default' && !hasOwnDefault) return () => value;

@@ -158,10 +158,11 @@ test.each([
   [
     'a top-level await below CommonJS',
     {
-      'other.ts': 'export const x = await 1;',
+      'other.ts': "export const x = [require('./late')];",
+      'late.ts': 'export const x = await 1;',
       'tsconfig.json': tsconfig({ target: 'es2022', module: 'commonjs' }),
     },
-    /main\.ts is CommonJS, so it cannot load .*other\.ts/,
+    /other\.ts is CommonJS, so it cannot load .*late\.ts/,
   ],
   ['a missing base', { 'tsconfig.json': '{ "extends": "./no" }' }, /tsconfig\.json cannot be read/],
   [
