@@ -4,7 +4,7 @@
  * sets the name of every closure when it is created, and that slows the code.
  */
 import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { transformSync } from 'rolldown/utils';
 
 const folders = ['src', 'conformance', 'scripts', 'test'].map(
@@ -36,7 +36,9 @@ export const load = (url, context, next) => {
   const { code, map, errors } = transformSync(path, readFileSync(path, 'utf8'), options);
   if (errors.length > 0) throw errors[0];
   // Stack traces need only the positions, and a copy of the source would be parsed and kept.
-  const positions = JSON.stringify({ ...map, sourcesContent: undefined });
+  // Sources are URLs. Given a path, Node 24 and later print it with a space as "%20".
+  const sources = [pathToFileURL(path).href];
+  const positions = JSON.stringify({ ...map, sources, sourcesContent: undefined });
   const source = `${code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(positions).toString('base64')}`;
   return { format: 'module', source, shortCircuit: true };
 };
