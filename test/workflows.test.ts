@@ -351,6 +351,16 @@ describe('every push', () => {
       ...(fast?.strategy?.matrix.node ?? []),
     ].toSorted();
     const engines: string = JSON.parse(read('package.json')).engines.node;
-    expect(node).toEqual([engines.replace('>=', ''), '22', '24', '26']);
+    expect([...new Set(node)]).toEqual([engines.replace('>=', ''), '22', '24', '26']);
+  });
+
+  it('each job that needs the Node of .ci/node sets it up before its own Node', () => {
+    const [, major] = /^major=(\d+)$/m.exec(read('.ci/node')) ?? [];
+    const needing = jobs.filter(([, job]) => /\.ci\/run|package-check/.test(commands(job).join()));
+    expect(needing).not.toEqual([]);
+    for (const [id, { steps }] of needing) {
+      const versions = steps.flatMap((step) => step.with?.['node-version'] ?? []);
+      expect(versions, id).toEqual([major, expect.any(String)]);
+    }
   });
 });

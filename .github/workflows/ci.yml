@@ -27,6 +27,10 @@ jobs:
           persist-credentials: false
           # The gate compares the files with the commit of the last full run.
           fetch-depth: 0
+      # This release stays in PATH behind the next one, where .ci/node finds it.
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "26"
       - uses: actions/setup-node@v5
         with:
           node-version: "22"

@@ -28,6 +28,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      # This release stays in PATH behind the next one, where .ci/node finds it.
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "26"
       - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}
@@ -102,6 +106,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      # This release stays in PATH behind the next one, where .ci/node finds it.
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "26"
       - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}

@@ -24,6 +24,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      # This release stays in PATH behind the next one, where .ci/node finds it.
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "26"
       - uses: actions/setup-node@v5
         with:
           node-version: "24"
@@ -52,6 +56,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      # This release stays in PATH behind the next one, where .ci/node finds it.
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "26"
       - uses: actions/setup-node@v5
         with:
           node-version: "24"

@@ -58,9 +58,16 @@ export const ALWAYS: readonly string[] = [
   ...GATE_TESTS,
 ];
 
+/** The tests that depend most on the version of Node: loading, timers and async bindings. */
+const NODE_DEPENDENT: readonly string[] = [
+  'test/conformance/runner/loader/',
+  'test/conformance/runner/adapters/',
+  'test/conformance/workflows/vitest/root.test.ts',
+];
+
 /** The steps that are the same in both runs. `.ci/run` lists them. */
 const SHARED_STEPS: readonly string[] = [
-  ...['install', 'redis', 'browser', 'tlc', 'select', 'build', 'page'],
+  ...['install', 'redis', 'browser', 'tlc', 'node', 'select', 'build', 'page'],
   ...['lint', 'types', 'layers', 'dead-code', 'codegen', 'proofs-unchanged'],
   ...['first-command', 'tests'],
 ];
@@ -184,6 +191,7 @@ function samples(shard: string): readonly (readonly [step: Step, share: number])
       0.14,
     ],
     [checkStep('package', ['npm', 'run', '-s', 'package-check', '--', '--built', '--quick']), 0.3],
+    [checkStep('as-user', ['.ci/as-user', ...NODE_DEPENDENT]), 0.2],
   ];
 }
 
@@ -271,6 +279,7 @@ export function selectGate(repository: Repository, costs: Costs): Gate {
       ? []
       : [`NOT RUN although their own folders changed: ${countsOf(concerned)}`]),
     `NOT RUN guards, coverage, vacuity, pairs, most seeds of simulate, most of the package check, and all shards of check and mutate but ${shard}`,
+    'NOT RUN most of `npm test` on the current Node, as an ordinary user',
     ...(linters.length === 0
       ? ['NOT RUN the linters of Go, Rust and Python, because no such file changed']
       : []),

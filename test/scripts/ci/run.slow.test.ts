@@ -47,7 +47,9 @@ const recordedCosts = () => readCosts(join(folder.path, 'clone'));
 let folder: Folder;
 beforeEach(() => {
   folder = new Folder();
-  const idle = ['redis', 'browser', 'tlc', 'languages'].map((name) => `clone/.ci/${name}`);
+  const idle = ['redis', 'browser', 'tlc', 'node', 'as-user', 'languages'].map(
+    (name) => `clone/.ci/${name}`,
+  );
   const programs = [
     ...idle,
     ...['java', 'go', 'cargo', 'pytest', 'python3'].map((name) => `bin/${name}`),
@@ -145,6 +147,15 @@ it.each([
   expect(code).toBe(1);
   expect(calls).toContain('run -s types');
   expect(calls).not.toMatch(TEST_OR_CHECK);
+});
+
+it.each([
+  ['the gate', 'node', []],
+  ['the gate', 'as-user', []],
+  ['the full run', 'as-user', ['--full']],
+])('%s fails if .ci/%s fails', (_, name, args) => {
+  folder.write({ [`clone/.ci/${name}`]: '#!/bin/sh\nexit 1\n' });
+  expect(ci(args)).toMatchObject({ code: 1, out: expect.stringContaining(`FAILED step ${name} `) });
 });
 
 describe('the full run', () => {
