@@ -10,6 +10,14 @@ import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { gzipSync } from 'node:zlib';
 import { OPTIMIZE_LATER_STILL } from '../conformance/support/v8-flags.ts';
+import {
+  NOTICE_FILE,
+  noticesOf,
+  noticeText,
+  recordModules,
+  storedNotices,
+  writeNotices,
+} from './build/notices.ts';
 import { refresh } from './build/refresh.ts';
 import { EXPLORER, type State } from './build/state.mjs';
 
@@ -58,12 +66,18 @@ async function buildPage(): Promise<void> {
   const { build } = await import('vite');
   const { catalogues } = await import('../conformance/bindings/mutants.ts');
   const { codeTexts } = await import('../conformance/explorer/code/texts-node.ts');
+  const included = new Set<string>();
   await build({
     configFile: false,
     root: join(root, 'conformance', 'explorer', 'page'),
     base: './',
     logLevel: 'warn',
-    worker: { format: 'es', rolldownOptions: { checks: { eval: false, pluginTimings: false } } },
+    plugins: [recordModules(included)],
+    worker: {
+      format: 'es',
+      plugins: () => [recordModules(included)],
+      rolldownOptions: { checks: { eval: false, pluginTimings: false } },
+    },
     build: {
       outDir: out,
       emptyOutDir: true,
@@ -72,6 +86,11 @@ async function buildPage(): Promise<void> {
       rolldownOptions: { checks: { eval: false, pluginTimings: false } },
     },
   });
+
+  const notices = noticesOf(root, included);
+  await writeNotices(root, 'explorer', notices);
+  // The folder is also hosted without the package, so it has a copy of its own entries.
+  writeFileSync(join(out, NOTICE_FILE), noticeText(notices));
 
   console.error("  2 of 3: compiling the protocols' code");
   emit('specifications.json', specifications(catalogues.map(({ spec }) => dirname(spec))));
@@ -88,7 +107,7 @@ async function buildAll(before: State): Promise<readonly string[]> {
   console.error('  3 of 3: writing the pages of known bugs');
   const { writeBugPages } = await import('./bug-pages/pages.ts');
   await writeBugPages(out, !isQuick);
-  return filesBelow('dist/explorer', /./);
+  return [storedNotices('explorer'), ...filesBelow('dist/explorer', /./)];
 }
 
 await refresh(root, EXPLORER, buildAll, isQuick);

@@ -14,6 +14,7 @@ import {
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { noticesOf, storedNotices, writeNotices } from './build/notices.ts';
 import { refresh } from './build/refresh.ts';
 import { PROGRAM } from './build/state.mjs';
 
@@ -54,14 +55,20 @@ await refresh(root, PROGRAM, async () => {
   const { buildRecord } = await import('./build/digests.ts');
 
   const sources = readSources(root);
+  const included = new Set<string>();
   const files = new Map([
-    ...(await bundle(root, sources)),
+    ...(await bundle(root, sources, included)),
     ...declarations(sources),
-    ...compilerFiles(root),
-    ['conformance/cli/main.js', await mainModule(root)] as const,
-    ['conformance/cli/small.cjs', await smallScript(root, sources.packages)] as const,
+    ...compilerFiles(root, included),
+    ['conformance/cli/main.js', await mainModule(root, included)] as const,
+    ['conformance/cli/small.cjs', await smallScript(root, sources.packages, included)] as const,
   ]);
   update([...BUILT, 'typescript'], files);
   replace(join(root, BUILD_RECORD), JSON.stringify(buildRecord(root, sources.modules)));
-  return [BUILD_RECORD, ...[...files.keys()].map((name) => `dist/${name}`)];
+  await writeNotices(root, 'program', noticesOf(root, included));
+  return [
+    BUILD_RECORD,
+    storedNotices('program'),
+    ...[...files.keys()].map((name) => `dist/${name}`),
+  ];
 });

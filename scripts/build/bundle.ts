@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix, relative } from 'node:path';
 import { type CodeSplittingGroup, type Plugin, rolldown } from 'rolldown';
 import { isolatedDeclarationSync } from 'rolldown/experimental';
+import { recordModules } from './notices.ts';
 import { inputFiles, PROGRAM } from './state.mjs';
 
 /** The inputs of the build: the modules, the entry points and the assets. */
@@ -296,49 +297,39 @@ function groupsOf(root: string, modules: ReadonlyMap<string, string>): CodeSplit
   }));
 }
 
-/** The licences of the bundled packages, which must accompany their code. */
-function licences(
-  root: string,
-  moduleIds: readonly string[],
-): ReadonlyMap<string, string | Uint8Array> {
-  const names = new Set(
-    moduleIds.flatMap(
-      (id) => /\/node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(id.replaceAll('\\', '/'))?.[1] ?? [],
-    ),
-  );
-  const textIn = (folder: string): Uint8Array =>
-    readFileSync(
-      join(folder, readdirSync(folder).find((file) => /^LICENSE/.test(file)) ?? 'LICENSE'),
-    );
-  return new Map(
-    [...names].map((name) => [`chunks/${name}.LICENSE`, textIn(join(root, 'node_modules', name))]),
-  );
+/** Reads a file that goes into `dist/` unchanged, and records it for the notice file. */
+function copied(path: string, included: Set<string>): Uint8Array {
+  included.add(path);
+  return readFileSync(path);
 }
 
 /**
- * TypeScript's API, unmodified, with its licences and the declarations of ECMAScript's library,
- * which it reads from its own folder. As a dependency it would be 24 MB, and its `tsc` could
- * replace the user's.
+ * TypeScript's API, unmodified, with the declarations of ECMAScript's library, which it reads from
+ * its own folder. As a dependency it would be 24 MB, and its `tsc` could replace the user's.
  */
-export function compilerFiles(root: string): ReadonlyMap<string, Uint8Array> {
+export function compilerFiles(
+  root: string,
+  included: Set<string>,
+): ReadonlyMap<string, Uint8Array> {
   const read = (path: string): Uint8Array =>
-    readFileSync(join(root, 'node_modules/typescript', path));
+    copied(join(root, 'node_modules/typescript', path), included);
   const libraries = readdirSync(join(root, 'node_modules/typescript/lib')).filter((name) =>
     /^lib\.(es|decorators)/.test(name),
   );
   return new Map([
     ['typescript/typescript.cjs', read('lib/typescript.js')],
     ...libraries.map((name) => [`typescript/${name}`, read(`lib/${name}`)] as const),
-    ...['LICENSE.txt', 'ThirdPartyNoticeText.txt'].map(
-      (name) => [`typescript/${name}`, read(name)] as const,
-    ),
   ]);
 }
 
-/** The files of `dist/`, by their names there. */
+/**
+ * The files of `dist/`, by their names there.
+ * @param included receives the sources of those files, for the notice file
+ */
 export async function bundle(
   root: string,
   { modules, exported, programs, assets, packages }: Sources,
+  included: Set<string> = new Set(),
 ): Promise<ReadonlyMap<string, string | Uint8Array>> {
   const build = await rolldown({
     cwd: root,
@@ -352,7 +343,7 @@ export async function bundle(
     // Runtime dependencies stay external. The other packages are bundled, because every command
     // loads them, and separate files would take twice as long.
     external: [...packages],
-    plugins: [ownAddresses(root), localRequire],
+    plugins: [ownAddresses(root), localRequire, recordModules(included)],
     // The checker compiles specifications to functions at run time.
     checks: { eval: false },
   });
@@ -370,11 +361,7 @@ export async function bundle(
     ...output.map(
       (file) => [file.fileName, file.type === 'chunk' ? file.code : file.source] as const,
     ),
-    ...licences(root, [
-      ...output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : [])),
-      ...assets.map(([, from]) => join(root, from)),
-    ]),
-    ...assets.map(([path, from]) => [path, readFileSync(join(root, from))] as const),
+    ...assets.map(([path, from]) => [path, copied(join(root, from), included)] as const),
   ]);
 }
 
@@ -382,7 +369,7 @@ export async function bundle(
  * The entry point as one file, because each further module delays every command. It shares only
  * plain data with the other files.
  */
-export async function mainModule(root: string): Promise<string> {
+export async function mainModule(root: string, included: Set<string> = new Set()): Promise<string> {
   const build = await rolldown({
     cwd: root,
     input: { 'conformance/cli/main': join(root, 'conformance/cli/main.ts') },
@@ -394,6 +381,7 @@ export async function mainModule(root: string): Promise<string> {
           source === './run.ts' ? { id: './run.js', external: 'absolute' } : undefined,
       },
       ownAddresses(root),
+      recordModules(included),
     ],
     makeAbsoluteExternalsRelative: false,
   });
@@ -433,13 +421,17 @@ const onlyCheck: Plugin = {
 };
 
 /** Builds the script, which starts with a hash of its contents. */
-export async function smallScript(root: string, packages: readonly string[]): Promise<string> {
+export async function smallScript(
+  root: string,
+  packages: readonly string[],
+  included: Set<string>,
+): Promise<string> {
   const build = await rolldown({
     cwd: root,
     input: join(root, COMMAND),
     platform: 'node',
     external: [...packages],
-    plugins: [onlyCheck, ownAddresses(root, true)],
+    plugins: [onlyCheck, ownAddresses(root, true), recordModules(included)],
     checks: { eval: false },
   });
   const { output } = await build.generate({

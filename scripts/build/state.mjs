@@ -45,7 +45,7 @@ export const PROGRAM = {
 export const EXPLORER = {
   title: "the explorer's page",
   script: 'scripts/build-explorer.ts',
-  folders: ['src', 'conformance', 'spec', 'scripts/bug-pages'],
+  folders: ['src', 'conformance', 'spec', 'scripts/bug-pages', 'scripts/build'],
   source: /\.([cm]?[jt]sx?|json|css|html|tla|cfg)$|\/page\/public\//,
   excluded: ['conformance/cli', 'conformance/workflows'],
   stamp: 'dist/explorer.stamp',
