@@ -89,6 +89,7 @@ export {
   type Example,
   filesOf,
   type ProjectFile,
+  refuseYarnArchive,
   writeProject,
 } from './init/project.ts';
 export { raftProject } from './init/raft.ts';

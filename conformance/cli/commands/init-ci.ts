@@ -16,6 +16,7 @@ import {
   type Obstacle,
   parseEach,
   parseTargets,
+  refuseYarnArchive,
   removeIdleCheck,
   repositoryRoot,
   saveConfig,
@@ -56,7 +57,10 @@ export async function prepareCi(
     throw usageError(
       `${WORKFLOW_PATH} already exists. Nothing was written. To make a new one, delete it first. To only add settings, use --accept`,
     );
-  if (!hasWorkflow) checkWritable(root, dirname(WORKFLOW_PATH));
+  if (!hasWorkflow) {
+    refuseYarnArchive();
+    checkWritable(root, dirname(WORKFLOW_PATH));
+  }
 
   const inFolder = new Set(repositoryFiles(folder, root));
   const configs = seconds === 0 ? [] : configsToTry(root, inFolder);

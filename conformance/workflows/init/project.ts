@@ -53,7 +53,20 @@ export interface BinaryFile {
   readonly bytes: Uint8Array;
 }
 
+/**
+ * Yarn's Plug'n'Play runs a package from a zip archive. A new project cannot depend on a folder in
+ * there, and Yarn lists such a folder's files with wrong paths, which lead to the user's own files.
+ */
+export function refuseYarnArchive(): void {
+  if (process.versions.pnp !== undefined && /\.zip[\\/]/.test(packageRoot()))
+    throw usageError(
+      "init does not work under Yarn's Plug'n'Play, which keeps Lockstep in a zip archive. Nothing was written; first run: yarn config set nodeLinker node-modules && yarn install",
+    );
+}
+
+/** @throws TlaError `usage` under Yarn's Plug'n'Play */
 export function templateFiles(name: string): readonly ProjectFile[] {
+  refuseYarnArchive();
   const folder = join(packageRoot(), TEMPLATES, name);
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) =>
     entry.isFile(),
