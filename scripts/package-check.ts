@@ -1,4 +1,4 @@
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   cpSync,
@@ -14,73 +14,17 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { LANGUAGES } from '../conformance/workflows/init/language.ts';
+import { NOTICE_FILE } from './build/notices.ts';
+import { useCurrentTools } from './package-check/current-tools.ts';
+import { compileEntryPoints } from './package-check/declarations.ts';
+import { assertEqual, newUser, type User } from './package-check/user.ts';
+import { useYarn } from './package-check/yarn.ts';
 import { deadReferences } from './site/shipped.ts';
-
-/** A simulated user, with an empty folder outside this repository and a separate npm cache. */
-
-export interface User {
-  readonly folder: string;
-  /**
-   * Runs a program in the folder.
-   * @returns its stdout
-   * @throws with all its output if it fails or prints an error
-   */
-  readonly run: (program: string, ...args: readonly string[]) => string;
-}
-
-/** The environment without the variables that `npm run` and this repository add. */
-function environment(root: string, cache: string): NodeJS.ProcessEnv {
-  const own =
-    /^(INIT_CWD|NODE_PATH|NODE_OPTIONS|npm_(command|execpath|lifecycle_.*|package_.*|config_(local_prefix|global|ignore_scripts|yes)))$/;
-  const kept = Object.entries(process.env).filter(([name]) => !own.test(name));
-  const path = (process.env.PATH ?? '')
-    .split(delimiter)
-    .filter((folder) => !folder.startsWith(root));
-  // The cache is only minutes old, so it needs no revalidation.
-  const fromCache = {
-    npm_config_cache: cache,
-    npm_config_prefer_offline: 'true',
-    npm_config_audit: 'false',
-  };
-  // npx must not download a missing command.
-  return {
-    ...Object.fromEntries(kept),
-    PATH: path.join(delimiter),
-    ...fromCache,
-    npm_config_yes: 'false',
-  };
-}
-
-export function newUser(root: string, folder: string, cache: string): User {
-  mkdirSync(folder);
-  const env = environment(root, cache);
-  return {
-    folder,
-    run: (program, ...args) => {
-      const { status, signal, error, stdout, stderr } = spawnSync(program, args, {
-        cwd: folder,
-        env,
-        encoding: 'utf8',
-      });
-      const complains = /^error:/im.test(stderr);
-      if (status === 0 && !complains) return stdout;
-      const how = error?.message ?? `ended with ${status ?? signal}`;
-      throw new Error(
-        [`${program} ${args.join(' ')}, in ${folder}: ${how}`, stdout, stderr].join('\n'),
-      );
-    },
-  };
-}
-
-export function assertEqual(what: string, actual: unknown, expected: unknown): void {
-  if (actual !== expected)
-    throw new Error(`${what}: ${JSON.stringify(actual)}, expected ${JSON.stringify(expected)}`);
-}
 
 const tick = `---- MODULE Tick ----
 EXTENDS Naturals, Sequences, FiniteSets, TLC
@@ -202,7 +146,7 @@ function parseCode({ folder, run }: User): void {
  * `--all-sources` also installs from the clone's folder and from its git URL. The installations
  * share an npm cache that starts empty. The commands are not repeated if git and the tarball give
  * the same files. `--built` packs this checkout's build instead of building again. `--quick` only
- * installs the tarball, and runs `init` and `conform` with it.
+ * installs the tarball, compiles its declarations, and runs `init` and `conform` with it.
  */
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
@@ -264,7 +208,6 @@ function compile({ folder }: User): string {
     strict: true,
     exactOptionalPropertyTypes: true,
     noUncheckedIndexedAccess: true,
-    skipLibCheck: true,
   };
   const node = {
     target: 'es2023',
@@ -324,19 +267,37 @@ function checkManual({ folder }: User): void {
     );
 }
 
+/** Looks for a project from each source: chunks, explorer's page and worker, and copied files. */
+function checkNotices({ folder }: User): void {
+  const text = readFileSync(
+    join(folder, 'node_modules', manifest.name, 'dist', NOTICE_FILE),
+    'utf8',
+  );
+  for (const name of ['tar', 'preact', 'immer', 'Lua', 'typescript'])
+    assertEqual(`${NOTICE_FILE} lists ${name}`, text.includes(`\n- ${name}, version `), true);
+}
+
+/** The newest vitest and fast-check need a newer Node than Lockstep does. */
+function currentNode(): string {
+  return execFileSync(join(root, '.ci/node'), { encoding: 'utf8' }).trim();
+}
+
 function quickCheck(place: string, isBuilt: boolean): void {
   const clone = join(place, 'clone');
   here('git', 'clone', '--quiet', root, clone);
   const user = newUser(root, join(place, 'tarball'), join(place, 'cache'));
   user.run('npm', 'install', pack(clone, place, isBuilt));
   checkManual(user);
+  checkNotices(user);
+  compileEntryPoints(user, join(root, 'node_modules/typescript-7'));
   user.run('npx', 'lockstep', 'init', 'plain');
   user.run('npx', 'lockstep', 'conform', 'plain/binding.ts');
   user.run('npx', 'lockstep', 'conform', 'paxos', '--model', 'small');
-  console.log('The tarball installs, and init and conform work in it.');
+  console.log('The tarball installs, its declarations compile, and init and conform work in it.');
 }
 
 async function main(place: string, allSources: boolean, isBuilt: boolean): Promise<void> {
+  const node = currentNode();
   const began = Date.now();
   const say = (text: string): void =>
     console.log(`${((Date.now() - began) / 1000).toFixed(0).padStart(4)} s  ${text}`);
@@ -355,7 +316,10 @@ async function main(place: string, allSources: boolean, isBuilt: boolean): Promi
     );
     say(`${way}: installed`);
     // A folder is installed as a link to the whole clone.
-    if (way !== 'folder') checkManual(user);
+    if (way !== 'folder') {
+      checkManual(user);
+      checkNotices(user);
+    }
     programs ??= compile(user);
     usePackage(user, programs);
     say(`${way}: every part used in a program`);
@@ -378,6 +342,13 @@ async function main(place: string, allSources: boolean, isBuilt: boolean): Promi
   parseCode(user);
   beginProject(user);
   say('tarball: a project begun');
+  const versions = useCurrentTools(
+    newUser(root, join(place, 'current tools'), join(place, 'cache'), node),
+    packed,
+  );
+  say(`tarball: used with ${versions}`);
+  useYarn(newUser(root, join(place, 'yarn'), join(place, 'cache')), packed);
+  say('tarball: used with Yarn');
   if (allSources) await use('git', '--allow-git=root', `git+${pathToFileURL(clone)}`);
 }
 

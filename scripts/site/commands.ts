@@ -66,6 +66,11 @@ export interface Block {
 const fileIn = (markers: string): string | undefined =>
   /^<!-- file: (.*?) -->$/m.exec(markers)?.[1];
 
+/** The lines that an example says it prints, in comments that start with `=>`. */
+export function statedOutput(example: string): readonly string[] {
+  return [...example.matchAll(/\/\/ => (.*)$/gm)].map(([, line = '']) => line);
+}
+
 /** The fenced blocks of a document. */
 export function blocksOf(document: string): readonly Block[] {
   return [...document.matchAll(BLOCK)].map(([, above = '', language = '', text = '']) => ({

@@ -8,7 +8,7 @@ import { basename } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Ports } from '../../conformance/clusters/local/nodes.ts';
-import { argumentsOf, blocksOf, pageCommands } from '../../scripts/site/commands.ts';
+import { argumentsOf, blocksOf, pageCommands, statedOutput } from '../../scripts/site/commands.ts';
 import { compiled } from '../conformance/cli/compile.ts';
 import { realApalache } from '../conformance/engines/real.ts';
 import { ENTRY_POINTS, type Export, exportedValues } from './exports.ts';
@@ -97,7 +97,6 @@ for (const [file, source] of programs) {
   test(`${file} prints its stated output`, async (ctx) => {
     if (source.includes('APALACHE_HOME')) realApalache(ctx);
 
-    const stated = [...source.matchAll(/\/\/ => (.*)$/gm)].map(([, line]) => line);
     const [port] = await new Ports().any(1);
     project.write({ [file]: source.replaceAll(':7001', `:${port}`) });
 
@@ -106,6 +105,6 @@ for (const [file, source] of programs) {
       env: { ...process.env, FORCE_COLOR: '0' },
       signal: ctx.signal,
     });
-    expect(stdout.trimEnd().split('\n')).toEqual(stated);
+    expect(stdout.trimEnd().split('\n')).toEqual(statedOutput(source));
   });
 }

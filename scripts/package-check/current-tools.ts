@@ -1,0 +1,69 @@
+/**
+ * Uses the package with the newest vitest, fast-check and TypeScript. The repository's own versions
+ * are older, because they must run on the oldest supported Node.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pageCommands, statedOutput } from '../site/commands.ts';
+import { compileEntryPoints } from './declarations.ts';
+import { assertEqual, type User } from './user.ts';
+
+const TOOLS: readonly string[] = ['vitest', 'fast-check', 'typescript', '@types/node'];
+
+/** The folder that the commands of docs/api.md create. */
+const PROJECT = 'api-tour';
+
+/** Lockstep's bundled fast-check must accept an arbitrary of the user's version. */
+const WIDE_MODEL = `wide: {
+  models: [{ name: 'large', config: 'Counter.cfg', constants: ['Limit = 10000'] }],
+  states: () => fc.nat(10000).map((count) => ({ count })),
+},`;
+
+function inProject({ run }: User, command: string): string {
+  return run('sh', '-c', `cd ${PROJECT} && ${command}`);
+}
+
+/** Makes the project with the commands of the installed page, and runs its property tests there. */
+function followApiPage(user: User): void {
+  const { commands, files } = pageCommands(
+    readFileSync(join(user.folder, 'node_modules/lockstep-consensus/docs/api.md'), 'utf8'),
+  );
+  for (const { line } of commands) if (line.includes(PROJECT)) user.run('sh', '-c', line);
+
+  const examples = Object.entries(files).filter(([, text]) => text.includes("'fast-check'"));
+  if (examples.length === 0) throw new Error('docs/api.md has no example that uses fast-check');
+  for (const [name, text] of examples) {
+    writeFileSync(join(user.folder, PROJECT, name), text);
+    const printed = inProject(user, `node --import tsx ${name}`);
+    assertEqual(`docs/api.md: ${name}`, printed.trimEnd(), statedOutput(text).join('\n'));
+  }
+}
+
+function generateStates(user: User): void {
+  const file = join(user.folder, PROJECT, 'binding.ts');
+  const binding = readFileSync(file, 'utf8').replace('models:', `${WIDE_MODEL}\nmodels:`);
+  writeFileSync(file, `import * as fc from 'fast-check';\n${binding}`);
+  const verdict = inProject(user, 'npx lockstep conform binding.ts');
+  assertEqual('lockstep conform generates states', /1,000\s+generated/.test(verdict), true);
+}
+
+/** @returns the versions that were used */
+export function useCurrentTools(user: User, tarball: string): string {
+  user.run('npm', 'install', tarball);
+  followApiPage(user);
+
+  inProject(user, `npm install --save-dev ${TOOLS.map((name) => `${name}@latest`).join(' ')}`);
+  generateStates(user);
+  inProject(user, 'npm test');
+  inProject(user, 'npm run types');
+  const installed = join(user.folder, PROJECT, 'node_modules');
+  compileEntryPoints(user, join(installed, 'typescript'));
+
+  const versions = TOOLS.map((name) => {
+    const { version }: { readonly version: string } = JSON.parse(
+      readFileSync(join(installed, name, 'package.json'), 'utf8'),
+    );
+    return `${name} ${version}`;
+  });
+  return [`Node ${user.run('node', '--version').trim()}`, ...versions].join(', ');
+}
