@@ -24,8 +24,6 @@ export interface Settings {
   /** The year of the target's version of ECMAScript. */
   readonly year: number;
   readonly module: 'commonjs' | 'nodenext' | 'preserve';
-  /** Whether an ES module is meant for a bundler or a test runner, and not for Node itself. */
-  readonly isBundled: boolean;
   readonly options: TsConfigJson.CompilerOptions;
 }
 
@@ -59,10 +57,6 @@ export function settingsOf(file: string, config: Tsconfig | undefined): Settings
   return {
     year: isEmitted ? year : Math.max(year, 2021),
     module: emitsCommonJs ? commonJsModule : 'preserve',
-    isBundled:
-      !file.endsWith('.mts') &&
-      (declaredFormat(file) === 'commonjs' ||
-        (given.moduleResolution?.toLowerCase() === 'bundler' && !isEmitted)),
     options: {
       ...Object.fromEntries(Object.entries(given).filter(([name]) => COPIED.test(name))),
       useDefineForClassFields: given.useDefineForClassFields ?? year >= 2022,

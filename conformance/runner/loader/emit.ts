@@ -5,7 +5,7 @@ import { usageError } from '../../checker/index.ts';
 import { readTextFile } from '../../support/index-node.ts';
 import { loadCompiler, rejectSyntaxErrors } from './compiler.ts';
 import { optionsFor, type Settings, settingsOf } from './emit-options.ts';
-import { BUNDLER_INTEROP, type Format } from './file-kinds.ts';
+import type { Format } from './file-kinds.ts';
 import { type Lookups, Programs, type Recorded } from './program.ts';
 import { someNode } from './syntax.ts';
 import { Tsconfigs } from './tsconfig.ts';
@@ -52,12 +52,7 @@ export class Emitter {
           `${config?.path} and ${other.path} compile the classes of ${file} differently. Give them the same useDefineForClassFields and experimentalDecorators, or import the built JavaScript in the binding`,
         );
     }
-    const hasDefaultImport = /^import (?![{*'"])(?!.*from ['"]node:)|\bdefault as\b/m.test(
-      emitted.code,
-    );
-    return settings.isBundled && emitted.format === 'module' && hasDefaultImport
-      ? { ...emitted, code: `${emitted.code}\n${BUNDLER_INTEROP}\n` }
-      : emitted;
+    return emitted;
   }
 
   private emitWith(file: string, text: string, settings: Settings): Emitted {

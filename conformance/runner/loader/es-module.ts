@@ -1,6 +1,4 @@
 /** Links and runs an ES module that function-body.ts has rewritten. */
-
-import { BUNDLER_INTEROP } from './file-kinds.ts';
 import type { FunctionBody, Reference } from './function-body.ts';
 import {
   defineGetter,
@@ -121,9 +119,7 @@ export class EsModule implements ModuleExports {
   private follow({ specifier, name }: Reference, seen?: Set<string>): Getter | undefined {
     const exports = this.dependencies.get(specifier);
     if (exports === undefined) return undefined;
-    if (name === undefined) return () => exports.namespace();
-    const isBundled = name === 'default' && this.body.code.includes(BUNDLER_INTEROP);
-    return (isBundled ? exports.compiledDefault : undefined) ?? exports.getter(name, seen);
+    return name === undefined ? () => exports.namespace() : exports.getter(name, seen);
   }
 
   private requireGetter(reference: Reference): Getter {

@@ -17,12 +17,6 @@ export const isInstalled = (file: string): boolean => /[\\/]node_modules[\\/]/.t
  */
 export const COMPILED_COMMONJS = '.ts.cjs';
 
-/**
- * The last line of a compiled module whose default imports of CommonJS follow `__esModule`, as they
- * do in bundlers and in TypeScript's types. A comment also reaches the copies that `mutate` makes.
- */
-export const BUNDLER_INTEROP = '//# lockstep: default imports as in a bundler';
-
 export function isFromTypeScript(file: string): boolean {
   return isTypeScript(file) || file.endsWith(COMPILED_COMMONJS);
 }

@@ -12,8 +12,6 @@ export interface ModuleExports {
   names(seen?: Set<ModuleExports>): readonly string[];
   getter(name: string, seen?: Set<string>): Getter | undefined;
   namespace(): Namespace;
-  /** The former `export default` of a module that was compiled to CommonJS. */
-  readonly compiledDefault?: Getter | undefined;
 }
 
 /**
@@ -59,11 +57,11 @@ export function namespaceExports(namespace: Namespace): ModuleExports {
 export function requiredExports(value: unknown, isCompiled: boolean): ModuleExports {
   const hasFields = typeof value === 'function' || (typeof value === 'object' && value !== null);
   const fields = asGiven<Namespace>(hasFields ? value : {});
-  const hadDefault = fields.__esModule === true && 'default' in fields;
-  const hasOwnDefault = types.isModuleNamespaceObject(value) || (isCompiled && hadDefault);
+  const hasOwnDefault =
+    types.isModuleNamespaceObject(value) ||
+    (isCompiled && fields.__esModule === true && 'default' in fields);
   let namespace: Namespace | undefined;
   const exports: ModuleExports = {
-    compiledDefault: hadDefault ? () => fields.default : undefined,
     names: () => [...new Set(['default', ...Object.keys(fields)])],
     getter(name) {
       if (name === 'default' && !hasOwnDefault) return () => value;

@@ -12,7 +12,6 @@ import { isBuiltin } from 'node:module';
 import { getOrCompute } from '../../support/index.ts';
 import { readTextFile } from '../../support/index-node.ts';
 import {
-  BUNDLER_INTEROP,
   declaredFormat,
   isFromTypeScript,
   isInstalled,
@@ -61,8 +60,7 @@ export class PlainJavaScript {
     if (isFromTypeScript(file)) return undefined;
     if (isInstalled(file) || !isJavaScript(file)) return [];
     const text = readTextFile(file);
-    if (INDIRECT_REQUIRE.test(text) || mixesFormats(file, text) || text.includes(BUNDLER_INTEROP))
-      return undefined;
+    if (INDIRECT_REQUIRE.test(text) || mixesFormats(file, text)) return undefined;
 
     const files: string[] = [];
     for (const { groups } of [...text.matchAll(STATIC_IMPORT), ...text.matchAll(CALL)]) {

@@ -109,27 +109,6 @@ test('JavaScript that Node rejects runs at most once', () => {
   });
 });
 
-test("a default import of CommonJS is as in a bundler, unless the module is Node's own", () => {
-  const main = { 'main.ts': "import value from 'compiled'; see(typeof value);" };
-  const bundler = '{ "compilerOptions": { "moduleResolution": "bundler", "noEmit": true } }';
-  const folder = project({
-    'node_modules/compiled/index.js': 'exports.__esModule = true; exports.default = 1;',
-    ...below('plain', { ...main, 'package.json': '{}' }),
-    ...below('bundled', { ...main, 'package.json': '{"type":"module"}', 'tsconfig.json': bundler }),
-    ...below('node', { ...main, 'package.json': '{"type":"module"}' }),
-  });
-  const entries = {
-    plain: './plain/main.ts',
-    bundled: './bundled/main.ts',
-    node: './node/main.ts',
-  };
-  expect(observe(folder, 'lockstep', entries)).toEqual({
-    plain: ['number'],
-    bundled: ['number'],
-    node: ['object'],
-  });
-});
-
 test('in a project that builds CommonJS, a binding may import a helper that awaits', () => {
   const folder = project({
     'tsconfig.json': targeting('es2022', 'commonjs'),
