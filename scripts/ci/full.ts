@@ -39,7 +39,7 @@ export function selectFull(
         ' ',
       ),
     ]),
-    checkStep('as-user', ['.ci/as-user']),
+    checkStep('as-user', ['.ci/as-user', '--gate-tests']),
     checkStep('package', ['npm', 'run', '-s', 'package-check', '--', '--built']),
     checkStep('guards', ['npx', 'tsx', 'scripts/guards.ts', '--check']),
     checkStep('documents', ['npm', 'run', '-s', 'doc-commands']),

@@ -44,6 +44,7 @@ export const GATE_TESTS: readonly string[] = [
   'test/conformance/runner/adapters/pending-work.test.ts',
   'test/conformance/runner/adapters/witnesses.test.ts',
   'test/conformance/runner/compare/sameness.test.ts',
+  'test/conformance/runner/loader/routes.test.ts',
   'test/conformance/runner/compare/walk.test.ts',
   'test/conformance/runner/replay/linear.test.ts',
   'test/conformance/runner/replay/missing-term.test.ts',

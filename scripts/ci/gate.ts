@@ -191,7 +191,7 @@ function samples(shard: string): readonly (readonly [step: Step, share: number])
       0.14,
     ],
     [checkStep('package', ['npm', 'run', '-s', 'package-check', '--', '--built', '--quick']), 0.3],
-    [checkStep('as-user', ['.ci/as-user', ...NODE_DEPENDENT]), 0.2],
+    [checkStep('as-user', ['.ci/as-user', '--gate-tests', ...NODE_DEPENDENT]), 0.2],
   ];
 }
 
