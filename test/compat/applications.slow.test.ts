@@ -31,7 +31,8 @@ it.for(titled(APPLICATIONS.filter(({ prints }) => prints !== undefined)))(
   '%s still prints the documented output and exits',
   async ([, application], ctx) => {
     const { cwd } = await placed(application, ctx);
-    expect(runIn(cwd, [process.execPath, application.main])).toMatchObject({
+    const loader = application.main.endsWith('.ts') ? ['--import', 'tsx'] : [];
+    expect(runIn(cwd, [process.execPath, ...loader, application.main])).toMatchObject({
       code: 0,
       out: application.prints,
     });

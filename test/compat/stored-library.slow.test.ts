@@ -1,7 +1,7 @@
 /**
- * The data that the library of d55e0be5 wrote. Its clusters were upgraded from version 1 to version
- * 2 of the state machine, with a snapshot of each. Then d was added, c was removed, b changed its
- * address, and all members were killed after further commands.
+ * The data that the library of d55e0be5 and later releases wrote. Their clusters were upgraded from
+ * version 1 to version 2 of the state machine, with a snapshot of each. Then d was added, c was
+ * removed, b changed its address, and all members were killed after further commands.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { DivergenceError, PROTOCOLS, replicate, restore, StoreError } from 'lockstep-consensus';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Folder } from '../conformance/cli/support.ts';
+import { stamps, tallies } from './stored/later-machines.ts';
 import { type Summary, second, secondAlone, summary } from './stored/notes.ts';
 import { rawCluster, runFor } from './stored/raw-cluster.ts';
 import { unpackedIn } from './stored/samples.ts';
@@ -16,28 +17,44 @@ import { addresses, QUIET } from './stored/servers.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-stored-'));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
-const unpacked = (name: string): string => unpackedIn(scratch, 'd55e0be5', name);
 
 const VOTERS = ['a', 'b', 'd'];
 const FIRST: Summary = { count: 3, hash: 208_570, notes: { n0: 'version 1: é€😀\u2028' } };
-const LAST: Summary = {
-  count: 21,
-  hash: 201_636,
-  notes: {
-    ...FIRST.notes,
-    n3: 'upgraded a',
-    n6: 'upgraded b',
-    n9: 'upgraded c',
-    n12: 'before the snapshot',
-    n15: 'four voters',
-    n18: 'last',
+const NOTES: Summary['notes'] = {
+  ...FIRST.notes,
+  n3: 'upgraded a',
+  n6: 'upgraded b',
+  n9: 'upgraded c',
+  n12: 'before the snapshot',
+  n15: 'four voters',
+  n18: 'last',
+};
+
+/** The values that the releases themselves gave for their samples. */
+const SAMPLES = [
+  {
+    release: 'd55e0be5',
+    last: { count: 21, hash: 201_636, notes: NOTES },
+    afterRestore: { count: 22, hash: 250_748 },
+    traceEvents: { raft: 189, 'pull-raft': 314, 'multi-paxos': 365 },
+    clusterIds: {
+      raft: '00000000000001-9989b2b7cd87971c0efa4e58',
+      'pull-raft': '00000000000001-60974276d8ca0efaeadb6ca2',
+      'multi-paxos': '00000000000002-229502cda2c737df6722accb',
+    },
   },
-};
-const CLUSTER_IDS = {
-  raft: '00000000000001-9989b2b7cd87971c0efa4e58',
-  'pull-raft': '00000000000001-60974276d8ca0efaeadb6ca2',
-  'multi-paxos': '00000000000002-229502cda2c737df6722accb',
-};
+  {
+    release: 'dd98f8b7',
+    last: { count: 22, hash: 249_726, notes: NOTES },
+    afterRestore: { count: 23, hash: 741_535 },
+    traceEvents: { raft: 148, 'pull-raft': 285, 'multi-paxos': 560 },
+    clusterIds: {
+      raft: '00000000000001-d9b3eb906bae20c7d815f3dd',
+      'pull-raft': '00000000000001-db235f12ac6c5a64a0b0b694',
+      'multi-paxos': '00000000000002-a1497aa376483171cac783a1',
+    },
+  },
+];
 
 async function restored(source: string, machine: typeof second = second): Promise<unknown> {
   const data = mkdtempSync(join(scratch, 'restored'));
@@ -52,124 +69,188 @@ async function restored(source: string, machine: typeof second = second): Promis
   return member.read((state) => [summary(state), member.version]).finally(() => member.stop());
 }
 
-describe.each(PROTOCOLS)('%s', (protocol) => {
-  it('a cluster starts with its state, voters, version and id, at new addresses', async () => {
-    const data = unpacked(`replicate-${protocol}`);
+describe.each(SAMPLES)('$release', ({ release, last, afterRestore, traceEvents, clusterIds }) => {
+  const unpacked = (name: string): string => unpackedIn(scratch, release, name);
+
+  describe.each(PROTOCOLS)('%s', (protocol) => {
+    it('a cluster starts with its state, voters, version and id, at new addresses', async () => {
+      const data = unpacked(`replicate-${protocol}`);
+      const options = {
+        ...second,
+        ...QUIET,
+        members: await addresses('abcd'),
+        protocol,
+        cluster: 'samples',
+        bootstrap: false,
+      };
+      const all = await Promise.all(
+        VOTERS.map((name) => replicate({ ...options, name, data: join(data, name) })),
+      );
+      try {
+        for (const member of all) {
+          expect(await member.read(summary)).toEqual(last);
+          expect([member.status.voters.toSorted(), member.version, member.clusterId]).toEqual([
+            VOTERS,
+            2,
+            clusterIds[protocol],
+          ]);
+        }
+        expect(await all[2]?.submit({ n: 1 })).toBe(last.count + 1);
+      } finally {
+        await Promise.all(all.map((member) => member.stop()));
+      }
+    });
+
+    it("a survivor's folder is restored, unless its digests show that apply() has changed", async () => {
+      const folder = join(unpacked(`replicate-${protocol}`), 'a');
+      const changed: typeof second = {
+        ...second,
+        apply: (state, command) => ({ ...second.apply(state, command), result: -1 }),
+      };
+      await expect(restored(folder, changed)).rejects.toThrow(DivergenceError);
+      expect(await restored(folder)).toEqual([last, 2]);
+    });
+
+    it('raw nodes start from records with a snapshot and a change of members, and accept a new value', () => {
+      const all = rawCluster(
+        protocol,
+        JSON.parse(readFileSync(join(unpacked('raw'), `${protocol}.json`), 'utf8')),
+      );
+      runFor(all, 10_000);
+      all.find(({ node }) => node.status().role === 'leader')?.node.propose('three');
+      runFor(all, 3000);
+      const found = all.map(({ name, values, node }) => [
+        name,
+        values,
+        node.status().voters.toSorted(),
+      ]);
+      expect(found).toEqual(VOTERS.map((name) => [name, ['one é', 'two', 'three'], VOTERS]));
+    });
+
+    it('trace logs with a removal still pass validation', async () => {
+      const logs = ['a', 'b', 'c'].map((name) => `${protocol}-${name}.ndjson`);
+      const { code, out } = await new Folder(unpacked('trace')).run([
+        'validate',
+        ...logs,
+        '--json',
+        '--workers',
+        '1',
+      ]);
+      const events = traceEvents[protocol];
+      expect([code, JSON.parse(out)]).toMatchObject([
+        0,
+        { verdict: 'explained', protocol, events },
+      ]);
+    });
+  });
+
+  it.each([
+    [1, FIRST],
+    [2, last],
+  ])('an exported snapshot of version %i is restored', async (version, expected) => {
+    expect(await restored(join(unpacked('exported'), `version-${version}.snapshot`))).toEqual([
+      expected,
+      2,
+    ]);
+  });
+
+  describe('a sole member', () => {
+    async function optionsFor(name: string) {
+      return {
+        ...secondAlone,
+        ...QUIET,
+        name: 'z',
+        members: await addresses('z'),
+        cluster: 'single',
+        data: join(unpacked('single'), name),
+      };
+    }
+
+    async function stateAfterStart(
+      options: Awaited<ReturnType<typeof optionsFor>>,
+      bootstrap?: false,
+    ): Promise<Summary> {
+      const member = await replicate({ ...options, ...(bootstrap === false && { bootstrap }) });
+      return member.read(summary).finally(() => member.stop());
+    }
+
+    it.each([
+      ['restored', { ...afterRestore, notes: { ...NOTES, n50: 'after the restore' } }],
+      ['began-at-version-2', { count: 1, hash: 222, notes: { n5: 'first' } }],
+    ])(
+      'starts from the folder %s without version 1 of the state machine',
+      async (name, expected) => {
+        expect(await stateAfterStart(await optionsFor(name), false)).toEqual(expected);
+      },
+    );
+
+    it('refuses to start from an unfinished restore, which can be repeated', async () => {
+      const options = await optionsFor('unfinished-restore');
+      const start = stateAfterStart(options);
+      await expect(start).rejects.toThrow(StoreError);
+      await expect(start).rejects.toThrow('restore');
+      const member = await restore(join(unpacked('exported'), 'version-2.snapshot'), options);
+      expect(await member.read(summary).finally(() => member.stop())).toEqual(last);
+    });
+
+    it('refuses to start from a folder that founded a second cluster', async () => {
+      const start = stateAfterStart(await optionsFor('second-cluster'));
+      await expect(start).rejects.toThrow(StoreError);
+      await expect(start).rejects.toThrow('second cluster');
+    });
+  });
+});
+
+describe('the contents that dd98f8b7 added', () => {
+  const unpacked = (name: string): string => unpackedIn(scratch, 'dd98f8b7', name);
+  /** The last time in the samples, which is in the year 2100. */
+  const TIME = 4_102_444_800_482;
+
+  async function newMember() {
+    const data = mkdtempSync(join(scratch, 'restored'));
+    return { ...QUIET, name: 'z', members: await addresses('z'), cluster: 'restored', data };
+  }
+
+  it('quick digests accept the same apply(), and expose a changed one', async () => {
+    const data = join(unpacked('single'), 'quick-digests');
+    const options = await newMember();
+    await expect(restore(data, { ...options, ...tallies(2) })).rejects.toThrow(DivergenceError);
+
+    const member = await replicate({
+      ...options,
+      ...tallies(1),
+      cluster: 'single',
+      data,
+      bootstrap: false,
+    });
+    const counts = await member.read((state) => [...state.values()]).finally(() => member.stop());
+    expect([counts.length, counts.reduce((a, b) => a + b)]).toEqual([1100, 81_000]);
+  });
+
+  it('the time of an exported snapshot does not go back', async () => {
+    const file = join(unpacked('exported'), 'year-2100.snapshot');
+    const member = await restore(file, { ...(await newMember()), ...stamps });
+    expect(await member.submit(0).finally(() => member.stop())).toBeGreaterThanOrEqual(TIME);
+  });
+
+  it('a restored founder and the member that it added keep their state, voters and time', async () => {
+    const data = unpacked('restored-pair');
     const options = {
-      ...second,
+      ...stamps,
       ...QUIET,
-      members: await addresses('abcd'),
-      protocol,
-      cluster: 'samples',
+      members: await addresses('yz'),
+      cluster: 'pair',
       bootstrap: false,
     };
     const all = await Promise.all(
-      VOTERS.map((name) => replicate({ ...options, name, data: join(data, name) })),
+      ['y', 'z'].map((name) => replicate({ ...options, name, data: join(data, name) })),
     );
     try {
-      for (const member of all) {
-        expect(await member.read(summary)).toEqual(LAST);
-        expect([member.status.voters.toSorted(), member.version, member.clusterId]).toEqual([
-          VOTERS,
-          2,
-          CLUSTER_IDS[protocol],
-        ]);
-      }
-      expect(await all[2]?.submit({ n: 1 })).toBe(22);
+      expect(await all[0]?.submit(0)).toBeGreaterThanOrEqual(TIME);
+      for (const member of all)
+        expect([await member.read(), member.status.voters.toSorted()]).toEqual([2, ['y', 'z']]);
     } finally {
       await Promise.all(all.map((member) => member.stop()));
     }
-  });
-
-  it("a survivor's folder is restored, unless its digests show that apply() has changed", async () => {
-    const folder = join(unpacked(`replicate-${protocol}`), 'a');
-    const changed: typeof second = {
-      ...second,
-      apply: (state, command) => ({ ...second.apply(state, command), result: -1 }),
-    };
-    await expect(restored(folder, changed)).rejects.toThrow(DivergenceError);
-    expect(await restored(folder)).toEqual([LAST, 2]);
-  });
-
-  it('raw nodes start from records with a snapshot and a change of members, and accept a new value', () => {
-    const all = rawCluster(
-      protocol,
-      JSON.parse(readFileSync(join(unpacked('raw'), `${protocol}.json`), 'utf8')),
-    );
-    runFor(all, 10_000);
-    all.find(({ node }) => node.status().role === 'leader')?.node.propose('three');
-    runFor(all, 3000);
-    const found = all.map(({ name, values, node }) => [
-      name,
-      values,
-      node.status().voters.toSorted(),
-    ]);
-    expect(found).toEqual(VOTERS.map((name) => [name, ['one é', 'two', 'three'], VOTERS]));
-  });
-
-  it('trace logs with a removal still pass validation', async () => {
-    const logs = ['a', 'b', 'c'].map((name) => `${protocol}-${name}.ndjson`);
-    const { code, out } = await new Folder(unpacked('trace')).run([
-      'validate',
-      ...logs,
-      '--json',
-      '--workers',
-      '1',
-    ]);
-    const events = { raft: 189, 'pull-raft': 314, 'multi-paxos': 365 }[protocol];
-    expect([code, JSON.parse(out)]).toMatchObject([0, { verdict: 'explained', protocol, events }]);
-  });
-});
-
-it.each([
-  [1, FIRST],
-  [2, LAST],
-])('an exported snapshot of version %i is restored', async (version, expected) => {
-  expect(await restored(join(unpacked('exported'), `version-${version}.snapshot`))).toEqual([
-    expected,
-    2,
-  ]);
-});
-
-describe('a sole member', () => {
-  async function optionsFor(name: string) {
-    return {
-      ...secondAlone,
-      ...QUIET,
-      name: 'z',
-      members: await addresses('z'),
-      cluster: 'single',
-      data: join(unpacked('single'), name),
-    };
-  }
-
-  async function stateAfterStart(
-    options: Awaited<ReturnType<typeof optionsFor>>,
-    bootstrap?: false,
-  ): Promise<Summary> {
-    const member = await replicate({ ...options, ...(bootstrap === false && { bootstrap }) });
-    return member.read(summary).finally(() => member.stop());
-  }
-
-  it.each([
-    ['restored', { count: 22, hash: 250_748, notes: { ...LAST.notes, n50: 'after the restore' } }],
-    ['began-at-version-2', { count: 1, hash: 222, notes: { n5: 'first' } }],
-  ])('starts from the folder %s without version 1 of the state machine', async (name, expected) => {
-    expect(await stateAfterStart(await optionsFor(name), false)).toEqual(expected);
-  });
-
-  it('refuses to start from an unfinished restore, which can be repeated', async () => {
-    const options = await optionsFor('unfinished-restore');
-    const start = stateAfterStart(options);
-    await expect(start).rejects.toThrow(StoreError);
-    await expect(start).rejects.toThrow('restore');
-    const member = await restore(join(unpacked('exported'), 'version-2.snapshot'), options);
-    expect(await member.read(summary).finally(() => member.stop())).toEqual(LAST);
-  });
-
-  it('refuses to start from a folder that founded a second cluster', async () => {
-    const start = stateAfterStart(await optionsFor('second-cluster'));
-    await expect(start).rejects.toThrow(StoreError);
-    await expect(start).rejects.toThrow('second cluster');
   });
 });

@@ -1,6 +1,6 @@
 /**
  * The data of 8a0980c2 and later releases is read whole. Their servers were killed after a snapshot
- * and further commands. stored-library.slow.test.ts reads the library's data of d55e0be5.
+ * and further commands. stored-library.slow.test.ts reads the library's data since d55e0be5.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -176,9 +176,10 @@ async function expectReplies(node: RunningNode | undefined, replies: object): Pr
 /** The cluster ids that were noted when the samples were written. */
 const STORE_IDS: Readonly<Record<string, string>> = {
   d55e0be5: '00000000000002-baed32c332b35b213b464c34',
+  dd98f8b7: '00000000000001-d904af0cf64bf323ac8fc673',
 };
 
-describe.each(['8a0980c2', 'bb10dfab', 'd55e0be5'])('release %s', (release) => {
+describe.each(['8a0980c2', 'bb10dfab', 'd55e0be5', 'dd98f8b7'])('release %s', (release) => {
   it('store servers can read Redis keys of every data type from data folders that the release wrote', () =>
     withServers(unpacked(release, 'store'), NAMES, async (nodes) => {
       for (const node of nodes) await expectReplies(node, STRUCTURES);
@@ -216,16 +217,19 @@ describe.each(['8a0980c2', 'bb10dfab', 'd55e0be5'])('release %s', (release) => {
   });
 });
 
-it('a cache that release d55e0be5 wrote may be ignored, but does not change the answer', async () => {
-  const { code, out } = await new Folder(unpacked('d55e0be5', 'cache')).run([
-    'check',
-    'Grid.tla',
-    '--cache',
-    'saved',
-    '--json',
-  ]);
-  expect([code, JSON.parse(out)]).toMatchObject([
-    0,
-    { verdict: 'ok', generated: 27_385, distinct: 6964, depth: 61 },
-  ]);
-});
+it.each(['d55e0be5', 'dd98f8b7'])(
+  'a cache that release %s wrote may be ignored, but does not change the answer',
+  async (release) => {
+    const { code, out } = await new Folder(unpacked(release, 'cache')).run([
+      'check',
+      'Grid.tla',
+      '--cache',
+      'saved',
+      '--json',
+    ]);
+    expect([code, JSON.parse(out)]).toMatchObject([
+      0,
+      { verdict: 'ok', generated: 27_385, distinct: 6964, depth: 61 },
+    ]);
+  },
+);

@@ -135,6 +135,7 @@ export const CASES: Readonly<Record<(typeof RELEASES)[number], readonly Case[]>>
   '8a0980c2': SECOND,
   bb10dfab: SECOND,
   d55e0be5: SECOND,
+  dd98f8b7: SECOND,
 };
 
 export interface Answer {

@@ -32,13 +32,16 @@ const LINKS: Readonly<Record<string, string>> = {
   'node_modules/.bin/vitest': 'node_modules/vitest/vitest.mjs',
 };
 
-function install(project: Project, { kind, language }: Example): void {
+function install(project: Project, { kind, language, files }: Example): void {
   if (language !== undefined) return;
   project.install();
   project.write({ 'vitest.config.mjs': VITEST_CONFIG });
   mkdirSync(join(project.path, 'node_modules/.bin'));
-  // The readers of the manual may work in a clone.
-  const links = kind === 'page' || kind === 'command' ? { ...LINKS, spec: 'spec' } : LINKS;
+  // The readers of the manual may work in a clone. An example's own specifications must not be
+  // written through that link.
+  const hasOwnSpecs = Object.keys(files).some((path) => path.startsWith('spec/'));
+  const links =
+    (kind === 'page' || kind === 'command') && !hasOwnSpecs ? { ...LINKS, spec: 'spec' } : LINKS;
   for (const [path, target] of Object.entries(links))
     symlinkSync(join(root, target), join(project.path, path));
 }

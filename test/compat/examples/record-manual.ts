@@ -19,6 +19,14 @@ const OF_APPLICATIONS =
 /** Matches a first line that contains only the file's name. */
 const NAMED = /^\/\/ ([\w.-]+\.ts)\n/;
 
+const TEST_RUNNERS = 'docs/test-runners.md';
+
+/** These pages continue with some files of docs/bindings.md. */
+const BORROWED: Readonly<Record<string, RegExp>> = {
+  'docs/pure-bindings.md': /^FairLock\./,
+  [TEST_RUNNERS]: /^(FairLock|lock|binding)\./,
+};
+
 const isCode = ({ language }: Block): boolean => /^(?:ts|js|typescript|javascript)$/.test(language);
 const nameOf = (block: Block): string | undefined => block.file ?? NAMED.exec(block.text)?.[1];
 
@@ -36,7 +44,7 @@ function stepsInProse(path: string, files: Files): readonly Step[] {
     .filter((name) => name.endsWith('.test.ts'))
     .map((name) => ({
       line: `npx vitest run ${name}`,
-      ...(name === 'lock.test.ts'
+      ...(name === 'lock.test.ts' && path !== TEST_RUNNERS
         ? { exit: 1, prints: 'The code takes Acquire(c1) here, the specification does not' }
         : { exit: 0 }),
     }));
@@ -47,13 +55,10 @@ function filesOf(clone: Clone, path: string): Files {
     const name = nameOf(block);
     return name === undefined ? [] : [[name, block.text] as const];
   });
-  // This page continues with the specification of the tutorial.
-  const borrowed =
-    path === 'docs/pure-bindings.md' ? Object.entries(filesOf(clone, 'docs/bindings.md')) : [];
-  return Object.fromEntries([
-    ...borrowed.filter(([name]) => name.startsWith('FairLock.')),
-    ...named,
-  ]);
+  const wanted = BORROWED[path];
+  if (wanted === undefined) return Object.fromEntries(named);
+  const borrowed = Object.entries(filesOf(clone, 'docs/bindings.md'));
+  return Object.fromEntries([...borrowed.filter(([name]) => wanted.test(name)), ...named]);
 }
 
 function applicationsOf(
@@ -70,7 +75,8 @@ function applicationsOf(
   return Object.entries(all)
     .filter(([, text]) => /\b7001\b/.test(text))
     .map(([main, text]) => {
-      const [, prints] = /^console\.log.* \/\/ (.*)/m.exec(text) ?? [];
+      const inProse = new RegExp(`prints (\\w+):\\s+<!-- file: ${main} -->`).exec(clone.read(path));
+      const [, prints] = /^console\.log.* \/\/ (.*)/m.exec(text) ?? inProse ?? [];
       return {
         name: `${main} of ${path}`,
         main,
@@ -85,12 +91,15 @@ export function pageOf(clone: Clone, path: string, templates: readonly Example[]
   const text = clone.read(path);
   const all = pageCommands(text).commands;
   const files = filesOf(clone, path);
+  const inProse = stepsInProse(path, files);
   const commands = all
-    .filter(({ line }) => !OF_APPLICATIONS.test(line))
+    .filter(
+      ({ line }) => !OF_APPLICATIONS.test(line) && !inProse.some((step) => step.line === line),
+    )
     .map((command) => ({ ...command, why: whyNot(command) }));
   const steps = [
     ...commands.filter(({ why }) => why === undefined).map(({ line, exit }) => ({ line, exit })),
-    ...stepsInProse(path, files),
+    ...inProse,
   ];
   // Without files and projects, no command needs another, and a command that several pages share
   // can run once.

@@ -1,0 +1,33 @@
+/** Further state machines of the samples of dd98f8b7. Never change them; notes.ts says why. */
+
+type Counts = Map<number, number>;
+
+/**
+ * A state with a codec and over 1,000 values, which gets quick digests. `apply` has no result, so
+ * only those digests can expose a change. The sample was written with a step of 1.
+ */
+export function tallies(step: number) {
+  return {
+    initial: new Map<number, number>(),
+    apply(counts: Counts, [from, to]: readonly [number, number]): { state: Counts } {
+      for (let n = from; n < to; n++)
+        counts.set(n, (counts.get(n) ?? 0) + (counts.size > 1000 ? step : 1));
+      return { state: counts };
+    },
+    codec: {
+      state: {
+        encode: (counts: Counts): readonly [number, number][] => [...counts],
+        decode: (pairs: readonly [number, number][]): Counts => new Map(pairs),
+      },
+    },
+  };
+}
+
+/** Counts its commands, and returns the time of each. */
+export const stamps = {
+  initial: 0,
+  apply: (count: number, _: number, { time }: { readonly time: number }) => ({
+    state: count + 1,
+    result: time,
+  }),
+};
