@@ -143,7 +143,21 @@ const changes: readonly (readonly [old: string, now: string, problem?: string])[
     'm.C().m is gone',
   ],
   ['interface I { a: 1; b?: 1 }', 'interface I { a: 1; c?: 1 }', 'm.I.b is gone'],
-  ['interface I { a: I }', 'interface I { a: I; b: 2 }'],
+  ['interface I { a: I }', 'interface I { a: I; b?: 2 }'],
+  ['interface I { a: I }', 'interface I { a: I; b: 2 }', 'm.I.b is needed now'],
+  ['interface I { a?: 1 }', 'interface I { a: 1 }', 'm.I.a is needed now'],
+  ['type T<M> = { a: { b: M } };', 'type T<M> = { a: { b: M; c: 1 } };', 'm.T.a.c is needed now'],
+  [
+    'interface I { f(): { a: 1 } }',
+    'interface I { f(): { a: 1; b: 1 } }',
+    'm.I.f().b is needed now',
+  ],
+  ['interface I { f(a: 1): void }', 'interface I { f(a: 1, b?: 1): void }'],
+  [
+    'interface W { a: 1 }; function f(create: (world: W) => void): void;',
+    'interface W { a: 1; b: 1 }; function f(create: (world: W) => void): void;',
+    'm.W.b is needed now',
+  ],
   ['interface I<T> { a: 1 }', 'interface I { a: 1 }', 'm.I has fewer type parameters'],
   ['type T = 1; const T: 1;', 'type T = 1;', 'm.T is no value any more'],
 ];
@@ -200,7 +214,10 @@ it.each(RELEASES)('the exported types are compatible with release %s', (release)
     [...parts.values()].flatMap((types) => [builtOf(types), recordOf(types)]),
     old,
   );
-  const comparison = new Comparison(program.getTypeChecker());
+  // Types such as `World` gained required members up to 0.4.0, and docs/upgrading.md has the steps.
+  // The record of 0.4.0 contains those types too, so they cannot gain more.
+  const mayGrow = earlier < RELEASES.indexOf('dd98f8b7');
+  const comparison = new Comparison(program.getTypeChecker(), mayGrow);
   const problems = [...parts].flatMap(([path, types]) =>
     comparison.of(moduleAt(program, recordOf(types)), moduleAt(program, builtOf(types)), path),
   );

@@ -50,6 +50,7 @@ function isObject(type: ts.Type): boolean {
 
 export class Comparison {
   private readonly checker: ts.TypeChecker;
+  private readonly mayGrow: boolean;
   /** Finished and pending comparisons, because types can be recursive. */
   private readonly known: Record<Use, WeakMap<ts.Type, Map<ts.Type, Problems>>> = {
     given: new WeakMap(),
@@ -58,8 +59,10 @@ export class Comparison {
   /** Pairs each old type parameter with its current counterpart. */
   private readonly parameters: WeakMap<ts.Type, ts.Type> = new WeakMap();
 
-  constructor(checker: ts.TypeChecker) {
+  /** @param mayGrow whether a type that only Lockstep's own code makes may gain required members */
+  constructor(checker: ts.TypeChecker, mayGrow = false) {
     this.checker = checker;
+    this.mayGrow = mayGrow;
   }
 
   /** The incompatibilities in a module's exports. Each is reported once, at its first path. */
@@ -106,8 +109,8 @@ export class Comparison {
   }
 
   /**
-   * Compares a named type. If programs neither receive nor create its values, only its member names
-   * matter. But a program may implement any type without private members, for example in a mock.
+   * Compares a named type. A program may implement any type without private members, for example
+   * in a mock, even if no function of the package takes such a value.
    */
   private declared(old: ts.Symbol, now: ts.Symbol, path: string): Problems {
     const problems = this.typeParameters(parametersOf(old), parametersOf(now), path);
@@ -116,14 +119,15 @@ export class Comparison {
     if (isObject(before) && !isNominal(before) && isNominal(after))
       return [...problems, `${path} has private members now`];
     const given = this.types(before, after, 'given', path);
-    const taken = given.length === 0 ? FINE : this.types(before, after, 'taken', path);
+    const taken = this.types(before, after, 'taken', path);
+    const inMocks = this.mayGrow || isNominal(before) ? FINE : taken;
     const abstract = addedTo(before, after).filter((symbol) =>
       hasModifier(symbol, ts.ModifierFlags.Abstract),
     );
     const inSubclasses = abstract.map(
       (symbol) => `${path}.${nameOf(symbol)} is needed in subclasses now`,
     );
-    return [...problems, ...inSubclasses, ...(taken.length === 0 ? FINE : given)];
+    return [...problems, ...inSubclasses, ...inMocks, ...(taken.length === 0 ? FINE : given)];
   }
 
   private typeParameters(
