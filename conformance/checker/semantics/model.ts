@@ -61,6 +61,11 @@ export interface Model {
   readonly alias: Named | undefined;
   readonly postconditions: readonly Named[];
   readonly checkDeadlock: boolean;
+  /**
+   * If set, a behaviour that ends in a deadlock violates a temporal property only if a finite part
+   * of it does. This needs a search in one thread, because other threads load the model's files.
+   */
+  readonly excusesDeadlocks?: boolean;
 }
 
 /**

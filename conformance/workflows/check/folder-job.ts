@@ -66,6 +66,8 @@ export interface Row {
    * verdict.
    */
   readonly unchecked?: readonly string[] | undefined;
+  /** Set if a liveness property is violated. `all` lists the model's temporal properties. */
+  readonly liveness?: { readonly violated: string; readonly all: readonly string[] };
   readonly testedParts?: readonly string[] | undefined;
   /**
    * The parts of properties that this model leaves untested, each with configurations that test it.
@@ -96,6 +98,8 @@ export interface FolderJob extends Invocation {
   readonly flags: CheckFlags;
   /** The folder of `--cache`. */
   readonly cache?: string | undefined;
+  /** See `Model.excusesDeadlocks`. */
+  readonly excusesDeadlocks?: boolean;
 }
 
 /** Presents an answer as the check of a single model does. */
@@ -117,13 +121,13 @@ export async function checkFolderJob(
   { progress }: JobContext<number>,
   present: Presenter,
 ): Promise<Row> {
-  const { cwd, model, flags, argv } = job;
+  const { cwd, model, flags, argv, excusesDeadlocks = false } = job;
   try {
     const task = await checkTask(
       job,
       model.spec,
       { ...flags, ...limitFlags(model), config: model.config },
-      loadSharedModel,
+      (...files) => ({ ...loadSharedModel(...files), excusesDeadlocks }),
     );
     refuseImpossible(model.expectation, task.subject, model.loc);
     let notCached: string | undefined;
@@ -131,7 +135,10 @@ export async function checkFolderJob(
       job.cache === undefined
         ? undefined
         : new ResultCache(cwd, job.cache, (why) => (notCached = why));
-    const entry = cache?.entry<Row>(['check folder', model, argv], ...taskInputs(cwd, task));
+    const entry = cache?.entry<Row>(
+      ['check folder', model, argv, excusesDeadlocks],
+      ...taskInputs(cwd, task),
+    );
     if (entry?.found !== undefined) return entry.found;
     const deadline = new Deadline(model);
     const answer = await task.engine.check({
@@ -214,6 +221,12 @@ function adviceFor({ found }: Row): string {
     : `The counterexample shows what to fix. If the model exists to show this violation, and need not check anything else, ${comment}`;
 }
 
+function livenessOf({ verdict, property }: Answer, { question }: CheckTask): Pick<Row, 'liveness'> {
+  if (verdict !== 'liveness' || property === undefined) return {};
+  const names = question.model?.model.liveness.map(({ name }) => name);
+  return { liveness: { violated: property, all: [...new Set(names)] } };
+}
+
 function rowOf(
   job: FolderJob,
   task: CheckTask,
@@ -281,7 +294,12 @@ function rowOf(
       details: [violation.message, violation.details].join('\n').trim(),
       places: [...violation.places, comment],
     };
-    return { ...failed, status: 'unexpected', problem: problem ?? remark('unexpected', wrong) };
+    return {
+      ...failed,
+      ...livenessOf(answer, task),
+      status: 'unexpected',
+      problem: problem ?? remark('unexpected', wrong),
+    };
   }
   const problem =
     cause === undefined

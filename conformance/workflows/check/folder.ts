@@ -20,7 +20,7 @@ import {
 } from '../../support/index-node.ts';
 import type { NamedModel } from '../names/resolve.ts';
 import { about, type FolderJob, type Row } from './folder-job.ts';
-import { PAST_DEADLOCK, pastDeadlockJob, withPastDeadlock } from './past-deadlock.ts';
+import { checkPastDeadlock, PAST_DEADLOCK } from './past-deadlock.ts';
 import type { CheckFlags } from './question.ts';
 
 /** Without a limit, an infinite model would keep the models behind it from ever starting. */
@@ -144,7 +144,7 @@ export async function runFolder(
       row.status === 'passed' && job.model.expectation.verdict === 'deadlock';
     rows.push(
       isExpectedDeadlock
-        ? withPastDeadlock(row, await search(worker, pastDeadlockJob(job), PAST_DEADLOCK.seconds))
+        ? await checkPastDeadlock(job, row, (next) => search(worker, next, PAST_DEADLOCK.seconds))
         : row,
     );
   });

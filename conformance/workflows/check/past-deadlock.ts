@@ -1,6 +1,10 @@
 /**
  * A search ends at its first deadlock. If that deadlock is expected, a second search checks the
  * states that the first did not reach.
+ *
+ * A deadlock often violates a liveness property, which is then expected too. But a counterexample
+ * that ends in a deadlock may hide others. So after a liveness violation, a third search looks only
+ * for the violations that no deadlock causes.
  */
 
 import type { Problem } from '../../runner/index-node.ts';
@@ -13,17 +17,57 @@ import type { FolderJob, Row } from './folder-job.ts';
  */
 export const PAST_DEADLOCK = { states: 1_000_000, seconds: 60 } as const;
 
+/** @param first the row of the search that found the expected deadlock */
+export async function checkPastDeadlock(
+  job: FolderJob,
+  first: Row,
+  search: (job: FolderJob) => Promise<Row>,
+): Promise<Row> {
+  const past = pastDeadlockJob(job);
+  const second = await search(past);
+  if (second.liveness === undefined) return withPastDeadlock(first, second);
+
+  const third = await search({ ...past, excusesDeadlocks: true });
+  const seconds = second.seconds + third.seconds;
+  if (third.status === 'incomplete' && !hasGoneFurther(third, second))
+    return { ...third, expected: 'deadlock', seconds: first.seconds + seconds };
+  const { cached: _, ...row } = withPastDeadlock(first, { ...third, seconds });
+  if (row.status !== 'passed') return row;
+
+  const { violated, all } = second.liveness;
+  const warning: Problem = {
+    rule: 'config',
+    message: `an expected deadlock violates ${violated}, so liveness was checked only in behaviours without a deadlock`,
+    places: [{ file: row.config, line: job.model.loc?.line ?? 1 }],
+    trace: [],
+    details: '',
+  };
+  return { ...row, unchecked: row.unchecked ?? all, warnings: [...row.warnings, warning] };
+}
+
+/**
+ * Both searches look for cycles after the same numbers of states. So an incomplete third search
+ * shows that a deadlock caused the violation only if it got beyond the second. A search that was
+ * stopped from outside has no document, and no exact count.
+ */
+function hasGoneFurther(third: Row, second: Row): boolean {
+  return (
+    third.document !== undefined && (third.counts.distinct ?? 0) > (second.counts.distinct ?? 0)
+  );
+}
+
 /**
  * The same model without the check for deadlocks. A manifest's counts describe only the first
  * search.
  */
-export function pastDeadlockJob(job: FolderJob): FolderJob {
+function pastDeadlockJob(job: FolderJob): FolderJob {
   return {
     ...job,
     model: { ...job.model, expectation: { verdict: 'holds' }, counts: {} },
     flags: {
       ...job.flags,
       deadlock: false,
+      workers: 1,
       maxStates: job.flags.maxStates ?? PAST_DEADLOCK.states,
     },
     argv: [...job.argv, '--no-deadlock'],
@@ -31,7 +75,7 @@ export function pastDeadlockJob(job: FolderJob): FolderJob {
 }
 
 /** Combines the row of an expected deadlock with the row of the second search. */
-export function withPastDeadlock(first: Row, second: Row): Row {
+function withPastDeadlock(first: Row, second: Row): Row {
   const { cached, ...fresh } = first;
   const row: Row = {
     ...fresh,

@@ -13,7 +13,18 @@ Idle == x > 9 => x = 0
 Tiny == x < 2
 Small == x < 5
 SmallSteps == [][x' < 5]_x
-Settles == <>[](x = 1)`;
+Settles == <>[](x = 1)
+Finishes == <>(x = 5)
+Stops == <>(x \\in {1, 5})
+StaysLow == [](x = 2 => [](x < 5))
+Both == [](<>(x = 5) /\\ (x = 2 => [](x < 5)))
+Fair(A) == Init /\\ [][A]_x /\\ WF_x(A)
+Unfair == Init /\\ [][Next]_x /\\ WF_x(Start)
+Looping == Fair(Next \\/ (x = 4 /\\ x' = 3))
+Spinning == Fair(Next \\/ (x = 5 /\\ x' = 5))
+Growing == Fair(Start \\/ (x > 1 /\\ x' \\in {2 * x - 1, 2 * x}))
+Bounded == x < 250000
+Itself == x`;
 const EXPECTED = '\\* expect: deadlock\n';
 
 let folder: Folder;
@@ -30,7 +41,7 @@ function check(config: string, ...options: readonly string[]): ReturnType<Folder
 it.each([
   ['INVARIANT', 'Small'],
   ['PROPERTY', 'SmallSteps'],
-  ['PROPERTY', 'Settles'],
+  ['PROPERTY', 'StaysLow'],
 ])(
   'an expected deadlock does not hide a violation of %s %s, even with a cache',
   async (keyword, name) => {
@@ -46,6 +57,43 @@ it.each([
     }
   },
 );
+
+it.each([
+  ['Spec PROPERTY Finishes', 'Finishes'],
+  ['Spec PROPERTY Stops Settles INVARIANT Natural', 'Settles'],
+  ['Spec PROPERTY Finishes VIEW Itself', 'Finishes'],
+  ['Spinning PROPERTY Finishes', 'Finishes'],
+])('%s passes, because only a deadlock violates %s', async (config, name) => {
+  for (const _ of ['cold', 'warm']) {
+    const { code, out } = await check(`${EXPECTED}SPECIFICATION ${config}`, '--cache', '.cache');
+    expect(out).toContain(`an expected deadlock violates ${name},`);
+    expect(out).toMatch(new RegExp(`^Not checked .*${name}`, 'm'));
+    expect(code).toBe(0);
+  }
+});
+
+it.each([
+  ['a cycle', 'Looping PROPERTY Finishes', 'Finishes'],
+  ['a cycle under a view', 'Looping PROPERTY Finishes VIEW Itself', 'Finishes'],
+  ['missing fairness', 'Unfair PROPERTY Finishes', 'Finishes'],
+  ['a step that changes nothing', 'Spinning PROPERTY Finishes Settles', 'Settles'],
+  ['a finite path', 'Spec PROPERTY Finishes StaysLow', 'StaysLow'],
+  ['another conjunct', 'Spec PROPERTY Both', 'Both'],
+])('a deadlock that violates liveness does not hide a violation by %s', async (_, config, name) => {
+  const { code, out } = await check(`${EXPECTED}SPECIFICATION ${config}`);
+  expect(out).toContain(`the deadlock is expected, but the model also violates ${name}\n`);
+  expect(code).toBe(20);
+});
+
+// The first check for cycles comes after 100,000 expanded states, and ends the second search.
+it.each([
+  ['', 0, /deadlock is incomplete.*an expected deadlock violates Finishes/s],
+  ['INVARIANT Bounded', 20, /the model also violates Bounded/],
+])('an infinite model is searched beyond its liveness violation (%s)', async (more, code, text) => {
+  const config = `${EXPECTED}SPECIFICATION Growing PROPERTY Finishes ${more}`;
+  const ran = await check(config, '--max-states', '260000', '--time-limit', '3600');
+  expect(ran).toMatchObject({ code, out: expect.stringMatching(text) });
+});
 
 it('an expected deadlock does not hide a false assertion', async () => {
   const { code, out } = await check(`${EXPECTED}INIT Init NEXT Asserting`);

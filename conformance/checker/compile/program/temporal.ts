@@ -57,14 +57,46 @@ export function temporalCode(
   const atoms = new AtomCompiler(g, instances, use === true);
   const compiler = new TemporalCompiler(g, atoms, use === 'as TLC');
   const fairness = g.model.fairness.map((x) => compiler.formula(x));
-  const negated = g.model.liveness.map(({ name, x }) => ({
-    name,
-    formula: compiler.formula(x, true),
-  }));
+  const { liveness, next, excusesDeadlocks } = g.model;
+  const canStep =
+    excusesDeadlocks === true && next !== undefined
+      ? compiler.formula({ k: 'prim', op: 'ENABLED', args: [next.x], loc: next.x.loc })
+      : undefined;
+  const negated = liveness.map(({ name, x }) => {
+    const formula = compiler.formula(x, true);
+    return { name, formula: canStep === undefined ? formula : notByDeadlock(formula, canStep) };
+  });
   return {
     functions: atoms.functions(),
     linked: (fn) => ({ fairness, negated, atoms: atoms.linked(fn) }),
   };
+}
+
+/**
+ * Narrows a negated property to the violations that no deadlock causes. Either the behaviour never
+ * deadlocks, or the violation is complete before it stops. The second case keeps safety properties
+ * such as `[](P => []Q)` in force, even if every behaviour ends in a deadlock.
+ */
+function notByDeadlock(violation: Formula, canStep: Formula): Formula {
+  return either([both([violation, always(eventually(canStep))]), finitePart(violation)]);
+}
+
+/** The cases of a formula that a finite path can show. No finite path shows `[]F`. */
+function finitePart(formula: Formula): Formula {
+  switch (formula.k) {
+    case 'always':
+      return { k: 'const', value: formula.body.k === 'const' && formula.body.value };
+    case 'eventually': {
+      const body = finitePart(formula.body);
+      return body.k === 'const' ? body : eventually(body);
+    }
+    case 'and':
+      return both(formula.parts.map(finitePart));
+    case 'or':
+      return either(formula.parts.map(finitePart));
+    default:
+      return formula;
+  }
 }
 
 /** Numbers the atoms of formulas. */
