@@ -180,6 +180,7 @@ function omissionsText({ omissions, verdict, at, unknown }: GroupReport): string
   const lists = [
     list('Skipped messages', messages),
     list('Ignored fields', ignoredFields),
+    list('Also explained with', omissions.possibleArguments),
     list('Variables shown in part', omissions.partialVariables),
     list(`Variables that no line showed${soFar}`, unseenVariables),
     list(`Parameters that no line showed${soFar}`, omissions.unseenParameters),

@@ -207,6 +207,32 @@ export class Actions {
     ];
   }
 
+  /** The values among which a call's omitted parameter or chosen value is picked in a state. */
+  domainOf(call: Call, name: string, state: State): ReadonlySet<number> {
+    const { heap } = this.model;
+    const { action = '', parameters, chosen } = call;
+    const signature = this.signatures.get(action);
+    const isParameter = signature?.parameters.includes(name) === true;
+    const values = new Set<number>();
+    if (!isParameter && signature?.choices.has(name) !== true) return values;
+
+    this.choices.onRestricted = (field, _guard, _isEmpty, set, position) => {
+      if (field !== name || !heap.isEnumerable(set)) return;
+      heap.forEachElem(set, (element) => {
+        values.add(position === undefined ? element : heap.at(element, position));
+        return false;
+      });
+    };
+    const asking = isParameter
+      ? { ...call, parameters: { [name]: null, ...parameters } }
+      : { ...call, chosen: { [name]: null, ...chosen } };
+    const steps = orUndefined(() => this.steps(asking, state, { ...parameters, ...chosen })) ?? [];
+    this.choices.onRestricted = undefined;
+    // A computed argument comes from no set.
+    const passed = isParameter ? steps.flatMap(({ args }) => args.slice(0, 1)) : [];
+    return new Set([...values, ...passed]);
+  }
+
   /** See locality.ts. @param messages the variables that are sets */
   isLocal(action: string, messages: readonly number[]): boolean {
     const [first = ''] = this.signatures.get(action)?.parameters ?? [];

@@ -60,7 +60,7 @@ export class Choices {
   chosen: Fields = {};
   /** Receives each set before it is restricted, and whether nothing is left of it. */
   onRestricted:
-    | ((field: string, guard: FalseGuard, isEmpty: boolean, set: number) => void)
+    | ((field: string, guard: FalseGuard, isEmpty: boolean, set: number, position?: number) => void)
     | undefined;
   /**
    * The fields that were not compared, because their kind shows that they mean something else: a
@@ -111,7 +111,7 @@ export class Choices {
     const host = (all: number): number => {
       const json = this.shown[field];
       const left = json === undefined ? undefined : this.fitting(all, field, json, position);
-      this.onRestricted?.(field, guard, left?.length === 0, all);
+      this.onRestricted?.(field, guard, left?.length === 0, all, position);
       return left === undefined ? all : setOf(this.model.heap, left);
     };
     const params = ['set', 'variable'].map(

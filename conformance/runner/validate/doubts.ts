@@ -1,12 +1,14 @@
 /**
  * Notices ignored fields that seem to hold something that should be compared. A log with such a
- * field gets no pass.
+ * field gets no pass, unless the field resembles an argument and reading.ts clears it.
  */
 
 import { nearest } from '../../checker/index.ts';
 import { getOrCompute, shellWords } from '../../support/index.ts';
 import type { Fields, Json } from '../adapters/contract.ts';
+import type { Domain } from './domain.ts';
 import { sortedJson } from './json.ts';
+import { type Suspect, suspectText } from './reading.ts';
 import { isCollection } from './shown.ts';
 
 export const ACTION = 'action';
@@ -51,8 +53,12 @@ interface Sample {
 const MAX_DEPTH = 4;
 const MAX_FIELDS = 1000;
 const MAX_VALUES = 100;
+const MAX_SUSPECTS = 100;
 
 export class Doubts {
+  /** For each argument that has a suspect, its domain in each action. The evaluator fills them. */
+  readonly domains: Map<string, Map<string, Domain>> = new Map();
+  private readonly suspected: Map<string, Suspect> = new Map();
   private readonly names: Names;
   private readonly actionKeys: ReadonlySet<string>;
   /** Its text is made last, because the advice depends on the fields of all lines. */
@@ -67,7 +73,22 @@ export class Doubts {
     this.actionKeys = new Set([...names.actions, ...names.aliases].map(spellingKey));
   }
 
+  /** The first doubt of any kind. */
   first(): string | undefined {
+    return this.lasting() ?? this.suspects()[0]?.advice();
+  }
+
+  /** The first doubt that no reading can clear. */
+  lasting(): string | undefined {
+    const suspects = this.suspects();
+    const hasMissedSome =
+      suspects.length >= MAX_SUSPECTS ||
+      [...this.samples.values()].some(({ size }) => size >= MAX_FIELDS);
+    return this.found?.() ?? (hasMissedSome ? suspects[0]?.advice() : undefined);
+  }
+
+  /** The fields that may hold an argument. Call this after the last line. */
+  suspects(): readonly Suspect[] {
     for (const [name, samples] of this.samples) {
       for (const [path, { values, isNumeric }] of samples) {
         const hits = [...values.keys()].filter((value) =>
@@ -75,23 +96,25 @@ export class Doubts {
         ).length;
         // In a container, every process may have the pid 1.
         const needed = isNumeric ? Math.max(values.size / 2, isLoggersOwn(path) ? 2 : 1) : 1;
-        if (hits >= needed) this.doubt(path, `holds values of the parameter ${name}`, name);
+        if (hits >= needed) this.suspect(path, `holds values of the parameter ${name}`, name);
       }
     }
-    return this.found?.();
+    return [...this.suspected.values()];
   }
 
   /** Call this for the first line that has a field. */
   ignored(path: string, x: Json): void {
-    const { unmapped } = this.names;
+    const { unmapped, variables } = this.names;
     if (this.isAccountedFor(path)) return;
     const [whole = path] = path.split('[');
     const key = lastKey(whole);
-    // Short names such as `ts` and `id` resemble too much by chance.
-    const near = key.length > 3 ? nearest(key, unmapped) : undefined;
-    const meant = unmapped.find((name) => spellingKey(name) === spellingKey(key)) ?? near;
-    if (meant !== undefined)
-      this.doubt(path, `resembles ${meant}`, meant + path.slice(whole.length));
+    const meant = resembled(key, unmapped);
+    if (meant !== undefined) {
+      const alike = unmapped.filter((name) => resembled(key, [name]) !== undefined);
+      if (whole !== path || alike.some((name) => name === ACTION || variables.includes(name)))
+        this.doubt(path, `resembles ${meant}`, meant + path.slice(whole.length));
+      else for (const name of [meant, ...alike]) this.suspect(path, `resembles ${name}`, name);
+    }
     this.ignoredAgain(path, x);
   }
 
@@ -131,7 +154,7 @@ export class Doubts {
     if (isLoggersOwn(name)) return;
     for (const [path] of this.inside(fields))
       if (spellingKey(lastKey(path)) === spellingKey(name))
-        this.doubt(path, `resembles the chosen value ${name}`, name);
+        this.suspect(path, `resembles the chosen value ${name}`, name);
   }
 
   /** Call this for a line that is skipped because its message names no action. */
@@ -157,7 +180,8 @@ export class Doubts {
     for (const name of omitted) {
       const samples = getOrCompute(this.samples, name, () => new Map<string, Sample>());
       for (const [path, x] of this.inside(fields)) {
-        if (lastKey(path) === name) this.doubt(path, `has the name of the parameter ${name}`, name);
+        if (lastKey(path) === name)
+          this.suspect(path, `has the name of the parameter ${name}`, name);
         const isNumeric = typeof x === 'number';
         // A field that repeats another argument, such as the server's own name, says nothing about
         // this one.
@@ -180,7 +204,7 @@ export class Doubts {
   }
 
   /** The values in ignored fields that may be this argument. */
-  suspects(name: string): readonly Json[] {
+  sampled(name: string): readonly Json[] {
     return [...(this.samples.get(name)?.values() ?? [])].flatMap(({ values }) => [
       ...values.values(),
     ]);
@@ -196,7 +220,7 @@ export class Doubts {
   }
 
   /** Yields the fields and their parts, except for those that `--ignore` names. */
-  private *inside(
+  *inside(
     fields: Iterable<readonly [string, Json]>,
     prefix = '',
     depth = 1,
@@ -211,12 +235,32 @@ export class Doubts {
   }
 
   private doubt(path: string, why: string, name: string, at: string = path): void {
-    this.found ??= () => {
-      const paths = new Set([...this.names.pathsInUse(name), at]);
-      const field = shellWords(['--field', `${name}=${[...paths].join('|')}`]);
-      return `the field ${path} was ignored, but ${why}; add ${field} or ${shellWords(['--ignore', path])}`;
-    };
+    this.found ??= () => this.advice(path, why, name, at);
   }
+
+  private suspect(path: string, why: string, name: string): void {
+    // No reading can supply an argument that has the name of the action's field.
+    if (name === ACTION) this.doubt(path, why, name);
+    if (this.suspected.size >= MAX_SUSPECTS) return;
+    getOrCompute(this.suspected, suspectText({ name, path }), () => ({
+      name,
+      path,
+      domains: getOrCompute(this.domains, name, () => new Map<string, Domain>()),
+      advice: () => this.advice(path, why, name, path),
+    }));
+  }
+
+  private advice(path: string, why: string, name: string, at: string): string {
+    const paths = new Set([...this.names.pathsInUse(name), at]);
+    const field = shellWords(['--field', `${name}=${[...paths].join('|')}`]);
+    return `the field ${path} was ignored, but ${why}; add ${field} or ${shellWords(['--ignore', path])}`;
+  }
+}
+
+function resembled(key: string, names: readonly string[]): string | undefined {
+  // Short names such as `ts` and `id` resemble too much by chance.
+  const near = key.length > 3 ? nearest(key, names) : undefined;
+  return names.find((name) => spellingKey(name) === spellingKey(key)) ?? near;
 }
 
 function withoutNamespace(text: string): string {

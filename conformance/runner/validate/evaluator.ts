@@ -6,9 +6,11 @@ import { K_SET, TlaError, unpackValues, ValuePacker } from '../../checker/index.
 import { getOrCompute } from '../../support/index.ts';
 import { Actions, type CallStep, type Signature } from './actions.ts';
 import { Checks, type Violated } from './checks.ts';
+import { Domain } from './domain.ts';
 import { type Entry, unknownAt } from './entry.ts';
 import { matches, toJson } from './json.ts';
 import { Mapping, type MappingOptions } from './mapping.ts';
+import type { Reading } from './reading.ts';
 import type { Omissions } from './result.ts';
 import { type Mismatch, ShownValues } from './shown.ts';
 import { modelOf, type SpecificationFiles, type State } from './specification.ts';
@@ -49,7 +51,7 @@ export class Evaluator {
   private renewAtBytes: number = GARBAGE_BYTES;
 
   /** @throws TlaError if the specification or an option is invalid */
-  constructor(files: SpecificationFiles, options: EvaluatorOptions) {
+  constructor(files: SpecificationFiles, options: EvaluatorOptions, reading?: Reading) {
     this.files = files;
     this.options = options;
     [this.actions, this.checks] = this.load();
@@ -64,6 +66,7 @@ export class Evaluator {
       this.variables,
       new Map([[this.initName, start], ...signatures]),
       this.actions.hidden,
+      reading,
     );
     this.renewAt = model.heap.count + (options.garbage ?? LIMITS.garbage);
   }
@@ -174,8 +177,20 @@ export class Evaluator {
   sampleArguments({ action, doubtful }: Entry, state: State): void {
     const { actions, mapping } = this;
     for (const name of doubtful)
-      for (const value of actions.argumentsOf(action, name, state, mapping.doubts.suspects(name)))
+      for (const value of actions.argumentsOf(action, name, state, mapping.doubts.sampled(name)))
         mapping.doubts.possibleArgument(name, toJson(actions.model.heap, value));
+  }
+
+  /** Records the values that a line's omitted arguments could take, if they have suspects. */
+  sampleDomains({ action, parameters, chosen }: Entry, state: State): void {
+    const { actions, mapping } = this;
+    if (action === undefined) return;
+    for (const [name, domains] of mapping.doubts.domains) {
+      if (Object.hasOwn(parameters, name) || Object.hasOwn(chosen, name)) continue;
+      const domain = getOrCompute(domains, action, () => new Domain());
+      for (const value of actions.domainOf({ action, parameters, chosen }, name, state))
+        domain.add(actions.model.heap, value);
+    }
   }
 
   omissions(): Omit<Omissions, 'skippedLines'> {

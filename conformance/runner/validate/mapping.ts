@@ -9,6 +9,7 @@ import { suggestion } from '../compare/misfit.ts';
 import type { Call, Signature } from './actions.ts';
 import { ACTION, Doubts, isLoggersOwn, spellingKey } from './doubts.ts';
 import type { LoggerLine } from './logger-lines.ts';
+import type { Reading } from './reading.ts';
 import type { Omissions } from './result.ts';
 import { isCollection, type Shown } from './shown.ts';
 
@@ -61,6 +62,7 @@ const NOTHING: Observation = {
 export class Mapping {
   readonly doubts: Doubts;
   private readonly options: MappingOptions;
+  private readonly reading: Reading | undefined;
   private readonly variables: readonly string[];
   private readonly actions: ReadonlyMap<string, Signature>;
   private readonly names: readonly string[];
@@ -85,6 +87,7 @@ export class Mapping {
 
   /**
    * @param hidden the actions that a line cannot name
+   * @param reading supplies omitted arguments from ignored fields
    * @throws TlaError `usage` if an option names something that does not exist
    */
   constructor(
@@ -92,6 +95,7 @@ export class Mapping {
     variables: readonly string[],
     actions: ReadonlyMap<string, Signature>,
     hidden: readonly string[],
+    reading?: Reading,
   ) {
     const signatures = [...actions.values()];
     const expected = [
@@ -100,6 +104,7 @@ export class Mapping {
     const names = [...expected, ...signatures.flatMap(({ choices }) => [...choices.keys()])];
     const mapped = [...(options.field?.keys() ?? [])];
     this.options = options;
+    this.reading = reading;
     this.variables = variables;
     this.actions = actions;
     this.names = names;
@@ -202,6 +207,8 @@ export class Mapping {
     const doubtful = this.doubts.withoutArguments(omitted, left, parameters) ? omitted : [];
     for (const name of choices)
       if (!Object.hasOwn(chosen, name)) this.doubts.withoutChoice(name, left);
+    const allParameters = this.completed(action, expected, parameters, left);
+    const allChosen = this.completed(action, choices, chosen, left);
     const seen: Shown[] = [];
     for (const [name, value] of values) {
       const keys = this.keysOf(name, take);
@@ -217,10 +224,11 @@ export class Mapping {
     }
     this.ignore(left);
     if (action === undefined) this.doubts.withoutAction(left, this.pathOf(ACTION));
+    const gap = expected.findIndex((name) => !Object.hasOwn(allParameters, name));
     const owners = expected
-      .slice(0, omitted[0] === undefined ? undefined : expected.indexOf(omitted[0]))
-      .map((name) => parameters[name] ?? null);
-    return { action, parameters, chosen, seen, owners, doubtful };
+      .slice(0, gap < 0 ? undefined : gap)
+      .map((name) => allParameters[name] ?? null);
+    return { action, parameters: allParameters, chosen: allChosen, seen, owners, doubtful };
   }
 
   /**
@@ -230,9 +238,11 @@ export class Mapping {
     const misfit = [...unrelated].find((name) => this.mapped.has(name));
     if (misfit !== undefined)
       return `--field names ${this.pathOf(misfit)}, but its value is of another kind than ${misfit}`;
+    const uncompared = [...(this.reading?.used ?? [])].find(({ name }) => unrelated.has(name));
+    if (uncompared !== undefined) return uncompared.advice();
     const missing = this.paths.find((path) => !this.used.has(path));
     return missing === undefined
-      ? this.doubts.first()
+      ? this.doubts.lasting()
       : `--field names ${missing}, but no line has that field where it would be compared`;
   }
 
@@ -264,6 +274,21 @@ export class Mapping {
 
   pathOf(name: string): string {
     return this.options.field?.get(name) ?? name;
+  }
+
+  /** Adds the arguments that the reading finds in the ignored fields. */
+  private completed(
+    action: string | undefined,
+    names: readonly string[],
+    shown: Fields,
+    left: ReadonlyMap<string, Json>,
+  ): Fields {
+    const { reading } = this;
+    if (reading === undefined || action === undefined) return shown;
+    const ignored = new Map(this.doubts.inside(left));
+    return picked(names, (name) =>
+      Object.hasOwn(shown, name) ? shown[name] : reading.argument(action, name, ignored),
+    );
   }
 
   private isPart(name: string): boolean {

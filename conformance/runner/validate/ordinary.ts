@@ -4,9 +4,17 @@
  * can only accept, and a search of each server apart can only reject. docs/adr/0017 has the
  * argument.
  */
+import { getOrCompute } from '../../support/index.ts';
 import { ServersApart } from './apart.ts';
 import type { LogSource } from './lines.ts';
-import { MAX_CANDIDATES, Pass, type PassOptions, type PassResult } from './pass.ts';
+import {
+  INTERRUPTED_CHECK,
+  MAX_CANDIDATES,
+  Pass,
+  type PassOptions,
+  type PassResult,
+} from './pass.ts';
+import { Reading, type Suspect, suspectText } from './reading.ts';
 import type { ValidationResult } from './result.ts';
 import { type Beam, Search } from './search.ts';
 import type { SpecificationFiles } from './specification.ts';
@@ -28,6 +36,10 @@ export class OrdinaryLog {
   private readonly group: number;
   private readonly options: OrdinaryOptions;
   private onProgress: (events: number) => boolean = () => false;
+  /** The suspects of the passes that explained all lines, by their text. */
+  private readonly suspects: Map<string, Suspect> = new Map();
+  /** The reading that new passes use. */
+  private reading: Reading | undefined;
 
   /** @param logs the files of one run; their lines may be read several times */
   constructor(
@@ -49,8 +61,48 @@ export class OrdinaryLog {
    */
   run(onProgress: (events: number) => boolean = () => false): ValidationResult {
     this.onProgress = onProgress;
-    const { at, ...result } = this.decide();
+    const { at, ...result } = this.withSuspects(this.decide());
     return { ...result, at: at && { ...at, group: this.group } };
+  }
+
+  /** A pass stands only if the logs are also explained with the suspects as arguments. */
+  private withSuspects(result: ValidationResult): ValidationResult {
+    const suspects = [...this.suspects.values()];
+    const [suspect] = suspects;
+    const { verdict, message, omissions } = result;
+    if (suspect === undefined || verdict === 'unexplained') return result;
+    if (verdict === 'incomplete') return { ...result, message: `${message}; ${suspect.advice()}` };
+
+    const first = new Reading(suspects);
+    const refused = (why?: string): ValidationResult => {
+      const [used = suspect] = first.used;
+      const advice = (first.mixed ?? used).advice();
+      return {
+        ...result,
+        verdict: 'incomplete',
+        message: why === INTERRUPTED_CHECK ? why : advice,
+      };
+    };
+    const strict = this.decideWith(first);
+    const others = first.others();
+    if (strict.verdict !== 'explained' || first.mixed !== undefined || others === undefined)
+      return refused(strict.message);
+    for (const reading of others) {
+      const other = this.decideWith(reading);
+      if (other.verdict !== 'explained') return refused(other.message);
+    }
+    // A reading reaches other states, in which a further field may resemble an argument.
+    if (this.suspects.size > suspects.length) return this.withSuspects(result);
+
+    const possibleArguments = [...first.used].map(suspectText);
+    return { ...result, ...(omissions && { omissions: { ...omissions, possibleArguments } }) };
+  }
+
+  private decideWith(reading: Reading): ValidationResult {
+    this.reading = reading;
+    const result = this.decide();
+    this.reading = undefined;
+    return result;
   }
 
   private decide(): ValidationResult {
@@ -100,8 +152,12 @@ export class OrdinaryLog {
   }
 
   private passOf(search: (pass: Pass) => void): PassResult {
-    const pass = new Pass(this.files, this.logs, this.options, this.onProgress);
+    const pass = new Pass(this.files, this.logs, this.options, this.onProgress, this.reading);
     this.warnings = pass.evaluator.actions.model.warnings;
-    return pass.resultOf(() => search(pass));
+    const result = pass.resultOf(() => search(pass));
+    if (result.verdict === 'explained')
+      for (const suspect of pass.evaluator.mapping.doubts.suspects())
+        getOrCompute(this.suspects, suspectText(suspect), () => suspect);
+    return result;
   }
 }

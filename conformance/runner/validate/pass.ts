@@ -2,6 +2,7 @@
 import type { Entry } from './entry.ts';
 import { Evaluator, type EvaluatorOptions } from './evaluator.ts';
 import type { LogSource } from './lines.ts';
+import type { Reading } from './reading.ts';
 import type { ValidationResult } from './result.ts';
 import type { SpecificationFiles, State } from './specification.ts';
 import { OutOfBounds, outcomeOf, Undecided } from './stops.ts';
@@ -17,6 +18,7 @@ export interface PassOptions extends EvaluatorOptions, TimeOptions {
 }
 
 export const MAX_CANDIDATES = 10_000;
+export const INTERRUPTED_CHECK = 'the check was interrupted';
 const MESSAGE_AGE = 250;
 
 export interface PassResult extends ValidationResult {
@@ -47,8 +49,9 @@ export class Pass {
     logs: readonly LogSource[],
     options: PassOptions,
     onProgress: (events: number) => boolean,
+    reading?: Reading,
   ) {
-    this.evaluator = new Evaluator(files, options);
+    this.evaluator = new Evaluator(files, options, reading);
     this.timeline = new Timeline(logs, this.evaluator, options);
     this.unlogged = options.unlogged ?? 0;
     this.maxStates = options.maxStates ?? MAX_CANDIDATES;
@@ -59,7 +62,7 @@ export class Pass {
 
   /** @throws OutOfBounds if the user has interrupted the check */
   reportProgress(): void {
-    if (this.onProgress(this.events)) throw new OutOfBounds('the check was interrupted');
+    if (this.onProgress(this.events)) throw new OutOfBounds(INTERRUPTED_CHECK);
   }
 
   /** The states to which a line can lead. @throws Unknown */
@@ -68,6 +71,7 @@ export class Pass {
     const states = this.evaluator.after(entry, state);
     const isFirstFit = states.length > 0 && advanced(this.fitted, entry);
     if (advanced(this.tried, entry) || isFirstFit) this.evaluator.sampleArguments(entry, state);
+    if (isFirstFit) this.evaluator.sampleDomains(entry, state);
     if (isFirstFit) this.counts.set(action, (this.counts.get(action) ?? 0) + 1);
     return states;
   }

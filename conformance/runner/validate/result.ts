@@ -89,6 +89,8 @@ export interface Omissions {
   /** The lines with neither an action nor a variable. */
   readonly skippedLines: number;
   readonly ignoredFields: readonly string[];
+  /** Entries such as `user as client`, for ignored fields that would also fit as an argument. */
+  readonly possibleArguments?: readonly string[];
   readonly unseenVariables: readonly string[];
   /** The variables of which some line showed only a part. */
   readonly partialVariables?: readonly string[];

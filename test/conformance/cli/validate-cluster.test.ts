@@ -127,7 +127,10 @@ it.each<[string, readonly object[], string, number, string]>([
   ],
   [
     'an argument in a list',
-    [{ action: 'Promote', args: ['b'] }],
+    [
+      { action: 'Promote', args: ['b'] },
+      { action: 'Demote', args: ['a'] },
+    ],
     '',
     21,
     'add --field i=args.0 or',
@@ -140,6 +143,13 @@ it.each<[string, readonly object[], string, number, string]>([
     'add --field i=params.i or',
   ],
   [
+    'a field that fits as an argument',
+    [{ action: 'Promote', node: 'b' }],
+    '',
+    0,
+    'Also explained with: node as i.',
+  ],
+  [
     'an ignored argument',
     [{ action: 'Promote', node: 'b' }],
     '--ignore node',
@@ -148,7 +158,7 @@ it.each<[string, readonly object[], string, number, string]>([
   ],
   [
     'an argument that is only read as an index',
-    [{ action: 'Promote', node: 'a', leads: true }],
+    [{ action: 'Promote', node: 'a', leads: false }],
     '--field leads[node]=leads',
     21,
     'i=node',
