@@ -8,6 +8,7 @@ import type { Jiti } from 'jiti';
 import { attempt, once } from '../../support/index.ts';
 import { isRegularFile, pathIn } from '../../support/index-node.ts';
 import { packageRoot } from '../project/folder.ts';
+import { isBuildCurrent, pathsAmongSources } from './built-files.ts';
 import { isInstalled, isJavaScript, isTypeScript } from './file-kinds.ts';
 import { Tsconfigs } from './tsconfig.ts';
 
@@ -60,7 +61,7 @@ export function resolvePlainly(
     : inPackage(specifier, from, false);
 }
 
-/** As in `tsc`, `a.js` means `a.ts` even if both exist, because `a.js` may be an outdated build. */
+/** As in `tsc`, `a.js` means `a.ts` even if both exist. */
 function sourceAt(path: string): string | undefined {
   const suffixes = ['.ts', '.tsx', '.js', '.mjs', '.cjs', '.mts', '.cts', '.json'];
   const sources = [path.replace(/\.([cm]?)js$/, '.$1ts'), path.replace(/\.jsx?$/, '.tsx')];
@@ -100,16 +101,23 @@ export function resolveFile(
   const plain = isTypeScript(from) ? undefined : resolvePlainly(specifier, from, isRequired);
   if (plain !== undefined) return plain;
   // A folder may name its main module in a package.json.
-  const at = (path: string): string | undefined =>
-    sourceAt(path) ?? resolvePlainly(path, from, true);
+  const at = (path: string): string | undefined => {
+    const source = sourceAt(path) ?? resolvePlainly(path, from, true);
+    const built = isJavaScript(path) ? existing(path) : undefined;
+    if (source === undefined || built === undefined || source === built) return source;
+    return isBuildCurrent(configs, source) ? built : source;
+  };
   if (isPath(specifier))
     return attempt(() => at(pathOf(specifier.replace(/(^|\/)\.\.?$/, '$&/'), from, isRequired)));
-  return (
-    firstOf(configs.of(from)[0]?.aliases(specifier) ?? [], at) ??
+  const [config] = configs.of(from);
+  const found =
+    firstOf(config?.aliases(specifier) ?? [], at) ??
     (isRequired ? resolvePlainly(specifier, from, true) : undefined) ??
     inPackage(specifier, from, isRequired) ??
-    firstOf(configs.ofEntry?.aliases(specifier) ?? [], at)
-  );
+    firstOf(configs.ofEntry?.aliases(specifier) ?? [], at);
+  // The `imports` of package.json name built files, which `tsc` maps back to their sources.
+  if (found === undefined || !specifier.startsWith('#')) return found;
+  return firstOf([...pathsAmongSources(config, found), found], at);
 }
 
 /** The file that a specifier names. */

@@ -1,4 +1,4 @@
-import { realpathSync } from 'node:fs';
+import { realpathSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { resolverFor } from '../../../../conformance/runner/loader/resolve.ts';
@@ -43,4 +43,29 @@ test("a package's exports follow Node's --conditions", () => {
   expect(find()).toMatch(/a\.js$/);
   vi.stubEnv('NODE_OPTIONS', '--conditions=source');
   expect(find()).toMatch(/a\.ts$/);
+});
+
+test('JavaScript beside its source is loaded only while the whole build is current', () => {
+  const names = ['tsconfig.json', 'a.ts', 'sub/b.ts', 'a.js', 'sub/b.js'];
+  const at = (name: string) => join(folder.path, 'beside', name);
+  for (const [time, name] of names.entries()) {
+    folder.write({ [`beside/${name}`]: '{}' });
+    utimesSync(at(name), time, time);
+  }
+  const find = () => resolverFor(at('.'))('./a.js', at('binding.ts'), false)?.file;
+  expect(find()).toMatch(/a\.js$/);
+  utimesSync(at('sub/b.ts'), 100, 100);
+  expect(find()).toMatch(/a\.ts$/);
+});
+
+test('an alias of package.json leads to the source, and not to an earlier build', () => {
+  folder.write({
+    'app/package.json': '{ "imports": { "#app/*": "./dist/*" } }',
+    'app/tsconfig.json': '{ "compilerOptions": { "outDir": "dist", "rootDir": "lib" } }',
+    'app/lib/a.ts': '',
+    'app/dist/a.js': '',
+  });
+  const app = realpathSync(join(folder.path, 'app'));
+  const found = resolverFor(app)('#app/a.js', join(app, 'lib/main.ts'), false);
+  expect(found?.file).toBe(join(app, 'lib/a.ts'));
 });

@@ -1,0 +1,43 @@
+/** Chooses between a source and the JavaScript that `tsc` has emitted for it. */
+import { readdirSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { getOrCompute } from '../../support/index.ts';
+import { pathIn } from '../../support/index-node.ts';
+import { isTypeScript } from './file-kinds.ts';
+import type { Tsconfig, Tsconfigs } from './tsconfig.ts';
+
+const answers: WeakMap<Tsconfigs, Map<string, boolean>> = new WeakMap();
+
+/**
+ * Whether a project that is built beside its sources has been built since its last edit. There is
+ * one answer for the whole project, because a current module may import an outdated one.
+ */
+export function isBuildCurrent(configs: Tsconfigs, source: string): boolean {
+  const root = dirname(configs.of(source)[0]?.path ?? source);
+  const known = getOrCompute(answers, configs, () => new Map<string, boolean>());
+  return !isOutdated(source) && getOrCompute(known, root, () => !hasOutdated(root));
+}
+
+function hasOutdated(folder: string): boolean {
+  return readdirSync(folder, { withFileTypes: true }).some((entry) => {
+    const path = join(folder, entry.name);
+    if (/^(\.|node_modules$)/.test(entry.name)) return false;
+    return entry.isDirectory() ? hasOutdated(path) : isTypeScript(path) && isOutdated(path);
+  });
+}
+
+function isOutdated(source: string): boolean {
+  const built = statSync(source.replace(/tsx?$/, 'js'), { throwIfNoEntry: false });
+  return built !== undefined && built.mtimeMs <= statSync(source).mtimeMs;
+}
+
+/** The paths among the sources that may correspond to a file in `outDir`. */
+export function pathsAmongSources(config: Tsconfig | undefined, file: string): readonly string[] {
+  const { outDir, rootDir } = config?.options ?? {};
+  if (config === undefined || outDir === undefined) return [];
+
+  const folder = dirname(config.path);
+  const rest = pathIn(resolve(folder, outDir), file);
+  const roots = rootDir === undefined ? ['src', '.'] : [rootDir];
+  return rest === undefined ? [] : roots.map((root) => resolve(folder, root, rest));
+}
