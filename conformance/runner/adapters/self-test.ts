@@ -69,7 +69,6 @@ function probes(): readonly Probe[] {
     expected: ['ends soon'],
     start,
   });
-  const curve = { name: 'ECDSA', namedCurve: 'P-256' };
   return [
     { name: 'promises', expected: ['noticed'], start: (done) => settled.then(done) },
     // `done` settles a promise that was created earlier.
@@ -91,8 +90,9 @@ function probes(): readonly Probe[] {
     brief('files', (done) => files.access('.').then(done, done)),
     brief('node:crypto', (done) => randomBytes(1, done)),
     finished('node:crypto', () => randomBytes(1)),
+    // Not a key, because Node 20 aborts if a thread is terminated while it creates one.
     brief('WebCrypto', (done) =>
-      webcrypto.subtle.generateKey(curve, false, ['sign']).then(done, done),
+      webcrypto.subtle.digest('SHA-256', new Uint8Array(1)).then(done, done),
     ),
     brief('node:zlib', (done) => deflateRaw('a', done)),
     finished('node:zlib', () => deflateRawSync('a')),
