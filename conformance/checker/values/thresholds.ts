@@ -73,9 +73,9 @@ export interface Thresholds {
   /** An expression that is estimated to take fewer nanoseconds gets no cache. */
   readonly cachedCost: number;
   /** The same for a loop that is cached by the values of its inputs. */
-  readonly valueCost: number;
+  readonly valueCost?: number;
   /** Those inputs may take this many nanoseconds, even if the expression is cheap. */
-  readonly inputCost: number;
+  readonly inputCost?: number;
   /**
    * An action or expression may miss its cache this often before the misses must be paid for by
    * hits.
@@ -145,7 +145,7 @@ export interface Thresholds {
   readonly fingerprintChunk: number;
 }
 
-export const THRESHOLDS: Thresholds = {
+export const THRESHOLDS: Required<Thresholds> = {
   listedInterval: 1024,
   linearSet: 16,
   linearDomain: 12,

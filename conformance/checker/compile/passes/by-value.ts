@@ -26,6 +26,7 @@
 import { getOrCompute } from '../../common/memo.ts';
 import { bodyOf, type Expr, type OpSym } from '../../semantics/ir.ts';
 import { NONE } from '../../values/heap.ts';
+import { THRESHOLDS } from '../../values/thresholds.ts';
 import { type Code, type Ctx, fromId, NO_CACHES } from '../generator/code.ts';
 import { costOf } from '../generator/cost.ts';
 import type { Gen } from '../generator/gen.ts';
@@ -42,7 +43,8 @@ type Compile = (ctx: Ctx) => Code;
 export function cachedLoop(g: Gen, x: Expr, ctx: Ctx, compile: Compile): Code {
   if (g.cache === undefined) return compile(ctx);
   const cost = costOf(g, x);
-  const isWorthIt = cost >= g.thresholds.valueCost && CHEAPER * cost <= (ctx.valueCost ?? Infinity);
+  const { valueCost = THRESHOLDS.valueCost } = g.thresholds;
+  const isWorthIt = cost >= valueCost && CHEAPER * cost <= (ctx.valueCost ?? Infinity);
   return isWorthIt ? cached(g, x, cost, ctx, compile) : compile(ctx);
 }
 
@@ -69,7 +71,7 @@ export function isPureOperator({ analysis }: Gen, op: OpSym): boolean {
 
 function cached(g: Gen, x: Expr, cost: number, ctx: Ctx, compile: Compile): Code {
   const before: Ctx = { ...g.branch(ctx), tabulating: true, isInput: true };
-  const mostCost = Math.max(g.thresholds.inputCost, cost / CHEAPER);
+  const mostCost = Math.max(g.thresholds.inputCost ?? THRESHOLDS.inputCost, cost / CHEAPER);
   const inputs = ctx.tabulating === true ? undefined : inputsOf(g, { x, ctx: before }, mostCost);
   if (inputs === undefined) return compile(ctx);
 

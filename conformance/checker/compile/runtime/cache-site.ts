@@ -1,4 +1,4 @@
-/** One place in the generated code that looks an expression up by its inputs (passes/by-value.ts). */
+/** A place in generated code that looks an expression up by its inputs (passes/by-value.ts). */
 
 import { TlaError } from '../../common/errors.ts';
 import type { Model } from '../../semantics/model.ts';

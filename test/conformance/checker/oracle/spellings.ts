@@ -55,7 +55,8 @@ function number(t: Tape, scope: Scope): string {
 
 function costly(t: Tape, outer: Scope): string {
   const scope = { ...outer, depth: outer.depth - 1 };
-  const [x, y] = [t.name('x'), t.name('y')];
+  const x = t.name('x');
+  const y = t.name('y');
   const S = () => set(t, scope);
   const n = () => number(t, scope);
   const withX: Scope = { ...scope, numbers: [x, ...scope.numbers] };

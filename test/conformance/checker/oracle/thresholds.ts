@@ -11,7 +11,7 @@ function low(name: keyof Thresholds, ...values: readonly number[]): fc.Arbitrary
 }
 
 /** The type makes sure that a new threshold is lowered too. */
-const LOWERED: { readonly [K in keyof Thresholds]: fc.Arbitrary<number> } = {
+const LOWERED: { readonly [K in keyof Thresholds]-?: fc.Arbitrary<number> } = {
   listedInterval: low('listedInterval', 0, 1, 2),
   linearSet: low('linearSet', 0, 2),
   linearDomain: low('linearDomain', 0, 3),
