@@ -127,6 +127,7 @@ export { guardAt, returnTaken } from './replay/code-guard-node.ts';
 export {
   type Generating,
   generateTraces,
+  ownerOfTrace,
   RUNS,
   STEPS,
   type TraceOrigin,

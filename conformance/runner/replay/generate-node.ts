@@ -2,13 +2,19 @@
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
 import type { EngineName } from '../../engines/index.ts';
 import { generateBehaviours } from '../../engines/index-node.ts';
 import { counted, uniqueBy } from '../../support/index.ts';
 import { checkFolder, Interrupted, outputNames } from '../../support/index-node.ts';
-import { type Catalogue, modelsOf, pathsOf, selectModels } from '../project/catalogue.ts';
+import {
+  type Catalogue,
+  modelsOf,
+  pathsOf,
+  type Selected,
+  selectModels,
+} from '../project/catalogue.ts';
 import { configurationFile, findSpec } from '../project/spec-files.ts';
 import { Configs } from './configs-node.ts';
 import { isReplayed } from './session-node.ts';
@@ -42,6 +48,13 @@ export interface TraceOrigin {
   readonly version: string;
   readonly seed: number | undefined;
   readonly depth: number;
+  /** With several sources, the model or protocol to which each numbered folder belongs. */
+  readonly owners?: readonly (string | undefined)[] | undefined;
+}
+
+/** Two specifications may have the same variables, so these cannot tell where a trace belongs. */
+export function ownerOfTrace(origin: TraceOrigin | undefined, file: string): string | undefined {
+  return origin?.owners?.[Number.parseInt(basename(dirname(file)), 10) - 1];
 }
 
 interface Listener {
@@ -56,6 +69,7 @@ interface Source {
   readonly spec: string;
   readonly config: string;
   readonly model?: string;
+  readonly owner?: string;
 }
 
 /** Generates traces for the models that `sourcesOf` chooses. @throws TlaError, EngineFailure */
@@ -112,7 +126,13 @@ export async function generateTraces(
         );
     }
     const model = sources.length === 1 ? sources[0]?.model : undefined;
-    const generated = { engine, version, seed: engine === 'apalache' ? undefined : seed, depth };
+    const generated = {
+      engine,
+      version,
+      seed: engine === 'apalache' ? undefined : seed,
+      depth,
+      owners: sources.length > 1 ? sources.map(({ owner }) => owner) : undefined,
+    };
     return { traces, generated, ...(model === undefined ? {} : { model }), remove };
   } catch (error) {
     remove();
@@ -128,8 +148,8 @@ function refuseUsed(cwd: string, folder: string): void {
 }
 
 /**
- * Chooses each model that `--model` names. Without it, each protocol gets its model for random walks
- * (a small one for Apalache), else its first default model.
+ * Chooses each model that `--model` names. Without it, each protocol gets its model for random
+ * walks (a small one for Apalache), else its first default model.
  */
 async function sourcesOf(
   catalogue: Catalogue,
@@ -144,12 +164,13 @@ async function sourcesOf(
     (a, b) => catalogue.bindings.indexOf(a.binding) - catalogue.bindings.indexOf(b.binding),
   );
   const replayed = all.filter(({ binding }) => isReplayed(binding, all));
+  const ownerOf = ({ binding, name }: Selected): string =>
+    model === undefined ? binding.protocol : name;
   if (config === undefined)
-    return uniqueBy(replayed, ({ binding, name }) =>
-      model === undefined ? binding.protocol : name,
-    ).map((one) => ({
+    return uniqueBy(replayed, ownerOf).map((one) => ({
       ...pathsOf(catalogue, one, cwd),
       model: one.name,
+      owner: ownerOf(one),
     }));
   const opened = await Promise.all(
     uniqueBy(replayed, (one) => one.binding).map((one) => Configs.open(catalogue, one, cwd)),

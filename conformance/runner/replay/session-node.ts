@@ -58,6 +58,8 @@ export interface Replayed {
 /** The models of one binding. `others` is only loaded if no model in `listed` fits. */
 interface Candidates {
   readonly configs: Configs;
+  /** The names of its protocol and its selected models. */
+  readonly names: readonly string[];
   readonly listed: () => readonly ReplayModel[];
   readonly others: () => readonly ReplayModel[];
 }
@@ -107,9 +109,15 @@ export class Session {
     return this.loaded.reduce((sum, { about }) => sum + about.model.heap.bytes(), 0);
   }
 
-  /** Replays a trace with each binding that has its variables. @throws TlaError */
-  async replay(file: TraceInFile): Promise<readonly (Replayed | PlainReplayed)[]> {
-    const { bindings } = this;
+  /**
+   * Replays a trace with each binding that has its variables.
+   * @param owner the protocol or model for which the trace was generated
+   * @throws TlaError
+   */
+  async replay(file: TraceInFile, owner?: string): Promise<readonly (Replayed | PlainReplayed)[]> {
+    const bindings = this.bindings.filter(
+      ({ names }) => owner === undefined || names.includes(owner),
+    );
     const { catalogue, model } = this.wanted;
     const plain = model === undefined ? catalogue.bindings.filter(isTraceBinding) : [];
     // A single binding is always tried, so that the replay can report which variables differ.
@@ -154,6 +162,7 @@ export class Session {
     });
     this.bindings.push({
       configs,
+      names: own.flatMap(({ name, binding }) => [name, binding.protocol]),
       listed,
       others: once(() => ((model ?? config) === undefined ? configs.others().map(load) : [])),
     });

@@ -2,7 +2,13 @@
 
 import { readTraceFile } from '../../engines/index-node.ts';
 import type { LockstepProgress } from '../../runner/index.ts';
-import { type Catalogue, type ReplayModel, Session, withChoice } from '../../runner/index-node.ts';
+import {
+  type Catalogue,
+  ownerOfTrace,
+  type ReplayModel,
+  Session,
+  withChoice,
+} from '../../runner/index-node.ts';
 import { INTERRUPTED } from '../../support/index.ts';
 import { traceReport } from './explain-trace.ts';
 import { catalogueFor } from './load.ts';
@@ -44,7 +50,7 @@ export async function replayFiles(
     for (const file of task.files) {
       for (const trace of readTraceFile(cwd, file)) {
         watcher.progress(NO_PROGRESS, () => emptyReport(job.name, INTERRUPTED));
-        for (const replayed of await session.replay(trace)) {
+        for (const replayed of await session.replay(trace, ownerOfTrace(task.generated, file))) {
           if (!('on' in replayed)) {
             reports.push(traceReport({ cwd, colors, catalogue, argument, task }, replayed, true));
             continue;

@@ -35,7 +35,8 @@ function differingName(cwd: string, config: string, own: string, used: string): 
     ...[...constraints, ...actionConstraints].map(({ name }) => name),
   ];
   return names.find((name) => {
-    const [meant, found] = [meaningOf(module, name), meaningOf(other, name)];
+    const meant = meaningOf(module, name);
+    const found = meaningOf(other, name);
     return meant !== undefined && found !== undefined && meant !== found;
   });
 }

@@ -122,6 +122,11 @@ test('a replay uses every model that has the given name', async () => {
   expect(JSON.parse(out).models).toContainEqual(
     expect.objectContaining({ name: 'tank/b/same', verdict: 'divergent' }),
   );
+
+  // The traces of the larger model do not fit the smaller one.
+  parts.write({ 'Full.cfg': parts.read('Tank.cfg').replace('2', '5') });
+  const correct = await parts.run('replay binding.mjs --model same --seed 1'.split(' '));
+  expect(correct.code, correct.out).toBe(0);
 });
 
 describe('a replay does not pass in the name of a model that it has not used', () => {
