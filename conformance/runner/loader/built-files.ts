@@ -1,9 +1,9 @@
 /** Chooses between a source and the JavaScript that `tsc` has emitted for it. */
-import { readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync, writeSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { getOrCompute } from '../../support/index.ts';
+import { attempt, getOrCompute } from '../../support/index.ts';
 import { pathIn } from '../../support/index-node.ts';
-import { isTypeScript } from './file-kinds.ts';
+import { isInstalled, isJavaScript, isOfLockstep, isTypeScript } from './file-kinds.ts';
 import type { Tsconfig, Tsconfigs } from './tsconfig.ts';
 
 const answers: WeakMap<Tsconfigs, Map<string, boolean>> = new WeakMap();
@@ -13,9 +13,14 @@ const answers: WeakMap<Tsconfigs, Map<string, boolean>> = new WeakMap();
  * one answer for the whole project, because a current module may import an outdated one.
  */
 export function isBuildCurrent(configs: Tsconfigs, source: string): boolean {
-  const root = dirname(configs.of(source)[0]?.path ?? source);
+  const config = configs.of(source)[0]?.path ?? source;
+  const root = dirname(config);
   const known = getOrCompute(answers, configs, () => new Map<string, boolean>());
-  return !isOutdated(source) && getOrCompute(known, root, () => !hasOutdated(root));
+  return (
+    isNewer(builtBeside(source), config) &&
+    !isOutdated(source) &&
+    getOrCompute(known, root, () => !hasOutdated(root))
+  );
 }
 
 function hasOutdated(folder: string): boolean {
@@ -26,9 +31,39 @@ function hasOutdated(folder: string): boolean {
   });
 }
 
+const builtBeside = (source: string): string => source.replace(/tsx?$/, 'js');
+
+/** False if either file is missing. */
+function isNewer(file: string, other: string): boolean {
+  const timeOf = (path: string): number => attempt(() => statSync(path).mtimeMs) ?? Number.NaN;
+  return timeOf(file) > timeOf(other);
+}
+
 function isOutdated(source: string): boolean {
-  const built = statSync(source.replace(/tsx?$/, 'js'), { throwIfNoEntry: false });
-  return built !== undefined && built.mtimeMs <= statSync(source).mtimeMs;
+  return existsSync(builtBeside(source)) && !isNewer(builtBeside(source), source);
+}
+
+const OUTPUT_FOLDER = /^(.*[\\/])(?:dist|build|lib|out)([\\/])/;
+const examined: Set<string> = new Set();
+
+/**
+ * Warns once if JavaScript is older than its likely source. That is no error, because the source is
+ * a guess, and a checkout changes times without an edit.
+ */
+export function warnIfOutdated(file: string): void {
+  if (examined.has(file) || !isJavaScript(file) || isInstalled(file) || isOfLockstep(file)) return;
+  examined.add(file);
+
+  const beside = file.replace(/js$/, 'ts');
+  const source = ['$&', '$1src$2', '$1']
+    .map((folder) => beside.replace(OUTPUT_FOLDER, folder))
+    .find((path) => isNewer(path, file));
+  if (source === undefined) return;
+  // A thread's own stream would not be written while the check blocks the thread.
+  writeSync(
+    2,
+    `Warning: the check runs ${JSON.stringify(file)}, which is older than ${JSON.stringify(source)}. Build your project first.\n`,
+  );
 }
 
 /** The paths among the sources that may correspond to a file in `outDir`. */

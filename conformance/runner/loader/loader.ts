@@ -9,6 +9,7 @@
 import { createRequire, isBuiltin } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { attempt, getOrCompute, isAnyError } from '../../support/index.ts';
+import { warnIfOutdated } from './built-files.ts';
 import { ModuleCompiler } from './compile.ts';
 import { EsModule } from './es-module.ts';
 import { isFromTypeScript, isInstalled, isJavaScript, isOfLockstep } from './file-kinds.ts';
@@ -153,9 +154,11 @@ export class Loader implements Importer {
   private routeOf(url: string): 'node' | 'module' | 'commonjs' {
     if (!url.startsWith('file:')) return 'node';
     const file = fileURLToPath(url);
-    return getOrCompute(this.routes, file, () =>
-      this.plain.graphOf(file) === undefined ? this.compiler.compile(file).format : 'node',
-    );
+    return getOrCompute(this.routes, file, () => {
+      const plain = this.plain.graphOf(file);
+      for (const one of plain ?? [file]) warnIfOutdated(one);
+      return plain === undefined ? this.compiler.compile(file).format : 'node';
+    });
   }
 
   /** Returns undefined unless the loader runs the file as an ES module. */

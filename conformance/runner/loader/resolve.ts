@@ -117,7 +117,10 @@ export function resolveFile(
     firstOf(configs.ofEntry?.aliases(specifier) ?? [], at);
   // The `imports` of package.json name built files, which `tsc` maps back to their sources.
   if (found === undefined || !specifier.startsWith('#')) return found;
-  return firstOf([...pathsAmongSources(config, found), found], at);
+  return firstOf(
+    [...[config, ...configs.of(found)].flatMap((one) => pathsAmongSources(one, found)), found],
+    at,
+  );
 }
 
 /** The file that a specifier names. */

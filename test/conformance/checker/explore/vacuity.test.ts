@@ -38,7 +38,7 @@ function check(
   body: string,
   cfg: string,
   options: CheckOptions = {},
-  thresholds = THRESHOLDS,
+  thresholds: Thresholds = THRESHOLDS,
 ): CheckResult {
   const spec = { path: 'M.tla', text: `---- MODULE M ----\n${body}\n====\n` };
   const model = loadModel(

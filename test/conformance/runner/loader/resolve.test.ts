@@ -54,18 +54,22 @@ test('JavaScript beside its source is loaded only while the whole build is curre
   }
   const find = () => resolverFor(at('.'))('./a.js', at('binding.ts'), false)?.file;
   expect(find()).toMatch(/a\.js$/);
-  utimesSync(at('sub/b.ts'), 100, 100);
-  expect(find()).toMatch(/a\.ts$/);
+  for (const edited of ['sub/b.ts', 'tsconfig.json']) {
+    utimesSync(at(edited), 100, 100);
+    expect(find()).toMatch(/a\.ts$/);
+    utimesSync(at(edited), 0, 0);
+  }
 });
 
 test('an alias of package.json leads to the source, and not to an earlier build', () => {
   folder.write({
     'app/package.json': '{ "imports": { "#app/*": "./dist/*" } }',
     'app/tsconfig.json': '{ "compilerOptions": { "outDir": "dist", "rootDir": "lib" } }',
+    'app/test/tsconfig.json': '{}',
     'app/lib/a.ts': '',
     'app/dist/a.js': '',
   });
   const app = realpathSync(join(folder.path, 'app'));
-  const found = resolverFor(app)('#app/a.js', join(app, 'lib/main.ts'), false);
+  const found = resolverFor(join(app, 'test'))('#app/a.js', join(app, 'test/main.ts'), false);
   expect(found?.file).toBe(join(app, 'lib/a.ts'));
 });

@@ -1,5 +1,5 @@
 /** Node 22.18 and later can load TypeScript, and would define a field that `tsc` leaves out. */
-import { symlinkSync } from 'node:fs';
+import { symlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { LOCKSTEP } from '../../../processes.ts';
@@ -117,6 +117,21 @@ test('in a project that builds CommonJS, a binding may import a helper that awai
     'helper.ts': "see('ran'); export const x = await Promise.resolve(1);",
   });
   expect(observe(folder, 'lockstep', { main: './main.ts' }).main).toEqual(['ran', 1]);
+});
+
+test('a built file that is older than its source gives a warning', () => {
+  const folder = project({
+    'main.mjs': "import './dist/a.mjs';",
+    'dist/a.mjs': "import './b.mjs';",
+    'dist/b.mjs': '',
+    'src/b.mts': '',
+  });
+  const withTime = (path: string, time: number) => {
+    utimesSync(join(folder.path, path), time, time);
+    return runNode(folder, ...LOCKSTEP, 'conform', './main.mjs').output;
+  };
+  expect(withTime('src/b.mts', 2)).not.toContain('older');
+  expect(withTime('dist/b.mjs', 1)).toMatch(/b\.mjs", which is older than .*b\.mts/);
 });
 
 const COUNTER: Files = {
