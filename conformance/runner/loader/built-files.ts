@@ -3,7 +3,7 @@ import { existsSync, readdirSync, statSync, writeSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { attempt, getOrCompute } from '../../support/index.ts';
 import { pathIn } from '../../support/index-node.ts';
-import { isInstalled, isJavaScript, isOfLockstep, isTypeScript } from './file-kinds.ts';
+import { isTypeScript, isUserJavaScript } from './file-kinds.ts';
 import type { Tsconfig, Tsconfigs } from './tsconfig.ts';
 
 const answers: WeakMap<Tsconfigs, Map<string, boolean>> = new WeakMap();
@@ -51,10 +51,11 @@ const examined: Set<string> = new Set();
  * a guess, and a checkout changes times without an edit.
  */
 export function warnIfOutdated(file: string): void {
-  if (examined.has(file) || !isJavaScript(file) || isInstalled(file) || isOfLockstep(file)) return;
+  if (examined.has(file) || !isUserJavaScript(file)) return;
   examined.add(file);
 
   const beside = file.replace(/js$/, 'ts');
+  // For dist/a.js, the candidates are dist/a.ts, src/a.ts and a.ts.
   const source = ['$&', '$1src$2', '$1']
     .map((folder) => beside.replace(OUTPUT_FOLDER, folder))
     .find((path) => isNewer(path, file));

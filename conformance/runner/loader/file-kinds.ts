@@ -54,3 +54,7 @@ export function isOfLockstep(file: string): boolean {
   const folders = runsFromSources ? ['dist', 'src', 'conformance', 'scripts', 'test'] : ['dist'];
   return folders.some((folder) => pathIn(join(manifest.folder, folder), file) !== undefined);
 }
+
+export function isUserJavaScript(file: string): boolean {
+  return isJavaScript(file) && !isInstalled(file) && !isOfLockstep(file);
+}

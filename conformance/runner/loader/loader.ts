@@ -12,7 +12,7 @@ import { attempt, getOrCompute, isAnyError } from '../../support/index.ts';
 import { warnIfOutdated } from './built-files.ts';
 import { ModuleCompiler } from './compile.ts';
 import { EsModule } from './es-module.ts';
-import { isFromTypeScript, isInstalled, isJavaScript, isOfLockstep } from './file-kinds.ts';
+import { isFromTypeScript, isJavaScript, isOfLockstep, isUserJavaScript } from './file-kinds.ts';
 import {
   emptyNamespace,
   fillNamespace,
@@ -266,7 +266,7 @@ export class Loader implements Importer {
   /** Node gives no position for a syntax error in an ES module, but the compiler does. */
   private findSyntaxError(file: string): void {
     for (const one of this.plain.graphOf(file) ?? [])
-      if (isJavaScript(one) && !isInstalled(one) && !isOfLockstep(one)) this.compiler.compile(one);
+      if (isUserJavaScript(one)) this.compiler.compile(one);
   }
 }
 

@@ -100,8 +100,8 @@ export function resolveFile(
 ): string | undefined {
   const plain = isTypeScript(from) ? undefined : resolvePlainly(specifier, from, isRequired);
   if (plain !== undefined) return plain;
-  // A folder may name its main module in a package.json.
   const at = (path: string): string | undefined => {
+    // A folder may name its main module in a package.json.
     const source = sourceAt(path) ?? resolvePlainly(path, from, true);
     const built = isJavaScript(path) ? existing(path) : undefined;
     if (source === undefined || built === undefined || source === built) return source;

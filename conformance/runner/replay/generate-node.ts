@@ -52,7 +52,7 @@ export interface TraceOrigin {
   readonly owners?: readonly (string | undefined)[] | undefined;
 }
 
-/** Two specifications may have the same variables, so these cannot tell where a trace belongs. */
+/** Finds the owner by the trace's folder, because specifications may have the same variables. */
 export function ownerOfTrace(origin: TraceOrigin | undefined, file: string): string | undefined {
   return origin?.owners?.[Number.parseInt(basename(dirname(file)), 10) - 1];
 }

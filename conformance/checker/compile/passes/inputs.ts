@@ -24,7 +24,7 @@ export interface Inputs {
 }
 
 const MAX_INPUTS = 6;
-/** Keeps the time of the compilation linear if definitions use one another many times. */
+/** Bounds the search, because definitions may use one another many times. */
 const MAX_VISITS = 400;
 
 /**
