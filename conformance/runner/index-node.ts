@@ -54,6 +54,7 @@ export {
   type FoundBinding,
   repositoryFiles,
 } from './project/find-bindings.ts';
+export { fingerprintOf } from './project/fingerprint.ts';
 export {
   BINDING_FILES,
   bindingFileIn,
@@ -92,6 +93,7 @@ export {
   type ModelOptions,
   modelWords,
 } from './project/names.ts';
+export { refuseOtherMeaning } from './project/other-module.ts';
 export {
   isChanged,
   type TranslatedFile,

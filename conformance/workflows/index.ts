@@ -109,7 +109,7 @@ export { firstModels, MANY_MODELS } from './long-runs.ts';
 export { chooseForReplay, chooseModels } from './names/choose.ts';
 export { findBindingOf, onlyBinding, requireBindingOf } from './names/find-binding.ts';
 export { withChosenModels } from './names/mutants.ts';
-export { checkReplayed } from './names/replayed.ts';
+export { namedInReplay } from './names/replayed.ts';
 export {
   findCode,
   findModels,

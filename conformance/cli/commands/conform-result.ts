@@ -163,7 +163,7 @@ export function reportOf(found: Found, command: string): ConformReport {
     ? protocolCoverage(models.filter((m) => !isWide(m)))
     : undefined;
   const report = {
-    ...overallVerdict(models, never, task),
+    ...overallVerdict(models, never, task, flags.shard !== undefined),
     models,
     task,
     never,

@@ -30,10 +30,14 @@ import {
   modelOfConfig,
   realPath,
 } from '../project/module-models.ts';
+import { namesUsedBy, refuseOtherMeaning } from '../project/other-module.ts';
 import { refuseMisspelledOverrides, withOverrides } from '../project/overrides.ts';
 import { findSpec, loadSpec, NO_PROPERTIES, type SpecFiles } from '../project/spec-files.ts';
 import { unbounded, wideConfig } from '../wide/models-node.ts';
 import type { Configured } from './model.ts';
+
+/** A replay takes these from the binding, so they may differ in the configuration's own module. */
+const NO_BEHAVIOUR = { specification: undefined, init: undefined, next: undefined } as const;
 
 /** The configurations of one binding. */
 export class Configs {
@@ -216,13 +220,16 @@ export class Configs {
         .filter((r) => !intact.replacements.includes(r))
         .map(({ name, by }) => `${name} <- ${by}`),
     ];
+    const spec = this.files.spec.path;
+    const path = this.paths.get(module) ?? spec;
+    if (this.catalogue.choice?.module === undefined)
+      refuseOtherMeaning(this.cwd, config, path, { ...intact, ...NO_PROPERTIES, ...NO_BEHAVIOUR });
     const model = this.build(module, intact, new Heap());
     refuseMisspelledOverrides(model, given.source);
     const changed =
       root === undefined || changes.length === 0
         ? undefined
         : orUndefined(() => this.build(root, given, model.heap));
-    const spec = this.files.spec.path;
     const bound = {
       name: basename(config),
       config: relative(resolve(this.cwd, dirname(spec)), resolve(this.cwd, config)),
@@ -231,7 +238,7 @@ export class Configs {
     return {
       selected: { name: `${titleOf(binding)}/${bound.name}`, binding, model: bound },
       spec,
-      root: this.paths.get(module) ?? spec,
+      root: path,
       config,
       model,
       unused: unusedParts(given, 'replay'),
@@ -255,35 +262,7 @@ export class Configs {
 
   /** The binding's module, or one that extends it, that defines every name in a configuration. */
   rootOf(path: string): ResolvedModule | undefined {
-    const {
-      specification,
-      init,
-      next,
-      invariants,
-      properties,
-      constraints,
-      actionConstraints,
-      replacements,
-      assignments,
-    } = this.read(path);
-    const names = [
-      ...[
-        specification,
-        init,
-        next,
-        ...invariants,
-        ...properties,
-        ...constraints,
-        ...actionConstraints,
-      ].flatMap((n) => n?.name ?? []),
-      ...replacements.map(({ by }) => by),
-      ...assignments
-        .filter(
-          ({ name, value, module }) =>
-            module === undefined && !(value.k === 'model' && value.name === name),
-        )
-        .map(({ name }) => name),
-    ];
+    const names = namesUsedBy(this.read(path));
     const fits = (module: ResolvedModule): boolean =>
       names.every((name) => module.lookup(name) !== undefined);
     const named = this.namedModule(path);

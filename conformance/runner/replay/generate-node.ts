@@ -15,6 +15,7 @@ import {
   type Selected,
   selectModels,
 } from '../project/catalogue.ts';
+import { refuseOtherMeaning } from '../project/other-module.ts';
 import { configurationFile, findSpec } from '../project/spec-files.ts';
 import { Configs } from './configs-node.ts';
 import { isReplayed } from './session-node.ts';
@@ -180,5 +181,10 @@ async function sourcesOf(
     opened.find((configs) => orUndefined(() => configs.rootOf(config) && configs.named(config))) ??
     opened[0]
   )?.named(config);
-  return found === undefined ? [] : [{ spec: found.root, config: found.config }];
+  if (found === undefined) return [];
+
+  const isListed = found.selected.binding.models.includes(found.selected.model);
+  if (!isListed && catalogue.choice?.module === undefined)
+    refuseOtherMeaning(cwd, found.config, found.root);
+  return [{ spec: found.root, config: found.config }];
 }

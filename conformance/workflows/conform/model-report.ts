@@ -53,6 +53,18 @@ export interface Replaying extends Audited {
   readonly config: string | undefined;
   /** The model checker that wrote the traces for this run. */
   readonly generated?: TraceOrigin | undefined;
+  readonly named?: NamedInReplay | undefined;
+}
+
+/** The names on the command line of a replay. */
+export interface NamedInReplay {
+  /** The models of `--model`. They are only candidates, so a pass may leave some of them out. */
+  readonly models: readonly string[];
+  /**
+   * A module or a configuration, and the positions of its bindings in the catalogue. A pass needs a
+   * trace for one of them. Titles would not do, because two bindings may have the same title.
+   */
+  readonly subject?: { readonly path: string; readonly bindings: readonly number[] };
 }
 
 /** One of the selected models, or some of the traces. */
@@ -187,6 +199,8 @@ export function warningsOf({ name, kit, beyond }: ModelReport): readonly string[
 export interface TraceReport
   extends Pick<TraceResult, 'name' | 'verdict' | 'steps' | 'message' | 'stateNumber' | 'line'> {
   readonly failure: TraceFailureDocument | undefined;
+  /** Set if the code belongs to the module or the configuration that the user has named. */
+  readonly isOfSubject?: true;
   /** The user's frames, if the code threw in a replay without a specification. */
   readonly stack?: readonly string[];
   /** The text report of a failure. Only the first few failures of a model have one. */
@@ -242,11 +256,16 @@ export interface ConformReport {
   readonly command: string;
 }
 
-/** The verdict for all models together. A run that skipped an action or a trace is incomplete. */
+/**
+ * The verdict for all models together. A run that skipped an action, a trace or the named code is
+ * incomplete.
+ * @param isShard whether other shards may have compared the named code
+ */
 export function overallVerdict(
   models: readonly ModelReport[],
   never: readonly string[],
   task?: Task,
+  isShard: boolean = false,
 ): { verdict: ConformVerdict; message: string | undefined } {
   const worst = worstOf(models);
   if (worst !== undefined) {
@@ -262,6 +281,12 @@ export function overallVerdict(
   if (unread !== undefined)
     return { verdict: 'incomplete', message: `the trace ${unread.path} was not replayed` };
   if (models.length === 0) return { verdict: 'incomplete', message: 'no model was checked' };
+  const subject = task?.mode === 'replay' && !isShard ? task.named?.subject : undefined;
+  if (subject && !models.some(({ traces }) => traces.some(({ isOfSubject }) => isOfSubject)))
+    return {
+      verdict: 'incomplete',
+      message: `no trace belongs to ${subject.path}, so its code was not compared`,
+    };
   if (never.length > 0)
     return { verdict: 'incomplete', message: `never taken, so not compared: ${never.join(', ')}` };
   return { verdict: 'identical', message: undefined };

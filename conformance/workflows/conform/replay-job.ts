@@ -5,6 +5,8 @@ import type { LockstepProgress } from '../../runner/index.ts';
 import {
   type Catalogue,
   ownerOfTrace,
+  type PlainReplayed,
+  type Replayed,
   type ReplayModel,
   Session,
   withChoice,
@@ -46,13 +48,20 @@ export async function replayFiles(
   const { catalogue, session } = last;
   const reports: ModelReport[] = [];
   const used = new Map<string, ReplayModel>();
+  const reportOf = (replayed: Replayed | PlainReplayed, inFull: boolean): ModelReport => {
+    const report = traceReport({ cwd, colors, catalogue, argument, task }, replayed, inFull);
+    const { binding } = 'on' in replayed ? replayed.on.about.selected : replayed;
+    return task.named?.subject?.bindings.includes(catalogue.bindings.indexOf(binding))
+      ? { ...report, traces: report.traces.map((one) => ({ ...one, isOfSubject: true })) }
+      : report;
+  };
   const replayAll = async (): Promise<undefined> => {
     for (const file of task.files) {
       for (const trace of readTraceFile(cwd, file)) {
         watcher.progress(NO_PROGRESS, () => emptyReport(job.name, INTERRUPTED));
         for (const replayed of await session.replay(trace, ownerOfTrace(task.generated, file))) {
           if (!('on' in replayed)) {
-            reports.push(traceReport({ cwd, colors, catalogue, argument, task }, replayed, true));
+            reports.push(reportOf(replayed, true));
             continue;
           }
           const { name } = replayed.on.about.selected;
@@ -60,13 +69,7 @@ export async function replayFiles(
           const isFirstDivergence =
             replayed.result.divergence !== undefined &&
             failed.every((r) => r.divergence === undefined);
-          reports.push(
-            traceReport(
-              { cwd, colors, catalogue, argument, task },
-              replayed,
-              failed.length < EXPLAINED || isFirstDivergence,
-            ),
-          );
+          reports.push(reportOf(replayed, failed.length < EXPLAINED || isFirstDivergence));
           used.set(name, replayed.on);
         }
       }

@@ -10,6 +10,7 @@ import {
   type ModelReport,
   type TraceReport,
   violationOf,
+  withoutReport,
   worstOf,
 } from './model-report.ts';
 import { comparedFacts } from './verdict-compared.ts';
@@ -145,6 +146,7 @@ function pass(report: ConformReport): Verdict {
     ...beyondFacts(models),
     ...models.flatMap((model) => kitFacts(model, models.length > 1)),
     ...limitFacts(compared),
+    fact('Not compared', !isShard && unusedModels(report)),
     fact('Not checked', isShard && 'the other shards, and that every action is taken'),
     commandFact('To check', isShard ? shellLine(['merge', SHARDS]) : undefined),
   ];
@@ -160,6 +162,13 @@ function pass(report: ConformReport): Verdict {
     summary: isExhaustive ? proofSummary(models, refines) : testSummary(report),
     facts: facts.toSorted((a, b) => ORDER.indexOf(a.label) - ORDER.indexOf(b.label)),
   };
+}
+
+function unusedModels({ task, models }: ConformReport): string | undefined {
+  // A replay of only the recorded steps is reported for its binding, without a model.
+  if (task.mode !== 'replay' || models.some(({ tracesOnly }) => tracesOnly)) return undefined;
+  const unused = withoutReport(task.named?.models ?? [], models);
+  return unused.length === 0 ? undefined : `${unused.join(', ')}, which no trace fits`;
 }
 
 function proofSummary(models: readonly ModelReport[], refines: boolean): string {

@@ -12,14 +12,13 @@ import {
   modelsOf,
   namesIn,
   pathsOf,
+  refuseOtherMeaning,
   type Selected,
   selectModels,
-  shownPath,
   wideModelsOf,
 } from '../../runner/index-node.ts';
 import { once, uniqueBy } from '../../support/index.ts';
 import { boundTo } from './of-config.ts';
-import { refuseOtherModule } from './other-module.ts';
 import { fullName, isCalled, type Unlisted, unlistedModels } from './unlisted.ts';
 
 /** @throws TlaError `usage` */
@@ -134,29 +133,13 @@ export function chooseModels(
       ? unlisted.flatMap((one) => boundTo(cwd, catalogue, one))
       : boundTo(cwd, catalogue, { config, module: options.module });
   if (config !== undefined && options.module === undefined)
-    refuseMisread(cwd, catalogue, config, added);
+    for (const one of added.filter(({ binding, model: own }) => !binding.models.includes(own)))
+      refuseOtherMeaning(cwd, config, pathsOf(catalogue, one, cwd).spec);
   const module = options.module && moduleOf(cwd, catalogue, added);
   return {
     choice: { ...choiceOf(catalogue, [...listed, ...added], constant), module },
     model: undefined,
   };
-}
-
-/** @param bound the models of the configuration. Without any, a replay tries every binding. */
-function refuseMisread(
-  cwd: string,
-  catalogue: Catalogue,
-  config: string,
-  bound: readonly Selected[],
-): void {
-  const specs =
-    bound.length === 0
-      ? catalogue.bindings.flatMap(({ spec }) => (spec ? shownPath(catalogue, spec, cwd) : []))
-      : bound
-          .filter(({ binding, model }) => !binding.models.includes(model))
-          .map((one) => pathsOf(catalogue, one, cwd).spec);
-  // Our own protocols use the same names, and a trace's variables tell them apart.
-  if (bound.length > 0 || !isOwnCatalogue(catalogue)) refuseOtherModule(cwd, config, specs);
 }
 
 /** The module that runs. It extends the named one if the binding's specification does. */
@@ -192,7 +175,6 @@ export function chooseForReplay(
 
   if (config !== undefined) {
     const bound = orUndefined(() => boundTo(cwd, catalogue, { config, module })) ?? [];
-    if (module === undefined) refuseMisread(cwd, catalogue, config, bound);
     const listed = bound.filter(({ binding, model: own }) => binding.models.includes(own));
     // Listed models can share a configuration, and differ in their modules.
     if (listed.length === bound.length && listed.some((one) => one.model.spec !== undefined))

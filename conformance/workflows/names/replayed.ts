@@ -1,8 +1,9 @@
-/** Traces select their own models, so a replay may never reach a model that the user has named. */
-import { usageError } from '../../checker/index.ts';
-import { type AnyBinding, titleOf } from '../../runner/index.ts';
+/**
+ * Traces select their own models, so a replay may never reach the code that the user has named.
+ * This file records what was named, and the verdict compares that with what ran.
+ */
+import type { AnyBinding } from '../../runner/index.ts';
 import {
-  type Caller,
   type Catalogue,
   extensionDistance,
   isOwnCatalogue,
@@ -10,42 +11,36 @@ import {
   selectWithWide,
   shownPath,
 } from '../../runner/index-node.ts';
-import { type ModelReport, withoutReport } from '../conform/model-report.ts';
-import { boundTo } from './of-config.ts';
+import type { NamedInReplay } from '../conform/model-report.ts';
+import { boundTo, closest } from './of-config.ts';
 
+/** A module's own bindings come before those of its extensions, and then those of its bases. */
 function bindingsOf(cwd: string, catalogue: Catalogue, subject: string): readonly AnyBinding[] {
   if (/\.cfg$/i.test(subject))
     return boundTo(cwd, catalogue, { config: subject }).map(({ binding }) => binding);
+
   const distance = extensionDistance(cwd);
-  return catalogue.bindings.filter(({ spec }) => {
-    const bound = spec && shownPath(catalogue, spec, cwd);
-    return bound && Math.min(distance(bound, subject), distance(subject, bound)) < Infinity;
-  });
+  const all = catalogue.bindings.filter(({ spec }) => spec);
+  const specOf = ({ spec }: AnyBinding): string => shownPath(catalogue, spec, cwd);
+  const extending = closest(all, (one) => distance(specOf(one), subject));
+  return extending.length > 0 ? extending : closest(all, (one) => distance(subject, specOf(one)));
 }
 
-/**
- * Checks the reports of a passing replay. `--model` only lists candidates, so an unused one is a
- * warning.
- * @throws TlaError `usage` if all traces belong to other specifications than the named one
- */
-export function checkReplayed(
-  caller: Caller,
+export function namedInReplay(
+  cwd: string,
   catalogue: Catalogue,
   { subject, model }: ModelOptions,
-  reports: readonly ModelReport[],
-): void {
-  if (reports.length === 0 || reports.some(({ result }) => result.verdict !== 'identical')) return;
+): NamedInReplay {
+  const isOwn = isOwnCatalogue(catalogue);
+  // A short name such as `small` is a model of many of our protocols, and a trace fits only one.
+  const hasModels = model !== undefined && (!isOwn || model.includes(','));
+  const models = hasModels
+    ? selectWithWide(catalogue, model, 'replay').map(({ name }) => name)
+    : [];
+  if (subject === undefined || isOwn) return { models };
 
-  if (subject !== undefined && !isOwnCatalogue(catalogue)) {
-    const titles = bindingsOf(caller.cwd, catalogue, subject).map(titleOf);
-    if (!reports.some(({ name }) => titles.some((title) => name.startsWith(`${title}/`))))
-      throw usageError(
-        `No trace has the variables of the named model, so its code was not compared. The traces belong to ${reports[0]?.name}`,
-      );
-  }
-
-  if (model === undefined || (isOwnCatalogue(catalogue) && !model.includes(','))) return;
-  const named = selectWithWide(catalogue, model, 'replay').map(({ name }) => name);
-  for (const name of withoutReport(named, reports))
-    caller.err(`Warning: no trace was replayed in ${name}\n`);
+  const bindings = bindingsOf(cwd, catalogue, subject).map((one) =>
+    catalogue.bindings.indexOf(one),
+  );
+  return { models, subject: { path: subject, bindings } };
 }

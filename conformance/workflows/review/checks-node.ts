@@ -22,6 +22,7 @@ import {
 } from '../../runner/index.ts';
 import {
   findSpec,
+  fingerprintOf,
   isLive,
   loadSharedModule,
   modelsOf,
@@ -31,7 +32,7 @@ import {
   wideModelsOf,
 } from '../../runner/index-node.ts';
 import { getOrCompute } from '../../support/index.ts';
-import { fairnessOf, fingerprintOf } from './fingerprint-node.ts';
+import { fairnessOf } from './fairness-node.ts';
 
 /** A difference in what some models check. */
 export interface CheckChange {

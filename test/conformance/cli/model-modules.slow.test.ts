@@ -157,17 +157,131 @@ describe('a replay does not pass in the name of a model that it has not used', (
     ['replay binding.mjs --config Big.cfg', 1, 'defines Five differently'],
     ['replay binding.mjs --config Stated.cfg low.itf.json', 1, 'defines Five differently'],
     ['replay binding.mjs --config Same.cfg low.itf.json', 0, 'tank/Same.cfg'],
-    ['replay Vat.tla low.itf.json', 1, 'No trace has the variables of the named model'],
-    ['replay Vat.cfg low.itf.json', 1, 'No trace has the variables of the named model'],
+    ['replay Vat.tla low.itf.json', 21, 'no trace belongs to Vat.tla'],
+    ['replay Vat.cfg low.itf.json', 21, 'no trace belongs to Vat.cfg'],
     ['replay Tank.tla low.itf.json', 0, 'tank/five'],
-    [
-      'replay binding.mjs --model five,tank/two high.itf.json',
-      0,
-      'no trace was replayed in tank/two',
-    ],
+    ['replay binding.mjs --model five,tank/two high.itf.json', 0, 'tank/two, which no trace fits'],
     ['replay binding.mjs --model five,tank/two low.itf.json --json', 0, '"name":"tank/two"'],
   ])('%s exits with %i', async (line, exit, text) => {
     const { code, out, err } = await project.run(`${line} --workers 1`.split(' '));
     expect([code, out + err]).toEqual([exit, expect.stringContaining(text)]);
+  });
+});
+
+describe('a trace of other code does not pass in the name of a module', () => {
+  const bound = (module: string, protocol: string, more = '') =>
+    tankBinding([{ name: 'two', config: 'Tank.cfg', size: 'default' }], protocol).replace(
+      "spec: 'Tank.tla'",
+      `${more} spec: '${module}.tla'`,
+    );
+  const trace = (name: string) =>
+    JSON.stringify({ vars: [name], states: [0, 1].map((n) => ({ [name]: n })) });
+  /** The second binding has the variable y. */
+  const projectWith = (other: string, own: string) => {
+    const project = tankProject();
+    onTestFinished(() => project.remove());
+    project.write({
+      'Vat.tla': project.read('Tank.tla').replace('Tank', 'Vat').replace(/\bx\b/g, 'y'),
+      'Wide.tla': '---- MODULE Wide ----\nEXTENDS Tank\nVARIABLE y\n====',
+      'traces/x.itf.json': trace('x'),
+      'traces/y.itf.json': trace('y'),
+      'binding.mjs': `${IMPORTS}export const both = [${other}, ${own.replace('{ x:', '{ y:')}];`,
+    });
+    return project;
+  };
+
+  test.each([
+    ['a title that extends its title', 'Vat', bound('Tank', 'v', "part: 't',"), bound('Vat', 'v')],
+    ['the same title', 'Vat', bound('Tank', 'v'), bound('Vat', 'v')],
+    ['the module that it extends', 'Wide', bound('Tank', 'v'), bound('Wide', 'w')],
+  ])('if that code has %s', async (_, module, other, own) => {
+    const project = projectWith(other, own);
+    const { code, out } = await project.run(['replay', `${module}.tla`, 'traces/x.itf.json']);
+    expect([code, out]).toEqual([21, expect.stringContaining(`no trace belongs to ${module}.tla`)]);
+  });
+
+  test.each([
+    ['traces/x.itf.json', 21],
+    ['traces', 0],
+  ])('if shards replay %s, their merged run exits with %i', async (traces, exit) => {
+    const project = projectWith(bound('Tank', 'tank'), bound('Vat', 'vat'));
+    for (const shard of ['1/2', '2/2']) {
+      const line = `conform Vat.tla --traces ${traces} --workers 1 --shard ${shard}`;
+      expect(await project.run(line.split(' '))).toMatchObject({ code: 0 });
+    }
+    const { code, out, err } = await project.run(['merge']);
+    expect(code, out + err).toBe(exit);
+  });
+});
+
+describe('a configuration of a sibling module is refused if it would mean another model', () => {
+  const project = tankProject();
+  afterAll(() => project.remove());
+  const USUAL = 'INIT Init NEXT Next CONSTANT Size = 7';
+
+  /** Each place is a configuration, and the definitions that bring the value N into it. */
+  const places = {
+    constant: ['INIT Init NEXT Next CONSTANT Size <- N', ''],
+    definition: ['INIT Init NEXT Capped CONSTANT Size = 7 Cap <- N', ''],
+    init: ['INIT Start NEXT Next CONSTANT Size = 7', 'Start == x = N'],
+    next: ['INIT Init NEXT Step CONSTANT Size = 7', 'Step == (x < N /\\ Fill) \\/ Drain'],
+    specification: ['SPECIFICATION Spec CONSTANT Size = 7', 'Spec == x = N /\\ [][Next]_x'],
+    constraint: [`${USUAL} CONSTRAINT Low`, 'Low == x <= N'],
+    actionConstraint: [`${USUAL} ACTION_CONSTRAINT Low`, "Low == x' <= N"],
+    invariant: [`${USUAL} INVARIANT Low`, 'Low == x <= N'],
+  } as const;
+  /** Each spelling defines N, so that the text of that definition hides its value. */
+  const spellings = {
+    helper: (n: number) => `M == ${n}\nN == M`,
+    instance: (n: number) => `I == INSTANCE Given WITH K <- ${n}\nN == I!Value`,
+    operatorArgument: (n: number) => `F(a) == ${n}\nAt(G(_)) == G(0)\nN == At(F)`,
+    string: (n: number) => `N == IF "a${' '.repeat(n)}b" = "a  b" THEN 2 ELSE 7`,
+  };
+  const cases = Object.entries(places).flatMap(([place, [config, definitions]]) =>
+    Object.entries(spellings).map(([spelling, define]) => {
+      const name = `${place}_${spelling}`;
+      const module = (prefix: string, n: number) => ({
+        [`${prefix}${name}.tla`]: `---- MODULE ${prefix}${name} ----\nEXTENDS Base\n${define(n)}\n${definitions}\n====`,
+        [`${prefix}${name}.cfg`]: config,
+      });
+      const binding = tankBinding([{ name: 'own', config: `Own${name}.cfg`, size: 'default' }]);
+      project.write({
+        ...module('Own', 2),
+        ...module('Same', 2),
+        ...module('Other', 7),
+        [`${name}.mjs`]: `${IMPORTS}export const tank = ${binding.replace('Tank.tla', `Own${name}.tla`)};`,
+      });
+      return name;
+    }),
+  );
+  project.write({
+    'Base.tla':
+      '---- MODULE Base ----\nEXTENDS Tank\nCap == 1\nCapped == (x < Cap /\\ Fill) \\/ Drain\n====',
+    'Given.tla': '---- MODULE Given ----\nCONSTANT K\nValue == K\n====',
+  });
+
+  test.each(cases)('%s', async (name) => {
+    for (const command of ['conform', 'replay --seed 1 --runs 1']) {
+      const run = (prefix: string) =>
+        project.run(`${command} ${name}.mjs --config ${prefix}${name}.cfg --workers 1`.split(' '));
+      expect(await run('Other')).toMatchObject({
+        code: 1,
+        err: expect.stringMatching(/defines \w+ differently/),
+      });
+      expect((await run('Same')).code).toBe((await run('Own')).code);
+    }
+  });
+
+  test('a definition that the configuration overrides may differ', async () => {
+    project.write({ 'Otherconstraint_helper.cfg': `${USUAL} N = 3 CONSTRAINT Low` });
+    const line = 'conform constraint_helper.mjs --config Otherconstraint_helper.cfg';
+    const { code, out, err } = await project.run(line.split(' '));
+    expect(code, out + err).toBe(0);
+  });
+
+  test('a module that cannot be read is not replaced by the module of the binding', async () => {
+    project.write({ 'Torn.tla': '---- MODULE Torn ----\nN ==\n====', 'Torn.cfg': USUAL });
+    const { code, err } = await project.run('conform binding.mjs --config Torn.cfg'.split(' '));
+    expect([code, err]).toEqual([150, expect.stringContaining('Torn.tla')]);
   });
 });

@@ -3,7 +3,6 @@
  * substitutions and every definition in use.
  */
 import { createHash } from 'node:crypto';
-import { type Expr, levelOf } from '../../checker/index.ts';
 
 /**
  * These fields only say where something is written. Every other field counts, so a new kind of
@@ -38,29 +37,4 @@ export function fingerprintOf(
         .join(),
     );
   return { hash: createHash('sha256').update(lines.join('\n')).digest('hex'), parts };
-}
-
-/**
- * Identifies the fairness conditions of a specification, if it has any. Its actions count by name,
- * because their steps are compared.
- */
-export function fairnessOf(specification: Expr): string | undefined {
-  const conjuncts = (x: Expr): readonly Expr[] => {
-    if (levelOf(x) < 3) return [];
-    if (x.k === 'prim' && x.op === '/\\') return x.args.flatMap(conjuncts);
-    return x.k === 'call' &&
-      x.args.length === 0 &&
-      x.op.k === 'op' &&
-      !x.op.recursive &&
-      x.op.body !== undefined
-      ? conjuncts(x.op.body)
-      : [x];
-  };
-  const isNext = (x: Expr): boolean =>
-    x.k === 'prim' && x.op === '[]' && x.args[0]?.k === 'boxAction';
-  const all = conjuncts(specification);
-  const fairness = all.filter((x) => !isNext(x));
-  return fairness.length === 0
-    ? undefined
-    : fingerprintOf(fairness, fingerprintOf(all.filter(isNext)).parts).hash;
 }
