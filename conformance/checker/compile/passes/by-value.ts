@@ -74,6 +74,10 @@ function cached(g: Gen, x: Expr, cost: number, ctx: Ctx, compile: Compile): Code
   const mostCost = Math.max(g.thresholds.inputCost ?? THRESHOLDS.inputCost, cost / CHEAPER);
   const inputs = ctx.tabulating === true ? undefined : inputsOf(g, { x, ctx: before }, mostCost);
   if (inputs === undefined) return compile(ctx);
+  // The cache of memo.ts around this expression finds a result by a few slots just as well. While
+  // it records, a lookup could not be paused, and its inputs would be evaluated without any cache.
+  if (ctx.cached !== undefined && !inputs.hasWideRead && !g.analysis.isStable(x))
+    return compile(ctx);
 
   const inner: Ctx = {
     ...g.branch(ctx),

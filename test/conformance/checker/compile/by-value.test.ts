@@ -76,3 +76,22 @@ Right == n = Cardinality(taken) + Cardinality(taken \ {1})
     expect(hit.mock.calls.length).toBeGreaterThan(result.generated / 2);
   });
 });
+
+it('a property that is cached by the slots that it reads evaluates no inputs for a second cache', () => {
+  const text = String.raw`---- MODULE M ----
+EXTENDS Naturals, Sequences
+VARIABLE log
+Ones == {i \in DOMAIN log : log[i] = 1}
+Others == {i \in DOMAIN log : log[i] > 1}
+Init == log = <<>>
+Next == \E n \in 1..3 : log' = IF Len(log) < 8 THEN Append(log, n) ELSE <<>>
+Apart == \A i, k \in Ones : \A j, l \in Others : {log[i], log[k]} \cap {log[j], log[l]} = {}
+====`;
+  const config = { path: 'M.cfg', text: 'INIT Init NEXT Next INVARIANT Apart' };
+  const begin = vi.spyOn(CacheSite.prototype, 'begin');
+  onTestFinished(() => begin.mockRestore());
+
+  const result = checkModel(loadModel({ path: 'M.tla', text }, config, () => undefined));
+  expect(result).toMatchObject({ verdict: 'ok', distinct: 9841 });
+  expect(begin).not.toHaveBeenCalled();
+});
