@@ -27,8 +27,13 @@ const GRACE = 1.25;
  */
 const WORKING_ROOM = 128 * 2 ** 20;
 
-/** Reading the resident size takes a system call, and deep searches report very often. */
-const READ_EVERY_MS = 20;
+/**
+ * Reading the resident size takes several system calls, and deep searches report very often. So the
+ * watchdog waits for as long as the fastest growth would need to reach the limit, within bounds.
+ */
+const FASTEST_BYTES_PER_MS = 32 * 2 ** 20;
+const MIN_WAIT_MS = 20;
+const MAX_WAIT_MS = 500;
 
 /** The bytes of the machine's memory, or the limit of the container if that is lower. */
 export function usableMemory(): number {
@@ -68,8 +73,9 @@ export class MemoryWatchdog {
   isExceeded(): boolean {
     const now = performance.now();
     if (now < this.nextRead) return false;
-    if (process.memoryUsage.rss() > this.limit) return true;
-    this.nextRead = now + READ_EVERY_MS;
+    const room = this.limit - process.memoryUsage.rss();
+    if (room < 0) return true;
+    this.nextRead = now + Math.min(MAX_WAIT_MS, Math.max(MIN_WAIT_MS, room / FASTEST_BYTES_PER_MS));
     return false;
   }
 }
