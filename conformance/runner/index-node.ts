@@ -15,6 +15,7 @@ export { checkLive, type LiveCheck, type LiveResult } from './adapters/check.ts'
 export { ChildDriver, transportError, wrapIntegers } from './adapters/child.ts';
 export { Clock } from './adapters/clock.ts';
 export { Tracker, Work } from './adapters/deferred.ts';
+export { outdatedBuilds } from './loader/built-files.ts';
 export { type Compiler, loadCompiler } from './loader/compiler.ts';
 export { Emitter } from './loader/emit.ts';
 export { DEFAULT_OPTIONS } from './loader/emit-options.ts';

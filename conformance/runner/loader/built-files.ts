@@ -45,6 +45,17 @@ function isOutdated(source: string): boolean {
 
 const OUTPUT_FOLDER = /^(.*[\\/])(?:dist|build|lib|out)([\\/])/;
 const examined: Set<string> = new Set();
+const outdated: OutdatedBuild[] = [];
+
+interface OutdatedBuild {
+  readonly file: string;
+  readonly source: string;
+}
+
+/** The files that this thread has loaded although they are older than their likely sources. */
+export function outdatedBuilds(): readonly OutdatedBuild[] {
+  return outdated;
+}
 
 /**
  * Warns once if JavaScript is older than its likely source. That is no error, because the source is
@@ -60,6 +71,8 @@ export function warnIfOutdated(file: string): void {
     .map((folder) => beside.replace(OUTPUT_FOLDER, folder))
     .find((path) => isNewer(path, file));
   if (source === undefined) return;
+
+  outdated.push({ file, source });
   // A thread's own stream would not be written while the check blocks the thread.
   writeSync(
     2,

@@ -35,6 +35,7 @@ import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted, type JobContext, shellLine } from '../../support/index-node.ts';
 import { catalogueFor } from './load.ts';
 import type { Job, ModelReport, Search, Walking } from './model-report.ts';
+import { unlessOutdated } from './outdated.ts';
 import { runKit } from './raft-kit.ts';
 import { replayFiles } from './replay-job.ts';
 import { explain, ModelRun, reportOf, type TraceDraft, type Watcher } from './run.ts';
@@ -71,6 +72,11 @@ export function work(job: Job, context: JobContext<JobMessage>): Promise<Outcome
 }
 
 export async function perform(job: Job, watcher: Watcher): Promise<Outcome> {
+  const outcome = await outcomeOf(job, watcher);
+  return { ...outcome, reports: outcome.reports.map((one) => unlessOutdated(one, job.cwd)) };
+}
+
+async function outcomeOf(job: Job, watcher: Watcher): Promise<Outcome> {
   const { argument, cwd, task } = job;
   if (task.mode === 'replay') return replayFiles({ ...job, task }, watcher);
   const catalogue = withChoice(await catalogueFor(argument, cwd), job.choice);

@@ -163,6 +163,26 @@ test("the verdict follows the tsconfig.json in the code's folder, even with --ca
   expect(conform('es2020')).toEqual({ status: 20, output: expect.stringContaining('DIVERGENT') });
 });
 
+test('a build that is older than its source is not proved, even with --cache', () => {
+  const folder = project({
+    ...COUNTER,
+    'binding.mjs': String(COUNTER['binding.mjs']).replace('code/counter.ts', 'dist/counter.mjs'),
+    'dist/counter.mjs': 'export default class { x = 0; add() { this.x = (this.x + 1) % 3; } }',
+    'src/counter.mts': '',
+  });
+  const withSourceOf = (time: number) => {
+    utimesSync(join(folder.path, 'dist/counter.mjs'), 2, 2);
+    utimesSync(join(folder.path, 'src/counter.mts'), time, time);
+    return runNode(folder, ...LOCKSTEP, 'conform', './binding.mjs', '--cache', 'results');
+  };
+  expect(withSourceOf(1)).toEqual({ status: 0, output: expect.stringContaining('Proved') });
+  expect(folder.list().filter((name) => name.startsWith('results/'))).not.toEqual([]);
+  expect(withSourceOf(3)).toEqual({
+    status: 0,
+    output: expect.stringMatching(/Limits +dist.counter\.mjs is older than .*\nTESTED/s),
+  });
+});
+
 test.each(['esnext', 'commonjs'])(
   'state behind a re-export prevents a proof (module %s)',
   (module) => {
