@@ -191,7 +191,6 @@ export {
   forEachChild,
   type OpSym,
   type ResolvedModule,
-  reachedFrom,
 } from './semantics/ir.ts';
 export { levelOf, levelOfOperator } from './semantics/levels.ts';
 export {

@@ -1,6 +1,6 @@
 /** The exports of this folder that need Node. */
 export { type Changed, changedLines, commitOf, FETCH_ALL } from './changes-node.ts';
-export { conformLive, mutantWorker } from './code/child-node.ts';
+export { mutantWorker } from './code/child-node.ts';
 export { armOf, memberName } from './code/forms.ts';
 export type { GeneratedMutant } from './code/generate.ts';
 export {

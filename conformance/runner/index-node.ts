@@ -7,14 +7,15 @@ export {
   fieldMisfits,
   isChild,
   isLive,
-  type LiveBinding,
   startedBinding,
   TIMEOUT,
 } from './adapters/binding.ts';
-export { checkLive, type LiveCheck, type LiveResult } from './adapters/check.ts';
+export type { LiveResult } from './adapters/check.ts';
 export { ChildDriver, transportError, wrapIntegers } from './adapters/child.ts';
 export { Clock } from './adapters/clock.ts';
 export { Tracker, Work } from './adapters/deferred.ts';
+export { type Budget, checkBinding, type Observers } from './check/model-check.ts';
+export { limitOf, OUT_OF_MEMORY } from './check/stops.ts';
 export { outdatedBuilds } from './loader/built-files.ts';
 export { type Compiler, loadCompiler } from './loader/compiler.ts';
 export { Emitter } from './loader/emit.ts';

@@ -1,19 +1,12 @@
 /** Compares code, traces and logs with a specification. These exports also run in a browser. */
-export {
-  type Action,
-  type Failure,
-  type Fields,
-  isFields,
-  isList,
-  type Json,
-} from './adapters/contract.ts';
+export { type Failure, type Fields, isFields, isList, type Json } from './adapters/contract.ts';
 export { pathsFile } from './adapters/export.ts';
 export { Unfinished } from './adapters/graph.ts';
 export { LiveModel } from './adapters/model.ts';
 export { isOverEmptySet, possibleLabels } from './adapters/names.ts';
 export { requireFields, toJson } from './adapters/to-json.ts';
-export { Values } from './adapters/values.ts';
 export { fieldName, Witnesses } from './adapters/witnesses.ts';
+export { type Limit, type Limited, limitFacts, limitsOf } from './check/limits.ts';
 export { actionText, callText } from './compare/action-text.ts';
 export {
   type Abstraction,
@@ -40,14 +33,8 @@ export { calledDefinitions } from './compare/called.ts';
 export { exportsOf, type TlaValue, tlaValue, typedAs } from './compare/cast.ts';
 export { CodeHash } from './compare/code-hash.ts';
 export { evaluate, type SpecState, StateCollector } from './compare/collector.ts';
-export { divergenceOf, pathStep } from './compare/divergence.ts';
-export {
-  type Around,
-  type LockstepOptions,
-  lockstep,
-  lockstepWaiting,
-  type OnPair,
-} from './compare/exhaustive.ts';
+export { divergenceOf } from './compare/divergence.ts';
+export { type LockstepOptions, lockstep, type OnPair } from './compare/exhaustive.ts';
 export { requireParts, unreadParts } from './compare/fit.ts';
 export { initialPairs, NOTHING } from './compare/initial.ts';
 export { STUTTER } from './compare/labels.ts';
@@ -70,18 +57,10 @@ export type {
   LockstepResult,
   PathStep,
   Sequence,
-  Violation,
 } from './compare/result.ts';
 export { stoppedResult } from './compare/result.ts';
-export { DEFAULT_SEED, type SearchOptions, search, searchWaiting } from './compare/search.ts';
-export {
-  CodeSuccessor,
-  type Mismatch,
-  Pair,
-  type PairPath,
-  Sides,
-  UnfitValue,
-} from './compare/sides.ts';
+export { DEFAULT_SEED, type SearchOptions, search } from './compare/search.ts';
+export { CodeSuccessor, type Mismatch, Pair, type PairPath, Sides } from './compare/sides.ts';
 export {
   asMap,
   asMaps,
@@ -96,8 +75,8 @@ export {
   type Plain,
   type Tla,
 } from './compare/tla.ts';
-export { atOnce, finished, type Waiting } from './compare/waiting.ts';
-export { type WalkOptions, walks, walksWaiting } from './compare/walk.ts';
+export { finished, type Waiting } from './compare/waiting.ts';
+export { type WalkOptions, walks } from './compare/walk.ts';
 export {
   type Draw,
   FAR_RUNS,
@@ -133,7 +112,7 @@ export {
 } from './project/expectation.ts';
 export { type Limits, limitsText } from './project/limits.ts';
 export { hasOverrides, type Overrides, refuseMisspelledOverrides } from './project/overrides.ts';
-export { Properties, propertyTitle, uncheckedProperties } from './project/properties.ts';
+export { propertyTitle, uncheckedProperties } from './project/properties.ts';
 export {
   allowsDeadlock,
   boundsFact,

@@ -27,8 +27,9 @@ import {
   isChild,
   type ModelOptions,
   modelsOf,
-  selectModels,
+  selectWithWide,
   typedPath,
+  wideModelsOf,
   withChoice,
 } from '../../runner/index-node.ts';
 import { counted } from '../../support/index.ts';
@@ -121,6 +122,7 @@ export function mergedCode(shards: readonly [CodeResult, ...CodeResult[]]): Code
     ...shards[0],
     reports: inOrder(shards.map(({ reports }) => reports)),
     generated: shards.flatMap(({ generated }) => generated),
+    limited: shards.flatMap(({ limited = [] }) => limited),
     places: shards.flatMap(({ places }) => places),
     isInterrupted: shards.some(({ isInterrupted }) => isInterrupted),
   };
@@ -201,7 +203,14 @@ async function runBindingFile(
     },
     asked: askedOf(native, root, model),
     known: {},
-    bounds: native.map((binding) => ({ ...binding, protocol: titleOf(binding) })),
+    bounds: native.map((binding) => ({
+      ...binding,
+      protocol: titleOf(binding),
+      models: [
+        ...binding.models,
+        ...wideModelsOf({ bindings: [binding], root }).map(({ model }) => model),
+      ],
+    })),
     code,
     shown: (source: string) => typedPath(realpathSync(cwd), resolve(root, source)),
   };
@@ -215,8 +224,8 @@ async function runBindingFile(
 }
 
 /**
- * The models that `--model` selects as in `conform`, or else the small models followed by the
- * default ones.
+ * The models that `conform` selects. Without `--model`, the small models come first, and the wide
+ * ones get only the mutants that have survived the others.
  * @throws TlaError `usage`
  */
 function askedOf(
@@ -224,13 +233,19 @@ function askedOf(
   root: string,
   name: string | undefined,
 ): readonly Asked[] {
-  const selected = selectModels({ bindings, root }, name, false);
-  return bindings.map((binding) => ({
-    protocol: titleOf(binding),
-    models:
-      name === undefined
-        ? usualModels(binding, undefined)
-        : selected.filter((s) => s.binding === binding).map((s) => s.model.name),
-    prefix: bindings.length > 1 ? `${titleOf(binding)}/` : '',
-  }));
+  const selected = selectWithWide({ bindings, root }, name, 'exhaustive');
+  return bindings.flatMap((binding) => {
+    const own = selected.filter((one) => one.binding === binding);
+    const names = (isWide: boolean): readonly string[] =>
+      own.filter(({ wide }) => (wide !== undefined) === isWide).map(({ model }) => model.name);
+    const models = name === undefined ? usualModels(binding, undefined) : names(false);
+    const of = {
+      protocol: titleOf(binding),
+      prefix: bindings.length > 1 ? `${titleOf(binding)}/` : '',
+    };
+    return [
+      { ...of, models },
+      { ...of, models: names(true), isFollowUp: models.length > 0 },
+    ].filter((one) => one.models.length > 0);
+  });
 }

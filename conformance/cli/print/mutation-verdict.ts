@@ -29,18 +29,23 @@ type Run = Judged & { readonly reports: readonly MutantReport[] };
 /** The parts of the verdict that depend on what was mutated. */
 interface Wording {
   readonly models: readonly Fact[];
+  readonly limits?: readonly Fact[];
   readonly notChecked?: readonly (string | false)[];
   /** The summary if a mutant has survived. */
   readonly survived: string;
 }
 
-export function mutationVerdict(run: Run, { models, notChecked = [], survived }: Wording): Verdict {
+export function mutationVerdict(
+  run: Run,
+  { models, limits = [], notChecked = [], survived }: Wording,
+): Verdict {
   const { reports, decision = run.verdict } = run;
   const score = scoreOf(reports);
   const facts = [
     ...models,
     fact('Tested', reports.length > 0 && countsText(reports)),
     fact('Score', score !== undefined && `${score}%`),
+    ...limits,
     fact(
       'Not shown',
       decision !== 'ok' && 'that these models catch every planted bug, without a false alarm',

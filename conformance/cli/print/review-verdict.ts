@@ -1,4 +1,4 @@
-import { commandFact, fact, type Verdict } from '../../runner/index.ts';
+import { commandFact, fact, limitFacts, type Verdict } from '../../runner/index.ts';
 import { counted, duration, groupBy, sumOf } from '../../support/index.ts';
 import { changesOf, type ModelReview, type Review, verdictOf } from '../../workflows/index.ts';
 
@@ -31,6 +31,7 @@ export function reviewVerdict(review: Review): Verdict {
         models.some((model) => !model.complete) &&
         'the comparison is incomplete',
     ),
+    ...limitFacts(models.map(({ binding, limits = [] }) => ({ binding, limits }))),
     fact('Warning', edited.length > 0 && `the checks changed: ${firstFew([...new Set(edited)])}`),
     fact('Not checked', notChecked.length > 0 && notChecked.join(', ')),
     commandFact('To check', notChecked.length > 0 ? review.checkCommand : undefined),
@@ -45,8 +46,8 @@ export function reviewVerdict(review: Review): Verdict {
   };
 }
 
-function isSearchedFully({ method, unproved }: ModelReview): boolean {
-  return method === 'search' && unproved === undefined;
+function isSearchedFully({ method, unproved, limits = [] }: ModelReview): boolean {
+  return method === 'search' && unproved === undefined && !limits.some((one) => one.endsProof);
 }
 
 function outcomeOf(review: Review): Verdict['outcome'] {

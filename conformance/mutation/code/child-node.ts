@@ -6,26 +6,17 @@
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { KeptProgram, type Program, withoutProperties } from '../../checker/index.ts';
-import {
-  type AnyBinding,
-  anyBinding,
-  type BoundModel,
-  type LockstepProgress,
-  type LockstepResult,
-  type SearchOptions,
-  search,
-  searchWaiting,
-  stoppedResult,
-  titleOf,
-} from '../../runner/index.ts';
+import { KeptProgram, withoutProperties } from '../../checker/index.ts';
+import { type AnyBinding, anyBinding, type LockstepProgress, titleOf } from '../../runner/index.ts';
 import {
   bindingsIn,
-  checkLive,
+  checkBinding,
   importBindings,
-  isLive,
-  type LiveBinding,
   loadSpec,
+  loadWide,
+  modelsOf,
+  type Selected,
+  wideModelsOf,
 } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
 import type { JobContext } from '../../support/index-node.ts';
@@ -44,17 +35,21 @@ const PARENT = process.ppid;
 const programs = new Map<string, KeptProgram>();
 
 async function programOf(
-  binding: AnyBinding,
+  { binding, model, wide }: Selected,
   { root, choice }: Job,
-  bound: BoundModel,
 ): Promise<KeptProgram> {
-  const spec = bound.spec ?? binding.spec;
-  const config = join(dirname(spec), bound.config);
-  const known = programs.get(`${spec} ${config}`);
+  const spec = model.spec ?? binding.spec;
+  const paths = { spec, config: join(dirname(spec), model.config), constant: choice?.constant };
+  const key = JSON.stringify([paths, wide && (wide.constants ?? [])]);
+  const known = programs.get(key);
   if (known !== undefined) return known;
-  const { model } = await loadSpec(root, spec, { config, constant: choice?.constant });
-  const program = KeptProgram.ofValues(withoutProperties(model));
-  programs.set(`${spec} ${config}`, program);
+
+  const loaded =
+    wide === undefined
+      ? (await loadSpec(root, spec, paths)).model
+      : await loadWide(root, paths, wide.constants);
+  const program = KeptProgram.ofValues(withoutProperties(loaded));
+  programs.set(key, program);
   return program;
 }
 
@@ -122,42 +117,50 @@ async function judgeMutant(
       ? undefined
       : (await loadSpec(job.root, job.story.spec, { config: job.story.config })).model;
   const check = async (
-    model: string,
+    selected: Selected,
     kept: KeptProgram,
-    options: SearchOptions,
+    onProgress: (p: LockstepProgress) => void,
   ): Promise<Finding> => {
+    const { name, walks } = selected.model;
+    const options = { walks, isShipped: subject !== undefined, onProgress };
     // A bug of the catalogue is also explained, by the property that it violates and by a link to
     // the explorer.
     if (subject !== undefined && job.id !== undefined) {
       const { way, ...finding } = judge(kept, subject, { ...options, breaks, story });
-      return { ...finding, explorer: explorerOf(job, model, kept, subject, way) };
+      return { ...finding, explorer: explorerOf(job, name, kept, subject, way) };
     }
     if (subject !== undefined && shadows !== undefined)
       return subject.open(({ mutant }) => new SharedWalk(mutant, shadows).run(kept, options));
-    const result = await kept.run((program) =>
-      isLive(binding)
-        ? conformLive(program, binding, job.root, options)
-        : binding.open((typed) => search(program, typed, options)),
+
+    // The properties are those of the specification, which no mutant of the code changes.
+    const { result } = await checkBinding(
+      {
+        selected,
+        model: kept.model,
+        program: () => kept,
+        root: job.root,
+        isShipped: options.isShipped,
+      },
+      { skips: shadows === undefined ? ['properties', 'choices'] : ['properties'], audit: 'off' },
+      { onProgress },
     );
     return { ...findingOf(result), shared: shadows?.reached() };
   };
   const chosen = job.choice?.models?.filter(({ title }) => title === job.protocol);
-  const models = chosen?.map(({ model }) => model) ?? binding.models;
+  const bindings = [{ ...binding, models: chosen?.map(({ model }) => model) ?? binding.models }];
+  const catalogue = { bindings, root: job.root };
+  const models = [...modelsOf(catalogue), ...wideModelsOf(catalogue)];
   for (const name of job.models) {
-    const bound = models.find((m) => m.name === name);
-    if (bound === undefined) throw new Error(`${job.protocol} has no model ${name}`);
-    const program = await programOf(binding, job, bound);
+    const selected = models.find(({ model }) => model.name === name);
+    if (selected === undefined) throw new Error(`${job.protocol} has no model ${name}`);
+    const program = await programOf(selected, job);
     parent.send({ k: 'alive' });
     const onProgress = ({ states, depth }: LockstepProgress): void => {
       // The parent was killed, so nobody would receive the result.
       if (process.ppid !== PARENT) process.exit(1);
       parent.progress(() => ({ k: 'progress', progress: { model: name, states, depth } }));
     };
-    const finding = await check(name, program, {
-      walks: bound.walks,
-      isShipped: subject !== undefined,
-      onProgress,
-    });
+    const finding = await check(selected, program, onProgress);
     parent.send({ k: 'finding', finding: { ...finding, model: name } });
     if (finding.verdict !== 'identical') return;
   }
@@ -206,24 +209,4 @@ export function mutantWorker(
       };
     }
   };
-}
-
-/** Checks a live system, which includes the test of its key. @throws TlaError */
-export async function conformLive(
-  program: Program,
-  binding: LiveBinding,
-  root: string,
-  options: SearchOptions,
-): Promise<LockstepResult> {
-  const { result } = await checkLive(program, binding, {
-    root,
-    detectsGrowth: true,
-    isWalk: options.walks !== undefined,
-    exportAs: undefined,
-    search: (started) => searchWaiting(program, started, options),
-    stopped: stoppedResult,
-    onProgress: () =>
-      options.onProgress?.({ states: 0, transitions: 0, depth: 0, seconds: 0, queue: 0 }),
-  });
-  return result;
 }

@@ -7,6 +7,7 @@ import {
   constantReader,
   type Divergence,
   type LockstepResult,
+  limitsOf,
   type SearchOptions,
   Sides,
   search,
@@ -21,12 +22,10 @@ import { consequence, type Start } from './consequence.ts';
 export interface Finding
   extends Pick<
     MutantReport,
-    'by' | 'depth' | 'states' | 'violation' | 'message' | 'shared' | 'explorer'
+    'by' | 'depth' | 'states' | 'violation' | 'message' | 'shared' | 'explorer' | 'limits'
   > {
   /** `blind` means that the check found a difference, but the original code has it too. */
   readonly verdict: 'killed' | 'identical' | 'incomplete' | 'blind';
-  /** The reason why a search of pure code that found no difference is no proof. */
-  readonly unproved?: string | undefined;
   /**
    * The states on the path to the difference. Each is a list of variable values in the program's
    * heap.
@@ -94,11 +93,7 @@ function judgeTyped<S, A extends Tagged>(
 /** The finding of a search, before a violated property is looked for. */
 export function findingOf(result: LockstepResult): Finding {
   const { states, depth, message, divergence } = result;
-  const common = {
-    states,
-    violation: undefined,
-    ...(result.sameness && { unproved: result.unproved }),
-  };
+  const common = { states, violation: undefined };
   if (divergence === undefined)
     return {
       ...common,
@@ -106,6 +101,7 @@ export function findingOf(result: LockstepResult): Finding {
       by: undefined,
       depth,
       message,
+      limits: limitsOf(result),
     };
   const by = `lockstep: ${differenceText(divergence)}`;
   return {

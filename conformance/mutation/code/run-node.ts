@@ -105,8 +105,8 @@ async function runMutant(
       options.onProgress?.(mutant, p),
     );
     const report = {
-      ...reportOf(mutant, findings, seconds(), failure),
-      ...(together && { silence }),
+      ...reportOf(mutant, findings, seconds(), failure, together !== undefined),
+      ...(together && { silence, limits: findings.flatMap((one) => one.limits ?? []) }),
     };
     // A timeout or a crash depends on the host, so it is not stored even if it kills the mutant.
     if (failure === undefined && report.verdict !== 'incomplete') entry?.keep(report);
@@ -249,12 +249,14 @@ type NamedFinding = Finding & { readonly model: string };
 
 /**
  * Combines the findings for one mutant. They must be in the order in which the models were checked.
+ * @param isOriginal whether this is the original code, which need only pass, as in `conform`
  */
 export function reportOf(
   mutant: Mutant,
   findings: readonly NamedFinding[],
   seconds: number,
   failure: string | undefined,
+  isOriginal: boolean = false,
 ): MutantReport {
   const { id, title } = mutant;
   const control = mutant.control === true;
@@ -280,9 +282,9 @@ export function reportOf(
     const message = failure ?? last?.message ?? 'no model was checked';
     return { ...common, verdict: 'incomplete', by: last?.by, message };
   }
-  const unproved = findings.find((f) => f.unproved !== undefined)?.unproved;
-  if (control && unproved !== undefined)
-    return { ...common, verdict: 'incomplete', by: undefined, message: unproved };
+  const doubt = findings.flatMap((f) => f.limits ?? []).find(({ endsProof }) => endsProof);
+  if (control && !isOriginal && doubt !== undefined)
+    return { ...common, verdict: 'incomplete', by: undefined, message: doubt.text };
   // Only a control counts as equivalent. Any other mutant without a difference is a survivor.
   const verdict = control ? 'equivalent' : 'survived';
   return {

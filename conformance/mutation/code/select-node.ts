@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
-import { isDefault, isNamed } from '../../runner/index.ts';
+import { isDefault, isNamed, type Limited } from '../../runner/index.ts';
 import { type ModelChoice, type Place, packageRoot } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED } from '../../support/index.ts';
 import { type Inputs, type ResultCache, type Shard, shareOf } from '../../support/index-node.ts';
@@ -66,6 +66,8 @@ export interface MutationResult {
   readonly files?: readonly string[] | undefined;
   /** Names the code that could not be mutated. */
   readonly notes?: readonly string[];
+  /** The limits of the original code's check. The shards of earlier releases lack them. */
+  readonly limited?: readonly Limited[];
   readonly places: readonly (readonly [id: string, place: Place])[];
 }
 
@@ -238,12 +240,18 @@ export async function runGenerated(
   watcher.onSelected(chosen.size);
   const reports: MutantReport[] = [];
   const surveyed: MutationResult['generated'][number][] = [];
+  const limited: Limited[] = [];
   for (const { generated, asked, bounds, code, shown } of made) {
     if (!generated.mutants.some((mutant) => chosen.has(mutant))) continue;
-    const { judged, unseen, elsewhere } = await survey(
+    const {
+      judged,
+      unseen,
+      elsewhere,
+      limited: own,
+    } = await survey(
       generated,
       (mutant) => chosen.has(mutant),
-      [asked],
+      [asked.filter((one) => !one.isFollowUp), asked.filter((one) => one.isFollowUp)],
       {
         root,
         program,
@@ -257,6 +265,7 @@ export async function runGenerated(
         onKilled: (report) => watcher.onReport(report),
       },
     );
+    limited.push(...own);
     const models = asked.flatMap((a) => a.models.map((model) => `${a.prefix}${model}`));
     reports.push(
       ...judged,
@@ -276,7 +285,14 @@ export async function runGenerated(
     chosen.size > 0 || request.shard !== undefined
       ? []
       : [`No kind of mutant applies to the ${scope}.`];
-  return { reports, generated: surveyed, notes, places, selected: wanted.map(({ id }) => id) };
+  return {
+    reports,
+    generated: surveyed,
+    limited,
+    notes,
+    places,
+    selected: wanted.map(({ id }) => id),
+  };
 }
 
 /** The line that a bug of a catalogue changes. */

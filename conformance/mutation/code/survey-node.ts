@@ -4,6 +4,7 @@
  * copy of its own.
  */
 
+import type { Limited } from '../../runner/index.ts';
 import { INTERRUPTED, sumOf } from '../../support/index.ts';
 import type { Catalogue, Mutant } from '../catalogue.ts';
 import { type MutantReport, MutationSetupError, untriedReport } from '../verdict.ts';
@@ -57,6 +58,11 @@ export interface Asked {
   readonly models: readonly string[];
   /** Reports put this before the name of a model. */
   readonly prefix: string;
+  /**
+   * Set for wide models that follow the others. They also run their generators, whose mutants are
+   * no bugs. So they do not decide which functions are judged.
+   */
+  readonly isFollowUp?: boolean;
 }
 
 interface SurveyOptions
@@ -101,6 +107,10 @@ export async function survey(
   const alive = (): readonly Candidate[] => candidates.filter(({ killed }) => killed === undefined);
   const common = { ...options, sources, exportsBindings };
   const originals: MutantReport[] = [];
+  const limited: Limited[] = [];
+  const functionOf = ({ file, within }: GeneratedMutant): string => `${file} ${within}`;
+  const functionsRun = (): ReadonlySet<string> =>
+    new Set(all.filter(({ met }) => met.length > 0).map(({ mutant }) => functionOf(mutant)));
 
   const kill = (candidate: Candidate, report: MutantReport): void => {
     candidate.killed = report;
@@ -108,8 +118,13 @@ export async function survey(
   };
 
   const addShared = (place: Place, { shared, states }: MutantReport): void => {
-    for (const n of shared?.met ?? []) all[n]?.met.push(place);
-    for (const n of shared?.open ?? []) all[n]?.left.push(place);
+    const judged = place.bound.isFollowUp ? functionsRun() : undefined;
+    const among = (numbers: readonly number[] = []): readonly Candidate[] =>
+      numbers
+        .flatMap((n) => all[n] ?? [])
+        .filter((one) => judged?.has(functionOf(one.mutant)) ?? true);
+    for (const candidate of among(shared?.met)) candidate.met.push(place);
+    for (const candidate of among(shared?.open)) candidate.left.push(place);
     for (const { mutant: n, by, depth } of shared?.killed ?? []) {
       const candidate = all[n];
       if (candidate === undefined || candidate.killed !== undefined) continue;
@@ -156,6 +171,7 @@ export async function survey(
     });
     if (!options.signal.aborted) requireOriginalPasses(bound, reports);
     originals.push(...reports);
+    limited.push(...reports.map(({ limits = [] }) => ({ binding: bound.protocol, limits })));
   };
 
   const runAlone = async (bound: Asked, asked: readonly string[]): Promise<void> => {
@@ -194,16 +210,14 @@ export async function survey(
     for (const bound of asked) await runAlone(bound, bound.models.slice(1));
   }
   if (options.signal.aborted)
-    return { judged: candidates.map(interruptedReport), unseen: [], elsewhere: [] };
-  const functionOf = ({ file, within }: GeneratedMutant): string => `${file} ${within}`;
-  const functions = new Set(
-    all.filter(({ met }) => met.length > 0).map(({ mutant }) => functionOf(mutant)),
-  );
+    return { judged: candidates.map(interruptedReport), unseen: [], elsewhere: [], limited };
+  const functions = functionsRun();
   const unseen = alive().flatMap(({ mutant, met }) => (met.length === 0 ? [mutant] : []));
   return {
     judged: candidates.flatMap((one) => one.killed ?? one.undecided ?? identicalReport(one) ?? []),
     unseen: unseen.filter((mutant) => functions.has(functionOf(mutant))),
     elsewhere: unseen.filter((mutant) => !functions.has(functionOf(mutant))),
+    limited,
   };
 }
 
@@ -225,6 +239,8 @@ interface Survey {
   readonly unseen: readonly GeneratedMutant[];
   /** Mutants in functions that no model runs. The lockstep check does not cover them. */
   readonly elsewhere: readonly GeneratedMutant[];
+  /** The limits of the original code's check, in each model that ran. */
+  readonly limited: readonly Limited[];
 }
 
 /** A model, with its binding. */

@@ -16,7 +16,9 @@ import { walksWaiting } from './walk.ts';
  */
 export const DEFAULT_SEED = 1;
 
-export type SearchOptions = LockstepOptions & Pick<BoundModel, 'walks'>;
+export interface SearchOptions extends LockstepOptions, Pick<BoundModel, 'walks'> {
+  readonly seed?: number | undefined;
+}
 
 /** @throws LayoutMismatch (see `withProgram`), TlaError */
 export function search<S, A extends Tagged>(
@@ -40,7 +42,7 @@ export function searchWaiting<S, A extends Tagged>(
   return walksWaiting(
     program,
     binding,
-    { ...options, walks: count, depth, rare, seed: DEFAULT_SEED },
+    { ...options, walks: count, depth, rare, seed: options.seed ?? DEFAULT_SEED },
     onPair,
   );
 }

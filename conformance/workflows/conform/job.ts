@@ -4,7 +4,16 @@
  */
 
 import { join, resolve, sep } from 'node:path';
-import { usageError, withHint } from '../../checker/index.ts';
+import {
+  type Counted,
+  initialLayout,
+  KeptProgram,
+  learnLayout,
+  type Model,
+  usageError,
+  withHint,
+  withoutProperties,
+} from '../../checker/index.ts';
 import { isRaftBinding } from '../../clusters/index.ts';
 import {
   BindingError,
@@ -16,13 +25,16 @@ import {
   unreadParts,
 } from '../../runner/index.ts';
 import {
+  type Budget,
   type Catalogue,
+  checkBinding,
   expectedStates,
   isLive,
   isOwnCatalogue,
   type LiveResult,
   loadSharedModel,
   loadSpec,
+  loadWide,
   packageRoot,
   pathsOf,
   type Selected,
@@ -33,13 +45,13 @@ import {
 } from '../../runner/index-node.ts';
 import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted, type JobContext, shellLine } from '../../support/index-node.ts';
+import { lookBeyond } from './beyond.ts';
 import { catalogueFor } from './load.ts';
 import type { Job, ModelReport, Search, Walking } from './model-report.ts';
 import { unlessOutdated } from './outdated.ts';
 import { runKit } from './raft-kit.ts';
 import { replayFiles } from './replay-job.ts';
-import { explain, ModelRun, reportOf, type TraceDraft, type Watcher } from './run.ts';
-import { compareWide, lookBeyond } from './wide-job.ts';
+import { explain, reportOf, type TraceDraft, type Watcher } from './run.ts';
 
 /** The result of a job. */
 export interface Outcome {
@@ -100,10 +112,10 @@ export async function compare(
   watcher: Watcher,
 ): Promise<Outcome> {
   const { argument, cwd, colors, coverage, exports, task: asked } = job;
-  if (asked.mode === 'wide' || selected.wide !== undefined)
-    return compareWide({ ...job, catalogue, selected }, watcher);
+  const isWide = selected.wide !== undefined;
   const walked = asked.mode === 'exhaustive' ? defaultWalks(selected.model) : undefined;
-  const task = walked ?? asked;
+  const task: Search =
+    isWide && asked.mode !== 'wide' ? { mode: 'wide', seed: DEFAULT_SEED } : (walked ?? asked);
   if (isRaftBinding(selected.binding) && task.mode === 'simulate') {
     if (asked.mode === 'exhaustive' && asked.maxStates !== undefined)
       throw usageError(
@@ -123,44 +135,40 @@ export async function compare(
       `--max-states has no effect on ${selected.name}, which is checked by random walks`,
     );
   const paths = pathsOf(catalogue, selected, cwd);
-  const { model, files } = await loadSpec(cwd, paths.spec, paths, loadSharedModel);
+  const model = await load(catalogue, selected, cwd, watcher);
   // Coverage is judged by specification, so a model's own module counts as the one that it extends.
   const spec = shownPath(catalogue, selected.binding.spec, cwd);
-  refuseMisspelledOverrides(model, files.config);
-  for (const warning of model.warnings) watcher.warn(warning);
-  for (const { text } of selected.binding.open(unreadParts)) watcher.warn(text);
   const soFar = (p: LockstepProgress | undefined) => (): ModelReport =>
     reportOf(selected, spec, model, stoppedResult(INTERRUPTED, p));
   watcher.progress(undefined, soFar(undefined));
-  const listener = {
-    onProgress: (p: LockstepProgress) => watcher.progress(p, soFar(p)),
-    onWarning: watcher.warn,
-  };
+
+  const { binding, name } = selected;
+  const { root } = catalogue;
+  const isShipped = isWide
+    ? root === packageRoot()
+    : catalogue.choice === undefined &&
+      resolve(cwd, paths.config).startsWith(join(packageRoot(), 'spec', sep));
   const states =
     task.mode === 'exhaustive'
       ? Math.min(expectedStates(catalogue, selected), task.maxStates ?? Number.POSITIVE_INFINITY)
       : 0;
-  const { binding, name } = selected;
-  const isShipped =
-    catalogue.choice === undefined &&
-    resolve(cwd, paths.config).startsWith(join(packageRoot(), 'spec', sep));
-  const run = new ModelRun(model, {
-    ...listener,
-    task,
-    coverage,
-    states,
-    isShipped,
-    audit: asked.audit,
-    rare: selected.model.walks?.rare,
-  });
   let found: LiveResult;
   try {
-    found = isLive(binding)
-      ? await run.live(binding, {
-          root: catalogue.root,
-          exportAs: exports === true ? name : undefined,
-        })
-      : { result: binding.open((typed) => run.pure(typed)), paths: undefined };
+    found = await checkBinding(
+      {
+        selected,
+        model,
+        program: () => programFor(selected, model, coverage, states),
+        root,
+        isShipped,
+      },
+      { ...budgetOf(task), audit: asked.audit },
+      {
+        onProgress: (p) => watcher.progress(p, soFar(p)),
+        onWarning: watcher.warn,
+        exportAs: exports === true ? name : undefined,
+      },
+    );
   } catch (error) {
     // Many of our unlisted models have actions or variables that the code lacks.
     if (error instanceof BindingError && isOwnCatalogue(catalogue) && catalogue.choice?.models)
@@ -181,7 +189,7 @@ export async function compare(
     ...(walked && { walked }),
   };
   const beyond =
-    job.looksBeyond === true && !isShipped && !isOwnCatalogue(catalogue)
+    job.looksBeyond === true && !isWide && !isShipped && !isOwnCatalogue(catalogue)
       ? await lookBeyond({ ...job, catalogue, selected, model }, found.result, watcher)
       : undefined;
   return {
@@ -190,4 +198,59 @@ export async function compare(
     paths: found.paths,
     cut: found.result.message === INTERRUPTED,
   };
+}
+
+/** Loads a model, and reports the likely mistakes in it. @throws TlaError */
+async function load(
+  catalogue: Catalogue,
+  selected: Selected,
+  cwd: string,
+  { warn }: Watcher,
+): Promise<Model> {
+  const paths = pathsOf(catalogue, selected, cwd);
+  if (selected.wide !== undefined) {
+    const model = await loadWide(cwd, paths, selected.wide.constants);
+    for (const warning of model.warnings) warn(warning);
+    return model;
+  }
+
+  const { model, files } = await loadSpec(cwd, paths.spec, paths, loadSharedModel);
+  refuseMisspelledOverrides(model, files.config);
+  for (const warning of model.warnings) warn(warning);
+  for (const { text } of selected.binding.open(unreadParts)) warn(text);
+  return model;
+}
+
+function budgetOf(task: Search): Budget {
+  switch (task.mode) {
+    case 'exhaustive':
+      return { maxStates: task.maxStates };
+    case 'simulate':
+      return { walks: { count: task.walks, depth: task.depth }, seed: task.seed };
+    case 'wide':
+      return { seed: task.seed };
+  }
+}
+
+/**
+ * Above this many states, a trial search repays its cost, because it learns a better layout than an
+ * initial state shows.
+ */
+const MANY_STATES = 30_000;
+
+/** @param states an estimate of the model's size */
+function programFor(
+  { binding, wide }: Selected,
+  model: Model,
+  coverage: Counted,
+  states: number,
+): KeptProgram {
+  // Guards are not counted in wide models, whose states may be unreachable.
+  if (wide !== undefined) return KeptProgram.ofValues(model);
+  const checked = withoutProperties(model);
+  if (isLive(binding)) return KeptProgram.ofValues(checked, { coverage });
+
+  const layoutFor =
+    states > MANY_STATES && binding.relation !== 'refines' ? learnLayout : initialLayout;
+  return new KeptProgram(checked, { coverage }, layoutFor(checked));
 }

@@ -18,9 +18,10 @@ import {
   type Waiting,
 } from '../../runner/index.ts';
 import type { Selected } from '../../runner/index-node.ts';
+import { limitOf } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED, oneLine, stopwatch } from '../../support/index.ts';
 import type { ModelReport, Walking } from './model-report.ts';
-import { emptyReport, limitOf, type Watcher } from './run.ts';
+import { emptyReport, type Watcher } from './run.ts';
 
 const STEPS_PER_PROGRESS = 64;
 

@@ -4,6 +4,7 @@ import { readTraceFile } from '../../engines/index-node.ts';
 import type { LockstepProgress } from '../../runner/index.ts';
 import {
   type Catalogue,
+  limitOf,
   ownerOfTrace,
   type PlainReplayed,
   type Replayed,
@@ -15,7 +16,7 @@ import { INTERRUPTED } from '../../support/index.ts';
 import { traceReport } from './explain-trace.ts';
 import { catalogueFor } from './load.ts';
 import { byModel, EXPLAINED, type Job, type ModelReport, type Replaying } from './model-report.ts';
-import { emptyReport, limitOf, type Watcher } from './run.ts';
+import { emptyReport, type Watcher } from './run.ts';
 
 /**
  * Traces add values to the models, so the models are loaded again when their values exceed this

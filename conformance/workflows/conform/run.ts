@@ -1,22 +1,4 @@
-/**
- * Runs the search or the walks on one model, and explains a divergence. An interrupted run returns
- * a partial result.
- */
-import type { Tagged } from '../../../src/core/index.ts';
-import {
-  type AuditMode,
-  auditOf,
-  type Counted,
-  compileProgram,
-  initialLayout,
-  KeptProgram,
-  learnLayout,
-  type Model,
-  type Program,
-  plainLayout,
-  TlaError,
-  withoutProperties,
-} from '../../checker/index.ts';
+import { compileProgram, type Model, plainLayout, withoutProperties } from '../../checker/index.ts';
 import {
   endOf,
   linkInFiles,
@@ -28,8 +10,6 @@ import {
   wordsFor,
 } from '../../explorer/index.ts';
 import {
-  atOnce,
-  type Binding,
   boundsText,
   type Divergence,
   divergenceDocument,
@@ -37,9 +17,7 @@ import {
   divergenceTrace,
   type LockstepProgress,
   type LockstepResult,
-  lockstepWaiting,
   NOTHING,
-  type OnPair,
   type PathStep,
   type ReportStyle,
   reportModel,
@@ -47,21 +25,13 @@ import {
   spaceTime,
   stoppedResult,
   titleOf,
-  UnfitValue,
   uncheckedProperties,
-  type Waiting,
-  type WalkOptions,
-  walksWaiting,
 } from '../../runner/index.ts';
 import {
   type Catalogue,
-  checkLive,
   colorsFor,
   findSpec,
   hostedExplorer,
-  type LiveBinding,
-  type LiveCheck,
-  type LiveResult,
   modelWords,
   packageRoot,
   pathsOf,
@@ -69,19 +39,9 @@ import {
   seeText,
   unambiguous,
 } from '../../runner/index-node.ts';
-import { INTERRUPTED } from '../../support/index.ts';
-import {
-  Interrupted,
-  outOfMemory,
-  outOfMemoryText,
-  stackOverflow,
-} from '../../support/index-node.ts';
 import { writeItfTrace } from '../../traces/index.ts';
 import { causeInCode, causeInSpecification } from './cause.ts';
-import { Inspection } from './inspection.ts';
-import type { ModelReport, Search, Task, Widening } from './model-report.ts';
-/** The message of a result when memory has run out. */
-export const OUT_OF_MEMORY = 'out of memory';
+import type { ModelReport, Task } from './model-report.ts';
 
 /** Receives the warnings and the progress of a job. */
 export interface Watcher {
@@ -91,162 +51,6 @@ export interface Watcher {
    * @throws Interrupted if the user has asked to stop
    */
   progress(p: LockstepProgress | undefined, soFar: () => ModelReport): void;
-}
-
-/**
- * Above this many states, a trial search repays its cost, because it learns a better layout than an
- * initial state shows.
- */
-const MANY_STATES = 30_000;
-
-/** How to run a model. */
-interface RunOptions extends Pick<WalkOptions, 'rare'> {
-  readonly task: Exclude<Search, Widening>;
-  readonly coverage: Counted;
-  /** An estimate of the model's size. */
-  readonly states: number;
-  /**
-   * True for one of Lockstep's own models. CI checks their properties with `check`, so they are not
-   * evaluated again.
-   */
-  readonly isShipped: boolean;
-  readonly audit?: AuditMode | undefined;
-  /** @throws Interrupted if the user has asked to stop */
-  onProgress(p: LockstepProgress): void;
-  /** Reports a likely mistake in the binding that did not cause a divergence. */
-  onWarning(text: string): void;
-}
-
-/**
- * The search or the walks that a task asks for. It remembers its progress, so that it can end with
- * a partial result.
- */
-export class ModelRun {
-  private readonly model: Model;
-  private readonly options: RunOptions;
-  private last: LockstepProgress | undefined;
-  private program: Program | undefined;
-  /** The code's values that ended earlier attempts, and that have not been compared since. */
-  private readonly uncompared: Set<UnfitValue> = new Set();
-
-  constructor(model: Model, options: RunOptions) {
-    this.model = model;
-    this.options = options;
-  }
-
-  /** Runs pure code. The result is incomplete if memory runs out. @throws TlaError */
-  pure<S, A extends Tagged, V extends string>(binding: Binding<S, A, V>): LockstepResult {
-    const { coverage, states } = this.options;
-    const checked = withoutProperties(this.model);
-    const layoutFor =
-      states > MANY_STATES && binding.relation !== 'refines' ? learnLayout : initialLayout;
-    try {
-      const kept = new KeptProgram(checked, { coverage }, layoutFor(checked));
-      return this.withCoverage(kept.run((program) => atOnce(this.search(program, binding))));
-    } catch (error) {
-      return this.withCoverage(stoppedResult(limitOf(error), this.last));
-    }
-  }
-
-  /** Like `pure`, for a live system. */
-  async live(
-    binding: LiveBinding,
-    place: Pick<LiveCheck, 'root' | 'exportAs'>,
-  ): Promise<LiveResult> {
-    const { coverage, task, onProgress } = this.options;
-    const { result, paths } = await KeptProgram.ofValues(withoutProperties(this.model), {
-      coverage,
-    })
-      .run((program) =>
-        checkLive(program, binding, {
-          ...place,
-          detectsGrowth: task.mode === 'exhaustive' && task.maxStates === undefined,
-          keepsAllKeys: task.mode !== 'exhaustive',
-          isWalk: task.mode !== 'exhaustive',
-          maxMoves:
-            task.mode !== 'exhaustive' || task.maxStates !== undefined ? Infinity : undefined,
-          search: (started) => this.search(program, started),
-          stopped: (why) => stoppedResult(why, this.last),
-          onProgress: () => this.last && onProgress(this.last),
-        }),
-      )
-      .catch((error: unknown) => ({
-        result: stoppedResult(limitOf(error), this.last),
-        paths: undefined,
-      }));
-    return { result: this.withCoverage(result), paths };
-  }
-
-  private *search<S, A extends Tagged>(
-    program: Program,
-    binding: Binding<S, A>,
-  ): Waiting<LockstepResult> {
-    const { task, rare, isShipped, audit, onWarning } = this.options;
-    this.program = program;
-    const onProgress = (p: LockstepProgress): void => {
-      this.last = p;
-      this.options.onProgress(p);
-    };
-    const inspection = new Inspection<S, A>(
-      this.model,
-      binding.relation ?? 'identical',
-      !isShipped,
-      auditOf(program, audit, false),
-    );
-    const onPair: OnPair<S, A> = (pair, path, around) => {
-      for (const unfit of this.uncompared)
-        if (
-          [pair, ...around.successors].some(({ values }) => values[unfit.variable] === unfit.value)
-        )
-          this.uncompared.delete(unfit);
-      inspection.visit({ pair, path, ...around });
-    };
-    const search =
-      task.mode === 'simulate'
-        ? walksWaiting(
-            program,
-            binding,
-            { walks: task.walks, depth: task.depth, seed: task.seed, rare, onProgress, onWarning },
-            onPair,
-          )
-        : lockstepWaiting(
-            program,
-            binding,
-            { onProgress, onWarning, maxStates: task.maxStates, isShipped },
-            onPair,
-          );
-    try {
-      return this.unlessUncompared(inspection.judged(yield* search));
-    } catch (error) {
-      if (error instanceof UnfitValue) this.uncompared.add(error);
-      throw error;
-    }
-  }
-
-  private unlessUncompared(result: LockstepResult): LockstepResult {
-    const [unfit] = this.uncompared;
-    if (unfit === undefined || result.verdict !== 'identical') return result;
-    const name = this.model.module.variables[unfit.variable]?.name;
-    const message = `the code is not deterministic: it gave ${name} a value that did not occur when the same steps were repeated`;
-    return { ...result, verdict: 'incomplete', complete: false, message };
-  }
-
-  private withCoverage(result: LockstepResult): LockstepResult {
-    const coverage = this.program?.coverage();
-    return coverage === undefined ? result : { ...result, coverage };
-  }
-}
-
-/** Names the limit that has caused an error. Any other error is thrown again. */
-export function limitOf(error: unknown): string {
-  if (error instanceof Interrupted) return INTERRUPTED;
-  if (outOfMemory(error)) return outOfMemoryText(error, OUT_OF_MEMORY);
-  if (stackOverflow(error))
-    throw new TlaError(
-      'evaluation',
-      'The stack overflowed: a recursion does not terminate, or expressions are nested too deeply',
-    );
-  throw error;
 }
 
 /** The report of a job that ended before it had loaded its model. */

@@ -2,6 +2,7 @@
 
 import { usageError } from '../../checker/index.ts';
 import type { LockstepProgress } from '../../runner/index.ts';
+import { OUT_OF_MEMORY } from '../../runner/index-node.ts';
 import {
   CONFORM_LIMITS,
   Interrupted,
@@ -10,7 +11,7 @@ import {
 } from '../../support/index-node.ts';
 import { type JobMessage, type Outcome, perform } from './job.ts';
 import type { Job, ModelReport } from './model-report.ts';
-import { emptyReport, OUT_OF_MEMORY } from './run.ts';
+import { emptyReport } from './run.ts';
 
 /** The outcomes in the order of the jobs, with undefined for each job that did not finish. */
 export type Outcomes = readonly (Outcome | undefined)[];

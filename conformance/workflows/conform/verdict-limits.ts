@@ -1,38 +1,22 @@
 /** Says what a passing comparison has assumed, and what it has left out. */
 
-import { commandFact, type Fact, fact } from '../../runner/index.ts';
-import { counted, groupBy, grouped, listOf, sumOf } from '../../support/index.ts';
+import { commandFact, type Fact, fact, limitFacts, limitsOf } from '../../runner/index.ts';
+import { counted, groupBy, grouped, sumOf } from '../../support/index.ts';
 import type { ConformReport, ModelReport } from './model-report.ts';
 import { namedFacts } from './verdict-models.ts';
 
 /** A line shows this many properties or actions. The JSON lists them all. */
 const MAX_NAMES = 4;
 
-export function limitFacts({ models, outside = [], checkCommand }: ConformReport): readonly Fact[] {
-  const results = models.map(({ result }) => result);
-  const complete = results.filter((result) => result.complete);
-  const assumed = complete.flatMap((result) => result.assumed ?? []);
-  const shared = [...new Set(results.flatMap(({ sharedSteps }) => sharedSteps ?? []))];
-  const sharedNames = shared.length > MAX_NAMES ? `${shared.length} actions` : listOf(shared);
-
+export function leftOutFacts({
+  models,
+  outside = [],
+  checkCommand,
+}: ConformReport): readonly Fact[] {
   return [
     ...liveFacts(models),
     fact('Never taken', actionNames(outside)),
-    fact(
-      'Assumed',
-      complete.some(({ live }) => live !== undefined) &&
-        'the key identifies all state, and there is none outside the system',
-      ...assumed.map((text) => text.replace(/^the proof assumes that /, '')),
-    ),
-    fact(
-      'Limits',
-      ...results.map(({ unproved }) => unproved),
-      ...results.flatMap(({ live }) => live?.limits ?? []),
-      results.some(({ oneWay }) => oneWay) &&
-        'the check is one-way: the binding lists no owed steps, so a skipped step is not detected',
-      shared.length > 0 && `the results of ${sharedNames} were compared as a set, not per choice`,
-    ),
-    fact('Not tried', ...results.flatMap(({ live }) => live?.notTried ?? [])),
+    ...limitFacts(models.map(({ binding, result }) => ({ binding, limits: limitsOf(result) }))),
     ...propertyFacts(models, checkCommand),
   ];
 }
@@ -100,7 +84,7 @@ function liveFacts(models: readonly ModelReport[]): readonly Fact[] {
 /** The facts about one live binding, over all of its models. */
 function bindingFacts(models: readonly ModelReport[]): readonly Fact[] {
   const summaries = models.flatMap(({ result }) => result.live ?? []);
-  const [{ compared = [], notCompared = [], neverTaken = [], deviations = {} } = {}] = summaries;
+  const [{ compared = [], neverTaken = [], deviations = {} } = {}] = summaries;
 
   const choices = models.flatMap(({ result }) => result.choices ?? []);
   const untaken = [...groupBy(choices, ({ action }) => action)].map(([action, own]) => {
@@ -118,10 +102,6 @@ function bindingFacts(models: readonly ModelReport[]): readonly Fact[] {
   return [
     fact('Tested', raced > 0 && `races, in ${counted(raced, 'further transition')}`),
     fact('Variables', compared.join(', ')),
-    fact(
-      'Not compared',
-      notCompared.length > 0 && `${notCompared.join(', ')}, which \`read\` leaves out`,
-    ),
     fact('Never taken', never.join(', '), ...untaken),
     fact('Deviations', deviated.join(', ')),
   ];

@@ -1,6 +1,6 @@
 /** Names the models of a verdict, with their bounds and sizes. */
 
-import { boundsFact, type Fact, fact } from '../../runner/index.ts';
+import { boundsFact, type Fact, fact, limitsOf } from '../../runner/index.ts';
 import { counted, groupBy, sumOf } from '../../support/index.ts';
 import { isWide, type ModelReport } from './model-report.ts';
 
@@ -9,8 +9,9 @@ export const MAX_LISTED_MODELS = 4;
 
 /** Whether every reachable state was compared, with no difference and no reason for doubt. */
 export function isProved(model: ModelReport): boolean {
-  const { verdict, complete, unproved } = model.result;
-  return verdict === 'identical' && complete && unproved === undefined && !isWide(model);
+  const { verdict, complete } = model.result;
+  const hasDoubt = limitsOf(model.result).some(({ endsProof }) => endsProof);
+  return verdict === 'identical' && complete && !hasDoubt && !isWide(model);
 }
 
 /**

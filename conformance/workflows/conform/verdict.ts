@@ -15,7 +15,7 @@ import {
 } from './model-report.ts';
 import { comparedFacts } from './verdict-compared.ts';
 import { kitFacts, kitSummary } from './verdict-kit.ts';
-import { limitFacts } from './verdict-limits.ts';
+import { leftOutFacts } from './verdict-limits.ts';
 import {
   extentOf,
   isProved,
@@ -145,7 +145,7 @@ function pass(report: ConformReport): Verdict {
     ...wideFacts(models),
     ...beyondFacts(models),
     ...models.flatMap((model) => kitFacts(model, models.length > 1)),
-    ...limitFacts(compared),
+    ...leftOutFacts(compared),
     fact('Not compared', !isShard && unusedModels(report)),
     fact('Not checked', isShard && 'the other shards, and that every action is taken'),
     commandFact('To check', isShard ? shellLine(['merge', SHARDS]) : undefined),

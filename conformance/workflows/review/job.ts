@@ -3,7 +3,7 @@
  * threads.
  */
 import type { StateLink } from '../../explorer/index.ts';
-import type { DivergenceDocument } from '../../runner/index.ts';
+import type { DivergenceDocument, Limit } from '../../runner/index.ts';
 import type { ShownExample } from './examples-node.ts';
 import type { Change } from './graph.ts';
 import type { LinkedModel } from './links-node.ts';
@@ -117,6 +117,8 @@ export interface ModelReview {
   readonly leftOut?: string | undefined;
   /** The reason why the code may have states that the comparison did not tell apart. */
   readonly unproved?: string | undefined;
+  /** The limits of the comparison of the new code with the new specification, if that has run. */
+  readonly limits?: readonly Limit[] | undefined;
   /** False if only a sample of the orders of sets, maps and object keys was explored. */
   readonly hasAllOrders?: boolean;
 }

@@ -10,7 +10,6 @@ import {
   withoutProperties,
 } from '../../checker/index.ts';
 import { endOf, type StateLink, stepDifference } from '../../explorer/index.ts';
-import { conformLive } from '../../mutation/index-node.ts';
 import {
   type AnyBinding,
   actionText,
@@ -22,12 +21,12 @@ import {
   LiveModel,
   type LockstepProgress,
   type LockstepResult,
-  lockstep,
+  limitsOf,
   reportModel,
   Sides,
   uncheckedProperties,
 } from '../../runner/index.ts';
-import { isChild, isLive, startedBinding } from '../../runner/index-node.ts';
+import { checkBinding, isChild, isLive, startedBinding } from '../../runner/index-node.ts';
 import { oneLine } from '../../support/index.ts';
 import {
   type Bindings,
@@ -36,6 +35,7 @@ import {
   boundAlike,
   namesOf,
   newModel,
+  selectedIn,
 } from './bounds-node.ts';
 import {
   differenceOf,
@@ -223,6 +223,7 @@ class Versions {
       unproved:
         checked?.live?.unproved ??
         (graphs.some(({ sameness }) => sameness.formMatters) ? ORDER_MATTERS : undefined),
+      limits: checked && limitsOf(checked),
       hasAllOrders: graphs.every(({ sameness }) => sameness.hasAllForms),
     };
   }
@@ -437,17 +438,24 @@ class Versions {
    * time runs out.
    */
   private async conform(): Promise<LockstepResult | undefined> {
-    const { binding, program: kept } = this.after;
-    const maxStates = 2 * this.limit;
-    if (!isLive(binding))
-      return kept.run((program) =>
-        binding.open((typed) => lockstep(program, typed, { maxStates })),
-      );
+    const { job, after } = this;
+    const selected = selectedIn(after.binding, job);
     const onProgress = ({ states }: LockstepProgress): void => {
-      if (!this.onProgress(states)) throw new TimeUp();
+      // A difference in pure code is known by now, and the time limit must not lose its path.
+      if (!this.onProgress(states) && isLive(after.binding)) throw new TimeUp();
     };
-    return kept
-      .run((program) => conformLive(program, binding, rootOf(this.job), { maxStates, onProgress }))
+    return checkBinding(
+      {
+        selected,
+        model: after.model,
+        program: () => after.program,
+        root: rootOf(job),
+        isShipped: false,
+      },
+      { ceiling: 2 * this.limit, skips: ['properties'] },
+      { onProgress },
+    )
+      .then(({ result }) => result)
       .catch((error: unknown) => {
         if (error instanceof TimeUp) return undefined;
         throw error;

@@ -5,28 +5,28 @@
  */
 import { createHash } from 'node:crypto';
 import type { Tagged } from '../../../src/core/index.ts';
-import { type Program, usageError } from '../../checker/index.ts';
+import { usageError } from '../../checker/index.ts';
 import { endOf, stepDifference } from '../../explorer/index.ts';
 import {
   type AnyBinding,
-  type Binding,
-  DEFAULT_SEED,
   type Divergence,
   divergenceDocument,
   divergenceText,
-  finished,
   type LockstepProgress,
   type LockstepResult,
-  type OnPair,
+  limitsOf,
   reportModel,
-  searchWaiting,
-  stoppedResult,
-  type Waiting,
   type WideModel,
 } from '../../runner/index.ts';
-import { checkLive, isChild, isLive, type Selected, testWide } from '../../runner/index-node.ts';
+import {
+  type Budget,
+  checkBinding,
+  isChild,
+  isLive,
+  type Observers,
+  type Selected,
+} from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
-import { Inspection } from '../conform/inspection.ts';
 import {
   type Bound,
   boundAlike,
@@ -97,7 +97,12 @@ function findingsOf(job: ModelJob, version: Bound, result: LockstepResult): Part
   if (divergence !== undefined)
     return { ...counts, ...refutation(job, version, divergence), complete: true };
   if (violation === undefined)
-    return { ...counts, leftOut: message ?? live?.pending, notChecked: properties?.notChecked };
+    return {
+      ...counts,
+      leftOut: message ?? live?.pending,
+      notChecked: properties?.notChecked,
+      limits: limitsOf(result),
+    };
   const path = violation.path.slice(1).flatMap(({ label }) => label ?? []);
   return { ...counts, violated: { property: violation.name, path, link: undefined } };
 }
@@ -155,82 +160,52 @@ class ModelTest {
    * Tests a version against its own specification, with the settings of the new model.
    * @param isReviewed true for the new version in its own bounds
    */
-  run(version: Bound, isReviewed: boolean): Promise<Tested> {
+  async run(version: Bound, isReviewed: boolean): Promise<Tested> {
     const { checks, spec } = this.job.compares;
     const { binding } = version;
-    const { wide, model } = this.selected;
-    const onProgress = this.goOn;
+    const { wide } = this.selected;
     let trails: Tested['trails'] = () => undefined;
-    const observers = <S, A extends Tagged>(): {
-      readonly recorder: Recorder<S, A>;
-      readonly inspection: Inspection<S, A>;
-      readonly onPair: OnPair<S, A>;
-    } => {
+    const record: Observers['record'] = <S, A extends Tagged>() => {
       const recorder = new Recorder<S, A>(this.labels, isLive(binding) && binding.live.hasRaces);
-      const inspection = new Inspection<S, A>(
-        version.model,
-        binding.relation ?? 'identical',
-        isReviewed && (checks || spec),
-        undefined,
-      );
       trails = (identity) => recorder.trails(identity);
-      const onPair: OnPair<S, A> = (pair, path, around) => {
-        inspection.visit({ pair, path, ...around });
-        (wide === undefined ? recorder.onWalk : recorder.onWide)(pair, path, around);
-      };
-      return { recorder, inspection, onPair };
-    };
-    function* walked<S, A extends Tagged>(
-      program: Program,
-      typed: Binding<S, A>,
-      isSecond = false,
-    ): Waiting<LockstepResult> {
-      // The versions are compared on the walks of single calls.
-      if (isSecond) return yield* searchWaiting(program, typed, { walks: model.walks, onProgress });
-      const { inspection, onPair } = observers<S, A>();
-      return inspection.judged(
-        yield* searchWaiting(program, typed, { walks: model.walks, onProgress }, onPair),
-      );
-    }
-    const pure = async <S, A extends Tagged>(
-      program: Program,
-      typed: Binding<S, A>,
-    ): Promise<LockstepResult> => {
-      if (wide === undefined) return finished(walked(program, typed));
-      const { recorder, inspection, onPair } = observers<S, A>();
-      // The old version may have no generator.
-      const generated = !isReviewed && typed.wide?.states === undefined ? 0 : wide.generated;
-      const options = {
-        far: wide.far,
-        generated,
-        seed: DEFAULT_SEED,
-        onProgress,
+      return {
+        onPair: wide === undefined ? recorder.onWalk : recorder.onWide,
         onRun: recorder.onRun,
-        onDifference: isReviewed ? this.onDifference : undefined,
       };
-      return inspection.judged(await testWide(program, typed, options, onPair));
     };
-    const options = {
-      root: rootOf(this.job),
-      detectsGrowth: false,
-      keepsAllKeys: true,
-      isWalk: true,
-      maxMoves: Infinity,
-      exportAs: undefined,
-      stopped: stoppedResult,
-      onProgress,
-    };
-    return version.program.run(async (program) => {
-      const result = isLive(binding)
-        ? (
-            await checkLive(program, binding, {
-              ...options,
-              search: (started, isSecond) => walked(program, started, isSecond),
-            })
-          ).result
-        : await binding.open((typed) => pure(program, typed));
-      return { version, result, trails };
-    });
+
+    // The old version may have no generator.
+    const canGenerate = isReviewed || binding.open((typed) => typed.wide?.states !== undefined);
+    const result = await this.check(
+      version,
+      canGenerate ? {} : { generated: 0 },
+      { skips: isReviewed && (checks || spec) ? [] : ['properties', 'choices'] },
+      { record, onDifference: isReviewed ? this.onDifference : undefined },
+    );
+    return { version, result, trails };
+  }
+
+  /** @param changes replaces some settings of a wide model */
+  private async check(
+    version: Bound,
+    changes: Pick<WideModel, 'far' | 'generated'>,
+    budget: Budget,
+    observers: Omit<Observers, 'onProgress'>,
+  ): Promise<LockstepResult> {
+    const { model, wide } = this.selected;
+    const selected = { binding: version.binding, model, wide: wide && { ...wide, ...changes } };
+    const { result } = await checkBinding(
+      {
+        selected,
+        model: version.model,
+        program: () => version.program,
+        root: rootOf(this.job),
+        isShipped: false,
+      },
+      { ...budget, audit: 'off' },
+      { ...observers, onProgress: this.goOn },
+    );
+    return result;
   }
 
   /**
@@ -243,17 +218,7 @@ class ModelTest {
       options: Pick<WideModel, 'far' | 'generated'>,
       onDifference?: () => void,
     ): Promise<LockstepResult> =>
-      version.program.run((program) =>
-        version.binding.open((typed) =>
-          testWide(program, typed, {
-            ...options,
-            only,
-            onDifference,
-            seed: DEFAULT_SEED,
-            onProgress: this.goOn,
-          }),
-        ),
-      );
+      this.check(version, options, { only, skips: ['properties', 'choices'] }, { onDifference });
     const inStates = { far: { count: 0, depth: 0 }, generated };
     try {
       return await test(inStates, () => {

@@ -3,11 +3,15 @@
  * count or hide a bug.
  */
 import { describe, expect, test } from 'vitest';
-import { initialLayout, type Model } from '../../../../conformance/checker/index.ts';
+import { initialLayout, KeptProgram, type Model } from '../../../../conformance/checker/index.ts';
 import { loadModel } from '../../../../conformance/checker/published.ts';
-import type { Binding, LockstepResult, Relation } from '../../../../conformance/runner/index.ts';
-import type { Search, Widening } from '../../../../conformance/workflows/conform/model-report.ts';
-import { ModelRun } from '../../../../conformance/workflows/conform/run.ts';
+import {
+  anyBinding,
+  type Binding,
+  type LockstepResult,
+  type Relation,
+} from '../../../../conformance/runner/index.ts';
+import { type Budget, checkBinding } from '../../../../conformance/runner/index-node.ts';
 
 const INIT = 'x = 0 /\\ y = 4 /\\ sent = {} /\\ grows = [k \\in {0} |-> 0] /\\ fixed = grows';
 
@@ -30,11 +34,11 @@ type State = Readonly<Record<'x' | 'y', number> & Record<'sent' | 'grows' | 'fix
 type Change = (to: State, from: State) => State;
 
 /** Checks correct code, except that `change` replaces the result of its last step. */
-function resultOf(
+async function resultOf(
   relation: Relation,
-  task: Exclude<Search, Widening>,
+  budget: Budget,
   change: Change,
-): LockstepResult {
+): Promise<LockstepResult> {
   const next = (s: State): State | undefined => {
     const to = {
       ...s,
@@ -67,16 +71,20 @@ function resultOf(
     }),
     source: (name) => ({ file: '', name }),
   };
-  const options = {
-    task,
-    coverage: false,
-    states: 0,
-    isShipped: false,
-    audit: 'all',
-    onProgress() {},
-    onWarning() {},
-  } as const;
-  return new ModelRun(modelOf(), options).pure(binding);
+  const model = modelOf();
+  const bound = { name: 'M', config: 'M.cfg', size: 'default' } as const;
+  const { result } = await checkBinding(
+    {
+      selected: { binding: anyBinding(binding), model: bound },
+      model,
+      program: () => new KeptProgram(model, {}, initialLayout(model)),
+      root: '',
+      isShipped: false,
+    },
+    { ...budget, audit: 'all' },
+    { onProgress() {} },
+  );
+  return result;
 }
 
 test('the guess splits sets and functions, unless Init fails', () => {
@@ -86,14 +94,14 @@ test('the guess splits sets and functions, unless Init fails', () => {
   expect(kinds(`${INIT} /\\ fixed[1] = 0`)).toBe('atom,atom,atom,atom,atom');
 });
 
-describe.each<[Relation, Exclude<Search, Widening>]>([
-  ['identical', { mode: 'exhaustive', maxStates: undefined }],
-  ['refines', { mode: 'exhaustive', maxStates: undefined }],
-  ['identical', { mode: 'simulate', walks: 1, depth: 9, seed: 1 }],
-  ['refines', { mode: 'simulate', walks: 1, depth: 9, seed: 1 }],
-])('%s, %j', (relation, task) => {
-  test('correct code passes, although a function outgrows the guess', () => {
-    expect(resultOf(relation, task, (to) => to)).toMatchObject({
+describe.each<[Relation, Budget]>([
+  ['identical', {}],
+  ['refines', {}],
+  ['identical', { walks: { count: 1, depth: 9 } }],
+  ['refines', { walks: { count: 1, depth: 9 } }],
+])('%s, %j', (relation, budget) => {
+  test('correct code passes, although a function outgrows the guess', async () => {
+    expect(await resultOf(relation, budget, (to) => to)).toMatchObject({
       verdict: 'identical',
       states: 5,
       transitions: 4,
@@ -105,23 +113,26 @@ describe.each<[Relation, Exclude<Search, Widening>]>([
     ['loses a message', (to) => ({ ...to, sent: to.sent.slice(1) })],
     ['changes nothing', (_, from) => from],
     ['gives a function another domain', (to) => ({ ...to, fixed: [0, 1] })],
-  ])('code that %s diverges', (_, change) => {
-    expect(resultOf(relation, task, change).verdict).toBe('divergent');
+  ])('code that %s diverges', async (_, change) => {
+    expect((await resultOf(relation, budget, change)).verdict).toBe('divergent');
   });
 
-  test('a change in place is reported', () => {
+  test('a change in place is reported', async () => {
     const change: Change = (to, from) => {
       from.sent.push(from.x);
       return { ...to, sent: from.sent };
     };
-    expect(() => resultOf(relation, task, change)).toThrow(
+    await expect(resultOf(relation, budget, change)).rejects.toThrow(
       'next changed the state that it was given: sent',
     );
   });
 
-  test('a wrong value that occurs only once is not forgotten when the run starts again', () => {
+  test('a wrong value that occurs only once is not forgotten when the run starts again', async () => {
     const domains = [[0, 1]];
-    const result = resultOf(relation, task, (to) => ({ ...to, fixed: domains.pop() ?? to.fixed }));
+    const result = await resultOf(relation, budget, (to) => ({
+      ...to,
+      fixed: domains.pop() ?? to.fixed,
+    }));
     expect(result).toMatchObject({
       verdict: 'incomplete',
       message: expect.stringContaining('not deterministic: it gave fixed'),

@@ -10,24 +10,27 @@ import {
   usesChanceOrClock,
   Visited,
 } from '../../checker/index.ts';
-import {
-  type Action,
-  type Around,
-  CHANCE_OR_CLOCK,
-  type CodeSuccessor,
-  type LockstepResult,
-  type Pair,
-  type PairPath,
-  Properties,
-  pathStep,
-  propertyTitle,
-  type Relation,
-  STUTTER,
-  typedAs,
-  Values,
-  type Violation,
-  Witnesses,
-} from '../../runner/index.ts';
+import type { Action } from '../adapters/contract.ts';
+import { Values } from '../adapters/values.ts';
+import { Witnesses } from '../adapters/witnesses.ts';
+import type { Relation } from '../compare/binding.ts';
+import { typedAs } from '../compare/cast.ts';
+import { pathStep } from '../compare/divergence.ts';
+import type { Around } from '../compare/exhaustive.ts';
+import { STUTTER } from '../compare/labels.ts';
+import type { LockstepResult, Violation } from '../compare/result.ts';
+import type { CodeSuccessor, Pair, PairPath } from '../compare/sides.ts';
+import { CHANCE_OR_CLOCK } from '../project/claim.ts';
+import { Properties, propertyTitle } from '../project/properties.ts';
+
+/** What an inspection evaluates. */
+interface Inspected {
+  /** The invariants, the action properties and the assumptions. */
+  readonly properties: boolean;
+  /** Whether the fields of an action of pure code name the choice that it has made. */
+  readonly choices: boolean;
+  readonly audit: Audit | undefined;
+}
 
 interface Agreed<S, A extends Tagged> extends Around<S, A> {
   readonly pair: Pair<S>;
@@ -49,14 +52,10 @@ export class Inspection<S, A extends Tagged> {
   private readonly audit: Audit | undefined;
   private steps = 0;
 
-  /**
-   * @param isThorough if false, nothing is evaluated, and the result only lists what was not
-   *   checked
-   */
-  constructor(model: Model, relation: Relation, isThorough: boolean, audit: Audit | undefined) {
+  constructor(model: Model, relation: Relation, { properties, choices, audit }: Inspected) {
     this.audit = audit;
-    this.properties = isThorough ? new Properties(model, relation, audit) : undefined;
-    this.witnesses = isThorough ? new Witnesses(model) : undefined;
+    this.properties = properties ? new Properties(model, relation, audit) : undefined;
+    this.witnesses = choices ? new Witnesses(model) : undefined;
     this.values = new Values(model);
     if (usesChanceOrClock(model)) this.unproved = CHANCE_OR_CLOCK;
   }

@@ -1,0 +1,73 @@
+/**
+ * Lists what a passing check has left out or taken on trust. The verdicts of `conform`, `review`,
+ * `mutate` and the test assertions print this list whole, so a new limit needs only an entry here.
+ */
+import { groupBy, listOf } from '../../support/index.ts';
+import type { LockstepResult } from '../compare/result.ts';
+import { type Fact, fact } from '../report/verdict.ts';
+
+const LABELS = {
+  assumption: 'Assumed',
+  weakness: 'Limits',
+  uncompared: 'Not compared',
+  untried: 'Not tried',
+} as const;
+
+export interface Limit {
+  readonly kind: keyof typeof LABELS;
+  readonly text: string;
+  /** Whether a search with this limit is only a test. Other limits narrow what it proves. */
+  readonly endsProof: boolean;
+}
+
+/** A line shows this many actions. The JSON lists them all. */
+const MAX_NAMES = 4;
+
+export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly Limit[] {
+  const { complete, unproved, live, assumed = [], oneWay, sharedSteps = [] } = result;
+  const limits = (
+    kind: Limit['kind'],
+    ...texts: readonly (string | false | undefined)[]
+  ): Limit[] => texts.flatMap((text) => (text ? { kind, text, endsProof: false } : []));
+  const shared =
+    sharedSteps.length > MAX_NAMES ? `${sharedSteps.length} actions` : listOf(sharedSteps);
+  const hidden = live?.notCompared.join(', ');
+
+  // Only a proof needs assumptions.
+  const assumptions = limits(
+    'assumption',
+    live && 'the key identifies all state, and there is none outside the system',
+    ...assumed.map((text) => text.replace(/^the proof assumes that /, '')),
+  );
+  return [
+    ...(complete ? assumptions : []),
+    ...limits('weakness', unproved).map((limit) => ({ ...limit, endsProof: true })),
+    ...limits(
+      'weakness',
+      ...(live?.limits ?? []),
+      oneWay &&
+        'the check is one-way: the binding lists no owed steps, so a skipped step is not detected',
+      sharedSteps.length > 0 && `the results of ${shared} were compared as a set, not per choice`,
+    ),
+    ...limits('uncompared', hidden && `${hidden}, which \`read\` leaves out`),
+    ...limits('untried', ...(live?.notTried ?? [])),
+  ];
+}
+
+/** The limits of one model. */
+export interface Limited {
+  /** The title of the binding. */
+  readonly binding: string;
+  readonly limits: readonly Limit[];
+}
+
+/** The labelled lines for the limits of some models. */
+export function limitFacts(models: readonly Limited[]): readonly Fact[] {
+  const hasSeveral = groupBy(models, ({ binding }) => binding).size > 1;
+  // The name of a variable does not tell its binding.
+  const textOf = (binding: string, { kind, text }: Limit): string =>
+    hasSeveral && kind === 'uncompared' ? `${binding}: ${text}` : text;
+  return models.flatMap(({ binding, limits }) =>
+    limits.map((limit) => fact(LABELS[limit.kind], textOf(binding, limit))),
+  );
+}

@@ -1,0 +1,246 @@
+/**
+ * The check of one model of a binding. `conform`, `review`, `mutate` and the test assertions call
+ * it, so that a binding which passes one of them passes the others, with the same limits.
+ *
+ * The model decides the method: a wide model gets far runs and generated states, a model with
+ * `walks` gets those, and any other model gets a search. A caller chooses only how much to spend
+ * (`Budget`) and what to watch (`Observers`). The settings of a live system follow from both.
+ *
+ * A search may start more than once. The program is compiled again if a value does not fit its
+ * layout, and a live system is searched again if its key has merged two different states. So every
+ * start gets a new `Inspection` and a new `Recorder`, and the last ones count.
+ *
+ * Tests: test/conformance/cli/one-check.slow.test.ts.
+ */
+import type { Tagged } from '../../../src/core/index.ts';
+import {
+  type AuditMode,
+  auditOf,
+  type KeptProgram,
+  type Model,
+  type Program,
+} from '../../checker/index.ts';
+import { isLive, type LiveBinding } from '../adapters/binding.ts';
+import { checkLive, type LiveResult } from '../adapters/check.ts';
+import type { Binding, BoundModel } from '../compare/binding.ts';
+import type { OnPair } from '../compare/exhaustive.ts';
+import { type LockstepProgress, type LockstepResult, stoppedResult } from '../compare/result.ts';
+import { DEFAULT_SEED, searchWaiting } from '../compare/search.ts';
+import { UnfitValue } from '../compare/sides.ts';
+import { atOnce, type Waiting } from '../compare/waiting.ts';
+import type { Selected } from '../project/catalogue.ts';
+import { testWide, type WideOptions } from '../wide/test-node.ts';
+import { Inspection } from './inspection.ts';
+import { limitOf } from './stops.ts';
+
+/** A model of a binding, ready to run. */
+export interface LoadedModel {
+  readonly selected: Omit<Selected, 'name'>;
+  /** The specification with its configuration, including the properties. */
+  readonly model: Model;
+  /**
+   * The same without the properties. A live system and a wide model need the plain layout. It is a
+   * function, because learning another layout may reach a limit.
+   */
+  program(): KeptProgram;
+  /** The folder in which a live system runs. */
+  readonly root: string;
+  /**
+   * True for one of Lockstep's own models with its released code. CI checks their properties with
+   * `check`, and their small models are audited enough.
+   */
+  readonly isShipped: boolean;
+}
+
+export interface Budget {
+  /** Replaces the model's search or its own walks. */
+  readonly walks?: BoundModel['walks'];
+  /** The seed of walks and wide models. */
+  readonly seed?: number | undefined;
+  /** The user's limit on states. It replaces the limits that a live system has by default. */
+  readonly maxStates?: number | undefined;
+  /** A limit on states that the user has not chosen, so that the default limits stay. */
+  readonly ceiling?: number | undefined;
+  /** Compares only these actions of a wide model, in its generated states. */
+  readonly only?: readonly string[] | undefined;
+  /** The work that the caller does elsewhere, or does not need. */
+  readonly skips?: readonly ('properties' | 'choices')[];
+  readonly audit?: AuditMode | undefined;
+}
+
+/** Receives the states and the far runs in which the sides agree. */
+export interface Recorder<S, A extends Tagged> extends Pick<WideOptions<S, A>, 'onRun'> {
+  readonly onPair: OnPair<S, A>;
+}
+
+export interface Observers {
+  /** It may throw to end the check. After `Interrupted`, the check returns a partial result. */
+  readonly onProgress: (p: LockstepProgress) => void;
+  /** Reports a likely mistake in the binding that did not cause a divergence. */
+  readonly onWarning?: (text: string) => void;
+  /** Called when a wide model has found a difference, before that is shrunk. */
+  readonly onDifference?: (() => void) | undefined;
+  /** Called at the start of each search, except for the search of races. */
+  readonly record?: <S, A extends Tagged>() => Recorder<S, A>;
+  /** The name of the model, if the paths of a live system are to be exported. */
+  readonly exportAs?: string | undefined;
+}
+
+/** The result is incomplete if memory runs out, or if the user interrupts it. @throws TlaError */
+export function checkBinding(
+  loaded: LoadedModel,
+  budget: Budget,
+  observers: Observers,
+): Promise<LiveResult> {
+  return new ModelCheck(loaded, budget, observers).run();
+}
+
+const NOT_STARTED: LockstepProgress = { states: 0, transitions: 0, depth: 0, queue: 0, seconds: 0 };
+
+class ModelCheck {
+  private readonly loaded: LoadedModel;
+  private readonly budget: Budget;
+  private readonly observers: Observers;
+  private readonly walks: BoundModel['walks'];
+  private last: LockstepProgress = NOT_STARTED;
+  private program: Program | undefined;
+  /** The code's values that ended earlier attempts, and that have not been compared since. */
+  private readonly uncompared: Set<UnfitValue> = new Set();
+
+  constructor(loaded: LoadedModel, budget: Budget, observers: Observers) {
+    const own = loaded.selected.model.walks;
+    this.loaded = loaded;
+    this.budget = budget;
+    this.observers = observers;
+    this.walks = budget.walks === undefined ? own : { ...own, ...budget.walks };
+  }
+
+  async run(): Promise<LiveResult> {
+    const { result, paths } = await this.compare().catch((error: unknown) => ({
+      result: stoppedResult(limitOf(error), this.last),
+      paths: undefined,
+    }));
+    const coverage = this.program?.coverage();
+    return { result: coverage === undefined ? result : { ...result, coverage }, paths };
+  }
+
+  private async compare(): Promise<LiveResult> {
+    const { binding, wide } = this.loaded.selected;
+    const kept = this.loaded.program();
+    if (isLive(binding)) return kept.run((program) => this.live(program, binding));
+
+    const result =
+      wide === undefined
+        ? kept.run((program) => binding.open((typed) => atOnce(this.search(program, typed, true))))
+        : await kept.run((program) => binding.open((typed) => this.wide(program, typed)));
+    return { result, paths: undefined };
+  }
+
+  private readonly onProgress = (p: LockstepProgress): void => {
+    this.last = p;
+    this.observers.onProgress(p);
+  };
+
+  private live(program: Program, binding: LiveBinding): Promise<LiveResult> {
+    const isWalk = this.walks !== undefined;
+    // Walks and the user's limit end the check, even if the system has endless states.
+    const isBounded = isWalk || this.budget.maxStates !== undefined;
+    return checkLive(program, binding, {
+      root: this.loaded.root,
+      exportAs: this.observers.exportAs,
+      isWalk,
+      keepsAllKeys: isWalk,
+      detectsGrowth: !isBounded,
+      maxMoves: isBounded ? Infinity : undefined,
+      search: (started, isOfRaces) => this.search(program, started, !isOfRaces),
+      stopped: (why) => stoppedResult(why, this.last),
+      onProgress: () => this.onProgress(this.last),
+    });
+  }
+
+  private *search<S, A extends Tagged>(
+    program: Program,
+    binding: Binding<S, A>,
+    isRecorded: boolean,
+  ): Waiting<LockstepResult> {
+    const { model, isShipped } = this.loaded;
+    const { seed, maxStates, ceiling, skips = [], audit } = this.budget;
+    this.program = program;
+    const inspection = new Inspection<S, A>(model, binding.relation ?? 'identical', {
+      properties: !isShipped && !skips.includes('properties'),
+      choices: !isShipped && !skips.includes('choices'),
+      audit: auditOf(program, audit, false),
+    });
+    const recorder = isRecorded ? this.observers.record?.<S, A>() : undefined;
+    const onPair: OnPair<S, A> = (pair, path, around) => {
+      for (const unfit of this.uncompared)
+        if (
+          [pair, ...around.successors].some(({ values }) => values[unfit.variable] === unfit.value)
+        )
+          this.uncompared.delete(unfit);
+      inspection.visit({ pair, path, ...around });
+      recorder?.onPair(pair, path, around);
+    };
+
+    const options = {
+      walks: this.walks,
+      seed,
+      maxStates: maxStates ?? ceiling,
+      isShipped,
+      onProgress: this.onProgress,
+      onWarning: (text: string) => this.observers.onWarning?.(text),
+    };
+    try {
+      const found = yield* searchWaiting(program, binding, options, onPair);
+      return this.unlessUncompared(inspection.judged(found));
+    } catch (error) {
+      if (error instanceof UnfitValue) this.uncompared.add(error);
+      throw error;
+    }
+  }
+
+  private unlessUncompared(result: LockstepResult): LockstepResult {
+    const [unfit] = this.uncompared;
+    if (unfit === undefined || result.verdict !== 'identical') return result;
+    const name = this.loaded.model.module.variables[unfit.variable]?.name;
+    const message = `the code is not deterministic: it gave ${name} a value that did not occur when the same steps were repeated`;
+    return { ...result, verdict: 'incomplete', complete: false, message };
+  }
+
+  private async wide<S, A extends Tagged>(
+    program: Program,
+    binding: Binding<S, A>,
+  ): Promise<LockstepResult> {
+    const { model, selected, isShipped } = this.loaded;
+    const { seed = DEFAULT_SEED, only, skips = [], audit: mode } = this.budget;
+    const audit = auditOf(program, mode, false);
+    const isInspected = mode === 'all' || !isShipped;
+    const inspection = new Inspection<S, A>(model, binding.relation ?? 'identical', {
+      properties: !skips.includes('properties'),
+      choices: !skips.includes('choices'),
+      audit: isInspected ? audit : undefined,
+    });
+    const recorder = this.observers.record?.<S, A>();
+    const onPair: OnPair<S, A> = (pair, path, around) => {
+      // The inspection also checks the assumptions, in the first state.
+      if (isInspected || around.depth === 1) inspection.visit({ pair, path, ...around });
+      recorder?.onPair(pair, path, around);
+    };
+
+    const options = {
+      far: selected.wide?.far,
+      generated: selected.wide?.generated,
+      seed,
+      only,
+      isShipped,
+      onProgress: this.onProgress,
+      onWarning: (text: string) => this.observers.onWarning?.(text),
+      onDifference: this.observers.onDifference,
+      onRun: recorder?.onRun,
+    };
+    const found = await testWide(program, binding, options, onPair);
+    // A difference is always audited.
+    if (!isInspected) for (const { values } of found.divergence?.path ?? []) audit?.state(values);
+    return inspection.judged(found);
+  }
+}

@@ -1,0 +1,24 @@
+/** Tells the errors that end a check with a partial result from those that fail it. */
+import { TlaError } from '../../checker/index.ts';
+import { INTERRUPTED } from '../../support/index.ts';
+import {
+  Interrupted,
+  outOfMemory,
+  outOfMemoryText,
+  stackOverflow,
+} from '../../support/index-node.ts';
+
+/** The message of a result when memory has run out. */
+export const OUT_OF_MEMORY = 'out of memory';
+
+/** Names the limit that has caused an error. Any other error is thrown again. */
+export function limitOf(error: unknown): string {
+  if (error instanceof Interrupted) return INTERRUPTED;
+  if (outOfMemory(error)) return outOfMemoryText(error, OUT_OF_MEMORY);
+  if (stackOverflow(error))
+    throw new TlaError(
+      'evaluation',
+      'The stack overflowed: a recursion does not terminate, or expressions are nested too deeply',
+    );
+  throw error;
+}
