@@ -9,7 +9,6 @@
 import { createRequire, isBuiltin } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { attempt, getOrCompute, isAnyError } from '../../support/index.ts';
-import { warnIfOutdated } from './built-files.ts';
 import { ModuleCompiler } from './compile.ts';
 import { EsModule } from './es-module.ts';
 import { isFromTypeScript, isJavaScript, isOfLockstep, isUserJavaScript } from './file-kinds.ts';
@@ -28,6 +27,7 @@ import {
   moduleApiFor,
   runCommonJs,
 } from './module-scope.ts';
+import { warnIfOutdated } from './outdated-builds.ts';
 import { PlainJavaScript } from './plain-javascript.ts';
 import { isPath, resolveFile } from './resolve.ts';
 

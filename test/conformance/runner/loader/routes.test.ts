@@ -119,19 +119,30 @@ test('in a project that builds CommonJS, a binding may import a helper that awai
   expect(observe(folder, 'lockstep', { main: './main.ts' }).main).toEqual(['ran', 1]);
 });
 
-test('a built file that is older than its source gives a warning', () => {
+test.each([
+  ['dist/a.mjs', 'src/a.mts', true],
+  ['dist/esm/a.mjs', 'src/a.mts', true],
+  ['dist/lib/a.mjs', 'src/lib/a.mts', true],
+  ['lib/a.mjs', 'a.mts', true],
+  ['a.mjs', 'a.mts', true],
+  ['dist/a.mjs', 'src/inlined/enum.ts', true],
+  ['dist/a.mjs', 'src/settings.json', true],
+  ['dist/a.mjs', 'src/untyped.js', true],
+  ['dist/a.mjs', 'src/a.test.ts', false],
+  ['dist/a.mjs', 'src/verify/binding.ts', false],
+  ['dist/a.mjs', 'vitest.config.ts', false],
+])('a build with %s is outdated by an edit of %s: %s', (built, edited, isOutdated) => {
+  const source = edited.endsWith('a.mts') ? edited : 'src/a.mts';
+  const times = { [source]: 1, [built]: 2, [edited]: 3 };
   const folder = project({
-    'main.mjs': "import './dist/a.mjs';",
-    'dist/a.mjs': "import './b.mjs';",
-    'dist/b.mjs': '',
-    'src/b.mts': '',
+    ...Object.fromEntries(Object.keys(times).map((path) => [path, ''])),
+    'main.mjs': `import './${built}';`,
   });
-  const withTime = (path: string, time: number) => {
-    utimesSync(join(folder.path, path), time, time);
-    return runNode(folder, ...LOCKSTEP, 'conform', './main.mjs').output;
-  };
-  expect(withTime('src/b.mts', 2)).not.toContain('older');
-  expect(withTime('dist/b.mjs', 1)).toMatch(/b\.mjs", which is older than .*b\.mts/);
+  for (const [path, time] of Object.entries(times)) utimesSync(join(folder.path, path), time, time);
+  const { output } = runNode(folder, ...LOCKSTEP, 'conform', './main.mjs');
+  expect(/which is older than "(.*)"/.exec(output)?.[1]?.endsWith(edited) ?? false).toBe(
+    isOutdated,
+  );
 });
 
 const COUNTER: Files = {
