@@ -18,7 +18,7 @@ function review({ path }: Dial, range: string = 'HEAD', ...more: readonly string
 /** The change repairs this bug, so only a run of the true old version can reveal the change. */
 const WRONG = 'export const stride = 2;';
 const REPAIRED =
-  /^Compared +1 model, 4 states, 4 transitions\nChanged +Turn\nTime .*\n\nCHANGED .*; specification and code agree/m;
+  /^Compared +1 model, 4 states, 4 transitions\nChanged +Turn\nAssumed +the key identifies.*\nTime .*\n\nCHANGED .*; specification and code agree/m;
 const GEAR = '{ "name": "gear", "type": "module", "exports": "./index.js" }';
 const from = (name: string): string => `export { stride } from '${name}';`;
 const reading = (path: string): string =>
