@@ -16,13 +16,13 @@ export { Clock } from './adapters/clock.ts';
 export { Tracker, Work } from './adapters/deferred.ts';
 export { type Budget, checkBinding, type Observers } from './check/model-check.ts';
 export { limitOf, OUT_OF_MEMORY } from './check/stops.ts';
-export { outdatedBuilds } from './loader/built-files.ts';
 export { type Compiler, loadCompiler } from './loader/compiler.ts';
 export { Emitter } from './loader/emit.ts';
 export { DEFAULT_OPTIONS } from './loader/emit-options.ts';
 export { COMPILED_COMMONJS, declaredFormat, isTypeScript } from './loader/file-kinds.ts';
 export { importBindings } from './loader/import-bindings.ts';
 export { importFile } from './loader/import-file.ts';
+export { outdatedBuilds } from './loader/outdated-builds.ts';
 export { type Resolve, resolverFor } from './loader/resolve.ts';
 export { nearestTsconfig } from './loader/tsconfig.ts';
 export { callersOf, withPlaces } from './project/binding-errors.ts';
@@ -138,7 +138,7 @@ export {
 } from './replay/generate-node.ts';
 export { ReplayModel } from './replay/model.ts';
 export type { PlainReplayed } from './replay/plain-node.ts';
-export { type Replayed, Session } from './replay/session-node.ts';
+export { isPlantedBug, type Replayed, Session } from './replay/session-node.ts';
 export { type Colors, colorsFor } from './report/colors.ts';
 export {
   coverageLine,

@@ -106,7 +106,7 @@ export { sourcesIn } from './lab/go-source.ts';
 export { findLayout } from './lab/layout.ts';
 export { serviceFor } from './lab/service.ts';
 export { firstModels, MANY_MODELS } from './long-runs.ts';
-export { chooseForReplay, chooseModels } from './names/choose.ts';
+export { chooseForReplay, chooseModels, notSelected } from './names/choose.ts';
 export { findBindingOf, onlyBinding, requireBindingOf } from './names/find-binding.ts';
 export { withChosenModels } from './names/mutants.ts';
 export { namedInReplay } from './names/replayed.ts';

@@ -51,9 +51,10 @@ export interface Found {
   readonly task: Task;
   readonly flags: ConformFlags;
   readonly models: readonly ModelReport[];
-  /** The name to give to `check`. The shards of earlier releases lack this field and the next. */
+  /** The name to give to `check`. The shards of earlier releases lack the fields from here on. */
   readonly argument?: string | undefined;
   readonly notRun?: readonly string[];
+  readonly notSelected?: readonly string[] | undefined;
 }
 
 /** Prints the shards as one run. */
@@ -72,6 +73,7 @@ export function mergeConform(host: Host, shares: Shares, flags: JsonFlag): numbe
       flags: { ...asked, ...flags },
       models,
       argument: first.argument,
+      notSelected: first.notSelected,
       notRun: [...new Set(found.flatMap((one) => one.notRun ?? []))],
     },
     repeatedBy(host, shares, task.mode === 'simulate'),
@@ -171,6 +173,7 @@ export function reportOf(found: Found, command: string): ConformReport {
     coverage,
     command,
     notRun,
+    notSelected: found.notSelected,
     checkCommand: checkCommandOf(found),
   };
   return notRun.length > 0 ? unfinished(report) : report;

@@ -155,11 +155,12 @@ async function replay(host: Host, args: readonly string[], typed: ReplayFlags): 
     });
     let code: number | undefined;
     try {
-      code = await conform(repeating, argument, {
-        ...common,
-        ...(model.config === undefined && model),
-        ...found,
-      });
+      // The names of unlisted models exist only in the chosen catalogue, so the options stay.
+      const pinned =
+        choice?.models === undefined
+          ? { ...(model.config === undefined && model), ...found }
+          : { traces: found.traces, generated: found.generated };
+      code = await conform(repeating, argument, { ...common, ...pinned });
       return code;
     } finally {
       // The report of a divergence refers to the traces.

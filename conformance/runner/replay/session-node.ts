@@ -379,10 +379,12 @@ function fittingOf(models: readonly Decoded[]): readonly Decoded[] {
  * trace that shows the bug would pass in it.
  */
 function isBug({ about }: ReplayModel): boolean {
-  return (
-    /(^|[^a-z])bug|Bug/.test(basename(about.config)) ||
-    about.changes.some((change) => change.includes(' <- '))
-  );
+  return isPlantedBug(about.config) || about.changes.some((change) => change.includes(' <- '));
+}
+
+/** Whether the name of a configuration says that it has a bug. */
+export function isPlantedBug(config: string): boolean {
+  return /(^|[^a-z])bug|Bug/.test(basename(config));
 }
 
 /**

@@ -59,6 +59,7 @@ export function traceReport(
   const properties = { checked: [], notChecked: [...on.about.unused, ...notChecked] };
   const report = {
     ...reportOf(selected, spec, model, { ...result, properties }),
+    ...(on.about.changes.length > 0 && { unapplied: on.about.changes }),
     traces: traces.map((one) => oneTrace(context, replayed, one, inFull)),
   };
   const { divergence } = result;

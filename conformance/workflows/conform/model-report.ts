@@ -147,6 +147,8 @@ export interface ModelReport {
   readonly beyond?: Beyond | undefined;
   /** Set if the code was compared with the states of traces, and no specification was evaluated. */
   readonly tracesOnly?: true;
+  /** The lines of the configuration that a replay has not applied, such as `Put <- PutEagerly`. */
+  readonly unapplied?: readonly string[];
   /** A sentence that lists the bounds of the model. */
   readonly bounds: string;
   readonly traces: readonly TraceReport[];
@@ -250,6 +252,8 @@ export interface ConformReport {
   readonly isShard?: boolean;
   /** The names of the selected models that an interrupted run has not started. */
   readonly notRun?: readonly string[];
+  /** Bindings and models that the names on the command line may seem to include. */
+  readonly notSelected?: readonly string[] | undefined;
   /** The command that checks the properties of these models. */
   readonly checkCommand?: string | undefined;
   /** The command that repeats the run. */

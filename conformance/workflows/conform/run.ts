@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { compileProgram, type Model, plainLayout, withoutProperties } from '../../checker/index.ts';
 import {
   endOf,
@@ -32,6 +33,8 @@ import {
   colorsFor,
   findSpec,
   hostedExplorer,
+  isOwnCatalogue,
+  type ModelOptions,
   modelWords,
   packageRoot,
   pathsOf,
@@ -40,6 +43,7 @@ import {
   unambiguous,
 } from '../../runner/index-node.ts';
 import { writeItfTrace } from '../../traces/index.ts';
+import { unlistedModels } from '../names/unlisted.ts';
 import { causeInCode, causeInSpecification } from './cause.ts';
 import type { ModelReport, Task } from './model-report.ts';
 
@@ -254,9 +258,16 @@ function draftOf(
       : catalogue.bindings;
   const name = unambiguous({ ...catalogue, bindings: scope }, selected);
   const { config, constant } = pathsOf(catalogue, selected, cwd);
-  const words = modelWords(
-    catalogue.choice?.models === undefined ? { model: name, constant } : { config, constant },
-  );
+  // With a binding's --config, a replay would leave out the configuration's overrides.
+  const unlisted = (): ModelOptions => {
+    const hasName = catalogue.choice?.module === undefined && !isOwnCatalogue(catalogue);
+    const own = (hasName ? unlistedModels(cwd, catalogue) : []).find(
+      (one) => resolve(cwd, one.config) === resolve(cwd, config),
+    );
+    return own ? { model: `${titleOf(selected.binding)}/${own.id}` } : { config };
+  };
+  const chosen = catalogue.choice?.models === undefined ? { model: name } : unlisted();
+  const words = modelWords({ ...chosen, constant });
   return {
     text: writeItfTrace(trace, model.heap),
     replay: [

@@ -146,7 +146,8 @@ function pass(report: ConformReport): Verdict {
     ...beyondFacts(models),
     ...models.flatMap((model) => kitFacts(model, models.length > 1)),
     ...leftOutFacts(compared),
-    fact('Not compared', !isShard && unusedModels(report)),
+    fact('Not compared', !isShard && unusedModels(report), ...(report.notSelected ?? [])),
+    fact('Limits', ...models.map(unappliedText)),
     fact('Not checked', isShard && 'the other shards, and that every action is taken'),
     commandFact('To check', isShard ? shellLine(['merge', SHARDS]) : undefined),
   ];
@@ -162,6 +163,13 @@ function pass(report: ConformReport): Verdict {
     summary: isExhaustive ? proofSummary(models, refines) : testSummary(report),
     facts: facts.toSorted((a, b) => ORDER.indexOf(a.label) - ORDER.indexOf(b.label)),
   };
+}
+
+function unappliedText({ name, unapplied }: ModelReport): string | undefined {
+  return (
+    unapplied &&
+    `${name} ran without ${unapplied.join(', ')}. To apply that, list the model in the binding`
+  );
 }
 
 function unusedModels({ task, models }: ConformReport): string | undefined {

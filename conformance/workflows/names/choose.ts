@@ -1,20 +1,24 @@
 /** Applies `--model`, `--config` and `--constant` to the bindings of a protocol or a file. */
 import { basename } from 'node:path';
 import { nearest, orUndefined, usageError } from '../../checker/index.ts';
-import { isDefault, titleOf } from '../../runner/index.ts';
+import { type AnyBinding, isDefault, titleOf } from '../../runner/index.ts';
 import {
   type Caller,
   type Catalogue,
+  extensionDistance,
   hasName,
   isOwnCatalogue,
+  isPlantedBug,
   type ModelChoice,
   type ModelOptions,
+  modelOfConfig,
   modelsOf,
   namesIn,
   pathsOf,
   refuseOtherMeaning,
   type Selected,
   selectModels,
+  shownPath,
   wideModelsOf,
 } from '../../runner/index-node.ts';
 import { once, uniqueBy } from '../../support/index.ts';
@@ -44,15 +48,10 @@ export function lookUp(
   if (all.length === 0) selectModels(catalogue, asked, false);
 
   const others = once(() => unlistedModels(caller.cwd, catalogue));
-  // A name that a binding lists selects no unlisted model, as in earlier releases.
-  if (catalogue.bindings.length > 1 && !isOwnCatalogue(catalogue))
-    for (const one of others()) {
-      const same = names.includes(one.name) ? listed.filter((own) => hasName(own, one.name)) : [];
-      if (same.length > 0)
-        caller.err(
-          `Warning: ${one.config} is left out, because its binding does not list it. Its name is ${fullName(one)}\n`,
-        );
-    }
+  for (const one of hiddenByListed(caller.cwd, catalogue, asked))
+    caller.err(
+      `Warning: ${one.config} is left out, because its binding does not list it. Its name is ${fullName(one)}\n`,
+    );
 
   const unlisted = rest.flatMap((name) => {
     const found = others().filter((one) => isCalled(one, name));
@@ -68,6 +67,44 @@ export function lookUp(
     throw noSuchModel(name, [...all.map((one) => one.name), ...further.map(fullName)]);
   });
   return { listed, unlisted: uniqueBy(unlisted, fullName) };
+}
+
+/** A name that a binding lists selects no unlisted model, as in earlier releases. */
+function hiddenByListed(cwd: string, catalogue: Catalogue, asked: string): readonly Unlisted[] {
+  if (catalogue.bindings.length === 1 || isOwnCatalogue(catalogue)) return [];
+  const all = [...modelsOf(catalogue), ...wideModelsOf(catalogue)];
+  const names = namesIn(asked, all).filter((name) => all.some((one) => hasName(one, name)));
+  return unlistedModels(cwd, catalogue).filter(({ name }) => names.includes(name));
+}
+
+/**
+ * What a reader could take to be part of a run, although the options have not selected it.
+ * @param chosen the catalogue after `withChoice`
+ */
+export function notSelected(
+  cwd: string,
+  listed: Catalogue,
+  chosen: Catalogue,
+  { model }: ModelOptions,
+): readonly string[] {
+  if (isOwnCatalogue(listed)) return [];
+  const distance = extensionDistance(cwd);
+  const isRelated = (a: AnyBinding, b: AnyBinding): boolean => {
+    const [one, other] = [a, b].map(({ spec }) => spec && shownPath(listed, spec, cwd));
+    return !!one && !!other && Math.min(distance(one, other), distance(other, one)) < Infinity;
+  };
+  const titles = chosen.bindings.map(titleOf);
+  const bindings = listed.bindings.filter(
+    (one) => !titles.includes(titleOf(one)) && chosen.bindings.some((own) => isRelated(one, own)),
+  );
+
+  const hidden = model === undefined ? [] : hiddenByListed(cwd, listed, model);
+  return [
+    ...bindings.map(
+      (one) => `${titleOf(one)}, which is bound to ${shownPath(listed, one.spec, cwd)}`,
+    ),
+    ...hidden.map((one) => `${fullName(one)}, which its binding does not list`),
+  ];
 }
 
 export function noSuchModel(name: string, known: readonly string[]): Error {
@@ -152,8 +189,10 @@ function moduleOf(
 }
 
 /**
- * Like `chooseModels`, for traces. A replay reads `--config` itself, because it compares a broken
- * variant's traces with the intact specification (runner/replay/configs-node.ts).
+ * Like `chooseModels`, for traces. A replay compares a broken variant's traces with the intact
+ * specification, so it reads such a configuration itself (runner/replay/configs-node.ts). It also
+ * reads a binding's `--config` in that way, because released scripts name their broken variants so.
+ * Any other model is taken as it is, as in `conform`.
  * @param isGenerated whether the traces come from this run. The variables of given traces select
  *   their bindings, but generated ones would have those of whichever binding fits first.
  * @throws TlaError `usage`
@@ -161,7 +200,7 @@ function moduleOf(
 export function chooseForReplay(
   caller: Caller,
   catalogue: Catalogue,
-  { model, config, constant, module }: ModelOptions,
+  { model, config, constant, module, subject }: ModelOptions,
   isGenerated: boolean,
 ): Pick<ModelOptions, 'model' | 'config'> & { readonly choice: ModelChoice | undefined } {
   const { cwd } = caller;
@@ -172,6 +211,15 @@ export function chooseForReplay(
     constant,
     titles: selected.map(({ binding }) => titleOf(binding)),
   });
+  const asItIs = (selected: readonly Selected[]): ReturnType<typeof chooseForReplay> => ({
+    choice: choiceOf(catalogue, selected, constant),
+    model: selected.map(({ name }) => name).join(','),
+    config: undefined,
+  });
+  const isSound = (path: string): boolean => {
+    const expected = orUndefined(() => modelOfConfig(cwd, path).expectation.verdict);
+    return !isOwnCatalogue(catalogue) && !isPlantedBug(path) && expected !== 'violates';
+  };
 
   if (config !== undefined) {
     const bound = orUndefined(() => boundTo(cwd, catalogue, { config, module })) ?? [];
@@ -179,6 +227,8 @@ export function chooseForReplay(
     // Listed models can share a configuration, and differ in their modules.
     if (listed.length === bound.length && listed.some((one) => one.model.spec !== undefined))
       return { ...unchanged, model: listed.map(({ name }) => name).join(','), config: undefined };
+    if (subject !== undefined && listed.length < bound.length && isSound(config))
+      return asItIs(bound);
     const named =
       listed.length < bound.length ? module && moduleOf(cwd, catalogue, bound) : undefined;
     const isNarrowed = bound.length > 0 && (isGenerated || named !== undefined);
@@ -189,6 +239,9 @@ export function chooseForReplay(
     model === undefined ? {} : lookUp(caller, catalogue, model);
   const [first] = unlisted;
   if (first === undefined) return unchanged;
+  if (unlisted.every((one) => isSound(one.config)))
+    return asItIs([...listed, ...unlisted.flatMap((one) => boundTo(cwd, catalogue, one))]);
+
   const names = [...listed.map(({ name }) => name), ...unlisted.map(fullName)];
   if (names.length > 1)
     throw usageError(

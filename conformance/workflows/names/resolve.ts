@@ -7,7 +7,7 @@
  * `codegen` take the file, and the other commands take the protocol, as they always have.
  */
 import { parse } from 'node:path';
-import { usageError, withHint } from '../../checker/index.ts';
+import { orUndefined, usageError, withHint } from '../../checker/index.ts';
 import type { BoundModel } from '../../runner/index.ts';
 import {
   type Caller,
@@ -172,6 +172,26 @@ async function modelsOfCode(
   );
 }
 
+/** A binding's names come first. But these commands need no code, so its errors need not stop them. */
+async function modelsOfModule(
+  caller: Caller,
+  spec: string,
+  asked: string,
+): Promise<readonly NamedModel[]> {
+  const { cwd } = caller;
+  try {
+    const found = await codeOfModule(caller, spec);
+    if (found !== undefined) {
+      const catalogue = await catalogueFor(found.argument, cwd);
+      const { model } = selectOfModule(cwd, catalogue, spec, { model: asked });
+      return await modelsOfCode(caller, found.argument, { model });
+    }
+  } catch (error) {
+    if (orUndefined(() => modelsNear(cwd, spec, asked)) === undefined) throw error;
+  }
+  return modelsNear(cwd, spec, asked);
+}
+
 async function modelsOfName(
   caller: Caller,
   name: string,
@@ -190,10 +210,7 @@ async function modelsOfName(
   }
   if (kind === 'module' && options.model !== undefined) {
     const spec = modulePath(cwd, name);
-    const found = await codeOfModule(caller, spec);
-    if (found === undefined) return modelsNear(cwd, spec, options.model);
-    const { model } = selectOfModule(cwd, await catalogueFor(found.argument, cwd), spec, options);
-    return modelsOfCode(caller, found.argument, { model });
+    return modelsOfModule(caller, spec, options.model);
   }
   if (kind === 'binding') return modelsOfCode(caller, name, options);
 

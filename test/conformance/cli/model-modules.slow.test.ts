@@ -285,3 +285,83 @@ describe('a configuration of a sibling module is refused if it would mean anothe
     expect([code, err]).toEqual([150, expect.stringContaining('Torn.tla')]);
   });
 });
+
+describe('a model that overrides a definition or Init is the same in conform and replay', () => {
+  const project = tankProject();
+  afterAll(() => project.remove());
+  const usual = project.read('Tank.cfg');
+  // Only the specification stops at Cap, and only the code starts at 0.
+  project.write({
+    'Tank.tla': project
+      .read('Tank.tla')
+      .replace('Fill == x < Size', 'Cap == Size\nFill == x < Cap'),
+    'Low.tla': '---- MODULE Low ----\nEXTENDS Tank\nOne == 1\n====',
+    'Low.cfg': `${usual} CONSTANT Cap <- One`,
+    'Low_bug.cfg': `${usual} CONSTANT Cap <- One`,
+    'Late.tla': '---- MODULE Late ----\nEXTENDS Tank\nStart == x \\in 0..1\n====',
+    'Late.cfg': usual.replace('INIT Init', 'INIT Start'),
+    'Roomy.tla': '---- MODULE Roomy ----\nEXTENDS Tank\nSix == 6\n====',
+    'Roomy.cfg': `${usual.replace('2', '9')} CONSTANT Cap <- Six`,
+  });
+  const run = (line: string) => project.run(`${line} --workers 1`.split(' '));
+
+  test.each([
+    ['Low.tla', 20],
+    ['Low.cfg', 20],
+    ['binding.mjs --model Low', 20],
+    ['binding.mjs --model default,Low', 20],
+    ['Late.cfg', 20],
+    ['Roomy.tla --config Roomy.cfg', 0],
+    ['binding.mjs --model Roomy', 0],
+  ])('%s exits with %i', async (name, exit) => {
+    const conform = await run(`conform ${name}`);
+    const replay = await run(`replay ${name} --seed 1 --runs 3`);
+    expect([conform.code, replay.code], replay.out + replay.err).toEqual([exit, exit]);
+  });
+
+  test.each(['Low.cfg', 'binding.mjs --config Low.cfg', 'Low.tla --config Low.cfg'])(
+    'the replay that `conform %s` suggests shows the same difference',
+    async (name) => {
+      const { out } = await run(`conform ${name} --trace-out found.itf.json`);
+      const replay = await run(suggested(out, 'replay:'));
+      expect(replay.out.trimEnd().split('\n').at(-1)).toBe(out.trimEnd().split('\n').at(-1));
+    },
+  );
+
+  test.each(['binding.mjs --config Low.cfg', 'Low_bug.cfg'])(
+    '`replay %s` uses the intact specification, and says so',
+    async (name) => {
+      const { code, out } = await run(`replay ${name} --seed 1 --runs 3`);
+      expect([code, out]).toEqual([0, expect.stringContaining('ran without Cap <- One')]);
+    },
+  );
+});
+
+describe('with a second binding on an extension of the module', () => {
+  const project = tankProject();
+  afterAll(() => project.remove());
+  const bound = (protocol: string, config: string) =>
+    tankBinding([{ name: 'default', config, size: 'default' }], protocol);
+  const second = bound('second', 'MCTank.cfg').replace('Tank.tla', 'MCTank.tla');
+  project.write({
+    'binding.mjs': `${IMPORTS}export const both = [${bound('first', 'Tank.cfg')}, ${second}];`,
+  });
+
+  test.each([
+    'conform models/Tank_four.cfg',
+    'conform binding.mjs --config models/Tank_four.cfg',
+    'replay binding.mjs --model four --seed 1 --runs 2',
+  ])('the verdict of `%s` names the binding that has not run', async (line) => {
+    const { out } = await project.run(`${line} --workers 1`.split(' '));
+    expect(out).toMatch(/Not compared +second, which is bound to MCTank.tla/);
+  });
+});
+
+test('`check` finds a configuration beside its module, whatever the bindings are', async () => {
+  const project = tankProject();
+  onTestFinished(() => project.remove());
+  project.write({ 'package.json': '{}', 'other.binding.mjs': project.read('binding.mjs') });
+  const run = (model: string) => project.run(['check', 'Tank.tla', '--model', model]);
+  expect((await run('four')).out).toContain('Size = 4');
+  expect((await run('listed')).err).toContain('Several files export bindings');
+});
