@@ -80,7 +80,7 @@ function hasOnlySources(folder: string): boolean {
   return basename(folder) === 'src';
 }
 
-/** Pairs each source with its built file. A source that has none may be a part of the newest one. */
+/** Pairs each source with its built file. A source without one may be part of the newest file. */
 function pairsOf({ output, sources }: Build): readonly OutdatedBuild[] {
   const built = filesBelow(output);
   const isBuilt = new Set(built);

@@ -172,7 +172,7 @@ async function modelsOfCode(
   );
 }
 
-/** A binding's names come first. But these commands need no code, so its errors need not stop them. */
+/** A binding's names come first. Its errors matter only if no configuration has the name. */
 async function modelsOfModule(
   caller: Caller,
   spec: string,
