@@ -53,6 +53,7 @@ export {
   warningsOf,
   withoutReport,
 } from './conform/model-report.ts';
+export { outdatedLimit } from './conform/outdated.ts';
 export { conformVerdict } from './conform/verdict.ts';
 export { MAX_LISTED_MODELS, wordOf } from './conform/verdict-models.ts';
 export type { Difference, Field, Outcome } from './crosscheck/compare.ts';

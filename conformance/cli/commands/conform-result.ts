@@ -141,9 +141,12 @@ function checkCommandOf({ task, flags, argument, models }: Found): string | unde
   if (argument === undefined || names.length === 0) return undefined;
 
   // Walks and traces select other models than `check` does by default, and it has no wide ones.
+  const named = task.mode === 'replay' ? (task.named?.models.length ?? 0) : 0;
   const isSame =
     flags.config !== undefined ||
-    (flags.model === undefined ? task.mode === 'exhaustive' : names.length === models.length);
+    (flags.model === undefined
+      ? task.mode === 'exhaustive'
+      : names.length === Math.max(models.length, named));
   const options = isSame ? flags : { ...flags, model: names.join(',') };
   return shellLine(['check', argument, ...modelWords(options)]);
 }

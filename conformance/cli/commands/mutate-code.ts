@@ -34,7 +34,12 @@ import {
 } from '../../runner/index-node.ts';
 import { counted } from '../../support/index.ts';
 import { inOrder, shellLine, withAbortSignal } from '../../support/index-node.ts';
-import { catalogueFor, chooseModels, withChosenModels } from '../../workflows/index.ts';
+import {
+  catalogueFor,
+  chooseModels,
+  outdatedLimit,
+  withChosenModels,
+} from '../../workflows/index.ts';
 import { statusLine } from '../print/progress.ts';
 import type { Host, Io } from '../shared/host.ts';
 import type { beginShare } from '../shared/shards.ts';
@@ -220,7 +225,13 @@ async function runBindingFile(
     (binding) =>
       `Left out: the binding ${titleOf(binding)}, which runs its code as another program.`,
   );
-  return { ...result, files: request.files, notes: [...skipped, ...(result.notes ?? [])] };
+  const outdated = outdatedLimit(cwd);
+  // The mutants run in copies, whose times say nothing.
+  const limited = (result.limited ?? []).map((one) => ({
+    ...one,
+    limits: one.limits.concat(outdated ?? []),
+  }));
+  return { ...result, limited, files: request.files, notes: [...skipped, ...(result.notes ?? [])] };
 }
 
 /**

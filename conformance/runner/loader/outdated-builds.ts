@@ -27,6 +27,9 @@ const OUTPUT_FOLDERS: ReadonlySet<string> = new Set(['dist', 'build', 'lib', 'ou
 /** Declarations, tests and bindings do not change the built code. */
 const NOT_BUILT = /\.(d|test|spec)\.[cm]?[jt]sx?$|\bbinding\.|(^|[\\/])__\w+__[\\/]/;
 
+/** The times in the temporary copies of `review` and `mutate` are those of the copying. */
+const COPY = /[\\/]lockstep-(review|mutant)-\w{6}[\\/]/;
+
 const examined: Set<string> = new Set();
 const outdated: OutdatedBuild[] = [];
 
@@ -37,7 +40,7 @@ export function outdatedBuilds(): readonly OutdatedBuild[] {
 
 /** Warns once for each build. */
 export function warnIfOutdated(file: string): void {
-  if (!isUserJavaScript(file)) return;
+  if (!isUserJavaScript(file) || COPY.test(file)) return;
   const beside = file.replace(/js$/, 'ts');
   const build = existsSync(beside) ? undefined : buildOf(file);
   const key = build?.output ?? file;

@@ -97,7 +97,7 @@ export function combinedVerdict(verdicts: readonly Verdict[]): Verdict {
   const passed = `No failure in ${verdicts.length} runs`;
   const { label, summary } =
     outcome === 'exhaustive'
-      ? { label: 'OK', summary: `${passed}, in any state within their bounds.` }
+      ? { label: 'OK', summary: `${passed}, within the bounds and limits that each run states.` }
       : { label: 'TESTED', summary: `${passed}. This is not a proof.` };
   return { outcome, label: isUniform ? weakest.label : label, summary, facts };
 }

@@ -1,17 +1,24 @@
 import { relative } from 'node:path';
+import type { Limit } from '../../runner/index.ts';
 import { outdatedBuilds } from '../../runner/index-node.ts';
 import type { ModelReport } from './model-report.ts';
 
 /**
- * Ends the proof if the code may come from an outdated build, because a reader would take it for a
- * proof about today's source. The run still passes, because a checkout also changes times.
+ * A reader would take a proof about an outdated build for one about today's source. The run still
+ * passes, because a checkout also changes times.
  */
-export function unlessOutdated(report: ModelReport, cwd: string): ModelReport {
+export function outdatedLimit(cwd: string): Limit | undefined {
   const [first] = outdatedBuilds();
-  const { result } = report;
-  if (first === undefined || result.verdict !== 'identical') return report;
+  if (first === undefined) return undefined;
+  const text = `${relative(cwd, first.file)} is older than ${relative(cwd, first.source)}, so the code may be outdated`;
+  return { kind: 'weakness', text, endsProof: true };
+}
 
-  const reason = `${relative(cwd, first.file)} is older than ${relative(cwd, first.source)}, so the code may be outdated`;
+export function unlessOutdated(report: ModelReport, cwd: string): ModelReport {
+  const reason = outdatedLimit(cwd)?.text;
+  const { result } = report;
+  if (reason === undefined || result.verdict !== 'identical') return report;
+
   const unproved = result.unproved === undefined ? reason : `${result.unproved}; ${reason}`;
   return { ...report, result: { ...result, unproved, complete: false } };
 }

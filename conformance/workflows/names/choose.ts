@@ -79,12 +79,12 @@ function hiddenByListed(cwd: string, catalogue: Catalogue, asked: string): reado
 
 /**
  * What a reader could take to be part of a run, although the options have not selected it.
- * @param chosen the catalogue after `withChoice`
+ * @param chosen the bindings that will run
  */
 export function notSelected(
   cwd: string,
   listed: Catalogue,
-  chosen: Catalogue,
+  chosen: readonly AnyBinding[],
   { model }: ModelOptions,
 ): readonly string[] {
   if (isOwnCatalogue(listed)) return [];
@@ -93,9 +93,9 @@ export function notSelected(
     const [one, other] = [a, b].map(({ spec }) => spec && shownPath(listed, spec, cwd));
     return !!one && !!other && Math.min(distance(one, other), distance(other, one)) < Infinity;
   };
-  const titles = chosen.bindings.map(titleOf);
+  const titles = chosen.map(titleOf);
   const bindings = listed.bindings.filter(
-    (one) => !titles.includes(titleOf(one)) && chosen.bindings.some((own) => isRelated(one, own)),
+    (one) => !titles.includes(titleOf(one)) && chosen.some((own) => isRelated(one, own)),
   );
 
   const hidden = model === undefined ? [] : hiddenByListed(cwd, listed, model);
@@ -170,13 +170,26 @@ export function chooseModels(
       ? unlisted.flatMap((one) => boundTo(cwd, catalogue, one))
       : boundTo(cwd, catalogue, { config, module: options.module });
   if (config !== undefined && options.module === undefined)
-    for (const one of added.filter(({ binding, model: own }) => !binding.models.includes(own)))
-      refuseOtherMeaning(cwd, config, pathsOf(catalogue, one, cwd).spec);
+    refuseMisread(cwd, catalogue, config, added);
   const module = options.module && moduleOf(cwd, catalogue, added);
   return {
     choice: { ...choiceOf(catalogue, [...listed, ...added], constant), module },
     model: undefined,
   };
+}
+
+/** A listed model that names a module has said how its configuration is to be read. */
+function refuseMisread(
+  cwd: string,
+  catalogue: Catalogue,
+  config: string,
+  bound: readonly Selected[],
+): void {
+  for (const one of bound) {
+    const isListed = one.binding.models.includes(one.model);
+    if (!isListed || (one.model.spec === undefined && !isOwnCatalogue(catalogue)))
+      refuseOtherMeaning(cwd, config, pathsOf(catalogue, one, cwd).spec);
+  }
 }
 
 /** The module that runs. It extends the named one if the binding's specification does. */
@@ -212,7 +225,10 @@ export function chooseForReplay(
     titles: selected.map(({ binding }) => titleOf(binding)),
   });
   const asItIs = (selected: readonly Selected[]): ReturnType<typeof chooseForReplay> => ({
-    choice: choiceOf(catalogue, selected, constant),
+    choice: {
+      ...choiceOf(catalogue, selected, constant),
+      module: module && moduleOf(cwd, catalogue, selected),
+    },
     model: selected.map(({ name }) => name).join(','),
     config: undefined,
   });
@@ -224,6 +240,7 @@ export function chooseForReplay(
   if (config !== undefined) {
     const bound = orUndefined(() => boundTo(cwd, catalogue, { config, module })) ?? [];
     const listed = bound.filter(({ binding, model: own }) => binding.models.includes(own));
+    if (subject === config) refuseMisread(cwd, catalogue, config, listed);
     // Listed models can share a configuration, and differ in their modules.
     if (listed.length === bound.length && listed.some((one) => one.model.spec !== undefined))
       return { ...unchanged, model: listed.map(({ name }) => name).join(','), config: undefined };

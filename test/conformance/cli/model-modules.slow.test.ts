@@ -350,6 +350,7 @@ describe('with a second binding on an extension of the module', () => {
   test.each([
     'conform models/Tank_four.cfg',
     'conform binding.mjs --config models/Tank_four.cfg',
+    'conform binding.mjs --model first/default',
     'replay binding.mjs --model four --seed 1 --runs 2',
   ])('the verdict of `%s` names the binding that has not run', async (line) => {
     const { out } = await project.run(`${line} --workers 1`.split(' '));
@@ -365,3 +366,18 @@ test('`check` finds a configuration beside its module, whatever the bindings are
   expect((await run('four')).out).toContain('Size = 4');
   expect((await run('listed')).err).toContain('Several files export bindings');
 });
+
+test.each(['conform Other.cfg', 'conform binding.mjs --config Other.cfg', 'replay Other.cfg'])(
+  '`%s` does not read a listed configuration of another module with that of the binding',
+  async (line) => {
+    const project = tankProject();
+    onTestFinished(() => project.remove());
+    project.write({
+      'Other.tla': project.read('Tank.tla').replace('Tank', 'Other').replace('x > 0', 'x > 1'),
+      'Other.cfg': project.read('Tank.cfg'),
+      'binding.mjs': project.read('binding.mjs').replace('Three.cfg', 'Other.cfg'),
+    });
+    const { code, err } = await project.run(line.split(' '));
+    expect([code, err]).toEqual([1, expect.stringContaining('defines Next differently')]);
+  },
+);

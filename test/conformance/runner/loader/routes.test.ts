@@ -192,6 +192,9 @@ test('a build that is older than its source is not proved, even with --cache', (
     status: 0,
     output: expect.stringMatching(/Limits +dist.counter\.mjs is older than .*\nTESTED/s),
   });
+  expect(runNode(folder, ...LOCKSTEP, 'mutate', './binding.mjs').output).toMatch(
+    /Limits +dist.counter\.mjs is older than/,
+  );
 });
 
 test.each(['esnext', 'commonjs'])(
