@@ -1,3 +1,4 @@
+/** Tries far runs beyond the constraints of a model that has been proved. */
 import { KeptProgram, type Model } from '../../checker/index.ts';
 import { DEFAULT_SEED, type LockstepResult } from '../../runner/index.ts';
 import { isLive, testWide, unbounded, widened } from '../../runner/index-node.ts';

@@ -1,3 +1,4 @@
+/** Makes a limit of the outdated builds that the loader has noticed. */
 import { relative } from 'node:path';
 import type { Limit } from '../../runner/index.ts';
 import { outdatedBuilds } from '../../runner/index-node.ts';

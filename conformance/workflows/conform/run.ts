@@ -1,3 +1,4 @@
+/** Turns the result of a model's check into its report, and explains a divergence. */
 import { resolve } from 'node:path';
 import { compileProgram, type Model, plainLayout, withoutProperties } from '../../checker/index.ts';
 import {

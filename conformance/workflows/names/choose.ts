@@ -1,6 +1,6 @@
 /** Applies `--model`, `--config` and `--constant` to the bindings of a protocol or a file. */
 import { basename } from 'node:path';
-import { nearest, orUndefined, usageError } from '../../checker/index.ts';
+import { nearest, usageError } from '../../checker/index.ts';
 import { type AnyBinding, isDefault, titleOf } from '../../runner/index.ts';
 import {
   type Caller,
@@ -8,10 +8,8 @@ import {
   extensionDistance,
   hasName,
   isOwnCatalogue,
-  isPlantedBug,
   type ModelChoice,
   type ModelOptions,
-  modelOfConfig,
   modelsOf,
   namesIn,
   pathsOf,
@@ -179,7 +177,7 @@ export function chooseModels(
 }
 
 /** A listed model that names a module has said how its configuration is to be read. */
-function refuseMisread(
+export function refuseMisread(
   cwd: string,
   catalogue: Catalogue,
   config: string,
@@ -193,76 +191,10 @@ function refuseMisread(
 }
 
 /** The module that runs. It extends the named one if the binding's specification does. */
-function moduleOf(
+export function moduleOf(
   cwd: string,
   catalogue: Catalogue,
   [first]: readonly Selected[],
 ): string | undefined {
   return first && pathsOf(catalogue, first, cwd).spec;
-}
-
-/**
- * Like `chooseModels`, for traces. A replay compares a broken variant's traces with the intact
- * specification, so it reads such a configuration itself (runner/replay/configs-node.ts). It also
- * reads a binding's `--config` in that way, because released scripts name their broken variants so.
- * Any other model is taken as it is, as in `conform`.
- * @param isGenerated whether the traces come from this run. The variables of given traces select
- *   their bindings, but generated ones would have those of whichever binding fits first.
- * @throws TlaError `usage`
- */
-export function chooseForReplay(
-  caller: Caller,
-  catalogue: Catalogue,
-  { model, config, constant, module, subject }: ModelOptions,
-  isGenerated: boolean,
-): Pick<ModelOptions, 'model' | 'config'> & { readonly choice: ModelChoice | undefined } {
-  const { cwd } = caller;
-  refuseTwoModels({ model, config });
-  refuseWithoutModels(catalogue, { constant });
-  const unchanged = { choice: constant && { constant }, model, config };
-  const only = (selected: readonly Selected[]): ModelChoice => ({
-    constant,
-    titles: selected.map(({ binding }) => titleOf(binding)),
-  });
-  const asItIs = (selected: readonly Selected[]): ReturnType<typeof chooseForReplay> => ({
-    choice: {
-      ...choiceOf(catalogue, selected, constant),
-      module: module && moduleOf(cwd, catalogue, selected),
-    },
-    model: selected.map(({ name }) => name).join(','),
-    config: undefined,
-  });
-  const isSound = (path: string): boolean => {
-    const expected = orUndefined(() => modelOfConfig(cwd, path).expectation.verdict);
-    return !isOwnCatalogue(catalogue) && !isPlantedBug(path) && expected !== 'violates';
-  };
-
-  if (config !== undefined) {
-    const bound = orUndefined(() => boundTo(cwd, catalogue, { config, module })) ?? [];
-    const listed = bound.filter(({ binding, model: own }) => binding.models.includes(own));
-    if (subject === config) refuseMisread(cwd, catalogue, config, listed);
-    // Listed models can share a configuration, and differ in their modules.
-    if (listed.length === bound.length && listed.some((one) => one.model.spec !== undefined))
-      return { ...unchanged, model: listed.map(({ name }) => name).join(','), config: undefined };
-    if (subject !== undefined && listed.length < bound.length && isSound(config))
-      return asItIs(bound);
-    const named =
-      listed.length < bound.length ? module && moduleOf(cwd, catalogue, bound) : undefined;
-    const isNarrowed = bound.length > 0 && (isGenerated || named !== undefined);
-    return isNarrowed ? { ...unchanged, choice: { ...only(bound), module: named } } : unchanged;
-  }
-
-  const { listed = [], unlisted = [] } =
-    model === undefined ? {} : lookUp(caller, catalogue, model);
-  const [first] = unlisted;
-  if (first === undefined) return unchanged;
-  if (unlisted.every((one) => isSound(one.config)))
-    return asItIs([...listed, ...unlisted.flatMap((one) => boundTo(cwd, catalogue, one))]);
-
-  const names = [...listed.map(({ name }) => name), ...unlisted.map(fullName)];
-  if (names.length > 1)
-    throw usageError(
-      `A model that no binding lists must be replayed alone. Give --model one of: ${names.join(', ')}`,
-    );
-  return { choice: only(boundTo(cwd, catalogue, first)), model: undefined, config: first.config };
 }

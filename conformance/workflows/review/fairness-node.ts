@@ -1,3 +1,4 @@
+/** Tells whether the fairness of a specification has changed. */
 import { type Expr, levelOf } from '../../checker/index.ts';
 import { fingerprintOf } from '../../runner/index-node.ts';
 

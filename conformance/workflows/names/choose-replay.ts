@@ -1,0 +1,94 @@
+/** Applies `--model`, `--config` and `--constant` to a replay. */
+import { orUndefined, usageError } from '../../checker/index.ts';
+import { titleOf } from '../../runner/index.ts';
+import {
+  type Caller,
+  type Catalogue,
+  isOwnCatalogue,
+  isPlantedBug,
+  type ModelChoice,
+  type ModelOptions,
+  modelOfConfig,
+  realPath,
+  type Selected,
+} from '../../runner/index-node.ts';
+import {
+  choiceOf,
+  lookUp,
+  moduleOf,
+  refuseMisread,
+  refuseTwoModels,
+  refuseWithoutModels,
+} from './choose.ts';
+import { boundTo } from './of-config.ts';
+import { fullName } from './unlisted.ts';
+
+/**
+ * Like `chooseModels`, for traces. A replay compares a broken variant's traces with the intact
+ * specification, so it reads such a configuration itself (runner/replay/configs-node.ts). It also
+ * does so for `--config` after a binding or its module, because released scripts name their broken
+ * variants in that way. Any other model is taken as it is, as in `conform`.
+ * @param isGenerated whether the traces come from this run. The variables of given traces select
+ *   their bindings, but generated ones would have those of whichever binding fits first.
+ * @throws TlaError `usage`
+ */
+export function chooseForReplay(
+  caller: Caller,
+  catalogue: Catalogue,
+  { model, config, constant, module, subject }: ModelOptions,
+  isGenerated: boolean,
+): Pick<ModelOptions, 'model' | 'config'> & { readonly choice: ModelChoice | undefined } {
+  const { cwd } = caller;
+  refuseTwoModels({ model, config });
+  refuseWithoutModels(catalogue, { constant });
+  const unchanged = { choice: constant && { constant }, model, config };
+  const only = (selected: readonly Selected[]): ModelChoice => ({
+    constant,
+    titles: selected.map(({ binding }) => titleOf(binding)),
+  });
+  const asItIs = (selected: readonly Selected[]): ReturnType<typeof chooseForReplay> => ({
+    choice: {
+      ...choiceOf(catalogue, selected, constant),
+      module: module && moduleOf(cwd, catalogue, selected),
+    },
+    model: selected.map(({ name }) => name).join(','),
+    config: undefined,
+  });
+  const isSound = (path: string): boolean => {
+    const expected = orUndefined(() => modelOfConfig(cwd, path).expectation.verdict);
+    return !isOwnCatalogue(catalogue) && !isPlantedBug(path) && expected !== 'violates';
+  };
+
+  if (config !== undefined) {
+    const bound = orUndefined(() => boundTo(cwd, catalogue, { config, module })) ?? [];
+    const listed = bound.filter(({ binding, model: own }) => binding.models.includes(own));
+    if (subject === config) refuseMisread(cwd, catalogue, config, listed);
+    // Listed models can share a configuration, and differ in their modules.
+    if (listed.length === bound.length && listed.some((one) => one.model.spec !== undefined))
+      return { ...unchanged, model: listed.map(({ name }) => name).join(','), config: undefined };
+    const namesBinding =
+      subject === undefined ||
+      bound.some(
+        ({ binding }) => realPath(catalogue.root, binding.spec) === realPath(cwd, subject),
+      );
+    if (!namesBinding && listed.length < bound.length && isSound(config)) return asItIs(bound);
+    const named =
+      listed.length < bound.length ? module && moduleOf(cwd, catalogue, bound) : undefined;
+    const isNarrowed = bound.length > 0 && (isGenerated || named !== undefined);
+    return isNarrowed ? { ...unchanged, choice: { ...only(bound), module: named } } : unchanged;
+  }
+
+  const { listed = [], unlisted = [] } =
+    model === undefined ? {} : lookUp(caller, catalogue, model);
+  const [first] = unlisted;
+  if (first === undefined) return unchanged;
+  if (unlisted.every((one) => isSound(one.config)))
+    return asItIs([...listed, ...unlisted.flatMap((one) => boundTo(cwd, catalogue, one))]);
+
+  const names = [...listed.map(({ name }) => name), ...unlisted.map(fullName)];
+  if (names.length > 1)
+    throw usageError(
+      `A model that no binding lists must be replayed alone. Give --model one of: ${names.join(', ')}`,
+    );
+  return { choice: only(boundTo(cwd, catalogue, first)), model: undefined, config: first.config };
+}
