@@ -82,7 +82,6 @@ export {
 export {
   extensionDistance,
   modelOfConfig,
-  modelsOfModule,
   realPath,
 } from './project/module-models.ts';
 export { loadSharedModel, loadSharedModule } from './project/modules.ts';
@@ -127,6 +126,13 @@ export {
   wrongCounts,
   wrongVerdict,
 } from './project/unexpected.ts';
+export {
+  fullName,
+  isCalled,
+  nearModule,
+  type Unlisted,
+  unlistedModels,
+} from './project/unlisted.ts';
 export { guardAt, returnTaken } from './replay/code-guard-node.ts';
 export {
   type Generating,

@@ -42,9 +42,9 @@ import {
   type Selected,
   seeText,
   unambiguous,
+  unlistedModels,
 } from '../../runner/index-node.ts';
 import { writeItfTrace } from '../../traces/index.ts';
-import { unlistedModels } from '../names/unlisted.ts';
 import { causeInCode, causeInSpecification } from './cause.ts';
 import type { ModelReport, Task } from './model-report.ts';
 

@@ -4,6 +4,7 @@ import { titleOf } from '../../runner/index.ts';
 import {
   type Caller,
   type Catalogue,
+  fullName,
   isOwnCatalogue,
   isPlantedBug,
   type ModelChoice,
@@ -21,7 +22,6 @@ import {
   refuseWithoutModels,
 } from './choose.ts';
 import { boundTo } from './of-config.ts';
-import { fullName } from './unlisted.ts';
 
 /**
  * Like `chooseModels`, for traces. A replay compares a broken variant's traces with the intact

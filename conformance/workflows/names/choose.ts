@@ -6,7 +6,9 @@ import {
   type Caller,
   type Catalogue,
   extensionDistance,
+  fullName,
   hasName,
+  isCalled,
   isOwnCatalogue,
   type ModelChoice,
   type ModelOptions,
@@ -17,11 +19,12 @@ import {
   type Selected,
   selectModels,
   shownPath,
+  type Unlisted,
+  unlistedModels,
   wideModelsOf,
 } from '../../runner/index-node.ts';
 import { once, uniqueBy } from '../../support/index.ts';
 import { boundTo } from './of-config.ts';
-import { fullName, isCalled, type Unlisted, unlistedModels } from './unlisted.ts';
 
 /** @throws TlaError `usage` */
 export function refuseTwoModels({ model, config }: ModelOptions): void {

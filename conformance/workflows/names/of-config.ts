@@ -16,10 +16,10 @@ import {
   recordedFor,
   type Selected,
   shownPath,
+  type Unlisted,
 } from '../../runner/index-node.ts';
 import { DEPTH, uniqueBy } from '../../support/index.ts';
 import { isFile, isPipe, shellLine } from '../../support/index-node.ts';
-import type { Unlisted } from './unlisted.ts';
 
 /** The walks for a model that is too large to search, and whose binding sets none. */
 export const USUAL_WALKS: { readonly count: number; readonly depth: number } = {

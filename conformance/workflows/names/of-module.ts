@@ -8,6 +8,7 @@ import {
   type Catalogue,
   extensionDistance,
   hasName,
+  isCalled,
   type ModelOptions,
   modelOfConfig,
   modelsOf,
@@ -15,12 +16,13 @@ import {
   pathsOf,
   realPath,
   type Selected,
+  type Unlisted,
+  unlistedModels,
   wideModelsOf,
 } from '../../runner/index-node.ts';
 import { once } from '../../support/index.ts';
 import { noSuchModel } from './choose.ts';
 import { listedWith } from './of-config.ts';
-import { isCalled, type Unlisted, unlistedModels } from './unlisted.ts';
 
 interface OfModule {
   /** The value of `--model` that selects exactly these models. */

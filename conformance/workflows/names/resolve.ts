@@ -13,12 +13,15 @@ import {
   type Caller,
   type Catalogue,
   fileKindOf,
+  fullName,
+  isCalled,
   isInLockstep,
   isOwnCatalogue,
   isPlainModule,
   type ModelOptions,
   modelOfConfig,
   namesIn,
+  nearModule,
   pathsOf,
   recordedFor,
   type Selected,
@@ -31,7 +34,6 @@ import { lookUp, noSuchModel, refuseTwoModels, refuseWithoutModels } from './cho
 import { codeOfConfig, codeOfModule, noBinding } from './find-binding.ts';
 import { boundTo, USUAL_WALKS } from './of-config.ts';
 import { selectOfModule } from './of-module.ts';
-import { fullName, isCalled, nearModule } from './unlisted.ts';
 
 /** The argument for `catalogueFor`, and the options that select the named model from it. */
 export interface NamedCode extends ModelOptions {

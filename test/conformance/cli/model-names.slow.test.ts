@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { bindings } from '../../../conformance/bindings/index.ts';
 import { packageRoot } from '../../../conformance/runner/index-node.ts';
+import { unlistedModels } from '../../../conformance/runner/project/unlisted.ts';
 import { catalogueFor, findModels } from '../../../conformance/workflows/index.ts';
-import { unlistedModels } from '../../../conformance/workflows/names/unlisted.ts';
 import { suggested, tankProject } from './tank.ts';
 
 const project = tankProject();

@@ -1,17 +1,11 @@
 /** Gives short names to the configurations that no binding lists, such as the planted bugs. */
 import { basename, dirname, isAbsolute, join, parse, relative } from 'node:path';
-import { type AnyBinding, titleOf } from '../../runner/index.ts';
-import {
-  type Catalogue,
-  isOwnCatalogue,
-  itemsOf,
-  manifestOf,
-  modelsOfModule,
-  shownPath,
-  stringAt,
-  typedPath,
-} from '../../runner/index-node.ts';
 import { groupBy, uniqueBy } from '../../support/index.ts';
+import { type AnyBinding, titleOf } from '../compare/binding.ts';
+import { type Catalogue, isOwnCatalogue, shownPath } from './catalogue.ts';
+import { typedPath } from './folder.ts';
+import { itemsOf, manifestOf, stringAt } from './manifest.ts';
+import { modelsOfModule } from './module-models.ts';
 
 export interface Unlisted {
   readonly name: string;
