@@ -1,6 +1,7 @@
 /**
  * The check of one model of a binding. `conform`, `review`, `mutate` and the test assertions call
- * it, so that a binding which passes one of them passes the others, with the same limits.
+ * it, so that their settings cannot drift apart. A review's search of pure code and the mutants of
+ * Lockstep's own protocols also have searches of their own.
  *
  * The model decides the method: a wide model gets far runs and generated states, a model with
  * `walks` gets those, and any other model gets a search. A caller chooses only how much to spend
