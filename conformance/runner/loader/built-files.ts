@@ -43,6 +43,21 @@ function isOutdated(source: string): boolean {
   return existsSync(builtBeside(source)) && !isNewer(builtBeside(source), source);
 }
 
+/** Tests and bindings do not change the built code. */
+export function isTestCode(path: string): boolean {
+  return /\.(test|spec)\.[cm]?[jt]sx?$|\bbinding\.|(^|[\\/])__\w+__[\\/]/.test(path);
+}
+
+/** Leaves out hidden files and installed packages. */
+export function filesBelow(folder: string): readonly string[] {
+  const entries = attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [];
+  return entries.flatMap((entry) => {
+    const path = join(folder, entry.name);
+    if (/^(\.|node_modules$)/.test(entry.name)) return [];
+    return entry.isDirectory() ? filesBelow(path) : path;
+  });
+}
+
 /** The paths among the sources that may correspond to a file in `outDir`. */
 export function pathsAmongSources(config: Tsconfig | undefined, file: string): readonly string[] {
   const { outDir, rootDir } = config?.options ?? {};

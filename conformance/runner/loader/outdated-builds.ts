@@ -1,16 +1,18 @@
 /**
- * Notices that loaded JavaScript comes from a build that is older than its sources. The sources are
- * a guess from the names of folders, and a checkout changes times without an edit. So this ends a
- * proof, but is no error.
+ * Notices that loaded JavaScript comes from a build that is older than its inputs: its sources, its
+ * tsconfig.json, and the enums that it inlines from other packages. The inputs are a guess from the
+ * names of folders, and a checkout changes times without an edit. So this ends a proof, but is no
+ * error.
  *
  * The whole build is examined, because a loaded file may contain other sources than its own: a
  * compiler inlines a `const enum`, and a bundler inlines whole modules.
  */
-import { existsSync, readdirSync, writeSync } from 'node:fs';
+import { existsSync, writeSync } from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
-import { attempt } from '../../support/index.ts';
-import { isNewer } from './built-files.ts';
-import { isTypeScript, isUserJavaScript } from './file-kinds.ts';
+import { buildSettings } from './build-settings.ts';
+import { filesBelow, isNewer, isTestCode } from './built-files.ts';
+import { isJavaScript, isTypeScript, isUserJavaScript } from './file-kinds.ts';
+import { inlinedEnums } from './inlined-enums.ts';
 
 interface OutdatedBuild {
   readonly file: string;
@@ -24,8 +26,7 @@ interface Build {
 }
 
 const OUTPUT_FOLDERS: ReadonlySet<string> = new Set(['dist', 'build', 'lib', 'out']);
-/** Declarations, tests and bindings do not change the built code. */
-const NOT_BUILT = /\.(d|test|spec)\.[cm]?[jt]sx?$|\bbinding\.|(^|[\\/])__\w+__[\\/]/;
+const DECLARATIONS = /\.d\.([cm]?)ts$/;
 
 /** The times in the temporary copies of `review` and `mutate` are those of the copying. */
 const COPY = /[\\/]lockstep-(review|mutant)-\w{6}[\\/]/;
@@ -33,7 +34,7 @@ const COPY = /[\\/]lockstep-(review|mutant)-\w{6}[\\/]/;
 const examined: Set<string> = new Set();
 const outdated: OutdatedBuild[] = [];
 
-/** One built file and its newer source, for each outdated build that this thread has loaded. */
+/** One built file and its newer input, for each outdated build that this thread has loaded. */
 export function outdatedBuilds(): readonly OutdatedBuild[] {
   return outdated;
 }
@@ -41,14 +42,7 @@ export function outdatedBuilds(): readonly OutdatedBuild[] {
 /** Warns once for each build. */
 export function warnIfOutdated(file: string): void {
   if (!isUserJavaScript(file) || COPY.test(file)) return;
-  const beside = file.replace(/js$/, 'ts');
-  const build = existsSync(beside) ? undefined : buildOf(file);
-  const key = build?.output ?? file;
-  if (examined.has(key)) return;
-  examined.add(key);
-
-  const pairs = build === undefined ? [{ file, source: beside }] : pairsOf(build);
-  const found = pairs.find((one) => isNewer(one.source, one.file));
+  const found = examine(file);
   if (found === undefined) return;
   outdated.push(found);
   // A thread's own stream would not be written while the check blocks the thread.
@@ -56,6 +50,48 @@ export function warnIfOutdated(file: string): void {
     2,
     `Warning: the check runs the build with ${JSON.stringify(found.file)}, which is older than ${JSON.stringify(found.source)}. Build your project first. If tsc finds nothing to do, add --force.\n`,
   );
+}
+
+/** Returns undefined if the file's build is current, or has been examined before. */
+function examine(file: string): OutdatedBuild | undefined {
+  const beside = file.replace(/js$/, 'ts');
+  const isBeside = existsSync(beside);
+  const build = isBeside ? undefined : buildOf(file);
+  const key = build?.output ?? file;
+  if (examined.has(key) || (build === undefined && !isBeside)) return undefined;
+  examined.add(key);
+
+  const pairs = build === undefined ? [{ file, source: beside }] : pairsOf(build);
+  const ownSource = pairs.find((one) => one.file === file)?.source ?? beside;
+  const { configs, records } = buildSettings(ownSource, build?.output);
+  const isSeenByTsc = (input: string): boolean => records.some((one) => isNewer(one, input));
+  const isCompiled = (source: string): boolean => configs.some((one) => one.includes(source));
+
+  const edited = pairs.find(
+    (one) => isNewer(one.source, one.file) && !(isCompiled(one.source) && isSeenByTsc(one.source)),
+  );
+  if (edited !== undefined) return edited;
+
+  const sources = pairs.map((one) => one.source);
+  const enums = inlinedEnums(file, sources, configs);
+  const newest = newestOf(pairs.map((one) => one.file).filter(isJavaScript)) ?? file;
+  const input = [...configs.flatMap((one) => one.files), ...enums].find(
+    (one) => isNewer(one, newest) && !isSeenByTsc(one),
+  );
+  return input === undefined ? examineDeclared(enums) : { file: newest, source: input };
+}
+
+/** The compiler reads an enum from another package's declarations, which may be outdated too. */
+function examineDeclared(enums: readonly string[]): OutdatedBuild | undefined {
+  for (const file of enums.filter((one) => DECLARATIONS.test(one))) {
+    const found = examine(file.replace(DECLARATIONS, '.$1js'));
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+function newestOf(files: readonly string[]): string | undefined {
+  return files.length === 0 ? undefined : files.reduce((a, b) => (isNewer(b, a) ? b : a));
 }
 
 /** For dist/esm/a.js, the source may be src/esm/a.ts, esm/a.ts, src/a.ts or a.ts. */
@@ -87,25 +123,16 @@ function hasOnlySources(folder: string): boolean {
 function pairsOf({ output, sources }: Build): readonly OutdatedBuild[] {
   const built = filesBelow(output);
   const isBuilt = new Set(built);
-  const newest = built.reduce((a, b) => (isNewer(b, a) ? b : a), built[0] ?? output);
+  const newest = newestOf(built) ?? output;
   const takesAll = hasOnlySources(sources);
 
   return filesBelow(sources).flatMap((source) => {
     const path = relative(sources, source);
     const isCode = isTypeScript(source) || (takesAll && /\.([cm]?js|json)$/.test(source));
-    if (!isCode || NOT_BUILT.test(path)) return [];
+    if (!isCode || DECLARATIONS.test(path) || isTestCode(path)) return [];
 
     const own = join(output, path.replace(/tsx?$/, 'js'));
     if (isBuilt.has(own)) return { file: own, source };
     return takesAll ? { file: newest, source } : [];
-  });
-}
-
-function filesBelow(folder: string): readonly string[] {
-  const entries = attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [];
-  return entries.flatMap((entry) => {
-    const path = join(folder, entry.name);
-    if (/^(\.|node_modules$)/.test(entry.name)) return [];
-    return entry.isDirectory() ? filesBelow(path) : path;
   });
 }

@@ -2,7 +2,7 @@
  * Finds the tsconfig.json of each of a user's modules, so that every command compiles and resolves
  * them alike.
  */
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import {
   createFilesMatcher,
   createPathsMatcher,
@@ -16,6 +16,8 @@ import { findAbove, isInstalled } from './file-kinds.ts';
 
 export interface Tsconfig {
   readonly path: string;
+  /** The configuration's own file, and the files that it extends. */
+  readonly files: readonly string[];
   /** The options, including the inherited ones. */
   readonly options: TsConfigJson.CompilerOptions;
   /** The paths of the referenced configurations. */
@@ -78,13 +80,16 @@ export class Tsconfigs {
   }
 }
 
-function readTsconfig(path: string): Tsconfig {
+/** @throws TlaError `usage` */
+export function readTsconfig(path: string): Tsconfig {
   try {
-    const config = parseTsconfig(path);
+    const reads: Map<string, string> = new Map();
+    const config = parseTsconfig(path, reads);
     const matchFile = createFilesMatcher({ path, config });
     const matchPaths = createPathsMatcher({ path, config });
     return {
       path,
+      files: configsAmong(reads),
       options: config.compilerOptions ?? {},
       references: (config.references ?? [])
         .map((reference) => resolve(dirname(path), reference.path))
@@ -95,4 +100,11 @@ function readTsconfig(path: string): Tsconfig {
   } catch (error) {
     throw usageError(`${path} cannot be read: ${messageOf(error)}`);
   }
+}
+
+/** get-tsconfig does not return the extended files, but the keys of its cache name each read. */
+function configsAmong(reads: ReadonlyMap<string, string>): readonly string[] {
+  return [...reads.keys()]
+    .flatMap((key) => /^readFileSync:(.*):utf8$/s.exec(key)?.[1] ?? [])
+    .filter((file) => basename(file) !== 'package.json');
 }
