@@ -31,7 +31,7 @@ export {
 } from './compare/binding.ts';
 export { calledDefinitions } from './compare/called.ts';
 export { exportsOf, type TlaValue, tlaValue, typedAs } from './compare/cast.ts';
-export { CodeHash } from './compare/code-hash.ts';
+export { CodeHash, mix } from './compare/code-hash.ts';
 export { evaluate, type SpecState, StateCollector } from './compare/collector.ts';
 export { divergenceOf } from './compare/divergence.ts';
 export { type LockstepOptions, lockstep, type OnPair } from './compare/exhaustive.ts';
@@ -58,7 +58,7 @@ export type {
   PathStep,
   Sequence,
 } from './compare/result.ts';
-export { stoppedResult } from './compare/result.ts';
+export { NO_STEP, stoppedResult } from './compare/result.ts';
 export { DEFAULT_SEED, type SearchOptions, search } from './compare/search.ts';
 export { CodeSuccessor, type Mismatch, Pair, type PairPath, Sides } from './compare/sides.ts';
 export {
@@ -134,7 +134,13 @@ export {
 export { failureText } from './replay/text.ts';
 export { codePlace, type SourceReader, sourceProblem } from './report/code-place.ts';
 export { definitionsIn } from './report/definitions.ts';
-export { type Difference, differences, messageText, stateDifferences } from './report/diff.ts';
+export {
+  type Difference,
+  differences,
+  messageText,
+  receiverOf,
+  stateDifferences,
+} from './report/diff.ts';
 export {
   type Changes,
   changesOf,

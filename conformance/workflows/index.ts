@@ -130,10 +130,9 @@ export {
   changesOf,
   defaultEntryIn,
   type Review,
-  type ReviewVerdict,
   runReview,
-  verdictOf,
 } from './review/run-node.ts';
+export { isSearchedFully, type ReviewVerdict, reviewOutcome, verdictOf } from './review/verdict.ts';
 export { askApalache } from './tla-to-ts/apalache-node.ts';
 export { generateTypes, missingType } from './tla-to-ts/emit.ts';
 export { runAsTlc } from './tlc/run.ts';

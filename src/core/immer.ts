@@ -16,4 +16,5 @@ export type Draft<T> = DraftOf<T>;
  * Lets a recipe assign a readonly value, such as the result of `insert`, to a field of the draft.
  * It changes only the type.
  */
-export { castDraft } from 'immer';
+/** For `lockstep review`, which must not run a function twice on one draft. */
+export { castDraft, isDraft } from 'immer';

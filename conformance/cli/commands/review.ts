@@ -13,7 +13,7 @@ import {
   isInLockstep,
   isSpecFile,
 } from '../../runner/index-node.ts';
-import { counted, duration, stopwatch } from '../../support/index.ts';
+import { counted, duration, oneLine, stopwatch } from '../../support/index.ts';
 import { checkOutput, isRegularFile, shellLine, writeWhole } from '../../support/index-node.ts';
 import {
   defaultEntryIn,
@@ -25,13 +25,9 @@ import {
   verdictOf,
 } from '../../workflows/index.ts';
 import { type SteadyLine, steadyLine } from '../print/progress.ts';
-import {
-  KINDS,
-  reviewDocument,
-  reviewMarkdown,
-  reviewReport,
-  reviewText,
-} from '../print/review.ts';
+import { reviewMarkdown, reviewText, verboseReviewText } from '../print/review.ts';
+import { KINDS } from '../print/review-parts.ts';
+import { reviewDocument, reviewReport } from '../print/review-report.ts';
 import { forEachBinding } from '../shared/each-binding.ts';
 import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
@@ -51,6 +47,8 @@ interface ReviewFlags {
   readonly slips: number;
   readonly markdown?: string;
   readonly json?: boolean;
+  readonly quick?: boolean;
+  readonly verbose?: boolean;
 }
 
 const JUDGE = new URL('./mutate-process.ts', import.meta.url);
@@ -84,6 +82,10 @@ export function registerReview(program: Command, host: Host): void {
       'run only this model, such as small or raft/small (default: the models that conform runs by default)',
     )
     .option(
+      '--quick',
+      'only test the changed actions of the new code against the new specification, in generated states or a short search',
+    )
+    .option(
       '--max-states <n>',
       'explore at most this many states in a model',
       positiveInteger('--max-states'),
@@ -114,6 +116,7 @@ export function registerReview(program: Command, host: Host): void {
         .hideHelp(),
     )
     .addOption(jsonOption())
+    .option('--verbose', 'also print the paths, whole definitions and all changed steps')
     .option(
       '--markdown <file>',
       'also write the review to this file as Markdown, for a pull request comment',
@@ -173,6 +176,7 @@ function projectFiles(io: Io): readonly string[] {
 const CODES: Readonly<Record<ReviewVerdict, number>> = {
   unchanged: EXIT.ok,
   new: EXIT.ok,
+  tested: EXIT.ok,
   changed: EXIT.divergence,
   refuted: EXIT.divergence,
   violated: EXIT.safety,
@@ -205,6 +209,7 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
     change,
     binding,
     model,
+    quick: flags.quick === true,
     maxStates,
     seconds,
     slipSeconds,
@@ -224,10 +229,11 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
     seconds: elapsed(),
     failsOnChange: flags.exitCode === true,
   };
+  const text = flags.verbose === true ? verboseReviewText : reviewText;
   io.out(
     flags.json === true
       ? `${JSON.stringify(reviewDocument(found), wellFormed)}\n`
-      : reviewText(found, pageStyle(io)),
+      : text(found, pageStyle(io)),
   );
   host.report(reviewReport(found));
   if (flags.markdown !== undefined) writeWhole(io.cwd, flags.markdown, reviewMarkdown(found));
@@ -266,9 +272,10 @@ function progressOf(io: Io): { readonly watcher: ReviewWatcher; end(): void } {
       activity = `${name} ${counted(states, 'state')}`;
       line?.update();
     },
-    onDifference(name) {
+    onDifference(name, action) {
       line?.clear();
-      io.err(`${name}: code and specification differ\n`);
+      const where = action === undefined ? '' : ` in ${oneLine(action)}`;
+      io.err(`${name}: code and specification differ${where}\n`);
     },
     onModel({ name, changes }) {
       done += 1;

@@ -37,9 +37,9 @@ export function rulesOf(review: Review, changes: readonly ActionChange[]): Rules
     const sides = ROLES.flatMap((role) => {
       const side = one[role];
       if (side === undefined) return [];
-      const caption = `${role}: ${side.file}:${side.line} (${side.change})`;
+      const caption = captionOf(role, side);
       return isNew(side)
-        ? { caption, lines: abridged(side.lines) }
+        ? { caption, lines: abridged(side.lines, LONG) }
         : { caption: `${caption}, shown above`, lines: [] };
     });
     if (!ROLES.some((role) => isNew(one[role])))
@@ -86,7 +86,10 @@ export function differingModel({ models }: Review): ModelReview | undefined {
   const isNew = ({ method, difference }: ModelReview): boolean =>
     difference !== undefined &&
     (method === 'search' || !shown.includes(difference.step?.split('(')[0] ?? 'Init'));
-  const all = models.filter(isNew);
+  const differing = models.filter(isNew);
+  // A model may start after some steps of the code. It then fails to start because of a wrong step.
+  const inSteps = differing.filter(({ difference }) => difference?.step !== null);
+  const all = inSteps.length > 0 ? inSteps : differing;
   return (
     all.find(({ method }) => method === 'search') ??
     all.find(({ difference }) => difference?.mayBeUnreachable !== true) ??
@@ -96,8 +99,10 @@ export function differingModel({ models }: Review): ModelReview | undefined {
 
 const ROLES = ['specification', 'code'] as const;
 
-const hasChanged = (side: Side | undefined): boolean =>
+export const hasChanged = (side: Side | undefined): boolean =>
   side !== undefined && side.change !== 'unchanged';
+
+export const isEdited = (one: Counterpart): boolean => ROLES.some((role) => hasChanged(one[role]));
 
 /**
  * @param group the definitions that are shown together, because the other side may have changed in
@@ -116,33 +121,60 @@ function titleOf(one: Counterpart, group: readonly Counterpart[]): string {
   return `${name}${users === '' ? '' : `, used by ${users}`}${isAlone ? ': only one side changed' : ''}`;
 }
 
-/** The limits of an excerpt. */
-const HEIGHT = 40;
-const WIDTH = 200;
-/** The number of lines around a change in a longer definition. */
-const CONTEXT = 3;
+function captionOf(role: string, { file, line, change }: Side): string {
+  return `${role}: ${file}:${line} (${change})`;
+}
 
-function abridged(lines: readonly string[]): readonly string[] {
+/** @param suffix follows the role in each caption */
+export function shortExcerpts(one: Counterpart, suffix: string): RuleExhibit['sides'] {
+  return ROLES.flatMap((role) => {
+    const side = one[role];
+    if (side === undefined) return [];
+    // A rule is shown whole if it fits, because the code's diff is read against it.
+    const size = role === 'code' && hasChanged(side) ? SHORT_DIFF : SHORT;
+    return { caption: captionOf(`${role}${suffix}`, side), lines: abridged(side.lines, size) };
+  });
+}
+
+/** The limits of an excerpt. */
+interface Size {
+  readonly height: number;
+  /** A longer definition is cut to the lines around its changes. */
+  readonly whole: number;
+  /** The number of lines around a change. */
+  readonly context: number;
+}
+
+const LONG: Size = { height: 40, whole: 40, context: 3 };
+const SHORT: Size = { height: 14, whole: 14, context: 3 };
+const SHORT_DIFF: Size = { height: 14, whole: 8, context: 1 };
+const WIDTH = 200;
+
+function abridged(lines: readonly string[], { height, whole, context }: Size): readonly string[] {
   const isEdit = (line: string): boolean => !line.startsWith(' ');
-  const isWhole = lines.length <= HEIGHT || !lines.some(isEdit);
+  const isWhole = lines.length <= whole || !lines.some(isEdit);
   const isKept = (i: number): boolean =>
-    isWhole || i === 0 || lines.slice(Math.max(0, i - CONTEXT), i + CONTEXT + 1).some(isEdit);
+    isWhole || i === 0 || lines.slice(Math.max(0, i - context), i + context + 1).some(isEdit);
   const kept = lines.flatMap((line, i) =>
     isKept(i) ? truncate(line, WIDTH) : isKept(i - 1) ? '  ...' : [],
   );
-  return kept.length <= HEIGHT
+  return kept.length <= height
     ? kept
-    : [...kept.slice(0, HEIGHT), `  ... and ${counted(kept.length - HEIGHT, 'more line')}`];
+    : [...kept.slice(0, height), `  ... and ${counted(kept.length - height, 'more line')}`];
 }
 
 export function ruleText({ title, notes, sides }: RuleExhibit, colors: Colors): readonly string[] {
+  const lines = [...notes, ...excerptsText(sides, colors)];
+  return [colors.bold(title), ...lines.map((line) => `  ${line}`)];
+}
+
+export function excerptsText(sides: RuleExhibit['sides'], colors: Colors): readonly string[] {
   const colored = (line: string): string =>
     line.startsWith('-') ? colors.red(line) : line.startsWith('+') ? colors.green(line) : line;
-  const excerpts = sides.flatMap(({ caption, lines }) => [
+  return sides.flatMap(({ caption, lines }) => [
     colors.dim(caption),
     ...lines.map((line) => `  ${colored(line)}`),
   ]);
-  return [colors.bold(title), ...[...notes, ...excerpts].map((line) => `  ${line}`)];
 }
 
 export function ruleMarkdown({ title, notes, sides }: RuleExhibit): string {

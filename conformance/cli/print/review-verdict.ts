@@ -1,9 +1,20 @@
+/** The last lines of a review: what was compared, its limits, and the verdict. */
 import { commandFact, fact, limitFacts, type Verdict } from '../../runner/index.ts';
 import { counted, duration, groupBy, sumOf } from '../../support/index.ts';
-import { changesOf, type ModelReview, type Review, verdictOf } from '../../workflows/index.ts';
+import {
+  changesOf,
+  isSearchedFully,
+  type ModelReview,
+  type Review,
+  reviewOutcome,
+  verdictOf,
+} from '../../workflows/index.ts';
+
+/** A line of the verdict names this many actions. The JSON lists them all. */
+const MAX_ACTIONS = 12;
 
 export function reviewVerdict(review: Review): Verdict {
-  const { checks, models, notRun } = review;
+  const { checks, models, notRun, isQuick } = review;
   const compared = models.filter((model) => model.unread === undefined);
   const searched = compared.filter(({ method }) => method === 'search');
   const tested = compared.filter(({ method }) => method !== 'search');
@@ -15,14 +26,14 @@ export function reviewVerdict(review: Review): Verdict {
 
   const facts = [
     fact('Versions', review.names.join(' and ')),
-    fact('Compared', searched.length > 0 && sizeText(searched)),
+    fact(isQuick ? 'Tested' : 'Compared', searched.length > 0 && sizeText(searched)),
     fact('Tested', tested.length > 0 && testsText(tested)),
     fact('New', firstFew(models.filter(({ isNew }) => isNew).map(({ name }) => name))),
-    fact('Changed', changedActions(review).join(', ')),
+    fact('Changed', firstFew(changedActions(review), MAX_ACTIONS)),
     fact('Violated', word === 'refuted' && violatedText(review)),
     fact(
       'Assumed',
-      models.some((model) => model.hasAllOrders === false) &&
+      models.some(assumesOrderAlone) &&
         'the order of sets, maps and object keys does not matter, because only a sample of the orders was tried',
     ),
     fact(
@@ -33,45 +44,32 @@ export function reviewVerdict(review: Review): Verdict {
     ),
     ...limitFacts(models.map(({ binding, limits = [] }) => ({ binding, limits }))),
     fact('Warning', edited.length > 0 && `the checks changed: ${firstFew([...new Set(edited)])}`),
-    fact('Not checked', notChecked.length > 0 && notChecked.join(', ')),
+    fact(
+      'Not checked',
+      isQuick && 'other actions and states, the properties, and whether a step has changed',
+      notChecked.length > 0 && notChecked.join(', '),
+    ),
     commandFact('To check', notChecked.length > 0 ? review.checkCommand : undefined),
     fact('Not run', firstFew(notRun)),
     fact('Time', duration(review.seconds)),
   ];
   return {
-    outcome: outcomeOf(review),
+    outcome: reviewOutcome(review),
     label: word.toUpperCase(),
     summary: summaryOf(review),
     facts,
   };
 }
 
-function isSearchedFully({ method, unproved, limits = [] }: ModelReview): boolean {
-  return method === 'search' && unproved === undefined && !limits.some((one) => one.endsProof);
-}
-
-function outcomeOf(review: Review): Verdict['outcome'] {
-  const { models } = review;
-  switch (verdictOf(review)) {
-    case 'refuted':
-    case 'violated':
-      return 'failed';
-    case 'incomplete':
-      return 'incomplete';
-    case 'changed':
-      // A change is never `exhaustive`, because only its reviewer can tell whether it is right.
-      if (review.failsOnChange === true) return 'failed';
-      return models.length > 0 && models.every((model) => model.complete) ? 'tested' : 'incomplete';
-    case 'new':
-    case 'unchanged':
-      return models.length > 0 && models.every(isSearchedFully) ? 'exhaustive' : 'tested';
-  }
+/** Whether one of a model's graphs has only some orders, although its limits do not say so. */
+function assumesOrderAlone({ hasAllOrders, limits = [] }: ModelReview): boolean {
+  return hasAllOrders === false && !limits.some(({ text }) => text.includes('the order of sets'));
 }
 
 function summaryOf(review: Review): string {
   const { models } = review;
   const compared = models.filter((model) => model.unread === undefined);
-  const isExhaustive = outcomeOf(review) === 'exhaustive';
+  const isExhaustive = reviewOutcome(review) === 'exhaustive';
 
   switch (verdictOf(review)) {
     case 'unchanged':
@@ -80,6 +78,8 @@ function summaryOf(review: Review): string {
       return models.some(isSearchedFully)
         ? 'No change was found. This is not a proof for the models that were only tested.'
         : 'No change was found. This is not a proof.';
+    case 'tested':
+      return 'No difference between code and specification was found. This is only a quick test.';
     case 'new': {
       const limit = isExhaustive ? " within the models' bounds" : '. This is not a proof';
       const others = isAllNew(review) ? 'There is no earlier version' : 'No other model changed';
@@ -139,13 +139,13 @@ function actions(review: Review): string {
   if (isAllNew(review)) return 'The binding is new';
   const { length } = changedActions(review);
   if (length > 0) return `The steps of ${counted(length, 'action')} differ from before`;
-  return review.models.some(({ leftOut }) => leftOut !== undefined)
+  return review.isQuick || review.models.some(({ leftOut }) => leftOut !== undefined)
     ? 'The two versions were not fully compared'
     : 'The checks differ, but no step does';
 }
 
-export function firstFew(names: readonly string[]): string {
-  return [names.slice(0, 3).join(', '), ...more(names.length - 3)].join(' ');
+export function firstFew(names: readonly string[], most: number = 3): string {
+  return [names.slice(0, most).join(', '), ...more(names.length - most)].join(' ');
 }
 
 export function more(count: number): readonly string[] {

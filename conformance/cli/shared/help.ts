@@ -56,7 +56,7 @@ const GROUPS: Readonly<Record<string, Groups>> = {
     'How to judge': 'model config constant trust-known verdicts-only min-score',
     'For a specification': `${MODEL} kinds modules max-states time-limit whole-states seed`,
   },
-  review: { 'What to review': 'binding model' },
+  review: { 'What to review': 'binding model quick' },
   merge: {},
   codegen: {
     'The types': 'model config constant library live check',
@@ -111,7 +111,10 @@ const EXAMPLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'Test whether the properties notice a wrong specification': 'Pool.tla',
     'Test whether conform notices wrong code': 'pool.binding.ts --files pool.ts',
   },
-  review: { 'List the steps that changed since main': 'main' },
+  review: {
+    'List the steps that changed since main': 'main',
+    'Test your uncommitted edit in seconds': 'HEAD --quick',
+  },
   merge: { 'Combine the results of all shards': 'lockstep-shards' },
   codegen: { 'Write the types for a live binding': 'Pool.tla --live --out types.ts' },
   simulate: {

@@ -78,7 +78,10 @@ export const RULES: Readonly<Record<string, readonly Rule[]>> = {
       (_, args) => args.some(isCode),
     ],
   ],
-  review: [['--slips', 'with --mutant-seconds', (f) => f.mutantSeconds !== undefined]],
+  review: [
+    ['--slips', 'with --mutant-seconds', (f) => f.mutantSeconds !== undefined],
+    ['--mutant-seconds --slips', 'with --quick', (f) => f.quick],
+  ],
   node: [
     ['--clock-drift', 'without --lease-reads', (f) => !f.leaseReads && !f.config],
     ['--groups', 'with --boundaries', (f) => f.boundaries],

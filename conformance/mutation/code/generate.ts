@@ -51,10 +51,11 @@ export function generate(
   sources: Pick<Sources, 'root' | 'texts'>,
   { isMutated, isPure }: Scope,
 ): readonly GeneratedMutant[] {
-  const { checker, fileAt } = typedProgram(ts, sources);
-  return [...sources.texts.keys()]
-    .filter(isMutated)
-    .flatMap((path) => mutantsOfFile({ ts, checker }, path, fileAt(path), isPure));
+  const all = [...sources.texts.keys()];
+  const mutated = all.filter(isMutated);
+  // In other code, any file may declare global types.
+  const { checker, fileAt } = typedProgram(ts, sources, isPure ? mutated : all);
+  return mutated.flatMap((path) => mutantsOfFile({ ts, checker }, path, fileAt(path), isPure));
 }
 
 function mutantsOfFile(

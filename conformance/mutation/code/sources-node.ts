@@ -14,7 +14,7 @@ import {
   type Resolve,
   resolverFor,
 } from '../../runner/index-node.ts';
-import { decodeText, getOrCompute, messageOf } from '../../support/index.ts';
+import { decodeText, getOrCompute, messageOf, once } from '../../support/index.ts';
 import { type Edits, filesOf, mutate, StaleMutant } from '../edit.ts';
 import { MutationSetupError } from '../verdict.ts';
 
@@ -32,14 +32,17 @@ export interface Sources {
   nameInCopy(path: string): string;
 }
 
+export interface Entry {
+  readonly entry: string;
+  /** Compiles a TypeScript file to an ES module, if the caller has a faster way than the loader. */
+  readonly stripTypes?: ((path: string, text: string) => string) | undefined;
+}
+
 /**
  * Reads and compiles everything that an entry module imports at run time, except packages.
  * @throws MutationSetupError
  */
-export async function readSources(
-  folder: string,
-  { entry }: { readonly entry: string },
-): Promise<Sources> {
+export async function readSources(folder: string, { entry, stripTypes }: Entry): Promise<Sources> {
   const root = realpathSync(folder);
   const ts = loadCompiler();
   const emitter = new Emitter(root);
@@ -57,7 +60,10 @@ export async function readSources(
     return nameInCopy(path);
   };
   const translate = (path: string, text: string): string => {
-    const { code, suffix } = javaScriptOf(emitter, root, path, text);
+    const { code, suffix } =
+      stripTypes !== undefined && path.endsWith('.ts')
+        ? { code: stripTypes(path, text), suffix: '.js' }
+        : javaScriptOf(emitter, root, path, text);
     const own = getOrCompute(names, path, () =>
       path.replaceAll('../', '_parent/').replace(/\.\w+$/, suffix),
     );
@@ -168,10 +174,14 @@ function relocated(
  */
 const declarations = new Map<string, SourceFile | undefined>();
 
-/** Parses the sources, and creates a type checker for them. */
+/**
+ * Creates a type checker for the sources.
+ * @param roots the files to parse, with all that they import
+ */
 export function typedProgram(
   ts: Compiler,
   { root, texts }: Pick<Sources, 'root' | 'texts'>,
+  roots: readonly string[],
 ): { readonly checker: TypeChecker; readonly fileAt: (path: string) => SourceFile } {
   const { ES2023 } = ts.ScriptTarget;
   const options = {
@@ -186,19 +196,19 @@ export function typedProgram(
   const files = new Map(
     [...texts].map(([path, text]) => [
       nameOf(path),
-      ts.createSourceFile(nameOf(path), text, ES2023, true),
+      once(() => ts.createSourceFile(nameOf(path), text, ES2023, true)),
     ]),
   );
   const host = ts.createCompilerHost(options, true);
   const read = host.getSourceFile;
   host.jsDocParsingMode = ts.JSDocParsingMode.ParseNone;
   host.getSourceFile = (name, version) => {
-    if (!/\.d\.[cm]?ts$/.test(name)) return files.get(name) ?? read(name, version);
+    if (!/\.d\.[cm]?ts$/.test(name)) return files.get(name)?.() ?? read(name, version);
     return getOrCompute(declarations, name, () => read(name, version));
   };
   return {
-    checker: ts.createProgram([...files.keys()], options, host).getTypeChecker(),
-    fileAt: (path) => files.get(nameOf(path)) ?? ts.createSourceFile(path, '', ES2023),
+    checker: ts.createProgram(roots.map(nameOf), options, host).getTypeChecker(),
+    fileAt: (path) => files.get(nameOf(path))?.() ?? ts.createSourceFile(path, '', ES2023),
   };
 }
 

@@ -11,13 +11,18 @@ import { type MutantReport, MutationSetupError, untriedReport } from '../verdict
 import { type GeneratedMutant, generate, type Scope } from './generate.ts';
 import { type MutationOptions, runMutants } from './run-node.ts';
 import { schemataOf } from './schemata.ts';
-import { type Compiler, loadCompiler, readSources, type Sources } from './sources-node.ts';
+import {
+  type Compiler,
+  type Entry,
+  loadCompiler,
+  readSources,
+  type Sources,
+} from './sources-node.ts';
 
 /** The code to mutate, and how it is bound. */
-export interface Project extends Scope {
+export interface Project extends Scope, Entry {
   /** The folder that the paths of the sources are relative to. */
   readonly root: string;
-  readonly entry: string;
   /**
    * Whether the entry module exports the bindings. Otherwise a catalogue binds its pure functions,
    * which allows shadow calls.
@@ -75,6 +80,8 @@ interface SurveyOptions
    * checks take most of a run's time.
    */
   readonly trustKnown?: boolean;
+  /** Skips the remaining stages once every mutant is killed. Their limits are then not listed. */
+  readonly endsEarly?: boolean;
   /** Called as soon as a mutant is killed. */
   readonly onKilled?: (report: MutantReport) => void;
 }
@@ -97,7 +104,7 @@ export async function survey(
   { project, sources, compiler, mutants }: Generated,
   chosen: (mutant: GeneratedMutant) => boolean,
   stages: readonly (readonly Asked[])[],
-  { trustKnown, onKilled, ...options }: SurveyOptions,
+  { trustKnown, endsEarly, onKilled, ...options }: SurveyOptions,
 ): Promise<Survey> {
   const { exportsBindings } = project;
   const { copy, sites, ofMemory } = schemataOf(compiler, sources, mutants, !exportsBindings);
@@ -202,6 +209,7 @@ export async function survey(
   };
 
   for (const asked of stages) {
+    if (endsEarly === true && alive().length === 0) break;
     for (const bound of asked) await runOriginal(bound);
     if (trustKnown === true) all.forEach(spareIfKnown);
     // A single model of any binding may catch a mutant, so the first model of each binding is tried

@@ -18,6 +18,8 @@ export interface Limit {
   readonly text: string;
   /** Whether a search with this limit is only a test. Other limits narrow what it proves. */
   readonly endsProof: boolean;
+  /** The actions whose results were compared as a set. A verdict joins those of all its models. */
+  readonly sharedSteps?: readonly string[];
 }
 
 /** A line shows this many actions. The JSON lists them all. */
@@ -29,8 +31,6 @@ export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly L
     kind: Limit['kind'],
     ...texts: readonly (string | false | undefined)[]
   ): Limit[] => texts.flatMap((text) => (text ? { kind, text, endsProof: false } : []));
-  const shared =
-    sharedSteps.length > MAX_NAMES ? `${sharedSteps.length} actions` : listOf(sharedSteps);
   const hidden = live?.notCompared.join(', ');
 
   // Only a proof needs assumptions.
@@ -47,11 +47,19 @@ export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly L
       ...(live?.limits ?? []),
       oneWay &&
         'the check is one-way: the binding lists no owed steps, so a skipped step is not detected',
-      sharedSteps.length > 0 && `the results of ${shared} were compared as a set, not per choice`,
     ),
+    ...comparedAsSets(sharedSteps),
     ...limits('uncompared', hidden && `${hidden}, which \`read\` leaves out`),
     ...limits('untried', ...(live?.notTried ?? [])),
   ];
+}
+
+function comparedAsSets(sharedSteps: readonly string[]): readonly Limit[] {
+  if (sharedSteps.length === 0) return [];
+  const names =
+    sharedSteps.length > MAX_NAMES ? `${sharedSteps.length} actions` : listOf(sharedSteps);
+  const text = `the results of ${names} were compared as a set, not per choice`;
+  return [{ kind: 'weakness', text, endsProof: false, sharedSteps }];
 }
 
 /** The limits of one model. */
@@ -67,7 +75,12 @@ export function limitFacts(models: readonly Limited[]): readonly Fact[] {
   // The name of a variable does not tell its binding.
   const textOf = (binding: string, { kind, text }: Limit): string =>
     hasSeveral && kind === 'uncompared' ? `${binding}: ${text}` : text;
+  const shared = models.flatMap(({ limits }) => limits.flatMap((one) => one.sharedSteps ?? []));
+  const joined = comparedAsSets([...new Set(shared)].sort());
+
   return models.flatMap(({ binding, limits }) =>
-    limits.map((limit) => fact(LABELS[limit.kind], textOf(binding, limit))),
+    limits
+      .flatMap((limit) => (limit.sharedSteps === undefined ? limit : joined))
+      .map((limit) => fact(LABELS[limit.kind], textOf(binding, limit))),
   );
 }

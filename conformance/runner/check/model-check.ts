@@ -1,7 +1,7 @@
 /**
  * The check of one model of a binding. `conform`, `review`, `mutate` and the test assertions call
- * it, so that their settings cannot drift apart. A review's search of pure code and the mutants of
- * Lockstep's own protocols also have searches of their own.
+ * it, so that their settings cannot drift apart. Only the mutants of Lockstep's own protocols have
+ * a search of their own, which many mutants share.
  *
  * The model decides the method: a wide model gets far runs and generated states, a model with
  * `walks` gets those, and any other model gets a search. A caller chooses only how much to spend
@@ -80,7 +80,7 @@ export interface Observers {
   /** Reports a likely mistake in the binding that did not cause a divergence. */
   readonly onWarning?: (text: string) => void;
   /** Called when a wide model has found a difference, before that is shrunk. */
-  readonly onDifference?: (() => void) | undefined;
+  readonly onDifference?: ((action: string | undefined) => void) | undefined;
   /** Called at the start of each search, except for the search of races. */
   readonly record?: <S, A extends Tagged>() => Recorder<S, A>;
   /** The name of the model, if the paths of a live system are to be exported. */

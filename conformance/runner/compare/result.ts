@@ -205,6 +205,9 @@ export interface LockstepResult {
   readonly audit?: AuditSummary;
 }
 
+/** The message of a check in which neither side could take a step. */
+export const NO_STEP = 'no step was compared';
+
 /** The progress of a running check. */
 export interface LockstepProgress {
   readonly states: number;
@@ -264,7 +267,7 @@ export class Tally<S, A extends Tagged> {
 
   /** The reason why a check that has found no difference does not pass, if there is one. */
   shortfall(): string | undefined {
-    if (this.steps === 0) return 'no step was compared';
+    if (this.steps === 0) return NO_STEP;
     const { unwritten } = this.sides;
     return unwritten.size > 0 ? `not written yet: ${[...unwritten].join(', ')}` : undefined;
   }

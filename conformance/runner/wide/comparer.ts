@@ -91,6 +91,14 @@ export class Comparer<S, A extends Tagged> {
     return 'same';
   }
 
+  /** The name of the action in which the last comparison has found a difference. */
+  differingAction(): string | undefined {
+    const [first] = this.comparison.mismatches;
+    if (first?.kind === 'spec-only') return this.sides.program.instances[first.instance]?.name;
+    const step = first && 'successor' in first ? first.successor.claim.steps[0] : undefined;
+    return step?.name ?? (first && actionOf(first)?.type);
+  }
+
   private likeMismatch(): typeof this.suspects {
     const { focuses, moves, sides } = this;
     const [first] = this.comparison.mismatches;

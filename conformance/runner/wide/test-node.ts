@@ -47,7 +47,7 @@ export interface WideOptions<S, A>
    */
   readonly only?: readonly string[] | undefined;
   /** Called as soon as a difference is found. Shrinking it may take seconds. */
-  readonly onDifference?: (() => void) | undefined;
+  readonly onDifference?: ((action: string | undefined) => void) | undefined;
   /**
    * Receives each far run in which the sides agree, after `onPair` has received its compared
    * states.
@@ -212,7 +212,7 @@ class WideTest<S, A extends Tagged> {
    */
   private shrunk(run: Run<S, A>, last: S): Divergence {
     const { comparer } = this;
-    this.options.onDifference?.();
+    this.options.onDifference?.(comparer.differingAction());
     const shrunk = new RunShrinker(comparer.freshCode(), comparer.moves, (state: S) =>
       comparer.differsIn(state),
     ).shrunk(run);
@@ -244,7 +244,7 @@ class WideTest<S, A extends Tagged> {
         state,
         focuses.sample(state, random, only && focuses.onNames(state, only)),
       );
-      if (outcome === 'different') onDifference?.();
+      if (outcome === 'different') onDifference?.(comparer.differingAction());
       return outcome !== 'different';
     };
     const failing = failingState(

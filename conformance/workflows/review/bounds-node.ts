@@ -1,7 +1,7 @@
 /** Loads one model in both versions, with the same bounds. */
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import {
+  type ActionLabel,
   buildModel,
   type Config,
   Heap,
@@ -18,7 +18,6 @@ import { type AnyBinding, titleOf } from '../../runner/index.ts';
 import {
   bindingsIn,
   findSpec,
-  importBindings,
   loadSharedModel,
   loadSharedModule,
   loadWide,
@@ -31,10 +30,11 @@ import { getOrCompute, messageOf } from '../../support/index.ts';
 import { isFile } from '../../support/index-node.ts';
 import { allModelsOf } from './checks-node.ts';
 import type { ModelJob } from './job.ts';
-import type { Ready } from './versions-node.ts';
+import { exportsOf, type Ready } from './versions-node.ts';
 
 export interface Bindings {
-  readonly before: AnyBinding;
+  /** Loads the old version. */
+  readonly before: () => Promise<AnyBinding>;
   readonly after: AnyBinding;
 }
 
@@ -59,10 +59,10 @@ export function blameOldVersion(error: unknown): never {
  * specification.
  */
 export async function bindingOf(
-  { url }: Ready['loaded'],
+  loaded: Ready['loaded'],
   job: ModelJob,
 ): Promise<AnyBinding | undefined> {
-  const bindings = bindingsIn(await importBindings('', fileURLToPath(url))).filter(
+  const bindings = bindingsIn(await exportsOf(loaded)).filter(
     (binding) => titleOf(binding) === job.binding,
   );
   const found = modelIn(bindings, job);
@@ -112,8 +112,10 @@ export async function newModel(job: ModelJob, after: AnyBinding): Promise<Model>
   return model;
 }
 
-export function boundTo(binding: AnyBinding, model: Model): Bound {
-  return { binding, model, program: KeptProgram.ofValues(withoutProperties(model)) };
+/** @param only the actions to compile, instead of all */
+export function boundTo(binding: AnyBinding, model: Model, only?: readonly string[]): Bound {
+  const options = only && { isWanted: ({ name }: ActionLabel) => only.includes(name) };
+  return { binding, model, program: KeptProgram.ofValues(withoutProperties(model), options) };
 }
 
 export function namesOf({ module }: Model): readonly string[] {

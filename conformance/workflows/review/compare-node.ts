@@ -5,7 +5,7 @@
 
 import { usageError } from '../../checker/index.ts';
 import { answerOf, type PoolWorker, runInPool } from '../../support/index-node.ts';
-import type { JobMessage, Method, ModelJob, ModelReview } from './job.ts';
+import { type JobMessage, type Method, type ModelJob, type ModelReview, nameOf } from './job.ts';
 import type { Plan } from './plan-node.ts';
 import type { ReviewWatcher } from './request.ts';
 
@@ -27,7 +27,7 @@ export async function compareModels(
   size: number,
   watcher: ReviewWatcher,
 ): Promise<Compared> {
-  let models = await run([...looks, ...jobs], size, watcher);
+  let models = await run({ looks, jobs }, size, watcher);
   const dropped = jobs.map(nameOf).filter((name) => !models.some((model) => model.name === name));
   if (!mayShareState) return { models, dropped };
 
@@ -39,7 +39,8 @@ export async function compareModels(
     const again = jobs
       .filter((job) => complete.has(nameOf(job)) && canConfirm(job, version))
       .map((job) => withOneVersion(job, version));
-    const results = await run(again, size, { ...watcher, onModel() {}, onDifference() {} });
+    const silent = { ...watcher, onModel() {}, onDifference() {} };
+    const results = await run({ jobs: again }, size, silent);
 
     models = models.map((model) => {
       const alone = results.find(({ name }) => name === model.name);
@@ -68,10 +69,6 @@ function confirmed(model: ModelReview, alone: ModelReview, version: Version): Mo
   const leftOut =
     'a version takes other steps when it runs alone, so the versions seem to share global state';
   return { ...model, complete: false, leftOut };
-}
-
-function nameOf({ binding, model }: ModelJob): string {
-  return `${binding}/${model}`;
 }
 
 /**
@@ -149,10 +146,11 @@ const SILENCE_MS = 60_000;
 const NOT_NEEDED = 'the change is already refuted';
 
 async function run(
-  jobs: readonly ModelJob[],
+  { looks = [], jobs }: Pick<Plan, 'jobs'> & Partial<Pick<Plan, 'looks'>>,
   size: number,
   watcher: ReviewWatcher,
 ): Promise<readonly ModelReview[]> {
+  const isPreview = (job: ModelJob): boolean => looks.includes(job);
   const pool = {
     size,
     interrupted: watcher.interrupted,
@@ -163,7 +161,7 @@ async function run(
   let heard = Date.now();
 
   const results = await runInPool(
-    jobs,
+    [...looks, ...jobs],
     pool,
     async (worker: PoolWorker<ModelJob, JobMessage, ModelReview>, planned) => {
       const job = schedule.admit(planned);
@@ -176,10 +174,10 @@ async function run(
         onMessage(message) {
           schedule.start(job);
           heard = Date.now();
-          if (message !== 'differs') {
+          if (typeof message === 'number') {
             reached = message;
             watcher.onModelProgress(name, message);
-          } else if (schedule.refute(job)) watcher.onDifference(name);
+          } else if (schedule.refute(job)) watcher.onDifference(name, message.differsIn);
         },
         limit() {
           if (!schedule.isWanted(job, reached)) return NOT_NEEDED;
@@ -196,7 +194,7 @@ async function run(
         );
 
       const review = answerOf(ending);
-      if ((job.only !== undefined && review.refuted === 0) || !schedule.accept(review)) return [];
+      if ((isPreview(planned) && review.refuted === 0) || !schedule.accept(review)) return [];
       watcher.onModel(review);
       return [review];
     },

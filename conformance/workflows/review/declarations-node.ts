@@ -98,39 +98,69 @@ export class Declarations {
     }
   }
 
+  at({ file, name }: Name): Declaration | undefined {
+    return this.modules.get(file)?.().declarations.get(name);
+  }
+
   /** Returns all declarations that the roots depend on, with `file name` as the key. */
   neededBy(roots: readonly Name[]): ReadonlyMap<string, Declaration> {
     const found = new Map<string, Declaration>();
-    const seen = new Set<string>();
+    for (const [key, name] of this.reachedFrom(roots)) {
+      const declaration = this.at(name);
+      if (declaration !== undefined) found.set(key, declaration);
+    }
+    return found;
+  }
+
+  /**
+   * Describes the code that the roots depend on. Two versions of that code behave alike if their
+   * texts are equal, and if the names in `ends` do.
+   * @param isEnd selects the names whose code is left out
+   */
+  outlineOf(
+    roots: readonly Name[],
+    isEnd: (name: Name) => boolean = () => false,
+  ): { readonly text: string; readonly ends: readonly Name[] } {
+    const reached = [...this.reachedFrom(roots, isEnd).values()];
+    const parts = reached.map((name) =>
+      isEnd(name) ? [name.file, name.name] : [this.at(name)?.meaning, this.usedBy(name)],
+    );
+    return { text: JSON.stringify(parts), ends: reached.filter(isEnd) };
+  }
+
+  private reachedFrom(
+    roots: readonly Name[],
+    isEnd?: (name: Name) => boolean,
+  ): ReadonlyMap<string, Name> {
+    const reached = new Map<string, Name>();
     const waiting = [...roots];
     for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
       const key = `${next.file} ${next.name}`;
-      if (seen.has(key)) continue;
-      seen.add(key);
-      const module = this.modules.get(next.file)?.();
-      if (module === undefined) continue;
-      const declaration = module.declarations.get(next.name);
-      if (declaration !== undefined) found.set(key, declaration);
-      waiting.push({ file: next.file, name: '' }, ...(module.needs.get(next.name) ?? []));
-      if (next.name === ALL || next.name === ACCESSED) {
-        const isMeant = (name: string): boolean => next.name === ALL || this.accessed.has(name);
-        const own = [...module.declarations.keys()].map(
-          (name) => [name, { file: next.file, name }] as const,
-        );
-        waiting.push(
-          ...[...own, ...module.reexports].flatMap(([name, what]) => (isMeant(name) ? [what] : [])),
-        );
-        waiting.push(...module.whole.map((file) => ({ file, name: next.name })));
-      } else if (declaration === undefined && next.name !== '') {
-        const reexports = module.reexports.get(next.name);
-        waiting.push(
-          ...(reexports === undefined
-            ? module.whole.map((file) => ({ file, name: next.name }))
-            : [reexports]),
-        );
-      }
+      if (reached.has(key)) continue;
+      reached.set(key, next);
+      // Every name depends on the statements that its module runs at load time.
+      waiting.push({ file: next.file, name: '' }, ...(isEnd?.(next) ? [] : this.usedBy(next)));
     }
-    return found;
+    return reached;
+  }
+
+  /** The names that a declaration uses, or that a re-export stands for. */
+  private usedBy({ file, name }: Name): readonly Name[] {
+    const module = this.modules.get(file)?.();
+    if (module === undefined) return [];
+    const needs = module.needs.get(name) ?? [];
+    const inWholeModules = module.whole.map((other) => ({ file: other, name }));
+
+    if (name === ALL || name === ACCESSED) {
+      const own = [...module.declarations.keys()].map((one) => [one, { file, name: one }] as const);
+      const meant = [...own, ...module.reexports].flatMap(([one, what]) =>
+        name === ALL || this.accessed.has(one) ? [what] : [],
+      );
+      return [...needs, ...meant, ...inWholeModules];
+    }
+    if (module.declarations.has(name) || name === '') return needs;
+    const reexport = module.reexports.get(name);
+    return [...needs, ...(reexport === undefined ? inWholeModules : [reexport])];
   }
 
   /**
@@ -442,15 +472,28 @@ class Reader {
   private wordsOf(node: Node, substitute: (node: Node) => Node = (same) => same): string {
     const { ts, file } = this;
     const words: string[] = [];
+    const isListOfTypes = (at: Node): boolean =>
+      at.kind === ts.SyntaxKind.SyntaxList &&
+      at
+        .getChildren(file)
+        .slice(0, 1)
+        .some(
+          (first) =>
+            ts.isTypeParameterDeclaration(first) ||
+            (ts.isTypeNode(first) && !ts.isExpressionWithTypeArguments(first)),
+        );
     const visit = (at: Node): void => {
       const other = substitute(at);
       if (other !== at) return visit(other);
       if (ts.isTypeNode(at) && !ts.isExpressionWithTypeArguments(at)) return;
-      if (ts.isJSDoc(at) || ts.isTypeParameterDeclaration(at)) return;
+      if (ts.isJSDoc(at) || isListOfTypes(at)) return;
       if (ts.isAsExpression(at) || ts.isSatisfiesExpression(at)) return visit(at.expression);
       if (ts.isStringLiteral(at)) return void words.push(JSON.stringify(at.text));
       const children = at.getChildren(file);
-      if (children.length > 0) return children.forEach(visit);
+      // Only a trailing comma means nothing: `f(a, -b)` differs from `f(a - b)`.
+      const hasTrailingComma = children.at(-1)?.kind === ts.SyntaxKind.CommaToken;
+      if (children.length > 0)
+        return (hasTrailingComma ? children.slice(0, -1) : children).forEach(visit);
       const text = at.getText(file);
       const isOfTypes = (text === '<' || text === '>') && !ts.isBinaryExpression(at.parent);
       // A modifier turns a constructor's parameter into a field.
@@ -467,7 +510,6 @@ const IGNORED_TOKENS: ReadonlySet<string> = new Set([
   '',
   ':',
   '?',
-  ',',
   ';',
   'export',
   'readonly',

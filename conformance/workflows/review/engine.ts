@@ -1,6 +1,6 @@
 /**
  * Stands in for the engine when `review` loads Lockstep's own bindings from a commit. It exports
- * every name that they have ever imported.
+ * every name that they have ever imported, and the wrapper for their changed functions.
  */
 export { Random, TlaError } from '../../checker/index.ts';
 export { anySubject, boundByModels, propertiesOf } from '../../mutation/index.ts';
@@ -16,3 +16,4 @@ export {
   ofPart,
 } from '../../runner/index.ts';
 export * from '../../support/index.ts';
+export { comparedWith } from './calls.ts';

@@ -3,7 +3,7 @@
  * position in the explorer.
  */
 
-import type { ActionLabel, Heap } from '../../checker/index.ts';
+import type { ActionLabel, Heap, Model } from '../../checker/index.ts';
 import {
   type At,
   atOf,
@@ -21,6 +21,7 @@ import {
   spaceTime,
   stateDifferences,
 } from '../../runner/index.ts';
+import { actingState } from './acting-state.ts';
 import {
   type ChangeKind,
   type Example,
@@ -51,6 +52,8 @@ export interface ShownExample {
    * unreachable.
    */
   readonly state?: readonly string[];
+  /** The part of the state before the step that concerns the acting process. */
+  readonly actingState: readonly string[];
   readonly step: string;
   /** The effect of the step in each version. */
   readonly before: StepOutcome;
@@ -73,8 +76,13 @@ function actionFor(heap: Heap, text: string): ActionLabel | undefined {
       };
 }
 
+/** The variables that both versions have, and the new version's model. */
+export interface ShownModel extends ReportModel {
+  readonly model: Model;
+}
+
 export function shownExample(
-  model: ReportModel,
+  model: ShownModel,
   labels: Labels,
   { states, labels: taken }: Way,
   { label, before, after }: Example,
@@ -111,6 +119,11 @@ export function shownExample(
       label: name,
       changes: changes(states[i] ?? 0, states[i + 1] ?? 0),
     })),
+    actingState: actingState(
+      model.model,
+      variables.map((name, i) => [name, heap.fnValue(at, i)]),
+      step,
+    ),
     step,
     before: leads(before, after),
     after: leads(after, before),
@@ -134,6 +147,7 @@ export function shownInitial(
   };
   return {
     path: [],
+    actingState: [],
     step: 'Init',
     before: only(before, after),
     after: only(after, before),
@@ -179,7 +193,7 @@ export function wayTo<T extends State>(
   to: number,
   identity: (state: T) => number,
 ): At | undefined {
-  const states = graph.reached.path(to).map((n) => graph.states[n]);
+  const states = graph.wayTo(to).states;
   try {
     const ways = waysThrough(machine, states.length, (state, n) => identity(state) === states[n]);
     const [way] = typeof ways === 'number' ? [] : ways;

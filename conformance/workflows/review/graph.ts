@@ -34,6 +34,7 @@ import {
   Unfinished,
 } from '../../runner/index.ts';
 import { getOrCompute, groupBy, messageOf, oneLine } from '../../support/index.ts';
+import { Digest } from './digest.ts';
 
 /** Numbers the labels of steps. All versions share one numbering. */
 export class Labels {
@@ -42,6 +43,11 @@ export class Labels {
 
   of(text: string): number {
     return getOrCompute(this.numbers, text, () => this.texts.push(text) - 1);
+  }
+
+  /** Numbers a path by its last step. The path of an initial state has no label, and follows -1. */
+  ofPath(before: number, label: number | undefined, state: number): number {
+    return this.of(`${before} ${label} ${state}`);
   }
 }
 
@@ -74,16 +80,20 @@ export interface Graph {
    * disagree.
    */
   readonly refuted: ReadonlyMap<number, ReadonlySet<number>>;
-  /** The path on which each state was first reached. A choice is the label of a step. */
-  readonly reached: Pick<Reached<Keyed>, 'path' | 'parentOf' | 'choiceOf'>;
+  /** The path on which a state was first reached. */
+  wayTo(n: number): Way;
+  /** Numbers those paths, so that equal paths in two graphs have the same number. */
+  numberPaths(numbering: Labels): readonly number[];
+  readonly digest: string;
   /** True if a state may lack a step only because calls are in progress. */
   readonly hasRaces: boolean;
   /** The reason why a live system could not be explored further. */
   readonly stopped: string | undefined;
-  readonly sameness: Sameness;
+  readonly sameness: Pick<Sameness, 'formMatters' | 'hasAllForms'>;
   /** The number of states, not counting their further forms. */
   readonly count: number;
-  readonly initial: number;
+  /** The variables of the initial states. */
+  readonly initial: readonly number[];
   readonly transitions: number;
   readonly depth: number;
   readonly complete: boolean;
@@ -125,6 +135,7 @@ export interface ExploreOptions {
   /** The indexes of the variables that identify a state in the graph, in order. */
   readonly variables: readonly number[];
   readonly maxStates: number;
+  readonly labels: Labels;
   /** Receives the number of states from time to time. It returns false to stop the search. */
   readonly onProgress: (states: number) => boolean;
 }
@@ -147,7 +158,7 @@ export function identityOf(
 export async function explore<N extends Keyed>(
   heap: Heap,
   side: Side<N>,
-  { variables, maxStates, onProgress }: ExploreOptions,
+  { variables, maxStates, labels, onProgress }: ExploreOptions,
 ): Promise<Graph> {
   const identity = identityOf(heap, variables);
   const reached = new Reached<N>();
@@ -155,6 +166,7 @@ export async function explore<N extends Keyed>(
   const steps: (readonly number[] | undefined)[] = [];
   const refuted = new Map<number, ReadonlySet<number>>();
   const outside = new Set<number>();
+  const digest = new Digest(labels.texts);
   /** @returns the variables of the state */
   const visit = (to: N, from: Entry<N> | undefined, label: number): number => {
     let n = reached.find(to);
@@ -172,16 +184,18 @@ export async function explore<N extends Keyed>(
     return states[n] ?? 0;
   };
   for (const n of side.initial(maxStates)) visit(n, undefined, -1);
-  const initial = reached.states;
+  const initial = states.slice(0, reached.states);
   let depth = 0;
   let transitions = 0;
   let done = 0;
-  let isOver = initial > maxStates;
+  let isOver = initial.length > maxStates;
   const expand = (from: Entry<N>): void => {
     const { number: n, kind } = from;
     const found: number[] = [];
     let hash = 0;
-    for (const { label, to, isHidden } of side.next(from.node)) {
+    const next = side.next(from.node);
+    if (kind === 'first') digest.add(from.node, next);
+    for (const { label, to, isHidden } of next) {
       const state = visit(to, from, label);
       if (isHidden !== true) found.push(stepOf(label, state));
       hash = (hash + stepHash(from.node, label, to)) | 0;
@@ -229,7 +243,23 @@ export async function explore<N extends Keyed>(
     states,
     steps,
     refuted,
-    reached,
+    wayTo(to) {
+      const numbers = reached.path(to);
+      return {
+        states: numbers.map((n) => states[n] ?? 0),
+        labels: numbers.slice(1).map((n) => reached.choiceOf(n)),
+      };
+    },
+    numberPaths(numbering) {
+      const paths: number[] = [];
+      for (const [n, state] of states.entries()) {
+        const before = paths[reached.parentOf(n)];
+        const label = before === undefined ? undefined : reached.choiceOf(n);
+        paths.push(numbering.ofPath(before ?? -1, label, state));
+      }
+      return paths;
+    },
+    digest: digest.text(),
     hasRaces: side.hasRaces === true,
     stopped,
     sameness,
@@ -342,14 +372,6 @@ export interface Way {
   readonly labels: readonly number[];
 }
 
-export function wayIn({ states, reached }: Graph, to: number): Way {
-  const numbers = reached.path(to);
-  return {
-    states: numbers.map((n) => states[n] ?? 0),
-    labels: numbers.slice(1).map((n) => reached.choiceOf(n)),
-  };
-}
-
 export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comparison {
   const changes = new Changes(labels);
   const noted = new Set<number>();
@@ -376,10 +398,9 @@ export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comp
   // not after the same path.
   if (before.sameness.formMatters || after.sameness.formMatters) {
     const paths = new Labels();
-    compareBy(pathsIn(before, paths), pathsIn(after, paths));
+    compareBy(before.numberPaths(paths), after.numberPaths(paths));
   }
-  const initialOf = (graph: Graph): readonly number[] => graph.states.slice(0, graph.initial);
-  return { changes: changes.all(), initial: differingStarts(initialOf(before), initialOf(after)) };
+  return { changes: changes.all(), initial: differingStarts(before.initial, after.initial) };
 }
 
 export function differingStarts(
@@ -401,14 +422,6 @@ function expandedBy(
 ): ReadonlyMap<number, readonly number[]> {
   const expanded = [...keys.keys()].filter((n) => steps[n] !== undefined);
   return groupBy(expanded, (n) => keys[n] ?? 0);
-}
-
-/** Numbers the path to each state, so that equal paths in two graphs have the same number. */
-function pathsIn({ states, reached }: Graph, numbering: Labels): readonly number[] {
-  const paths: number[] = [];
-  for (const [n, state] of states.entries())
-    paths.push(numbering.of(`${paths[reached.parentOf(n)]} ${reached.choiceOf(n)} ${state}`));
-  return paths;
 }
 
 /**

@@ -34,13 +34,31 @@ export interface ModelJob extends LinkedModel {
   readonly checkedOut: string | undefined;
   readonly maxStates: number;
   readonly method: Method;
+  /** Set for a look. It counts only if it refutes, unless the review is quick. */
+  readonly look?: Look | undefined;
   /**
-   * Set for a quick look at a wide model, which compares only these actions, and only in generated
-   * states. It counts only if it refutes.
+   * True for one of Lockstep's own models with an unchanged specification. The tests of the project
+   * have checked its properties, and audited it.
    */
-  readonly only?: readonly string[] | undefined;
+  readonly isShipped: boolean;
+  /**
+   * The changed functions whose calls are compared, if the code differs only through them. The old
+   * version runs only once a call has differed.
+   */
+  readonly calls?: readonly string[] | undefined;
   /** The time that is left for the job, once its thread has loaded the versions. */
   readonly milliseconds: number;
+}
+
+/**
+ * A short test of the new code against the new specification. A wide model compares its generated
+ * states, and a search ends early.
+ */
+export interface Look {
+  /** The actions to compare in generated states. Without it, all are compared. */
+  readonly only: readonly string[] | undefined;
+  /** Whether a difference in a generated state is also sought in the far runs, for its path. */
+  readonly wantsPath: boolean;
 }
 
 /** A search covers every reachable state of a model. Random walks and wide models are tests. */
@@ -50,13 +68,18 @@ export type Method = 'search' | 'walks' | 'wide';
 export type OnProgress = (states: number) => boolean;
 
 /**
- * What a thread tells during a job: a number of states, or that it has found a difference, which it
- * is now shrinking.
+ * What a thread tells during a job: a number of states, or the action in which it has found a
+ * difference, which it is now shrinking.
  */
-export type JobMessage = number | 'differs';
+export type JobMessage = number | { readonly differsIn: string | undefined };
 
 /** Thrown to end a check when the time is up. */
 export class TimeUp extends Error {}
+
+/** The full name of a job's model, such as `raft/small`. */
+export function nameOf({ binding, model }: ModelJob): string {
+  return `${binding}/${model}`;
+}
 
 /** The folder in which a live system runs. */
 export function rootOf({ checkedOut, after }: ModelJob): string {
@@ -108,6 +131,8 @@ export interface ModelReview {
   readonly refuted: number;
   /** The first such difference, unless one of `changes` already shows it. */
   readonly difference?: (DivergenceDocument & { readonly link: StateLink | undefined }) | undefined;
+  /** The part of the state before that difference that concerns the acting process. */
+  readonly actingState?: readonly string[] | undefined;
   /** If a test has found that difference, the report that `conform` prints for it. */
   readonly details?: string | undefined;
   readonly seconds: number;

@@ -1,14 +1,15 @@
 /** Reviews one model, in a thread. */
-import { stopwatch } from '../../support/index.ts';
+import type { AnyBinding } from '../../runner/index.ts';
+import { once, stopwatch } from '../../support/index.ts';
 import type { JobContext } from '../../support/index-node.ts';
 import { bindingOf, OldVersionError } from './bounds-node.ts';
-import { emptyReview, type JobMessage, type ModelJob, type ModelReview } from './job.ts';
+import { emptyReview, type JobMessage, type ModelJob, type ModelReview, nameOf } from './job.ts';
 import { searchModel } from './search-node.ts';
 import { testModel } from './test-node.ts';
 import { sharedInput, startWatching } from './watch-node.ts';
 
 /**
- * The first message is sent when both versions are loaded.
+ * The first message is sent when the versions are loaded.
  * @throws TlaError if the new version cannot be loaded
  */
 export async function work(
@@ -17,14 +18,19 @@ export async function work(
 ): Promise<ModelReview> {
   const seconds = stopwatch();
   if (job.watched !== undefined) await startWatching();
-  const before = await bindingOf(job.before, job);
-  const after = await bindingOf(job.after, job);
-  if (before === undefined || after === undefined)
-    throw new Error(`internal: there is no binding ${job.binding}`);
+  const load = async (version: ModelJob['after']): Promise<AnyBinding> => {
+    const binding = await bindingOf(version, job);
+    if (binding === undefined) throw new Error(`internal: there is no binding ${job.binding}`);
+    return binding;
+  };
+  const before = once(() => load(job.before));
+  // Loading takes seconds, and the old version may not be needed.
+  if (job.look === undefined && job.calls === undefined) await before();
+  const after = await load(job.after);
   send(0);
   const until = Date.now() + job.milliseconds;
   const nothing = {
-    ...emptyReview(`${job.binding}/${job.model}`, job.binding, job.method),
+    ...emptyReview(nameOf(job), job.binding, job.method),
     isNew: job.isNew,
   };
   const unread = (why: string): ModelReview => ({ ...nothing, seconds: seconds(), unread: why });
@@ -33,9 +39,10 @@ export async function work(
     return Date.now() <= until && !isStopped();
   };
   if (!onProgress(0)) return unread('the time limit was reached');
+  const onDifference = (differsIn: string | undefined): void => send({ differsIn });
   const compared = async (): Promise<Partial<ModelReview>> => {
     if (job.method !== 'search')
-      return testModel(job, before, after, { onProgress, onDifference: () => send('differs') });
+      return testModel(job, { before, after }, { onProgress, onDifference });
     return searchModel(job, { before, after }, onProgress);
   };
   try {

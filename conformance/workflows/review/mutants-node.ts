@@ -55,7 +55,7 @@ export async function reviewMutants(
 ): Promise<ReviewMutants> {
   const { slipSeconds, workers, known, program } = request;
   const { after: version, isChanged, changed } = plan;
-  if (slipSeconds === 0) return NO_SLIPS;
+  if (slipSeconds === 0 || request.quick) return NO_SLIPS;
   // If the code already differs from the specification, every mutant would seem caught.
   if (models.some((model) => model.refuted > 0))
     return {
@@ -89,6 +89,7 @@ export async function reviewMutants(
       entry: posix.relative(home, entry),
       isMutated,
       isPure,
+      stripTypes: version.isOwn ? plan.compile : undefined,
       exportsBindings: true,
     });
     const all = generated.mutants.filter(({ file, line, lastLine }) =>
@@ -109,6 +110,7 @@ export async function reviewMutants(
         program,
         workers,
         signal,
+        endsEarly: true,
         onProgress: (_, { model }) => watcher.onSlipProgress(model),
       }),
     );

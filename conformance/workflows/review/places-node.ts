@@ -256,8 +256,10 @@ export function counterparts(pairing: Pairing): readonly Counterpart[] {
 export function counterpartsFor(pairing: Pairing, action: string): readonly Counterpart[] {
   const { code, specification, locate } = pairing;
   const source = located([...code[1].values()].flat(), locate(action));
-  const [own = action] =
+  const [named = action] =
     [...code[1]].find(([, pieces]) => source !== undefined && pieces.includes(source)) ?? [];
+  // A binding of events names one function for all actions, which calls the action's own function.
+  const own = code[1].has(action) && mentionedBy(named, code[1]).has(action) ? action : named;
   const used = new Set([...mentionedBy(action, specification[1]), ...mentionedBy(own, code[1])]);
   const isHelper = ({ name, usedBy }: Counterpart): boolean =>
     name !== action && name !== own && (used.has(name) || usedBy.includes(action));

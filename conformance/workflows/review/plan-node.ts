@@ -3,21 +3,15 @@
  */
 
 import { join, posix } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { usageError } from '../../checker/index.ts';
 import { type Changed, changedLines, loadCompiler } from '../../mutation/index-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/index.ts';
-import {
-  bindingsIn,
-  hasName,
-  importBindings,
-  isChild,
-  type Selected,
-} from '../../runner/index-node.ts';
-import { groupBy, messageOf } from '../../support/index.ts';
+import { bindingsIn, hasName, isChild, type Selected } from '../../runner/index-node.ts';
+import { messageOf } from '../../support/index.ts';
 import { isFile, readTextFile } from '../../support/index-node.ts';
+import { changedFunctions, compareCalls, keyOf } from './changed-functions-node.ts';
 import { allModelsOf, type CheckChange, checksOf } from './checks-node.ts';
-import { CompiledModules } from './compiled-node.ts';
+import { type Compile, CompiledModules } from './compiled-node.ts';
 import {
   changedArms,
   type Declaration,
@@ -26,7 +20,8 @@ import {
   type Module,
   type Name,
 } from './declarations-node.ts';
-import type { Method, ModelJob, ModelReview } from './job.ts';
+import { type ModelJob, type ModelReview, nameOf } from './job.ts';
+import { firstLooks, inOrder, quickLooks } from './order-node.ts';
 import {
   apartOf,
   type Counterpart,
@@ -41,9 +36,10 @@ import {
   type UntestedPairs,
 } from './places-node.ts';
 import type { Repository } from './repository-node.ts';
-import { type PlannedJob, Scope, type ScopeOptions } from './scope-node.ts';
+import { Scope, type ScopeOptions } from './scope-node.ts';
 import { Snapshot } from './snapshot-node.ts';
 import {
+  exportsOf,
   isCode,
   isOwnEntry,
   isOwnInput,
@@ -77,6 +73,8 @@ export interface Plan {
   /** The changed files that certainly no binding runs. */
   readonly besides: readonly string[];
   readonly isChanged: Changed;
+  /** Compiles Lockstep's own modules, mostly from a cache. */
+  readonly compile: Compile;
   /** The declarations and members of classes that are new or have changed. */
   readonly changed: readonly Declaration[];
 }
@@ -98,16 +96,20 @@ export async function planned(
   const compiled = new CompiledModules(compiler, repository.root);
   const only = isOwnEntry(repository.root, entry) ? isOwnInput : undefined;
   const base = new Snapshot(repository, range.base, join(folder, 'old'), only);
-  const earlier = isFile(base.root, entry)
-    ? await versionOf(base, range.names[0], entry, compiled)
-    : undefined;
+  // Lockstep's own models are declared outside src, so they need to be loaded only once.
+  const hasSameModels =
+    only !== undefined && changedFiles.every((file) => /^src\/.*\.ts$|\.md$/.test(file));
+  const oldVersion = (same?: Loaded): Promise<Loaded> | undefined =>
+    isFile(base.root, entry) ? versionOf(base, range.names[0], entry, compiled, same) : undefined;
+  const earlier = hasSameModels ? undefined : await oldVersion();
   const second = await versionOf(
     new Snapshot(repository, range.head, join(folder, 'new'), only),
     range.names[1],
     entry,
     compiled,
   );
-  const first = earlier ?? withoutBindings(base, second);
+  const first =
+    (hasSameModels ? await oldVersion(second) : earlier) ?? withoutBindings(base, second);
   compiled.keep();
   const names = allModelsOf(second.bindings).map(({ name }) => name);
   if (allModelsOf(first.bindings).length + names.length === 0)
@@ -142,7 +144,9 @@ export async function planned(
     const isCodeChanged =
       isNew ||
       [...old.keys(), ...now.keys()].some((key) => old.get(key)?.meaning !== now.get(key)?.meaning);
-    return isOnlyCode && !isCodeChanged ? [] : [{ binding, code: { old, now }, isCodeChanged }];
+    return isOnlyCode && !isCodeChanged
+      ? []
+      : [{ binding, roots, code: { old, now }, isCodeChanged }];
   });
   const isTouched = (one: AnyBinding): boolean =>
     namesakeIn(second, one) === undefined ||
@@ -160,7 +164,7 @@ export async function planned(
   const before = ready(first);
   const after = ready(second);
   const scope = new Scope(repository, before, after, compiler, options);
-  const found = traced.map(({ binding, code, isCodeChanged }) => {
+  const found = traced.map(({ binding, roots, code, isCodeChanged }) => {
     const old = usedBy(binding, before, oldDeclarations, code.old);
     const now = usedBy(binding, after, newDeclarations, code.now);
     const pairing = {
@@ -168,30 +172,48 @@ export async function planned(
       isChanged,
       root: repository.root,
     };
+    const { jobs, notRun } = scope.modelsFor(binding, isCodeChanged);
+    const functions =
+      !options.quick && jobs.some(isOnlyOwnCode)
+        ? changedFunctions(
+            after,
+            { declarations: oldDeclarations, roots: roots.old },
+            { declarations: newDeclarations, roots: roots.now },
+            new Set(now.pieces.keys()),
+          )
+        : undefined;
+    const calls = functions?.map(keyOf);
     return {
       binding,
       title: titleOf(binding),
       old,
       now,
       pairing,
-      ...scope.modelsFor(binding, isCodeChanged),
+      functions,
+      touched: () => touchedSteps(pairing, now.steps),
+      jobs: jobs.map((job) => (isOnlyOwnCode(job) ? { ...job, calls } : job)),
+      notRun,
     };
   });
+  compareCalls(
+    before,
+    after,
+    found.flatMap(({ functions = [] }) => functions),
+  );
+  const all = inOrder(found.flatMap(({ jobs }) => jobs));
+  const jobs = options.quick ? quickLooks(found) : all;
+  const skipped = all.map(nameOf).filter((name) => !jobs.some((job) => nameOf(job) === name));
   const edited = distinct(found.flatMap(({ pairing }) => counterparts(pairing)));
   return {
     leftOut: found
       .filter(({ jobs, notRun }) => jobs.length === 0 && notRun.length > 0)
       .map(({ title }) => title),
-    notRun: found.flatMap(({ notRun }) => notRun),
+    notRun: [...skipped, ...found.flatMap(({ notRun }) => notRun)],
     after,
     checks: scope.checks,
-    mayShareState: !scope.isClosed,
-    looks: inOrder(
-      found.flatMap(({ binding, jobs, pairing, now }) =>
-        looksAt(binding, jobs, () => touchedSteps(pairing, now.steps)),
-      ),
-    ),
-    jobs: inOrder(found.flatMap(({ jobs }) => jobs)),
+    mayShareState: !scope.isClosed && !options.quick,
+    looks: options.quick ? [] : firstLooks(found),
+    jobs,
     apart: (reviewed) =>
       found.flatMap(({ binding, now }) =>
         apartOf(binding, now.constants, after.loaded.home, reviewed, edited),
@@ -203,50 +225,29 @@ export async function planned(
       ),
     besides: scope.besides,
     isChanged,
+    compile: compiled.compile,
     changed: found.flatMap(({ old, now }) => changedIn(old.code, now.code)),
   };
 }
 
-/**
- * Wide models find the most bugs for their time, so they come first, and the bindings take turns.
- * The searches and then the walks follow, smallest first.
- */
-function inOrder(jobs: readonly PlannedJob[]): readonly ModelJob[] {
-  const of = (method: Method): readonly PlannedJob[] => jobs.filter((job) => job.method === method);
-  const turns = [...groupBy(of('wide'), ({ binding }) => binding).values()].flatMap((own) => [
-    ...own.entries(),
-  ]);
-  const others = [of('search'), of('walks')].flatMap((some) =>
-    some.toSorted((a, b) => a.expectedStates - b.expectedStates),
-  );
-  return [...turns.sort(([a], [b]) => a - b).map(([, job]) => job), ...others];
-}
-
-/**
- * The actions of a binding that only refines its specification are events, whose names do not tell
- * which code they run.
- */
-function looksAt(
-  binding: AnyBinding,
-  jobs: readonly PlannedJob[],
-  touched: () => readonly string[],
-): readonly PlannedJob[] {
-  const wide =
-    binding.relation === 'refines'
-      ? []
-      : jobs.filter(({ hasGeneratedStates }) => hasGeneratedStates);
-  const only = wide.length === 0 ? [] : touched();
-  return only.length === 0 ? [] : wide.map((job) => ({ ...job, only }));
+/** Whether a job has the same specification and packages in both versions of our own code. */
+function isOnlyOwnCode({ isShipped, doubt }: ModelJob): boolean {
+  return isShipped && doubt === undefined;
 }
 
 type Loaded = Omit<Ready, 'checks'>;
 
-/** Loads the bindings of a version. @throws TlaError `usage` */
+/**
+ * Loads the bindings of a version.
+ * @param same a loaded version that declares the same models
+ * @throws TlaError `usage`
+ */
 async function versionOf(
   snapshot: Snapshot,
   name: string,
   entry: string,
   { compile }: CompiledModules,
+  same?: Loaded,
 ): Promise<Loaded> {
   if (!isFile(snapshot.root, entry)) throw usageError(`There is no ${entry} in ${name}`);
   const refuse = (error: unknown): never => {
@@ -261,9 +262,9 @@ async function versionOf(
     return refuse(error);
   }
   const { url } = loadable(version, compile);
-  const exported = await importBindings('', fileURLToPath(url)).catch(refuse);
+  const loaded = { url, home: join(snapshot.root, version.home), isOwn: version.isOwn };
+  const exported = same?.exported ?? (await exportsOf(loaded).catch(refuse));
   const bindings = bindingsIn(exported);
-  const home = join(snapshot.root, version.home);
   const twice = allModelsOf(bindings).find(
     (one, i, all) => all.findIndex((other) => other.name === one.name) < i,
   );
@@ -271,7 +272,7 @@ async function versionOf(
     throw usageError(
       `Two models in ${name} are named ${twice.name}: give each binding its own \`protocol\``,
     );
-  return { ...version, loaded: { url, home }, exported, bindings };
+  return { ...version, loaded, exported, bindings };
 }
 
 /** The version before the file of bindings was added. */

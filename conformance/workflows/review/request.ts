@@ -8,6 +8,8 @@ export interface ReviewRequest {
   /** The module that exports the bindings. */
   readonly binding: string | undefined;
   readonly model: string | undefined;
+  /** Ends the review after a look at the changed actions. */
+  readonly quick: boolean;
   readonly maxStates: number;
   /** The time limit for the models. `slipSeconds` is the limit for the mutants. */
   readonly seconds: number;
@@ -26,7 +28,7 @@ export interface ReviewWatcher {
   onPlanned(models: number): void;
   onModelProgress(name: string, states: number): void;
   /** A test has found a difference between code and specification, and is shrinking it. */
-  onDifference(name: string): void;
+  onDifference(name: string, action: string | undefined): void;
   onModel(review: ModelReview): void;
   onSlipProgress(model: string): void;
   interrupted(): boolean;

@@ -8,11 +8,11 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { isRaftBinding } from '../../clusters/index.ts';
-import { titleOf } from '../../runner/index.ts';
+import { NO_STEP, titleOf } from '../../runner/index.ts';
 import { BINDING_FILES, type Place } from '../../runner/index-node.ts';
 import { pathIn } from '../../support/index-node.ts';
 import { isOfBinding } from './checks-node.ts';
-import { compareModels } from './compare-node.ts';
+import { type Compared, compareModels } from './compare-node.ts';
 import { emptyReview, type ModelChange, type ModelReview } from './job.ts';
 import { type ReviewMutants, reviewMutants } from './mutants-node.ts';
 import type { Counterpart, Side, UntestedPairs } from './places-node.ts';
@@ -38,6 +38,8 @@ export interface Review
   readonly command: string;
   /** The command that checks the properties which the review has left out. */
   readonly checkCommand?: string;
+  /** True if only the new version got a short test. */
+  readonly isQuick: boolean;
   /** Set by `--exit-code`. */
   readonly failsOnChange?: boolean;
   /** The URL of the hosted explorer, if there is one. */
@@ -96,24 +98,6 @@ export function changesOf({ models }: Review): readonly ActionChange[] {
   );
 }
 
-/**
- * `unchanged` means that both versions take the same steps. `changed` means that steps or checks
- * differ, but the new code matches the new specification. `refuted` means that the new code does
- * not match it. `violated` means that the specification violates a property. `incomplete` means
- * that a limit was reached or a model could not run. `new` means that a new binding matches its
- * specification, and that all others are unchanged.
- */
-export type ReviewVerdict = 'unchanged' | 'new' | 'changed' | 'refuted' | 'violated' | 'incomplete';
-
-export function verdictOf({ models, checks }: Review): ReviewVerdict {
-  if (models.some((model) => model.refuted > 0)) return 'refuted';
-  if (models.some((model) => model.violated !== undefined)) return 'violated';
-  if (models.some((model) => model.changes.length > 0) || checks.some(({ mayWeaken }) => mayWeaken))
-    return 'changed';
-  if (models.some((model) => !model.complete)) return 'incomplete';
-  return models.some((model) => model.isNew) ? 'new' : 'unchanged';
-}
-
 export async function runReview(
   request: ReviewRequest,
   watcher: ReviewWatcher,
@@ -126,7 +110,8 @@ export async function runReview(
   try {
     const plan = await planned(repository, { ...request, range }, entry, folder);
     watcher.onPlanned(plan.jobs.length);
-    const { models, dropped } = await compareModels(plan, workers, watcher);
+    const compared = await compareModels(plan, workers, watcher);
+    const { models, dropped } = request.quick ? withoutIdleLooks(compared) : compared;
     const here = (side: Side | undefined): Side | undefined =>
       side && { ...side, file: repository.fromHere(side.file) };
     const fromHere = (one: Counterpart): Counterpart => ({
@@ -137,6 +122,7 @@ export async function runReview(
     const { slips, moreSlips, notes } = await reviewMutants(request, watcher, plan, models);
     return {
       names: range.names,
+      isQuick: request.quick,
       models: [...models, ...uncompared(plan, model)],
       checks: plan.checks,
       notRun: [...dropped, ...plan.notRun],
@@ -155,6 +141,17 @@ export async function runReview(
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** Some models do not enable the changed actions. It is enough if one model of a protocol does. */
+function withoutIdleLooks({ models, dropped }: Compared): Compared {
+  const protocolOf = ({ binding }: ModelReview): string | undefined => binding.split('/')[0];
+  const active = new Set(models.filter(({ transitions }) => transitions > 0).map(protocolOf));
+  const idle = models.filter((one) => one.leftOut === NO_STEP && active.has(protocolOf(one)));
+  return {
+    models: models.filter((one) => !idle.includes(one)),
+    dropped: [...dropped, ...idle.map(({ name }) => name)],
+  };
 }
 
 function placeIn(

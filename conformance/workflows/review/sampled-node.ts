@@ -1,10 +1,10 @@
 /** Collects the changes that show in the states of a test. */
 import { successorsOf, TlaError } from '../../checker/index.ts';
-import { actionText, type Divergence, evaluate, type ReportModel } from '../../runner/index.ts';
+import { actionText, type Divergence, evaluate } from '../../runner/index.ts';
 import { isLive } from '../../runner/index-node.ts';
 import { oneLine } from '../../support/index.ts';
 import { type Bound, namesOf } from './bounds-node.ts';
-import { shownExample, shownInitial, stateLines } from './examples-node.ts';
+import { type ShownModel, shownExample, shownInitial, stateLines } from './examples-node.ts';
 import {
   actionOf,
   Changes,
@@ -44,7 +44,7 @@ export class SampledChanges {
   /** The reason why a change may have been missed. */
   leftOut: string | undefined;
   private readonly options: SampleOptions;
-  private readonly shown: ReportModel;
+  private readonly shown: ShownModel;
   private readonly origins: Origin[] = [];
   private readonly steps: Readonly<Record<SideName, Changes>>;
   private readonly starts: ModelChange[] = [];
@@ -52,7 +52,7 @@ export class SampledChanges {
   constructor(options: SampleOptions) {
     const { now, variables, labels } = options;
     this.options = options;
-    this.shown = { heap: now.model.heap, variables };
+    this.shown = { model: now.model, heap: now.model.heap, variables };
     this.steps = { code: new Changes(labels), specification: new Changes(labels) };
   }
 

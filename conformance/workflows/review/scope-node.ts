@@ -42,7 +42,7 @@ export class Scope {
   private readonly isSameCode: boolean;
   private readonly common: Omit<
     ModelJob,
-    'binding' | 'model' | 'method' | 'compares' | 'isExplored' | 'isNew'
+    'binding' | 'model' | 'method' | 'compares' | 'isExplored' | 'isNew' | 'isShipped'
   >;
 
   constructor(
@@ -155,6 +155,7 @@ export class Scope {
         hasGeneratedStates: generatedIn(one) > 0,
         isExplored: isExplored && one.model.spec === undefined,
         compares: { ...one.compares, spec: one.compares.spec && !isCovered },
+        isShipped: after.isOwn && !isNew && !one.compares.spec && !one.compares.checks,
         isNew,
         ...(isNew && this.withoutOldVersion(one.name)),
       })),

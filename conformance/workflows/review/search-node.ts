@@ -1,6 +1,18 @@
-/** Explores one model in both versions, and finds the steps that differ. */
+/**
+ * Reviews a model that a search can cover.
+ *
+ * The new version takes the check that `conform` gives it, which yields its limits and its first
+ * difference from the specification. Then the graphs of the two versions are compared:
+ *
+ * - The old graph is explored first, because its size bounds the new one, which may be infinite.
+ * - The graph of new pure code is recorded during its check. It is explored apart only if the check
+ *   ends at a difference, or if the order of sets matters. A live system is always explored apart,
+ *   because its check may search several times.
+ * - No graph is needed as long as the changed functions return what they did before (calls.ts).
+ *
+ * Tests: test/conformance/workflows/review, and test/conformance/cli/review*.test.ts.
+ */
 
-import { createHash } from 'node:crypto';
 import type { Tagged } from '../../../src/core/index.ts';
 import {
   checkModel,
@@ -13,6 +25,7 @@ import { endOf, type StateLink, stepDifference } from '../../explorer/index.ts';
 import {
   type AnyBinding,
   actionText,
+  BindingError,
   CHANCE_OR_CLOCK,
   type Divergence,
   divergenceDocument,
@@ -26,17 +39,28 @@ import {
   Sides,
   uncheckedProperties,
 } from '../../runner/index.ts';
-import { checkBinding, isChild, isLive, startedBinding } from '../../runner/index-node.ts';
-import { oneLine } from '../../support/index.ts';
+import {
+  type Budget,
+  isChild,
+  isLive,
+  type Observers,
+  startedBinding,
+} from '../../runner/index-node.ts';
+import { INTERRUPTED, oneLine } from '../../support/index.ts';
+import { Interrupted } from '../../support/index-node.ts';
+import { actingStateAt } from './acting-state.ts';
 import {
   type Bindings,
   type Bound,
   blameOldVersion,
   boundAlike,
+  boundTo,
   namesOf,
   newModel,
   selectedIn,
 } from './bounds-node.ts';
+import { callsAgree } from './calls.ts';
+import { checkVersion, summaryOf } from './check-node.ts';
 import {
   differenceOf,
   type ShownExample,
@@ -56,7 +80,6 @@ import {
   Labels,
   partsOfStep,
   SpecSide,
-  wayIn,
 } from './graph.ts';
 import {
   type ModelChange,
@@ -66,10 +89,10 @@ import {
   ONLY_NEW,
   type OnProgress,
   rootOf,
-  TimeUp,
   type Violated,
 } from './job.ts';
 import { reviewLink, type Target } from './links-node.ts';
+import { GraphRecorder } from './recorded-graph.ts';
 
 /**
  * Compares two versions in one model by a search.
@@ -81,7 +104,12 @@ export async function searchModel(
   { before, after }: Bindings,
   onProgress: OnProgress,
 ): Promise<Partial<ModelReview>> {
-  const both = await boundAlike(job, before, after);
+  if (job.look !== undefined || callsAgree(job.calls)) {
+    const alone = await searchNewVersion(job, after, onProgress);
+    if (job.look !== undefined || (alone.refuted === 0 && callsAgree(job.calls))) return alone;
+  }
+
+  const both = await boundAlike(job, await before(), after);
   const found = await new Versions(job, ...both, onProgress).compare();
   const isChecked = job.compares.checks || found.changes.some(({ side }) => side !== 'code');
   const maxStates = Math.max(MIN_STATE_LIMIT, MAX_GROWTH * found.states);
@@ -94,6 +122,72 @@ export async function searchModel(
     ...checked,
     leftOut: found.leftOut ?? unchecked,
     ...(isRandom && { unproved: CHANCE_OR_CLOCK }),
+  };
+}
+
+/** Compares only the new code with the new specification. */
+async function searchNewVersion(
+  job: ModelJob,
+  binding: AnyBinding,
+  onProgress: OnProgress,
+): Promise<Partial<ModelReview>> {
+  if (isChild(binding) && job.checkedOut === undefined) return { unread: NOT_CHECKED_OUT };
+  const version = boundTo(binding, await newModel(job, binding));
+  const result = await search(job, version, job.maxStates, { goOn: onProgress });
+  const { divergence, verdict, states, live } = result;
+  if (divergence !== undefined)
+    return { ...summaryOf(result), limits: [], ...differenceIn(job, divergence, version) };
+
+  // A look is meant to end at its limit.
+  const complete = verdict === 'identical' || (job.look !== undefined && states > job.maxStates);
+  return {
+    ...summaryOf(result),
+    complete,
+    refuted: 0,
+    leftOut: complete ? live?.pending : faultOf(result, job.maxStates),
+    unproved: result.unproved ?? live?.unproved,
+    hasAllOrders: result.sameness?.hasAllForms ?? true,
+  };
+}
+
+/** Compares the code of a version with its specification. The properties are checked apart. */
+function search(
+  job: ModelJob,
+  version: Bound,
+  ceiling: number,
+  { goOn, ...observers }: Pick<Observers, 'record'> & { readonly goOn: OnProgress },
+): Promise<LockstepResult> {
+  const onProgress = ({ states }: LockstepProgress): void => {
+    if (!goOn(states)) throw new Interrupted();
+  };
+  const selected = selectedIn(version.binding, job);
+  const budget: Budget = { ceiling, skips: ['properties'] };
+  return checkVersion(job, version, selected, budget, { ...observers, onProgress });
+}
+
+/** The reason why a search is incomplete, unless the review's own limits have ended it. */
+function faultOf({ message, states }: LockstepResult, ceiling: number): string | undefined {
+  return message === INTERRUPTED || states > ceiling ? undefined : message;
+}
+
+/** Reports the state in which the new code and the new specification differ. */
+function differenceIn(
+  job: ModelJob,
+  divergence: Divergence,
+  after: Bound,
+  before?: Bound,
+): Pick<ModelReview, 'refuted' | 'difference' | 'actingState'> {
+  const way = divergence.path.map(({ values }) => values);
+  const target = (version: Bound): Target => ({
+    ...version,
+    find: (machine) => endOf(machine, way),
+  });
+  const step = stepDifference(reportModel(after.model), divergence);
+  const link = step && reviewLink(job, target(after), before && target(before), step);
+  return {
+    refuted: 1,
+    difference: { ...divergenceDocument(after.model, divergence, undefined), link },
+    actingState: actingStateAt(after.model, divergence),
   };
 }
 
@@ -172,6 +266,8 @@ class Versions {
   private limit: number;
   /** The variables that both versions have. */
   private readonly variables: readonly string[];
+  /** The check of the new version, once it has run. */
+  private checked: LockstepResult | undefined;
 
   constructor(job: ModelJob, before: Bound, after: Bound, onProgress: OnProgress) {
     this.limit = job.maxStates;
@@ -185,19 +281,20 @@ class Versions {
   async compare(): Promise<Partial<ModelReview> & Pick<ModelReview, 'states' | 'changes'>> {
     const { job, after } = this;
     if (isChild(after.binding) && job.checkedOut === undefined) return this.withoutCode();
-    const startsApart = await this.withSides(
-      after,
-      async (sides) => 'divergence' in initialPairs(sides),
-    );
-    const { own, pairs } = await this.explored(startsApart);
+    const wrongStart = await this.withSides(after, async (sides) => {
+      const initial = initialPairs(sides);
+      return 'divergence' in initial ? initial.divergence : undefined;
+    });
+    const startsApart = wrongStart !== undefined;
+    const { own, pairs } = await this.explored(wrongStart);
     const changes = pairs.flatMap((pair) => this.changesIn(pair, startsApart));
     const found = (own?.refuted.size ?? 0) + Number(startsApart);
+    const isExplained = changes.some((change) => change.refuted > 0);
     // The test of a live system's key may find a difference that the search has missed.
-    const isNeeded =
-      (found > 0 || isLive(after.binding)) && !changes.some((change) => change.refuted > 0);
-    const checked = isNeeded ? await this.conform() : undefined;
-    const divergence = checked?.divergence;
-    const isCut = isNeeded && (checked === undefined || checked.verdict === 'incomplete');
+    const isNeeded = (found > 0 || isLive(after.binding)) && !isExplained;
+    const checked = isNeeded && !this.checked?.divergence ? await this.checkAgain() : this.checked;
+    const divergence = isExplained ? undefined : checked?.divergence;
+    const isCut = checked?.verdict === 'incomplete';
     const graphs = [...(own === undefined ? [] : [own]), ...pairs.flatMap(([, ...both]) => both)];
     const isChildChanged =
       job.compares.code && [this.before, after].some(({ binding }) => isChild(binding));
@@ -208,22 +305,19 @@ class Versions {
         own !== undefined && !isChildChanged && !isCut && graphs.every((graph) => graph.complete),
       changes,
       digests: {
-        before: this.digest(pairs.find(([side]) => side !== 'specification')?.[1]),
-        after: this.digest(own),
+        before: pairs.find(([side]) => side !== 'specification')?.[1].digest,
+        after: own?.digest,
       },
+      ...(divergence && differenceIn(job, divergence, after, this.before)),
       refuted: Math.max(found, Number(divergence !== undefined)),
-      difference: divergence && {
-        ...divergenceDocument(after.model, divergence, undefined),
-        link: this.divergenceLink(divergence),
-      },
       leftOut:
-        (isCut ? checked?.message : checked?.live?.pending) ??
+        (isCut ? faultOf(checked, this.limit) : checked?.live?.pending) ??
         graphs.find((graph) => graph.stopped !== undefined)?.stopped ??
         (isChildChanged ? ONLY_NEW : this.unreported()),
       unproved:
         checked?.live?.unproved ??
         (graphs.some(({ sameness }) => sameness.formMatters) ? ORDER_MATTERS : undefined),
-      limits: checked && limitsOf(checked),
+      limits: checked?.verdict === 'divergent' ? undefined : checked && limitsOf(checked),
       hasAllOrders: graphs.every(({ sameness }) => sameness.hasAllForms),
     };
   }
@@ -261,10 +355,11 @@ class Versions {
   private changesIn(pair: GraphPair, startsApart: boolean): readonly ModelChange[] {
     const [side, before, after] = pair;
     const { changes: found, initial } = compareGraphs(before, after, this.labels);
-    const shown = { heap: this.after.model.heap, variables: this.variables };
+    const { model } = this.after;
+    const shown = { model, heap: model.heap, variables: this.variables };
     const steps = found.map((one): ModelChange => {
       const { nearest, ...change } = one;
-      const example = shownExample(shown, this.labels, wayIn(after, nearest.from), nearest);
+      const example = shownExample(shown, this.labels, after.wayTo(nearest.from), nearest);
       return { side, ...change, example, link: this.changeLink(pair, one, example) };
     });
     if (initial === undefined) return steps;
@@ -286,15 +381,17 @@ class Versions {
 
   /**
    * Explores the graphs, and pairs them for comparison. The old version comes first, because its
-   * size limits the new one. `own` is undefined if a live system starts in a wrong state.
+   * size limits the new one. `own` is undefined if the code fails to start, or if a live system
+   * starts in a wrong state.
    */
   private async explored(
-    startsApart: boolean,
+    wrongStart: Divergence | undefined,
   ): Promise<{ readonly own: Graph | undefined; readonly pairs: readonly GraphPair[] }> {
     const { before, after } = this;
     const { spec } = this.job.compares;
     const bindings = [before.binding, after.binding];
-    const isStuck = startsApart && isLive(after.binding);
+    const startsApart = wrongStart !== undefined;
+    const isStuck = startsApart && (isLive(after.binding) || 'error' in wrongStart);
     const code = this.job.compares.code && !isStuck && !bindings.some(isChild);
     // A live system may leave out choices of its specification, so it does not show all changes of
     // the specification.
@@ -303,7 +400,7 @@ class Versions {
     const oldSpec = (): Promise<Graph> => this.specification(before).catch(blameOldVersion);
     const said = spec && (!isSame || old?.refuted.size !== 0) ? await oldSpec() : undefined;
     if (!this.job.isNew) this.limitBy(old, said);
-    const own = isStuck ? undefined : await this.code(after, true);
+    const own = isStuck ? undefined : await this.newCode(old);
     const pairs: GraphPair[] = [];
     if (old !== undefined && own !== undefined) {
       // If code and specification agree in both versions, one comparison covers both sides.
@@ -330,20 +427,30 @@ class Versions {
     return [...new Set([...labels].map((label) => actionOf(this.labels.texts[label] ?? '')))];
   }
 
-  /**
-   * Uses the numbers of the states, because the ids of values and labels differ between threads.
-   */
-  private digest(graph: Graph | undefined): string | undefined {
-    if (graph === undefined || this.job.watched === undefined) return undefined;
-    const numbers = new Map(graph.states.map((state, n) => [state, n]));
-    const hash = createHash('sha256');
-    for (const steps of graph.steps) {
-      const texts = steps
-        ?.map(partsOfStep)
-        .map(({ label, to }) => `${this.labels.texts[label]} ${numbers.get(to)}`);
-      hash.update(`${texts?.sort()}\n`);
+  /** The graph of the new code. Pure code takes its check on the way. */
+  private async newCode(old: Graph | undefined): Promise<Graph> {
+    const { job, after, labels } = this;
+    if (isLive(after.binding)) return this.code(after, true);
+
+    let graphOf: (result: LockstepResult) => Graph | undefined = () => undefined;
+    const record: Observers['record'] = <S, A extends Tagged>() => {
+      const identity = identityOf(after.model.heap, this.options(after.model).variables);
+      const recorder = new GraphRecorder<S, A>(labels, identity);
+      graphOf = (result) => recorder.graph(result);
+      return recorder;
+    };
+    try {
+      this.checked = await search(job, after, this.limit, { goOn: this.onProgress, record });
+    } catch (error) {
+      // The comparison of the versions may tell better which edit has broken the binding.
+      if (error instanceof BindingError) return this.code(after, true);
+      throw error;
     }
-    return hash.digest('hex');
+
+    const { checked } = this;
+    const hasForms = [old, checked].some((one) => one?.sameness?.formMatters);
+    const recorded = checked.divergence !== undefined || hasForms ? undefined : graphOf(checked);
+    return recorded ?? this.code(after, true);
   }
 
   private code(version: Bound, isHeld: boolean): Promise<Graph> {
@@ -413,52 +520,21 @@ class Versions {
     return reviewLink(this.job, target(this.after, after, from), old, difference);
   }
 
-  /** A link to the state in which the new code and the new specification differ. */
-  private divergenceLink(divergence: Divergence): StateLink | undefined {
-    const way = divergence.path.map(({ values }) => values);
-    const target = (version: Bound): Target => ({
-      ...version,
-      find: (machine) => endOf(machine, way),
-    });
-    const difference = stepDifference(reportModel(this.after.model), divergence);
-    return difference && reviewLink(this.job, target(this.after), target(this.before), difference);
-  }
-
   private options(model: Model): ExploreOptions {
     const names = namesOf(model);
     return {
       variables: this.variables.map((name) => names.indexOf(name)),
       maxStates: this.limit,
+      labels: this.labels,
       onProgress: this.onProgress,
     };
   }
 
-  /**
-   * Compares the new code with the new specification, as `conform` does. Returns undefined if the
-   * time runs out.
-   */
-  private async conform(): Promise<LockstepResult | undefined> {
+  /** Checks the new version after its graph has been explored. */
+  private checkAgain(): Promise<LockstepResult> {
     const { job, after } = this;
-    const selected = selectedIn(after.binding, job);
-    const onProgress = ({ states }: LockstepProgress): void => {
-      // A difference in pure code is known by now, and the time limit must not lose its path.
-      if (!this.onProgress(states) && isLive(after.binding)) throw new TimeUp();
-    };
-    return checkBinding(
-      {
-        selected,
-        model: after.model,
-        program: () => after.program,
-        root: rootOf(job),
-        isShipped: false,
-      },
-      { ceiling: 2 * this.limit, skips: ['properties'] },
-      { onProgress },
-    )
-      .then(({ result }) => result)
-      .catch((error: unknown) => {
-        if (error instanceof TimeUp) return undefined;
-        throw error;
-      });
+    // A difference in pure code is known by now, and the time limit must not lose its path.
+    const goOn: OnProgress = (states) => this.onProgress(states) || !isLive(after.binding);
+    return search(job, after, 2 * this.limit, { goOn });
   }
 }

@@ -14,20 +14,20 @@ import {
   divergenceText,
   type LockstepProgress,
   type LockstepResult,
-  limitsOf,
   reportModel,
   type WideModel,
 } from '../../runner/index.ts';
 import {
   type Budget,
-  checkBinding,
   isChild,
   isLive,
   type Observers,
   type Selected,
 } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
+import { actingStateAt } from './acting-state.ts';
 import {
+  type Bindings,
   type Bound,
   boundAlike,
   boundTo,
@@ -36,14 +36,17 @@ import {
   OldVersionError,
   selectedIn,
 } from './bounds-node.ts';
+import { callsAgree } from './calls.ts';
+import { checkVersion, summaryOf } from './check-node.ts';
+import { generatedIn } from './checks-node.ts';
 import { identityOf, Labels } from './graph.ts';
 import {
+  type Look,
   type ModelJob,
   type ModelReview,
   NOT_CHECKED_OUT,
   ONLY_NEW,
   type OnProgress,
-  rootOf,
   TimeUp,
 } from './job.ts';
 import { reviewLink } from './links-node.ts';
@@ -53,14 +56,13 @@ import { type Identity, Recorder, type Trails } from './trails.ts';
 export interface Listener {
   readonly onProgress: OnProgress;
   /** Called when the new code and the new specification differ, before the difference is shrunk. */
-  onDifference(): void;
+  onDifference(action: string | undefined): void;
 }
 
 /** @throws TlaError if the new version cannot be loaded */
 export async function testModel(
   job: ModelJob,
-  before: AnyBinding,
-  after: AnyBinding,
+  { before, after }: Bindings,
   listener: Listener,
 ): Promise<Partial<ModelReview>> {
   if (isChild(after) && job.checkedOut === undefined) return { unread: NOT_CHECKED_OUT };
@@ -68,11 +70,17 @@ export async function testModel(
   let found: Partial<ModelReview> = {};
   try {
     const version = boundTo(after, await newModel(job, after));
-    if (job.only !== undefined) return findingsOf(job, version, await test.look(version, job.only));
+    if (job.look !== undefined) {
+      const result = await test.look(version, job.look);
+      return { complete: result.verdict === 'identical', ...findingsOf(job, version, result) };
+    }
+
     const own = await test.run(version, true);
     found = findingsOf(job, version, own.result);
     if (own.result.verdict !== 'identical') return found;
-    const { leftOut = found.leftOut, ...compared } = await test.compare(before, own);
+    if (callsAgree(job.calls)) return { ...found, complete: true };
+
+    const { leftOut = found.leftOut, ...compared } = await test.compare(await before(), own);
     return { ...found, ...compared, leftOut, complete: true };
   } catch (error) {
     if (error instanceof TimeUp)
@@ -98,10 +106,9 @@ function findingsOf(job: ModelJob, version: Bound, result: LockstepResult): Part
     return { ...counts, ...refutation(job, version, divergence), complete: true };
   if (violation === undefined)
     return {
-      ...counts,
+      ...summaryOf(result),
       leftOut: message ?? live?.pending,
       notChecked: properties?.notChecked,
-      limits: limitsOf(result),
     };
   const path = violation.path.slice(1).flatMap(({ label }) => label ?? []);
   return { ...counts, violated: { property: violation.name, path, link: undefined } };
@@ -118,6 +125,7 @@ function refutation(job: ModelJob, version: Bound, divergence: Divergence): Part
   return {
     refuted: 1,
     difference: { ...divergenceDocument(version.model, divergence, undefined), link },
+    actingState: actingStateAt(version.model, divergence),
     details: divergenceText(shown, divergence, {
       code: undefined,
       notes: [],
@@ -127,7 +135,9 @@ function refutation(job: ModelJob, version: Bound, divergence: Divergence): Part
 }
 
 /** Thrown to end a test at its first difference, without shrinking it. */
-class Found extends Error {}
+class FirstDifference extends Error {}
+
+const ONLY_STEPS: Budget = { skips: ['properties', 'choices'], audit: 'off' };
 
 class ModelTest {
   /** The number of states that the latest test has reported. */
@@ -151,9 +161,9 @@ class ModelTest {
     if (!this.listener.onProgress(states) && !this.hasDifference) throw new TimeUp();
   };
 
-  private readonly onDifference = (): void => {
+  private readonly onDifference = (action: string | undefined): void => {
     this.hasDifference = true;
-    this.listener.onDifference();
+    this.listener.onDifference(action);
   };
 
   /**
@@ -179,57 +189,49 @@ class ModelTest {
     const result = await this.check(
       version,
       canGenerate ? {} : { generated: 0 },
-      { skips: isReviewed && (checks || spec) ? [] : ['properties', 'choices'] },
+      isReviewed ? { skips: checks || spec ? [] : ['properties'] } : ONLY_STEPS,
       { record, onDifference: isReviewed ? this.onDifference : undefined },
     );
     return { version, result, trails };
   }
 
   /** @param changes replaces some settings of a wide model */
-  private async check(
+  private check(
     version: Bound,
     changes: Pick<WideModel, 'far' | 'generated'>,
     budget: Budget,
     observers: Omit<Observers, 'onProgress'>,
   ): Promise<LockstepResult> {
     const { model, wide } = this.selected;
-    const selected = { binding: version.binding, model, wide: wide && { ...wide, ...changes } };
-    const { result } = await checkBinding(
-      {
-        selected,
-        model: version.model,
-        program: () => version.program,
-        root: rootOf(this.job),
-        isShipped: false,
-      },
-      { ...budget, audit: 'off' },
-      { ...observers, onProgress: this.goOn },
-    );
-    return result;
+    const selected = { model, wide: wide && { ...wide, ...changes } };
+    const watching = { ...observers, onProgress: this.goOn };
+    return checkVersion(this.job, version, selected, budget, watching);
   }
 
-  /**
-   * Looks for a difference in some actions. Generated states show one soonest, but a far run also
-   * shows that it is reachable.
-   */
-  async look(version: Bound, only: readonly string[]): Promise<LockstepResult> {
-    const { far, generated } = this.selected.wide ?? {};
-    const test = (
-      options: Pick<WideModel, 'far' | 'generated'>,
-      onDifference?: () => void,
-    ): Promise<LockstepResult> =>
-      this.check(version, options, { only, skips: ['properties', 'choices'] }, { onDifference });
-    const inStates = { far: { count: 0, depth: 0 }, generated };
+  /** Generated states show a difference soonest, but a far run also shows that it is reachable. */
+  async look(version: Bound, { only, wantsPath }: Look): Promise<LockstepResult> {
+    const budget = { ...ONLY_STEPS, only };
+    const { wide } = this.selected;
+    if (wide === undefined || generatedIn(this.selected) === 0)
+      return this.check(version, {}, budget, { onDifference: this.onDifference });
+
+    const inStates = { far: { count: 0, depth: 0 }, generated: wide.generated };
+    const stop = (action: string | undefined): never => {
+      this.onDifference(action);
+      throw new FirstDifference();
+    };
     try {
-      return await test(inStates, () => {
-        throw new Found();
-      });
+      // Compiling all actions would take longer than the test. Only an explanation needs them.
+      const part = boundTo(version.binding, version.model, only);
+      return await this.check(part, inStates, budget, { onDifference: stop });
     } catch (error) {
-      if (!(error instanceof Found)) throw error;
+      if (!(error instanceof FirstDifference)) throw error;
     }
-    this.onDifference();
-    const inRuns = await test({ far, generated: 0 });
-    const result = inRuns.divergence === undefined ? await test(inStates) : inRuns;
+
+    const inRuns = wantsPath
+      ? await this.check(version, { far: wide.far, generated: 0 }, budget, {})
+      : undefined;
+    const result = inRuns?.divergence ? inRuns : await this.check(version, inStates, budget, {});
     // The other models have been dropped by now, so the review must not pass.
     if (result.divergence === undefined)
       throw usageError(

@@ -5,9 +5,9 @@
 
 import { readFileSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { AnyBinding } from '../../runner/index.ts';
-import { resolverFor } from '../../runner/index-node.ts';
+import { importBindings, resolverFor } from '../../runner/index-node.ts';
 import { decodeText } from '../../support/index.ts';
 import { isFile } from '../../support/index-node.ts';
 import type { Checks } from './checks-node.ts';
@@ -50,7 +50,7 @@ export interface Ready extends Version {
    * The URL of the module that exports the bindings, and the folder that their paths are relative
    * to.
    */
-  readonly loaded: { readonly url: string; readonly home: string };
+  readonly loaded: { readonly url: string; readonly home: string; readonly isOwn: boolean };
   readonly exported: Readonly<Record<string, unknown>>;
   readonly bindings: readonly AnyBinding[];
   readonly checks: Checks;
@@ -118,6 +118,12 @@ function importedBy(text: string): readonly string[] {
 }
 
 const TYPED = /\.([cm]?)ts$/;
+const COMPILED = '.review-modules';
+
+/** The file to which `loadable` compiles one of Lockstep's own modules. */
+export function compiledFile({ snapshot }: Version, path: string): string {
+  return join(snapshot.root, COMPILED, path.replace(TYPED, '.$1js'));
+}
 
 /**
  * Prepares the modules of a version for Node. A user's modules run in the snapshot as they are.
@@ -127,13 +133,14 @@ const TYPED = /\.([cm]?)ts$/;
  *   module
  */
 export function loadable(
-  { snapshot, texts, engine, entry, isOwn }: Version,
+  version: Version,
   compile?: Compile,
 ): { readonly folder: string; readonly url: string } {
+  const { snapshot, texts, engine, entry, isOwn } = version;
   if (!isOwn) return { folder: snapshot.root, url: pathToFileURL(join(snapshot.root, entry)).href };
-  const folder = join(snapshot.root, compile === undefined ? '.review-sources' : '.review-modules');
+  const folder = join(snapshot.root, compile === undefined ? '.review-sources' : COMPILED);
   const fileOf = (path: string): string =>
-    join(folder, compile === undefined ? path : path.replace(TYPED, '.$1js'));
+    compile === undefined ? join(folder, path) : compiledFile(version, path);
   for (const [path, text] of texts) {
     const isCompiled = compile !== undefined && TYPED.test(path);
     writeText(fileOf(path), isCompiled ? compile(path, text) : text);
@@ -141,6 +148,11 @@ export function loadable(
   for (const path of engine)
     writeText(fileOf(path), reexportOf(new URL('./engine.ts', import.meta.url)));
   return { folder, url: pathToFileURL(fileOf(entry)).href };
+}
+
+/** Lockstep's own modules are compiled already, so Node can load them as they are. */
+export function exportsOf({ url, isOwn }: Ready['loaded']): Promise<Ready['exported']> {
+  return isOwn ? import(url) : importBindings('', fileURLToPath(url));
 }
 
 /**

@@ -46,6 +46,14 @@ const pure = (model: string, more = '') => `anyBinding({
   }),
 })`;
 
+const twice = (binding: string) =>
+  binding.replace("{ type: 'Leave' }]", "{ type: 'Leave' }, { type: 'Leave', back: true }]");
+
+const WITH_CHANCE = DOOR.replace('Naturals', 'Naturals, TLC').replace(
+  "people' = people + 1",
+  "people' = people + RandomElement({1})",
+);
+
 /** It leaves out the variable `alarm`. */
 const live = (model: string, counts = '', more = '') => `liveBinding({
   protocol: 'door', spec: 'Door.tla', models: [${model}], ${more}
@@ -57,12 +65,12 @@ const live = (model: string, counts = '', more = '') => `liveBinding({
   read: ({ people }) => ({ people }),
 })`;
 
-function projectWith(binding: string) {
+function projectWith(binding: string, door: string = DOOR) {
   const project = tankProject();
   onTestFinished(() => project.remove());
   project.write({
     '.gitignore': 'node_modules',
-    'Door.tla': DOOR,
+    'Door.tla': door,
     'Door.cfg': 'INIT Init NEXT Next CONSTANT Max = 3',
     'door.mjs': CODE,
     'states.mjs':
@@ -93,19 +101,22 @@ describe.each([
   ['pure code', pure(SEARCHED), undefined],
   ['pure code on walks', pure(WALKED), undefined],
   ['pure code with a wide model', pure(SEARCHED, WIDE), undefined],
+  ['pure code that only refines', pure(SEARCHED, "relation: 'refines',"), 'one-way'],
+  ['pure code with two actions for one step', twice(pure(SEARCHED)), 'compared as a set'],
+  ['pure code of a specification with chance', pure(SEARCHED), 'random', WITH_CHANCE],
   ['a live system', live(SEARCHED), 'alarm, which `read` leaves out'],
   ['a live system with endless states, on walks', live(WALKED, 'door.visits++;'), 'alarm'],
   ['a live system with variants', live(SEARCHED, 'door.visits++;', 'variants: 2,'), 'at most 2'],
-])('%s', (_, binding, limit) => {
+])('%s', (_, binding, limit, door = DOOR) => {
   test('has the same models and limits in every command', async () => {
-    const { project, json } = projectWith(binding);
+    const { project, json } = projectWith(binding, door);
     const conform = await json('conform binding.mjs');
     const limits = limitsIn(conform);
     expect(conform.verdict).toBe('identical');
     if (limit !== undefined) expect(String(limits)).toContain(limit);
 
-    const [door] = bindingsIn(await importFile(join(project.path, 'binding.mjs')));
-    const asserted = await expectLockstep(door ?? expect.fail(), { root: project.path });
+    const [loaded] = bindingsIn(await importFile(join(project.path, 'binding.mjs')));
+    const asserted = await expectLockstep(loaded ?? expect.fail(), { root: project.path });
     expect([asserted.outcome, limitsIn(asserted)]).toEqual([conform.outcome, limits]);
 
     const mutate = await json('mutate binding.mjs --files door.mjs');
@@ -124,9 +135,7 @@ describe.each([
       'unchanged',
       namesIn(conform.models),
     ]);
-    // A review searches pure code by itself, and does not state the assumptions of a proof.
-    const isPure = binding.startsWith('anyBinding');
-    expect(limitsIn(review)).toEqual(limits.filter((one) => !(isPure && /^Assumed/.test(one))));
+    expect(limitsIn(review)).toEqual(limits);
   });
 });
 

@@ -76,7 +76,7 @@ async function reviewed(args: string, ...edits: readonly Edit[]): Promise<string
   edit(edits);
   const limits = ['--seconds', '600', '--mutant-seconds', '600'];
   const { out, err } = await folder
-    .run(['review', ...limits, '--binding', ...args.split(' '), '--workers', '1'])
+    .run(['review', ...limits, '--binding', ...args.split(' '), '--workers', '1', '--verbose'])
     .finally(() => git('checkout', '.'));
   return out || err;
 }

@@ -245,14 +245,14 @@ export function step(limit, s, action) {
 
   test("if an edit changes one action's branch in a function that dispatches all actions, `review` lists only that action as affected", async () => {
     const { out } = await reviewed('src/step.ts', 'Add(limit, s, k)', 'Add(+limit, s, k)');
-    expect(out).toMatch(/^ {2}step, used by Add$/m);
+    expect(out).toMatch(/^step, used by Add: the code changed/m);
     expect(out).toMatch(/2 of 2 mutants killed/);
   });
 
   test('if an edit changes a callback inside the code of one action, `review` lists that action as affected, and not the other action', async () => {
     const { out } = await reviewed('src/step.ts', 's.count - 1', '-1 + s.count');
-    expect(out).toMatch(/^ {2}Remove\b/m);
-    expect(out).not.toMatch(/^ {2}(Add|step)\b/m);
+    expect(out).toMatch(/^Remove\b/m);
+    expect(out).not.toMatch(/^(Add|step)\b/m);
     expect(out).toMatch(/2 of 2 mutants killed/);
   });
 });

@@ -50,7 +50,9 @@ test.each([
   ['a comment', '/** One step. */', '// Indeed.', true],
   ['a type', 'n: number', 'n: Kind', true],
   ['blanks, and a comma that a formatter adds', 'step(n: number)', 'step(\n n: number,\n)', true],
+  ['type parameters', 'step(n', 'step<A, B>(n', true],
   ['a number', 'n + 1', 'n + 2', false],
+  ['a comma that changes an expression', 'n + 1', 'n, + 1', false],
 ])(
   'only an edit that affects runtime behaviour counts as a change: %s',
   (_, right, wrong, isSame) => {

@@ -188,8 +188,8 @@ test('`lockstep review` reports the violation of an invariant newly added to the
 });
 
 test('if an edit selects another SPECIFICATION in the .cfg file, `lockstep review` names the action that is no longer possible', () => {
-  expect(review(new Dial().commit().edit(['Dial.cfg', 'Spec', 'Idle']))).toContain(
-    'Turn is no longer possible where it was before',
+  expect(review(new Dial().commit().edit(['Dial.cfg', 'Spec', 'Idle']))).toMatch(
+    /^Changed +.*Turn/m,
   );
 });
 

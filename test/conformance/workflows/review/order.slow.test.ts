@@ -64,7 +64,7 @@ test.each<[string, string, number, boolean, RegExp]>([
     SORTED,
     3,
     false,
-    /1 model, 9 states, 13 transitions\n(?!Assumed).*^UNCHANGED +No reachable transition changed/ms,
+    /1 model, 9 states, 13 transitions\n(?!Assumed +the order).*^UNCHANGED +No reachable transition changed/ms,
   ],
   [LEAST, SORTED, 9, false, / 513 states, .*^Assumed +the order of sets.*^UNCHANGED/ms],
 ])(

@@ -1,4 +1,4 @@
-/** A review shows each rule of the specification beside its code. */
+/** With --verbose, a review shows each rule of the specification beside its code. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -53,7 +53,7 @@ const reviewed = async (...edits: readonly Edit[]): Promise<string> =>
   (
     await lift()
       .edit(...edits)
-      .run([...REVIEW, 'HEAD'])
+      .run([...REVIEW, 'HEAD', '--verbose'])
   ).out;
 
 test('a removed guard is shown beside the unchanged code, without comments', async () => {
@@ -147,7 +147,8 @@ test('a long function is cut to the lines around its change', async () => {
   const project = lift({
     'lift.js': CODE.replace('  if (s.x === 2)', `${'  void 0;\n'.repeat(60)}  if (s.x === 2)`),
   });
-  const { out } = await project.edit(['lift.js', '=== 2', '> 0']).run([...REVIEW, 'HEAD']);
+  project.edit(['lift.js', '=== 2', '> 0']);
+  const { out } = await project.run([...REVIEW, 'HEAD', '--verbose']);
   expect(out).toMatch(/function Down\(s\) \{\n +\.\.\.\n( +void 0;\n){3} +- /);
 });
 

@@ -66,7 +66,9 @@ export class Dial extends Folder {
 
   commit(): this {
     this.git('init');
-    this.git('add', '--all', '--', ':!node_modules');
+    // Git refuses to leave out a path that it ignores anyway.
+    const isIgnored = this.read('.gitignore').includes('node_modules');
+    this.git('add', '--all', '--', isIgnored ? '.' : ':!node_modules');
     this.git('commit', '--message', 'Work');
     return this;
   }

@@ -71,7 +71,7 @@ export const tank = anyBinding({
 }
 
 function review(project: Dial, ...more: readonly string[]): ReturnType<Dial['run']> {
-  return project.run([...REVIEW, 'HEAD', ...more], { columns: 1000 });
+  return project.run([...REVIEW, 'HEAD', '--verbose', ...more], { columns: 1000 });
 }
 
 describe.each<[Kind, number]>([

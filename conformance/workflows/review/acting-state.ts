@@ -1,0 +1,83 @@
+/** Picks the part of a state that a reader needs in order to follow one step. */
+import {
+  calledBy,
+  type Expr,
+  elementsOf,
+  forEachChild,
+  type Heap,
+  K_SET,
+  type Model,
+  type OpSym,
+} from '../../checker/index.ts';
+import { type Divergence, explicit, messageText, receiverOf } from '../../runner/index.ts';
+import { functionEntries } from '../../traces/index.ts';
+import { actionOf } from './graph.ts';
+
+/**
+ * Describes the variables that the step's action uses. By convention, its first parameter is the
+ * process that takes it. So a function of the processes shows only that entry, and a set of
+ * messages shows only those for that process.
+ * @param state the value of each variable, by name
+ * @param step a label such as `Vote(a1, 2)`
+ */
+export function actingState(
+  { heap, module }: Model,
+  state: readonly (readonly [name: string, value: number])[],
+  step: string,
+): readonly string[] {
+  const definition = module.lookup(actionOf(step));
+  const used = definition?.k === 'op' ? variablesOf(definition) : undefined;
+  const [, parameters = ''] = /^[^(]*\(([^)]*)/.exec(step) ?? [];
+  const [actor, ...others] = parameters.split(', ').map(unquoted);
+  const isActor = (value: number | undefined): boolean =>
+    value !== undefined && unquoted(heap.toText(value)) === actor;
+
+  const shown = state.filter(([name]) => used?.has(name) !== false);
+  return shown.flatMap(([name, given]) => {
+    const value = explicit(heap, given);
+    const own = heap.isFn(value) && functionEntries(heap, value).find(([key]) => isActor(key));
+    if (own) return `${name}[${heap.toText(own[0])}] = ${heap.toText(own[1])}`;
+
+    const messages = messagesIn(heap, value);
+    if (messages === undefined || actor === '') return `${name} = ${heap.toText(value)}`;
+    const texts = messages
+      .filter((one) => isActor(receiverOf(heap, one)))
+      .map((one) => messageText(heap, one, undefined) ?? heap.toText(one));
+    // The messages that name the step's other parameters are most likely the ones that it handles.
+    const relevance = (text: string): number =>
+      others.filter((word) => text.includes(word)).length +
+      Number(text.split(' ').some((word) => word.length > 3 && step.includes(word)));
+    return texts.toSorted((a, b) => relevance(b) - relevance(a)).map((one) => `${name} has ${one}`);
+  });
+}
+
+const unquoted = (text: string): string => text.replace(/^"(.*)"$/s, '$1');
+
+/** The elements of a set, if it has some and all are messages. */
+function messagesIn(heap: Heap, value: number): readonly number[] | undefined {
+  const elements = heap.kind(value) === K_SET ? elementsOf(heap, value) : [];
+  const areMessages = elements.every((one) => receiverOf(heap, one) !== undefined);
+  return elements.length > 0 && areMessages ? elements : undefined;
+}
+
+/** The variables that a definition reads or changes. */
+function variablesOf(definition: OpSym): ReadonlySet<string> {
+  const found = new Set<string>();
+  const definitions = new Set([definition]);
+  const visit = (x: Expr): void => {
+    if (x.k === 'prim' && x.op === 'UNCHANGED') return;
+    if (x.k === 'ref' && x.sym.k === 'var') found.add(x.sym.name);
+    if (x.k === 'call') for (const op of calledBy(x)) if (op.k === 'op') definitions.add(op);
+    forEachChild(x, visit);
+  };
+  for (const { body } of definitions) if (body !== undefined) visit(body);
+  return found;
+}
+
+/** The same for the state in which code and specification differ. */
+export function actingStateAt(model: Model, { path, step }: Divergence): readonly string[] {
+  const values = path.at(-1)?.values ?? [];
+  const names = model.module.variables.map(({ name }) => name);
+  const state = values.map((value, i) => [names[i] ?? '', value] as const);
+  return step === undefined ? [] : actingState(model, state, step.label);
+}

@@ -1,0 +1,72 @@
+/** Decides in which order the models of a review run, and which looks come before them. */
+import type { AnyBinding } from '../../runner/index.ts';
+import { groupBy } from '../../support/index.ts';
+import type { Method, ModelJob } from './job.ts';
+import type { PlannedJob } from './scope-node.ts';
+
+/** A binding that the change may affect. */
+export interface Affected {
+  readonly binding: AnyBinding;
+  readonly jobs: readonly PlannedJob[];
+  /** A guess at the actions that have changed. */
+  readonly touched: () => readonly string[];
+}
+
+/** In a quick review, a search ends after this many states. */
+const QUICK_STATES = 2_000;
+
+/**
+ * Wide models find the most bugs for their time, so they come first, and the bindings take turns.
+ * The searches and then the walks follow, smallest first.
+ */
+export function inOrder(jobs: readonly PlannedJob[]): readonly PlannedJob[] {
+  const of = (method: Method): readonly PlannedJob[] => jobs.filter((job) => job.method === method);
+  const turns = [...groupBy(of('wide'), ({ binding }) => binding).values()].flatMap((own) => [
+    ...own.entries(),
+  ]);
+  const others = [of('search'), of('walks')].flatMap((some) =>
+    some.toSorted((a, b) => a.expectedStates - b.expectedStates),
+  );
+  return [...turns.sort(([a], [b]) => a - b).map(([, job]) => job), ...others];
+}
+
+/** Looks at the changed actions in generated states. */
+export function firstLooks(all: readonly Affected[]): readonly ModelJob[] {
+  return inOrder(all.flatMap((one) => looksAt(one, true)));
+}
+
+/**
+ * The jobs of a quick review. If no binding of a protocol can show the changed actions in generated
+ * states, each of them gets a look at all actions in one model.
+ */
+export function quickLooks(all: readonly Affected[]): readonly ModelJob[] {
+  const protocols = groupBy(all, ({ binding }) => binding.protocol);
+  return inOrder(
+    [...protocols.values()].flatMap((bindings) => {
+      const looks = bindings.flatMap((one) => looksAt(one, false));
+      return looks.length > 0 ? looks : bindings.flatMap(({ jobs }) => lookAtAll(jobs));
+    }),
+  );
+}
+
+/**
+ * The actions of a binding that only refines its specification are events, whose names do not tell
+ * which code they run.
+ */
+function looksAt({ binding, jobs, touched }: Affected, wantsPath: boolean): readonly PlannedJob[] {
+  const wide = binding.relation === 'refines' ? [] : jobs.filter((job) => job.hasGeneratedStates);
+  const only = wide.length === 0 ? [] : touched();
+  return only.length === 0 ? [] : wide.map((job) => ({ ...job, look: { only, wantsPath } }));
+}
+
+function lookAtAll(jobs: readonly PlannedJob[]): readonly PlannedJob[] {
+  const ordered = inOrder(jobs);
+  const job =
+    ordered.find(({ hasGeneratedStates }) => hasGeneratedStates) ??
+    ordered.find(({ method }) => method === 'search') ??
+    ordered[0];
+  if (job === undefined) return [];
+
+  const maxStates = Math.min(job.maxStates, QUICK_STATES);
+  return [{ ...job, maxStates, look: { only: undefined, wantsPath: false } }];
+}

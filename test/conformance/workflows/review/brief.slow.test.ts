@@ -1,0 +1,98 @@
+/** The short form of a review, and `--quick`. */
+import { expect, test } from 'vitest';
+import { Dial, type Edit, REVIEW } from './support.ts';
+
+const SPEC = String.raw`---- MODULE Lamps ----
+EXTENDS Naturals
+VARIABLES level, colour
+Lamp == {"hall", "porch"}
+Init == level = [l \in Lamp |-> 0] /\ colour = [l \in Lamp |-> "white"]
+Fits(n) == n <= 3
+Up(l) == Fits(level[l] + 1) /\ level' = [level EXCEPT ![l] = @ + 1] /\ UNCHANGED colour
+Jump(l) == Fits(level[l] + 2) /\ level' = [level EXCEPT ![l] = @ + 2] /\ UNCHANGED colour
+Off(l) == level[l] > 0 /\ level' = [level EXCEPT ![l] = 0] /\ UNCHANGED colour
+Next == \E l \in Lamp : Up(l) \/ Jump(l) \/ Off(l)
+====`;
+
+const CODE = `function Fits(n) {
+  return n <= 3;
+}
+export function Up(level, l) {
+  if (Fits(level[l] + 1)) level[l] += 1;
+}
+export function Jump(level, l) {
+  if (Fits(level[l] + 2)) level[l] += 2;
+}
+export function Off(level, l) {
+  level[l] = 0;
+}`;
+
+const BINDING = `import { liveBinding } from 'lockstep-consensus/live';
+import { Jump, Off, Up } from './lamps.js';
+export const lamps = liveBinding({
+  spec: 'Lamps.tla',
+  create: () => ({ hall: 0, porch: 0 }),
+  act: (level, { type, l }) => ({ Up, Jump, Off })[type](level, l),
+  read: (level) => ({ level, colour: { hall: 'white', porch: 'white' } }),
+});`;
+
+function lamps(...edits: readonly Edit[]): Dial {
+  const files = { 'Lamps.tla': SPEC, 'Lamps.cfg': 'INIT Init NEXT Next', 'lamps.js': CODE };
+  return new Dial({ ...files, 'binding.js': BINDING }).commit().edit(...edits);
+}
+
+const review = (project: Dial, ...more: readonly string[]) =>
+  project.run([...REVIEW, 'HEAD', ...more]);
+
+const HELPER_BUG: Edit = ['lamps.js', 'n <= 3', 'n < 3'];
+const HARMLESS: Edit = ['lamps.js', 'level[l] = 0', 'level[l] *= 0'];
+
+test("a bug in a helper is shown once, with only the acting lamp's state", async () => {
+  const { out } = await review(lamps(HELPER_BUG));
+  expect(out.match(/function Fits/g)).toHaveLength(1);
+  expect(out).toMatch(/^ {4}level\["hall"\] = \d\n {4}(Up|Jump)\("?hall"?\)\n/m);
+  expect(out).not.toMatch(/colour|level\["porch"\]/);
+  expect(out).toMatch(/^The specification also disagrees on (Up|Jump)$/m);
+});
+
+test('a matching change of both sides says that they agree', async () => {
+  const { out } = await review(lamps(HELPER_BUG, ['Lamps.tla', 'n <= 3', 'n < 3']));
+  expect(out).toMatch(/^.*; rule and code agree as far as compared\n.*\+ Fits.*\+ +return n < 3/s);
+  expect(out).toMatch(/^CHANGED/m);
+});
+
+test.each<[string, readonly Edit[], readonly string[], string]>([
+  ['alone', [], [], 'no difference between rule and code was found'],
+  ['beside a bug', [HELPER_BUG], [], 'rule and code were not fully compared'],
+  ['in a search that is cut', [], ['--max-states', '2'], 'rule and code were not fully compared'],
+])('a harmless edit %s claims no more than was compared', async (_, edits, flags, claim) => {
+  const { out } = await review(lamps(HARMLESS, ...edits), ...flags);
+  expect(out).toContain(`Off: the code changed; ${claim}\n`);
+});
+
+test('Markdown shows the short form, and folds the paths', async () => {
+  const project = lamps(HELPER_BUG);
+  await review(project, '--markdown', 'out.md');
+  const [shown, ...folded] = project.read('out.md').split('<details>');
+  expect(shown).toMatch(/\+ +return n < 3.*Example from/s);
+  expect(shown).not.toContain('A shortest path there');
+  expect(folded.join()).toContain('A shortest path there');
+});
+
+test('a quick review without generated states finds a bug by a short search', async () => {
+  const { code, out } = await review(lamps(HELPER_BUG), '--quick');
+  expect(code).toBe(20);
+  expect(out).toMatch(/function Fits.*^REFUTED/ms);
+});
+
+test('a quick review never says that the behaviour is unchanged', async () => {
+  const project = lamps(HELPER_BUG, ['Lamps.tla', 'n <= 3', 'n < 3']);
+  const { code, out } = await review(project, '--quick', '--json');
+  expect(code).toBe(0);
+  expect(JSON.parse(out)).toMatchObject({ verdict: 'tested', outcome: 'tested', isQuick: true });
+});
+
+test('a quick review still reports a weakened check', async () => {
+  const project = new Dial().commit().edit(['Dial.cfg', 'Safe Nested', 'Safe']);
+  expect((await review(project, '--quick')).out).toMatch(/^CHANGED.*not fully compared/m);
+});

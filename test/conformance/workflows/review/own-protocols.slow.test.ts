@@ -1,0 +1,85 @@
+/** Reviews edits of Lockstep's own protocols, in a copy of the repository. */
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test } from 'vitest';
+import { Dial, type Edit, REVIEW } from './support.ts';
+
+const ROOT = fileURLToPath(new URL('../../../..', import.meta.url));
+const COPIED = ['package.json', 'src', 'spec', 'conformance/bindings'];
+
+function repository(): Dial {
+  const project = new Dial({}, { node_modules: join(ROOT, 'node_modules') });
+  for (const path of COPIED)
+    cpSync(join(ROOT, path), join(project.path, path), { recursive: true });
+  project.write({ '.gitignore': 'node_modules' });
+  return project;
+}
+
+async function review(project: Dial, ...more: readonly string[]) {
+  const { code, out, err } = await project.run([...REVIEW, 'HEAD', ...more]);
+  expect(out.trimEnd().split('\n').length, out).toBeLessThanOrEqual(50);
+  return { code, out, err };
+}
+
+describe('an edit of Paxos', () => {
+  const file = 'src/paxos/actions.ts';
+  const bug: Edit = [file, 'm.bal < s.maxBal', 'm.bal <= s.maxBal'];
+  const harmless: Edit = [file, 'm.bal < s.maxBal', 's.maxBal > m.bal'];
+  const SMALL = ['--model', 'paxos/flexible'];
+
+  test('that is wrong names its action first, although some models then fail to start', async () => {
+    const { code, out, err } = await review(repository().commit().edit(bug));
+    expect(code).toBe(20);
+    expect(err).toContain('code and specification differ in Phase2b');
+    expect(out).toMatch(/^.*Phase2b.*\n {2}specification: spec\/paxos\/Paxos.tla/);
+  });
+
+  test('that is harmless is unchanged', async () => {
+    const { out } = await review(repository().commit().edit(harmless), ...SMALL);
+    expect(out).toMatch(/^UNCHANGED {2}No reachable transition changed/m);
+  });
+
+  test.each(['flexible', 'wide_4'])('that mends a bug is a change in %s', async (model) => {
+    const project = repository().edit(bug).commit().edit([file, bug[2], bug[1]]);
+    const { out } = await review(project, '--model', `paxos/${model}`);
+    expect(out).toMatch(/^Phase2b is possible where it was not before.*^CHANGED/ms);
+  });
+
+  test('in a helper shows the helper once, and names the actions', async () => {
+    const { out } = await review(
+      repository()
+        .commit()
+        .edit([
+          'src/paxos/log.ts',
+          'c.quorums).some((Q) => Q.every',
+          'c.quorums).some((Q) => Q.some',
+        ]),
+    );
+    expect(out.match(/code of HasPrepareQuorum/g)).toHaveLength(1);
+    expect(out).toMatch(/^Changed +ReceivePromise, Phase2a$.*^REFUTED/ms);
+  });
+
+  test('gets a quick test', async () => {
+    const wrong = await review(repository().commit().edit(bug), '--quick');
+    const right = await review(repository().commit().edit(harmless), '--quick');
+    expect([wrong.code, right.code]).toEqual([20, 0]);
+    expect(right.out).toMatch(/^Not run +paxos\/.*^TESTED/ms);
+  });
+});
+
+test('a binding of events shows the function of the action that both sides have changed', async () => {
+  const project = repository()
+    .commit()
+    .edit(
+      ['src/raft/leadership.ts', 's.transferee !== undefined', 's.transferee === j'],
+      [
+        'spec/raft/Raft.tla',
+        "transferee[i] = Nil\n    /\\ transferee' = [transferee EXCEPT ![i] = j]",
+        "transferee[i] # j\n    /\\ transferee' = [transferee EXCEPT ![i] = j]",
+      ],
+    );
+  const { out } = await review(project, '--model', 'raft/step/wide_4');
+  expect(out).toMatch(/code: src\/raft\/leadership.ts:\d+ \(changed\)\n +export function Transfer/);
+  expect(out).toMatch(/^CHANGED/m);
+});
