@@ -11,6 +11,13 @@ export {
   type Taken,
 } from './causes/accounts.ts';
 export { type Change, overlap, type Part } from './causes/changes.ts';
+export { type BlockedAction, blockedActions } from './causes/deadlock.ts';
+export {
+  type ExplainedGuard,
+  GuardCounter,
+  refusingGuards,
+  withValues,
+} from './causes/false-guards.ts';
 export { CapacityError, exceeded, STATE_NUMBERS } from './common/capacity.ts';
 export {
   type Advice,

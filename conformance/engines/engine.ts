@@ -5,6 +5,7 @@
 
 import type {
   AuditMode,
+  BlockedAction,
   CheckOptions,
   CheckResult,
   Counted,
@@ -212,6 +213,8 @@ export interface Answer extends Pick<CheckResult, 'verdict' | 'property' | 'mess
    * engine can load the model.
    */
   readonly reasons?: readonly Reason[];
+  /** In a deadlock, the false guards of each action. They too need the embedded engine. */
+  readonly blocked?: readonly BlockedAction[];
   readonly generated: number | undefined;
   readonly distinct: number | undefined;
   /**

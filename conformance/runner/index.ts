@@ -122,7 +122,7 @@ export {
   settingsOf,
   subjectOf,
 } from './project/subject.ts';
-export { constantsIn, falseGuards, type Guard, guardText } from './replay/guards.ts';
+export { constantsIn, type Guard, guardText } from './replay/guards.ts';
 export {
   type NamedTrace,
   type ReplayFailure,

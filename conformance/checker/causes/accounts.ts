@@ -46,6 +46,8 @@ export interface Objection {
     readonly loc: Loc;
     readonly changes: readonly Change[];
     readonly grounds: readonly Ground[];
+    /** True for an `\E` over an empty set. */
+    readonly isEmptyChoice?: boolean;
   }[];
 }
 
@@ -213,11 +215,17 @@ export class Accounts {
       loc: miss.term.x.loc,
       changes: miss.changes ?? [],
       grounds: new Grounds(fitter, miss).all(),
+      isEmptyChoice: this.isEmptyChoice(fitter, miss.term),
     }));
     const reads = fit.misses.flatMap(({ term, changes }) =>
       changes === undefined ? this.reader.reads(term, fitter.step) : [],
     );
     return { name: this.innermost(fitter, fit, label), reads, misses };
+  }
+
+  private isEmptyChoice({ reader, step }: Fitter, { x, env }: Term): boolean {
+    if (x.k !== 'quant' || x.q !== 'E') return false;
+    return ifPossible(() => reader.instances(x, env, step))?.length === 0;
   }
 
   private nearest(fitter: Fitter, ways: readonly Way[], limit?: number): Fit | undefined {

@@ -40,6 +40,7 @@ import {
   reasonText,
   shownTrace,
 } from './check.ts';
+import { deadlockText } from './deadlock.ts';
 import { traceText } from './trace.ts';
 
 /** One check. `property` is its name in the engine's answer. */
@@ -273,7 +274,7 @@ function problemOf(
         rule: verdict,
         message: text,
         places: at(subject.wanted?.next),
-        ...detailsOf(answer, subject, undefined),
+        ...detailsOf(answer, subject, deadlockText(answer.blocked)),
       };
     }
     default: {

@@ -42,6 +42,7 @@ import {
 import { type ItfAction, writeItfTrace } from '../../traces/index.ts';
 import { EXIT, errorDocument, type Host } from '../shared/host.ts';
 import type { PageStyle } from '../shared/page-style.ts';
+import { DEADLOCK_ADVICE, deadlockText } from './deadlock.ts';
 import { traceText } from './trace.ts';
 
 /**
@@ -175,6 +176,7 @@ export function answerDocument(
     ...(search === undefined ? {} : { queue: search.queue, initial: search.initial }),
     property,
     reasons: answer.reasons?.map(reasonDocument),
+    blocked: answer.blocked,
     message,
     ...(error === undefined ? {} : { error: errorDocument(error) }),
     bound,
@@ -298,7 +300,8 @@ function causeText(answer: Answer, subject: Subject, style: AnswerStyle): string
   if (verdict === 'ok') return '';
   // The verdict quotes only the first line of a message.
   if (verdict === 'incomplete') return message.includes('\n') ? message : '';
-  if (verdict === 'deadlock') return style.quiet ? '' : DEADLOCK_HELP;
+  if (verdict === 'deadlock')
+    return [deadlockText(answer.blocked), ...(style.quiet ? [] : [DEADLOCK_ADVICE])].join('\n');
   if (verdict === 'error' || unevaluated(answer, subject) !== undefined)
     return error?.render() ?? message;
   // The embedded engine's message already contains the error, so its violated property is shown
@@ -391,10 +394,6 @@ function actionsText({ actions = [], search, complete }: Answer, colors: Colors)
   const head = colors.bold(`${'action'.padEnd(name)} ${cell('steps')} ${cell('new states')}`);
   return [head, ...lines].join('\n');
 }
-
-/** Explains a deadlock, because it is often the first error that a new user sees. */
-const DEADLOCK_HELP = `In a deadlock, no step of the specification is possible.
-If the system is allowed to stop in this state, use --no-deadlock, or CHECK_DEADLOCK FALSE in the configuration.`;
 
 /** Reports that TLC or Apalache failed. @returns the exit code */
 export function engineFailed({ io }: Host, error: EngineFailure, json: boolean): number {

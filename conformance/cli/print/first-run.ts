@@ -3,6 +3,7 @@
 import { counted, grouped, joinBlocks, oneLine, truncate } from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
 import type { ExistingTools, Mention, Obstacle, Trial } from '../../workflows/index.ts';
+import { deadlockText } from './deadlock.ts';
 
 const MAX_MENTIONS = 5;
 
@@ -37,7 +38,7 @@ function mentionLines(mentions: readonly Mention[]): readonly string[] {
 
 /** @param chosenBy whether the user chooses a proposal by typing its number, or with an option */
 export function obstacleLines(
-  { path, finding, proposals }: Obstacle,
+  { path, finding, proposals, blocked }: Obstacle,
   chosenBy: 'number' | 'option',
 ): readonly string[] {
   const choices = proposals.flatMap(({ kind, line, effect }, index) => {
@@ -47,7 +48,8 @@ export function obstacleLines(
         : `${index === 0 ? '' : 'or '}--accept ${kind} adds`;
     return [`  ${label}: ${oneLine(line)}`, `      ${effect}`];
   });
-  return [`${oneLine(path)}: ${finding}`, ...choices];
+  const cause = blocked === undefined ? [] : deadlockText(blocked).split('\n');
+  return [`${oneLine(path)}: ${finding}`, ...cause.map((line) => `  ${line}`), ...choices];
 }
 
 /** @param argv the command, for the advice on how to confirm proposals */

@@ -8,11 +8,11 @@ import {
   type CheckResult,
   hasBehaviour,
   type Model,
-  reasonsOf,
   type SimulateResult,
   type Trace,
 } from '../../checker/index.ts';
 import type { ItfAction, ItfTrace } from '../../traces/index.ts';
+import { causeOf } from '../cause.ts';
 import type { Answer } from '../engine.ts';
 
 type Untimed = Omit<Answer, 'version' | 'seconds'>;
@@ -38,17 +38,15 @@ export function answerOf(
     testedParts,
     audit,
   } = result;
-  // The reasons need the real variables, so they are computed before ALIAS is applied.
-  const reasons = reasonsOf(model, {
-    ...result,
-    states: (result.trace?.states ?? []).map(({ values }) => values),
-  });
+  // The cause needs the real variables, so it is computed before ALIAS is applied.
+  const states = (result.trace?.states ?? []).map(({ values }) => values);
+  const cause = causeOf(model, result, states);
   const trace = result.trace && aliased(model, result.trace);
   return {
     engine: 'embedded',
     verdict,
     property,
-    ...(reasons.length === 0 ? {} : { reasons }),
+    ...cause,
     message,
     error,
     generated,

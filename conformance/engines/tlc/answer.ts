@@ -8,12 +8,11 @@ import {
   type Model,
   orUndefined,
   parseConfig,
-  type Reason,
-  reasonsOf,
   type Source,
   TlaError,
   type Verdict,
 } from '../../checker/index.ts';
+import { type Cause, causeOf } from '../cause.ts';
 import { type Answer, EngineFailure, type Question } from '../engine.ts';
 import type { Ended } from '../process/guarded.ts';
 import { moduleReader, sourceOf } from '../sources.ts';
@@ -89,10 +88,9 @@ export function answerOf(
     };
   try {
     const trace = counterexample(t, conclusion, model);
-    const reasons = model === undefined ? [] : reasonsIn(model, conclusion, trace);
     return {
       ...assembled(question, run, version, conclusion, trace),
-      ...(reasons.length === 0 ? {} : { reasons }),
+      ...(model && causeIn(model, conclusion, trace)),
     };
   } catch (error) {
     if (error instanceof TlaError)
@@ -105,15 +103,21 @@ export function answerOf(
  * Lets our own engine explain TLC's violation. That is impossible if an ALIAS has replaced the
  * variables.
  */
-function reasonsIn(
+function causeIn(
   model: Model,
   { verdict, property, error }: Conclusion,
   trace: Answer['trace'],
-): readonly Reason[] {
+): Cause {
   const { vars, states } = trace?.itf ?? { vars: [], states: [] };
   const names = model.module.variables.map(({ name }) => name);
-  if (verdict === 'safety' && vars.join() !== names.join()) return [];
-  return reasonsOf(model, { verdict, property, error, states: states.map(({ values }) => values) });
+  if (verdict !== 'assumption' && vars.join() !== names.join()) return {};
+  // An ALIAS may also keep the names, and change only the values.
+  if (verdict === 'deadlock' && model.alias !== undefined) return {};
+  return causeOf(
+    model,
+    { verdict, property, error },
+    states.map(({ values }) => values),
+  );
 }
 
 /**

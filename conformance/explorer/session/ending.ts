@@ -2,18 +2,21 @@
  * Explains the failures of a user's specification that are not a false invariant: deadlocks,
  * liveness violations and evaluation errors.
  */
-import { type Model, type TlaError, wholePartOf } from '../../checker/index.ts';
+import {
+  type BlockedAction,
+  blockedActions,
+  type Model,
+  type TlaError,
+  wholePartOf,
+} from '../../checker/index.ts';
 import { counted, truncate } from '../../support/index.ts';
 import { type Call, keyOf, pathTo } from '../api/path.ts';
-import type { About, Cycle, Failure, Guard, Path } from '../api/types.ts';
+import type { About, Cycle, Failure, Path } from '../api/types.ts';
 import { excerptOf, marksOf } from './explain.ts';
-import { isWithin, type Machine, type Move, type SpecGuards, type State } from './machine.ts';
+import { isWithin, type Machine, type Move, type State } from './machine.ts';
 
-/**
- * The most steps that a headline lists, and the most action instances whose guards it evaluates.
- */
+/** The most steps that a headline lists. */
 const MAX_LISTED = 4;
-const MAX_INSTANCES = 200;
 /** Longer guards, calls and messages are truncated. */
 const MAX_GUARD = 70;
 const MAX_CALL = 40;
@@ -25,7 +28,6 @@ const NO_MARKS = { servers: [], variables: [] } as const;
 interface Explored<T extends State> {
   readonly about: About;
   readonly machine: Machine<T>;
-  readonly specGuards: SpecGuards;
   /** The innermost action of a step, if it says more than the label. */
   inner(from: T, move: Move<T>): Call | undefined;
   at(path: Path): {
@@ -41,7 +43,7 @@ interface Explored<T extends State> {
  * @throws TlaError if a constraint cannot be evaluated
  */
 export function endingOf<T extends State>(
-  { about, machine, specGuards, inner, at }: Explored<T>,
+  { about, machine, inner, at }: Explored<T>,
   path: Path,
 ): Failure | undefined {
   const { program } = machine;
@@ -51,9 +53,7 @@ export function endingOf<T extends State>(
   if (about.subject.kind !== 'spec') return undefined;
   // The checker does not expand a state outside the constraints, so it reports no deadlock there.
   if (moves.length === 0 && model.checkDeadlock && isWithin(program, before, state))
-    return deadlockFailure(about, ({ action, parameters }) =>
-      specGuards.of(state, action, parameters),
-    );
+    return deadlockFailure(about, blockedActions(model, state.values, path.steps.length + 1));
   const { cycle } = about.subject;
   if (cycle === undefined || keyOf(cycle.path) !== keyOf(path)) return undefined;
   const first = path.steps.length - cycle.steps;
@@ -94,36 +94,19 @@ function listText(items: readonly string[], separator: string, max: number = MAX
   ].join(separator);
 }
 
-/** Names the guards that block the actions. */
-function deadlockFailure(
-  { actions, variables }: About,
-  guardsOf: (call: Call) => readonly Guard[],
-): Failure {
-  const calls = actions.flatMap(({ name, parameters }) =>
-    parameters.map((one): Call => ({ action: name, parameters: one })),
-  );
-  const blocked = (calls.length > MAX_INSTANCES ? [] : calls).flatMap((call) => {
-    const guards = guardsOf(call);
-    const failed = guards.findLast(({ result }) => result === 'fails');
-    if (failed === undefined) return [];
-    const isClose = guards.some(({ result }) => result === 'holds' || result === 'both');
-    return [
-      {
-        text: `${callText(call)} needs ${truncate(failed.text, MAX_GUARD)}`,
-        words: failed.text.split(/\W+/),
-        isClose,
-      },
-    ];
+/** Names the guards for which the actions wait. */
+function deadlockFailure({ variables }: About, blocked: readonly BlockedAction[]): Failure {
+  const waiting = blocked.filter(({ isWaiting, guards }) => isWaiting && guards.length > 0);
+  const reasons = waiting.map(({ step, others, guards }) => {
+    const needs = others === 0 ? 'needs' : `and ${counted(others, 'more step')} need`;
+    const texts = guards.map(({ text }) => truncate(text, MAX_GUARD));
+    return `${callText(step)} ${needs} ${listText(texts, ' or ')}`;
   });
-  // Most actions fail at their first guard, which usually tests a program counter. The others are
-  // the ones that wait.
-  const close = blocked.filter(({ isClose }) => isClose);
-  const waiting = close.length > 0 ? close : blocked;
-  const reasons = waiting.map(({ text }) => text);
+  const words = waiting.flatMap(({ guards }) => guards.flatMap(({ text }) => text.split(/\W+/)));
   const hint = 'If the system may stop here, add CHECK_DEADLOCK FALSE to the configuration.';
   return {
     servers: [],
-    variables: variables.filter((name) => waiting.some(({ words }) => words.includes(name))),
+    variables: variables.filter((name) => words.includes(name)),
     property: 'Deadlock',
     sentence: 'Deadlock: no step is possible in this state',
     detail: reasons.length === 0 ? hint : `${listText(reasons, '; ')}. ${hint}`,

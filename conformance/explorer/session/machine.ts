@@ -3,9 +3,9 @@
  * code side by side.
  */
 import {
-  compileProgram,
   constantValue,
   elementsOf,
+  GuardCounter,
   type Heap,
   K_FN,
   K_LONG,
@@ -15,10 +15,8 @@ import {
   loadValues,
   type Model,
   type Program,
-  plainLayout,
   type Sink,
   setOf,
-  withoutProperties,
   withPlace,
 } from '../../checker/index.ts';
 import type { Guard, Place, Step, Value } from '../api/types.ts';
@@ -160,32 +158,25 @@ function distinct(states: readonly State[]): State[] {
   return [...new Map(states.map((s) => [`${s.fpA},${s.fpB}`, s])).values()];
 }
 
-/**
- * Evaluates the guards of a specification. It has a separate program, because counting guards makes
- * a program slower.
- */
+/** Evaluates the guards of a specification for the page. */
 export class SpecGuards {
-  private readonly program: Program;
+  private readonly counter: GuardCounter;
 
   constructor(model: Model) {
-    this.program = compileProgram(withoutProperties(model), plainLayout(model.module), {
-      coverage: true,
-    });
+    this.counter = new GuardCounter(model);
   }
 
   /** The guards of an action with these parameters, in the order of the text. */
   of(state: State, name: string, parameters: readonly string[]): readonly Guard[] {
-    const { program } = this;
-    const { heap } = program.model;
-    program.guardCounts?.fill(0);
-    program.setSink({ action: -1, steps: false, offer: () => false, take: () => {} });
-    loadState(program, state);
-    program.instances.forEach((instance, i) => {
-      if (instance.name !== name || instance.parameters.length !== parameters.length) return;
-      if (instance.parameters.every((p, n) => heap.toText(p.value) === parameters[n]))
-        program.step(i);
-    });
-    const action = program.coverage()?.find((a) => a.name === name);
+    const { heap } = this.counter.model;
+    const counted = this.counter.count(
+      state.values,
+      (instance) =>
+        instance.name === name &&
+        instance.parameters.length === parameters.length &&
+        instance.parameters.every((p, n) => heap.toText(p.value) === parameters[n]),
+    );
+    const action = counted.find((a) => a.name === name);
     return (action?.guards ?? []).map((g) => ({
       side: 'spec',
       place: placeAt(g.at),

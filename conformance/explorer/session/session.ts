@@ -269,10 +269,10 @@ export class OpenSession<T extends State> implements Session {
    * The deadlock, cycle or evaluation error with which a path through a user's specification ends.
    */
   private ending(path: Path): Failure | undefined {
-    const { about, machine, specGuards } = this;
+    const { about, machine } = this;
     const inner = (from: T, move: Move<T>): Step['inner'] => this.causes.name(pathStep(from, move));
     const found = this.orError(() =>
-      endingOf({ about, machine, specGuards, inner, at: (one) => this.at(one) }, path),
+      endingOf({ about, machine, inner, at: (one) => this.at(one) }, path),
     );
     return found instanceof TlaError ? errorFailure(found, undefined) : found;
   }

@@ -1,21 +1,11 @@
-/**
- * Explains why the specification does not take a step, by listing the false guards and the
- * constants that the step reads.
- */
+/** Words the guards of a report, and lists the constants that a step reads. */
 
 import {
-  type ActionLabel,
   type Callee,
-  compileProgram,
   type Expr,
   forEachChild,
   formatLoc,
-  type GuardCoverage,
-  labelsOfInstance,
-  loadValues,
   type Model,
-  plainLayout,
-  withoutProperties,
 } from '../../checker/index.ts';
 import { settingText } from '../project/subject.ts';
 
@@ -34,49 +24,6 @@ export interface Guard {
 
 export function guardText({ file, line, text, usedAt }: Guard): string {
   return `${file}:${line}: ${text}${usedAt === undefined ? '' : ` (used at ${usedAt})`}`;
-}
-
-/** The guards that were evaluated and were never true. */
-export function refusingGuards(guards: readonly GuardCoverage[]): readonly GuardCoverage[] {
-  const failed = guards.filter((guard) => guard.true === 0 && guard.false > 0);
-  // A false IF condition only selects the other branch, so it is reported only if no real guard
-  // failed.
-  return failed.some(({ kind }) => kind === 'guard')
-    ? failed.filter(({ kind }) => kind === 'guard')
-    : failed;
-}
-
-/**
- * Returns the guards that refuse a step in a state, in source order. `at` is `file:line:column`.
- */
-export function falseGuards(
-  model: Model,
-  values: readonly number[],
-  step: ActionLabel,
-): readonly (Guard & { readonly at: string })[] {
-  const program = compileProgram(withoutProperties(model), plainLayout(model.module), {
-    coverage: true,
-  });
-  program.setSink({ action: -1, steps: false, offer: () => false, take() {} });
-  loadValues(program, values);
-  const isStep = ({ name, parameters }: ActionLabel): boolean =>
-    name === step.name &&
-    (step.parameters.length === 0 ||
-      parameters.every((p, n) => p.value === step.parameters[n]?.value));
-  program.instances.forEach((instance, i) => {
-    if (labelsOfInstance(instance).some(isStep)) program.step(i);
-  });
-  const guards = program.coverage()?.flatMap((action) => action.guards) ?? [];
-  return refusingGuards(guards).map(({ at, text, via: [call] = [] }) => {
-    const [, file = at, line] = /^(.*):(\d+):\d+$/.exec(at) ?? [];
-    return {
-      file,
-      line: Number(line),
-      text,
-      at,
-      ...(call === undefined ? {} : { usedAt: call.replace(/:\d+$/, '') }),
-    };
-  });
 }
 
 /**

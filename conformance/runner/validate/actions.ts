@@ -19,12 +19,12 @@ import {
   orUndefined,
   type Program,
   plainLayout,
+  refusingGuards,
   usageError,
   withoutProperties,
 } from '../../checker/index.ts';
 import { getOrCompute, groupBy } from '../../support/index.ts';
 import type { Fields, Json } from '../adapters/contract.ts';
-import { refusingGuards } from '../replay/guards.ts';
 import { type Branch, branchesOf, namesOf, passedAs } from './branches.ts';
 import { Choices, chosenNames } from './choices.ts';
 import { fromJson } from './json.ts';

@@ -2,6 +2,7 @@
 
 import { basename } from 'node:path';
 import {
+  type BlockedAction,
   type Config,
   loadModel,
   orUndefined,
@@ -15,6 +16,7 @@ import {
   configurationFile,
   findModel,
   shownPlace,
+  typedPath,
   withShownPlace,
 } from '../../runner/index-node.ts';
 import { randomShare } from '../../support/index-node.ts';
@@ -96,13 +98,24 @@ function asApalacheReads(config: Config): Config {
 }
 
 /** Rewrites the paths in an answer as the user would type them. */
-function withShownPlaces(cwd: string, { error, reasons, ...answer }: Answer): Answer {
+function withShownPlaces(cwd: string, { error, reasons, blocked, ...answer }: Answer): Answer {
   const shown = reasons?.map((reason) => ({ ...reason, loc: shownPlace(cwd, reason.loc) }));
   return {
     ...answer,
     error: error && withShownPlace(cwd, error),
     ...(shown === undefined ? {} : { reasons: shown }),
+    ...(blocked && { blocked: blocked.map((action) => withShownGuards(cwd, action)) }),
   };
+}
+
+function withShownGuards(cwd: string, action: BlockedAction): BlockedAction {
+  const guards = action.guards.map(({ at, file, usedAt, ...guard }) => ({
+    ...guard,
+    at: typedPath(cwd, at),
+    file: typedPath(cwd, file),
+    ...(usedAt === undefined ? {} : { usedAt: typedPath(cwd, usedAt) }),
+  }));
+  return { ...action, guards };
 }
 
 /** Rejects options that the engine does not support. @throws TlaError `usage` */

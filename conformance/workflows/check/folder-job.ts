@@ -4,7 +4,12 @@
  */
 
 import { basename } from 'node:path';
-import { type AuditSummary, exitCodeOf, TlaError } from '../../checker/index.ts';
+import {
+  type AuditSummary,
+  type BlockedAction,
+  exitCodeOf,
+  TlaError,
+} from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
 import { allowsDeadlock, checkVerdict, expectationText, limitsFact } from '../../runner/index.ts';
 import {
@@ -90,6 +95,8 @@ export interface Row {
    */
   readonly document?: object;
   readonly ways?: Exhibits['ways'];
+  /** The false guards of an unexpected deadlock. */
+  readonly blocked?: readonly BlockedAction[] | undefined;
 }
 
 /** Its `argv` checks only this model. */
@@ -213,12 +220,26 @@ export function errorRow(config: string, error: TlaError): Row {
   };
 }
 
-/** The advice for a violation in a model that states no expectation. */
-function adviceFor({ found }: Row): string {
+/**
+ * Words an unexpected violation. If the model states no expectation, it adds advice. The advice for
+ * a deadlock follows the false guards, because it would hide a guard that is wrong.
+ */
+function wordsFor(
+  { found }: Row,
+  wrong: string,
+  violation: Problem,
+  isStated: boolean,
+): Pick<Problem, 'message' | 'details'> {
+  const details = [violation.message, violation.details].join('\n').trim();
+  if (isStated) return { message: wrong, details };
+
   const comment = `add the comment \\* expect: ${found}`;
-  return found === 'deadlock'
-    ? `If the system may stop in that state, add CHECK_DEADLOCK FALSE to the configuration. If the model exists to show this deadlock, ${comment}`
-    : `The counterexample shows what to fix. If the model exists to show this violation, and need not check anything else, ${comment}`;
+  if (found === 'deadlock') {
+    const advice = `If the system may stop in that state, add CHECK_DEADLOCK FALSE to the configuration. If the model exists to show this deadlock, ${comment}`;
+    return { message: wrong, details: `${details}\n\n${advice}` };
+  }
+  const advice = `The counterexample shows what to fix. If the model exists to show this violation, and need not check anything else, ${comment}`;
+  return { message: `${wrong}. ${advice}`, details };
 }
 
 function livenessOf({ verdict, property }: Answer, { question }: CheckTask): Pick<Row, 'liveness'> {
@@ -290,13 +311,13 @@ function rowOf(
       found !== undefined && wrongVerdict(expectation, found) !== undefined ? cause : undefined;
     const problem = violation && {
       ...violation,
-      message: job.model.isStated ? wrong : `${wrong}. ${adviceFor(row)}`,
-      details: [violation.message, violation.details].join('\n').trim(),
+      ...wordsFor(row, wrong, violation, job.model.isStated),
       places: [...violation.places, comment],
     };
     return {
       ...failed,
       ...livenessOf(answer, task),
+      blocked: answer.blocked,
       status: 'unexpected',
       problem: problem ?? remark('unexpected', wrong),
     };

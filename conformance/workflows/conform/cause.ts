@@ -4,12 +4,11 @@
  */
 import { resolve } from 'node:path';
 import {
-  Accounts,
   type ActionLabel,
-  formatLoc,
-  type Loc,
+  type ExplainedGuard,
+  GuardCounter,
   type Model,
-  type Objection,
+  withValues,
 } from '../../checker/index.ts';
 import {
   codePlace,
@@ -17,8 +16,6 @@ import {
   definitionEnd,
   definitionExcerpt,
   definitionsIn,
-  falseGuards,
-  type Guard,
   guardText,
   lineExcerpt,
   type SourceExcerpt,
@@ -28,13 +25,11 @@ import {
   type Catalogue,
   callersOf,
   isLive,
-  type Place,
   parsePlace,
   type Selected,
   shownPath,
   sourceReader,
 } from '../../runner/index-node.ts';
-import { attempt } from '../../support/index.ts';
 import { frameText, userFrames } from '../../support/index-node.ts';
 
 interface InSpecification {
@@ -83,47 +78,13 @@ function refusedStep({
   return { action: step.action, before, after: code[0] ?? before };
 }
 
-/**
- * The compiled specification decides which guards are false. The values come from the objection
- * that the explorer shows too, for the choice below an `\E` that is nearest to the code's step.
- */
 function explainedGuards(
   model: Model,
   { action, before, after }: RefusedStep,
-): readonly (Guard & { readonly values: readonly string[] })[] {
-  const step = {
-    before,
-    after,
-    name: action.name,
-    parameters: action.parameters.map(({ value }) => value),
-  };
-  // The divergence must be reported even if its values cannot be evaluated.
-  const objection = attempt(() => new Accounts(model).objection(step));
-  const misses = (objection?.misses ?? []).filter(({ grounds }) => grounds[0]?.holds === false);
-
-  return falseGuards(model, before, action).map((guard) => {
-    const miss =
-      misses.find(({ loc }) => formatLoc(loc) === guard.at) ??
-      misses.find(
-        ({ loc }) => contains(loc, guard) || contains(loc, parsePlace(guard.usedAt ?? '')),
-      );
-    return { ...guard, values: miss === undefined ? [] : valueLines(guard, miss) };
-  });
-}
-
-function contains(loc: Loc, { file, line = 0 }: Place): boolean {
-  return file === loc.source.path && loc.line <= line && line <= loc.endLine;
-}
-
-/** The grounds have values in place of parameters, as in `TermAt(s1, 1) = currentTerm[s1]`. */
-function valueLines(guard: Guard, { grounds }: Objection['misses'][number]): readonly string[] {
-  return grounds.flatMap(({ within, formula, holds, facts }) => {
-    const values = facts.length === 0 ? [] : [`with ${facts.join('; ')}`];
-    if (formula === guard.text) return values;
-    if (holds === undefined) return [];
-    const where = within === undefined ? '' : `in ${within}, `;
-    return [`${where}${formula} is ${holds}`, ...values].join(', ');
-  });
+): readonly ExplainedGuard[] {
+  const parameters = action.parameters.map(({ value }) => value);
+  const step = { before, after, name: action.name, parameters };
+  return withValues(model, step, new GuardCounter(model).falseGuards(step));
 }
 
 interface Project {

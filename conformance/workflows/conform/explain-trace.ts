@@ -4,7 +4,7 @@
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { formatLoc, type Model, withoutProperties } from '../../checker/index.ts';
+import { formatLoc, GuardCounter, type Model, withoutProperties } from '../../checker/index.ts';
 import {
   type Binding,
   type Changes,
@@ -12,7 +12,6 @@ import {
   codePlace,
   constantsIn,
   failureText,
-  falseGuards,
   type Guard,
   guardText,
   type ReplayFailure,
@@ -191,9 +190,13 @@ function reasonsFor(context: Context, replayed: Replayed, failure: ReplayFailure
     const constants = constantsOfStep(model, failure, undefined);
     return { constants, lines: originText(replayed, constants) };
   }
-  const guards = step.enabled ? [] : falseGuards(model, from, step.action);
+  const { name } = step.action;
+  const parameters = step.action.parameters.map(({ value }) => value);
+  const guards = step.enabled
+    ? []
+    : new GuardCounter(model).falseGuards({ before: from, name, parameters });
   const code = inCode(context, replayed.on, codeState, step.label, step.enabled);
-  const definition = model.module.lookup(step.action.name);
+  const definition = model.module.lookup(name);
   const constants = constantsOfStep(model, failure, guards[0]?.at);
   const lines = [
     step.enabled

@@ -35,6 +35,8 @@ export interface Obstacle {
   /** Alternatives, with the recommended one first. */
   readonly proposals: readonly Proposal[];
   readonly counterexample?: string | undefined;
+  /** The false guards of a deadlock, which the user must see before allowing it. */
+  readonly blocked?: Row['blocked'];
 }
 
 export interface TrialContext extends Repository {
@@ -146,6 +148,7 @@ export function verdictObstacle(
     path: config.path,
     finding: (isStated && problem?.message) || verdict,
     counterexample: problem?.details,
+    blocked: row.blocked,
   };
   const canTurnOff = orUndefined(() => parseConfig(config))?.checkDeadlock === undefined;
   const turnOff = canTurnOff ? [NO_DEADLOCK] : [];

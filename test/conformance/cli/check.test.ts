@@ -119,7 +119,7 @@ describe('a verdict', () => {
     folder.write(spec('M', counter));
     const ran = await folder.run(['check', 'M.tla']);
     expect(ran.out).toMatch(
-      /In a deadlock, no step of the specification is possible.*\n.*--no-deadlock, or CHECK_DEADLOCK FALSE/,
+      /In a deadlock, no step of the specification is possible.*--no-deadlock, or CHECK_DEADLOCK FALSE/s,
     );
     const other = await folder.run(['check', 'M.tla', '--no-deadlock']);
     expect(other.out).not.toMatch(/A deadlock/);

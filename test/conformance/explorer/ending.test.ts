@@ -54,7 +54,7 @@ it.each([
   [
     'INIT Init NEXT Stuck',
     'Deadlock: no step is possible in this state',
-    /^Wait\(1\) needs i > 2; Wait\(2\) needs i > 2\. If/,
+    /^Wait\(1\) and 1 more step need i > 2\. If/,
     '',
   ],
   [
