@@ -7,6 +7,7 @@ import { suggestion } from '../compare/misfit.ts';
 import type { Action, Fields, Scheduling } from './contract.ts';
 import type { Returns } from './returns.ts';
 import { fromJson } from './to-json.ts';
+import type { UnknownNames } from './unknown-names.ts';
 import type { World } from './world.ts';
 
 /** The functions that bind a system `S` with actions `A` and constants `C`. */
@@ -127,11 +128,20 @@ export function dispatch(
   system: unknown,
   action: Action,
   world: World,
+  names: UnknownNames | undefined,
 ): unknown {
   const { handlers } = adapter;
-  if (handlers === undefined) return adapter.act?.(system, fromJson(action), world);
+  const copy = fromJson<Action>(action);
+  if (handlers === undefined)
+    return adapter.act?.(
+      system,
+      names?.ofAction(`in ${action.type}, \`act\``, action, copy) ?? copy,
+      world,
+    );
+
   requireHandler(adapter, action);
-  return handlers[action.type]?.(system, fromJson(action), world);
+  const given = names?.ofAction(`the handler of ${action.type}`, action, copy) ?? copy;
+  return handlers[action.type]?.(system, given, world);
 }
 
 /** @throws TlaError */

@@ -10,10 +10,11 @@ import type { LiveSummary, LockstepResult } from '../compare/result.ts';
 import { finished, type Waiting } from '../compare/waiting.ts';
 import { audit } from './audit.ts';
 import { type LiveBinding, startedBinding } from './binding.ts';
+import { bindingNotes } from './binding-notes.ts';
 import { confirm, unconfirmed } from './confirm.ts';
 import { BACKGROUND } from './contract.ts';
 import { counterexamplePaths, coveringPaths } from './export.ts';
-import { actionText, type Edge, type Route, Unfinished, UnusableKey } from './graph.ts';
+import { type Edge, type Route, Unfinished, UnusableKey } from './graph.ts';
 import { VARIANTS } from './merge.ts';
 import { LiveModel, type ModelOptions } from './model.ts';
 import { MAX_MOVES } from './moves.ts';
@@ -144,9 +145,13 @@ function* withKnownNames(
   )
     return withLeftOut(first, { actions: uncalled, ignoredHelper: undefined });
   const note = `the code never took ${uncalled.join(', ')} under a helper's name, so it got the names of the helper's callers`;
-  return result.live === undefined
-    ? second
-    : { ...second, result: { ...result, live: { ...result.live, notes: [note] } } };
+  return { ...second, result: withNotes(result, [note]) };
+}
+
+function withNotes(result: LockstepResult, notes: readonly string[]): LockstepResult {
+  const { live } = result;
+  if (live === undefined || notes.length === 0) return result;
+  return { ...result, live: { ...live, notes: [...notes, ...(live.notes ?? [])] } };
 }
 
 /**
@@ -231,12 +236,15 @@ function* checked(
         surprise ??= yield* audit(live.graph, true, options.onProgress);
       audits += 1;
     }
-    if (surprise === undefined)
+    if (surprise === undefined) {
+      const found = summarized(live, result);
+      const notes = result.divergence && (yield* bindingNotes(live, result.divergence));
       return {
         live,
-        result: summarized(live, result),
+        result: withNotes(found, notes ?? []),
         paths: pathsOf(live, result, options.exportAs),
       };
+    }
   } catch (error) {
     if (!(error instanceof Unfinished)) throw error;
     // If the key could not have given a proof anyway, a limit on the variants does not weaken the
@@ -280,7 +288,10 @@ function excusedText(actions: ReadonlySet<string>): string {
  * Marks the first action after which a call never returns as failed.
  * @returns false if there is none
  */
-function failStuckCall({ graph, description }: LiveModel, { single, isWalk }: Stage): boolean {
+function failStuckCall(
+  { graph, description, actionText }: LiveModel,
+  { single, isWalk }: Stage,
+): boolean {
   const stuck = description.hasRaces ? firstStuck(graph) : undefined;
   if (stuck !== undefined) stuck.failure = { error: `from here on, a call ${NEVER_RETURNS}` };
   // Walks may have missed the action that ends a wait.

@@ -61,7 +61,7 @@ export function unconfirmed(
 /**
  * The path to the state where the sides differ, and the actions there that may show the difference.
  */
-function stepsOf(
+export function stepsOf(
   live: LiveModel,
   { kind, codeState, codeActions }: Divergence,
 ): Readonly<Record<'way' | 'last', readonly Edge[]>> {

@@ -171,6 +171,15 @@ export interface Driver {
     a: readonly Action[],
     b: readonly Action[],
   ): Waiting<string | undefined>;
+  /**
+   * Runs the paths again, and returns a note for each function of the binding that reads a name
+   * that it was not given.
+   * @param known the actions that the system has been offered
+   */
+  unknownNames?(
+    routes: readonly Pick<Request, 'node' | 'path'>[],
+    known: readonly Action[],
+  ): Waiting<readonly string[]>;
   /** Sets `gap` if one of these paths changes state outside the system. */
   watchOutside?(routes: readonly Pick<Request, 'node' | 'path'>[]): Waiting<void>;
   close(): void;
@@ -185,6 +194,8 @@ export interface Setting {
   readonly root: string;
   /** The time limit for one request or action, in seconds. */
   readonly timeout: number;
+  /** Names an action as the specification does. It is absent if there is no specification. */
+  readonly actionText?: (action: Action) => string;
 }
 
 /** The settings of the scheduler for one search. */

@@ -5,7 +5,6 @@
  */
 import { TlaError } from '../../checker/index.ts';
 import { getOrCompute, truncate } from '../../support/index.ts';
-import { callText } from '../compare/action-text.ts';
 import type { Waiting } from '../compare/waiting.ts';
 import {
   type Action,
@@ -14,9 +13,7 @@ import {
   type Failure,
   type Fields,
   isFailure,
-  type Json,
   type Observation,
-  ownFields,
   type Reply,
   type Sent,
   type Tried,
@@ -106,6 +103,7 @@ export type Advice = Readonly<Record<'otherKey' | 'otherResult' | 'endlessKeys',
 
 export interface GraphOptions {
   readonly driver: Driver;
+  actionText(action: Action): string;
   /** The names of the nodes. A system without a network is a single node without a name. */
   readonly nodes: readonly (string | undefined)[];
   /** The actions to try if the system does not list its own. */
@@ -330,11 +328,12 @@ export class Graph {
   /** Formats an action: `Acquire(c1)`, or with a network `s1: Campaign`. */
   text({ from, action, text, received }: Edge): string {
     const node = this.options.nodes[from.node];
-    const own =
-      text ??
-      (received === undefined
-        ? actionText(action)
-        : `Receive(${fieldText(received.message ?? received.payload)})`);
+    // A delivery may have a message and a payload, and one of them is enough to recognize it.
+    const named =
+      received === undefined
+        ? action
+        : { type: action.type, message: received.message ?? received.payload ?? null };
+    const own = text ?? this.options.actionText(named);
     return node === undefined ? own : `${node}: ${own}`;
   }
 }
@@ -372,17 +371,4 @@ export function edgesTo(local: Local): readonly Edge[] {
 
 export function routeTo(local: Local): Route {
   return { node: local.node, path: edgesTo(local).map((edge) => edge.action) };
-}
-
-/** Formats an action with its fields. */
-export function actionText(action: Action): string {
-  const texts = ownFields(action).map((name) => fieldText(action[name]));
-  return callText(action.type, texts);
-}
-
-function fieldText(value: Json | undefined): string {
-  return truncate(
-    typeof value === 'string' ? value : JSON.stringify(value ?? null).replace(/"(\w+)":/g, '$1: '),
-    200,
-  );
 }

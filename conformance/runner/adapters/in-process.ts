@@ -4,6 +4,7 @@ import { Random, TlaError, usageError } from '../../checker/index.ts';
 import { getOrCompute, groupBy, messageOf, truncate } from '../../support/index.ts';
 import { messageWithLine } from '../../support/index-node.ts';
 import type { Waiting } from '../compare/waiting.ts';
+import { plainActionText } from './action-text.ts';
 import { type AnyAdapter, dispatch, requireHandler, schedulingOf } from './adapter.ts';
 import { Timer } from './clock.ts';
 import {
@@ -12,6 +13,7 @@ import {
   type Driver,
   type Effects,
   type Failure,
+  type Fields,
   isFailure,
   isList,
   type Json,
@@ -30,6 +32,7 @@ import { withoutResult, withResult } from './returns.ts';
 import { type Context, type Move, type Scheduled, Scheduler } from './scheduler.ts';
 import { Seen } from './seen.ts';
 import { fromJson, requireActions, requireFields, toJson } from './to-json.ts';
+import { UnknownNames } from './unknown-names.ts';
 import { isPromise, Stuck, Waiter } from './waiter.ts';
 import { Surroundings } from './world.ts';
 import { wrapperTargets } from './wrap.ts';
@@ -102,6 +105,8 @@ export class InProcess implements Driver {
   private readonly worlds: WeakSet<object> = new WeakSet();
   /** The systems that have not been torn down, oldest first. */
   private readonly alive: Instance[] = [];
+  /** Set only while a difference is explained, so the search passes ordinary objects. */
+  private names: UnknownNames | undefined;
 
   /** @param overlap the number of calls that may overlap, or undefined for single calls */
   constructor(adapter: AnyAdapter, overlap: number | undefined, setting: Setting) {
@@ -193,6 +198,24 @@ export class InProcess implements Driver {
       (left.fields && right.fields && firstDifference(left.fields, right.fields)) ??
       (call && `the wrapped call ${truncate(call, 200)}`)
     );
+  }
+
+  *unknownNames(
+    routes: readonly Pick<Request, 'node' | 'path'>[],
+    known: readonly Action[],
+  ): Waiting<readonly string[]> {
+    const shared = this.adapter.handlers === undefined ? [...this.setting.actions, ...known] : [];
+    const names = new UnknownNames(shared);
+    this.names = names;
+    for (const { node, path } of routes) {
+      try {
+        yield* this.withTeardown(this.replay(node, path, { isKeyless: true }));
+      } catch {
+        // The path may end with the error that is being reported.
+      }
+    }
+    this.names = undefined;
+    return names.notes();
   }
 
   *watchOutside(routes: readonly Pick<Request, 'node' | 'path'>[]): Waiting<void> {
@@ -445,8 +468,10 @@ export class InProcess implements Driver {
     );
     if (this.scheduling.isVirtual) work.onPolling = () => scheduler.unblock();
     // The code gets copies, because it may keep and change them.
+    const { constants } = this.setting;
+    const copy = fromJson<Fields>(constants);
     const create = (): unknown =>
-      this.adapter.create(fromJson(this.setting.constants), around.world);
+      this.adapter.create(this.names?.ofConstants(constants, copy) ?? copy, around.world);
     const result = toJson(this.adapter.returns?.initial, '`returns.initial`');
     const prefix = isKeyless || this.scheduling.overlap === undefined ? undefined : this.paths;
     const instance = {
@@ -463,8 +488,12 @@ export class InProcess implements Driver {
   }
 
   private schedulerFor(around: () => Surroundings): Scheduler {
-    return new Scheduler(this.scheduling, this.context, this.seen, () =>
-      around().world.choose([false, true]),
+    return new Scheduler(
+      this.scheduling,
+      this.context,
+      this.seen,
+      () => around().world.choose([false, true]),
+      this.setting.actionText ?? plainActionText,
     );
   }
 
@@ -474,7 +503,7 @@ export class InProcess implements Driver {
     const { system, around, scheduler, work } = instance;
     const { overlap, isVirtual } = this.scheduling;
     const scheduled: Scheduled = {
-      act: (call) => dispatch(adapter, system, call, around.world),
+      act: (call) => dispatch(adapter, system, call, around.world, this.names),
       hasCallbacks: () => work.hasTasks || work.clock?.hasStep === true,
       lists: (call) =>
         this.listed(instance)?.some((other) => JSON.stringify(other) === JSON.stringify(call)) ??

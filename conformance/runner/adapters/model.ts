@@ -15,6 +15,7 @@ import { getOrCompute } from '../../support/index.ts';
 import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../compare/binding.ts';
 import { tlaValue } from '../compare/cast.ts';
 import { atOnce, begun, type Waiting } from '../compare/waiting.ts';
+import { type ActionText, actionTextIn } from './action-text.ts';
 import {
   type Action,
   BACKGROUND,
@@ -163,6 +164,7 @@ export class LiveModel implements Running<number, Edge> {
   readonly variables: Variables;
   readonly steps: Steps;
   readonly labels: readonly ActionLabel[];
+  readonly actionText: ActionText;
   readonly plan: MovePlan;
   readonly globals: Global[] = [];
   /** Whether the code has reported steps, and whether it has reported owed steps. */
@@ -216,6 +218,7 @@ export class LiveModel implements Running<number, Edge> {
       this.values,
       this.labels,
     );
+    this.actionText = actionTextIn(model, this.steps);
     const advice = adviceFor(description);
     this.merger = new Merger(this.variables, {
       detectsGrowth,
@@ -238,7 +241,9 @@ export class LiveModel implements Running<number, Edge> {
         actions,
         root,
         timeout: description.timeout,
+        actionText: this.actionText,
       }),
+      actionText: this.actionText,
       nodes,
       actions: (node) => ofNode[node] ?? [],
       select: (local, moves, spent) => (hasRaces ? this.plan.select(local, moves, spent) : moves),
@@ -387,7 +392,9 @@ export class LiveModel implements Running<number, Edge> {
     const isOfGroup =
       failure === undefined && calls.length > 0 && this.move(s, edge).allowed !== undefined;
     const text =
-      (isOfGroup ? groupMessage(calls, this.wouldExplain(s, edge, calls)) : undefined) ?? message;
+      (isOfGroup
+        ? groupMessage(calls, this.wouldExplain(s, edge, calls), this.actionText)
+        : undefined) ?? message;
     return hasRaces && handlers !== undefined ? IN_A_RACE + text : text;
   }
 
@@ -397,7 +404,10 @@ export class LiveModel implements Running<number, Edge> {
    */
   raceNote(s: number, step: string): string | undefined {
     const edge = this.actions(s).find((one) => one.calls !== undefined && this.text(one) === step);
-    return edge?.calls && lostCallNote(edge.calls, (calls) => this.wouldExplain(s, edge, calls));
+    return (
+      edge?.calls &&
+      lostCallNote(edge.calls, (calls) => this.wouldExplain(s, edge, calls), this.actionText)
+    );
   }
 
   /**

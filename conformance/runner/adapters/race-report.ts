@@ -2,8 +2,8 @@
  * Words the difference at the end of a race. The runner knows only the nearest serial order, and
  * not that all orders were tried.
  */
+import type { ActionText } from './action-text.ts';
 import { BACKGROUND, type Call } from './contract.ts';
-import { actionText } from './graph.ts';
 
 /**
  * Begins the message of each difference that needs a race. A trace carries that message, and so
@@ -12,9 +12,13 @@ import { actionText } from './graph.ts';
 export const IN_A_RACE = 'in a race, ';
 
 /** @param isStateRight true if only the results of the calls are wrong */
-export function groupMessage(calls: readonly Call[], isStateRight: boolean): string | undefined {
+export function groupMessage(
+  calls: readonly Call[],
+  isStateRight: boolean,
+  actionText: ActionText,
+): string | undefined {
   if (isStateRight)
-    return `${calls.flatMap(resultText).join(' and ')}, which no serial order gives`;
+    return `${calls.flatMap((call) => resultText(call, actionText)).join(' and ')}, which no serial order gives`;
   const named = calls
     .filter(({ action }) => action.type !== BACKGROUND)
     .map(({ action }) => actionText(action));
@@ -25,7 +29,7 @@ export function groupMessage(calls: readonly Call[], isStateRight: boolean): str
     : `${named.join(' and ')} leave a state that no serial order gives`;
 }
 
-function resultText({ action, result }: Call): readonly string[] {
+function resultText({ action, result }: Call, actionText: ActionText): readonly string[] {
   if (action.type !== BACKGROUND)
     return [`${actionText(action)} returns ${JSON.stringify(result) ?? 'UNCHANGED'}`];
   return result === undefined ? [] : [`a waiting call returns ${JSON.stringify(result)}`];
@@ -35,6 +39,7 @@ function resultText({ action, result }: Call): readonly string[] {
 export function lostCallNote(
   calls: readonly Call[],
   explains: (calls: readonly Call[]) => boolean,
+  actionText: ActionText,
 ): string | undefined {
   if (explains(calls)) return undefined;
   const lost = calls.find(

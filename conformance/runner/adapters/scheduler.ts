@@ -19,9 +19,9 @@ import type { AsyncLocalStorage } from 'node:async_hooks';
 import { TlaError } from '../../checker/index.ts';
 import { grouped, messageOf, truncate } from '../../support/index.ts';
 import { isNotWritten } from '../compare/binding.ts';
+import type { ActionText } from './action-text.ts';
 import { Clock, type Timer } from './clock.ts';
 import { type Action, BACKGROUND, type Effects, type Json, type Scheduling } from './contract.ts';
-import { actionText } from './graph.ts';
 import { digest } from './key.ts';
 import { callsOf, PENDING, PHASE } from './moves.ts';
 import { UNCHANGED } from './returns.ts';
@@ -117,7 +117,7 @@ export class Scheduler {
   move: Move = { started: [] };
   private readonly context: AsyncLocalStorage<Context>;
   private readonly seen: Seen;
-  private readonly tasks: Tasks = new Tasks();
+  private readonly tasks: Tasks;
   private readonly held: Held[] = [];
   private readonly timers: Map<Timer, Awaited> = new Map();
   private group: { fired: number; overtakes: number; isReported?: true } = {
@@ -136,8 +136,10 @@ export class Scheduler {
     context: AsyncLocalStorage<Context>,
     seen: Seen,
     choose: () => boolean,
+    actionText: ActionText,
   ) {
     const { overlap, lateness } = settings;
+    this.tasks = new Tasks(actionText);
     this.settings = settings;
     this.context = context;
     this.seen = seen;
@@ -198,6 +200,7 @@ export class Scheduler {
       completions.push(move(this.timers.get(timer), 0, 'fire'));
     if (this.room <= 0) return completions;
     // A race between different calls is easier to read, so it should be found first.
+    const { actionText } = this.tasks;
     const started = this.tasks.group.map(({ action }) => actionText(action));
     const isStarted = (action: Action): number =>
       Number(started.length > 0 && started.includes(actionText(action)));

@@ -325,7 +325,7 @@ export function joined(first: Run, second: Run): Run {
   return { steps, state: second.state, uncompared: first.uncompared ?? second.uncompared };
 }
 
-function parameterNames({ action }: Step): readonly string[] {
+export function parameterNames({ action }: Step): readonly string[] {
   return Object.keys(action).slice(1);
 }
 

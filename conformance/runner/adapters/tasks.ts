@@ -2,8 +2,8 @@
  * The scheduler's record of calls. A task is one call of a handler or of `act`, and a group is the
  * tasks that overlap.
  */
+import type { ActionText } from './action-text.ts';
 import { type Action, BACKGROUND, type Call, type Effects, type Json } from './contract.ts';
-import { actionText } from './graph.ts';
 
 /**
  * Further repetitions count as a loop that changes nothing. Without this limit, code that polls
@@ -34,12 +34,14 @@ export class Task {
   steps: readonly Action[] | undefined;
   owed: readonly Action[] | undefined;
   private readonly earlier: readonly Task[];
+  private readonly actionText: ActionText;
   /** What it has awaited so far. This stands for its local variables, which no key can see. */
   private readonly trail: string[] = [];
   /** How often it has repeated an entry of its trail, as in a loop that retries. */
   private repeats = 0;
 
-  constructor(action: Action, earlier: readonly Task[]) {
+  constructor(action: Action, earlier: readonly Task[], actionText: ActionText) {
+    this.actionText = actionText;
     this.action = action;
     this.earlier = earlier;
     this.after = this.isBackground
@@ -57,6 +59,7 @@ export class Task {
 
   /** Its name in reports. */
   get text(): string {
+    const { actionText } = this;
     const own = actionText(this.action);
     const twins = this.earlier.filter(({ action }) => actionText(action) === own).length;
     return twins === 0 ? own : `${own} #${twins + 1}`;
@@ -90,6 +93,11 @@ export class Tasks {
   group: readonly Task[] = [];
   /** The tasks of earlier groups that were still running when the last group ended. */
   waiting: readonly Task[] = [];
+  readonly actionText: ActionText;
+
+  constructor(actionText: ActionText) {
+    this.actionText = actionText;
+  }
 
   get all(): readonly Task[] {
     return this.waiting.length === 0 ? this.group : [...this.group, ...this.waiting];
@@ -100,7 +108,7 @@ export class Tasks {
   }
 
   add(action: Action): Task {
-    const task = new Task(action, this.group);
+    const task = new Task(action, this.group, this.actionText);
     this.group = [...this.group, task];
     return task;
   }
