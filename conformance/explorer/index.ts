@@ -4,6 +4,7 @@ export {
   actionOf,
   detailOf,
   differenceQuery,
+  forCommand,
   parseDifference,
   type StepDifference,
 } from './api/difference.ts';

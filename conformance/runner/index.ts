@@ -145,6 +145,7 @@ export {
   type Changes,
   changesOf,
   type DivergenceDocument,
+  disputedCall,
   divergenceDocument,
   type StateValues,
 } from './report/documents.ts';

@@ -54,6 +54,7 @@ export {
   withoutReport,
 } from './conform/model-report.ts';
 export { outdatedLimit } from './conform/outdated.ts';
+export { isExample, sameBug } from './conform/same-bug.ts';
 export { conformVerdict } from './conform/verdict.ts';
 export { MAX_LISTED_MODELS, wordOf } from './conform/verdict-models.ts';
 export type { Difference, Field, Outcome } from './crosscheck/compare.ts';

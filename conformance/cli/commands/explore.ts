@@ -54,6 +54,7 @@ interface Flags extends SpecOptions, Overrides {
   readonly mutant?: string;
   readonly at?: string;
   readonly differs?: string;
+  readonly call?: string;
   readonly detail?: string;
   readonly code?: string;
   readonly port: number;
@@ -86,6 +87,7 @@ export function registerExplore(program: Command, host: Host): void {
       '--differs <step>',
       'with --at, show this step as the failure; copy the value from a report',
     )
+    .option('--call <step>', "with --differs, the specification's name for that step")
     .option('--detail <text>', 'with --differs, the text below the headline')
     .option(
       '--code <file:line>',
@@ -157,11 +159,12 @@ function stateOption(text: string): string {
  * The query of the page's URL, which names a state and the step that differs there.
  * @throws TlaError `usage`
  */
-function queryOf({ at = '', differs, detail, code }: Flags): string {
+function queryOf({ at = '', differs, call, detail, code }: Flags): string {
   if (differs === undefined && code !== undefined) throw usageError('--code needs --differs');
   if (differs === undefined && detail !== undefined) throw usageError('--detail needs --differs');
+  if (differs === undefined && call !== undefined) throw usageError('--call needs --differs');
   if (differs === undefined) return at;
-  const difference = parseDifference(differs, detail);
+  const difference = parseDifference(differs, detail, call);
   if (difference === undefined)
     throw usageError(
       `--differs needs a step from a report, such as 'code-only:Add(3)', not ${JSON.stringify(differs)}`,
@@ -288,9 +291,9 @@ function subjectText(
   cwd: string,
   files: SpecFiles,
   ofBinding: readonly UserFunction[],
-  { code, differs, out }: Flags,
+  { code, differs, call, out }: Flags,
 ): string {
-  const difference = parseDifference(differs, undefined);
+  const difference = parseDifference(differs, undefined, call);
   const reported =
     code === undefined || difference === undefined
       ? []

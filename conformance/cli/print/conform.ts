@@ -19,9 +19,11 @@ import {
   type ConformVerdict,
   conformVerdict,
   detailsOf,
+  isExample,
   isWide,
   MAX_LISTED_MODELS,
   type ModelReport,
+  sameBug,
   type Task,
   type TraceReport,
   warningsOf,
@@ -126,8 +128,6 @@ export function conformText(
   { colors, columns, reading, verbose, guards }: ConformStyle,
 ): string {
   const { models, task } = report;
-  const title = ({ name }: ModelReport): string =>
-    models.length > 1 ? `${colors.bold(colors.red(name))}\n` : '';
 
   return joinBlocks([
     ...(verbose
@@ -143,11 +143,31 @@ export function conformText(
       ? models.map((m) => paragraph(`${m.name}: ${m.bounds}`, reading)).join('\n')
       : '',
     ...models.flatMap(warningsOf).map((text) => `${colors.bold(colors.yellow('WARNING'))} ${text}`),
-    ...models
-      .filter((m) => detailsOf(m) !== '')
-      .map((m) => `${title(m)}${(verbose ? detailsOf(m) : briefOf(m)).trimEnd()}`),
+    ...failureTexts(models, { colors, reading, verbose }),
     verdictText(conformVerdict(report), { colors, reading }),
   ]);
+}
+
+/** The report of each failure. A bug that several models find is told once, unless `verbose`. */
+function failureTexts(
+  models: readonly ModelReport[],
+  { colors, reading, verbose }: Pick<ConformStyle, 'colors' | 'reading' | 'verbose'>,
+): readonly string[] {
+  const failed = models.filter((model) => detailsOf(model) !== '');
+  const titleOf = ({ name }: ModelReport): string =>
+    models.length > 1 ? `${colors.bold(colors.red(name))}\n` : '';
+  if (verbose) return failed.map((model) => titleOf(model) + detailsOf(model).trimEnd());
+
+  return failed
+    .filter((model) => isExample(models, model))
+    .flatMap((model) => {
+      const { others } = sameBug(models, model);
+      const more = `The same action differs in ${counted(others.length, 'more model')}; --verbose shows each example.`;
+      return [
+        titleOf(model) + briefOf(model).trimEnd(),
+        others.length === 0 ? '' : paragraph(more, reading),
+      ];
+    });
 }
 
 /** The tables of a run with several models. The verdict says everything about a single one. */

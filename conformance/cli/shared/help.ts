@@ -34,7 +34,8 @@ const GROUPS: Readonly<Record<string, Groups>> = {
     Files: 'nocfg noold check',
   },
   explore: {
-    'What to open': 'last story without-rule model config constant mutant at differs detail code',
+    'What to open':
+      'last story without-rule model config constant mutant at differs call detail code',
     'For a specification': MODEL,
     'The page': 'port open out',
   },

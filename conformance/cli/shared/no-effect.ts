@@ -60,7 +60,7 @@ export const RULES: Readonly<Record<string, readonly Rule[]>> = {
   explore: [
     ['--port --open', 'with --out', (f) => f.out],
     [
-      '--at --differs --detail --code --library',
+      '--at --differs --call --detail --code --library',
       'without a subject',
       (_, args) => args.length === 0,
     ],

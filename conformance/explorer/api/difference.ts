@@ -26,6 +26,11 @@ export interface StepDifference {
   readonly kind: Kind;
   /** The step's label, such as `Add(3)`. */
   readonly step: string;
+  /**
+   * The label of the specification's step, if `step` has other words for it, as in a race. The
+   * links of earlier releases lack it.
+   */
+  readonly call?: string | undefined;
   /** The values that differ, in one line. */
   readonly detail: string | undefined;
 }
@@ -35,8 +40,8 @@ export function headlineOf({ kind, step }: StepDifference): string {
 }
 
 /** The name of the step's action, such as `Add`. */
-export function actionOf({ step }: StepDifference): string {
-  return step.replace(/[(:\s].*/s, '');
+export function actionOf({ step, call = step }: StepDifference): string {
+  return call.replace(/[(:\s].*/s, '');
 }
 
 /** Whether the sides are code and specification, and not a trace or two versions in a review. */
@@ -46,14 +51,28 @@ export function isOfCode({ kind }: StepDifference): boolean {
 
 /** Keeps links short. The report contains the rest. */
 const MAX_DETAIL = 240;
+const MAX_DETAIL_IN_COMMAND = 80;
 
 /** Joins the lines of a report into a detail. */
-export function detailOf(lines: readonly string[]): string | undefined {
+export function detailOf(lines: readonly string[], most: number = MAX_DETAIL): string | undefined {
   const characters = [...lines.join('; ').replace(/\s+/g, ' ')];
   if (characters.length === 0) return undefined;
-  return characters.length <= MAX_DETAIL
+  return characters.length <= most
     ? characters.join('')
-    : `${characters.slice(0, MAX_DETAIL - 3).join('')}...`;
+    : `${characters.slice(0, most - 3).join('')}...`;
+}
+
+/**
+ * Shortens a difference for a command, which people copy from below the report. If only one side
+ * takes the step, the page finds the cause in the specification, and needs no detail.
+ */
+export function forCommand(difference: StepDifference): StepDifference {
+  const { kind, detail } = difference;
+  const isNeeded = kind === 'disagree' && detail !== undefined;
+  return {
+    ...difference,
+    detail: isNeeded ? detailOf([detail], MAX_DETAIL_IN_COMMAND) : undefined,
+  };
 }
 
 /** The names and values of the URL's parameters, which are also options of `lockstep explore`. */
@@ -61,9 +80,10 @@ export function differenceFields(
   difference: StepDifference | undefined,
 ): readonly (readonly [name: string, value: string])[] {
   if (difference === undefined) return [];
-  const { kind, step, detail } = difference;
+  const { kind, step, call, detail } = difference;
   return [
     ['differs', `${kind}:${step}`],
+    ...(call === undefined ? [] : [['call', call] as const]),
     ...(detail === undefined ? [] : [['detail', detail] as const]),
   ];
 }
@@ -79,7 +99,8 @@ const isKind = (text: string): text is Kind => Object.hasOwn(HEADLINES, text);
 export function parseDifference(
   text: string | undefined,
   detail: string | undefined,
+  call?: string,
 ): StepDifference | undefined {
   const [, kind = '', step = ''] = /^([\w-]+):(.+)$/s.exec(text ?? '') ?? [];
-  return isKind(kind) ? { kind, step, detail } : undefined;
+  return isKind(kind) ? { kind, step, detail, ...(call === undefined ? {} : { call }) } : undefined;
 }

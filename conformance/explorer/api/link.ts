@@ -73,6 +73,7 @@ export function parseLink(hash: string): Link | undefined {
   const difference = parseDifference(
     words.get('differs') ?? undefined,
     words.get('detail') ?? undefined,
+    words.get('call') ?? undefined,
   );
   const [line] = numbers(words.get('line'));
   return {

@@ -1,4 +1,5 @@
 /** Helpers for paths and their steps, which both the page and the session use. */
+import type { StepDifference } from './difference.ts';
 import type { Path, Step, View } from './types.ts';
 
 export type Call = Pick<Step, 'action' | 'parameters'>;
@@ -6,6 +7,20 @@ export type Call = Pick<Step, 'action' | 'parameters'>;
 /** Such as `Timeout(s1)`. */
 export function labelOf({ action, parameters }: Call): string {
   return parameters.length === 0 ? action : `${action}(${parameters.join(', ')})`;
+}
+
+/**
+ * The step that a link names. Earlier releases wrote the strings of a live system's step without
+ * quotes, so such a label matches too.
+ */
+export function callOf<C extends Call>(
+  { step, call = step }: StepDifference,
+  calls: readonly C[],
+): C | undefined {
+  return (
+    calls.find((one) => labelOf(one) === call) ??
+    calls.find((one) => labelOf(one).replaceAll('"', '') === call)
+  );
 }
 
 /** The step that best shows a difference between the code and the specification. */

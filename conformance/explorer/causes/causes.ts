@@ -188,7 +188,7 @@ export class Causes {
 
   private refinement(
     last: PathStep,
-    { step, label: taken }: Event,
+    { step, action }: Event,
     failure: Failure | undefined,
   ): Pick<Cause, 'abstract' | 'mapped'> {
     const found = failure && this.own.unrefined(last, failure.property);
@@ -198,8 +198,7 @@ export class Causes {
     // An action with another name and other effects may be unrelated to the step, and would
     // mislead.
     const isRelated =
-      found.name?.action === taken.split('(')[0] ||
-      found.misses.every(({ changes }) => changes.length === 0);
+      found.name?.action === action || found.misses.every(({ changes }) => changes.length === 0);
     return {
       abstract: isRelated
         ? { step, label, title, ...reasonsOf(found, 'the abstract action') }
@@ -256,6 +255,7 @@ export class Causes {
     return {
       ...account,
       step: number,
+      action: name.action,
       label: truncate(labelOf(name), MAX_LABEL),
       isWrong: !isAllowed,
     };

@@ -8,6 +8,7 @@ import type { ChainStep } from '../api/cause.ts';
 
 export interface Event extends Account {
   readonly step: number;
+  readonly action: string;
   readonly label: string;
   readonly isWrong: boolean;
 }

@@ -5,10 +5,12 @@ import {
   type Divergence,
   differenceLines,
   differenceText,
+  disputedCall,
   type ReportModel,
   stateDifferences,
 } from '../../runner/index.ts';
 import { detailOf, type StepDifference } from '../api/difference.ts';
+import { labelOf } from '../api/path.ts';
 
 /** Returns undefined if the initial states differ, because then there is no step. */
 export function stepDifference(
@@ -21,16 +23,23 @@ export function stepDifference(
   const { heap, variables } = model;
   const [spec, code] = closestOutcomes(model, divergence);
   const outcome = spec ?? code;
+  const call = disputedCall(heap, divergence);
+  const label = call && labelOf(call);
+  const names = {
+    step: step.label,
+    ...(label === undefined || label === step.label ? {} : { call: label }),
+  };
+
   if ((kind !== 'spec-only' && kind !== 'code-only') || outcome === undefined)
-    return { kind: 'disagree', step: step.label, detail: detailOf([message]) };
+    return { kind: 'disagree', ...names, detail: detailOf([message]) };
   if (spec === undefined || code === undefined)
     return {
       kind,
-      step: step.label,
+      ...names,
       detail: detailOf(differenceLines(model, stateDifferences(heap, variables, from, outcome))),
     };
   const lines = stateDifferences(heap, variables, spec, code).map((one) =>
     differenceText(heap, one, 'specification', 'code'),
   );
-  return { kind: 'disagree', step: step.label, detail: detailOf(lines) };
+  return { kind: 'disagree', ...names, detail: detailOf(lines) };
 }

@@ -6,7 +6,7 @@
 import type { Cause } from '../api/cause.ts';
 import { actionOf, differenceQuery, headlineOf, type StepDifference } from '../api/difference.ts';
 import type { Link } from '../api/link.ts';
-import { type Call, differingIn, labelOf } from '../api/path.ts';
+import { type Call, callOf, differingIn, labelOf } from '../api/path.ts';
 import type { About, View } from '../api/types.ts';
 
 export interface Reported {
@@ -44,10 +44,12 @@ export function reportedBy(link: Link, about: About, view: View): Reported | und
   const calls = about.actions.flatMap(({ name, parameters }) =>
     parameters.map((values) => ({ action: name, parameters: values })),
   );
-  // In a race, the label goes on after the call.
-  const call = calls.find(
-    (one) => one.action === actionOf(difference) && difference.step.startsWith(labelOf(one)),
-  );
+  // Without `call`, a race's label still begins with a call, which is the best action to show.
+  const call =
+    callOf(difference, calls) ??
+    calls.find(
+      (one) => one.action === actionOf(difference) && difference.step.startsWith(labelOf(one)),
+    );
   return { state: view.fingerprint, difference, ofLink: link.difference, call };
 }
 

@@ -11,7 +11,7 @@ import {
 import { getOrCompute, once } from '../../support/index.ts';
 import type { Cause } from '../api/cause.ts';
 import { isOfCode, type StepDifference } from '../api/difference.ts';
-import { differingIn, labelOf, violatedIn } from '../api/path.ts';
+import { callOf, differingIn, violatedIn } from '../api/path.ts';
 import type {
   About,
   Failure,
@@ -151,23 +151,27 @@ export class OpenSession<T extends State> implements Session {
   async reportedCause(path: Path, difference: StepDifference): Promise<Cause | undefined> {
     const known = this.at(path);
     if (!isOfCode(difference) || known.error !== undefined) return undefined;
-    const isReported = ({ name, parameters }: Pick<PathStep, 'name' | 'parameters'>): boolean =>
-      difference.step ===
-      labelOf({ action: name, parameters: parameters.map((id) => this.model.heap.toText(id)) });
+    const { heap } = this.model;
+    const { instances } = this.machine.program;
+    const calls = [...instances, ...instances.flatMap(labelsOfInstance)].map((label) => {
+      const values = label.parameters.map(({ value }) => value);
+      return { action: label.name, parameters: values.map((id) => heap.toText(id)), values };
+    });
+    const call = callOf(difference, calls);
+    if (call === undefined) return undefined;
 
     // If the specification was edited since the report, it may contradict the kind of difference.
-    const move = known.moves.find((one) => one.side !== 'code' && isReported(one));
+    const move = known.moves.find(
+      ({ side, name, parameters }) =>
+        side !== 'code' && name === call.action && parameters.join() === call.values.join(),
+    );
     if (difference.kind === (move === undefined ? 'spec-only' : 'code-only')) return undefined;
     if (move !== undefined)
       return this.causes.ofReported(stepsTo(known), pathStep(known.state, move), difference);
 
-    const call = this.machine.program.instances
-      .flatMap(labelsOfInstance)
-      .map(({ name, parameters }) => ({ name, parameters: parameters.map(({ value }) => value) }))
-      .find(isReported);
     const { values } = known.state;
-    const step = call && { ...call, before: values, after: values, isCodeOnly: true };
-    return step && this.causes.ofReported(stepsTo(known), step, difference);
+    const step = { name: call.action, parameters: call.values, before: values, after: values };
+    return this.causes.ofReported(stepsTo(known), { ...step, isCodeOnly: true }, difference);
   }
 
   async walk(path: Path, seed: number, steps: number): Promise<Path> {

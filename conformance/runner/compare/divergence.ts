@@ -246,6 +246,8 @@ function noSequence<S, A extends Tagged>(
       reached,
       refused: sides.action(steps[at]?.label ?? STUTTER),
     },
+    // A later step of the sequence would begin in another state.
+    disputed: at === 0 || steps.length === 1 ? sides.action(steps[0]?.label ?? STUTTER) : undefined,
     source: {
       spec: actionLocation(sides, (steps[at] ?? steps.at(-1))?.label ?? STUTTER),
       action: successor.action.type,

@@ -94,6 +94,11 @@ export interface Divergence {
   readonly source:
     | { readonly spec: string | undefined; readonly action: string | undefined }
     | undefined;
+  /**
+   * The specification's step that is in dispute in the last state of the path, if `step` is an
+   * action of the code that stands for it.
+   */
+  readonly disputed?: ActionLabel | undefined;
 }
 
 /** The names of specification steps that the code took as one step, and how often it did so. */

@@ -37,6 +37,8 @@ export interface ReplayFailure {
   readonly state: number;
   /** The step to that state, if the trace names it. */
   readonly action: string | undefined;
+  /** The name of that step's action, without its parameters. */
+  readonly actionName?: string | undefined;
   /** The path up to the previous state. */
   readonly path: readonly PathStep[];
   /**
@@ -604,6 +606,7 @@ class Replay<S, A extends Tagged> {
     return {
       state: position,
       action: action === undefined ? undefined : this.stepText(action),
+      actionName: action?.name,
       path,
       expected: like === undefined ? [] : this.valuesLike(values, like),
       nearest,

@@ -1,6 +1,6 @@
 /** A divergence as `--json` prints it. It contains everything that the text report shows. */
 
-import { formatLoc, type Model } from '../../checker/index.ts';
+import { formatLoc, type Heap, type Model } from '../../checker/index.ts';
 import type { Divergence } from '../compare/result.ts';
 import { stateDifferences } from './diff.ts';
 import type { SourceExcerpt } from './excerpt.ts';
@@ -35,6 +35,8 @@ export interface DivergenceDocument {
   /** The state at the end of the path, or null if the initial states differ. */
   readonly state: StateDocument | null;
   readonly step: string | null;
+  /** The specification's step that is in dispute. `step` may describe it in the code's terms. */
+  readonly call?: { readonly action: string; readonly parameters: readonly string[] };
   /** The next state on each side, or null for a side that does not take the step. */
   readonly next: { readonly spec: StateDocument | null; readonly code: StateDocument | null };
   /**
@@ -131,6 +133,7 @@ export function divergenceDocument(
   const { kind, message, path, step, source, sequence, omitted, rule, helper } = divergence;
   const here = path.at(-1)?.values;
   const [spec, code] = closestOutcomes(reportModel(model), divergence);
+  const call = disputedCall(model.heap, divergence);
   const reached = sequence && {
     outcomes: sequence.reached.length,
     changes: changesOf(model, here, sequence.reached[0]),
@@ -144,6 +147,7 @@ export function divergenceDocument(
     pathChanges: path.slice(1).map((p, i) => changesOf(model, path[i]?.values, p.values)),
     state: stateOf(model, here),
     step: step?.label ?? null,
+    ...(call && { call }),
     next: { spec: stateOf(model, spec), code: stateOf(model, code) },
     outcomes: { spec: divergence.spec.length, code: divergence.code.length },
     ...(sequence &&
@@ -173,6 +177,20 @@ export function divergenceDocument(
     trace: null,
     replay: null,
   };
+}
+
+/** The specification's step that is in dispute, if the divergence has one. */
+export function disputedCall(
+  heap: Heap,
+  { step, disputed }: Divergence,
+): DivergenceDocument['call'] {
+  const action = step?.action ?? disputed;
+  return (
+    action && {
+      action: action.name,
+      parameters: action.parameters.map(({ value }) => heap.toText(value)),
+    }
+  );
 }
 
 /** The location of an action in the specification. */

@@ -1,11 +1,12 @@
 /** Formats a divergence as a text report, or as a trace for other tools. */
 
-import { elementsOf, type Heap, K_SET, type Model } from '../../checker/index.ts';
+import type { Heap, Model } from '../../checker/index.ts';
 import { counted, joinBlocks } from '../../support/index.ts';
 import type { ItfState, ItfTrace } from '../../traces/index.ts';
 import type { Divergence, OmittedStep, PathStep } from '../compare/result.ts';
 import { type Difference, messageText, stateDifferences } from './diff.ts';
 import { excerptLines, type SourceExcerpt } from './excerpt.ts';
+import { actorsPart, stateLines, WIDTH } from './state-text.ts';
 
 /**
  * Functions that style the parts of a report, for example with colours. The default, `PLAIN`, adds
@@ -100,8 +101,14 @@ function pathText(
   style: ReportStyle,
 ): string {
   const { path, step, mayBeUnreachable } = divergence;
-  const state = (title: string): string =>
-    stateText(model, path.at(-1)?.values, style.label(title));
+  const values = path.at(-1)?.values;
+  const state = (title: string): string => {
+    const part =
+      isBrief === true ? actorsPart(model, values, step?.action ?? divergence.disputed) : undefined;
+    if (part === undefined) return stateText(model, values, style.label(title));
+    const hint = style.minor(`(${part.actor}'s part; --verbose shows all)`);
+    return [`${style.label(title)} ${hint}`, ...part.lines].join('\n');
+  };
   if (path.length === 0) return '';
   if (mayBeUnreachable) return state(UNREACHABLE);
 
@@ -153,11 +160,7 @@ function stateText(
   title: string,
 ): string {
   if (values === undefined) return '';
-  const width = Math.max(...model.variables.map((v) => v.length));
-  const lines = model.variables.map(
-    (v, i) => `  ${v.padEnd(width)} = ${wrappedText(model.heap, values[i], width + 5)}`,
-  );
-  return [title, ...lines].join('\n');
+  return [title, ...stateLines(model, values)].join('\n');
 }
 
 /**
@@ -343,22 +346,6 @@ export function differenceText(
   return difference.left === undefined
     ? `${path}: only in ${right}: ${valueText(heap, difference.right)}`
     : `${path}: only in ${left}: ${valueText(heap, difference.left)}`;
-}
-
-/** A set that would extend past this column is printed with one element per line. */
-const WIDTH = 100;
-
-function wrappedText(heap: Heap, value: number | undefined, column: number): string {
-  const text = valueText(heap, value);
-  if (
-    value === undefined ||
-    column + text.length <= WIDTH ||
-    heap.kind(value) !== K_SET ||
-    heap.size(value) < 2
-  )
-    return text;
-  const elements = elementsOf(heap, value).map((x) => heap.toText(x));
-  return `{ ${elements.join(`,\n${' '.repeat(column + 2)}`)} }`;
 }
 
 function valueText(heap: Heap, value: number | undefined): string {

@@ -65,8 +65,8 @@ export function traceReport(
   if (divergence === undefined || !inFull) return report;
   const { kind, code, step, codeState } = divergence;
   const refusal =
-    kind === 'spec-only' && code.length === 0 && step !== undefined
-      ? inCode(context, on, codeState, step.label)
+    kind === 'spec-only' && code.length === 0 && step?.action !== undefined
+      ? inCode(context, on, codeState, { label: step.label, action: step.action.name })
       : undefined;
   const { trace: _, ...explanation } = explain(
     context,
@@ -195,7 +195,13 @@ function reasonsFor(context: Context, replayed: Replayed, failure: ReplayFailure
   const guards = step.enabled
     ? []
     : new GuardCounter(model).falseGuards({ before: from, name, parameters });
-  const code = inCode(context, replayed.on, codeState, step.label, step.enabled);
+  const code = inCode(
+    context,
+    replayed.on,
+    codeState,
+    { label: step.label, action: name },
+    step.enabled,
+  );
   const definition = model.module.lookup(name);
   const constants = constantsOfStep(model, failure, guards[0]?.at);
   const lines = [
@@ -224,14 +230,14 @@ function reasonsFor(context: Context, replayed: Replayed, failure: ReplayFailure
  */
 function constantsOfStep(
   model: Model,
-  { state, step, action }: ReplayFailure,
+  { state, step, actionName }: ReplayFailure,
   guard: string | undefined,
 ): readonly string[] {
   const definition = step && model.module.lookup(step.action.name);
   if (definition?.k === 'op' && definition.body !== undefined)
     return constantsIn(model, definition.body, guard);
   if (state === 0 && model.init !== undefined) return constantsIn(model, model.init.x);
-  return action === undefined || model.module.lookup(action.replace(/\(.*/s, '')) !== undefined
+  return actionName === undefined || model.module.lookup(actionName) !== undefined
     ? settingsOf(model)
     : [];
 }
@@ -274,7 +280,7 @@ function inCode(
   { catalogue, cwd }: Context,
   on: ReplayModel,
   state: unknown,
-  step: string,
+  { label, action: name }: { readonly label: string; readonly action: string },
   enabled = false,
 ): { readonly place: string; readonly guard?: Guard | undefined } {
   return on.about.selected.binding.open(
@@ -282,8 +288,7 @@ function inCode(
       const read = sourceReader(catalogue);
       // The debugger cannot follow a live system through its awaits or into another process.
       if (isLive(on.about.selected.binding)) {
-        const action = step.replace(/\(.*/s, '');
-        const place = codePlace(binding.source(action), read, action);
+        const place = codePlace(binding.source(name), read, name);
         return {
           place: place === '' ? 'the binding names no `source`' : shownPath(catalogue, place, cwd),
         };
@@ -293,10 +298,9 @@ function inCode(
       const sides = new Sides(on.program(), binding);
       const from = typedAs<S>(state);
       const actions = [...sides.code.actions(from)].filter(
-        (action) => sides.labelFor(action, from).text === step,
+        (action) => sides.labelFor(action, from).text === label,
       );
-      const type =
-        actions[0]?.type ?? sides.actionTypes.find((name) => name === step.replace(/\(.*/s, ''));
+      const type = actions[0]?.type ?? sides.actionTypes.find((one) => one === name);
       if (type === undefined)
         return { place: 'the binding maps no action of the code to this step in this state' };
       const source = binding.source(type);

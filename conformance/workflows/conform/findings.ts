@@ -19,6 +19,7 @@ import {
   type TraceStep,
 } from '../../runner/index-node.ts';
 import { type ConformReport, DIFFERS_BEYOND, detailsOf, type ModelReport } from './model-report.ts';
+import { isExample, sameBug } from './same-bug.ts';
 import { conformVerdict } from './verdict.ts';
 import { wordOf } from './verdict-models.ts';
 
@@ -26,7 +27,7 @@ import { wordOf } from './verdict-models.ts';
 export function conformReport(report: ConformReport, coverageRequired: CoverageDemand): Report {
   const bindings = [...new Set(report.models.map((m) => m.binding))];
   const findings = [
-    ...report.models.map(modelFinding),
+    ...report.models.map((model) => sharedFinding(report.models, model)),
     ...report.models.flatMap(warningFindings),
     ...report.models.flatMap(beyondFindings),
     ...unreadFindings(report),
@@ -42,10 +43,11 @@ export function conformReport(report: ConformReport, coverageRequired: CoverageD
 }
 
 function exhibitsOf({ models, coverage = [] }: ConformReport): Exhibits {
+  const examples = models.filter((model) => isExample(models, model));
   const counted = coverage.some((c) => c.actions.length > 0);
   return {
     ...NO_EXHIBITS,
-    causes: models.flatMap(causeExhibits),
+    causes: examples.flatMap(causeExhibits),
     models: models.map(modelExhibit),
     coverage: counted ? coverage : [],
     actions: counted
@@ -54,7 +56,7 @@ function exhibitsOf({ models, coverage = [] }: ConformReport): Exhibits {
           of: m.name,
           actions: [...m.result.actions].map(([name, count]) => ({ name, count })),
         })),
-    ways: models.flatMap(({ name, way }) => (way === undefined ? [] : [{ title: name, way }])),
+    ways: examples.flatMap(({ name, way }) => (way === undefined ? [] : [{ title: name, way }])),
   };
 }
 
@@ -126,6 +128,17 @@ function modelExhibit(model: ModelReport): Exhibits['models'][number] {
     bounds,
     levels,
   };
+}
+
+/** Models with the same bug fail with the same problem, which the reporters then show once. */
+function sharedFinding(models: readonly ModelReport[], model: ModelReport): Finding {
+  const own = modelFinding(model);
+  const { example, others } = sameBug(models, model);
+  const told = modelFinding(example);
+  if (others.length === 0 || !('problem' in own && 'problem' in told)) return own;
+
+  const details = `${told.problem.details}\n\nThis example is from ${example.name}.`;
+  return { ...own, problem: { ...told.problem, details } };
 }
 
 function modelFinding(model: ModelReport): Finding {

@@ -17,6 +17,7 @@ import type {
 } from '../../runner/index.ts';
 import type { ModelChoice, ProtocolCoverage, TraceOrigin } from '../../runner/index-node.ts';
 import { counted, groupBy, sumOf } from '../../support/index.ts';
+import { sameBug } from './same-bug.ts';
 
 interface Audited {
   readonly audit?: AuditMode | undefined;
@@ -333,8 +334,9 @@ export function byModel(reports: readonly ModelReport[]): readonly ModelReport[]
  * precedence over a trace that both refuse.
  */
 export function worstOf(reports: readonly ModelReport[]): ModelReport | undefined {
+  const divergent = reports.find((r) => r.divergence !== undefined);
+  if (divergent !== undefined) return sameBug(reports, divergent).example;
   return (
-    reports.find((r) => r.divergence !== undefined) ??
     reports.find((r) => r.result.verdict === 'divergent') ??
     reports.find((r) => r.result.violation !== undefined) ??
     reports.find((r) => r.result.verdict === 'incomplete')

@@ -1,8 +1,15 @@
 /** Turns the result of a model's check into its report, and explains a divergence. */
 import { resolve } from 'node:path';
-import { compileProgram, type Model, plainLayout, withoutProperties } from '../../checker/index.ts';
+import {
+  compileProgram,
+  type Model,
+  orUndefined,
+  plainLayout,
+  withoutProperties,
+} from '../../checker/index.ts';
 import {
   endOf,
+  forCommand,
   linkInFiles,
   linkInProtocol,
   linkText,
@@ -220,7 +227,16 @@ export function explorerOf(
   }
   const { spec, ...options } = pathsOf(catalogue, selected, cwd);
   const files = findSpec(cwd, spec, options);
-  const { argv, hash } = linkInFiles(files, wordsFor(files, options), at);
+  // The command is shorter without a configuration that `explore` finds anyway.
+  const implied = { ...options, config: undefined };
+  const isImplied =
+    orUndefined(() => findSpec(cwd, spec, implied))?.config.path === files.config.path;
+  const words = wordsFor(files, isImplied ? implied : options);
+  const { hash } = linkInFiles(files, words, at);
+  const { argv } = linkInFiles(files, words, {
+    ...end,
+    difference: difference && forCommand(difference),
+  });
   const codeWords = code === undefined || difference === undefined ? [] : ['--code', code];
   return linkText({ argv: [...argv, ...codeWords], hash }, hostedExplorer(cwd));
 }
