@@ -138,3 +138,18 @@ describe('a bug that several models find', () => {
     expect(out).toMatch(/Lock {2}<- the wrong step.*Close {2}<- the wrong step/s);
   });
 });
+
+it('if another program ignores a step, the report shows the action that it got', async () => {
+  const folder = shelfProject();
+  folder.write({
+    'adapter.cjs': `const state = { variables: { lent: [], count: 0 } };
+require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
+  const { constants, next } = JSON.parse(line);
+  console.log(JSON.stringify({ lockstep: 1, ...(constants ? {} : { state, next: next.map(() => state) }) }));
+});`,
+    'binding.mjs': `import { liveBinding } from 'lockstep-consensus/live';
+export const shelf = liveBinding({ spec: 'Shelf.tla', command: [process.execPath, 'adapter.cjs'] });`,
+  });
+  const { out } = await folder.run(CONFORM);
+  expect(out).toContain('note: the program got the action {type: "Lend",b: "atlas"}');
+});

@@ -46,11 +46,11 @@ describe.each([
   });
 
   test.each<[string, Drop, string]>([
-    ['removes the wrong element', neighbour, 'Drop(a) leads to different states'],
+    ['removes the wrong element', neighbour, 'Drop("a") leads to different states'],
     [
       'refuses to remove one element',
       (open, t) => (t !== 'b' || open.size === 1) && open.delete(t),
-      'Drop(b) leads to different states',
+      'Drop("b") leads to different states',
     ],
     [
       'removes another element if the requested one is absent',
