@@ -70,13 +70,14 @@ function summaryOf(review: Review): string {
   const { models } = review;
   const compared = models.filter((model) => model.unread === undefined);
   const isExhaustive = reviewOutcome(review) === 'exhaustive';
+  const proved = models.filter(isSearchedFully).length;
 
   switch (verdictOf(review)) {
     case 'unchanged':
       if (models.length === 0) return 'No model runs anything that changed. This is not a proof.';
       if (isExhaustive) return 'No reachable transition changed within the bounds of these models.';
-      return models.some(isSearchedFully)
-        ? 'No change was found. This is not a proof for the models that were only tested.'
+      return proved > 0
+        ? `No change: ${counted(proved, 'model')} proved within bounds, and ${models.length - proved} only tested.`
         : 'No change was found. This is not a proof.';
     case 'tested':
       return 'No difference between code and specification was found. This is only a quick test.';

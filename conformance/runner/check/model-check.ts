@@ -64,6 +64,8 @@ export interface Budget {
   readonly ceiling?: number | undefined;
   /** Compares only these actions of a wide model, in its generated states. */
   readonly only?: readonly string[] | undefined;
+  /** Compares all steps of these actions in the generated states, and a sample of the others. */
+  readonly inFull?: readonly string[] | undefined;
   /** The work that the caller does elsewhere, or does not need. */
   readonly skips?: readonly ('properties' | 'choices')[];
   readonly audit?: AuditMode | undefined;
@@ -213,7 +215,7 @@ class ModelCheck {
     binding: Binding<S, A>,
   ): Promise<LockstepResult> {
     const { model, selected, isShipped } = this.loaded;
-    const { seed = DEFAULT_SEED, only, skips = [], audit: mode } = this.budget;
+    const { seed = DEFAULT_SEED, only, inFull, skips = [], audit: mode } = this.budget;
     const audit = auditOf(program, mode, false);
     const isInspected = mode === 'all' || !isShipped;
     const inspection = new Inspection<S, A>(model, binding.relation ?? 'identical', {
@@ -233,6 +235,7 @@ class ModelCheck {
       generated: selected.wide?.generated,
       seed,
       only,
+      inFull,
       isShipped,
       onProgress: this.onProgress,
       onWarning: (text: string) => this.observers.onWarning?.(text),

@@ -66,8 +66,9 @@ export class Focuses<S, A extends Tagged> {
   /**
    * Everything, or everything within another focus, except for some parameters of the actions that
    * have many.
+   * @param whole steps that are never dropped. The choice among the others does not depend on it.
    */
-  sample(state: S, random: Random, within?: Focus<A>): Focus<A> {
+  sample(state: S, random: Random, within?: Focus<A>, whole?: Focus<A>): Focus<A> {
     const all = within?.actions ?? [...this.sides.code.actions(state)];
     const dropped = new Set<number | A>();
     for (const [kind, actions] of groupBy(all, (action) => this.moves.of(action).kind)) {
@@ -77,6 +78,8 @@ export class Focuses<S, A extends Tagged> {
       for (const unit of new Set(actions.map((action) => this.unitOf(action, state))))
         if (random.below(cost) >= BUDGET_PER_KIND) dropped.add(unit);
     }
+    for (const unit of dropped)
+      if (typeof unit === 'number' && whole?.hasLabel(unit)) dropped.delete(unit);
     return {
       actions: all.filter((action) => !dropped.has(this.unitOf(action, state))),
       hasLabel: (label) => !dropped.has(label) && within?.hasLabel(label) !== false,

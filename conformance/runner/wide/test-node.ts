@@ -46,6 +46,8 @@ export interface WideOptions<S, A>
    * relation `identical`.
    */
   readonly only?: readonly string[] | undefined;
+  /** In generated states, compares all steps of these actions, and not only a sample. */
+  readonly inFull?: readonly string[] | undefined;
   /** Called as soon as a difference is found. Shrinking it may take seconds. */
   readonly onDifference?: ((action: string | undefined) => void) | undefined;
   /**
@@ -222,7 +224,7 @@ class WideTest<S, A extends Tagged> {
   private async generatedStates(): Promise<Divergence | undefined> {
     const { comparer } = this;
     const { wide } = this.binding;
-    const { seed, only, onDifference } = this.options;
+    const { seed, only, inFull, onDifference } = this.options;
     const count = generatedCount(this.binding, this.options);
     if (count === 0) return undefined;
     if (wide?.states === undefined)
@@ -240,10 +242,8 @@ class WideTest<S, A extends Tagged> {
     const random = new Random(seed);
     const { focuses } = comparer;
     const passes = (state: S): boolean => {
-      const outcome = comparer.test(
-        state,
-        focuses.sample(state, random, only && focuses.onNames(state, only)),
-      );
+      const [within, whole] = [only, inFull].map((names) => names && focuses.onNames(state, names));
+      const outcome = comparer.test(state, focuses.sample(state, random, within, whole));
       if (outcome === 'different') onDifference?.(comparer.differingAction());
       return outcome !== 'different';
     };

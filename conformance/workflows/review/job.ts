@@ -34,6 +34,8 @@ export interface ModelJob extends LinkedModel {
   readonly checkedOut: string | undefined;
   readonly maxStates: number;
   readonly method: Method;
+  /** A guess at the changed actions, for a wide model with generated states. */
+  readonly touched?: readonly string[] | undefined;
   /** Set for a look. It counts only if it refutes, unless the review is quick. */
   readonly look?: Look | undefined;
   /**
@@ -51,12 +53,10 @@ export interface ModelJob extends LinkedModel {
 }
 
 /**
- * A short test of the new code against the new specification. A wide model compares its generated
- * states, and a search ends early.
+ * A short test of the new code against the new specification. A wide model compares the touched
+ * actions in its generated states, and a search ends early.
  */
 export interface Look {
-  /** The actions to compare in generated states. Without it, all are compared. */
-  readonly only: readonly string[] | undefined;
   /** Whether a difference in a generated state is also sought in the far runs, for its path. */
   readonly wantsPath: boolean;
 }

@@ -47,7 +47,9 @@ export async function work(
   };
   try {
     const found = { ...nothing, ...(await compared()) };
-    if (found.unread !== undefined) return { ...found, seconds: seconds() };
+    // The doubts below concern only the comparison of the versions.
+    if (found.unread !== undefined || job.look !== undefined)
+      return { ...found, seconds: seconds() };
     const leftOut = found.leftOut ?? job.doubt ?? (job.watched && (await sharedInput(job.watched)));
     return {
       ...found,

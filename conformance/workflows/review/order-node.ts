@@ -8,8 +8,6 @@ import type { PlannedJob } from './scope-node.ts';
 export interface Affected {
   readonly binding: AnyBinding;
   readonly jobs: readonly PlannedJob[];
-  /** A guess at the actions that have changed. */
-  readonly touched: () => readonly string[];
 }
 
 /** In a quick review, a search ends after this many states. */
@@ -30,33 +28,33 @@ export function inOrder(jobs: readonly PlannedJob[]): readonly PlannedJob[] {
   return [...turns.sort(([a], [b]) => a - b).map(([, job]) => job), ...others];
 }
 
-/** Looks at the changed actions in generated states. */
+/**
+ * One look for each protocol is enough for an early answer, because the whole tests of the wide
+ * models follow, and compare all steps of the touched actions.
+ */
 export function firstLooks(all: readonly Affected[]): readonly ModelJob[] {
-  return inOrder(all.flatMap((one) => looksAt(one, true)));
+  return byProtocol(all).flatMap((bindings) => looksAt(bindings, true).slice(0, 1));
 }
 
 /**
- * The jobs of a quick review. If no binding of a protocol can show the changed actions in generated
+ * The jobs of a quick review. If no binding of a protocol can show the touched actions in generated
  * states, each of them gets a look at all actions in one model.
  */
 export function quickLooks(all: readonly Affected[]): readonly ModelJob[] {
-  const protocols = groupBy(all, ({ binding }) => binding.protocol);
-  return inOrder(
-    [...protocols.values()].flatMap((bindings) => {
-      const looks = bindings.flatMap((one) => looksAt(one, false));
-      return looks.length > 0 ? looks : bindings.flatMap(({ jobs }) => lookAtAll(jobs));
-    }),
-  );
+  return byProtocol(all).flatMap((bindings) => {
+    const looks = looksAt(bindings, false);
+    return looks.length > 0 ? looks : bindings.flatMap(({ jobs }) => lookAtAll(jobs));
+  });
 }
 
-/**
- * The actions of a binding that only refines its specification are events, whose names do not tell
- * which code they run.
- */
-function looksAt({ binding, jobs, touched }: Affected, wantsPath: boolean): readonly PlannedJob[] {
-  const wide = binding.relation === 'refines' ? [] : jobs.filter((job) => job.hasGeneratedStates);
-  const only = wide.length === 0 ? [] : touched();
-  return only.length === 0 ? [] : wide.map((job) => ({ ...job, look: { only, wantsPath } }));
+function byProtocol(all: readonly Affected[]): readonly (readonly Affected[])[] {
+  return [...groupBy(all, ({ binding }) => binding.protocol).values()];
+}
+
+function looksAt(bindings: readonly Affected[], wantsPath: boolean): readonly PlannedJob[] {
+  return inOrder(bindings.flatMap(({ jobs }) => jobs))
+    .filter(({ touched }) => touched !== undefined)
+    .map((job) => ({ ...job, look: { wantsPath } }));
 }
 
 function lookAtAll(jobs: readonly PlannedJob[]): readonly PlannedJob[] {
@@ -68,5 +66,5 @@ function lookAtAll(jobs: readonly PlannedJob[]): readonly PlannedJob[] {
   if (job === undefined) return [];
 
   const maxStates = Math.min(job.maxStates, QUICK_STATES);
-  return [{ ...job, maxStates, look: { only: undefined, wantsPath: false } }];
+  return [{ ...job, maxStates, look: { wantsPath: false } }];
 }

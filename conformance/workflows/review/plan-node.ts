@@ -183,6 +183,12 @@ export async function planned(
           )
         : undefined;
     const calls = functions?.map(keyOf);
+    // The actions of a binding that only refines its specification are events, whose names do not
+    // tell which code they run.
+    const touched =
+      binding.relation !== 'refines' && jobs.some((job) => job.hasGeneratedStates)
+        ? touchedSteps(pairing, now.steps)
+        : [];
     return {
       binding,
       title: titleOf(binding),
@@ -190,8 +196,11 @@ export async function planned(
       now,
       pairing,
       functions,
-      touched: () => touchedSteps(pairing, now.steps),
-      jobs: jobs.map((job) => (isOnlyOwnCode(job) ? { ...job, calls } : job)),
+      jobs: jobs.map((job) => ({
+        ...job,
+        calls: isOnlyOwnCode(job) ? calls : undefined,
+        touched: job.hasGeneratedStates && touched.length > 0 ? touched : undefined,
+      })),
       notRun,
     };
   });

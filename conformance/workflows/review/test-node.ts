@@ -184,12 +184,15 @@ class ModelTest {
       };
     };
 
+    const budget: Budget = isReviewed
+      ? { skips: checks || spec ? [] : ['properties'] }
+      : ONLY_STEPS;
     // The old version may have no generator.
     const canGenerate = isReviewed || binding.open((typed) => typed.wide?.states !== undefined);
     const result = await this.check(
       version,
       canGenerate ? {} : { generated: 0 },
-      isReviewed ? { skips: checks || spec ? [] : ['properties'] } : ONLY_STEPS,
+      { ...budget, inFull: this.job.touched },
       { record, onDifference: isReviewed ? this.onDifference : undefined },
     );
     return { version, result, trails };
@@ -209,7 +212,8 @@ class ModelTest {
   }
 
   /** Generated states show a difference soonest, but a far run also shows that it is reachable. */
-  async look(version: Bound, { only, wantsPath }: Look): Promise<LockstepResult> {
+  async look(version: Bound, { wantsPath }: Look): Promise<LockstepResult> {
+    const only = this.job.touched;
     const budget = { ...ONLY_STEPS, only };
     const { wide } = this.selected;
     if (wide === undefined || generatedIn(this.selected) === 0)

@@ -24,7 +24,7 @@ async function review(project: Dial, ...more: readonly string[]) {
 
 describe('an edit of Paxos', () => {
   const file = 'src/paxos/actions.ts';
-  const bug: Edit = [file, 'm.bal < s.maxBal', 'm.bal <= s.maxBal'];
+  const bug: Edit = [file, 'm.bal < s.maxBal', 's.maxBal >= m.bal'];
   const harmless: Edit = [file, 'm.bal < s.maxBal', 's.maxBal > m.bal'];
   const SMALL = ['--model', 'paxos/flexible'];
 
