@@ -70,6 +70,12 @@ export abstract class HeapEnumerate extends HeapSizes {
     return id;
   }
 
+  /** The explicit set 1..n. It is short enough for V8 to inline, unlike `interval`. */
+  protected upTo(n: number): Id {
+    const known = n < this.initial.length ? (this.initial[n] as number) : NONE;
+    return known === NONE ? this.norm(this.interval(1, n)) : known;
+  }
+
   /** SUBSET s. */
   subsetOf(s: Id): Id {
     return this.made(L_SUBSET, s);

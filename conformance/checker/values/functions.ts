@@ -93,6 +93,7 @@ export abstract class HeapFunctions extends HeapLazy {
 
   /** DOMAIN f, as an explicit set unless `f` is itself lazy. Throws when `f` is not a function. */
   domain(f: Id): Id {
+    if (this.kind(f) === K_SEQ) return this.upTo(this.words(f));
     return this.isSeq(f) ? this.norm(this.lazyDomain(f)) : this.lazyDomain(f);
   }
 
@@ -103,7 +104,11 @@ export abstract class HeapFunctions extends HeapLazy {
       if (kind === K_SEQ || kind === K_LONG) return this.interval(1, this.lengthOf(f));
       if (kind === K_FN || kind === K_REC || kind === L_FUNCTION) return this.part(f, 0);
     }
-    return fail(`DOMAIN needs a function, not ${this.toText(f)}`);
+    return this.lacksDomain(f);
+  }
+
+  private lacksDomain(value: Id): never {
+    return fail(`DOMAIN needs a function, not ${this.toText(value)}`);
   }
 
   /**

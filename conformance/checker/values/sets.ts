@@ -1,6 +1,17 @@
 /** Explicit sets: construction, search and set algebra. Operations on lazy sets are in lazy.ts. */
 
-import { type Id, K_BOOL, K_LAZY, K_MODEL, K_SET, K_STR, NONE } from './kinds.ts';
+import {
+  BLOCK,
+  HEADER_BITS,
+  type Id,
+  K_BOOL,
+  K_LAZY,
+  K_MODEL,
+  K_SET,
+  K_STR,
+  KIND_MASK,
+  NONE,
+} from './kinds.ts';
 import { HeapOrder } from './order.ts';
 
 const OP_POSITION = 1;
@@ -12,6 +23,10 @@ const OP_DIFF = 6;
 const OP_BIG_UNION = 7;
 
 const CACHE_BITS = 15;
+
+function readAsList(): never {
+  throw new Error('internal: a lazy set was read as a list of elements');
+}
 
 export abstract class HeapSets extends HeapOrder {
   /** Recent results, direct-mapped: operation, two operands, result. */
@@ -158,16 +173,16 @@ export abstract class HeapSets extends HeapOrder {
 
   /** The number of elements of an explicit set, or of a sequence. */
   size(set: Id): number {
+    const header = this.arena[set << 1] as number;
     // The words of a lazy set are its operands. A caller that took them for elements would give a
     // wrong verdict.
-    if (this.kindOf(set) >= K_LAZY)
-      throw new Error('internal: a lazy set was read as a list of elements');
-    return this.words(set);
+    if ((header & KIND_MASK) >= K_LAZY) readAsList();
+    return header >>> HEADER_BITS;
   }
 
   /** Element `i`, from 0, of an explicit set. */
   elem(set: Id, i: number): Id {
-    return this.arena[this.offset(set) + i] as number;
+    return this.arena[(set << 1) + BLOCK + i] as number;
   }
 
   /**

@@ -107,16 +107,17 @@ export class GuardTable {
   readonly common: Counting;
   readonly g: Gen;
   readonly counted: Counted;
-  private readonly slot: number;
+  /** The name of the counts in generated code. */
+  private readonly ref: string;
   private size = 0;
   /** The counts so far, which the generated code increments. */
   counts: Float64Array = new Float64Array(0);
 
   constructor(g: Gen, counted: Counted) {
     this.counted = counted;
-    this.slot = g.link.refs.length;
+    this.ref = g.ref('G', undefined);
     this.g = g;
-    this.common = counting(g, g.ref('G', undefined), () => this.counts);
+    this.common = counting(g, this.ref, () => this.counts);
   }
 
   /** The counters of an action; `root` is where its code starts. */
@@ -139,7 +140,7 @@ export class GuardTable {
   /** Allocates the counts. Call it after the whole program has been generated. */
   close(g: Gen): void {
     this.counts = new Float64Array(this.size);
-    g.link.refs[this.slot] = this.counts;
+    g.link.refs.set(this.ref, this.counts);
   }
 
   /** Converts counts to a coverage report. */

@@ -10,9 +10,7 @@ import { readVariable, segmentName } from '../generator/state.ts';
 import { Buffers } from '../runtime/buffers.ts';
 import { genStoreCode } from './store.ts';
 
-// These are `var`, because each use of a `const` from a function checks that it is initialized.
-const NAMES = `var S = Z.currentSlots, T = Z.nextSlots, C = Z.changed, L = Z.reads;
-function getS(k) { return L.isOn === true ? L.current(k) : S[k]; }
+const SLOT_FUNCTIONS = `function getS(k) { return L.isOn === true ? L.current(k) : S[k]; }
 function getT(k) { return L.isOn === true ? L.next(k) : T[k]; }
 function copySlots(a, o, q, n) { for (let k = 0; k < n; k++) T[q + k] = a[o + k]; }
 function sameSlots(a, o, b, q, n) { for (let k = 0; k < n; k++) if (!H.eq(a[o + k], b[q + k])) return false; return true; }`;
@@ -20,8 +18,13 @@ function sameSlots(a, o, b, q, n) { for (let k = 0; k < n; k++) if (!H.eq(a[o + 
 /** Gives a generator its buffers, and declares their names. */
 export function stateCode(g: Gen, buffers: Buffers = new Buffers(g.heap, g.layout)): Buffers {
   g.buffers = buffers;
-  g.link.globals.line(NAMES);
-  g.layout.sets.forEach((v, i) => g.link.globals.line(`var ${segmentName(v)} = Z.segments[${i}];`));
+  const { refs, globals } = g.link;
+  refs.set('S', buffers.currentSlots);
+  refs.set('T', buffers.nextSlots);
+  refs.set('C', buffers.changed);
+  refs.set('L', buffers.reads);
+  for (const segment of buffers.segments) refs.set(segmentName(segment.variable), segment);
+  globals.line(SLOT_FUNCTIONS);
   return g.buffers;
 }
 

@@ -48,8 +48,8 @@ export function unset({ name }: VarSym, { initial }: Ctx): string {
 export interface Linkage {
   /** Top-level functions and constants of the generated program. */
   readonly globals: Out;
-  /** Values that the text refers to as `R[i]`: typed arrays of set elements, caches. */
-  readonly refs: unknown[];
+  /** The values that the text refers to by name: buffers, typed arrays of set elements, caches. */
+  readonly refs: Map<string, unknown>;
   /**
    * Locations for evaluation errors. Generated code sets `P = index` before anything that can fail.
    */
@@ -112,7 +112,7 @@ export class Gen {
     this.model = model;
     this.layout = layout;
     this.compiler = compiler;
-    this.link = { globals: new Out(), refs: [], locs: outer?.link.locs ?? [] };
+    this.link = { globals: new Out(), refs: new Map(), locs: outer?.link.locs ?? [] };
     this.locIndex = outer?.locIndex ?? new Map();
     this.analysis = outer?.model === model ? outer.analysis : analysisOf(model);
     this.weights = weightsOf(this.analysis);
@@ -403,8 +403,7 @@ export class Gen {
   /** Hands a value to the generated program under a name. */
   ref(prefix: string, value: unknown): string {
     const name = this.name(prefix);
-    this.link.refs.push(value);
-    this.link.globals.line(`const ${name} = R[${this.link.refs.length - 1}];`);
+    this.link.refs.set(name, value);
     return name;
   }
 

@@ -140,15 +140,17 @@ type Fail = (message: string, loc: number) => never;
 function arithmetic(heap: Heap, fail: Fail): object {
   const OV = (n: number, loc: number): number =>
     n >= MIN && n <= MAX ? n : fail('Overflow: the result is not an integer of 32 bits', loc);
+  // V8 inlines only so much code into a function, so the rare cases stay out of `N`.
+  const largeInteger = (id: number, loc: number, operator: string | undefined): number => {
+    if (heap.isInt(id)) return heap.intVal(id);
+    const expected =
+      operator === undefined ? 'An integer is expected here' : `${operator} needs integers`;
+    return fail(`${expected}, but the value is ${heap.toText(id)}`, loc);
+  };
   return {
     I: (n: number) => (n >= -1073741824 && n <= 1073741823 ? (n << 1) | 1 : heap.int(n)),
-    N: (id: number, loc: number, operator?: string) => {
-      if ((id & 1) === 1) return id >> 1;
-      if (heap.isInt(id)) return heap.intVal(id);
-      const expected =
-        operator === undefined ? 'An integer is expected here' : `${operator} needs integers`;
-      return fail(`${expected}, but the value is ${heap.toText(id)}`, loc);
-    },
+    N: (id: number, loc: number, operator?: string) =>
+      (id & 1) === 1 ? id >> 1 : largeInteger(id, loc, operator),
     B: (id: number, loc: number) => {
       if (id === TRUE) return true;
       return id === FALSE
@@ -241,23 +243,39 @@ function runtimeFor(g: Gen, onPrint: OnPrint): object {
 /** Stands in for `Buffers` while constants are evaluated. */
 const NO_STATE = { currentVersion: 1, nextVersion: 0 };
 
-/** Turns the text of a function body, with the globals of its generator, into a function. */
+/** A call has a limited number of arguments, and each of them takes room on the stack. */
+const MAX_PARAMETERS = 1000;
+
+/**
+ * Turns the text of a function body, with the globals of its generator, into a function.
+ *
+ * The values that it refers to become parameters, because V8 compiles a parameter that is never
+ * assigned as a constant. It would load a `var` at each use, and check that a `const` is
+ * initialized.
+ */
 export function link(
   g: Gen,
   body: string,
   onPrint: OnPrint,
 ): { readonly run: unknown; readonly text: string } {
-  const rt = runtimeFor(g, onPrint);
+  const named: readonly (readonly [string, unknown])[] = [
+    ['H', g.heap],
+    ['Z', g.buffers ?? NO_STATE],
+    ...Object.entries(runtimeFor(g, onPrint)),
+    ...g.link.refs,
+  ];
+  const names = named.map(([name]) => name);
+  const values = named.map(([, value]) => value);
   const text = [
     '"use strict";',
-    `const {${Object.keys(rt).join(', ')}} = rt;`,
+    `const [${names.slice(MAX_PARAMETERS).join(', ')}] = REST;`,
     // P: the place of the expression under evaluation.
     'var P = -1, EPOCH = 0;',
     String(g.link.globals),
     `return function () {\n${body}\n};`,
   ].join('\n');
-  const factory = linked<(h: unknown, r: unknown, rt: unknown, z: unknown) => unknown>(
-    new Function('H', 'R', 'rt', 'Z', text),
+  const factory = linked<(rest: readonly unknown[], ...first: readonly unknown[]) => unknown>(
+    new Function('REST', ...names.slice(0, MAX_PARAMETERS), text),
   );
-  return { run: factory(g.heap, g.link.refs, rt, g.buffers ?? NO_STATE), text };
+  return { run: factory(values.slice(MAX_PARAMETERS), ...values.slice(0, MAX_PARAMETERS)), text };
 }

@@ -158,7 +158,7 @@ export function compileProgram(
   const buffers = stateCode(g);
   const cache = new StepCache(g.heap, buffers);
   if (g.thresholds.cachedEdges > 0 && options.cached !== false) g.cache = cache;
-  g.link.globals.line(`var W = ${g.ref('W', cache.recorder)};`);
+  g.link.refs.set('W', cache.recorder);
   valuesCode(g);
   initCode(g);
   const guards = options.coverage ? new GuardTable(g, options.coverage) : undefined;
