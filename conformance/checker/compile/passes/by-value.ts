@@ -99,7 +99,8 @@ function cached(g: Gen, x: Expr, cost: number, ctx: Ctx, compile: Compile): Code
   // of them would fit fewer states.
   const isUsed = `L.isOn ? ${!inputs.hasWideRead} : ${site}.isUsed()`;
   const opening = `let ${hasKeys} = ${isUsed}, ${keys.map((key) => `${key} = 0`).join(', ')};\nif (${hasKeys}) {`;
-  if (inputs.cost === 0) ctx.block.out.enclose(opening, before);
+  if (inputs.cost === 0 || onlyCopiesSlots(String(before.block.out)))
+    ctx.block.out.enclose(opening, before);
   else
     ctx.block.out.enclose(
       `${opening} ${site}.begin(); try {`,
@@ -111,6 +112,14 @@ function cached(g: Gen, x: Expr, cost: number, ctx: Ctx, compile: Compile): Code
   missed.text = `const ${logged} = L.length;`;
   const after = { onHit: `${site}.hit();`, onKeep: `L.length = ${logged};` };
   return lookUp(g, { signature: inputs.signature, keys, hasKeys, ...after }, result, inner, ctx);
+}
+
+/** A statement that copies a variable or a slot, as in `const t_1 = getS(10 + i_2);`. */
+const COPY = /^(const )?\w+ = (\w+|get[ST]\([\w +*]+\)|[ST]\[[\w +*]+\]);$/;
+
+/** Such code cannot fail or have an effect, so it need not run tentatively. */
+function onlyCopiesSlots(code: string): boolean {
+  return code.split('\n').every((line) => line === '' || COPY.test(line));
 }
 
 interface Lookup {
@@ -137,7 +146,8 @@ export function lookUp(
   const cache = getOrCompute(g.functions, name, () => g.ref('kept', new ValueCache(keys.length)));
   const js = g.name('t');
   const push = keys.map((key) => `${cache}.push(${key})`).join(', ');
-  const find = `let ${js} = ${hasKeys} ? (${push}, ${cache}.find()) : ${NONE};`;
+  const found = keys.length === 1 ? `${cache}.findOne(${keys[0]})` : `(${push}, ${cache}.find())`;
+  const find = `let ${js} = ${hasKeys} ? ${found} : ${NONE};`;
   // A deferred value, such as a function on Nat, may read the state.
   const areFixed = [...keys, js].map((id) => `!H.isDeferred(${id})`).join(' && ');
   const keep = `if (${hasKeys} && ${areFixed}) { ${push}, ${cache}.keep(${js}); ${onKeep} }`;

@@ -33,6 +33,13 @@ export class ValueCache {
     return this.words[at + this.args.length] as number;
   }
 
+  /** Like `push` and `find`, for an arity of one. Most expressions have only one input. */
+  findOne(id: number): number {
+    const entry = entryOf(mixed(0, id));
+    if (this.used[entry] === 0 || this.words[2 * entry] !== id) return -2;
+    return this.words[2 * entry + 1] as number;
+  }
+
   /** Caches the result of the call. */
   keep(result: number): void {
     const entry = this.entry();
@@ -44,9 +51,16 @@ export class ValueCache {
 
   private entry(): number {
     let h = 0;
-    for (let i = 0; i < this.args.length; i++)
-      h = Math.imul(h ^ (this.args[i] as number), 0x9e3779b1);
+    for (let i = 0; i < this.args.length; i++) h = mixed(h, this.args[i] as number);
     this.pushed = 0;
-    return (h ^ (h >>> 15)) & (ENTRIES - 1);
+    return entryOf(h);
   }
+}
+
+function mixed(hash: number, id: number): number {
+  return Math.imul(hash ^ id, 0x9e3779b1);
+}
+
+function entryOf(hash: number): number {
+  return (hash ^ (hash >>> 15)) & (ENTRIES - 1);
 }

@@ -25,6 +25,34 @@ describe('ValueCache', () => {
     }
     expect(found).toBeGreaterThan(1000);
   });
+
+  it('findOne agrees with find, even after results have been evicted', () => {
+    const cache = new ValueCache(1);
+    const ids = Array.from({ length: 40_000 }, (_, id) => id);
+    expect(cache.findOne(0)).toBe(-2);
+    for (const id of ids) {
+      cache.push(id);
+      cache.keep(id + 1);
+    }
+    const found = ids.map((id) => {
+      cache.push(id);
+      return cache.find();
+    });
+    expect(ids.filter((id) => cache.findOne(id) !== found[id])).toEqual([]);
+  });
+});
+
+it('an input that is outside its domain causes no error if the expression does not need it', () => {
+  const text = String.raw`---- MODULE M ----
+EXTENDS Naturals
+VARIABLES f, n
+Below(S, limit) == {x \in S : x < limit}
+Init == f = [i \in 1..2 |-> i] /\ n = 0
+Next == n' = (n + 1) % 300 /\ Below({}, f[n]) = {} /\ UNCHANGED f
+====`;
+  const config = { path: 'M.cfg', text: 'INIT Init NEXT Next' };
+  const model = loadModel({ path: 'M.tla', text }, config, () => undefined);
+  expect(checkModel(model)).toMatchObject({ verdict: 'ok', distinct: 300 });
 });
 
 it('a remembered result may be a set that is too large to list', () => {
