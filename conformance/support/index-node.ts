@@ -92,4 +92,4 @@ export {
   unpackError,
   withAbortSignal,
 } from './threads.ts';
-export { CONFORM_FLAGS, OPTIMIZE_LATER, OPTIMIZE_LATER_STILL } from './v8-flags.ts';
+export { CHECK_FLAGS, CONFORM_FLAGS, OPTIMIZE_LATER, OPTIMIZE_LATER_STILL } from './v8-flags.ts';

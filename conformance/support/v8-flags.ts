@@ -20,6 +20,16 @@ export const OPTIMIZE_LATER_STILL: string = OPTIMIZE_LATER.replace(
 );
 
 /**
+ * V8 flags for `check`. On Node.js 20, optimizing takes a quarter of the processor time of a short
+ * check, so V8 does not copy the first round of each loop. Inlining less would save more there, but
+ * slows long checks down. Later versions have other compilers, and keep their defaults.
+ */
+export const CHECK_FLAGS: readonly string[] = [
+  OPTIMIZE_LATER,
+  ...(process.versions.node.startsWith('20.') ? ['--no-turbo-loop-peeling'] : []),
+];
+
+/**
  * V8 flags for `conform`. It checks many small models, and the optimized code of one model is
  * useless for the next, so V8 inlines less and waits longer before it optimizes a large function.
  * Versions after Node.js 20 do the latter by themselves.
