@@ -10,7 +10,7 @@ import type {
   Review,
   StepOutcome,
 } from '../../workflows/index.ts';
-import { differingModel } from './review-rules.ts';
+import { differingModel, disputedAction } from './review-rules.ts';
 import { firstFew, more } from './review-verdict.ts';
 
 export const KINDS: Readonly<Record<ModelChange['kind'], string>> = {
@@ -103,7 +103,7 @@ function differences(review: Review): readonly Failure[] {
   const what = step === null ? does : does.replace(`${step} leads`, 'it leads');
   const title = `Code and specification disagree on ${step ?? 'the initial states'}: ${what}`;
   const { name: model, difference, actingState, details } = found;
-  const subject = step?.split('(')[0];
+  const subject = step === null ? undefined : disputedAction(difference);
   return [{ title, subject, model, path, link, difference, actingState, details }];
 }
 

@@ -64,7 +64,7 @@ export function rulesOf(review: Review, changes: readonly ActionChange[]): Rules
     });
   const ofChanges = changes.map(({ model, action }) => ofAction(model, action));
   const differing = differingModel(review);
-  const [action = ''] = differing?.difference?.step?.split('(') ?? [];
+  const action = disputedAction(differing?.difference);
   const ofDifference =
     differing === undefined || changes.some((one) => one.action === action)
       ? []
@@ -85,7 +85,7 @@ export function differingModel({ models }: Review): ModelReview | undefined {
   );
   const isNew = ({ method, difference }: ModelReview): boolean =>
     difference !== undefined &&
-    (method === 'search' || !shown.includes(difference.step?.split('(')[0] ?? 'Init'));
+    (method === 'search' || !shown.includes(disputedAction(difference)));
   const differing = models.filter(isNew);
   // A model may start after some steps of the code. It then fails to start because of a wrong step.
   const inSteps = differing.filter(({ difference }) => difference?.step !== null);
@@ -95,6 +95,11 @@ export function differingModel({ models }: Review): ModelReview | undefined {
     all.find(({ difference }) => difference?.mayBeUnreachable !== true) ??
     all[0]
   );
+}
+
+/** The action in which code and specification differ. Only a step of the code may have no call. */
+export function disputedAction(difference: ModelReview['difference']): string {
+  return difference?.call?.action ?? difference?.step?.split('(')[0] ?? 'Init';
 }
 
 const ROLES = ['specification', 'code'] as const;

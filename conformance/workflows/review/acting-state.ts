@@ -9,7 +9,14 @@ import {
   type Model,
   type OpSym,
 } from '../../checker/index.ts';
-import { type Divergence, explicit, messageText, receiverOf } from '../../runner/index.ts';
+import {
+  callText,
+  type Divergence,
+  disputedCall,
+  explicit,
+  messageText,
+  receiverOf,
+} from '../../runner/index.ts';
 import { functionEntries } from '../../traces/index.ts';
 import { actionOf } from './graph.ts';
 
@@ -75,9 +82,12 @@ function variablesOf(definition: OpSym): ReadonlySet<string> {
 }
 
 /** The same for the state in which code and specification differ. */
-export function actingStateAt(model: Model, { path, step }: Divergence): readonly string[] {
+export function actingStateAt(model: Model, divergence: Divergence): readonly string[] {
+  const { path, step } = divergence;
+  const call = disputedCall(model.heap, divergence);
+  const label = call === undefined ? step?.label : callText(call.action, call.parameters);
   const values = path.at(-1)?.values ?? [];
   const names = model.module.variables.map(({ name }) => name);
   const state = values.map((value, i) => [names[i] ?? '', value] as const);
-  return step === undefined ? [] : actingState(model, state, step.label);
+  return label === undefined ? [] : actingState(model, state, label);
 }
