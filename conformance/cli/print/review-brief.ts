@@ -38,8 +38,10 @@ interface Subject extends Omit<Section, 'excerpts'> {
 
 const MAX_SECTIONS = 12;
 const WIDTH = 94;
-const STATE_LINES = 4;
-const OUTCOME_LINES = 4;
+const STATE_LINES = 3;
+const DIFFERENCE_LINES = 3;
+/** The lines for the effect of a step in each version. */
+const OUTCOME_LINES = 2;
 
 /**
  * One edit often changes many actions, such as those that call the edited one. So each edited
@@ -152,7 +154,7 @@ function changeSubject(
       whereLine(model, path),
       ...packed(example.actingState).map((line) => `  ${line}`),
       `  ${colors.cyan(example.step)}`,
-      ...outcomeLines(example, colors, OUTCOME_LINES / 2).map((line) => `    ${line}`),
+      ...outcomeLines(example, colors, OUTCOME_LINES).map((line) => `    ${line}`),
     ],
     link: linkOf(review, change),
   };
@@ -179,7 +181,7 @@ function failureSubject(review: Review, failure: Failure, colors: Colors): Subje
       whereLine(model, mayBeUnreachable ? undefined : path),
       ...packed(actingState).map((line) => `  ${line}`),
       ...(step ? [`  ${step}`] : []),
-      ...atMost(results, OUTCOME_LINES).map((line) => `    ${truncate(line, 4 * WIDTH)}`),
+      ...atMost(results, DIFFERENCE_LINES).map((line) => `    ${truncate(line, 4 * WIDTH)}`),
     ],
     link: linkOf(review, failure),
   };
@@ -209,10 +211,10 @@ function whereLine(model: string, path: readonly (string | null)[] | undefined):
     : `${start} after ${counted(labels.length, 'step')}, of which ${labels.at(-1)} is the last:`;
 }
 
-/** Puts several short facts on one line. */
+/** Puts several facts on one line. The short ones come first, so that most of them fit. */
 function packed(facts: readonly string[]): readonly string[] {
   const lines: string[] = [];
-  for (const fact of facts) {
+  for (const fact of facts.toSorted((a, b) => a.length - b.length)) {
     const joined = `${lines.at(-1)}; ${fact}`;
     if (lines.length > 0 && joined.length <= WIDTH) lines[lines.length - 1] = joined;
     else lines.push(truncate(fact, 2 * WIDTH));

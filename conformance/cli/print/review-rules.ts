@@ -151,8 +151,8 @@ interface Size {
 }
 
 const LONG: Size = { height: 40, whole: 40, context: 3 };
-const SHORT: Size = { height: 14, whole: 14, context: 3 };
-const SHORT_DIFF: Size = { height: 14, whole: 8, context: 1 };
+const SHORT: Size = { height: 12, whole: 12, context: 3 };
+const SHORT_DIFF: Size = { height: 10, whole: 8, context: 1 };
 const WIDTH = 200;
 
 function abridged(lines: readonly string[], { height, whole, context }: Size): readonly string[] {

@@ -68,7 +68,7 @@ export function detailOf(lines: readonly string[], most: number = MAX_DETAIL): s
  */
 export function forCommand(difference: StepDifference): StepDifference {
   const { kind, detail } = difference;
-  const isNeeded = kind === 'disagree' && detail !== undefined;
+  const isNeeded = (kind === 'disagree' || kind === 'elsewhere') && detail !== undefined;
   return {
     ...difference,
     detail: isNeeded ? detailOf([detail], MAX_DETAIL_IN_COMMAND) : undefined,

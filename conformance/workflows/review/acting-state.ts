@@ -54,7 +54,8 @@ export function actingState(
     const relevance = (text: string): number =>
       others.filter((word) => text.includes(word)).length +
       Number(text.split(' ').some((word) => word.length > 3 && step.includes(word)));
-    return texts.toSorted((a, b) => relevance(b) - relevance(a)).map((one) => `${name} has ${one}`);
+    const most = texts.reduce((best, one) => Math.max(best, relevance(one)), 0);
+    return texts.filter((one) => relevance(one) === most).map((one) => `${name} has ${one}`);
   });
 }
 

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import type { KeptProgram } from '../../checker/index.ts';
 import {
   type At,
+  forCommand,
   linkInFiles,
   linkInProtocol,
   type Machine,
@@ -71,15 +72,20 @@ export function reviewLink(
   old?: Target,
   difference?: StepDifference,
 ): StateLink | undefined {
-  const builtIn = (target: Target | undefined): StateLink | undefined => {
-    const at = of.isExplored && target !== undefined ? found(target, true, difference) : undefined;
-    return at && linkInProtocol(titleOf(now.binding), of.model, undefined, at);
-  };
-  const local = builtIn(now);
-  const hosted = builtIn(old);
-  const at =
+  const inProtocol = (target: Target | undefined): At | undefined =>
+    of.isExplored && target !== undefined ? found(target, true, difference) : undefined;
+  const local = inProtocol(now);
+  const hosted = inProtocol(old);
+  const inFiles =
     local === undefined || hosted === undefined ? found(now, false, difference) : undefined;
-  const withFiles = at && linkWithFiles(of, now, at);
-  const argv = (local ?? withFiles)?.argv;
-  return argv && { argv, hash: (hosted ?? withFiles)?.hash };
+
+  const linkTo = (builtIn: At | undefined, shown: (at: At) => At): StateLink | undefined =>
+    builtIn === undefined
+      ? inFiles && linkWithFiles(of, now, shown(inFiles))
+      : linkInProtocol(titleOf(now.binding), of.model, undefined, shown(builtIn));
+  const command = linkTo(local, (at) => ({
+    ...at,
+    difference: difference && forCommand(difference),
+  }));
+  return command && { argv: command.argv, hash: linkTo(hosted, (at) => at)?.hash };
 }
