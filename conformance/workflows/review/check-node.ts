@@ -1,13 +1,33 @@
 /** Gives a version the check that `conform` gives it. */
-import { type LockstepResult, limitsOf } from '../../runner/index.ts';
+import { endOf, stepDifference } from '../../explorer/index.ts';
+import {
+  type AnyBinding,
+  type Divergence,
+  divergenceDocument,
+  type LockstepProgress,
+  type LockstepResult,
+  limitsOf,
+  reportModel,
+} from '../../runner/index.ts';
 import {
   type Budget,
   checkBinding,
+  isChild,
   type Observers,
   type Selected,
 } from '../../runner/index-node.ts';
-import type { Bound } from './bounds-node.ts';
-import { type ModelJob, type ModelReview, rootOf } from './job.ts';
+import { INTERRUPTED } from '../../support/index.ts';
+import { Interrupted } from '../../support/index-node.ts';
+import { actingStateAt } from './acting-state.ts';
+import { type Bound, boundTo, newModel, selectedIn } from './bounds-node.ts';
+import {
+  type ModelJob,
+  type ModelReview,
+  NOT_CHECKED_OUT,
+  type OnProgress,
+  rootOf,
+} from './job.ts';
+import { reviewLink, type Target } from './links-node.ts';
 
 export async function checkVersion(
   job: ModelJob,
@@ -38,4 +58,70 @@ export function summaryOf(
   const { states, transitions, depth, actions } = result;
   const taken = [...actions].flatMap(([name, count]) => (count > 0 ? name : []));
   return { states, transitions, depth, taken, limits: limitsOf(result) };
+}
+
+/** Compares only the new code with the new specification. */
+export async function searchNewVersion(
+  job: ModelJob,
+  binding: AnyBinding,
+  onProgress: OnProgress,
+): Promise<Partial<ModelReview>> {
+  if (isChild(binding) && job.checkedOut === undefined) return { unread: NOT_CHECKED_OUT };
+  const version = boundTo(binding, await newModel(job, binding));
+  const result = await search(job, version, job.maxStates, { goOn: onProgress });
+  const { divergence, verdict, states, live } = result;
+  if (divergence !== undefined)
+    return { ...summaryOf(result), limits: [], ...differenceIn(job, divergence, version) };
+
+  // A look is meant to end at its limit.
+  const complete = verdict === 'identical' || (job.look !== undefined && states > job.maxStates);
+  return {
+    ...summaryOf(result),
+    complete,
+    refuted: 0,
+    leftOut: complete ? live?.pending : faultOf(result, job.maxStates),
+    unproved: result.unproved ?? live?.unproved,
+    hasAllOrders: result.sameness?.hasAllForms ?? true,
+  };
+}
+
+/** Compares the code of a version with its specification. The properties are checked apart. */
+export function search(
+  job: ModelJob,
+  version: Bound,
+  ceiling: number,
+  { goOn, ...observers }: Pick<Observers, 'record'> & { readonly goOn: OnProgress },
+): Promise<LockstepResult> {
+  const onProgress = ({ states }: LockstepProgress): void => {
+    if (!goOn(states)) throw new Interrupted();
+  };
+  const selected = selectedIn(version.binding, job);
+  const budget: Budget = { ceiling, skips: ['properties'] };
+  return checkVersion(job, version, selected, budget, { ...observers, onProgress });
+}
+
+/** The reason why a search is incomplete, unless the review's own limits have ended it. */
+export function faultOf({ message, states }: LockstepResult, ceiling: number): string | undefined {
+  return message === INTERRUPTED || states > ceiling ? undefined : message;
+}
+
+/** Reports the state in which the new code and the new specification differ. */
+export function differenceIn(
+  job: ModelJob,
+  divergence: Divergence,
+  after: Bound,
+  before?: Bound,
+): Pick<ModelReview, 'refuted' | 'difference' | 'actingState'> {
+  const way = divergence.path.map(({ values }) => values);
+  const target = (version: Bound): Target => ({
+    ...version,
+    find: (machine) => endOf(machine, way),
+  });
+  const step = stepDifference(reportModel(after.model), divergence);
+  const link = step && reviewLink(job, target(after), before && target(before), step);
+  return {
+    refuted: 1,
+    difference: { ...divergenceDocument(after.model, divergence, undefined), link },
+    actingState: actingStateAt(after.model, divergence),
+  };
 }

@@ -21,46 +21,33 @@ import {
   usesChanceOrClock,
   withoutProperties,
 } from '../../checker/index.ts';
-import { endOf, type StateLink, stepDifference } from '../../explorer/index.ts';
+import { endOf, type StateLink } from '../../explorer/index.ts';
 import {
   type AnyBinding,
   actionText,
   BindingError,
   CHANCE_OR_CLOCK,
   type Divergence,
-  divergenceDocument,
   finished,
   initialPairs,
   LiveModel,
-  type LockstepProgress,
   type LockstepResult,
   limitsOf,
-  reportModel,
   Sides,
   uncheckedProperties,
 } from '../../runner/index.ts';
-import {
-  type Budget,
-  isChild,
-  isLive,
-  type Observers,
-  startedBinding,
-} from '../../runner/index-node.ts';
-import { INTERRUPTED, oneLine } from '../../support/index.ts';
-import { Interrupted } from '../../support/index-node.ts';
-import { actingStateAt } from './acting-state.ts';
+import { isChild, isLive, type Observers, startedBinding } from '../../runner/index-node.ts';
+import { oneLine } from '../../support/index.ts';
 import {
   type Bindings,
   type Bound,
   blameOldVersion,
   boundAlike,
-  boundTo,
   namesOf,
   newModel,
-  selectedIn,
 } from './bounds-node.ts';
 import { callsAgree } from './calls.ts';
-import { checkVersion, summaryOf } from './check-node.ts';
+import { differenceIn, faultOf, search, searchNewVersion } from './check-node.ts';
 import {
   differenceOf,
   type ShownExample,
@@ -104,9 +91,11 @@ export async function searchModel(
   { before, after }: Bindings,
   onProgress: OnProgress,
 ): Promise<Partial<ModelReview>> {
-  if (job.look !== undefined || callsAgree(job.calls)) {
-    const alone = await searchNewVersion(job, after, onProgress);
-    if (job.look !== undefined || (alone.refuted === 0 && callsAgree(job.calls))) return alone;
+  if (job.look !== undefined) return searchNewVersion(job, after, onProgress);
+  if (callsAgree(job.calls)) {
+    const goOn: OnProgress = (states) => onProgress(states) && callsAgree(job.calls);
+    const alone = await searchNewVersion(job, after, goOn);
+    if (alone.refuted === 0 && callsAgree(job.calls)) return alone;
   }
 
   const both = await boundAlike(job, await before(), after);
@@ -122,72 +111,6 @@ export async function searchModel(
     ...checked,
     leftOut: found.leftOut ?? unchecked,
     ...(isRandom && { unproved: CHANCE_OR_CLOCK }),
-  };
-}
-
-/** Compares only the new code with the new specification. */
-async function searchNewVersion(
-  job: ModelJob,
-  binding: AnyBinding,
-  onProgress: OnProgress,
-): Promise<Partial<ModelReview>> {
-  if (isChild(binding) && job.checkedOut === undefined) return { unread: NOT_CHECKED_OUT };
-  const version = boundTo(binding, await newModel(job, binding));
-  const result = await search(job, version, job.maxStates, { goOn: onProgress });
-  const { divergence, verdict, states, live } = result;
-  if (divergence !== undefined)
-    return { ...summaryOf(result), limits: [], ...differenceIn(job, divergence, version) };
-
-  // A look is meant to end at its limit.
-  const complete = verdict === 'identical' || (job.look !== undefined && states > job.maxStates);
-  return {
-    ...summaryOf(result),
-    complete,
-    refuted: 0,
-    leftOut: complete ? live?.pending : faultOf(result, job.maxStates),
-    unproved: result.unproved ?? live?.unproved,
-    hasAllOrders: result.sameness?.hasAllForms ?? true,
-  };
-}
-
-/** Compares the code of a version with its specification. The properties are checked apart. */
-function search(
-  job: ModelJob,
-  version: Bound,
-  ceiling: number,
-  { goOn, ...observers }: Pick<Observers, 'record'> & { readonly goOn: OnProgress },
-): Promise<LockstepResult> {
-  const onProgress = ({ states }: LockstepProgress): void => {
-    if (!goOn(states)) throw new Interrupted();
-  };
-  const selected = selectedIn(version.binding, job);
-  const budget: Budget = { ceiling, skips: ['properties'] };
-  return checkVersion(job, version, selected, budget, { ...observers, onProgress });
-}
-
-/** The reason why a search is incomplete, unless the review's own limits have ended it. */
-function faultOf({ message, states }: LockstepResult, ceiling: number): string | undefined {
-  return message === INTERRUPTED || states > ceiling ? undefined : message;
-}
-
-/** Reports the state in which the new code and the new specification differ. */
-function differenceIn(
-  job: ModelJob,
-  divergence: Divergence,
-  after: Bound,
-  before?: Bound,
-): Pick<ModelReview, 'refuted' | 'difference' | 'actingState'> {
-  const way = divergence.path.map(({ values }) => values);
-  const target = (version: Bound): Target => ({
-    ...version,
-    find: (machine) => endOf(machine, way),
-  });
-  const step = stepDifference(reportModel(after.model), divergence);
-  const link = step && reviewLink(job, target(after), before && target(before), step);
-  return {
-    refuted: 1,
-    difference: { ...divergenceDocument(after.model, divergence, undefined), link },
-    actingState: actingStateAt(after.model, divergence),
   };
 }
 
