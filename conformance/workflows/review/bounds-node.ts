@@ -5,6 +5,7 @@ import {
   buildModel,
   type Config,
   Heap,
+  initialLayout,
   KeptProgram,
   type Model,
   type ModuleReader,
@@ -18,6 +19,7 @@ import { type AnyBinding, titleOf } from '../../runner/index.ts';
 import {
   bindingsIn,
   findSpec,
+  isLive,
   loadSharedModel,
   loadSharedModule,
   loadWide,
@@ -116,6 +118,16 @@ export async function newModel(job: ModelJob, after: AnyBinding): Promise<Model>
 export function boundTo(binding: AnyBinding, model: Model, only?: readonly string[]): Bound {
   const options = only && { isWanted: ({ name }: ActionLabel) => only.includes(name) };
   return { binding, model, program: KeptProgram.ofValues(withoutProperties(model), options) };
+}
+
+/**
+ * For a version that is not compared with another. Its steps are faster in the layout of an initial
+ * state, but a value that does not fit restarts the check, and would invalidate a recording.
+ */
+export function boundAlone(job: ModelJob, binding: AnyBinding, model: Model): Bound {
+  if (isLive(binding) || job.method === 'wide') return boundTo(binding, model);
+  const checked = withoutProperties(model);
+  return { binding, model, program: new KeptProgram(checked, {}, initialLayout(checked)) };
 }
 
 export function namesOf({ module }: Model): readonly string[] {

@@ -19,7 +19,7 @@ import {
 import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted } from '../../support/index-node.ts';
 import { actingStateAt } from './acting-state.ts';
-import { type Bound, boundTo, newModel, selectedIn } from './bounds-node.ts';
+import { type Bound, boundAlone, newModel, selectedIn } from './bounds-node.ts';
 import {
   type ModelJob,
   type ModelReview,
@@ -67,7 +67,7 @@ export async function searchNewVersion(
   onProgress: OnProgress,
 ): Promise<Partial<ModelReview>> {
   if (isChild(binding) && job.checkedOut === undefined) return { unread: NOT_CHECKED_OUT };
-  const version = boundTo(binding, await newModel(job, binding));
+  const version = boundAlone(job, binding, await newModel(job, binding));
   const result = await search(job, version, job.maxStates, { goOn: onProgress });
   const { divergence, verdict, states, live } = result;
   if (divergence !== undefined)

@@ -4,7 +4,7 @@
  */
 
 import { usageError } from '../../checker/index.ts';
-import { answerOf, type PoolWorker, runInPool } from '../../support/index-node.ts';
+import { answerOf, CONFORM_LIMITS, type PoolWorker, runInPool } from '../../support/index-node.ts';
 import { type JobMessage, type Method, type ModelJob, type ModelReview, nameOf } from './job.ts';
 import type { Plan } from './plan-node.ts';
 import type { ReviewWatcher } from './request.ts';
@@ -156,6 +156,7 @@ async function run(
     interrupted: watcher.interrupted,
     module: new URL('./model-node.ts', import.meta.url),
     stopsItself: true,
+    threadLimits: CONFORM_LIMITS,
   };
   const schedule = new Schedule();
   let heard = Date.now();

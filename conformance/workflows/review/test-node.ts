@@ -30,6 +30,7 @@ import {
   type Bindings,
   type Bound,
   boundAlike,
+  boundAlone,
   boundTo,
   namesOf,
   newModel,
@@ -69,16 +70,24 @@ export async function testModel(
   const test = new ModelTest(job, selectedIn(after, job), listener);
   let found: Partial<ModelReview> = {};
   try {
-    const version = boundTo(after, await newModel(job, after));
+    const model = await newModel(job, after);
+    const version = boundTo(after, model);
     if (job.look !== undefined) {
       const result = await test.look(version, job.look);
       return { complete: result.verdict === 'identical', ...findingsOf(job, version, result) };
     }
 
+    if (callsAgree(job.calls)) {
+      const alone = boundAlone(job, after, model);
+      const result = await test.runAlone(alone);
+      found = findingsOf(job, alone, result);
+      if (result.verdict !== 'identical') return found;
+      if (callsAgree(job.calls)) return { ...found, complete: true };
+    }
+
     const own = await test.run(version, true);
     found = findingsOf(job, version, own.result);
     if (own.result.verdict !== 'identical') return found;
-    if (callsAgree(job.calls)) return { ...found, complete: true };
 
     const { leftOut = found.leftOut, ...compared } = await test.compare(await before(), own);
     return { ...found, ...compared, leftOut, complete: true };
@@ -196,6 +205,12 @@ class ModelTest {
       { record, onDifference: isReviewed ? this.onDifference : undefined },
     );
     return { version, result, trails };
+  }
+
+  /** Tests the new code against an unchanged specification, and records nothing. */
+  runAlone(version: Bound): Promise<LockstepResult> {
+    const budget: Budget = { skips: ['properties'], inFull: this.job.touched };
+    return this.check(version, {}, budget, { onDifference: this.onDifference });
   }
 
   /** @param changes replaces some settings of a wide model */
