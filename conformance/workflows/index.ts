@@ -133,7 +133,13 @@ export {
   type Review,
   runReview,
 } from './review/run-node.ts';
-export { isSearchedFully, type ReviewVerdict, reviewOutcome, verdictOf } from './review/verdict.ts';
+export {
+  isSearchedFully,
+  type ReviewVerdict,
+  reviewOutcome,
+  uncomparedEdits,
+  verdictOf,
+} from './review/verdict.ts';
 export { askApalache } from './tla-to-ts/apalache-node.ts';
 export { generateTypes, missingType } from './tla-to-ts/emit.ts';
 export { runAsTlc } from './tlc/run.ts';

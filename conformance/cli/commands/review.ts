@@ -49,6 +49,8 @@ interface ReviewFlags {
   readonly json?: boolean;
   readonly quick?: boolean;
   readonly verbose?: boolean;
+  /** Set if the binding was found by a search of the project. */
+  readonly isOfProject?: boolean;
 }
 
 const JUDGE = new URL('./mutate-process.ts', import.meta.url);
@@ -83,7 +85,7 @@ export function registerReview(program: Command, host: Host): void {
     )
     .option(
       '--quick',
-      'only test the changed actions of the new code against the new specification, in generated states or a short search',
+      'only test the new code against the new specification, in generated states or a short search',
     )
     .option(
       '--max-states <n>',
@@ -135,7 +137,7 @@ export function registerReview(program: Command, host: Host): void {
       const { change, flags } = await withBinding(host.io, argument, given);
       const files = flags.binding === undefined ? projectFiles(host.io) : [];
       const each = (one: Host, binding: string): Promise<number> =>
-        review(one, change, { ...flags, binding });
+        review(one, change, { ...flags, binding, isOfProject: true });
       host.exit(
         await (files.length === 0
           ? review(host, change, flags)
@@ -209,6 +211,7 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
     change,
     binding,
     model,
+    isOfProject: flags.isOfProject === true,
     quick: flags.quick === true,
     maxStates,
     seconds,

@@ -227,16 +227,24 @@ function atMost(lines: readonly string[], most: number): readonly string[] {
 }
 
 /** The title of an edit for which no changed step was found. */
-function editTitle(review: Review, { name, usedBy, code, specification }: Counterpart): string {
+function editTitle(review: Review, edit: Counterpart): string {
+  const { name, usedBy, code, specification } = edit;
   const sides = [hasChanged(specification) && 'the rule', hasChanged(code) && 'the code'];
   const users = usedBy.length === 0 ? '' : `, used by ${firstFew(usedBy)}`;
-  return `${name}${users}: ${sides.filter(Boolean).join(' and ')} changed; ${agreement(review)}`;
+  return `${name}${users}: ${sides.filter(Boolean).join(' and ')} changed; ${agreement(review, edit)}`;
 }
 
-function agreement(review: Review): string {
-  const { models } = review;
+function agreement({ models, neverTaken }: Review, edit: Counterpart): string {
+  const { name, usedBy, code, specification } = edit;
+  const isNeverTaken = (wanted: string): boolean =>
+    neverTaken.some(({ action }) => action === wanted);
   if (models.every(({ unread }) => unread !== undefined)) return 'nothing was compared';
-  return models.every(({ complete, refuted }) => complete && refuted === 0)
-    ? 'no difference between rule and code was found'
-    : 'rule and code were not fully compared';
+  if ((usedBy.length > 0 ? usedBy : [name]).every(isNeverTaken))
+    return 'no model takes it, so it was not compared';
+  if (!models.every(({ complete, refuted }) => complete && refuted === 0))
+    return 'rule and code were not fully compared';
+
+  // An invariant has no code, and a function without a rule may never run.
+  const isPair = code !== undefined && (specification !== undefined || usedBy.length > 0);
+  return isPair ? 'no difference between rule and code was found' : 'no wrong step was found';
 }

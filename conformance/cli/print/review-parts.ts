@@ -114,6 +114,7 @@ export function failuresOf(review: Review): readonly Failure[] {
 export function checkText({ subject, change, before, after, models }: CheckChange): string {
   const values = [...new Set([before, after])].filter((value) => value !== null).join(' -> ');
   const what = `was ${change}${values === '' ? '' : ` (${values})`}`;
+  if (models.length === 0) return `${subject} ${what}`;
   return subject === 'model'
     ? `A model ${what}: ${models.join(', ')}`
     : `${subject} ${what} in ${firstFew(models)}`;

@@ -15,6 +15,7 @@ import {
   type ModelReview,
   type Review,
   type Side,
+  uncomparedEdits,
   verdictOf,
 } from '../../workflows/index.ts';
 import { changeText } from './review.ts';
@@ -73,6 +74,7 @@ export function reviewDocument(review: Review): unknown {
     })),
     checks,
     notRun,
+    neverTaken: review.neverTaken.map(({ binding, action }) => `${binding}: ${action}`),
     counterparts,
     slips,
     moreSlips,
@@ -133,8 +135,15 @@ export function reviewReport(review: Review): Report {
       places,
     });
   });
+  const untaken = uncomparedEdits(review).map((action) =>
+    problemFinding({ suite: 'actions', name: action, seconds: 0 }, 'error', {
+      rule: 'incomplete',
+      message: `never taken, so not compared: ${action}`,
+      places: [review.placeOf(review.models[0]?.name ?? '', action)],
+    }),
+  );
   return {
-    findings: [...findings, ...checks, ...compared],
+    findings: [...findings, ...checks, ...compared, ...untaken],
     verdict: reviewVerdict(review),
     command: review.command,
     exhibits: () => exhibitsOf(review),
@@ -146,6 +155,7 @@ function only(review: Review, model: ModelReview): Review {
   return {
     ...review,
     models: [model],
+    neverTaken: [],
     checks: review.checks.filter(({ models }) => models.includes(model.name)),
   };
 }

@@ -7,6 +7,7 @@ import {
   type ModelReview,
   type Review,
   reviewOutcome,
+  uncomparedEdits,
   verdictOf,
 } from '../../workflows/index.ts';
 
@@ -22,6 +23,7 @@ export function reviewVerdict(review: Review): Verdict {
   const edited = checks
     .filter(({ mayWeaken }) => mayWeaken)
     .flatMap((one) => (one.subject === 'model' ? one.models : one.subject));
+  const never = review.neverTaken.map(({ action }) => action);
   const word = verdictOf(review);
 
   const facts = [
@@ -43,10 +45,16 @@ export function reviewVerdict(review: Review): Verdict {
         'the comparison is incomplete',
     ),
     ...limitFacts(models.map(({ binding, limits = [] }) => ({ binding, limits }))),
-    fact('Warning', edited.length > 0 && `the checks changed: ${firstFew([...new Set(edited)])}`),
+    fact('Never taken', firstFew([...new Set(never)], MAX_ACTIONS)),
+    fact(
+      'Warning',
+      edited.length > 0 && `the checks changed: ${firstFew([...new Set(edited)])}`,
+      review.editedBindings !== undefined &&
+        `${review.editedBindings} was edited, so it may now test less than before`,
+    ),
     fact(
       'Not checked',
-      isQuick && 'other actions and states, the properties, and whether a step has changed',
+      isQuick && 'most states, the properties, and whether a step has changed',
       notChecked.length > 0 && notChecked.join(', '),
     ),
     commandFact('To check', notChecked.length > 0 ? review.checkCommand : undefined),
@@ -99,6 +107,8 @@ function summaryOf(review: Review): string {
     case 'violated':
       return `The specification does not satisfy ${violatedText(review)}.`;
     case 'incomplete':
+      if (uncomparedEdits(review).length > 0)
+        return `Never taken, so not compared: ${firstFew(uncomparedEdits(review))}.`;
       if (compared.length === 0) return `Nothing was compared: ${models[0]?.unread}.`;
       return isAllNew(review)
         ? 'Code and specification agree in the explored part of the models.'

@@ -82,7 +82,9 @@ export function weakestOutcome(outcomes: readonly Outcome[]): Outcome {
  */
 export function combinedVerdict(verdicts: readonly Verdict[]): Verdict {
   const outcome = weakestOutcome(verdicts.map((one) => one.outcome));
-  const weakest = verdicts.find((one) => one.outcome === outcome);
+  // With --exit-code, a mere change fails a review too, but must not hide a fault.
+  const candidates = verdicts.filter((one) => one.outcome === outcome);
+  const weakest = candidates.find(({ label }) => label !== 'CHANGED') ?? candidates[0];
   if (weakest === undefined) return stoppedVerdict('INCOMPLETE', 'nothing ran');
   if (verdicts.length === 1) return weakest;
 

@@ -304,7 +304,13 @@ export function violationOf({ verdict, models }: ConformReport): LockstepResult[
     : undefined;
 }
 
-export function isWide({ result }: ModelReport): boolean {
+/** How often a model has taken each action. */
+export interface ActionCounts {
+  readonly binding: string;
+  readonly result: Pick<LockstepResult, 'actions' | 'wide'>;
+}
+
+export function isWide({ result }: ActionCounts): boolean {
   return result.wide !== undefined;
 }
 
@@ -312,7 +318,7 @@ export function isWide({ result }: ModelReport): boolean {
  * The actions that no model of their binding took. A generated state may be unreachable, so wide
  * models count only if there are no others.
  */
-export function neverTaken(models: readonly ModelReport[]): readonly string[] {
+export function neverTaken(models: readonly ActionCounts[]): readonly string[] {
   const out: string[] = [];
   for (const [binding, all] of groupBy(models, (m) => m.binding)) {
     const own = all.every(isWide) ? all : all.filter((m) => !isWide(m));

@@ -54,10 +54,11 @@ export async function checkVersion(
 /** The size and the limits of a check that has found no difference. */
 export function summaryOf(
   result: LockstepResult,
-): Pick<ModelReview, 'states' | 'transitions' | 'depth' | 'taken' | 'limits'> {
-  const { states, transitions, depth, actions } = result;
+): Pick<ModelReview, 'states' | 'transitions' | 'depth' | 'taken' | 'counts' | 'limits'> {
+  const { states, transitions, depth, actions, wide } = result;
   const taken = [...actions].flatMap(([name, count]) => (count > 0 ? name : []));
-  return { states, transitions, depth, taken, limits: limitsOf(result) };
+  const counts = { actions, ...(wide && { wide }) };
+  return { states, transitions, depth, taken, counts, limits: limitsOf(result) };
 }
 
 /** Compares only the new code with the new specification. */

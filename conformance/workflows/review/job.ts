@@ -3,7 +3,7 @@
  * threads.
  */
 import type { StateLink } from '../../explorer/index.ts';
-import type { DivergenceDocument, Limit } from '../../runner/index.ts';
+import type { DivergenceDocument, Limit, LockstepResult } from '../../runner/index.ts';
 import type { ShownExample } from './examples-node.ts';
 import type { Change } from './graph.ts';
 import type { LinkedModel } from './links-node.ts';
@@ -53,10 +53,12 @@ export interface ModelJob extends LinkedModel {
 }
 
 /**
- * A short test of the new code against the new specification. A wide model compares the touched
- * actions in its generated states, and a search ends early.
+ * A short test of the new code against the new specification. A wide model compares its generated
+ * states, and a search ends early.
  */
 export interface Look {
+  /** The actions to compare in generated states. Without it, all are compared. */
+  readonly only: readonly string[] | undefined;
   /** Whether a difference in a generated state is also sought in the far runs, for its path. */
   readonly wantsPath: boolean;
 }
@@ -142,6 +144,8 @@ export interface ModelReview {
   readonly leftOut?: string | undefined;
   /** The reason why the code may have states that the comparison did not tell apart. */
   readonly unproved?: string | undefined;
+  /** How often the check of the new version has taken each action. */
+  readonly counts?: Pick<LockstepResult, 'actions' | 'wide'> | undefined;
   /** The limits of the comparison of the new code with the new specification, if that has run. */
   readonly limits?: readonly Limit[] | undefined;
   /** False if only a sample of the orders of sets, maps and object keys was explored. */

@@ -33,17 +33,18 @@ export function inOrder(jobs: readonly PlannedJob[]): readonly PlannedJob[] {
  * models follow, and compare all steps of the touched actions.
  */
 export function firstLooks(all: readonly Affected[]): readonly ModelJob[] {
-  return byProtocol(all).flatMap((bindings) => looksAt(bindings, true).slice(0, 1));
+  return byProtocol(all).flatMap((bindings) => looksAtTouched(bindings, true).slice(0, 1));
 }
 
 /**
- * The jobs of a quick review. If no binding of a protocol can show the touched actions in generated
- * states, each of them gets a look at all actions in one model.
+ * The jobs of a quick review. The touched actions are only a guess, so a look is limited to them
+ * only if the edit is known to lie inside the functions of actions.
  */
 export function quickLooks(all: readonly Affected[]): readonly ModelJob[] {
   return byProtocol(all).flatMap((bindings) => {
-    const looks = looksAt(bindings, false);
-    return looks.length > 0 ? looks : bindings.flatMap(({ jobs }) => lookAtAll(jobs));
+    const isConfined = bindings.every(({ jobs }) => jobs.every(({ calls }) => calls !== undefined));
+    const looks = isConfined ? looksAtTouched(bindings, false) : [];
+    return looks.length > 0 ? looks : inOrder(bindings.flatMap(({ jobs }) => looksAtAll(jobs)));
   });
 }
 
@@ -51,20 +52,21 @@ function byProtocol(all: readonly Affected[]): readonly (readonly Affected[])[] 
   return [...groupBy(all, ({ binding }) => binding.protocol).values()];
 }
 
-function looksAt(bindings: readonly Affected[], wantsPath: boolean): readonly PlannedJob[] {
+function looksAtTouched(bindings: readonly Affected[], wantsPath: boolean): readonly PlannedJob[] {
   return inOrder(bindings.flatMap(({ jobs }) => jobs))
     .filter(({ touched }) => touched !== undefined)
-    .map((job) => ({ ...job, look: { wantsPath } }));
+    .map((job) => ({ ...job, look: { only: job.touched, wantsPath } }));
 }
 
-function lookAtAll(jobs: readonly PlannedJob[]): readonly PlannedJob[] {
-  const ordered = inOrder(jobs);
-  const job =
-    ordered.find(({ hasGeneratedStates }) => hasGeneratedStates) ??
-    ordered.find(({ method }) => method === 'search') ??
-    ordered[0];
-  if (job === undefined) return [];
-
-  const maxStates = Math.min(job.maxStates, QUICK_STATES);
-  return [{ ...job, maxStates, look: { wantsPath: false } }];
+/** Without generated states, one search or test has to do. */
+function looksAtAll(jobs: readonly PlannedJob[]): readonly PlannedJob[] {
+  const generated = jobs.filter(({ hasGeneratedStates }) => hasGeneratedStates);
+  const searches = jobs.filter(({ method }) => method === 'search');
+  const chosen =
+    generated.length > 0 ? generated : inOrder(searches.length > 0 ? searches : jobs).slice(0, 1);
+  return chosen.map((job) => ({
+    ...job,
+    maxStates: Math.min(job.maxStates, QUICK_STATES),
+    look: { only: undefined, wantsPath: false },
+  }));
 }

@@ -173,15 +173,14 @@ export async function planned(
       root: repository.root,
     };
     const { jobs, notRun } = scope.modelsFor(binding, isCodeChanged);
-    const functions =
-      !options.quick && jobs.some(isOnlyOwnCode)
-        ? changedFunctions(
-            after,
-            { declarations: oldDeclarations, roots: roots.old },
-            { declarations: newDeclarations, roots: roots.now },
-            new Set(now.pieces.keys()),
-          )
-        : undefined;
+    const functions = jobs.some(isOnlyOwnCode)
+      ? changedFunctions(
+          after,
+          { declarations: oldDeclarations, roots: roots.old },
+          { declarations: newDeclarations, roots: roots.now },
+          new Set(now.pieces.keys()),
+        )
+      : undefined;
     const calls = functions?.map(keyOf);
     // The actions of a binding that only refines its specification are events, whose names do not
     // tell which code they run.
@@ -204,11 +203,8 @@ export async function planned(
       notRun,
     };
   });
-  compareCalls(
-    before,
-    after,
-    found.flatMap(({ functions = [] }) => functions),
-  );
+  const compared = found.flatMap(({ functions = [] }) => functions);
+  if (!options.quick) compareCalls(before, after, compared);
   const all = inOrder(found.flatMap(({ jobs }) => jobs));
   const jobs = options.quick ? quickLooks(found) : all;
   const skipped = all.map(nameOf).filter((name) => !jobs.some((job) => nameOf(job) === name));

@@ -7,6 +7,8 @@ export interface ReviewRequest {
   readonly change: string | undefined;
   /** The module that exports the bindings. */
   readonly binding: string | undefined;
+  /** True if the command reviews every file of bindings below `cwd`, and so must miss none. */
+  readonly isOfProject: boolean;
   readonly model: string | undefined;
   /** Ends the review after a look at the changed actions. */
   readonly quick: boolean;

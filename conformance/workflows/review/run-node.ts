@@ -15,6 +15,7 @@ import { isOfBinding } from './checks-node.ts';
 import { type Compared, compareModels } from './compare-node.ts';
 import { emptyReview, type ModelChange, type ModelReview } from './job.ts';
 import { type ReviewMutants, reviewMutants } from './mutants-node.ts';
+import { type NeverTaken, neverTakenIn } from './never-taken.ts';
 import type { Counterpart, Side, UntestedPairs } from './places-node.ts';
 import { type Plan, planned } from './plan-node.ts';
 import { Repository } from './repository-node.ts';
@@ -38,6 +39,12 @@ export interface Review
   readonly command: string;
   /** The command that checks the properties which the review has left out. */
   readonly checkCommand?: string;
+  /** Empty for a quick review. */
+  readonly neverTaken: readonly NeverTaken[];
+  /** True if the user has named a model, which need not take every action. */
+  readonly isOfOneModel: boolean;
+  /** The file of bindings, if the change has edited it. */
+  readonly editedBindings: string | undefined;
   /** True if only the new version got a short test. */
   readonly isQuick: boolean;
   /** Set by `--exit-code`. */
@@ -123,6 +130,12 @@ export async function runReview(
     return {
       names: range.names,
       isQuick: request.quick,
+      neverTaken: request.quick || dropped.length > 0 ? [] : neverTakenIn(models, plan),
+      isOfOneModel: model !== undefined,
+      editedBindings:
+        plan.changed.some(({ file }) => file === entry) && !models.every(({ isNew }) => isNew)
+          ? repository.fromHere(entry)
+          : undefined,
       models: [...models, ...uncompared(plan, model)],
       checks: plan.checks,
       notRun: [...dropped, ...plan.notRun],

@@ -58,9 +58,12 @@ export class Scope {
     this.before = before;
     this.after = after;
     this.options = options;
-    this.checks = changedChecks(before.checks, after.checks);
     const changed = repository.changed(range);
     this.changed = changed;
+    this.checks = [
+      ...(options.isOfProject ? this.removedFiles(repository) : []),
+      ...changedChecks(before.checks, after.checks),
+    ];
     const hasChild = both.some(({ bindings }) => bindings.some(isChild));
     const isContained =
       !after.isOwn && !hasChild && both.every((version) => isSelfContained(ts, version));
@@ -160,6 +163,25 @@ export class Scope {
         ...(isNew && this.withoutOldVersion(one.name)),
       })),
     };
+  }
+
+  /** No run of a project's review loads a file of bindings that the change has removed. */
+  private removedFiles(repository: Repository): readonly CheckChange[] {
+    const filesIn = ({ snapshot: { root } }: Ready): readonly string[] => {
+      const present = this.changed.filter((path) => isFile(root, path));
+      return bindingsAmong(root, present).bindings.map(({ file }) => repository.fromHere(file));
+    };
+    const kept = filesIn(this.after);
+    return filesIn(this.before)
+      .filter((file) => !kept.includes(file) && !file.startsWith('..'))
+      .map((file) => ({
+        subject: `The file of bindings ${file}`,
+        change: 'removed',
+        before: null,
+        after: null,
+        mayWeaken: true,
+        models: [],
+      }));
   }
 
   /**

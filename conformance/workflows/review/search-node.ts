@@ -32,7 +32,6 @@ import {
   initialPairs,
   LiveModel,
   type LockstepResult,
-  limitsOf,
   Sides,
   uncheckedProperties,
 } from '../../runner/index.ts';
@@ -47,7 +46,7 @@ import {
   newModel,
 } from './bounds-node.ts';
 import { callsAgree } from './calls.ts';
-import { differenceIn, faultOf, search, searchNewVersion } from './check-node.ts';
+import { differenceIn, faultOf, search, searchNewVersion, summaryOf } from './check-node.ts';
 import {
   differenceOf,
   type ShownExample,
@@ -218,6 +217,7 @@ class Versions {
     const checked = isNeeded && !this.checked?.divergence ? await this.checkAgain() : this.checked;
     const divergence = isExplained ? undefined : checked?.divergence;
     const isCut = checked?.verdict === 'incomplete';
+    const passed = checked?.verdict === 'divergent' ? undefined : checked && summaryOf(checked);
     const graphs = [...(own === undefined ? [] : [own]), ...pairs.flatMap(([, ...both]) => both)];
     const isChildChanged =
       job.compares.code && [this.before, after].some(({ binding }) => isChild(binding));
@@ -240,7 +240,8 @@ class Versions {
       unproved:
         checked?.live?.unproved ??
         (graphs.some(({ sameness }) => sameness.formMatters) ? ORDER_MATTERS : undefined),
-      limits: checked?.verdict === 'divergent' ? undefined : checked && limitsOf(checked),
+      counts: passed?.counts,
+      limits: passed?.limits,
       hasAllOrders: graphs.every(({ sameness }) => sameness.hasAllForms),
     };
   }

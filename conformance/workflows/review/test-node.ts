@@ -227,9 +227,8 @@ class ModelTest {
   }
 
   /** Generated states show a difference soonest, but a far run also shows that it is reachable. */
-  async look(version: Bound, { wantsPath }: Look): Promise<LockstepResult> {
-    const only = this.job.touched;
-    const budget = { ...ONLY_STEPS, only };
+  async look(version: Bound, { only, wantsPath }: Look): Promise<LockstepResult> {
+    const budget = { ...ONLY_STEPS, only, inFull: only ? undefined : this.job.touched };
     const { wide } = this.selected;
     if (wide === undefined || generatedIn(this.selected) === 0)
       return this.check(version, {}, budget, { onDifference: this.onDifference });

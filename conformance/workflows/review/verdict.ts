@@ -20,14 +20,22 @@ export type ReviewVerdict =
   | 'incomplete'
   | 'tested';
 
-export function verdictOf({ models, checks, isQuick }: Review): ReviewVerdict {
+export function verdictOf(review: Review): ReviewVerdict {
+  const { models, checks, isQuick } = review;
   if (models.some((model) => model.refuted > 0)) return 'refuted';
   if (models.some((model) => model.violated !== undefined)) return 'violated';
   if (models.some((model) => model.changes.length > 0) || checks.some(({ mayWeaken }) => mayWeaken))
     return 'changed';
-  if (models.some((model) => !model.complete)) return 'incomplete';
+  if (models.some((model) => !model.complete) || uncomparedEdits(review).length > 0)
+    return 'incomplete';
   if (isQuick && models.length > 0) return 'tested';
   return models.some((model) => model.isNew) ? 'new' : 'unchanged';
+}
+
+/** The edited actions that no model takes. As in `conform`, they rule out a pass. */
+export function uncomparedEdits({ neverTaken, isOfOneModel }: Review): readonly string[] {
+  const edited = isOfOneModel ? [] : neverTaken.filter(({ isEdited }) => isEdited);
+  return [...new Set(edited.map(({ action }) => action))];
 }
 
 export function isSearchedFully({ method, unproved, limits = [] }: ModelReview): boolean {
@@ -47,6 +55,7 @@ export function reviewOutcome(review: Review): Outcome {
     case 'changed':
       // A change is never `exhaustive`, because only its reviewer can tell whether it is right.
       if (review.failsOnChange === true) return 'failed';
+      if (uncomparedEdits(review).length > 0) return 'incomplete';
       return models.length > 0 && models.every((model) => model.complete) ? 'tested' : 'incomplete';
     case 'new':
     case 'unchanged':

@@ -1,4 +1,6 @@
 /** The short form of a review, and `--quick`. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Dial, type Edit, REVIEW } from './support.ts';
 
@@ -95,4 +97,51 @@ test('a quick review never says that the behaviour is unchanged', async () => {
 test('a quick review still reports a weakened check', async () => {
   const project = new Dial().commit().edit(['Dial.cfg', 'Safe Nested', 'Safe']);
   expect((await review(project, '--quick')).out).toMatch(/^CHANGED.*not fully compared/m);
+});
+
+test('an edited action that no model takes is not compared, as in conform', async () => {
+  const project = lamps(
+    ['Lamps.tla', 'level[l] > 0', 'level[l] > 9'],
+    ['lamps.js', 'level[l] = 0', 'if (level[l] > 9) level[l] = 0'],
+  );
+  project.commit().edit(['lamps.js', 'level[l] = 0', 'level[l] = 1']);
+  const { code, out } = await review(project);
+  expect(code).toBe(21);
+  expect(out).toMatch(/no model takes it.*^Never taken +Off$.*^INCOMPLETE +Never taken/ms);
+
+  project.commit().edit(['lamps.js', 'n <= 3', '3 >= n']);
+  expect((await review(project)).out).toMatch(/^Never taken +Off$.*^UNCHANGED/ms);
+});
+
+test('an edit of the binding gets a warning', async () => {
+  const { out } = await review(lamps(['binding.js', '  read:', "  key: () => '',\n  read:"]));
+  expect(out).toMatch(/^Warning +binding.js was edited/m);
+});
+
+/** A project with the same binding in two folders, of which only the second runs lamps.js. */
+function twoBindings(): Dial {
+  const project = lamps();
+  const moved = (code: string) =>
+    BINDING.replace('./lamps', `../${code}`).replace("'Lamps", "'../Lamps");
+  rmSync(join(project.path, 'binding.js'));
+  project.write({ 'copy.js': CODE, 'a/binding.js': moved('copy'), 'b/binding.js': moved('lamps') });
+  return project.commit();
+}
+
+test('a removed file of bindings is a changed check', async () => {
+  const project = twoBindings().edit(HELPER_BUG);
+  rmSync(join(project.path, 'b/binding.js'));
+  const { code, out } = await review(project);
+  expect(code).toBe(20);
+  expect(out).toMatch(/The file of bindings \S*b\/binding.js was removed.*^CHANGED/ms);
+});
+
+test('a change in one file of bindings does not hide a refutation in the next', async () => {
+  const project = twoBindings().edit(HELPER_BUG, [
+    'Lamps.cfg',
+    'Next',
+    'Next CHECK_DEADLOCK FALSE',
+  ]);
+  const { out } = await review(project);
+  expect(out).toMatch(/CHANGED\n.*REFUTED\n\nREFUTED .*\n$/);
 });

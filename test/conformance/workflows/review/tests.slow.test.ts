@@ -278,3 +278,13 @@ describe('the time limit', () => {
     },
   );
 });
+
+test('a quick review finds a bug outside the actions, beside a harmless edit of one action', async () => {
+  const project = tank('generated')
+    .commit()
+    .edit(
+      ['tank.js', "{ type: 'Fill' }, { type: 'Drain' }", "{ type: 'Drain' }"],
+      ['tank.js', 'levelOf(s) - 1', '-1 + levelOf(s)'],
+    );
+  expect((await review(project, '--quick')).out).toMatch(/disagree on Fill.*^REFUTED/ms);
+});
