@@ -3,7 +3,7 @@
  * whether they agree, and gives one small example.
  */
 import { type Colors, colorsFor, type RuleExhibit } from '../../runner/index-node.ts';
-import { counted, truncate } from '../../support/index.ts';
+import { counted, truncate, uniqueBy } from '../../support/index.ts';
 import {
   type ActionChange,
   type Counterpart,
@@ -71,7 +71,8 @@ export function briefOf(review: Review, colors: Colors = colorsFor(false)): Brie
     told.push(subject);
   }
 
-  const rest = review.counterparts.filter(isNew).map((one) => ({
+  const unexplained = uniqueBy(review.counterparts.filter(isNew), keyOf);
+  const rest = unexplained.map((one) => ({
     name: one.name,
     section: {
       title: colors.bold(editTitle(review, one)),
@@ -241,6 +242,7 @@ function agreement({ models, neverTaken }: Review, edit: Counterpart): string {
   if (models.every(({ unread }) => unread !== undefined)) return 'nothing was compared';
   if ((usedBy.length > 0 ? usedBy : [name]).every(isNeverTaken))
     return 'no model takes it, so it was not compared';
+  if (models.some(({ violated }) => violated?.property === name)) return 'it is violated';
   if (!models.every(({ complete, refuted }) => complete && refuted === 0))
     return 'rule and code were not fully compared';
 

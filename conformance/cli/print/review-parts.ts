@@ -187,6 +187,7 @@ export function unread({ models }: Review, most: number = Infinity): readonly st
       (model) =>
         model.unread === undefined &&
         model.leftOut === undefined &&
+        model.violated === undefined &&
         !model.complete &&
         model.refuted === 0,
     )

@@ -26,6 +26,7 @@ import {
   NOT_CHECKED_OUT,
   type OnProgress,
   rootOf,
+  type Violated,
 } from './job.ts';
 import { reviewLink, type Target } from './links-node.ts';
 
@@ -86,18 +87,50 @@ export async function searchNewVersion(
   };
 }
 
-/** Compares the code of a version with its specification. The properties are checked apart. */
+export interface PropertyCheck
+  extends Pick<ModelReview, 'violated' | 'notChecked' | 'warnings' | 'unproved'> {
+  /** The reason why the check has not run to its end. */
+  readonly unchecked?: string | undefined;
+}
+
+/** Checks the invariants and action properties in the states that the new code reaches. */
+export async function checkCodeProperties(
+  job: ModelJob,
+  binding: AnyBinding,
+  maxStates: number,
+  goOn: OnProgress,
+): Promise<PropertyCheck> {
+  const version = boundAlone(job, binding, await newModel(job, binding));
+  const result = await search(job, version, maxStates, { goOn, skips: [] });
+  const { violation, verdict, message, properties } = result;
+  if (violation !== undefined) return { violated: violatedBy(violation) };
+  return {
+    notChecked: properties?.notChecked,
+    unchecked: verdict === 'incomplete' ? `the properties were not checked: ${message}` : undefined,
+  };
+}
+
+export function violatedBy({ name, path }: NonNullable<LockstepResult['violation']>): Violated {
+  const labels = path.slice(1).flatMap(({ label }) => label ?? []);
+  return { property: name, path: labels, link: undefined };
+}
+
+interface SearchOptions extends Pick<Observers, 'record'>, Pick<Budget, 'skips'> {
+  readonly goOn: OnProgress;
+}
+
+/** Compares the code of a version with its specification, by default without the properties. */
 export function search(
   job: ModelJob,
   version: Bound,
   ceiling: number,
-  { goOn, ...observers }: Pick<Observers, 'record'> & { readonly goOn: OnProgress },
+  { goOn, skips = ['properties'], ...observers }: SearchOptions,
 ): Promise<LockstepResult> {
   const onProgress = ({ states }: LockstepProgress): void => {
     if (!goOn(states)) throw new Interrupted();
   };
   const selected = selectedIn(version.binding, job);
-  const budget: Budget = { ceiling, skips: ['properties'] };
+  const budget: Budget = { ceiling, skips };
   return checkVersion(job, version, selected, budget, { ...observers, onProgress });
 }
 

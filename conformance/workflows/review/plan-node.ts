@@ -164,9 +164,14 @@ export async function planned(
   const before = ready(first);
   const after = ready(second);
   const scope = new Scope(repository, before, after, compiler, options);
-  const found = traced.map(({ binding, roots, code, isCodeChanged }) => {
-    const old = usedBy(binding, before, oldDeclarations, code.old);
-    const now = usedBy(binding, after, newDeclarations, code.now);
+  const used = traced.map(({ code, ...one }) => ({
+    ...one,
+    old: usedBy(one.binding, before, oldDeclarations, code.old),
+    now: usedBy(one.binding, after, newDeclarations, code.now),
+  }));
+  // The bindings of a protocol share functions, which only one specification may name.
+  const defined = new Set(used.flatMap(({ now }) => [...now.pieces.keys()]));
+  const found = used.map(({ binding, roots, old, now, isCodeChanged }) => {
     const pairing = {
       ...pairingOf(binding, old, now, changedFiles),
       isChanged,
@@ -178,7 +183,7 @@ export async function planned(
           after,
           { declarations: oldDeclarations, roots: roots.old },
           { declarations: newDeclarations, roots: roots.now },
-          new Set(now.pieces.keys()),
+          defined,
         )
       : undefined;
     const calls = functions?.map(keyOf);

@@ -39,10 +39,9 @@ export interface Review
   readonly command: string;
   /** The command that checks the properties which the review has left out. */
   readonly checkCommand?: string;
-  /** Empty for a quick review. */
   readonly neverTaken: readonly NeverTaken[];
-  /** True if the user has named a model, which need not take every action. */
-  readonly isOfOneModel: boolean;
+  /** A model that the user has named need not take every action, and nor does a quick review. */
+  readonly mayLeaveOutActions: boolean;
   /** The file of bindings, if the change has edited it. */
   readonly editedBindings: string | undefined;
   /** True if only the new version got a short test. */
@@ -119,6 +118,7 @@ export async function runReview(
     watcher.onPlanned(plan.jobs.length);
     const compared = await compareModels(plan, workers, watcher);
     const { models, dropped } = request.quick ? withoutIdleLooks(compared) : compared;
+    const isPartial = dropped.length > 0 || plan.jobs.some(({ look }) => look?.only !== undefined);
     const here = (side: Side | undefined): Side | undefined =>
       side && { ...side, file: repository.fromHere(side.file) };
     const fromHere = (one: Counterpart): Counterpart => ({
@@ -130,8 +130,8 @@ export async function runReview(
     return {
       names: range.names,
       isQuick: request.quick,
-      neverTaken: request.quick || dropped.length > 0 ? [] : neverTakenIn(models, plan),
-      isOfOneModel: model !== undefined,
+      neverTaken: isPartial ? [] : neverTakenIn(models, plan),
+      mayLeaveOutActions: model !== undefined || request.quick,
       editedBindings:
         plan.changed.some(({ file }) => file === entry) && !models.every(({ isNew }) => isNew)
           ? repository.fromHere(entry)

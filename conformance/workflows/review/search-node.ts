@@ -44,9 +44,18 @@ import {
   boundAlike,
   namesOf,
   newModel,
+  OldVersionError,
 } from './bounds-node.ts';
 import { callsAgree } from './calls.ts';
-import { differenceIn, faultOf, search, searchNewVersion, summaryOf } from './check-node.ts';
+import {
+  checkCodeProperties,
+  differenceIn,
+  faultOf,
+  type PropertyCheck,
+  search,
+  searchNewVersion,
+  summaryOf,
+} from './check-node.ts';
 import {
   differenceOf,
   type ShownExample,
@@ -75,7 +84,6 @@ import {
   ONLY_NEW,
   type OnProgress,
   rootOf,
-  type Violated,
 } from './job.ts';
 import { reviewLink, type Target } from './links-node.ts';
 import { GraphRecorder } from './recorded-graph.ts';
@@ -97,13 +105,34 @@ export async function searchModel(
     if (alone.refuted === 0 && callsAgree(job.calls)) return alone;
   }
 
-  const both = await boundAlike(job, await before(), after);
+  try {
+    return await searchBothVersions(job, await before(), after, onProgress);
+  } catch (error) {
+    if (!(error instanceof OldVersionError)) throw error;
+    // The new version may be wrong by itself.
+    const alone = await searchNewVersion(job, after, onProgress);
+    if (alone.refuted === 1) return alone;
+    throw error;
+  }
+}
+
+async function searchBothVersions(
+  job: ModelJob,
+  before: AnyBinding,
+  after: AnyBinding,
+  onProgress: OnProgress,
+): Promise<Partial<ModelReview>> {
+  const both = await boundAlike(job, before, after);
   const found = await new Versions(job, ...both, onProgress).compare();
   const isChecked = job.compares.checks || found.changes.some(({ side }) => side !== 'code');
   const maxStates = Math.max(MIN_STATE_LIMIT, MAX_GROWTH * found.states);
-  const { unchecked, ...checked } = isChecked
-    ? await checkProperties(job, after, maxStates, onProgress)
-    : {};
+  // Code that has a choice may now reach states that break a property of the same specification.
+  const isCodeChecked = !job.isShipped && found.changes.length > 0 && found.refuted === 0;
+  const ofCode = async (): Promise<PropertyCheck> =>
+    isCodeChecked ? checkCodeProperties(job, after, maxStates, onProgress) : {};
+  const { unchecked, ...checked } = await (isChecked
+    ? checkProperties(job, after, maxStates, onProgress)
+    : ofCode());
   const isRandom = both.some(({ model }) => usesChanceOrClock(model));
   return {
     ...found,
@@ -122,12 +151,7 @@ async function checkProperties(
   binding: AnyBinding,
   maxStates: number,
   onProgress: OnProgress,
-): Promise<
-  { readonly violated?: Violated; readonly unchecked?: string } & Pick<
-    ModelReview,
-    'notChecked' | 'warnings' | 'unproved'
-  >
-> {
+): Promise<PropertyCheck> {
   const model = await newModel(job, binding);
   const { heap } = model;
   const { verdict, property, trace, complete, message } = checkModel(

@@ -38,7 +38,7 @@ import {
   selectedIn,
 } from './bounds-node.ts';
 import { callsAgree } from './calls.ts';
-import { checkVersion, summaryOf } from './check-node.ts';
+import { checkVersion, summaryOf, violatedBy } from './check-node.ts';
 import { generatedIn } from './checks-node.ts';
 import { identityOf, Labels } from './graph.ts';
 import {
@@ -119,8 +119,7 @@ function findingsOf(job: ModelJob, version: Bound, result: LockstepResult): Part
       leftOut: message ?? live?.pending,
       notChecked: properties?.notChecked,
     };
-  const path = violation.path.slice(1).flatMap(({ label }) => label ?? []);
-  return { ...counts, violated: { property: violation.name, path, link: undefined } };
+  return { ...counts, violated: violatedBy(violation) };
 }
 
 function refutation(job: ModelJob, version: Bound, divergence: Divergence): Partial<ModelReview> {
@@ -180,7 +179,6 @@ class ModelTest {
    * @param isReviewed true for the new version in its own bounds
    */
   async run(version: Bound, isReviewed: boolean): Promise<Tested> {
-    const { checks, spec } = this.job.compares;
     const { binding } = version;
     const { wide } = this.selected;
     let trails: Tested['trails'] = () => undefined;
@@ -193,9 +191,8 @@ class ModelTest {
       };
     };
 
-    const budget: Budget = isReviewed
-      ? { skips: checks || spec ? [] : ['properties'] }
-      : ONLY_STEPS;
+    const { isShipped } = this.job;
+    const budget: Budget = isReviewed ? { skips: isShipped ? ['properties'] : [] } : ONLY_STEPS;
     // The old version may have no generator.
     const canGenerate = isReviewed || binding.open((typed) => typed.wide?.states !== undefined);
     const result = await this.check(

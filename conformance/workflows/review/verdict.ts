@@ -33,8 +33,8 @@ export function verdictOf(review: Review): ReviewVerdict {
 }
 
 /** The edited actions that no model takes. As in `conform`, they rule out a pass. */
-export function uncomparedEdits({ neverTaken, isOfOneModel }: Review): readonly string[] {
-  const edited = isOfOneModel ? [] : neverTaken.filter(({ isEdited }) => isEdited);
+export function uncomparedEdits({ neverTaken, mayLeaveOutActions }: Review): readonly string[] {
+  const edited = mayLeaveOutActions ? [] : neverTaken.filter(({ isEdited }) => isEdited);
   return [...new Set(edited.map(({ action }) => action))];
 }
 

@@ -145,3 +145,34 @@ test('a change in one file of bindings does not hide a refutation in the next', 
   const { out } = await review(project);
   expect(out).toMatch(/CHANGED\n.*REFUTED\n\nREFUTED .*\n$/);
 });
+
+test('a choice of the code that breaks an invariant of an unchanged specification is a violation', async () => {
+  const project = lamps(
+    [
+      'Lamps.tla',
+      "level' = [level EXCEPT ![l] = 0]",
+      "\\E n \\in {0, 7} : level' = [level EXCEPT ![l] = n]",
+    ],
+    ['Lamps.tla', 'Next ==', 'Low == \\A l \\in Lamp : level[l] < 7\nNext =='],
+    ['Lamps.cfg', 'Next', 'Next INVARIANT Low'],
+  );
+  project.commit().edit(['lamps.js', 'level[l] = 0', 'if (level[l] > 0) level[l] = 7']);
+  const { code, out } = await review(project);
+  expect(code).toBe(12);
+  expect(out).toMatch(/violates Low.*^VIOLATED/ms);
+});
+
+test('wrong code is refuted although the old version does not run', async () => {
+  const broken: Edit = ['binding.js', '() => ({ hall: 0, porch: 0 })', '() => missing()'];
+  const project = lamps(broken).commit().edit([broken[0], broken[2], broken[1]], HELPER_BUG);
+  expect((await review(project)).out).toMatch(/^REFUTED/m);
+});
+
+test('a quick review names an edited action that it has not taken', async () => {
+  const project = lamps(
+    ['Lamps.tla', 'level[l] > 0', 'level[l] > 9'],
+    ['lamps.js', 'level[l] = 0', 'if (level[l] > 9) level[l] = 1'],
+  );
+  const { out } = await review(project, '--quick');
+  expect(out).toMatch(/no model takes it.*^Never taken +Off$.*^TESTED/ms);
+});
