@@ -15,6 +15,7 @@ import { definitionsIn } from '../../runner/index.ts';
 import { getOrCompute, groupBy, once } from '../../support/index.ts';
 import { excerptOf, indentOf } from './excerpts.ts';
 import type { Version } from './versions-node.ts';
+import { wordsOf } from './words-node.ts';
 
 /** A top-level function, class or variable. */
 export interface Declaration {
@@ -318,7 +319,7 @@ class Reader {
     const value = (ts.isVariableDeclaration(node) ? node.initializer : undefined) ?? node;
     this.nodes.set(name, [node]);
     if (!ts.isClassLike(value)) return void this.declarations.set(name, declaration);
-    const meaning = (value.heritageClauses ?? []).map((clause) => this.wordsOf(clause)).join(' ');
+    const meaning = (value.heritageClauses ?? []).map((clause) => wordsOf(ts, clause)).join(' ');
     const head = { ...declaration, meaning, text: declaration.text.slice(0, 1) };
     // A getter and its setter share a name, and so do the overloads of a method.
     const parts = value.members.filter((member) => !ts.isSemicolonClassElement(member));
@@ -434,7 +435,7 @@ class Reader {
   private meaningOf(node: Node): Pick<Declaration, 'meaning' | 'arms'> {
     const { ts } = this;
     const arms = new Map<string, string>();
-    const rest = this.wordsOf(node, (at) => {
+    const rest = wordsOf(ts, node, (at) => {
       const arm = armOf(ts, at);
       if (
         arm === undefined ||
@@ -443,12 +444,12 @@ class Reader {
       )
         return at;
       const types = arm.patterns.flatMap((pattern) => this.typesIn(pattern));
-      const words = at.arguments.map((argument) => this.wordsOf(argument)).join(' ');
+      const words = at.arguments.map((argument) => wordsOf(ts, argument)).join(' ');
       for (const type of types) arms.set(type, `${arms.get(type) ?? ''}${words}\n`);
       // The chain of calls continues with the previous arm.
       return types.length === 0 ? at : at.expression.expression;
     });
-    return { meaning: arms.size === 0 ? rest : this.wordsOf(node), arms: arms.set('', rest) };
+    return { meaning: arms.size === 0 ? rest : wordsOf(ts, node), arms: arms.set('', rest) };
   }
 
   /**
@@ -464,56 +465,4 @@ class Reader {
       ? []
       : [...text.matchAll(/['"](\w+)['"]/g)].map(([, type = '']) => type);
   }
-
-  /**
-   * Returns the tokens that affect behaviour. `substitute` may return another node to read in place
-   * of a node.
-   */
-  private wordsOf(node: Node, substitute: (node: Node) => Node = (same) => same): string {
-    const { ts, file } = this;
-    const words: string[] = [];
-    const isListOfTypes = (at: Node): boolean =>
-      at.kind === ts.SyntaxKind.SyntaxList &&
-      at
-        .getChildren(file)
-        .slice(0, 1)
-        .some(
-          (first) =>
-            ts.isTypeParameterDeclaration(first) ||
-            (ts.isTypeNode(first) && !ts.isExpressionWithTypeArguments(first)),
-        );
-    const visit = (at: Node): void => {
-      const other = substitute(at);
-      if (other !== at) return visit(other);
-      if (ts.isTypeNode(at) && !ts.isExpressionWithTypeArguments(at)) return;
-      if (ts.isJSDoc(at) || isListOfTypes(at)) return;
-      if (ts.isAsExpression(at) || ts.isSatisfiesExpression(at)) return visit(at.expression);
-      if (ts.isStringLiteral(at)) return void words.push(JSON.stringify(at.text));
-      const children = at.getChildren(file);
-      // Only a trailing comma means nothing: `f(a, -b)` differs from `f(a - b)`.
-      const hasTrailingComma = children.at(-1)?.kind === ts.SyntaxKind.CommaToken;
-      if (children.length > 0)
-        return (hasTrailingComma ? children.slice(0, -1) : children).forEach(visit);
-      const text = at.getText(file);
-      const isOfTypes = (text === '<' || text === '>') && !ts.isBinaryExpression(at.parent);
-      // A modifier turns a constructor's parameter into a field.
-      if (ts.isModifier(at) && ts.isParameter(at.parent)) words.push('field');
-      else if (!isOfTypes && !IGNORED_TOKENS.has(text)) words.push(text);
-    };
-    visit(node);
-    return words.join(' ');
-  }
 }
-
-/** Tokens that matter only to readers, the type checker or the formatter. */
-const IGNORED_TOKENS: ReadonlySet<string> = new Set([
-  '',
-  ':',
-  '?',
-  ';',
-  'export',
-  'readonly',
-  'public',
-  'private',
-  'protected',
-]);

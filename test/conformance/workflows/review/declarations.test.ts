@@ -67,6 +67,33 @@ test.each([
   },
 );
 
+const meaningOfBody = (body: string) =>
+  declarationsOf({ 'f.ts': `function f() { ${body} }` }).at({ file: 'f.ts', name: 'f' })?.meaning;
+
+test.each([
+  ['if (a) return b;', 'if (a); return b;'],
+  ['return a;', 'return\na;'],
+  ['return;', 'return null;'],
+  ['return g();', 'return void g();'],
+  ['g(null, 1);', 'g(null, 2);'],
+  ['return a.public;', 'return a.private;'],
+  ['return a ? -b : -c;', 'return a - b - c;'],
+  ['for (; a; ) g();', 'for (a; ; ) g();'],
+  ['g; (a);', 'g(a);'],
+  ['return [];', 'return [,];'],
+])('%j and %j are different code', (before, after) => {
+  expect(meaningOfBody(before)).not.toBe(meaningOfBody(after));
+});
+
+test.each([
+  ['g()\nreturn a', 'g(); return a;'],
+  ['const a = g();', 'const a: null | void = g<null, void>();'],
+  ['return (a) => a;', 'return (a?: number): void => a;'],
+  ['class A { a = 1 }', 'class A { private readonly a: number = 1; }'],
+])('%j and %j are the same code', (before, after) => {
+  expect(meaningOfBody(before)).toBe(meaningOfBody(after));
+});
+
 const PROTOCOL = `
   import { next, reading } from './other.ts';
   export function step(s, input) {
