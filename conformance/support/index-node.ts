@@ -40,6 +40,7 @@ export {
   answerOf,
   type Ending,
   POLL_MS,
+  Pool,
   type PoolOptions,
   PoolWorker,
   runInPool,

@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import type { ModelChoice } from '../../runner/index-node.ts';
 import { INTERRUPTED, stopwatch, sumOf } from '../../support/index.ts';
-import { POLL_MS, type PoolWorker, runInPool } from '../../support/index-node.ts';
+import { POLL_MS, Pool, type PoolWorker } from '../../support/index-node.ts';
 import type { BugScenario, Mutant } from '../catalogue.ts';
 import { type MutantReport, MutationSetupError, untriedReport } from '../verdict.ts';
 import type { MutantCache } from './cache-node.ts';
@@ -36,6 +36,8 @@ export interface MutationOptions {
   readonly signal: AbortSignal;
   /** The number of mutants to check at once. The default is the number of processors. */
   readonly workers?: number | undefined;
+  /** Processes that serve several runs, in place of new ones. The caller closes them. */
+  readonly pool?: MutantPool | undefined;
   readonly limits?: ChildLimits;
   readonly onProgress?: (mutant: Mutant, p: ChildProgress) => void;
   readonly onReport?: (report: MutantReport) => void;
@@ -54,18 +56,30 @@ export async function runMutants(options: MutationOptions): Promise<readonly Mut
   if (signal.aborted) return mutants.map((mutant) => untriedReport(mutant, INTERRUPTED));
   // A generated mutant cannot be stale.
   for (const mutant of mutants) if (!('at' in mutant)) compileMutant(sources, mutant);
-  // Mutants run in child processes, because they may exhaust the memory or crash Node.
-  const pool = {
-    module: options.program,
-    size: options.workers ?? availableParallelism(),
-    interrupted: () => signal.aborted,
-    processMegabytes: (options.limits ?? LIMITS).megabytes,
-  };
-  return runInPool(mutants, pool, async (child: Child, mutant) => {
+
+  const perform = async (child: Child, mutant: Mutant): Promise<MutantReport> => {
     if (signal.aborted) return untriedReport(mutant, INTERRUPTED);
     const report = await runMutant(mutant, child, options);
     options.onReport?.(report);
     return report;
+  };
+  return (options.pool ?? mutantPool(options)).run(mutants, perform, options.pool !== undefined);
+}
+
+type MutantPool = Pool<Job, ChildMessage, ChildAnswer>;
+
+/** Mutants run in child processes, because they may exhaust the memory or crash Node. */
+export function mutantPool({
+  program,
+  workers = availableParallelism(),
+  signal,
+  limits = LIMITS,
+}: Pick<MutationOptions, 'program' | 'workers' | 'signal' | 'limits'>): MutantPool {
+  return new Pool({
+    module: program,
+    size: workers,
+    interrupted: () => signal.aborted,
+    processMegabytes: limits.megabytes,
   });
 }
 

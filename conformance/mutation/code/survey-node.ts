@@ -73,7 +73,7 @@ export interface Asked {
 interface SurveyOptions
   extends Pick<
     MutationOptions,
-    'root' | 'program' | 'signal' | 'workers' | 'onProgress' | 'cache' | 'choice'
+    'root' | 'program' | 'signal' | 'workers' | 'pool' | 'onProgress' | 'cache' | 'choice'
   > {
   /**
    * Checks the known survivors and equivalent mutants alone in only one model of each binding. Such

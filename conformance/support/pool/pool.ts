@@ -134,39 +134,72 @@ export class PoolWorker<Job, Message, Answer> {
   }
 }
 
-/**
- * Calls `perform` for each task in order, with a free worker, even after an interruption.
- * @returns the results in the order of the tasks
- * @throws the first error of `perform`, after killing all workers
- */
-export async function runInPool<Task, Result, Job, Message, Answer>(
+type Perform<Task, Result, Job, Message, Answer> = (
+  worker: PoolWorker<Job, Message, Answer>,
+  task: Task,
+) => Promise<Result>;
+
+/** Workers that may serve several lists of tasks, one list at a time. */
+export class Pool<Job, Message, Answer> {
+  private readonly options: PoolOptions;
+  private readonly stop: Int32Array = new Int32Array(new SharedArrayBuffer(4));
+  private readonly workers: PoolWorker<Job, Message, Answer>[] = [];
+
+  constructor(options: PoolOptions) {
+    this.options = options;
+  }
+
+  /**
+   * Calls `perform` for each task in order, with a free worker, even after an interruption.
+   * @param keepsWorkers leaves idle workers running for the next list, until `close`
+   * @returns the results in the order of the tasks
+   * @throws the first error of `perform`, after killing all workers
+   */
+  async run<Task, Result>(
+    tasks: readonly Task[],
+    perform: Perform<Task, Result, Job, Message, Answer>,
+    keepsWorkers: boolean = false,
+  ): Promise<readonly Result[]> {
+    const { options, stop, workers } = this;
+    while (workers.length < Math.min(tasks.length, options.size))
+      workers.push(new PoolWorker(options, stop));
+
+    const waiting = tasks.entries();
+    const results: Result[] = [];
+    let hasFailed = false;
+    const timer = setInterval(() => {
+      if (options.interrupted()) Atomics.store(stop, 0, 1);
+      for (const worker of workers) worker.enforceLimits();
+    }, POLL_MS);
+    const lanes = workers.map(async (worker) => {
+      for (const [i, task] of waiting) if (!hasFailed) results[i] = await perform(worker, task);
+      if (!keepsWorkers || hasFailed) await worker.kill();
+    });
+
+    try {
+      await Promise.all(lanes);
+      return results;
+    } catch (error) {
+      hasFailed = true;
+      await Promise.allSettled([this.close(), ...lanes]);
+      throw error;
+    } finally {
+      clearInterval(timer);
+    }
+  }
+
+  async close(): Promise<void> {
+    await Promise.allSettled(this.workers.map((worker) => worker.kill()));
+  }
+}
+
+/** Runs one list of tasks in a pool of its own. */
+export function runInPool<Task, Result, Job, Message, Answer>(
   tasks: readonly Task[],
   options: PoolOptions,
-  perform: (worker: PoolWorker<Job, Message, Answer>, task: Task) => Promise<Result>,
+  perform: Perform<Task, Result, Job, Message, Answer>,
 ): Promise<readonly Result[]> {
-  const stop = new Int32Array(new SharedArrayBuffer(4));
-  const workers = tasks
-    .slice(0, options.size)
-    .map(() => new PoolWorker<Job, Message, Answer>(options, stop));
-  const waiting = tasks.entries();
-  const results: Result[] = [];
-  let isOver = false;
-  const timer = setInterval(() => {
-    if (options.interrupted()) Atomics.store(stop, 0, 1);
-    for (const worker of workers) worker.enforceLimits();
-  }, POLL_MS);
-  const lanes = workers.map(async (worker) => {
-    for (const [i, task] of waiting) if (!isOver) results[i] = await perform(worker, task);
-    await worker.kill();
-  });
-  try {
-    await Promise.all(lanes);
-    return results;
-  } finally {
-    isOver = true;
-    clearInterval(timer);
-    await Promise.allSettled([...workers.map((worker) => worker.kill()), ...lanes]);
-  }
+  return new Pool<Job, Message, Answer>(options).run(tasks, perform);
 }
 
 /**

@@ -12,6 +12,8 @@ import { sha256, writeWhole } from '../../support/index-node.ts';
 export type Compile = (path: string, text: string) => string;
 
 const FILE = 'review-modules.json';
+/** This is about twice the number of modules that all bindings import. */
+const MAX_MODULES = 500;
 
 export class CompiledModules {
   private readonly ts: Compiler;
@@ -44,12 +46,12 @@ export class CompiledModules {
     );
   };
 
-  /** Stores the modules of this review in place of the earlier ones. A failure only costs time. */
+  /** Stores the modules of this review in place of the oldest ones. A failure only costs time. */
   keep(): void {
     if ([...this.used.keys()].every((key) => this.stored.has(key))) return;
     attempt(() => {
       mkdirSync(this.folder, { recursive: true });
-      const modules = [...this.used];
+      const modules = [...new Map([...this.used, ...this.stored])].slice(0, MAX_MODULES);
       const checksum = sha256(JSON.stringify(modules));
       writeWhole(this.folder, FILE, JSON.stringify({ checksum, modules }));
     });

@@ -4,7 +4,12 @@
  */
 import { join, posix } from 'node:path';
 import { type MutantReport, MutationSetupError } from '../../mutation/index.ts';
-import { type GeneratedMutant, generateAll, survey } from '../../mutation/index-node.ts';
+import {
+  type GeneratedMutant,
+  generateAll,
+  mutantPool,
+  survey,
+} from '../../mutation/index-node.ts';
 import { titleOf } from '../../runner/index.ts';
 import { isChild } from '../../runner/index-node.ts';
 import { INTERRUPTED } from '../../support/index.ts';
@@ -35,6 +40,8 @@ export interface Slip {
 
 /** The maximum number of mutants. A longer list would not be read. */
 const MAX_SLIPS = 60;
+/** A new process starts in about the time in which a running one judges this many mutants. */
+const MUTANTS_PER_PROCESS = 8;
 
 export interface ReviewMutants {
   readonly slips: readonly Slip[];
@@ -104,16 +111,20 @@ export async function reviewMutants(
     if (mutants.length === 0) return { ...NO_SLIPS, notes };
     const end = performance.now() + slipSeconds * 1000;
     const isStopped = (): boolean => performance.now() > end || watcher.interrupted();
-    const { judged } = await withAbortSignal(isStopped, (signal) =>
-      survey({ ...generated, mutants }, () => true, stages, {
+    const { judged } = await withAbortSignal(isStopped, (signal) => {
+      const size = Math.min(workers, Math.ceil(mutants.length / MUTANTS_PER_PROCESS));
+      // A mutant of other code may leave global state behind, in which the original would fail.
+      const pool = isPure ? mutantPool({ program, workers: size, signal }) : undefined;
+      return survey({ ...generated, mutants }, () => true, stages, {
         root: version.loaded.home,
         program,
         workers,
+        pool,
         signal,
         endsEarly: true,
         onProgress: (_, { model }) => watcher.onSlipProgress(model),
-      }),
-    );
+      }).finally(() => pool?.close());
+    });
     const reports = new Map(judged.map((report) => [report.id, report]));
     const slips = mutants.map((mutant) => slipOf(located(mutant), reports.get(mutant.id), known));
     return { slips, moreSlips: all.length - mutants.length, notes };

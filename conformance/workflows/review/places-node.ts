@@ -5,6 +5,7 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
+import { kept } from '../../../src/core/index.ts';
 import {
   type CfgValue,
   type Config,
@@ -286,16 +287,18 @@ export function touchedSteps(pairing: Pairing, steps: ReadonlySet<string>): read
  * show, and work in every language.
  */
 function mentionedBy(name: string, pieces: Pieces): ReadonlySet<string> {
-  const byWord = groupBy([...pieces], ([key, [first]]) => shortName(first?.name ?? key));
+  const direct = directMentions(pieces);
   const found = new Set([name]);
-  for (const next of found) {
-    const words = (pieces.get(next) ?? []).flatMap(
-      ({ meaning }) => meaning.match(/[\w$#]+/g) ?? [],
-    );
-    for (const [key] of words.flatMap((word) => byWord.get(word) ?? [])) found.add(key);
-  }
+  for (const next of found) for (const key of direct.get(next) ?? []) found.add(key);
   return found;
 }
+
+const directMentions = kept((pieces: Pieces): ReadonlyMap<string, readonly string[]> => {
+  const byWord = groupBy(pieces.keys(), (key) => shortName(pieces.get(key)?.[0]?.name ?? key));
+  const namesIn = ({ meaning }: Piece): readonly string[] =>
+    [...new Set(meaning.match(/[\w$#]+/g))].flatMap((word) => byWord.get(word) ?? []);
+  return new Map([...pieces].map(([name, own]) => [name, own.flatMap(namesIn)]));
+});
 
 /**
  * Pairs a definition with a function. There are several pairs if the name changed in several files.

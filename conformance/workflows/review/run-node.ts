@@ -11,13 +11,14 @@ import { isRaftBinding } from '../../clusters/index.ts';
 import { NO_STEP, titleOf } from '../../runner/index.ts';
 import { BINDING_FILES, type Place } from '../../runner/index-node.ts';
 import { pathIn } from '../../support/index-node.ts';
+import { OWN_ENTRY } from './affected-node.ts';
 import { isOfBinding } from './checks-node.ts';
 import { type Compared, compareModels } from './compare-node.ts';
 import { emptyReview, type ModelChange, type ModelReview } from './job.ts';
 import { type ReviewMutants, reviewMutants } from './mutants-node.ts';
 import { type NeverTaken, neverTakenIn } from './never-taken.ts';
 import type { Counterpart, Side, UntestedPairs } from './places-node.ts';
-import { type Plan, planned } from './plan-node.ts';
+import { type Plan, planReview } from './plan-node.ts';
 import { Repository } from './repository-node.ts';
 import type { ReviewRequest, ReviewWatcher } from './request.ts';
 import type { Ready } from './versions-node.ts';
@@ -114,7 +115,7 @@ export async function runReview(
   const entry = entryOf(repository, cwd, request.binding);
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-review-')));
   try {
-    const plan = await planned(repository, { ...request, range }, entry, folder);
+    const plan = await planReview(repository, { ...request, range }, entry, folder);
     watcher.onPlanned(plan.jobs.length);
     const compared = await compareModels(plan, workers, watcher);
     const { models, dropped } = request.quick ? withoutIdleLooks(compared) : compared;
@@ -186,9 +187,7 @@ function placeIn(
 }
 
 export function defaultEntryIn(cwd: string): string | undefined {
-  return ['conformance/bindings/index.ts', ...BINDING_FILES].find((name) =>
-    existsSync(join(cwd, name)),
-  );
+  return [OWN_ENTRY, ...BINDING_FILES].find((name) => existsSync(join(cwd, name)));
 }
 
 /**

@@ -17,6 +17,7 @@ import { allModelsOf, type CheckChange, changedChecks, generatedIn } from './che
 import { changedDependencies, ranWithInstalled } from './dependencies-node.ts';
 import { isSameCode, isSelfContained } from './evidence-node.ts';
 import type { Method, ModelJob } from './job.ts';
+import type { Both } from './load-node.ts';
 import type { Range, Repository } from './repository-node.ts';
 import type { ReviewRequest } from './request.ts';
 import type { Ready } from './versions-node.ts';
@@ -37,6 +38,7 @@ export class Scope {
   readonly besides: readonly string[];
   private readonly before: Ready;
   private readonly after: Ready;
+  private readonly hasSameModels: boolean;
   private readonly options: ScopeOptions;
   private readonly changed: readonly string[];
   private readonly isSameCode: boolean;
@@ -47,8 +49,7 @@ export class Scope {
 
   constructor(
     repository: Repository,
-    before: Ready,
-    after: Ready,
+    { before, after, hasSameModels }: Both<Ready>,
     ts: Compiler,
     options: ScopeOptions,
   ) {
@@ -57,6 +58,7 @@ export class Scope {
     const both = [before, after];
     this.before = before;
     this.after = after;
+    this.hasSameModels = hasSameModels;
     this.options = options;
     const changed = repository.changed(range);
     this.changed = changed;
@@ -165,15 +167,22 @@ export class Scope {
     };
   }
 
-  /** No run of a project's review loads a file of bindings that the change has removed. */
-  private removedFiles(repository: Repository): readonly CheckChange[] {
+  /** @param named matches further files that count as bindings, whatever they contain */
+  private removedBindings(named?: RegExp): readonly string[] {
     const filesIn = ({ snapshot: { root } }: Ready): readonly string[] => {
       const present = this.changed.filter((path) => isFile(root, path));
-      return bindingsAmong(root, present).bindings.map(({ file }) => repository.fromHere(file));
+      const found = bindingsAmong(root, present).bindings.map(({ file }) => file);
+      return present.filter((path) => found.includes(path) || named?.test(path));
     };
     const kept = filesIn(this.after);
-    return filesIn(this.before)
-      .filter((file) => !kept.includes(file) && !file.startsWith('..'))
+    return filesIn(this.before).filter((path) => !kept.includes(path));
+  }
+
+  /** No run of a project's review loads a file of bindings that the change has removed. */
+  private removedFiles(repository: Repository): readonly CheckChange[] {
+    return this.removedBindings()
+      .map((file) => repository.fromHere(file))
+      .filter((file) => !file.startsWith('..'))
       .map((file) => ({
         subject: `The file of bindings ${file}`,
         change: 'removed',
@@ -192,15 +201,7 @@ export class Scope {
     model: string,
   ): Pick<ModelJob, 'before' | 'compares' | 'watched' | 'doubt'> {
     const { before, after, changed } = this;
-    const bindingFiles = ({ snapshot: { root } }: Ready): readonly string[] => {
-      const present = changed.filter((path) => isFile(root, path));
-      const found = bindingsAmong(root, present).bindings.map(({ file }) => file);
-      return present.filter(
-        (path) => found.includes(path) || /binding[^/]*\.([cm]?[jt]s|json)$/i.test(path),
-      );
-    };
-    const kept = bindingFiles(after);
-    const removed = bindingFiles(before).filter((path) => !kept.includes(path));
+    const removed = this.removedBindings(/binding[^/]*\.([cm]?[jt]s|json)$/i);
     const edited = filesOf(after, model).filter(
       (path) => changed.includes(path) && before.snapshot.files.has(path),
     );
@@ -222,7 +223,7 @@ export class Scope {
 
   private specificationOf(name: string): Omit<ModelJob['compares'], 'code'> {
     const { before, after } = this;
-    const isKnown = [before, after].every(
+    const isKnown = (this.hasSameModels ? [after] : [before, after]).every(
       (version) =>
         version.checks.get(name)?.readsData === false &&
         filesOf(version, name).every((path) => version.snapshot.files.has(path)),

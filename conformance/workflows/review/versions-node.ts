@@ -82,7 +82,7 @@ export function readVersion(snapshot: Snapshot, entry: string): Version {
   const locate = (name: string, from: string): readonly (readonly [string, string])[] => {
     // The snapshot need not contain the engine.
     const beside = posix.join(posix.dirname(from), name);
-    if (isOwn && name.startsWith('.') && ENGINE.test(beside)) return [[name, beside]];
+    if (isOwn && name.startsWith('.') && isOfEngine(beside)) return [[name, beside]];
     const found =
       name.split('/')[0] === ENGINE_PACKAGE ? undefined : resolve(name, join(root, from), false);
     const path = found && snapshot.adopt(found.file);
@@ -98,19 +98,21 @@ export function readVersion(snapshot: Snapshot, entry: string): Version {
     const imported = new Map(importedBy(text).flatMap((name) => locate(name, path)));
     texts.set(path, text);
     imports.set(path, imported);
-    for (const file of imported.values()) (isOwn && ENGINE.test(file) ? engine : paths).add(file);
+    for (const file of imported.values()) (isOwn && isOfEngine(file) ? engine : paths).add(file);
   }
   return { snapshot, entry, home, isOwn, texts, imports, engine };
 }
 
 /**
- * Matches the engine's modules. Lockstep's own bindings import them by path, while other projects
- * import the package.
+ * Whether a module is part of the engine. Lockstep's own bindings import it by path, while other
+ * projects import the package.
  */
-const ENGINE = /^conformance\/(?!bindings\/|system\/)/;
+export function isOfEngine(path: string): boolean {
+  return /^conformance\/(?!bindings\/|system\/)/.test(path);
+}
 
 /** Returns the specifiers that a module imports at run time, so `import type` is skipped. */
-function importedBy(text: string): readonly string[] {
+export function importedBy(text: string): readonly string[] {
   const named = text.matchAll(
     /^\s*(?:import|export)\s(?!type\b)(?:[^;'"]*?\sfrom\s*)?['"]([^'"]+)['"]|\b(?:import|require)\(\s*['"]([^'"]+)['"]\s*\)/gm,
   );

@@ -1,0 +1,176 @@
+/** Copies the two versions of a review, and loads their bindings and models. */
+import { join, posix } from 'node:path';
+import { orUndefined, usageError } from '../../checker/index.ts';
+import type { Compiler } from '../../mutation/index-node.ts';
+import type { AnyBinding } from '../../runner/index.ts';
+import { bindingsIn, hasName, type Selected } from '../../runner/index-node.ts';
+import { messageOf } from '../../support/index.ts';
+import { isFile, readTextFile } from '../../support/index-node.ts';
+import { affectedBindings, type Narrowed, OWN_ENTRY } from './affected-node.ts';
+import { allModelsOf, checksOf } from './checks-node.ts';
+import { type Compile, CompiledModules } from './compiled-node.ts';
+import type { Range, Repository } from './repository-node.ts';
+import type { ScopeOptions } from './scope-node.ts';
+import { Snapshot, writeText } from './snapshot-node.ts';
+import {
+  exportsOf,
+  isOwnEntry,
+  isOwnInput,
+  loadable,
+  type Ready,
+  readVersion,
+  type Version,
+} from './versions-node.ts';
+
+export type Loaded = Omit<Ready, 'checks'>;
+
+export interface Both<V> {
+  readonly before: V;
+  readonly after: V;
+  /**
+   * True if only the code of Lockstep's own protocols has changed. Their models are declared outside
+   * src, so the old version then uses the specifications and the models of the new one.
+   */
+  readonly hasSameModels: boolean;
+}
+
+/**
+ * @param entry the module that exports the bindings, relative to the root of the repository
+ * @param folder a temporary folder that exists until the review ends
+ * @throws TlaError `usage` if the bindings cannot be loaded
+ */
+export async function loadVersions(
+  ts: Compiler,
+  repository: Repository,
+  { range, model }: ScopeOptions,
+  { entry, folder }: { readonly entry: string; readonly folder: string },
+): Promise<Both<Loaded> & { readonly compile: Compile }> {
+  const compiled = new CompiledModules(ts, repository.root);
+  const isOwn = isOwnEntry(repository.root, entry);
+  const hasSameModels =
+    isOwn && repository.changed(range).every((file) => /^src\/.*\.ts$|\.md$/.test(file));
+  // The user may name a model of any binding.
+  const mayNarrow = hasSameModels && entry === OWN_ENTRY && model === undefined;
+  const narrowed = mayNarrow ? narrow(ts, repository, range) : undefined;
+
+  const copy = (commit: string | undefined, name: 'old' | 'new'): Snapshot => {
+    const isNeeded = (path: string): boolean => {
+      if (path.startsWith('spec/') && hasSameModels && name === 'old') return false;
+      return isOwnInput(path) && !(path.endsWith('.ts') && narrowed?.modules.has(path) === false);
+    };
+    const snapshot = new Snapshot(
+      repository,
+      commit,
+      join(folder, name),
+      isOwn ? isNeeded : undefined,
+    );
+    if (narrowed !== undefined) writeText(join(snapshot.root, entry), narrowed.text);
+    return snapshot;
+  };
+
+  const base = copy(range.base, 'old');
+  const oldVersion = (same?: Loaded): Promise<Loaded> | undefined =>
+    isFile(base.root, entry) ? versionOf(base, range.names[0], entry, compiled, same) : undefined;
+  const earlier = hasSameModels ? undefined : await oldVersion();
+  const after = await versionOf(copy(range.head, 'new'), range.names[1], entry, compiled);
+  const before =
+    (hasSameModels ? await oldVersion(after) : earlier) ?? withoutBindings(base, after);
+  compiled.keep();
+
+  requireModels(before, after, model);
+  return { before, after, hasSameModels, compile: compiled.compile };
+}
+
+/** Only the working tree is narrowed, because git would need a process for each module. */
+function narrow(ts: Compiler, repository: Repository, range: Range): Narrowed | undefined {
+  if (range.head !== undefined) return undefined;
+  const { root } = repository;
+  const changed = repository.changed(range);
+  const oldText = (path: string): string =>
+    orUndefined(() => repository.git('cat-file', 'blob', `${range.base}:${path}`)) ?? '';
+
+  return affectedBindings(ts, changed, (path) => [
+    ...(isFile(root, path) ? [readTextFile(join(root, path))] : []),
+    ...(changed.includes(path) ? [oldText(path)] : []),
+  ]);
+}
+
+/** @throws TlaError `usage` if there is no model, or none with the name that the user gave */
+function requireModels(before: Loaded, after: Loaded, model: string | undefined): void {
+  const models = allModelsOf(after.bindings);
+  if (allModelsOf(before.bindings).length + models.length === 0)
+    throw usageError(`${after.entry} exports no binding with a model`);
+  if (model === undefined) return;
+
+  const names = models.map(({ name }) => name);
+  if (!models.some((one) => hasName(one, model) || one.name.endsWith(`/${model}`)))
+    throw usageError(`There is no model ${model}; there are: ${names.join(', ')}`);
+}
+
+/** Reads the models of some bindings. */
+export function withChecks(
+  { before, after, hasSameModels }: Both<Loaded>,
+  isWanted: (binding: AnyBinding) => boolean,
+): Both<Ready> {
+  const wanted = [...before.bindings, ...after.bindings].filter(isWanted);
+  const configs = new Set(allModelsOf(wanted).map(configOf));
+  const ready = (version: Loaded): Ready => {
+    if (after.isOwn) version.snapshot.add((path) => configs.has(path));
+    return { ...version, checks: checksOf(version.bindings.filter(isWanted), version.loaded.home) };
+  };
+
+  const old = hasSameModels ? undefined : ready(before);
+  const now = ready(after);
+  return { before: old ?? { ...before, checks: now.checks }, after: now, hasSameModels };
+}
+
+function configOf({ binding, model }: Selected): string {
+  return posix.join(posix.dirname(model.spec ?? binding.spec), model.config);
+}
+
+/**
+ * Loads the bindings of a version.
+ * @param same a loaded version that declares the same models
+ * @throws TlaError `usage`
+ */
+async function versionOf(
+  snapshot: Snapshot,
+  name: string,
+  entry: string,
+  { compile }: CompiledModules,
+  same?: Loaded,
+): Promise<Loaded> {
+  if (!isFile(snapshot.root, entry)) throw usageError(`There is no ${entry} in ${name}`);
+  const refuse = (error: unknown): never => {
+    throw usageError(
+      `The bindings in ${name} cannot be loaded by this version of lockstep: ${messageOf(error).replaceAll(snapshot.root, '.')}`,
+    );
+  };
+  let version: Version;
+  try {
+    version = readVersion(snapshot, entry);
+  } catch (error) {
+    return refuse(error);
+  }
+  const { url } = loadable(version, compile);
+  const home = same?.loaded.home ?? join(snapshot.root, version.home);
+  const loaded = { url, home, isOwn: version.isOwn };
+  const exported = same?.exported ?? (await exportsOf(loaded).catch(refuse));
+  const bindings = bindingsIn(exported);
+  const twice = allModelsOf(bindings).find(
+    (one, i, all) => all.findIndex((other) => other.name === one.name) < i,
+  );
+  if (twice !== undefined)
+    throw usageError(
+      `Two models in ${name} are named ${twice.name}: give each binding its own \`protocol\``,
+    );
+  return { ...version, loaded, exported, bindings };
+}
+
+/** The version before the file of bindings was added. */
+function withoutBindings(snapshot: Snapshot, after: Loaded): Loaded {
+  const loaded = { ...after.loaded, home: join(snapshot.root, after.home) };
+  const present = [...after.texts.keys()].filter((path) => isFile(snapshot.root, path));
+  const texts = new Map(present.map((path) => [path, readTextFile(join(snapshot.root, path))]));
+  return { ...after, snapshot, loaded, texts, exported: {}, bindings: [] };
+}
