@@ -163,6 +163,7 @@ export {
   type SpaceTimeStep,
   spaceTime,
 } from './report/space-time.ts';
+export { isKeyedByProcess } from './report/state-text.ts';
 export {
   closestOutcomes,
   differenceLines,

@@ -28,6 +28,7 @@ import { type SteadyLine, steadyLine } from '../print/progress.ts';
 import { reviewMarkdown, reviewText, verboseReviewText } from '../print/review.ts';
 import { KINDS } from '../print/review-parts.ts';
 import { reviewDocument, reviewReport } from '../print/review-report.ts';
+import { disputedAction } from '../print/review-rules.ts';
 import { forEachBinding } from '../shared/each-binding.ts';
 import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
@@ -266,6 +267,13 @@ function progressOf(io: Io): { readonly watcher: ReviewWatcher; end(): void } {
           .filter((part) => part !== '')
           .join(' · ')
       : `mutants of the changed lines · ${slipModel}`;
+  // Each finding is announced at once, because the other models may take a while.
+  const announce = (model: string, finding: string): void => {
+    if (announced.has(finding)) return;
+    announced.add(finding);
+    line?.clear();
+    io.err(`${model}: ${finding}\n`);
+  };
   const watcher: ReviewWatcher = {
     onPlanned(models) {
       total = models;
@@ -276,19 +284,17 @@ function progressOf(io: Io): { readonly watcher: ReviewWatcher; end(): void } {
       line?.update();
     },
     onDifference(name, action) {
-      line?.clear();
       const where = action === undefined ? '' : ` in ${oneLine(action)}`;
-      io.err(`${name}: code and specification differ${where}\n`);
+      announce(name, `code and specification differ${where}`);
     },
-    onModel({ name, changes }) {
+    onModel({ name, changes, difference }) {
       done += 1;
-      // Each change is announced at once, because the other models may take a while.
-      for (const { action, kind } of changes) {
-        if (announced.has(`${action} ${kind}`)) continue;
-        announced.add(`${action} ${kind}`);
-        line?.clear();
-        io.err(`${name}: ${action} ${KINDS[kind]}\n`);
-      }
+      if (difference !== undefined)
+        watcher.onDifference(
+          name,
+          difference.step === null ? undefined : disputedAction(difference),
+        );
+      else for (const { action, kind } of changes) announce(name, `${action} ${KINDS[kind]}`);
       line?.update();
     },
     onSlipProgress(model) {

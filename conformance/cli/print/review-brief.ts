@@ -163,12 +163,13 @@ function changeSubject(
 
 function failureSubject(review: Review, failure: Failure, colors: Colors): Subject {
   const { title, subject = 'Init', model, path, difference, actingState = [] } = failure;
-  const { differences = [], helper, step, mayBeUnreachable } = difference ?? {};
+  const { differences = [], helper, rule, step, mayBeUnreachable } = difference ?? {};
   const both = (what: string, spec: string, code: string): string =>
     `${what}: ${spec} in the specification, ${code} in the code`;
   const results = [
     ...(helper === undefined ? [] : [both(helper.call, helper.spec, helper.code)]),
-    ...differences.map(({ path: part, spec, code }) => {
+    // A rule of the binding can fail although both sides take the same step.
+    ...(rule === undefined ? differences : []).map(({ path: part, spec, code }) => {
       if (spec !== null && code !== null) return both(part, spec, code);
       return `${part}: only the ${spec === null ? 'code' : 'specification'} has ${spec ?? code}`;
     }),

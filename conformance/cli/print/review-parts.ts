@@ -50,7 +50,8 @@ function shown(
   if (own === 'same') return [];
   if (own === 'refused') return [`${when}: not possible`];
   const lines = own.filter((line) => !other.includes(line));
-  if (lines.length === 0) return own.length === 0 ? [`${when}: changes nothing`] : [];
+  if (own.length === 0) return [`${when}: changes nothing`];
+  if (lines.length === 0) return [`${when}: only ${cut(own, most).join('; ')}`];
   return cut(lines, most).map((line) => `${when}: ${line}`);
 }
 

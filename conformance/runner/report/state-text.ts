@@ -36,7 +36,7 @@ export function actorsPart(
 ): { readonly actor: string; readonly lines: readonly string[] } | undefined {
   const { heap } = model;
   const rows = rowsOf(model, values ?? []);
-  const functions = rows.map(([, value]) => value).filter((value) => isFunction(heap, value));
+  const functions = rows.map(([, value]) => value).filter((value) => isKeyedByProcess(heap, value));
   const actor = step?.parameters.find(({ value }) =>
     functions.some((f) => entryOf(heap, f, value) !== undefined),
   )?.value;
@@ -59,7 +59,7 @@ function rowsOf({ variables }: Variables, values: readonly number[]): readonly R
 }
 
 /** A sequence does not count, because its indexes are seldom processes. */
-function isFunction(heap: Heap, value: number): boolean {
+export function isKeyedByProcess(heap: Heap, value: number): boolean {
   return heap.kind(value) === K_FN || heap.kind(value) === K_REC;
 }
 

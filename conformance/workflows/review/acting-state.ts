@@ -10,50 +10,53 @@ import {
   type OpSym,
 } from '../../checker/index.ts';
 import {
-  callText,
   type Divergence,
   disputedCall,
   explicit,
+  isKeyedByProcess,
   messageText,
   receiverOf,
 } from '../../runner/index.ts';
 import { functionEntries } from '../../traces/index.ts';
-import { actionOf } from './graph.ts';
+import type { Call } from './labels.ts';
 
 /**
  * Describes the variables that the step's action uses. By convention, its first parameter is the
  * process that takes it. So a function of the processes shows only that entry, and a set of
  * messages shows only those for that process.
  * @param state the value of each variable, by name
- * @param step a label such as `Vote(a1, 2)`
  */
 export function actingState(
   { heap, module }: Model,
   state: readonly (readonly [name: string, value: number])[],
-  step: string,
+  { action, parameters }: Call,
 ): readonly string[] {
-  const definition = module.lookup(actionOf(step));
+  const definition = module.lookup(action);
   const used = definition?.k === 'op' ? variablesOf(definition) : undefined;
-  const [, parameters = ''] = /^[^(]*\(([^)]*)/.exec(step) ?? [];
-  const [actor, ...others] = parameters.split(', ').map(unquoted);
+  const [actor, ...others] = parameters.map(unquoted);
   const isActor = (value: number | undefined): boolean =>
     value !== undefined && unquoted(heap.toText(value)) === actor;
 
   const shown = state.filter(([name]) => used?.has(name) !== false);
   return shown.flatMap(([name, given]) => {
     const value = explicit(heap, given);
-    const own = heap.isFn(value) && functionEntries(heap, value).find(([key]) => isActor(key));
+    const own =
+      isKeyedByProcess(heap, value) && functionEntries(heap, value).find(([key]) => isActor(key));
     if (own) return `${name}[${heap.toText(own[0])}] = ${heap.toText(own[1])}`;
 
     const messages = messagesIn(heap, value);
-    if (messages === undefined || actor === '') return `${name} = ${heap.toText(value)}`;
+    if (messages === undefined || actor === undefined) return `${name} = ${heap.toText(value)}`;
     const texts = messages
       .filter((one) => isActor(receiverOf(heap, one)))
       .map((one) => messageText(heap, one, undefined) ?? heap.toText(one));
     // The messages that name the step's other parameters are most likely the ones that it handles.
     const relevance = (text: string): number =>
       others.filter((word) => text.includes(word)).length +
-      Number(text.split(' ').some((word) => word.length > 3 && step.includes(word)));
+      Number(
+        text
+          .split(' ')
+          .some((word) => word.length > 3 && [action, ...others].join().includes(word)),
+      );
     const most = texts.reduce((best, one) => Math.max(best, relevance(one)), 0);
     return texts.filter((one) => relevance(one) === most).map((one) => `${name} has ${one}`);
   });
@@ -85,10 +88,10 @@ function variablesOf(definition: OpSym): ReadonlySet<string> {
 /** The same for the state in which code and specification differ. */
 export function actingStateAt(model: Model, divergence: Divergence): readonly string[] {
   const { path, step } = divergence;
-  const call = disputedCall(model.heap, divergence);
-  const label = call === undefined ? step?.label : callText(call.action, call.parameters);
+  const call =
+    disputedCall(model.heap, divergence) ?? (step && { action: step.label, parameters: [] });
   const values = path.at(-1)?.values ?? [];
   const names = model.module.variables.map(({ name }) => name);
   const state = values.map((value, i) => [names[i] ?? '', value] as const);
-  return label === undefined ? [] : actingState(model, state, label);
+  return call === undefined ? [] : actingState(model, state, call);
 }

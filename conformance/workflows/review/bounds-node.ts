@@ -4,7 +4,6 @@ import {
   type ActionLabel,
   buildModel,
   type Config,
-  Heap,
   initialLayout,
   KeptProgram,
   type Model,
@@ -155,7 +154,7 @@ function moduleOf({ home, root, read }: ModelTexts): ResolvedModule {
 /**
  * Builds both versions with the new bounds, or with the old bounds if the old specification cannot
  * use the new ones.
- * @param loaded the new version with its own bounds, if it is already loaded
+ * @param loaded the new version with its own bounds
  * @throws TlaError if the new version cannot be loaded
  * @throws OldVersionError
  */
@@ -163,15 +162,13 @@ export async function boundAlike(
   job: ModelJob,
   before: AnyBinding,
   after: AnyBinding,
-  loaded?: Bound,
+  loaded: Bound,
 ): Promise<readonly [before: Bound, after: Bound]> {
-  const heap = loaded?.model.heap ?? new Heap();
+  const { heap } = loaded.model;
   const bound = (binding: AnyBinding, texts: ModelTexts): Bound =>
     boundTo(binding, buildModel(moduleOf(texts), texts.config, heap));
   const selected = selectedIn(after, job);
   const now = textsOf(job.after.home, after.spec, selected);
-  // An error in the new version is thrown here, so that it is not blamed on the old version.
-  if (loaded === undefined) buildModel(moduleOf(now), now.config, new Heap());
   const old = inOldVersion(() =>
     textsOf(job.before.home, before.spec, modelIn([before], job) ?? selected),
   );
@@ -182,7 +179,7 @@ export async function boundAlike(
   const isFrame = moduleOf(now).variables.every(({ loc }) => loc.source.path !== now.root.path);
   const withNewBounds = (root: Source) => (): readonly [Bound, Bound] => [
     bound(before, { ...old, root, config: today }),
-    loaded ?? bound(after, now),
+    loaded,
   ];
   const withOldBounds = (): readonly [Bound, Bound] => [
     bound(before, old),

@@ -48,6 +48,7 @@ export function changedFunctions(
 
 /** Edits the compiled modules of both versions. Threads that start later load the edited ones. */
 export function compareCalls(before: Version, after: Version, functions: readonly Name[]): void {
+  if (functions.length > 0) shareUnchanged(before, after, functions);
   const comparer = JSON.stringify(moduleAddress(new URL('./engine.ts', import.meta.url)));
 
   for (const [key, { file, name }] of new Map(functions.map((one) => [keyOf(one), one]))) {
@@ -63,5 +64,25 @@ export function compareCalls(before: Version, after: Version, functions: readonl
     ];
     // On one line, it keeps the line numbers in stack traces.
     writeFileSync(newFile, `${prelude.join(' ')} ${readFileSync(newFile, 'utf8')}`);
+  }
+}
+
+/**
+ * Lets the old version use the new version's modules wherever no edit reaches them. Equal results
+ * would otherwise differ in the functions that they contain, such as the methods of a long list.
+ */
+function shareUnchanged(before: Version, after: Version, functions: readonly Name[]): void {
+  const paths = [...before.texts.keys()];
+  const own = new Set([
+    ...functions.map(({ file }) => file),
+    ...paths.filter((path) => before.texts.get(path) !== after.texts.get(path)),
+  ]);
+  for (const changed of own)
+    for (const [path, imported] of before.imports)
+      if ([...imported.values()].includes(changed)) own.add(path);
+
+  for (const path of paths.filter((one) => one.endsWith('.ts') && !own.has(one))) {
+    const url = pathToFileURL(compiledFile(after, path)).href;
+    writeFileSync(compiledFile(before, path), `export * from ${JSON.stringify(url)};\n`);
   }
 }

@@ -73,7 +73,12 @@ export async function searchNewVersion(
   const result = await search(job, version, job.maxStates, { goOn: onProgress });
   const { divergence, verdict, states, live } = result;
   if (divergence !== undefined)
-    return { ...summaryOf(result), limits: [], ...differenceIn(job, divergence, version) };
+    return {
+      ...summaryOf(result),
+      limits: [],
+      warnings: live?.notes,
+      ...differenceIn(job, divergence, version),
+    };
 
   // A look is meant to end at its limit.
   const complete = verdict === 'identical' || (job.look !== undefined && states > job.maxStates);
@@ -84,29 +89,6 @@ export async function searchNewVersion(
     leftOut: complete ? live?.pending : faultOf(result, job.maxStates),
     unproved: result.unproved ?? live?.unproved,
     hasAllOrders: result.sameness?.hasAllForms ?? true,
-  };
-}
-
-export interface PropertyCheck
-  extends Pick<ModelReview, 'violated' | 'notChecked' | 'warnings' | 'unproved'> {
-  /** The reason why the check has not run to its end. */
-  readonly unchecked?: string | undefined;
-}
-
-/** Checks the invariants and action properties in the states that the new code reaches. */
-export async function checkCodeProperties(
-  job: ModelJob,
-  binding: AnyBinding,
-  maxStates: number,
-  goOn: OnProgress,
-): Promise<PropertyCheck> {
-  const version = boundAlone(job, binding, await newModel(job, binding));
-  const result = await search(job, version, maxStates, { goOn, skips: [] });
-  const { violation, verdict, message, properties } = result;
-  if (violation !== undefined) return { violated: violatedBy(violation) };
-  return {
-    notChecked: properties?.notChecked,
-    unchecked: verdict === 'incomplete' ? `the properties were not checked: ${message}` : undefined,
   };
 }
 
@@ -151,7 +133,9 @@ export function differenceIn(
     ...version,
     find: (machine) => endOf(machine, way),
   });
-  const step = stepDifference(reportModel(after.model), divergence);
+  // A link can only name a model that has a configuration of its own.
+  const step =
+    job.method === 'wide' ? undefined : stepDifference(reportModel(after.model), divergence);
   const link = step && reviewLink(job, target(after), before && target(before), step);
   return {
     refuted: 1,

@@ -143,7 +143,10 @@ function hashOf(loaded: Loaded, name: string): string | undefined {
 
 /** Whether a subject is set in the binding, and not in the specification or its configuration. */
 export function isOfBinding(subject: string): boolean {
+  if (subject.startsWith('properties.')) return true;
   return [
+    'owed',
+    'strangers',
     'model',
     'size',
     'walks',

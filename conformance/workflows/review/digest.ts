@@ -4,12 +4,7 @@
  * the search does not matter.
  */
 import { mix, type SpecState } from '../../runner/index.ts';
-
-interface LabelledStep {
-  readonly label: number;
-  readonly to: SpecState;
-  readonly isHidden?: boolean;
-}
+import type { Step } from './edges.ts';
 
 export class Digest {
   private readonly texts: readonly string[];
@@ -22,9 +17,9 @@ export class Digest {
     this.texts = texts;
   }
 
-  add(from: SpecState, steps: readonly LabelledStep[]): void {
-    for (const { label, to, isHidden } of steps) {
-      if (isHidden === true) continue;
+  add(from: SpecState, steps: readonly Step<SpecState>[]): void {
+    for (const { label, to, kind } of steps) {
+      if (kind !== 'visible') continue;
       const hash = this.hashOf(label);
       this.a = (this.a + mix(mix(from.fpA, hash), to.fpA)) | 0;
       this.b = (this.b + mix(mix(from.fpB, hash), to.fpB)) | 0;

@@ -22,14 +22,9 @@ import {
   stateDifferences,
 } from '../../runner/index.ts';
 import { actingState } from './acting-state.ts';
-import {
-  type ChangeKind,
-  type Example,
-  type Graph,
-  type Labels,
-  REFUSED,
-  type Way,
-} from './graph.ts';
+import { type ChangeKind, type Example, REFUSED } from './changes.ts';
+import type { Graph, Way } from './graph.ts';
+import type { Call, Labels } from './labels.ts';
 
 /** A step of a path, and the changes that it makes. */
 export interface ShownStep {
@@ -62,18 +57,13 @@ export interface ShownExample {
   readonly way: SpaceTime;
 }
 
-/**
- * Parses a label such as `Vote(a1, 2)`. The diagram uses the first parameter as the process that
- * takes the step.
- */
-function actionFor(heap: Heap, text: string): ActionLabel | undefined {
-  const [, name, parameters = ''] = /^(\w+)\((.*)\)$/s.exec(text) ?? [];
-  return name === undefined
-    ? undefined
-    : {
-        name,
-        parameters: parameters.split(', ').map((word) => ({ name: '', value: heap.model(word) })),
-      };
+/** The diagram uses the first parameter as the process that takes the step. */
+function actionFor(heap: Heap, { action, parameters }: Call): ActionLabel | undefined {
+  if (parameters.length === 0) return undefined;
+  return {
+    name: action,
+    parameters: parameters.map((text) => ({ name: '', value: heap.model(text) })),
+  };
 }
 
 /** The variables that both versions have, and the new version's model. */
@@ -100,9 +90,9 @@ export function shownExample(
     return own === undefined ? 'same' : changes(at, own);
   };
   const step = labels.texts[label] ?? '';
-  const moment = (state: number, name: string): Moment => ({
-    label: name,
-    action: actionFor(heap, name),
+  const moment = (state: number, by: number | undefined): Moment => ({
+    label: labels.texts[by ?? -1] ?? '',
+    action: by === undefined ? undefined : actionFor(heap, labels.callOf(by)),
     values: valuesOf(state),
   });
   const different = [
@@ -111,8 +101,8 @@ export function shownExample(
   ];
   const last = different.find((state) => state !== REFUSED);
   const way = [
-    ...states.map((state, i) => moment(state, names[i - 1] ?? '')),
-    ...(last === undefined ? [] : [moment(last, step)]),
+    ...states.map((state, i) => moment(state, taken[i - 1])),
+    ...(last === undefined ? [] : [moment(last, label)]),
   ];
   return {
     path: names.map((name, i) => ({
@@ -122,7 +112,7 @@ export function shownExample(
     actingState: actingState(
       model.model,
       variables.map((name, i) => [name, heap.fnValue(at, i)]),
-      step,
+      labels.callOf(label),
     ),
     step,
     before: leads(before, after),

@@ -4,8 +4,8 @@
  */
 import type { StateLink } from '../../explorer/index.ts';
 import type { DivergenceDocument, Limit, LockstepResult } from '../../runner/index.ts';
+import type { Change } from './changes.ts';
 import type { ShownExample } from './examples-node.ts';
-import type { Change } from './graph.ts';
 import type { LinkedModel } from './links-node.ts';
 import type { Ready } from './versions-node.ts';
 import type { Watched } from './watch-node.ts';
@@ -120,14 +120,13 @@ export interface ModelReview {
   readonly digests: { readonly before?: string | undefined; readonly after?: string | undefined };
   /** The actions that the version under review takes. */
   readonly taken: readonly string[];
-  /**
-   * A property that the new specification violates. It is only checked if the specification's
-   * steps, properties or bounds have changed.
-   */
+  /** The checks of the old binding that the new one lacks, such as `strangers`. */
+  readonly removedChecks?: readonly string[] | undefined;
+  /** A property that the new specification violates. */
   readonly violated?: Violated | undefined;
   /** The properties that were left to `lockstep check`, if the others were checked. */
   readonly notChecked?: readonly string[] | undefined;
-  /** Warnings about that check's configuration. */
+  /** Likely mistakes in the configuration or the binding. */
   readonly warnings?: readonly string[] | undefined;
   /** The number of states in which the new code and the new specification differ. */
   readonly refuted: number;

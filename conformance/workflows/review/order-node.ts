@@ -58,12 +58,15 @@ function looksAtTouched(bindings: readonly Affected[], wantsPath: boolean): read
     .map((job) => ({ ...job, look: { only: job.touched, wantsPath } }));
 }
 
-/** Without generated states, one search or test has to do. */
+/**
+ * A short search follows the generated states, because they may never resemble the initial state,
+ * and get no `strangers`. Lockstep's own protocols have too many bindings for that.
+ */
 function looksAtAll(jobs: readonly PlannedJob[]): readonly PlannedJob[] {
   const generated = jobs.filter(({ hasGeneratedStates }) => hasGeneratedStates);
-  const searches = jobs.filter(({ method }) => method === 'search');
-  const chosen =
-    generated.length > 0 ? generated : inOrder(searches.length > 0 ? searches : jobs).slice(0, 1);
+  const search = inOrder(jobs.filter(({ method }) => method === 'search')).slice(0, 1);
+  const both = generated.some(({ after }) => after.isOwn) ? generated : [...generated, ...search];
+  const chosen = both.length > 0 ? both : inOrder(jobs).slice(0, 1);
   return chosen.map((job) => ({
     ...job,
     maxStates: Math.min(job.maxStates, QUICK_STATES),

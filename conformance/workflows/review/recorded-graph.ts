@@ -10,9 +10,14 @@ import {
   type OnPair,
   type Pair,
   type PairPath,
+  pairA,
+  pairB,
 } from '../../runner/index.ts';
 import { Digest } from './digest.ts';
-import { CodeSide, type Graph, type Labels, stepOf, type Way } from './graph.ts';
+import { Edges } from './edges.ts';
+import type { Graph, Way } from './graph.ts';
+import type { Labels } from './labels.ts';
+import { CodeSide } from './sides.ts';
 import type { Identity } from './trails.ts';
 
 /**
@@ -24,11 +29,10 @@ export class GraphRecorder<S, A extends Tagged> {
   private readonly identity: Identity;
   private readonly digest: Digest;
   private readonly states: number[] = [];
-  private readonly steps: (readonly number[])[] = [];
+  private readonly edges: Edges = new Edges();
   private readonly paths: (() => PairPath<S, A>)[] = [];
-  /** The results of `identity`, by fingerprint. Most steps lead to a known state. */
-  private readonly known: Visited = new Visited();
-  private readonly identities: number[] = [];
+  private readonly numbers: Visited = new Visited();
+  private initial: readonly number[] = [];
   private side: CodeSide<S, A> | undefined;
 
   constructor(labels: Labels, identity: Identity) {
@@ -39,22 +43,28 @@ export class GraphRecorder<S, A extends Tagged> {
 
   readonly onPair: OnPair<S, A> = (pair, path, { sides, successors, isRepeat }) => {
     if (isRepeat === true) return;
-    this.side ??= new CodeSide(sides, this.labels, false, false);
-    const { side } = this;
-    const steps = successors.map((c) => side.stepTo(c));
+    if (this.side === undefined) {
+      this.side = new CodeSide(sides, this.labels, false, false);
+      for (const start of this.side.initial()) this.numberOf(start);
+      this.initial = [...this.states];
+    }
 
+    const steps = this.side.stepsTo(successors);
+    const n = this.numberOf(pair);
     this.digest.add(pair, steps);
-    this.states.push(this.stateOf(pair));
-    this.paths.push(path);
-    this.steps.push(
-      steps.map(({ label, to }) => stepOf(label, this.stateOf(to))).sort((a, b) => a - b),
+    this.paths[n] = path;
+    this.edges.set(
+      n,
+      steps,
+      successors.map((to) => this.numberOf(to)),
     );
   };
 
-  private stateOf(pair: Pair<S>): number {
-    const n = this.known.add(pair.fpA, pair.fpB, -1);
-    if (n >= 0) this.identities[n] = this.identity(pair);
-    return this.identities[n >= 0 ? n : this.known.find(pair.fpA, pair.fpB)] ?? 0;
+  private numberOf(pair: Pair<S>): number {
+    const n = this.numbers.add(pairA(pair), pairB(pair), -1);
+    if (n < 0) return this.numbers.find(pairA(pair), pairB(pair));
+    this.states[n] = this.identity(pair);
+    return n;
   }
 
   /** @returns undefined if the search has compared no state */
@@ -65,7 +75,7 @@ export class GraphRecorder<S, A extends Tagged> {
     const wayTo = (n: number): Way => {
       const pairs = this.paths[n]?.() ?? [];
       return {
-        states: pairs.map((pair) => this.stateOf(pair)),
+        states: pairs.map((pair) => this.identity(pair)),
         labels: pairs.flatMap((pair) =>
           pair instanceof CodeSuccessor ? side.stepTo(pair).label : [],
         ),
@@ -73,17 +83,14 @@ export class GraphRecorder<S, A extends Tagged> {
     };
     return {
       states: this.states,
-      steps: this.steps,
-      initial: side.initial().map((pair) => this.stateOf(pair)),
+      edges: this.edges,
+      initial: this.initial,
       refuted: new Map(),
       wayTo,
       numberPaths: (numbering) =>
         this.states.map((_, n) => {
           const { states: passed, labels } = wayTo(n);
-          return passed.reduce(
-            (path, state, i) => numbering.ofPath(path, labels[i - 1], state),
-            -1,
-          );
+          return passed.reduce((path, state, i) => numbering.of(path, labels[i - 1], state), -1);
         }),
       digest: this.digest.text(),
       hasRaces: false,

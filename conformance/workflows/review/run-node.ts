@@ -12,7 +12,7 @@ import { NO_STEP, titleOf } from '../../runner/index.ts';
 import { BINDING_FILES, type Place } from '../../runner/index-node.ts';
 import { pathIn } from '../../support/index-node.ts';
 import { OWN_ENTRY } from './affected-node.ts';
-import { isOfBinding } from './checks-node.ts';
+import { type CheckChange, isOfBinding } from './checks-node.ts';
 import { type Compared, compareModels } from './compare-node.ts';
 import { emptyReview, type ModelChange, type ModelReview } from './job.ts';
 import { type ReviewMutants, reviewMutants } from './mutants-node.ts';
@@ -138,7 +138,7 @@ export async function runReview(
           ? repository.fromHere(entry)
           : undefined,
       models: [...models, ...uncompared(plan, model)],
-      checks: plan.checks,
+      checks: [...removedFromBindings(models), ...plan.checks],
       notRun: [...dropped, ...plan.notRun],
       counterparts: plan.counterparts.map(fromHere),
       counterpartsFor: (name, action) =>
@@ -155,6 +155,18 @@ export async function runReview(
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+function removedFromBindings(models: readonly ModelReview[]): readonly CheckChange[] {
+  const subjects = new Set(models.flatMap(({ removedChecks = [] }) => removedChecks));
+  return [...subjects].map((subject) => ({
+    subject,
+    change: 'removed',
+    before: null,
+    after: null,
+    mayWeaken: true,
+    models: models.filter((one) => one.removedChecks?.includes(subject)).map(({ name }) => name),
+  }));
 }
 
 /** Some models do not enable the changed actions. It is enough if one model of a protocol does. */

@@ -1,23 +1,14 @@
 /** Collects the changes that show in the states of a test. */
 import { successorsOf, TlaError } from '../../checker/index.ts';
-import { actionText, type Divergence, evaluate } from '../../runner/index.ts';
+import { type Divergence, evaluate, type PathStep } from '../../runner/index.ts';
 import { isLive } from '../../runner/index-node.ts';
-import { oneLine } from '../../support/index.ts';
 import { type Bound, namesOf } from './bounds-node.ts';
+import { Changes, differingStarts, differingSteps, distinct, stepOf } from './changes.ts';
 import { type ShownModel, shownExample, shownInitial, stateLines } from './examples-node.ts';
-import {
-  actionOf,
-  Changes,
-  differingStarts,
-  differingSteps,
-  distinct,
-  identityOf,
-  type Labels,
-  SpecSide,
-  stepOf,
-  type Way,
-} from './graph.ts';
+import { identityOf, type Way } from './graph.ts';
 import type { ModelChange } from './job.ts';
+import { callOf, type Labels } from './labels.ts';
+import { SpecSide } from './sides.ts';
 import { comparedPlaces, type Identity, type Trails, twinsOf } from './trails.ts';
 
 export interface SampleOptions {
@@ -131,7 +122,7 @@ export class SampledChanges {
     const identity = this.identityIn(version);
     return version.program.run((program) => {
       const numbers = program.instances.map((instance) =>
-        labels.of(oneLine(actionText(version.model.heap, instance))),
+        labels.of(callOf(version.model.heap, instance)),
       );
       const steps = (values: readonly number[]): readonly number[] | TlaError => {
         let found: ReturnType<typeof successorsOf> = [];
@@ -150,11 +141,16 @@ export class SampledChanges {
   }
 
   /** The old code differed from its specification in a test that the new code has passed. */
-  mended({ step, path, code, spec, mayBeUnreachable }: Divergence): void {
+  mended({ step, disputed, path, code, spec, mayBeUnreachable }: Divergence): void {
     const { old, labels } = this.options;
-    const text = step?.label ?? 'Init';
+    const labelOf = ({
+      action,
+      label = 'an internal step of the code',
+    }: Omit<PathStep, 'values'>): number =>
+      labels.of(action ? callOf(old.model.heap, action) : { action: label, parameters: [] }, label);
+    const label = labelOf({ label: step?.label ?? 'Init', action: step?.action ?? disputed });
     // The comparison of the versions tells better which side has changed.
-    if (this.all(false).some(({ action }) => action === actionOf(text))) return;
+    if (this.all(false).some(({ action }) => action === labels.callOf(label).action)) return;
     const identity = this.identityIn(old);
     const statesOf = (all: readonly (readonly number[])[]): readonly number[] =>
       distinct(all.map((values) => identity({ values })));
@@ -164,13 +160,10 @@ export class SampledChanges {
       return this.addStarts('code', { before: statesOf(code), after: statesOf(spec) });
     const way = (): Way => ({
       states,
-      labels: path.slice(1).map(({ label }) => labels.of(label ?? 'an internal step of the code')),
+      labels: path.slice(1).map(labelOf),
     });
     const from = this.origins.push({ state, way: mayBeUnreachable ? undefined : way }) - 1;
-    this.steps.code.add(
-      { label: labels.of(text), from, before: statesOf(code), after: statesOf(spec) },
-      false,
-    );
+    this.steps.code.add({ label, from, before: statesOf(code), after: statesOf(spec) }, false);
   }
 
   private compareStarts(side: SideName, before: readonly number[], after: readonly number[]): void {

@@ -6,11 +6,9 @@
 import { createHash } from 'node:crypto';
 import type { Tagged } from '../../../src/core/index.ts';
 import { usageError } from '../../checker/index.ts';
-import { endOf, stepDifference } from '../../explorer/index.ts';
 import {
   type AnyBinding,
   type Divergence,
-  divergenceDocument,
   divergenceText,
   type LockstepProgress,
   type LockstepResult,
@@ -25,7 +23,7 @@ import {
   type Selected,
 } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
-import { actingStateAt } from './acting-state.ts';
+import { removedChecks } from './binding-checks.ts';
 import {
   type Bindings,
   type Bound,
@@ -38,9 +36,9 @@ import {
   selectedIn,
 } from './bounds-node.ts';
 import { callsAgree } from './calls.ts';
-import { checkVersion, summaryOf, violatedBy } from './check-node.ts';
+import { checkVersion, differenceIn, summaryOf, violatedBy } from './check-node.ts';
 import { generatedIn } from './checks-node.ts';
-import { identityOf, Labels } from './graph.ts';
+import { identityOf } from './graph.ts';
 import {
   type Look,
   type ModelJob,
@@ -50,7 +48,7 @@ import {
   type OnProgress,
   TimeUp,
 } from './job.ts';
-import { reviewLink } from './links-node.ts';
+import { Labels } from './labels.ts';
 import { SampledChanges } from './sampled-node.ts';
 import { type Identity, Recorder, type Trails } from './trails.ts';
 
@@ -112,7 +110,12 @@ function findingsOf(job: ModelJob, version: Bound, result: LockstepResult): Part
   const { states, transitions, depth, divergence, violation, message, live, properties } = result;
   const counts = { states, transitions, depth };
   if (divergence !== undefined)
-    return { ...counts, ...refutation(job, version, divergence), complete: true };
+    return {
+      ...counts,
+      ...refutation(job, version, divergence),
+      warnings: live?.notes,
+      complete: true,
+    };
   if (violation === undefined)
     return {
       ...summaryOf(result),
@@ -123,18 +126,9 @@ function findingsOf(job: ModelJob, version: Bound, result: LockstepResult): Part
 }
 
 function refutation(job: ModelJob, version: Bound, divergence: Divergence): Partial<ModelReview> {
-  const shown = reportModel(version.model);
-  const way = divergence.path.map(({ values }) => values);
-  // A link can only name a model that has a configuration of its own.
-  const difference = job.method === 'wide' ? undefined : stepDifference(shown, divergence);
-  const link =
-    difference &&
-    reviewLink(job, { ...version, find: (machine) => endOf(machine, way) }, undefined, difference);
   return {
-    refuted: 1,
-    difference: { ...divergenceDocument(version.model, divergence, undefined), link },
-    actingState: actingStateAt(version.model, divergence),
-    details: divergenceText(shown, divergence, {
+    ...differenceIn(job, divergence, version),
+    details: divergenceText(reportModel(version.model), divergence, {
       code: undefined,
       notes: [],
       shortest: false,
@@ -290,6 +284,7 @@ class ModelTest {
     if (divergence !== undefined) changes.mended(divergence);
     return {
       changes: changes.all(earlier?.result.verdict === 'identical'),
+      removedChecks: removedChecks(old, now),
       digests: { before: earlier && this.digest(earlier), after: this.digest(own) },
       leftOut:
         leftOut ??
@@ -320,10 +315,12 @@ function blameOnOld(error: unknown): never {
  * the binding drops a variable.
  */
 function unreported(old: Tested | undefined, now: Tested): string | undefined {
-  const dropped =
-    now.result.live?.notCompared.filter(
-      (name) => old !== undefined && old.result.live?.notCompared.includes(name) !== true,
-    ) ?? [];
+  if (old === undefined) return undefined;
+  const isRead = ({ result }: Tested, name: string): boolean =>
+    !result.live?.notCompared.includes(name);
+  const dropped = namesOf(old.version.model).filter(
+    (name) => isRead(old, name) && !isRead(now, name),
+  );
   return dropped.length > 0
     ? `the binding no longer reads ${dropped.join(', ')} from the code`
     : undefined;

@@ -7,7 +7,11 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import { CodeSuccessor, type OnPair, type Pair, type Run, type Sides } from '../../runner/index.ts';
 import { once } from '../../support/index.ts';
-import { CodeSide, distinct, type Labels, type Step, stepOf, type Way } from './graph.ts';
+import { distinct, stepOf } from './changes.ts';
+import type { Step } from './edges.ts';
+import type { Way } from './graph.ts';
+import type { Labels } from './labels.ts';
+import { CodeSide } from './sides.ts';
 
 /**
  * A state of one version's code, with the step that has led to it. Far runs are long, so its parts
@@ -64,7 +68,9 @@ export class Recorder<S, A extends Tagged> {
     if (depth === 1) this.walks.push([]);
     this.walks
       .at(-1)
-      ?.push(pair instanceof CodeSuccessor ? stepTo(pair) : { label: START, to: pair });
+      ?.push(
+        pair instanceof CodeSuccessor ? stepTo(pair) : { label: START, kind: 'visible', to: pair },
+      );
     if (sides.running !== undefined) this.liveSteps.set(pair.state, successors.map(stepTo));
   };
 
@@ -99,8 +105,8 @@ export class Recorder<S, A extends Tagged> {
           reached,
         ),
     });
-    const reached = ({ label, to, isHidden }: Step<Pair<S>>): Stop =>
-      stop(label, () => to, isHidden);
+    const reached = ({ label, to, kind }: Step<Pair<S>>): Stop =>
+      stop(label, () => to, kind !== 'visible');
     const inState = (state: S, label: number): Stop =>
       stop(
         label,
@@ -124,7 +130,7 @@ export class Recorder<S, A extends Tagged> {
     );
     const generated = this.latest.map((state) => inState(state, START));
     return {
-      initial: initial.map((to) => reached({ label: START, to })),
+      initial: initial.map((to) => stop(START, () => to)),
       runs: [...walks, ...farRuns],
       generated,
       compared,

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   answerOf,
+  Pool,
   type PoolOptions,
   type PoolWorker,
   runInPool,
@@ -39,6 +40,21 @@ function endingsOf(jobs: readonly string[], options: Partial<PoolOptions>) {
     },
   );
 }
+
+it('a pool keeps its worker for the next list of tasks, until it is closed', async () => {
+  const pool = new Pool<string, string, { job: string; worker: string }>({
+    module,
+    size: 1,
+    interrupted: () => false,
+  });
+  const workerOf = (keeps: boolean) =>
+    pool.run(['job'], async (worker, job) => answerOf(await worker.run(job)).worker, keeps);
+
+  const first = await workerOf(true);
+  expect(await workerOf(true)).toEqual(first);
+  await pool.close();
+  expect(await workerOf(false)).not.toEqual(first);
+});
 
 describe.each([
   ['threads', { threadLimits: { maxOldGenerationSizeMb: 32 } }],

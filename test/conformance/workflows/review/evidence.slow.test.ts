@@ -18,7 +18,7 @@ function review({ path }: Dial, range: string = 'HEAD', ...more: readonly string
 /** The change repairs this bug, so only a run of the true old version can reveal the change. */
 const WRONG = 'export const stride = 2;';
 const REPAIRED =
-  /^Compared +1 model, 4 states, 4 transitions\nChanged +Turn\nAssumed +the key identifies.*\nTime .*\n\nCHANGED .*; specification and code agree/m;
+  /^Compared +1 model, 4 states, 4 transitions\nChanged +Turn\nAssumed +the key identifies.*\nNot checked +property Returns, deadlock\nTo check .*\nTime .*\n\nCHANGED .*; specification and code agree/m;
 const GEAR = '{ "name": "gear", "type": "module", "exports": "./index.js" }';
 const from = (name: string): string => `export { stride } from '${name}';`;
 const reading = (path: string): string =>
@@ -321,5 +321,6 @@ test('the review of a first binding does not show the existing code as added', (
 test('a binding that has moved to another file does not pass as new', () => {
   const dial = new Dial().commit();
   dial.git('mv', 'binding.js', 'moved.js');
-  expect(review(dial)).toMatch(/removed binding in binding.js.*exit 21/s);
+  expect(review(dial)).toMatch(/The file of bindings binding.js was removed.*exit 20/s);
+  expect(review(dial, 'moved.js')).toMatch(/removed binding in binding.js.*exit 21/s);
 });

@@ -60,6 +60,15 @@ describe('an edit of Paxos', () => {
     expect(out).toMatch(/^Changed +ReceivePromise, Phase2a$.*^REFUTED/ms);
   });
 
+  test('that only swaps two imports is refuted', async () => {
+    const swap: Edit = [
+      file,
+      '{ AcceptedBy, HasPrepareQuorum, HasQuorum }',
+      '{ AcceptedBy, HasQuorum as HasPrepareQuorum, HasPrepareQuorum as HasQuorum }',
+    ];
+    expect((await review(repository().commit().edit(swap))).out).toMatch(/^REFUTED/m);
+  });
+
   test('gets a quick test', async () => {
     const wrong = await review(repository().commit().edit(bug), '--quick');
     const right = await review(repository().commit().edit(harmless), '--quick');

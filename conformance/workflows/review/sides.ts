@@ -1,0 +1,252 @@
+/** Presents the code or the specification of a version as a transition system with shared labels. */
+import type { Tagged } from '../../../src/core/index.ts';
+import { initUpTo, type Program, type Sink } from '../../checker/index.ts';
+import {
+  type CodeSuccessor,
+  callText,
+  evaluate,
+  finished,
+  isNotWritten,
+  type Mismatch,
+  type Pair,
+  type PairCheck,
+  pairCheck,
+  type Sides,
+  type SpecState,
+  STUTTER,
+  StateCollector,
+} from '../../runner/index.ts';
+import { getOrCompute, messageOf } from '../../support/index.ts';
+import type { Step } from './edges.ts';
+import type { Side } from './graph.ts';
+import { type Call, callOf, type Labels } from './labels.ts';
+
+/** A live system runs the actions of this many states at once. */
+const BATCH = 64;
+
+/** The code of a version, with its states and steps mapped to the specification. */
+export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
+  refuted: readonly number[] = [];
+  readonly hasRaces: boolean;
+  readonly boundsSteps: boolean;
+  private readonly sides: Sides<S, A>;
+  private readonly labels: Labels;
+  private readonly check: PairCheck<S, A> | undefined;
+  private readonly known: Map<number, number> = new Map();
+  /**
+   * The last wrong results of a live system. The search ends there, because only the specification
+   * gives its variables a meaning.
+   */
+  private unexplained: ReadonlySet<Pair<S>> = new Set();
+  private readonly ofAction: WeakMap<A, number> = new WeakMap();
+  private readonly ofCall: WeakMap<A, number> = new WeakMap();
+  /** The steps of the specification, by their labels in `sides`. */
+  private readonly specCalls: readonly (Call | undefined)[];
+  private readonly specActions: ReadonlySet<string>;
+
+  /** @param isCompared whether each step is also compared with the specification */
+  constructor(sides: Sides<S, A>, labels: Labels, isCompared: boolean, hasRaces: boolean) {
+    this.hasRaces = hasRaces;
+    this.boundsSteps = sides.running === undefined && sides.program.actionConstraints.length > 0;
+    this.sides = sides;
+    this.labels = labels;
+    this.check = isCompared ? pairCheck(sides) : undefined;
+    this.specCalls = sides.instanceOfLabel
+      .map((instance) => sides.named[instance])
+      .map((step) => step && callOf(sides.program.model.heap, step));
+    this.specActions = new Set(sides.named.map(({ name }) => name));
+  }
+
+  initial(): readonly Pair<S>[] {
+    return this.sides.code.init().map((s) => this.sides.pair(s));
+  }
+
+  prepare(pairs: readonly Pair<S>[], index: number): Promise<void> | undefined {
+    const { running } = this.sides;
+    const first = pairs[index];
+    if (running === undefined || first === undefined || running.isPrepared(first.state))
+      return undefined;
+    return finished(running.prepare(pairs.slice(index, index + BATCH).map(({ state }) => state)));
+  }
+
+  next(from: Pair<S>): readonly Step<Pair<S>>[] {
+    const { sides, check } = this;
+    const unchecked: { successors: CodeSuccessor<S, A>[]; mismatches: Mismatch<S, A>[] } = {
+      successors: [],
+      mismatches: [],
+    };
+    if (check === undefined) sides.codeSuccessors(from, unchecked.successors, unchecked.mismatches);
+    else check.compare(from);
+    const { successors, mismatches } = check ?? unchecked;
+    this.refuted = check === undefined ? [] : mismatches.map((m) => this.labelOfMismatch(m));
+    if (sides.constraints.length > 0) sides.load(from);
+    const failed = mismatches.flatMap((m): readonly Step<Pair<S>>[] => {
+      if (m.kind !== 'code-failed' || isNotWritten(m.error)) return [];
+      // The error of a child process goes on with its output.
+      const [text] = messageOf(m.error).split('\n');
+      const { type } = m.action;
+      const label = this.labels.of({ action: type, parameters: [] }, `${type}: ${text}`);
+      return [{ label, kind: 'visible', to: from }];
+    });
+    const wrong = new Set<Pair<S>>(
+      mismatches.flatMap((m) => ('successor' in m ? [m.successor] : [])),
+    );
+    this.unexplained = sides.running === undefined ? new Set() : wrong;
+    const steps = this.stepsTo(successors).map(
+      (step): Step<Pair<S>> => (wrong.has(step.to) ? { ...step, kind: 'visible' } : step),
+    );
+    return [...steps, ...failed];
+  }
+
+  /** The step to a successor that the specification has confirmed. */
+  stepTo(c: CodeSuccessor<S, A>, call?: number): Step<Pair<S>> {
+    return { label: this.labelOf(c), call, kind: this.kindOf(c), to: c };
+  }
+
+  /** The steps to all successors of a state. */
+  stepsTo(successors: readonly CodeSuccessor<S, A>[]): readonly Step<Pair<S>>[] {
+    const { running, relation } = this.sides;
+    const counts = new Map<number, number>();
+    if (running === undefined && relation === 'identical')
+      for (const { label } of successors)
+        if (label >= 0) counts.set(label, (counts.get(label) ?? 0) + 1);
+
+    return successors.map((c) =>
+      this.stepTo(c, (counts.get(c.label) ?? 0) > 1 ? this.labelOfCall(c) : undefined),
+    );
+  }
+
+  /** The fields are named and sorted, because another version may write them in another order. */
+  private labelOfCall({ action, label }: CodeSuccessor<S, A>): number {
+    return getOrCompute(this.ofCall, action, () => {
+      const { type, ...fields } = action;
+      const texts = Object.entries(fields).map(([name, value]) => `${name}: ${fieldText(value)}`);
+      return this.labels.of(this.specCall(label, type), callText(type, texts.sort()));
+    });
+  }
+
+  /** The label of an action of pure code. */
+  labelOfAction(action: A, from: S): number {
+    const label =
+      this.sides.relation === 'identical' ? this.sides.labelFor(action, from).label : STUTTER;
+    return label >= 0 ? this.labelOfSpec(label) : this.ownLabel(action);
+  }
+
+  /**
+   * A live system may change its hidden state, or let other calls overlap, without changing its
+   * behaviour.
+   */
+  private kindOf({ label, claim, action, state }: CodeSuccessor<S, A>): Step<unknown>['kind'] {
+    const { running } = this.sides;
+    if (running === undefined) return 'visible';
+    if (label !== STUTTER) return this.hasRaces && claim.steps.length > 1 ? 'internal' : 'visible';
+    return this.specActions.has(action.type) && !running.isBusy(state) ? 'refused' : 'internal';
+  }
+
+  private labelOfMismatch(m: Mismatch<S, A>): number {
+    if (m.kind === 'spec-only')
+      return this.labelOfSpec(this.sides.labelOfInstance[m.instance] ?? -1);
+    return 'successor' in m ? this.labelOf(m.successor) : this.ownLabel(m.action);
+  }
+
+  isWithin(to: Pair<S>, isInitial: boolean): boolean {
+    const { sides } = this;
+    if (this.unexplained.has(to)) return false;
+    const constraints = isInitial ? sides.program.constraints : sides.constraints;
+    if (constraints.length === 0) return true;
+    sides.project(to);
+    return constraints.every((c) => c.holds());
+  }
+
+  /**
+   * Uses the code's own action name if one step of the code may be several steps of the
+   * specification.
+   */
+  private labelOf(c: CodeSuccessor<S, A>): number {
+    const { steps, text } = c.claim;
+    const [first] = steps;
+    // The actions of a live system name messages and awaits, which another version may rename.
+    if (this.sides.running !== undefined && first !== undefined) {
+      const call = this.specCall(first.label, first.name);
+      return this.hasRaces && steps.length > 1 && !c.matched
+        ? this.labels.of({ ...call, action: `A race in ${call.action}` }, `A race in ${text}`)
+        : this.labels.of(call, text);
+    }
+    return c.label >= 0 && this.sides.relation === 'identical'
+      ? this.labelOfSpec(c.label)
+      : this.ownLabel(c.action);
+  }
+
+  private labelOfSpec(spec: number): number {
+    return getOrCompute(this.known, spec, () =>
+      this.labels.of(this.specCall(spec, this.sides.labelText(spec))),
+    );
+  }
+
+  /** @param name names the step if the specification lacks it */
+  private specCall(label: number, name: string): Call {
+    return this.specCalls[label] ?? { action: name, parameters: [] };
+  }
+
+  private ownLabel(action: A): number {
+    const { sides, labels } = this;
+    return getOrCompute(this.ofAction, action, () =>
+      sides.running === undefined
+        ? labels.of(ownCall(action))
+        : labels.of({ action: action.type, parameters: [] }, sides.actionText(action)),
+    );
+  }
+}
+
+/** The specification of a version. */
+export class SpecSide implements Side<SpecState> {
+  private readonly program: Program;
+  private readonly labels: readonly number[];
+
+  constructor(program: Program, labels: Labels) {
+    const { heap } = program.model;
+    this.program = program;
+    this.labels = program.instances.map((instance) => labels.of(callOf(heap, instance)));
+  }
+
+  initial(limit: number): readonly SpecState[] {
+    return this.found((sink) => initUpTo(this.program, limit, sink)).map(({ to }) => to);
+  }
+
+  next(from: SpecState): readonly Step<SpecState>[] {
+    this.program.assign(from.values);
+    this.program.advance(from.fpA, from.fpB);
+    return this.found(() => this.program.next());
+  }
+
+  isWithin(to: SpecState, isInitial: boolean): boolean {
+    const { constraints, actionConstraints } = this.program;
+    const all = isInitial ? constraints : [...constraints, ...actionConstraints];
+    if (all.length === 0) return true;
+    this.program.assign(to.values);
+    return all.every((c) => c.holds());
+  }
+
+  private found(generate: (sink: Sink) => void): readonly Step<SpecState>[] {
+    const { program, labels } = this;
+    const steps: Step<SpecState>[] = [];
+    const sink = new StateCollector(program, (to, instance) =>
+      steps.push({ label: labels[instance] ?? -1, kind: 'visible', to }),
+    );
+    program.setSink(sink);
+    evaluate(program, () => generate(sink));
+    return steps;
+  }
+}
+
+function ownCall({ type, ...fields }: Tagged): Call {
+  return { action: type, parameters: Object.values(fields).map(fieldText) };
+}
+
+/** A message shows only its type, because another version may rename its fields. */
+function fieldText(value: unknown): string {
+  if (typeof value !== 'object' || value === null) return String(value);
+  return 'type' in value && typeof value.type === 'string'
+    ? value.type
+    : Object.values(value).join('/');
+}

@@ -1,0 +1,150 @@
+/** Reviews edits that the specification allows, and that no single state's variables show. */
+import { spawnSync } from 'node:child_process';
+import { describe, expect, test } from 'vitest';
+import { nodeArgs } from '../../../../conformance/support/threads.ts';
+import { Dial, type Edit, REVIEW } from './support.ts';
+
+const SPEC = String.raw`---- MODULE Cache ----
+EXTENDS Naturals, FiniteSets
+VARIABLE held
+Init == held = {}
+Add(k) == /\ k \notin held
+          /\ IF Cardinality(held) < 2 THEN held' = held \cup {k}
+             ELSE \E old \in held : held' = (held \ {old}) \cup {k}
+Drop == \E victim \in held : held' = held \ {victim}
+Adding == \E k \in 1 .. 3 : Add(k)
+Full == held = 1 .. 3
+Small == Cardinality(held) < 3
+====`;
+
+const LIVE = `import { liveBinding } from 'lockstep-consensus/live';
+export const cache = liveBinding({
+  spec: 'Cache.tla',
+  relation: 'refines',
+  create: () => ({ keys: [] }),
+  handlers: {
+    Add({ keys }, { k }) {
+      if (keys.includes(k)) return;
+      if (keys.length === 2) keys.shift();
+      keys.push(k);
+    },
+  },
+  read: ({ keys }) => ({ held: new Set(keys) }),
+});`;
+
+const PURE = `import { anyBinding } from 'lockstep-consensus/conformance';
+export const cache = anyBinding({
+  protocol: 'cache',
+  spec: 'Cache.tla',
+  models: [{ name: 'one', config: 'Cache.cfg', size: 'default' }],
+  wide: {
+    models: [{ name: 'wide', config: 'Cache.cfg', generated: 3 }],
+    states: ({ drawn }) => drawn(() => [1, 2]),
+  },
+  code: () => ({
+    init: () => [[1, 2, 3]],
+    actions: (s) => s.map((_, at) => ({ type: 'Drop', at, from: 0 })),
+    next: (s, { at }) => (at < 0 ? undefined : s.toSpliced(at, 1)),
+  }),
+  refinement: (t) => ({
+    variables: { held: (s) => t.set(s.map(t.int)) },
+    actions: { Drop: () => [{ name: 'Drop', parameters: [] }] },
+    properties: { Short: (_, to) => to.length < 4 },
+    strangers: (s) => [{ in: s, action: { type: 'Drop', at: -1 } }],
+  }),
+});`;
+
+const cache = (binding: string, config: string) =>
+  new Dial({
+    'Cache.tla': SPEC,
+    'Cache.cfg': `${config} CHECK_DEADLOCK FALSE`,
+    'binding.js': binding,
+  });
+const inCode = (before: string, after: string): Edit => ['binding.js', before, after];
+const review = async (project: Dial, ...more: string[]) =>
+  (await project.run([...REVIEW, 'HEAD', ...more])).out;
+
+const PROVED = /^UNCHANGED +No (reachable transition changed|change: 1 model proved)/m;
+
+describe('a cache that may evict any key', () => {
+  const live = () => cache(LIVE, 'INIT Init NEXT Adding INVARIANT Small');
+  const newestFirst = [inCode('shift', 'pop'), inCode('push', 'unshift')];
+
+  test('changes if it evicts the newest key instead of the oldest', async () => {
+    const out = await review(live().commit().edit(inCode('shift', 'pop')));
+    expect(out).toMatch(/after Add\(1\), Add\(2\):.*Add\(3\).*- 1.*- 2.*^CHANGED/ms);
+  });
+
+  test('changes if a refused call now reorders it', async () => {
+    const touch = inCode('return;', 'return void (keys[0] === k && keys.reverse());');
+    const out = await review(live().commit().edit(touch));
+    expect(out).toMatch(/after Add\(1\), Add\(2\), Add\(1\):.*^CHANGED/ms);
+  });
+
+  test('is unchanged if it only stores its keys in the opposite order', async () => {
+    expect(
+      await review(
+        live()
+          .commit()
+          .edit(...newestFirst),
+      ),
+    ).toMatch(PROVED);
+  });
+
+  test('does not pass with an invariant that was false before the edit', async () => {
+    const project = live().edit(['Cache.tla', '< 3', '< 2']).commit();
+    expect(await review(project.edit(...newestFirst))).toMatch(/^VIOLATED .* Small/m);
+  });
+
+  test('names a parameter that the handler reads by a wrong name', async () => {
+    const out = await review(live().commit().edit(inCode('{ k }', '{ key: k = 1 }')));
+    expect(out).toMatch(/the binding may be at fault.*reads `key`.*^REFUTED/ms);
+  });
+
+  test('keeps its logs out of the JSON', () => {
+    const project = live().commit().edit(inCode('keys.push', "console.log('added'); keys.push"));
+    const main = nodeArgs(new URL('../../../../conformance/cli/main.ts', import.meta.url));
+    const { stdout, stderr } = spawnSync(process.execPath, [...main, ...REVIEW, 'HEAD', '--json'], {
+      cwd: project.path,
+      encoding: 'utf8',
+    });
+    expect(JSON.parse(stdout).verdict).toBe('unchanged');
+    expect(stderr).toContain('added');
+  });
+});
+
+describe('pure code with several actions for one step', () => {
+  const pure = (more = '') => cache(PURE, `INIT Full NEXT Drop ${more}`).commit();
+  const reordered = inCode('at, from: 0', 'from: 0, at');
+
+  test('changes if two actions swap their results', async () => {
+    const out = await review(pure().edit(inCode('toSpliced(at', 'toSpliced(-1 - at')));
+    expect(out).toMatch(/Drop\(at: 0, from: 0\).*- 1.*- 3.*--differs \S*:Drop .*^CHANGED/ms);
+  });
+
+  test.each([
+    ['reorders', reordered],
+    ['renames', inCode('from: 0', 'start: 0')],
+  ])('is unchanged if an edit %s the fields of the actions', async (_, edit) => {
+    expect(await review(pure().edit(edit))).toMatch(PROVED);
+  });
+
+  test('does not pass with an invariant that was false before the edit', async () => {
+    expect(await review(pure('INVARIANT Small').edit(reordered))).toMatch(/^VIOLATED .* Small/m);
+  });
+
+  test.each([
+    ['properties', 'properties.Short'],
+    ['strangers', 'strangers'],
+  ])('changes if the binding loses its %s', async (field, subject) => {
+    const out = await review(pure().edit(inCode(field, `// ${field}`)));
+    expect(out).toContain(`${subject} was removed in cache/wide, cache/one`);
+    expect(out).toMatch(/^CHANGED/m);
+  });
+
+  test('fails a quick review if it now reacts to a stranger', async () => {
+    const out = await review(pure().edit(inCode('at < 0', 'false')), '--quick');
+    expect(out).toMatch(/^REFUTED/m);
+    expect(out).not.toContain('only the specification has');
+  });
+});
