@@ -80,6 +80,10 @@ TermsAreEarned ==
     LET first == IF elections = {} THEN 0 ELSE -Max({-e.term : e \in elections})
     IN  \A i \in Server : 2 * (currentTerm[i] - first) <= 4 + Cardinality(elections) + Len(committed)
 
+\* For random walks with snapshots and membership changes. MaxConfigs does not count compacted
+\* entries, so a log could otherwise outgrow the indexes of TypeOK.
+LogsHaveRoom == \A i \in Server : LastIndex(i) + 2 \in Indexes
+
 \* For random walks, which would otherwise use up all commands and reads at once.
 ClientsWait == \A i \in Server : LastIndex(i) <= Len(committed) + 5 /\ Cardinality(reading[i].queue) <= 2
 
