@@ -56,6 +56,7 @@ export {
 export { outdatedLimit } from './conform/outdated.ts';
 export { isExample, sameBug } from './conform/same-bug.ts';
 export { conformVerdict } from './conform/verdict.ts';
+export { propertyNames } from './conform/verdict-limits.ts';
 export { MAX_LISTED_MODELS, wordOf } from './conform/verdict-models.ts';
 export type { Difference, Field, Outcome } from './crosscheck/compare.ts';
 export {

@@ -1,6 +1,4 @@
-/**
- * The work of the processes in which `lockstep mutate` and `lockstep review` judge mutants of code.
- */
+/** The work of the processes in which `lockstep mutate` judges mutants of code. */
 import { catalogues } from '../../bindings/index.ts';
 import {
   endOf,

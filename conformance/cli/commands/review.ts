@@ -54,8 +54,6 @@ interface ReviewFlags {
   readonly isOfProject?: boolean;
 }
 
-const JUDGE = new URL('./mutate-process.ts', import.meta.url);
-
 /** This exceeds the size of every default model. */
 const MAX_STATES = 250_000;
 
@@ -218,7 +216,6 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
     seconds,
     slipSeconds,
     workers,
-    program: JUDGE,
     ...own,
   };
   const { watcher, end } = progressOf(io);

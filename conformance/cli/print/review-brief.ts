@@ -49,9 +49,9 @@ const OUTCOME_LINES = 2;
  */
 export function briefOf(review: Review, colors: Colors = colorsFor(false)): Brief {
   const shown = new Set<string>();
-  const isNew = (one: Counterpart): boolean => isEdited(one) && !shown.has(keyOf(one));
+  const isNew = (one: Counterpart): boolean => editsOf(one).some((edit) => !shown.has(edit));
   const show = (some: readonly Counterpart[], action: string): Section['excerpts'] => {
-    for (const one of some) shown.add(keyOf(one));
+    for (const edit of some.flatMap(editsOf)) shown.add(edit);
     return some.flatMap((one) => shortExcerpts(one, one.name === action ? '' : ` of ${one.name}`));
   };
 
@@ -71,7 +71,7 @@ export function briefOf(review: Review, colors: Colors = colorsFor(false)): Brie
     told.push(subject);
   }
 
-  const unexplained = uniqueBy(review.counterparts.filter(isNew), keyOf);
+  const unexplained = uniqueBy(review.counterparts.filter(isNew), (one) => editsOf(one).join());
   const rest = unexplained.map((one) => ({
     name: one.name,
     section: {
@@ -100,8 +100,8 @@ export function briefOf(review: Review, colors: Colors = colorsFor(false)): Brie
 const NO_EXAMPLE: Pick<Section, 'example' | 'link'> = { example: [], link: undefined };
 
 /** The bindings of one protocol show the same edit under several names. */
-function keyOf({ code, specification }: Counterpart): string {
-  return JSON.stringify([code, specification].filter(hasChanged));
+function editsOf({ code, specification }: Counterpart): readonly string[] {
+  return [code, specification].filter(hasChanged).map((side) => JSON.stringify(side));
 }
 
 function namesOf(all: readonly { readonly name: string }[]): string {

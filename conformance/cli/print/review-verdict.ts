@@ -5,6 +5,7 @@ import {
   changesOf,
   isSearchedFully,
   type ModelReview,
+  propertyNames,
   type Review,
   reviewOutcome,
   uncomparedEdits,
@@ -55,7 +56,7 @@ export function reviewVerdict(review: Review): Verdict {
     fact(
       'Not checked',
       isQuick && 'most states, the properties, and whether a step has changed',
-      notChecked.length > 0 && notChecked.join(', '),
+      notChecked.length > 0 && propertyNames(notChecked).join(', '),
     ),
     commandFact('To check', notChecked.length > 0 ? review.checkCommand : undefined),
     fact('Not run', firstFew(notRun)),

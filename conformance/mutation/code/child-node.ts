@@ -12,6 +12,7 @@ import {
   bindingsIn,
   checkBinding,
   importBindings,
+  loadSharedModel,
   loadSpec,
   loadWide,
   modelsOf,
@@ -46,7 +47,7 @@ async function programOf(
 
   const loaded =
     wide === undefined
-      ? (await loadSpec(root, spec, paths)).model
+      ? (await loadSpec(root, spec, paths, loadSharedModel)).model
       : await loadWide(root, paths, wide.constants);
   const program = KeptProgram.ofValues(withoutProperties(loaded));
   programs.set(key, program);

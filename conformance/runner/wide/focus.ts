@@ -53,22 +53,25 @@ export class Focuses<S, A extends Tagged> {
    * Only the steps of the specification with these names, and the actions that are bound to them.
    */
   onNames(state: S, names: readonly string[]): Focus<A> {
-    const { program, instanceOfLabel, code } = this.sides;
-    const hasLabel = (unit: number | A): boolean =>
+    const hasLabel = (unit: number | A): boolean => this.isNamed(unit, names);
+    const all = [...this.sides.code.actions(state)];
+    return { actions: all.filter((action) => hasLabel(this.unitOf(action, state))), hasLabel };
+  }
+
+  private isNamed(unit: number | A, names: readonly string[]): boolean {
+    const { program, instanceOfLabel } = this.sides;
+    return (
       typeof unit === 'number' &&
-      names.includes(program.instances[instanceOfLabel[unit] ?? -1]?.name ?? '');
-    return {
-      actions: [...code.actions(state)].filter((action) => hasLabel(this.unitOf(action, state))),
-      hasLabel,
-    };
+      names.includes(program.instances[instanceOfLabel[unit] ?? -1]?.name ?? '')
+    );
   }
 
   /**
    * Everything, or everything within another focus, except for some parameters of the actions that
    * have many.
-   * @param whole steps that are never dropped. The choice among the others does not depend on it.
+   * @param whole the names of steps that are never dropped. They do not affect the other choices.
    */
-  sample(state: S, random: Random, within?: Focus<A>, whole?: Focus<A>): Focus<A> {
+  sample(state: S, random: Random, within?: Focus<A>, whole?: readonly string[]): Focus<A> {
     const all = within?.actions ?? [...this.sides.code.actions(state)];
     const dropped = new Set<number | A>();
     for (const [kind, actions] of groupBy(all, (action) => this.moves.of(action).kind)) {
@@ -78,8 +81,8 @@ export class Focuses<S, A extends Tagged> {
       for (const unit of new Set(actions.map((action) => this.unitOf(action, state))))
         if (random.below(cost) >= BUDGET_PER_KIND) dropped.add(unit);
     }
-    for (const unit of dropped)
-      if (typeof unit === 'number' && whole?.hasLabel(unit)) dropped.delete(unit);
+    if (whole !== undefined)
+      for (const unit of dropped) if (this.isNamed(unit, whole)) dropped.delete(unit);
     return {
       actions: all.filter((action) => !dropped.has(this.unitOf(action, state))),
       hasLabel: (label) => !dropped.has(label) && within?.hasLabel(label) !== false,

@@ -242,8 +242,8 @@ class WideTest<S, A extends Tagged> {
     const random = new Random(seed);
     const { focuses } = comparer;
     const passes = (state: S): boolean => {
-      const [within, whole] = [only, inFull].map((names) => names && focuses.onNames(state, names));
-      const outcome = comparer.test(state, focuses.sample(state, random, within, whole));
+      const within = only && focuses.onNames(state, only);
+      const outcome = comparer.test(state, focuses.sample(state, random, within, inFull));
       if (outcome === 'different') onDifference?.(comparer.differingAction());
       return outcome !== 'different';
     };

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import type { ResourceLimits } from 'node:worker_threads';
 import { nodeArgs, startThread, threadOutOfMemory } from '../threads.ts';
-import { OPTIMIZE_LATER } from '../v8-flags.ts';
+import { CONFORM_FLAGS } from '../v8-flags.ts';
 import type { Order } from './messages.ts';
 
 /**
@@ -64,7 +64,7 @@ export function launchProcess<Reply>(
   megabytes: number,
   { onReply, onDeath }: Listeners<Reply>,
 ): Launched {
-  const flags = [`--max-old-space-size=${megabytes}`, '--stack-size=3900', OPTIMIZE_LATER];
+  const flags = [`--max-old-space-size=${megabytes}`, '--stack-size=3900', ...CONFORM_FLAGS];
   const child = spawn(process.execPath, [...flags, ...nodeArgs(program())], {
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });

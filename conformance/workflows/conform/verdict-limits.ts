@@ -63,7 +63,7 @@ const PLURALS: Readonly<Record<string, string>> = {
 };
 
 /** Keeps a few titles such as `invariant Safe`, and counts many: `4 invariants`, `deadlock`. */
-function propertyNames(titles: readonly string[]): readonly string[] {
+export function propertyNames(titles: readonly string[]): readonly string[] {
   if (titles.length <= MAX_NAMES) return titles;
   return [...groupBy(titles, (title) => PLURALS[title.replace(/ .*/, '')])].flatMap(
     ([plural, own]) =>

@@ -97,7 +97,7 @@ export function violatedBy({ name, path }: NonNullable<LockstepResult['violation
   return { property: name, path: labels, link: undefined };
 }
 
-interface SearchOptions extends Pick<Observers, 'record'>, Pick<Budget, 'skips'> {
+export interface SearchOptions extends Pick<Observers, 'record'>, Pick<Budget, 'skips'> {
   readonly goOn: OnProgress;
 }
 

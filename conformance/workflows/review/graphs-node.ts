@@ -25,7 +25,14 @@ import {
 import { isChild, isLive, type Observers, startedBinding } from '../../runner/index-node.ts';
 import { type Bound, blameOldVersion, namesOf } from './bounds-node.ts';
 import { type Change, compareGraphs } from './changes.ts';
-import { differenceIn, faultOf, search, summaryOf, violatedBy } from './check-node.ts';
+import {
+  differenceIn,
+  faultOf,
+  type SearchOptions,
+  search,
+  summaryOf,
+  violatedBy,
+} from './check-node.ts';
 import {
   differenceOf,
   type ShownExample,
@@ -227,7 +234,7 @@ export class GraphComparison {
         return !this.isTimeUp;
       },
     });
-    this.doubt = doubt;
+    this.doubt = this.isTimeUp ? undefined : doubt;
     return changes.filter(({ action }) => known.every((one) => one.action !== action));
   }
 
@@ -275,13 +282,14 @@ export class GraphComparison {
     return [...new Set([...edges.labels].map((label) => this.labels.callOf(label).action))];
   }
 
-  /** Changed properties are left out, because the whole specification is checked for them. */
-  private check(limit: number, options: Parameters<typeof search>[3]): Promise<LockstepResult> {
+  /**
+   * Changed properties are left out, because the whole specification is checked for them. So are
+   * those of Lockstep's own specifications, which CI has checked unless a step has changed.
+   */
+  private check(limit: number, options: SearchOptions): Promise<LockstepResult> {
     const { job, after } = this;
-    return search(job, after, limit, {
-      ...options,
-      skips: job.compares.checks ? ['properties'] : [],
-    });
+    const isCheckedApart = job.compares.checks || (job.after.isOwn && job.compares.spec);
+    return search(job, after, limit, { ...options, skips: isCheckedApart ? ['properties'] : [] });
   }
 
   /** The graph of the new code. Pure code takes its check on the way. */

@@ -60,7 +60,7 @@ export async function reviewMutants(
   plan: Plan,
   models: readonly ModelReview[],
 ): Promise<ReviewMutants> {
-  const { slipSeconds, workers, known, program } = request;
+  const { slipSeconds, workers, known } = request;
   const { after: version, isChanged, changed } = plan;
   if (slipSeconds === 0 || request.quick) return NO_SLIPS;
   // If the code already differs from the specification, every mutant would seem caught.
@@ -72,14 +72,7 @@ export async function reviewMutants(
           ? []
           : ['No mutants were tried, because code and specification already differ.'],
     };
-  const children = version.bindings.filter(isChild).map(titleOf);
-  // Each model is a stage of its own, so that the small ones kill most mutants before the time is
-  // up.
-  const stages = models
-    .filter(({ binding, method }) => method === 'search' && !children.includes(binding))
-    .map(({ binding, name }) => [
-      { protocol: binding, models: [name.slice(binding.length + 1)], prefix: `${binding}/` },
-    ]);
+  const stages = stagesOf(plan, models);
   if (stages.length === 0) return NO_SLIPS;
   const { home, entry } = version;
   const root = join(loadable(version).folder, home);
@@ -111,6 +104,7 @@ export async function reviewMutants(
     if (mutants.length === 0) return { ...NO_SLIPS, notes };
     const end = performance.now() + slipSeconds * 1000;
     const isStopped = (): boolean => performance.now() > end || watcher.interrupted();
+    const program = new URL('./mutant-process.ts', import.meta.url);
     const { judged } = await withAbortSignal(isStopped, (signal) => {
       const size = Math.min(workers, Math.ceil(mutants.length / MUTANTS_PER_PROCESS));
       // A mutant of other code may leave global state behind, in which the original would fail.
@@ -132,6 +126,27 @@ export async function reviewMutants(
     if (!(error instanceof MutationSetupError)) throw error;
     return { ...NO_SLIPS, notes: [`The mutants could not be judged. ${error.message}`] };
   }
+}
+
+/**
+ * Each model is a stage of its own, so that the small ones kill most mutants before the time is up.
+ * The models that take an edited action come first.
+ */
+function stagesOf(
+  { after, counterparts }: Plan,
+  models: readonly ModelReview[],
+): Parameters<typeof survey>[2] {
+  const children = after.bindings.filter(isChild).map(titleOf);
+  const edited = counterparts.flatMap(({ name, usedBy }) => [name, ...usedBy]);
+  const rank = ({ taken }: ModelReview): number =>
+    taken.some((action) => edited.includes(action)) ? 0 : 1;
+
+  return models
+    .filter(({ binding, method }) => method === 'search' && !children.includes(binding))
+    .sort((a, b) => rank(a) - rank(b))
+    .map(({ binding, name }) => [
+      { protocol: binding, models: [name.slice(binding.length + 1)], prefix: `${binding}/` },
+    ]);
 }
 
 /** Names the changed declarations for which there is no mutant. */

@@ -19,8 +19,6 @@ export interface ReviewRequest {
   readonly workers: number;
   /** The titles of the bindings that are built into the explorer. */
   readonly explored: readonly string[];
-  /** The program that judges mutants. */
-  readonly program: URL;
   /** The mutants that are known to survive, by id, each with the reason. */
   readonly known: ReadonlyMap<string, string>;
 }

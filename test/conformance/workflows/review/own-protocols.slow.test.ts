@@ -77,18 +77,29 @@ describe('an edit of Paxos', () => {
   });
 });
 
-test('a binding of events shows the function of the action that both sides have changed', async () => {
-  const project = repository()
-    .commit()
-    .edit(
-      ['src/raft/leadership.ts', 's.transferee !== undefined', 's.transferee === j'],
-      [
-        'spec/raft/Raft.tla',
-        "transferee[i] = Nil\n    /\\ transferee' = [transferee EXCEPT ![i] = j]",
-        "transferee[i] # j\n    /\\ transferee' = [transferee EXCEPT ![i] = j]",
-      ],
+describe('a guard of Raft that both sides have changed', () => {
+  const edited = () =>
+    repository()
+      .commit()
+      .edit(
+        ['src/raft/leadership.ts', 's.transferee !== undefined', 's.transferee === j'],
+        [
+          'spec/raft/Raft.tla',
+          "transferee[i] = Nil\n    /\\ transferee' = [transferee EXCEPT ![i] = j]",
+          "transferee[i] # j\n    /\\ transferee' = [transferee EXCEPT ![i] = j]",
+        ],
+      );
+
+  test('is shown with its own function by a binding of events', async () => {
+    const { out } = await review(edited(), '--model', 'raft/step/wide_4');
+    expect(out).toMatch(
+      /code: src\/raft\/leadership.ts:\d+ \(changed\)\n +export function Transfer/,
     );
-  const { out } = await review(project, '--model', 'raft/step/wide_4');
-  expect(out).toMatch(/code: src\/raft\/leadership.ts:\d+ \(changed\)\n +export function Transfer/);
-  expect(out).toMatch(/^CHANGED/m);
+    expect(out).toMatch(/^CHANGED/m);
+  });
+
+  test('keeps TypeOK on walks with many membership changes', async () => {
+    const { out } = await review(edited(), '--model', 'raft/late_walks');
+    expect(out).toMatch(/^CHANGED/m);
+  });
 });

@@ -1,0 +1,4 @@
+/** The work of the processes that judge a review's mutants. They need no catalogue of bugs. */
+import { mutantWorker } from '../../mutation/index-node.ts';
+
+export const work: ReturnType<typeof mutantWorker> = mutantWorker([], () => undefined);
