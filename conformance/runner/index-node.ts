@@ -10,7 +10,7 @@ export {
   startedBinding,
   TIMEOUT,
 } from './adapters/binding.ts';
-export type { LiveResult } from './adapters/check.ts';
+export { KEY_IS_WRONG, type LiveResult } from './adapters/check.ts';
 export { ChildDriver, transportError, wrapIntegers } from './adapters/child.ts';
 export { Clock } from './adapters/clock.ts';
 export { Tracker, Work } from './adapters/deferred.ts';

@@ -1,5 +1,12 @@
 /** Compares code, traces and logs with a specification. These exports also run in a browser. */
-export { type Failure, type Fields, isFields, isList, type Json } from './adapters/contract.ts';
+export {
+  type Failure,
+  type Fields,
+  isFields,
+  isList,
+  type Json,
+  ownFields,
+} from './adapters/contract.ts';
 export { pathsFile } from './adapters/export.ts';
 export { Unfinished } from './adapters/graph.ts';
 export { LiveModel } from './adapters/model.ts';

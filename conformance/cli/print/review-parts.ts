@@ -1,7 +1,7 @@
 /** The sentences and lists that all formats of a review share. */
 import { linkText } from '../../explorer/index.ts';
 import type { Colors } from '../../runner/index-node.ts';
-import { counted, groupBy } from '../../support/index.ts';
+import { counted, groupBy, truncate } from '../../support/index.ts';
 import type {
   ActionChange,
   CheckChange,
@@ -52,7 +52,9 @@ function shown(
   const lines = own.filter((line) => !other.includes(line));
   if (own.length === 0) return [`${when}: changes nothing`];
   if (lines.length === 0) return [`${when}: only ${cut(own, most).join('; ')}`];
-  return cut(lines, most).map((line) => `${when}: ${line}`);
+  // The remaining effects share the last line, because a count would hide the one that matters.
+  const rest = lines.length > most ? [truncate(lines.splice(most - 1).join('; '), 200)] : [];
+  return [...lines, ...rest].map((line) => `${when}: ${line}`);
 }
 
 export function cut(lines: readonly string[], most: number = LINES): readonly string[] {

@@ -348,7 +348,7 @@ function pathsOf(
 }
 
 const NO_KEY = 'the binding has no `key`, so states with equal variables were treated as one';
-const KEY_IS_WRONG =
+export const KEY_IS_WRONG =
   'two states with the same key behaved differently, so the key does not identify the whole state';
 
 /** The reasons why a search is no proof. */
@@ -362,7 +362,7 @@ function reasonsOf({
   excused,
 }: LiveModel): readonly string[] {
   const { driver, apart } = graph.options;
-  const isSampled = description.variants !== undefined || merger.hasDropped;
+  const isSampled = description.variants !== undefined || merger.dropped.size > 0;
   const sampled = isSampled
     ? `a search keeps at most ${variants} of the code's \`variants\` for each state of the specification`
     : undefined;

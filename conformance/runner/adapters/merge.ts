@@ -36,8 +36,8 @@ interface MergeOptions {
 }
 
 export class Merger {
-  /** Set once the limit on variants has merged two states with different keys. */
-  hasDropped = false;
+  /** The states that the limit on variants has merged with a state of another key. */
+  readonly dropped: Set<Local> = new Set();
   private readonly busy: Map<string, Local> = new Map();
   private readonly variables: Variables;
   private readonly options: MergeOptions;
@@ -79,7 +79,7 @@ export class Merger {
     local.same = group.get(key);
     if (local.same === undefined && local.apart < 0 && group.size >= (variants ?? Infinity)) {
       local.same = group.values().next().value;
-      this.hasDropped = true;
+      this.dropped.add(local);
     }
     if (local.same !== undefined) return local.same;
     local.isVariant = variants !== undefined && (group.size > 0 || states.length > 1);

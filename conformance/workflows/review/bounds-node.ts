@@ -72,7 +72,7 @@ export async function bindingOf(
     : { ...found.binding, spec: found.model.spec ?? found.binding.spec };
 }
 
-function modelIn(bindings: readonly AnyBinding[], job: ModelJob): Selected | undefined {
+export function modelIn(bindings: readonly AnyBinding[], job: ModelJob): Selected | undefined {
   return allModelsOf(bindings).find(({ model }) => model.name === job.model);
 }
 

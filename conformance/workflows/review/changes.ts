@@ -122,7 +122,8 @@ export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comp
         !isSame(distinct(byLabel(visibleSteps(after, n)).get(step.label) ?? []), step.before);
       const from =
         (after.sameness.formMatters ? numbers.find(shows) : undefined) ?? numbers[0] ?? 0;
-      changes.add({ ...step, from }, after.refuted.get(from)?.has(step.label) === true);
+      const inOld = after.sameness.formMatters ? undefined : exampleInOneForm(before, others, step);
+      changes.add({ ...step, from, ...inOld }, after.refuted.get(from)?.has(step.label) === true);
     }
   };
   const compareBy = (oldKeys: readonly number[], newKeys: readonly number[]): void => {
@@ -140,6 +141,21 @@ export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comp
     compareBy(before.numberPaths(paths), after.numberPaths(paths));
   }
   return { changes: changes.all(), initial: differingStarts(before.initial, after.initial) };
+}
+
+/** If only the old code depends on the order of a set, only some of its paths show the change. */
+function exampleInOneForm(
+  old: Graph,
+  forms: readonly number[],
+  { label, after }: Omit<Example, 'from'>,
+): Pick<Example, 'before' | 'way'> | undefined {
+  if (!old.sameness.formMatters) return undefined;
+  return forms
+    .map((n) => ({
+      before: byLabel(visibleSteps(old, n)).get(label) ?? [],
+      way: () => old.wayTo(n),
+    }))
+    .find(({ before }) => !isSame(before, after));
 }
 
 export function differingStarts(

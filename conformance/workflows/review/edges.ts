@@ -8,16 +8,15 @@ const KINDS = ['visible', 'refused', 'internal'] as const;
 
 export interface Step<N> {
   readonly label: number;
-  /**
-   * The label of the code's own action, if several actions of pure code are bound to this step of
-   * the specification.
-   */
+  /** A label with all fields of the code's action, if several steps of a state share `label`. */
   readonly call?: number | undefined;
   readonly kind: (typeof KINDS)[number];
+  /** True if `to` only has the variables of the real target, because of a limit on variants. */
+  readonly isInexact?: boolean;
   readonly to: N;
 }
 
-const NUMBERS_PER_STEP = 4;
+const NUMBERS_PER_STEP = 5;
 const NO_CALL = -1;
 
 export class Edges {
@@ -30,8 +29,9 @@ export class Edges {
   /** @param targets the number of the state that each step leads to */
   set(from: number, steps: readonly Step<unknown>[], targets: readonly number[]): void {
     const list = new Int32Array(steps.length * NUMBERS_PER_STEP);
-    for (const [i, { label, call = NO_CALL, kind }] of steps.entries()) {
-      list.set([label, call, KINDS.indexOf(kind), targets[i] ?? 0], i * NUMBERS_PER_STEP);
+    for (const [i, { label, call = NO_CALL, kind, isInexact }] of steps.entries()) {
+      const numbers = [label, call, KINDS.indexOf(kind), targets[i] ?? 0, isInexact ? 1 : 0];
+      list.set(numbers, i * NUMBERS_PER_STEP);
       this.hasCalls ||= call !== NO_CALL;
       if (kind === 'visible') this.labels.add(label);
     }
@@ -52,6 +52,7 @@ export class Edges {
         call: list[at + 1] === NO_CALL ? undefined : list[at + 1],
         kind: KINDS[list[at + 2] ?? 0] ?? 'visible',
         to: list[at + 3] ?? 0,
+        isInexact: list[at + 4] === 1,
       });
     return steps;
   }

@@ -52,6 +52,8 @@ export interface Graph {
   readonly count: number;
   /** The variables of the initial states, which have the first numbers. */
   readonly initial: readonly number[];
+  /** The results of `dataKey` for the initial states. */
+  readonly initialKeys: readonly string[];
   readonly transitions: number;
   readonly depth: number;
   readonly complete: boolean;
@@ -109,6 +111,11 @@ export function identityOf(
     seq(variables.map((v): TlaValue => tlaValue(explicit(heap, values[v] ?? 0))));
 }
 
+/** Identifies the data of a state of pure code, including what the variables leave out. */
+export function dataKey({ keyA, keyB }: Keyed): string {
+  return `${keyA} ${keyB}`;
+}
+
 /** Explores a side breadth first. */
 export async function explore<N extends Keyed>(
   heap: Heap,
@@ -138,7 +145,8 @@ export async function explore<N extends Keyed>(
       reached.meet(to, n, from, label);
     return n;
   };
-  for (const n of side.initial(maxStates)) visit(n, undefined, -1);
+  const initialKeys: string[] = [];
+  for (const n of side.initial(maxStates)) initialKeys[visit(n, undefined, -1)] = dataKey(n);
   const initial = states.slice(0, reached.states);
   let depth = 0;
   let transitions = 0;
@@ -185,6 +193,7 @@ export async function explore<N extends Keyed>(
   const counts = {
     count: reached.states,
     initial,
+    initialKeys,
     transitions,
     depth,
     complete: !isOver && stopped === undefined,

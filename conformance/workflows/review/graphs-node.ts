@@ -20,10 +20,17 @@ import {
   initialPairs,
   LiveModel,
   type LockstepResult,
+  ownFields,
   Sides,
 } from '../../runner/index.ts';
-import { isChild, isLive, type Observers, startedBinding } from '../../runner/index-node.ts';
-import { type Bound, blameOldVersion, namesOf } from './bounds-node.ts';
+import {
+  isChild,
+  isLive,
+  KEY_IS_WRONG,
+  type Observers,
+  startedBinding,
+} from '../../runner/index-node.ts';
+import { type Bound, blameOldVersion, modelIn, namesOf } from './bounds-node.ts';
 import { type Change, compareGraphs } from './changes.ts';
 import {
   differenceIn,
@@ -54,7 +61,7 @@ import { Labels } from './labels.ts';
 import { reviewLink, type Target } from './links-node.ts';
 import { GraphRecorder } from './recorded-graph.ts';
 import { comparePaths } from './same-paths.ts';
-import { CodeSide, SpecSide } from './sides.ts';
+import { CodeSide, type LiveActions, SpecSide } from './sides.ts';
 
 const MIN_STATE_LIMIT = 10_000;
 const MAX_GROWTH = 5;
@@ -85,8 +92,6 @@ export class GraphComparison {
   private readonly variables: readonly string[];
   /** The check of the new version, once it has run. */
   private checked: LockstepResult | undefined;
-  /** Whether a live system had more keys than its limit of variants. */
-  private hasMergedKeys = false;
   /** The reason why the comparison of paths may have missed a change. */
   private doubt: string | undefined;
   /** Whether the time limit has ended that comparison. */
@@ -141,7 +146,7 @@ export class GraphComparison {
       leftOut:
         (isCut ? faultOf(checked, this.limit) : checked?.live?.pending) ??
         graphs.find((graph) => graph.stopped !== undefined)?.stopped ??
-        (isChildChanged ? ONLY_NEW : this.unreported()),
+        (isChildChanged ? ONLY_NEW : (this.unreported() ?? (await this.outgrownKey(checked)))),
       unproved:
         checked?.live?.unproved ??
         (graphs.some(({ sameness }) => sameness.formMatters) ? ORDER_MATTERS : this.doubt),
@@ -170,6 +175,20 @@ export class GraphComparison {
       : undefined;
   }
 
+  /** The graphs cannot show a change that depends on new state outside the key. */
+  private async outgrownKey(checked: LockstepResult | undefined): Promise<string | undefined> {
+    const { job, before, limit, onProgress: goOn } = this;
+    const hasWrongKey = (result: LockstepResult | undefined): boolean =>
+      result?.live?.unproved?.includes(KEY_IS_WRONG) === true;
+    if (!hasWrongKey(checked) || !job.compares.code || modelIn([before.binding], job) === undefined)
+      return undefined;
+
+    const old = await search(job, before, 2 * limit, { goOn }).catch(blameOldVersion);
+    return hasWrongKey(old)
+      ? undefined
+      : 'the code now depends on state that the key leaves out, so add that state to the key';
+  }
+
   /** Compares only the specifications. */
   private async withoutCode(): Promise<Pick<ModelReview, 'states' | 'changes' | 'unread'>> {
     const unread = NOT_CHECKED_OUT;
@@ -189,12 +208,12 @@ export class GraphComparison {
     const { changes: found, initial } = compareGraphs(before, after, this.labels);
     const { model } = this.after;
     const shown = { model, heap: model.heap, variables: this.variables };
-    const steps = [...found, ...this.alongPaths(pair, found)].map((one): ModelChange => {
+    const steps = this.withPaths(pair, found).map((one): ModelChange => {
       const { nearest, ...change } = one;
       const way = nearest.way?.() ?? after.wayTo(nearest.from);
       const example = shownExample(shown, this.labels, way, nearest);
       return {
-        side: nearest.way === undefined ? side : 'code',
+        side: found.some(({ action }) => action === one.action) ? side : 'code',
         ...change,
         example,
         link: this.changeLink(pair, one, example),
@@ -217,25 +236,29 @@ export class GraphComparison {
     ];
   }
 
-  /** The further actions whose change shows only after certain steps, or for a certain call. */
-  private alongPaths(
-    [side, before, after]: GraphPair,
-    known: readonly Change[],
-  ): readonly Change[] {
+  /** Adds the actions whose change shows only after certain steps, or for a certain call. */
+  private withPaths([side, before, after]: GraphPair, known: readonly Change[]): readonly Change[] {
     // A graph leads every order of a set to the same state, and `compareGraphs` deals with that.
     const hasForms = before.sameness.formMatters || after.sameness.formMatters;
-    if (side === 'specification' || hasForms || after.refuted.size > 0) return [];
+    if (side === 'specification' || hasForms || after.refuted.size > 0) return known;
 
     const { changes, doubt } = comparePaths(before, after, {
       labels: this.labels,
-      isExact: !this.hasMergedKeys,
       goOn: () => {
         this.isTimeUp = !this.onProgress(after.count);
         return !this.isTimeUp;
       },
     });
     this.doubt = this.isTimeUp ? undefined : doubt;
-    return changes.filter(({ action }) => known.every((one) => one.action !== action));
+
+    // Several results may come from several hidden states, of which a path reaches only one.
+    const withExample = (one: Change): Change => {
+      const isPooled = one.nearest.before.length > 1 || one.nearest.after.length > 1;
+      const { nearest } = changes.find(({ action }) => action === one.action) ?? one;
+      return isPooled ? { ...one, nearest } : one;
+    };
+    const further = changes.filter(({ action }) => known.every((one) => one.action !== action));
+    return [...known.map(withExample), ...further];
   }
 
   /**
@@ -323,10 +346,10 @@ export class GraphComparison {
     const { binding, model } = version;
     const isCompared = isHeld || isLive(binding);
     const hasRaces = isLive(binding) && binding.live.hasRaces;
-    return this.withSides(version, (sides) =>
+    return this.withSides(version, (sides, live) =>
       explore(
         model.heap,
-        new CodeSide(sides, this.labels, isCompared, hasRaces),
+        new CodeSide(sides, this.labels, isCompared, hasRaces, live),
         this.options(model),
       ),
     );
@@ -335,7 +358,7 @@ export class GraphComparison {
   /** Sets up both sides of a version. A live system is started, and closed afterwards. */
   private withSides<T>(
     version: Bound,
-    use: <S, A extends Tagged>(sides: Sides<S, A>) => Promise<T>,
+    use: <S, A extends Tagged>(sides: Sides<S, A>, live?: LiveActions<A>) => Promise<T>,
   ): Promise<T> {
     const { binding } = version;
     return version.program.run(async (program) => {
@@ -346,8 +369,11 @@ export class GraphComparison {
       });
       try {
         await finished(live.prepare([]));
-        const result = await use(new Sides(program, startedBinding(binding, live)));
-        this.hasMergedKeys ||= live.merger.hasDropped;
+        const result = await use(new Sides(program, startedBinding(binding, live)), {
+          argumentsOf: ({ action }) =>
+            Object.fromEntries(ownFields(action).map((name) => [name, action[name]])),
+          isInexact: ({ to }) => to !== undefined && live.merger.dropped.has(to),
+        });
         version.reported = new Set(
           live.globals.flatMap(({ locals }) =>
             locals.flatMap(({ seen }) => Object.keys(seen.variables)),

@@ -1,5 +1,5 @@
 /** Numbers the steps and the paths of a model. All versions share one numbering. */
-import type { ActionLabel, Heap } from '../../checker/index.ts';
+import { type ActionLabel, type Heap, usageError } from '../../checker/index.ts';
 import { callText } from '../../runner/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 
@@ -13,6 +13,9 @@ export function callOf(heap: Heap, { name, parameters }: ActionLabel): Call {
   return { action: name, parameters: parameters.map(({ value }) => heap.toText(value)) };
 }
 
+/** A label and a state must fit into the 53 bits of one number (changes.ts). */
+const MAX_LABELS = 2 ** 21;
+
 export class Labels {
   readonly texts: string[] = [];
   private readonly calls: Call[] = [];
@@ -21,7 +24,8 @@ export class Labels {
   /** @param text identifies the step, if it is more than the call */
   of(call: Call, text: string = callText(call.action, call.parameters)): number {
     return getOrCompute(this.numbers, text, () => {
-      this.calls.push(call);
+      if (this.calls.push(call) > MAX_LABELS)
+        throw usageError('A model has more than two million different calls; lower --max-states');
       return this.texts.push(text) - 1;
     });
   }

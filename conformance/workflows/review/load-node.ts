@@ -13,6 +13,7 @@ import type { Range, Repository } from './repository-node.ts';
 import type { ScopeOptions } from './scope-node.ts';
 import { Snapshot, writeText } from './snapshot-node.ts';
 import {
+  type Both,
   exportsOf,
   isOwnEntry,
   isOwnInput,
@@ -23,16 +24,6 @@ import {
 } from './versions-node.ts';
 
 export type Loaded = Omit<Ready, 'checks'>;
-
-export interface Both<V> {
-  readonly before: V;
-  readonly after: V;
-  /**
-   * True if only the code of Lockstep's own protocols has changed. Their models are declared outside
-   * src, so the old version then uses the specifications and the models of the new one.
-   */
-  readonly hasSameModels: boolean;
-}
 
 /**
  * @param entry the module that exports the bindings, relative to the root of the repository

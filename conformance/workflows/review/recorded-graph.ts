@@ -15,7 +15,7 @@ import {
 } from '../../runner/index.ts';
 import { Digest } from './digest.ts';
 import { Edges } from './edges.ts';
-import type { Graph, Way } from './graph.ts';
+import { dataKey, type Graph, type Way } from './graph.ts';
 import type { Labels } from './labels.ts';
 import { CodeSide } from './sides.ts';
 import type { Identity } from './trails.ts';
@@ -32,7 +32,7 @@ export class GraphRecorder<S, A extends Tagged> {
   private readonly edges: Edges = new Edges();
   private readonly paths: (() => PairPath<S, A>)[] = [];
   private readonly numbers: Visited = new Visited();
-  private initial: readonly number[] = [];
+  private readonly initialKeys: string[] = [];
   private side: CodeSide<S, A> | undefined;
 
   constructor(labels: Labels, identity: Identity) {
@@ -45,8 +45,8 @@ export class GraphRecorder<S, A extends Tagged> {
     if (isRepeat === true) return;
     if (this.side === undefined) {
       this.side = new CodeSide(sides, this.labels, false, false);
-      for (const start of this.side.initial()) this.numberOf(start);
-      this.initial = [...this.states];
+      for (const start of this.side.initial())
+        this.initialKeys[this.numberOf(start)] = dataKey(start);
     }
 
     const steps = this.side.stepsTo(successors);
@@ -84,7 +84,8 @@ export class GraphRecorder<S, A extends Tagged> {
     return {
       states: this.states,
       edges: this.edges,
-      initial: this.initial,
+      initial: this.states.slice(0, this.initialKeys.length),
+      initialKeys: this.initialKeys,
       refuted: new Map(),
       wayTo,
       numberPaths: (numbering) =>

@@ -1,18 +1,20 @@
 /**
  * Follows the same paths in the graphs of two versions, and compares the steps at their ends.
  *
- * Comparing states by their variables (changes.ts) is not enough if the code remembers more. Suppose
- * that the specification may evict any member of a set, and an edit evicts the newest instead of the
- * oldest. From {a, b}, both versions can evict a or b, because the members may have come in either
- * order. The change shows only after one order, such as Add(a), Add(b).
+ * Comparing states by their variables (changes.ts) is not enough if the code remembers more.
+ * Suppose that the specification may evict any member of a set, and an edit evicts the newest
+ * instead of the oldest. From {a, b}, both versions can evict a or b, because the members may have
+ * come in either order. The change shows only after one order, such as Add(a), Add(b).
  *
  * So this search visits twins: the old states and the new states to which one path leads. Each side
  * is a set, because a step may leave the code a hidden choice.
  *
  * - A refused call is part of a path, because it may reorder a cache. A version in which the call
  *   changes nothing stays where it is.
- * - Several actions of pure code may be one step of the specification. They are compared one by one
- *   if both versions name them alike, and otherwise as a set.
+ * - Several actions of the code may be one step of the specification. They are compared one by one
+ *   if both versions have the same fields, and otherwise as a set. The same holds for initial
+ *   states with the same variables.
+ * - A path ends where the limit on variants has replaced the state that it has reached.
  * - Internal steps are followed only if both versions have the same ones. Otherwise one version may
  *   just be further ahead with its work, so the path ends there.
  *
@@ -43,8 +45,6 @@ export interface PathComparison {
 
 export interface PathOptions {
   readonly labels: Labels;
-  /** False if a graph has merged different states, so that its paths are not the code's. */
-  readonly isExact: boolean;
   /** Returns false if the time is up. */
   goOn(): boolean;
 }
@@ -62,7 +62,7 @@ export function comparePaths(before: Graph, after: Graph, options: PathOptions):
   if (!isHidden && !hasCalls) return { changes: [], doubt: undefined };
 
   const search = new TwinSearch(before, after, options);
-  const isWhole = options.isExact && search.run();
+  const isWhole = search.run();
   return { changes: search.changes.all(), doubt: isWhole ? undefined : SOME_PATHS };
 }
 
@@ -83,6 +83,7 @@ class TwinSearch {
   private readonly found: Map<string, Twins> = new Map();
   /** The number of states in all twins. */
   private size = 0;
+  private isWhole = true;
 
   constructor(before: Graph, after: Graph, options: PathOptions) {
     this.before = before;
@@ -95,15 +96,28 @@ class TwinSearch {
   run(): boolean {
     const { before, after, options } = this;
     const budget = BUDGET.least + BUDGET.perState * (before.count + after.count);
-    this.visit([...before.initial.keys()], [...after.initial.keys()], undefined);
+    this.start();
 
-    let isWhole = true;
     let done = 0;
     for (const twins of this.found.values()) {
       if (this.size > budget || (++done % PROGRESS_EVERY === 0 && !options.goOn())) return false;
-      if (!this.expand(twins)) isWhole = false;
+      this.expand(twins);
     }
-    return isWhole;
+    return this.isWhole;
+  }
+
+  private start(): void {
+    const { before, after } = this;
+    const old = new Map(before.initialKeys.map((key, n) => [key, n]));
+    const pairs = after.initialKeys.map((key, n) => [old.get(key) ?? -1, n] as const);
+    const isAlike = pairs.every(([other, n]) => before.initial[other] === after.initial[n]);
+    if (isAlike && pairs.length === before.initial.length) {
+      for (const [other, n] of pairs) this.visit([other], [n], undefined);
+      return;
+    }
+
+    this.visit([...before.initial.keys()], [...after.initial.keys()], undefined);
+    this.isWhole = [before, after].every(({ initial }) => new Set(initial).size === initial.length);
   }
 
   /** Pairs the states that have the same variables, unless they are beyond the model's bounds. */
@@ -124,36 +138,38 @@ class TwinSearch {
     }
   }
 
-  /** @returns false if the versions have different internal steps here */
-  private expand(twins: Twins): boolean {
+  private expand(twins: Twins): void {
     const { before, after } = this;
     const old = twins.old.flatMap((n) => before.edges.from(n));
     const now = twins.now.flatMap((n) => after.edges.from(n));
     const internal = [ofKind(old, 'internal'), ofKind(now, 'internal')] as const;
-    if (!isSame(labelsOf(internal[0]), labelsOf(internal[1]))) return false;
+    if (!isSame(labelsOf(internal[0]), labelsOf(internal[1]))) {
+      this.isWhole = false;
+      return;
+    }
 
     const visible = byCalls(ofKind(old, 'visible'), ofKind(now, 'visible'));
     this.compare(twins, ...visible);
     this.follow(twins, ...visible);
     this.follow(twins, ...internal);
 
-    const taken = labelsOf(visible.flat());
-    const [was, is] = [labelsOf(ofKind(old, 'refused')), labelsOf(ofKind(now, 'refused'))];
+    const taken = labelsOf(ofKind([...old, ...now], 'visible'));
+    const was = labelsOf(ofKind(old, 'refused'));
+    const is = labelsOf(ofKind(now, 'refused'));
     for (const label of distinct([...was, ...is])) {
       // A version that always accepts the call has not stayed where it is.
       if (taken.includes(label) && !(was.includes(label) && is.includes(label))) continue;
-      this.visit(afterRefusal(before, twins.old, label), afterRefusal(after, twins.now, label), {
-        from: twins,
-        label,
-      });
+      this.follow(twins, refusals(before, twins.old, label), refusals(after, twins.now, label));
     }
-    return true;
   }
 
   private follow(from: Twins, old: Steps, now: Steps): void {
-    const others = groupBy(old, ({ label }) => label);
-    for (const [label, steps] of groupBy(now, (step) => step.label))
-      this.visit(targetsOf(others.get(label) ?? []), targetsOf(steps), { from, label });
+    const byLabel = groupBy(old, ({ label }) => label);
+    for (const [label, steps] of groupBy(now, (step) => step.label)) {
+      const others = byLabel.get(label) ?? [];
+      if ([...others, ...steps].some(({ isInexact }) => isInexact)) this.isWhole = false;
+      else this.visit(targetsOf(others), targetsOf(steps), { from, label });
+    }
   }
 
   private compare(twins: Twins, old: Steps, now: Steps): void {
@@ -186,14 +202,11 @@ const ofKind = (steps: Steps, wanted: Step<number>['kind']): Steps =>
 const labelsOf = (steps: Steps): readonly number[] => distinct(steps.map(({ label }) => label));
 const targetsOf = (steps: Steps): readonly number[] => steps.map(({ to }) => to);
 
-function afterRefusal(
-  { edges }: Graph,
-  states: readonly number[],
-  label: number,
-): readonly number[] {
-  return states.flatMap((n) => {
+/** A graph has no step for a refusal that changes nothing. */
+function refusals({ edges }: Graph, states: readonly number[], label: number): Steps {
+  return states.flatMap((n): Steps => {
     const steps = ofKind(edges.from(n), 'refused').filter((step) => step.label === label);
-    return steps.length === 0 ? [n] : targetsOf(steps);
+    return steps.length === 0 ? [{ label, kind: 'refused', to: n }] : steps;
   });
 }
 

@@ -17,10 +17,9 @@ import { allModelsOf, type CheckChange, changedChecks, generatedIn } from './che
 import { changedDependencies, ranWithInstalled } from './dependencies-node.ts';
 import { isSameCode, isSelfContained } from './evidence-node.ts';
 import type { Method, ModelJob } from './job.ts';
-import type { Both } from './load-node.ts';
 import type { Range, Repository } from './repository-node.ts';
 import type { ReviewRequest } from './request.ts';
-import type { Ready } from './versions-node.ts';
+import type { Both, Ready } from './versions-node.ts';
 
 export type ScopeOptions = ReviewRequest & { readonly range: Range };
 

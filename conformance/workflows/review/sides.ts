@@ -1,9 +1,8 @@
-/** Presents the code or the specification of a version as a transition system with shared labels. */
+/** Presents the code or the specification of a version as a transition system. */
 import type { Tagged } from '../../../src/core/index.ts';
 import { initUpTo, type Program, type Sink } from '../../checker/index.ts';
 import {
   type CodeSuccessor,
-  callText,
   evaluate,
   finished,
   isNotWritten,
@@ -16,13 +15,21 @@ import {
   STUTTER,
   StateCollector,
 } from '../../runner/index.ts';
-import { getOrCompute, messageOf } from '../../support/index.ts';
+import { getOrCompute, messageOf, oneLine } from '../../support/index.ts';
 import type { Step } from './edges.ts';
 import type { Side } from './graph.ts';
 import { type Call, callOf, type Labels } from './labels.ts';
 
 /** A live system runs the actions of this many states at once. */
 const BATCH = 64;
+
+/** What only a live system knows about its actions. */
+export interface LiveActions<A> {
+  /** The fields of the call, without the choices that the runner has made for it. */
+  argumentsOf(action: A): object;
+  /** Whether the search goes on in another state than the one that the action has reached. */
+  isInexact(action: A): boolean;
+}
 
 /** The code of a version, with its states and steps mapped to the specification. */
 export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
@@ -39,13 +46,21 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
    */
   private unexplained: ReadonlySet<Pair<S>> = new Set();
   private readonly ofAction: WeakMap<A, number> = new WeakMap();
-  private readonly ofCall: WeakMap<A, number> = new WeakMap();
+  private readonly fields: WeakMap<A, string> = new WeakMap();
+  private readonly live: LiveActions<A> | undefined;
   /** The steps of the specification, by their labels in `sides`. */
   private readonly specCalls: readonly (Call | undefined)[];
   private readonly specActions: ReadonlySet<string>;
 
   /** @param isCompared whether each step is also compared with the specification */
-  constructor(sides: Sides<S, A>, labels: Labels, isCompared: boolean, hasRaces: boolean) {
+  constructor(
+    sides: Sides<S, A>,
+    labels: Labels,
+    isCompared: boolean,
+    hasRaces: boolean,
+    live?: LiveActions<A>,
+  ) {
+    this.live = live;
     this.hasRaces = hasRaces;
     this.boundsSteps = sides.running === undefined && sides.program.actionConstraints.length > 0;
     this.sides = sides;
@@ -99,30 +114,32 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   }
 
   /** The step to a successor that the specification has confirmed. */
-  stepTo(c: CodeSuccessor<S, A>, call?: number): Step<Pair<S>> {
-    return { label: this.labelOf(c), call, kind: this.kindOf(c), to: c };
+  stepTo(c: CodeSuccessor<S, A>): Step<Pair<S>> {
+    const isInexact = this.live?.isInexact(c.action) === true;
+    return { label: this.labelOf(c), call: undefined, kind: this.kindOf(c), isInexact, to: c };
   }
 
   /** The steps to all successors of a state. */
   stepsTo(successors: readonly CodeSuccessor<S, A>[]): readonly Step<Pair<S>>[] {
-    const { running, relation } = this.sides;
+    const steps = successors.map((c) => [this.stepTo(c), c.action] as const);
     const counts = new Map<number, number>();
-    if (running === undefined && relation === 'identical')
-      for (const { label } of successors)
-        if (label >= 0) counts.set(label, (counts.get(label) ?? 0) + 1);
+    for (const [{ label }] of steps) counts.set(label, (counts.get(label) ?? 0) + 1);
 
-    return successors.map((c) =>
-      this.stepTo(c, (counts.get(c.label) ?? 0) > 1 ? this.labelOfCall(c) : undefined),
+    // With races, an action is a move of the scheduler.
+    return steps.map(([step, action]) =>
+      counts.get(step.label) === 1 || this.hasRaces
+        ? step
+        : { ...step, call: this.labelOfCall(action, step.label) },
     );
   }
 
-  /** The fields are named and sorted, because another version may write them in another order. */
-  private labelOfCall({ action, label }: CodeSuccessor<S, A>): number {
-    return getOrCompute(this.ofCall, action, () => {
-      const { type, ...fields } = action;
-      const texts = Object.entries(fields).map(([name, value]) => `${name}: ${fieldText(value)}`);
-      return this.labels.of(this.specCall(label, type), callText(type, texts.sort()));
+  private labelOfCall(action: A, label: number): number {
+    const call = this.labels.callOf(label);
+    const fields = getOrCompute(this.fields, action, () => {
+      const { type: _, ...own } = action;
+      return fieldsText(this.live?.argumentsOf(action) ?? own);
     });
+    return this.labels.of(call, oneLine(`${this.labels.texts[label]} with ${fields}`));
   }
 
   /** The label of an action of pure code. */
@@ -249,4 +266,19 @@ function fieldText(value: unknown): string {
   return 'type' in value && typeof value.type === 'string'
     ? value.type
     : Object.values(value).join('/');
+}
+
+/** Deeper parts do not tell two actions apart, so that a cyclic value has a text too. */
+const MAX_DEPTH = 6;
+
+/** The fields are sorted, because another version may write them in another order. */
+function fieldsText(value: unknown, depth: number = 0): string {
+  if (typeof value !== 'object' || value === null) return String(value);
+  if (depth > MAX_DEPTH) return '...';
+  const textOf = (part: unknown): string => fieldsText(part, depth + 1);
+  if (Array.isArray(value) || value instanceof Set || value instanceof Map)
+    return `[${Array.from<unknown>(value).map(textOf).join(', ')}]`;
+
+  const fields = Object.entries(value).map(([name, part]) => `${name}: ${textOf(part)}`);
+  return `{${fields.sort().join(', ')}}`;
 }

@@ -4,9 +4,9 @@ import type { Compiler } from '../../mutation/index-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { type Declaration, Declarations, type Module, type Name } from './declarations-node.ts';
-import { type Both, type Loaded, withChecks } from './load-node.ts';
+import { type Loaded, withChecks } from './load-node.ts';
 import { type Definitions, definitionsOf } from './places-node.ts';
-import type { Ready } from './versions-node.ts';
+import type { Both, Ready } from './versions-node.ts';
 
 /** The code of a binding in one version. */
 interface UsedCode {

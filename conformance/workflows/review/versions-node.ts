@@ -56,6 +56,16 @@ export interface Ready extends Version {
   readonly checks: Checks;
 }
 
+export interface Both<V> {
+  readonly before: V;
+  readonly after: V;
+  /**
+   * True if only the code of Lockstep's own protocols has changed. Their models are declared
+   * outside src, so the old version then uses the specifications and the models of the new one.
+   */
+  readonly hasSameModels: boolean;
+}
+
 /** Whether a module exports the bindings of Lockstep's own protocols. */
 export function isOwnEntry(root: string, entry: string): boolean {
   if (!/^conformance\/bindings\/.*\.ts$/.test(entry) || !isFile(root, 'package.json')) return false;

@@ -176,3 +176,20 @@ test('a quick review names an edited action that it has not taken', async () => 
   const { out } = await review(project, '--quick');
   expect(out).toMatch(/no model takes it.*^Never taken +Off$.*^TESTED/ms);
 });
+
+test('an edit is shown once, although a second action wraps the edited one', async () => {
+  const project = lamps(
+    ['Lamps.tla', 'Next == ', 'Dim(l) == Off(l) /\\ level[l] < 3\nNext == '],
+    ['Lamps.tla', '\\/ Off(l)', '\\/ Off(l) \\/ Dim(l)'],
+    ['binding.js', '({ Up,', '({ Dim: () => level[l] < 3 && Off(level, l), Up,'],
+    ['binding.js', 'create:', "source: { Dim: 'lamps.js#Off', '*': 'lamps.js' }, create:"],
+  )
+    .commit()
+    .edit(
+      ['Lamps.tla', 'level[l] > 0', 'level[l] > 1'],
+      ['lamps.js', 'level[l] = 0', 'if (level[l] > 1) level[l] = 0'],
+    );
+  const { out } = await review(project);
+  expect(out.match(/function Off/g)).toHaveLength(1);
+  expect(out).toMatch(/^Also changed: (Dim|Off)$.*^CHANGED/ms);
+});

@@ -81,6 +81,54 @@ describe('a cache that may evict any key', () => {
     expect(out).toMatch(/after Add\(1\), Add\(2\), Add\(1\):.*^CHANGED/ms);
   });
 
+  describe('with a counter that exceeds the limit on variants', () => {
+    const counter = [
+      inCode(
+        'create: () => ({ keys: [] })',
+        'variants: 4, create: () => ({ keys: [], calls: [0] })',
+      ),
+      inCode('Add({ keys }, { k }) {', 'Add({ keys, calls }, { k }) { calls[0] += 1;'),
+    ];
+
+    test('still shows a change', async () => {
+      const project = live()
+        .edit(...counter)
+        .commit();
+      expect(await review(project.edit(inCode('shift', 'pop')))).toMatch(/^CHANGED/m);
+    });
+
+    test('is not changed by that counter', async () => {
+      expect(
+        await review(
+          live()
+            .commit()
+            .edit(...counter),
+        ),
+      ).toMatch(/^UNCHANGED .* not a proof/m);
+    });
+  });
+
+  test('changes if it inverts an argument that the specification lacks', async () => {
+    const project = live().edit(
+      inCode(
+        'create:',
+        "actions: () => [1, 2, 3].flatMap((k) => [true, false].map((hot) => ({ type: 'Add', k, hot }))), create:",
+      ),
+      inCode('{ k }', '{ k, hot }'),
+      inCode('keys.push', "keys[hot ? 'push' : 'unshift']"),
+    );
+    expect(await review(project.commit().edit(inCode('[hot', '[!hot')))).toMatch(/^CHANGED/m);
+  });
+
+  test('is incomplete if its steps now depend on state outside the key', async () => {
+    const project = live().edit(inCode('create:', 'key: ({ keys }) => keys.join(), create:'));
+    const edit = inCode(
+      'keys.shift()',
+      '(keys.n = (keys.n ?? 0) + 1) > 1 ? keys.pop() : keys.shift()',
+    );
+    expect(await review(project.commit().edit(edit))).toMatch(/key leaves out.*^INCOMPLETE/ms);
+  });
+
   test('is unchanged if it only stores its keys in the opposite order', async () => {
     expect(
       await review(
@@ -119,7 +167,13 @@ describe('pure code with several actions for one step', () => {
 
   test('changes if two actions swap their results', async () => {
     const out = await review(pure().edit(inCode('toSpliced(at', 'toSpliced(-1 - at')));
-    expect(out).toMatch(/Drop\(at: 0, from: 0\).*- 1.*- 3.*--differs \S*:Drop .*^CHANGED/ms);
+    expect(out).toMatch(/Drop with \{at: 0, from: 0\}.*- 1.*- 3.*--differs \S*:Drop .*^CHANGED/ms);
+  });
+
+  test('changes if two initial states swap their behaviours', async () => {
+    const project = pure().edit(inCode('[[1, 2, 3]]', '[[1, 2, 3], [3, 2, 1]]')).commit();
+    const out = await review(project.edit(inCode('toSpliced(at', 'toSpliced(-1 - at')));
+    expect(out).toMatch(/^CHANGED/m);
   });
 
   test.each([

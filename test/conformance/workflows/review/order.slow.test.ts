@@ -55,7 +55,13 @@ const LAST = 'all.at(-1)';
 
 test.each<[string, string, number, boolean, RegExp]>([
   [LEAST, FIRST, 3, false, /^Changed +Serve$.*^REFUTED/ms],
-  [FIRST, LEAST, 3, false, /^Changed +Serve$.*^CHANGED/ms],
+  [
+    FIRST,
+    LEAST,
+    3,
+    false,
+    /after Arrive\(([23])\).*before: served: 0 -> \1.*^Changed +Serve$.*^CHANGED/ms,
+  ],
   [LEAST, FIRST, 3, true, /^Changed +Serve$.*^CHANGED/ms],
   [FIRST, LAST, 3, true, /^Changed +Serve$.*^CHANGED/ms],
   [FIRST, 'all.at(0)', 3, true, /^UNCHANGED .* not a proof/m],

@@ -60,6 +60,15 @@ describe('an edit of Paxos', () => {
     expect(out).toMatch(/^Changed +ReceivePromise, Phase2a$.*^REFUTED/ms);
   });
 
+  test('that mends a helper in another module is a change, also with only Paxos loaded', async () => {
+    const helper = 'src/paxos/messages.ts';
+    const right = "'1a', bal: b";
+    const wrong = "'1a', bal: b > 100 ? 0 : b";
+    const project = repository().edit([helper, right, wrong]).commit().edit([helper, wrong, right]);
+    const { out } = await review(project, '--max-states', '200');
+    expect(out).toMatch(/^Changed +Phase1a.*^CHANGED/ms);
+  });
+
   test('that only swaps two imports is refuted', async () => {
     const swap: Edit = [
       file,

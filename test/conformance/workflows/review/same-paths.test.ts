@@ -13,7 +13,7 @@ type Machine = readonly (readonly number[])[];
 const SIZE = 6;
 const labels = new Labels();
 const CALLS = ['A', 'B'].map((action) => labels.of({ action, parameters: [] }));
-const options = { labels, isExact: true, goOn: () => true };
+const options = { labels, goOn: () => true };
 
 /** The only variable is the parity of the state. A call that leaves it alone is a refusal. */
 const variableOf = (state: number) => 1 + (state % 2);
@@ -39,6 +39,7 @@ function graphOf(machine: Machine, hidden: Step<number>['kind'] = 'refused'): Gr
     edges,
     states: [...machine.keys()].map(variableOf),
     initial: [variableOf(0)],
+    initialKeys: [''],
     count: reached.size,
     refuted: new Map(),
     sameness: { formMatters: false },
@@ -105,5 +106,7 @@ test('paths that cannot be followed give a doubt, and no change', () => {
 
   expect(comparePaths(lazy, lazy, options)).toEqual({ changes: [] });
   expect(comparePaths(lazy, eager, options)).toEqual(doubtful);
-  expect(comparePaths(lazy, lazy, { ...options, isExact: false })).toEqual(doubtful);
+
+  lazy.edges.set(0, [{ label: 0, kind: 'internal', isInexact: true, to: 2 }], [2]);
+  expect(comparePaths(lazy, lazy, options)).toEqual(doubtful);
 });
