@@ -506,6 +506,11 @@ export class LiveModel implements Running<number, Edge> {
     return move;
   }
 
+  /** Whether an action counts as a refusal if it changes nothing, even if it reports a step. */
+  mayRepeat({ received, steps }: Edge): boolean {
+    return received !== undefined || (steps !== undefined && this.variables.hasNetwork);
+  }
+
   private explained(from: Global, edge: Edge): Move {
     const { to } = edge;
     if (to === undefined || edge.failure !== undefined)
@@ -516,11 +521,7 @@ export class LiveModel implements Running<number, Edge> {
         : [...new Set(edge.sent.filter((message) => !from.messages.includes(message)))];
     const isSame = sent.length === 0 && merged(to) === edge.from;
     // Most deliveries repeat an earlier one. Their owed steps are still tested.
-    if (
-      isSame &&
-      (edge.received !== undefined || (edge.steps !== undefined && this.variables.hasNetwork))
-    )
-      return REFUSED;
+    if (isSame && this.mayRepeat(edge)) return REFUSED;
     const stay: Run = { steps: NO_STEPS, state: from.state };
     if (to.seen.isBusy === true && edge.steps === undefined)
       return this.arrive(from, edge, to, sent, stay, from.open);

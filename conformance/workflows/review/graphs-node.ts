@@ -20,7 +20,6 @@ import {
   initialPairs,
   LiveModel,
   type LockstepResult,
-  ownFields,
   Sides,
 } from '../../runner/index.ts';
 import {
@@ -61,7 +60,7 @@ import { Labels } from './labels.ts';
 import { reviewLink, type Target } from './links-node.ts';
 import { GraphRecorder } from './recorded-graph.ts';
 import { comparePaths } from './same-paths.ts';
-import { CodeSide, type LiveActions, SpecSide } from './sides.ts';
+import { CodeSide, SpecSide } from './sides.ts';
 
 const MIN_STATE_LIMIT = 10_000;
 const MAX_GROWTH = 5;
@@ -182,6 +181,8 @@ export class GraphComparison {
       result?.live?.unproved?.includes(KEY_IS_WRONG) === true;
     if (!hasWrongKey(checked) || !job.compares.code || modelIn([before.binding], job) === undefined)
       return undefined;
+    // A message with a random id also fails the test of the key, and may be harmless.
+    if (isLive(before.binding) && before.binding.live.network !== undefined) return undefined;
 
     const old = await search(job, before, 2 * limit, { goOn }).catch(blameOldVersion);
     return hasWrongKey(old)
@@ -346,10 +347,10 @@ export class GraphComparison {
     const { binding, model } = version;
     const isCompared = isHeld || isLive(binding);
     const hasRaces = isLive(binding) && binding.live.hasRaces;
-    return this.withSides(version, (sides, live) =>
+    return this.withSides(version, (sides) =>
       explore(
         model.heap,
-        new CodeSide(sides, this.labels, isCompared, hasRaces, live),
+        new CodeSide(sides, this.labels, isCompared, hasRaces),
         this.options(model),
       ),
     );
@@ -358,7 +359,7 @@ export class GraphComparison {
   /** Sets up both sides of a version. A live system is started, and closed afterwards. */
   private withSides<T>(
     version: Bound,
-    use: <S, A extends Tagged>(sides: Sides<S, A>, live?: LiveActions<A>) => Promise<T>,
+    use: <S, A extends Tagged>(sides: Sides<S, A>) => Promise<T>,
   ): Promise<T> {
     const { binding } = version;
     return version.program.run(async (program) => {
@@ -369,11 +370,7 @@ export class GraphComparison {
       });
       try {
         await finished(live.prepare([]));
-        const result = await use(new Sides(program, startedBinding(binding, live)), {
-          argumentsOf: ({ action }) =>
-            Object.fromEntries(ownFields(action).map((name) => [name, action[name]])),
-          isInexact: ({ to }) => to !== undefined && live.merger.dropped.has(to),
-        });
+        const result = await use(new Sides(program, startedBinding(binding, live)));
         version.reported = new Set(
           live.globals.flatMap(({ locals }) =>
             locals.flatMap(({ seen }) => Object.keys(seen.variables)),

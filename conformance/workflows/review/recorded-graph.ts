@@ -49,7 +49,7 @@ export class GraphRecorder<S, A extends Tagged> {
         this.initialKeys[this.numberOf(start)] = dataKey(start);
     }
 
-    const steps = this.side.stepsTo(successors);
+    const steps = this.side.stepsTo(successors, pair);
     const n = this.numberOf(pair);
     this.digest.add(pair, steps);
     this.paths[n] = path;

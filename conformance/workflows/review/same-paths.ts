@@ -158,8 +158,10 @@ class TwinSearch {
     const is = labelsOf(ofKind(now, 'refused'));
     for (const label of distinct([...was, ...is])) {
       // A version that always accepts the call has not stayed where it is.
-      if (taken.includes(label) && !(was.includes(label) && is.includes(label))) continue;
-      this.follow(twins, refusals(before, twins.old, label), refusals(after, twins.now, label));
+      if (taken.includes(label) && !(was.includes(label) && is.includes(label)))
+        this.isWhole = false;
+      else
+        this.follow(twins, refusals(before, twins.old, label), refusals(after, twins.now, label));
     }
   }
 

@@ -6,7 +6,9 @@ import {
   evaluate,
   finished,
   isNotWritten,
+  LiveModel,
   type Mismatch,
+  ownFields,
   type Pair,
   type PairCheck,
   pairCheck,
@@ -14,6 +16,7 @@ import {
   type SpecState,
   STUTTER,
   StateCollector,
+  typedAs,
 } from '../../runner/index.ts';
 import { getOrCompute, messageOf, oneLine } from '../../support/index.ts';
 import type { Step } from './edges.ts';
@@ -22,14 +25,6 @@ import { type Call, callOf, type Labels } from './labels.ts';
 
 /** A live system runs the actions of this many states at once. */
 const BATCH = 64;
-
-/** What only a live system knows about its actions. */
-export interface LiveActions<A> {
-  /** The fields of the call, without the choices that the runner has made for it. */
-  argumentsOf(action: A): object;
-  /** Whether the search goes on in another state than the one that the action has reached. */
-  isInexact(action: A): boolean;
-}
 
 /** The code of a version, with its states and steps mapped to the specification. */
 export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
@@ -47,20 +42,14 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private unexplained: ReadonlySet<Pair<S>> = new Set();
   private readonly ofAction: WeakMap<A, number> = new WeakMap();
   private readonly fields: WeakMap<A, string> = new WeakMap();
-  private readonly live: LiveActions<A> | undefined;
+  private readonly live: LiveModel | undefined;
   /** The steps of the specification, by their labels in `sides`. */
   private readonly specCalls: readonly (Call | undefined)[];
   private readonly specActions: ReadonlySet<string>;
 
   /** @param isCompared whether each step is also compared with the specification */
-  constructor(
-    sides: Sides<S, A>,
-    labels: Labels,
-    isCompared: boolean,
-    hasRaces: boolean,
-    live?: LiveActions<A>,
-  ) {
-    this.live = live;
+  constructor(sides: Sides<S, A>, labels: Labels, isCompared: boolean, hasRaces: boolean) {
+    this.live = sides.running instanceof LiveModel ? sides.running : undefined;
     this.hasRaces = hasRaces;
     this.boundsSteps = sides.running === undefined && sides.program.actionConstraints.length > 0;
     this.sides = sides;
@@ -107,21 +96,28 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
       mismatches.flatMap((m) => ('successor' in m ? [m.successor] : [])),
     );
     this.unexplained = sides.running === undefined ? new Set() : wrong;
-    const steps = this.stepsTo(successors).map(
+    const steps = this.stepsTo(successors, from).map(
       (step): Step<Pair<S>> => (wrong.has(step.to) ? { ...step, kind: 'visible' } : step),
     );
     return [...steps, ...failed];
   }
 
   /** The step to a successor that the specification has confirmed. */
-  stepTo(c: CodeSuccessor<S, A>): Step<Pair<S>> {
-    const isInexact = this.live?.isInexact(c.action) === true;
-    return { label: this.labelOf(c), call: undefined, kind: this.kindOf(c), isInexact, to: c };
+  stepTo(c: CodeSuccessor<S, A>, from?: Pair<S>): Step<Pair<S>> {
+    const reached = this.live && edgeOf(c.action).to;
+    const isInexact = reached !== undefined && this.live?.merger.dropped.has(reached) === true;
+    return {
+      label: this.labelOf(c),
+      call: undefined,
+      kind: this.kindOf(c, from),
+      isInexact,
+      to: c,
+    };
   }
 
   /** The steps to all successors of a state. */
-  stepsTo(successors: readonly CodeSuccessor<S, A>[]): readonly Step<Pair<S>>[] {
-    const steps = successors.map((c) => [this.stepTo(c), c.action] as const);
+  stepsTo(successors: readonly CodeSuccessor<S, A>[], from: Pair<S>): readonly Step<Pair<S>>[] {
+    const steps = successors.map((c) => [this.stepTo(c, from), c.action] as const);
     const counts = new Map<number, number>();
     for (const [{ label }] of steps) counts.set(label, (counts.get(label) ?? 0) + 1);
 
@@ -137,7 +133,7 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
     const call = this.labels.callOf(label);
     const fields = getOrCompute(this.fields, action, () => {
       const { type: _, ...own } = action;
-      return fieldsText(this.live?.argumentsOf(action) ?? own);
+      return fieldsText(this.live === undefined ? own : argumentsOf(edgeOf(action)));
     });
     return this.labels.of(call, oneLine(`${this.labels.texts[label]} with ${fields}`));
   }
@@ -153,9 +149,15 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
    * A live system may change its hidden state, or let other calls overlap, without changing its
    * behaviour.
    */
-  private kindOf({ label, claim, action, state }: CodeSuccessor<S, A>): Step<unknown>['kind'] {
+  private kindOf(to: CodeSuccessor<S, A>, from: Pair<S> | undefined): Step<unknown>['kind'] {
+    const { label, claim, action, state } = to;
     const { running } = this.sides;
     if (running === undefined) return 'visible';
+
+    // In a network, a repeated step that changes nothing is no successor. It must not seem new just
+    // because it now changes a hidden field.
+    const isSame = to.fpA === from?.fpA && to.fpB === from.fpB;
+    if (isSame && label !== STUTTER && this.live?.mayRepeat(edgeOf(action))) return 'refused';
     if (label !== STUTTER) return this.hasRaces && claim.steps.length > 1 ? 'internal' : 'visible';
     return this.specActions.has(action.type) && !running.isBusy(state) ? 'refused' : 'internal';
   }
@@ -254,6 +256,16 @@ export class SpecSide implements Side<SpecState> {
     evaluate(program, () => generate(sink));
     return steps;
   }
+}
+
+type LiveEdge = Parameters<LiveModel['text']>[0];
+
+/** The actions of a live system are the edges of its graph. */
+const edgeOf = (action: Tagged): LiveEdge => typedAs(action);
+
+/** The fields of a call, without the choices that the runner has made for it. */
+function argumentsOf({ action }: LiveEdge): object {
+  return Object.fromEntries(ownFields(action).map((name) => [name, action[name]]));
 }
 
 function ownCall({ type, ...fields }: Tagged): Call {

@@ -64,12 +64,14 @@ export class Recorder<S, A extends Tagged> {
 
   readonly onWalk: OnPair<S, A> = (pair, _, { sides, successors, depth }) => {
     const { side } = this.see(sides);
-    const stepTo = (c: CodeSuccessor<S, A>): Step<Pair<S>> => side.stepTo(c);
+    const stepTo = (c: CodeSuccessor<S, A>): Step<Pair<S>> => side.stepTo(c, pair);
     if (depth === 1) this.walks.push([]);
     this.walks
       .at(-1)
       ?.push(
-        pair instanceof CodeSuccessor ? stepTo(pair) : { label: START, kind: 'visible', to: pair },
+        pair instanceof CodeSuccessor
+          ? side.stepTo(pair)
+          : { label: START, kind: 'visible', to: pair },
       );
     if (sides.running !== undefined) this.liveSteps.set(pair.state, successors.map(stepTo));
   };

@@ -202,3 +202,44 @@ describe('pure code with several actions for one step', () => {
     expect(out).not.toContain('only the specification has');
   });
 });
+
+describe('a server that receives a request again', () => {
+  const spec = String.raw`---- MODULE Desk ----
+Node == {"a", "b"}
+VARIABLES heard, served, msgs
+Request(i) == [from |-> i, to |-> "a"]
+Init == heard = [i \in Node |-> {}] /\ served = heard /\ msgs = {}
+Ask(i) == msgs' = msgs \cup {Request(i)} /\ UNCHANGED <<heard, served>>
+Hear(j) == Request(j) \in msgs /\ heard' = [heard EXCEPT !.a = @ \cup {j}] /\ UNCHANGED <<served, msgs>>
+Serve(i) == \E j \in heard[i] : served' = [served EXCEPT ![i] = {j}] /\ UNCHANGED <<heard, msgs>>
+Next == \E i \in Node : Ask(i) \/ Hear(i) \/ Serve(i)
+====`;
+  const binding = `import { liveBinding } from 'lockstep-consensus/live';
+export const desk = liveBinding({
+  spec: 'Desk.tla',
+  network: { nodes: 'Node', variable: 'msgs' },
+  create: (_, world) => ({ i: world.node, queue: [], served: [] }),
+  actions: ({ i }) => [{ type: 'Ask', i }, { type: 'Serve', i }],
+  handlers: {
+    Ask: ({ i }, _, world) => world.send('a', { from: i, to: 'a' }),
+    Serve(desk) { desk.served = desk.queue.slice(0, 1); },
+    Receive(desk, { message: { from } }, world) {
+      world.took({ type: 'Hear', j: from });
+      if (!desk.queue.includes(from)) desk.queue.push(from);
+    },
+  },
+  read: ({ queue, served }) => ({ heard: new Set(queue), served: new Set(served) }),
+});`;
+  const onRepeat = (code: string) =>
+    new Dial({ 'Desk.tla': spec, 'Desk.cfg': 'INIT Init NEXT Next', 'binding.js': binding })
+      .commit()
+      .edit(inCode('push(from);', `push(from); else ${code};`));
+
+  test('is unchanged if it only notes that in a field', async () => {
+    expect(await review(onRepeat('desk.last = from'))).toMatch(PROVED);
+  });
+
+  test('changes in a later step if it reorders its queue', async () => {
+    expect(await review(onRepeat('desk.queue.reverse()'))).toMatch(/^Changed +Serve$.*^CHANGED/ms);
+  });
+});
