@@ -28,7 +28,6 @@ import { type SteadyLine, steadyLine } from '../print/progress.ts';
 import { reviewMarkdown, reviewText, verboseReviewText } from '../print/review.ts';
 import { KINDS } from '../print/review-parts.ts';
 import { reviewDocument, reviewReport } from '../print/review-report.ts';
-import { disputedAction } from '../print/review-rules.ts';
 import { forEachBinding } from '../shared/each-binding.ts';
 import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
@@ -284,13 +283,9 @@ function progressOf(io: Io): { readonly watcher: ReviewWatcher; end(): void } {
       const where = action === undefined ? '' : ` in ${oneLine(action)}`;
       announce(name, `code and specification differ${where}`);
     },
-    onModel({ name, changes, difference }) {
+    onModel({ name, changes, difference, disputedAction }) {
       done += 1;
-      if (difference !== undefined)
-        watcher.onDifference(
-          name,
-          difference.step === null ? undefined : disputedAction(difference),
-        );
+      if (difference !== undefined) watcher.onDifference(name, disputedAction);
       else for (const { action, kind } of changes) announce(name, `${action} ${KINDS[kind]}`);
       line?.update();
     },

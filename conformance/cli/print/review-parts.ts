@@ -10,7 +10,7 @@ import type {
   Review,
   StepOutcome,
 } from '../../workflows/index.ts';
-import { differingModel, disputedAction } from './review-rules.ts';
+import { differingModel } from './review-rules.ts';
 import { firstFew, more } from './review-verdict.ts';
 
 export const KINDS: Readonly<Record<ModelChange['kind'], string>> = {
@@ -105,8 +105,7 @@ function differences(review: Review): readonly Failure[] {
     : message;
   const what = step === null ? does : does.replace(`${step} leads`, 'it leads');
   const title = `Code and specification disagree on ${step ?? 'the initial states'}: ${what}`;
-  const { name: model, difference, actingState, details } = found;
-  const subject = step === null ? undefined : disputedAction(difference);
+  const { name: model, disputedAction: subject, difference, actingState, details } = found;
   return [{ title, subject, model, path, link, difference, actingState, details }];
 }
 

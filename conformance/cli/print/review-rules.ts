@@ -64,7 +64,7 @@ export function rulesOf(review: Review, changes: readonly ActionChange[]): Rules
     });
   const ofChanges = changes.map(({ model, action }) => ofAction(model, action));
   const differing = differingModel(review);
-  const action = disputedAction(differing?.difference);
+  const action = differing?.disputedAction ?? 'Init';
   const ofDifference =
     differing === undefined || changes.some((one) => one.action === action)
       ? []
@@ -83,9 +83,8 @@ export function differingModel({ models }: Review): ModelReview | undefined {
   const shown = models.flatMap(({ changes }) =>
     changes.filter(({ refuted }) => refuted > 0).map(({ action }) => action),
   );
-  const isNew = ({ method, difference }: ModelReview): boolean =>
-    difference !== undefined &&
-    (method === 'search' || !shown.includes(disputedAction(difference)));
+  const isNew = ({ disputedAction, method, difference }: ModelReview): boolean =>
+    difference !== undefined && (method === 'search' || !shown.includes(disputedAction ?? 'Init'));
   const differing = models.filter(isNew);
   // A model may start after some steps of the code. It then fails to start because of a wrong step.
   const inSteps = differing.filter(({ difference }) => difference?.step !== null);
@@ -95,11 +94,6 @@ export function differingModel({ models }: Review): ModelReview | undefined {
     all.find(({ difference }) => difference?.mayBeUnreachable !== true) ??
     all[0]
   );
-}
-
-/** The action in which code and specification differ. Only a step of the code may have no call. */
-export function disputedAction(difference: ModelReview['difference']): string {
-  return difference?.call?.action ?? difference?.step?.split('(')[0] ?? 'Init';
 }
 
 const ROLES = ['specification', 'code'] as const;

@@ -85,13 +85,17 @@ function variablesOf(definition: OpSym): ReadonlySet<string> {
   return found;
 }
 
-/** The same for the state in which code and specification differ. */
-export function actingStateAt(model: Model, divergence: Divergence): readonly string[] {
-  const { path, step } = divergence;
-  const call =
-    disputedCall(model.heap, divergence) ?? (step && { action: step.label, parameters: [] });
-  const values = path.at(-1)?.values ?? [];
+/** The action on which code and specification differ, and the acting part of the state. */
+export function disputeOf(
+  model: Model,
+  divergence: Divergence,
+): { readonly disputedAction?: string; readonly actingState?: readonly string[] } {
+  const { path, step, source } = divergence;
+  if (step === undefined) return {};
+
+  const ofCode = { action: source?.action ?? step.label, parameters: [] };
+  const call = disputedCall(model.heap, divergence) ?? ofCode;
   const names = model.module.variables.map(({ name }) => name);
-  const state = values.map((value, i) => [names[i] ?? '', value] as const);
-  return call === undefined ? [] : actingState(model, state, call);
+  const state = (path.at(-1)?.values ?? []).map((value, i) => [names[i] ?? '', value] as const);
+  return { disputedAction: call.action, actingState: actingState(model, state, call) };
 }

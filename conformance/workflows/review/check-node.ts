@@ -18,7 +18,7 @@ import {
 } from '../../runner/index-node.ts';
 import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted } from '../../support/index-node.ts';
-import { actingStateAt } from './acting-state.ts';
+import { disputeOf } from './acting-state.ts';
 import { type Bound, boundAlone, newModel, selectedIn } from './bounds-node.ts';
 import {
   type ModelJob,
@@ -127,7 +127,7 @@ export function differenceIn(
   divergence: Divergence,
   after: Bound,
   before?: Bound,
-): Pick<ModelReview, 'refuted' | 'difference' | 'actingState'> {
+): Pick<ModelReview, 'refuted' | 'difference' | 'disputedAction' | 'actingState'> {
   const way = divergence.path.map(({ values }) => values);
   const target = (version: Bound): Target => ({
     ...version,
@@ -140,6 +140,6 @@ export function differenceIn(
   return {
     refuted: 1,
     difference: { ...divergenceDocument(after.model, divergence, undefined), link },
-    actingState: actingStateAt(after.model, divergence),
+    ...disputeOf(after.model, divergence),
   };
 }

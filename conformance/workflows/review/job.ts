@@ -132,6 +132,8 @@ export interface ModelReview {
   readonly refuted: number;
   /** The first such difference, unless one of `changes` already shows it. */
   readonly difference?: (DivergenceDocument & { readonly link: StateLink | undefined }) | undefined;
+  /** The action of that difference, unless the initial states differ. */
+  readonly disputedAction?: string | undefined;
   /** The part of the state before that difference that concerns the acting process. */
   readonly actingState?: readonly string[] | undefined;
   /** If a test has found that difference, the report that `conform` prints for it. */

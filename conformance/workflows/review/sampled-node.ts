@@ -141,14 +141,14 @@ export class SampledChanges {
   }
 
   /** The old code differed from its specification in a test that the new code has passed. */
-  mended({ step, disputed, path, code, spec, mayBeUnreachable }: Divergence): void {
+  mended({ step, source, path, code, spec, mayBeUnreachable }: Divergence): void {
     const { old, labels } = this.options;
-    const labelOf = ({
-      action,
-      label = 'an internal step of the code',
-    }: Omit<PathStep, 'values'>): number =>
-      labels.of(action ? callOf(old.model.heap, action) : { action: label, parameters: [] }, label);
-    const label = labelOf({ label: step?.label ?? 'Init', action: step?.action ?? disputed });
+    const labelOf = (
+      { action, label = 'an internal step of the code' }: Omit<PathStep, 'values'>,
+      name: string = label,
+    ): number =>
+      labels.of(action ? callOf(old.model.heap, action) : { action: name, parameters: [] }, label);
+    const label = labelOf(step ?? { label: 'Init', action: undefined }, source?.action);
     // The comparison of the versions tells better which side has changed.
     if (this.all(false).some(({ action }) => action === labels.callOf(label).action)) return;
     const identity = this.identityIn(old);
@@ -160,7 +160,7 @@ export class SampledChanges {
       return this.addStarts('code', { before: statesOf(code), after: statesOf(spec) });
     const way = (): Way => ({
       states,
-      labels: path.slice(1).map(labelOf),
+      labels: path.slice(1).map((one) => labelOf(one)),
     });
     const from = this.origins.push({ state, way: mayBeUnreachable ? undefined : way }) - 1;
     this.steps.code.add({ label, from, before: statesOf(code), after: statesOf(spec) }, false);
