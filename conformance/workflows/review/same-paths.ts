@@ -152,16 +152,20 @@ class TwinSearch {
     this.compare(twins, ...visible);
     this.follow(twins, ...visible);
     this.follow(twins, ...internal);
+    this.followRefusals(twins, old, now);
+  }
 
-    const taken = labelsOf(ofKind([...old, ...now], 'visible'));
-    const was = labelsOf(ofKind(old, 'refused'));
-    const is = labelsOf(ofKind(now, 'refused'));
-    for (const label of distinct([...was, ...is])) {
-      // A version that always accepts the call has not stayed where it is.
-      if (taken.includes(label) && !(was.includes(label) && is.includes(label)))
-        this.isWhole = false;
-      else
+  private followRefusals(twins: Twins, old: Steps, now: Steps): void {
+    const { before, after } = this;
+    for (const label of labelsOf(ofKind([...old, ...now], 'refused'))) {
+      const kinds = [old, now].map((steps) =>
+        steps.filter((step) => step.label === label).map(({ kind }) => kind),
+      );
+      // A version that always accepts the call has not stayed where it is. If the other version
+      // never accepts it, the path ends at a reported change.
+      if (kinds.every((own) => own.length === 0 || own.includes('refused')))
         this.follow(twins, refusals(before, twins.old, label), refusals(after, twins.now, label));
+      else if (kinds.every((own) => own.includes('visible'))) this.isWhole = false;
     }
   }
 

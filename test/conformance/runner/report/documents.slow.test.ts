@@ -120,7 +120,7 @@ describe('review', () => {
     [CODE_ONLY, 'on Close: only the code takes it', { next: { spec: null }, path: ['Open'] }],
     [
       ELSEWHERE,
-      'on Close: Close leads to different states',
+      'on Close: it leads to different states',
       { differences: [{ spec: locked, code: shut }] },
     ],
     [INITIAL, 'on the initial states', { kind: 'initial' }],
