@@ -36,6 +36,11 @@ export interface ModelJob extends LinkedModel {
   readonly method: Method;
   /** A guess at the changed actions, for a wide model with generated states. */
   readonly touched?: readonly string[] | undefined;
+  /**
+   * True if every function in `calls` implements one of those actions, or a definition that they
+   * use. Our own code mirrors its specification, so no other action calls it.
+   */
+  readonly isConfined?: boolean;
   /** Set for a look. It counts only if it refutes, unless the review is quick. */
   readonly look?: Look | undefined;
   /**

@@ -42,8 +42,10 @@ export function firstLooks(all: readonly Affected[]): readonly ModelJob[] {
  */
 export function quickLooks(all: readonly Affected[]): readonly ModelJob[] {
   return byProtocol(all).flatMap((bindings) => {
-    const isConfined = bindings.every(({ jobs }) => jobs.every(({ calls }) => calls !== undefined));
-    const looks = isConfined ? looksAtTouched(bindings, false) : [];
+    const isInActions = bindings.every(({ jobs }) =>
+      jobs.every(({ calls }) => calls !== undefined),
+    );
+    const looks = isInActions ? looksAtTouched(bindings, false) : [];
     return looks.length > 0 ? looks : inOrder(bindings.flatMap(({ jobs }) => looksAtAll(jobs)));
   });
 }

@@ -147,6 +147,7 @@ function planBinding(
     binding.relation !== 'refines' && jobs.some((job) => job.hasGeneratedStates)
       ? touchedSteps(pairing, now.steps)
       : [];
+  const isConfined = functions?.every(({ name }) => touched.includes(name)) === true;
 
   return {
     ...usage,
@@ -157,6 +158,7 @@ function planBinding(
       ...job,
       calls: isOnlyOwnCode(job) ? calls : undefined,
       touched: job.hasGeneratedStates && touched.length > 0 ? touched : undefined,
+      isConfined: isConfined && isOnlyOwnCode(job),
     })),
     notRun,
   };

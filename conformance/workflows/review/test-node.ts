@@ -198,9 +198,14 @@ class ModelTest {
     return { version, result, trails };
   }
 
-  /** Tests the new code against an unchanged specification, and records nothing. */
+  /**
+   * Tests the new code against an unchanged specification, and records nothing. A generated state
+   * does not depend on earlier steps, so it need not take the actions that cannot reach the edit.
+   */
   runAlone(version: Bound): Promise<LockstepResult> {
-    const budget: Budget = { skips: ['properties'], inFull: this.job.touched };
+    const { touched, isConfined } = this.job;
+    const only = isConfined ? touched : undefined;
+    const budget: Budget = { skips: ['properties'], inFull: touched, only };
     return this.check(version, {}, budget, { onDifference: this.onDifference });
   }
 

@@ -40,6 +40,15 @@ describe('an edit of Paxos', () => {
     expect(out).toMatch(/^UNCHANGED {2}No reachable transition changed/m);
   });
 
+  // No run has two values in one ballot, and the model of the first look has only one acceptor.
+  test('that only a generated state of a later model shows is refuted', async () => {
+    const firstVote: Edit = [file, 'votes.map((m)', 'votes.slice(0, 1).map((m)'];
+    const { out } = await review(repository().commit().edit(firstVote));
+    expect(out).toMatch(
+      /disagree on Phase2a.*wide_4, in a state that may be unreachable.*^REFUTED/ms,
+    );
+  });
+
   test.each(['flexible', 'wide_4'])('that mends a bug is a change in %s', async (model) => {
     const project = repository().edit(bug).commit().edit([file, bug[2], bug[1]]);
     const { out } = await review(project, '--model', `paxos/${model}`);
