@@ -137,9 +137,10 @@ function resolveFirst(
   const options = { moduleResolution: ts.ModuleResolutionKind.Bundler, customConditions: ['node'] };
   for (const specifier of specifiers) {
     const { resolvedModule } = ts.resolveModuleName(specifier, from, options, host);
-    // The compiler would not emit the sources of a package.
-    if (resolvedModule !== undefined)
-      return { resolvedModule: { ...resolvedModule, isExternalLibraryImport: false } };
+    // The compiler would not emit the sources of a package, and it crashes if only the target of an
+    // alias has the extension `.ts`.
+    const plain = { isExternalLibraryImport: false, resolvedUsingTsExtension: false };
+    if (resolvedModule !== undefined) return { resolvedModule: { ...resolvedModule, ...plain } };
   }
   return { resolvedModule: undefined };
 }

@@ -64,6 +64,15 @@ test('a package of a workspace has its own options and aliases', () => {
   expect(observe(folder, 'lockstep', { main: './main.ts' }).main).toEqual(['left out', 'defined']);
 });
 
+test('the target of an alias may have the extension .ts', () => {
+  const folder = project({
+    'tsconfig.json': '{ "compilerOptions": { "paths": { "@box": ["./box.ts"] } } }',
+    'main.ts': "import { size } from '@box'; void size;",
+    'box.ts': `${BOX} export const size = 1;`,
+  });
+  expect(observe(folder, 'lockstep', { main: './main.ts' }).main).toEqual(['defined']);
+});
+
 test('compiled modules share Lockstep, packages and plain JavaScript with the modules of Node', () => {
   const main = `import { liveBinding } from 'lockstep-consensus/live';
     import { token } from 'library';
