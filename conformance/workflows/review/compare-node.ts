@@ -23,13 +23,14 @@ export interface Compared {
  * own.
  */
 export async function compareModels(
-  { looks, jobs, mayShareState }: Plan,
+  { looks, jobs, checks }: Plan,
   size: number,
   watcher: ReviewWatcher,
 ): Promise<Compared> {
   let models = await run({ looks, jobs }, size, watcher);
   const dropped = jobs.map(nameOf).filter((name) => !models.some((model) => model.name === name));
-  if (!mayShareState) return { models, dropped };
+  // Alone, a version runs with its own bounds and variables, which such a change may have altered.
+  const incomparable = new Set(checks.flatMap((one) => (one.mayWeaken ? one.models : [])));
 
   for (const version of ['after', 'before'] as const) {
     const hasDifference = models.some(({ refuted, changes }) => refuted > 0 || changes.length > 0);
@@ -37,22 +38,21 @@ export async function compareModels(
 
     const complete = new Set(models.filter((model) => model.complete).map(({ name }) => name));
     const again = jobs
-      .filter((job) => complete.has(nameOf(job)) && canConfirm(job, version))
+      .filter((job) => job.mayShareState && job.compares.code && complete.has(nameOf(job)))
+      .filter((job) => version === 'after' || !incomparable.has(nameOf(job)))
       .map((job) => withOneVersion(job, version));
     const silent = { ...watcher, onModel() {}, onDifference() {} };
     const results = await run({ jobs: again }, size, silent);
 
     models = models.map((model) => {
       const alone = results.find(({ name }) => name === model.name);
-      return alone === undefined ? model : confirmed(model, alone, version);
+      if (version === 'after' && alone !== undefined && alone.refuted > 0) return alone;
+      return alone === undefined || incomparable.has(model.name)
+        ? model
+        : confirmed(model, alone, version);
     });
   }
   return { models, dropped };
-}
-
-/** Alone, the old version runs with its own bounds, so it is comparable only if they match. */
-function canConfirm({ compares }: ModelJob, version: Version): boolean {
-  return compares.code && (version === 'after' || !compares.checks);
 }
 
 function withOneVersion(job: ModelJob, version: Version): ModelJob {
@@ -62,7 +62,6 @@ function withOneVersion(job: ModelJob, version: Version): ModelJob {
 
 /** A model's result stands only if the version takes the same steps when it runs alone. */
 function confirmed(model: ModelReview, alone: ModelReview, version: Version): ModelReview {
-  if (version === 'after' && alone.refuted > 0) return alone;
   if (!alone.complete) return { ...model, complete: false, leftOut: alone.unread ?? alone.leftOut };
   if (alone.digests.after === model.digests[version] && alone.refuted === 0) return model;
 

@@ -1,40 +1,53 @@
 /**
- * Identifies the steps of a graph, for a comparison with another thread. It uses fingerprints and
- * texts, because the ids of values and labels differ between threads. It is a sum, so the order of
- * the search does not matter.
+ * Identifies the behaviour of a graph, for a comparison with another thread.
+ *
+ * The set of steps is not enough, because hidden state may decide which step follows which path, as
+ * in a queue that the specification treats as a set. So each state gets a hash of its variables, and
+ * each round adds the hashes of the state's steps and their targets. After n rounds, a hash covers
+ * all paths of n steps. The rounds end when they tell no more states apart.
+ *
+ * Invariant: the result does not depend on the order of the search, on how the code represents its
+ * states, or on the ids of values and labels, which differ between threads.
+ *
+ * Tests: test/conformance/workflows/review/same-paths.test.ts and hidden-state.slow.test.ts.
  */
-import { mix, type SpecState } from '../../runner/index.ts';
+import { mix } from '../../runner/index.ts';
+import { sumOf } from '../../support/index.ts';
 import type { Step } from './edges.ts';
+import type { Graph } from './graph.ts';
 
-export class Digest {
-  private readonly texts: readonly string[];
-  private readonly labelHashes: number[] = [];
-  private a = 0;
-  private b = 0;
+/**
+ * @param texts the text of each label
+ * @param hashOf the hash of a state's variables
+ */
+export function digestOf(
+  { states, edges, initial }: Pick<Graph, 'states' | 'edges' | 'initial'>,
+  texts: readonly string[],
+  hashOf: (variables: number) => number,
+): string {
+  const labelHashes = texts.map(hashOfText);
+  // The label of internal work may contain a random id.
+  const hashOfStep = ({ label, call = label, kind }: Step<number>): number =>
+    kind === 'internal' ? 0 : mix(labelHashes[call] ?? 0, kind === 'visible' ? 1 : 2);
 
-  /** @param texts the text of each label */
-  constructor(texts: readonly string[]) {
-    this.texts = texts;
+  // A graph may also contain further forms of its states, to which no step leads.
+  const reached = new Set(initial.keys());
+  for (const n of reached) for (const { to } of edges.from(n)) reached.add(to);
+
+  let hashes = Int32Array.from(states, (one, n) => mix(hashOf(one), Number(n < initial.length)));
+  for (let known = 0; ; ) {
+    const classes = new Set([...reached].map((n) => hashes[n] ?? 0));
+    if (classes.size <= known) return `${classes.size} ${sumOf([...classes], (hash) => hash)}`;
+    known = classes.size;
+
+    const last = hashes;
+    hashes = last.map((hash, n) => {
+      const steps = new Set(edges.from(n).map((step) => mix(hashOfStep(step), last[step.to] ?? 0)));
+      return mix(hash, sumOf([...steps], (step) => step) | 0);
+    });
   }
+}
 
-  add(from: SpecState, steps: readonly Step<SpecState>[]): void {
-    for (const { label, to, kind } of steps) {
-      if (kind !== 'visible') continue;
-      const hash = this.hashOf(label);
-      this.a = (this.a + mix(mix(from.fpA, hash), to.fpA)) | 0;
-      this.b = (this.b + mix(mix(from.fpB, hash), to.fpB)) | 0;
-    }
-  }
-
-  text(): string {
-    return `${this.a} ${this.b}`;
-  }
-
-  private hashOf(label: number): number {
-    this.labelHashes[label] ??= [...(this.texts[label] ?? '')].reduce(
-      (hash, letter) => mix(hash, letter.codePointAt(0) ?? 0),
-      0,
-    );
-    return this.labelHashes[label];
-  }
+function hashOfText(text: string): number {
+  return [...text].reduce((hash, letter) => mix(hash, letter.codePointAt(0) ?? 0), 0);
 }

@@ -18,9 +18,8 @@ import {
   tlaValue,
   Unfinished,
 } from '../../runner/index.ts';
-import { Digest } from './digest.ts';
 import { Edges, type Step } from './edges.ts';
-import type { Labels, PathNumbers } from './labels.ts';
+import type { PathNumbers } from './labels.ts';
 
 /**
  * The explored part of a model. States are numbered in breadth-first order, and each form of a
@@ -42,7 +41,6 @@ export interface Graph {
   wayTo(n: number): Way;
   /** Numbers those paths, so that equal paths in two graphs have the same number. */
   numberPaths(numbering: PathNumbers): readonly number[];
-  readonly digest: string;
   /** True if a state may lack a step only because calls are in progress. */
   readonly hasRaces: boolean;
   /** The reason why a live system could not be explored further. */
@@ -94,7 +92,6 @@ export interface ExploreOptions {
   /** The indexes of the variables that identify a state in the graph, in order. */
   readonly variables: readonly number[];
   readonly maxStates: number;
-  readonly labels: Labels;
   /** Receives the number of states from time to time. It returns false to stop the search. */
   readonly onProgress: (states: number) => boolean;
 }
@@ -120,7 +117,7 @@ export function dataKey({ keyA, keyB }: Keyed): string {
 export async function explore<N extends Keyed>(
   heap: Heap,
   side: Side<N>,
-  { variables, maxStates, labels, onProgress }: ExploreOptions,
+  { variables, maxStates, onProgress }: ExploreOptions,
 ): Promise<Graph> {
   const identity = identityOf(heap, variables);
   const reached = new Reached<N>();
@@ -128,7 +125,6 @@ export async function explore<N extends Keyed>(
   const edges = new Edges();
   const refuted = new Map<number, ReadonlySet<number>>();
   const outside = new Set<number>();
-  const digest = new Digest(labels.texts);
   /** @returns the number of the state */
   const visit = (to: N, from: Entry<N> | undefined, label: number): number => {
     let n = reached.find(to);
@@ -155,7 +151,6 @@ export async function explore<N extends Keyed>(
   const expand = (from: Entry<N>): void => {
     const { number: n, kind } = from;
     const next = side.next(from.node);
-    if (kind === 'first') digest.add(from.node, next);
     const targets = next.map(({ label, to }) => visit(to, from, label));
     const hash = next.reduce((sum, { label, to }) => (sum + stepHash(from.node, label, to)) | 0, 0);
     done += 1;
@@ -218,7 +213,6 @@ export async function explore<N extends Keyed>(
       }
       return paths;
     },
-    digest: digest.text(),
     hasRaces: side.hasRaces === true,
     stopped,
     sameness,

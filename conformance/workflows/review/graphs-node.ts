@@ -39,6 +39,7 @@ import {
   summaryOf,
   violatedBy,
 } from './check-node.ts';
+import { digestOf } from './digest.ts';
 import {
   differenceOf,
   type ShownExample,
@@ -137,8 +138,8 @@ export class GraphComparison {
         graphs.every((graph) => graph.complete),
       changes,
       digests: {
-        before: pairs.find(([side]) => side !== 'specification')?.[1].digest,
-        after: own?.digest,
+        before: this.digest(pairs.find(([side]) => side !== 'specification')?.[1]),
+        after: this.digest(own),
       },
       ...(divergence && differenceIn(job, divergence, after, this.before)),
       refuted: Math.max(found, Number(divergence !== undefined)),
@@ -156,6 +157,12 @@ export class GraphComparison {
       limits: passed?.limits,
       hasAllOrders: graphs.every(({ sameness }) => sameness.hasAllForms),
     };
+  }
+
+  private digest(graph: Graph | undefined): string | undefined {
+    if (graph?.complete !== true || !this.job.mayShareState) return undefined;
+    const { heap } = this.after.model;
+    return digestOf(graph, this.labels.texts, (variables) => heap.hashOfA(variables));
   }
 
   /**
@@ -416,7 +423,6 @@ export class GraphComparison {
     return {
       variables: this.variables.map((name) => names.indexOf(name)),
       maxStates: this.limit,
-      labels: this.labels,
       onProgress: this.onProgress,
     };
   }

@@ -23,6 +23,11 @@ export interface ModelJob extends LinkedModel {
   /** Undefined for Lockstep's own protocols, which read no files, and for a new binding. */
   readonly watched: Watched | undefined;
   /**
+   * Whether the versions could influence each other in one thread, through a global variable or a
+   * package.
+   */
+  readonly mayShareState: boolean;
+  /**
    * The reason why equal steps would not show that the code is unchanged, if that is known in
    * advance.
    */

@@ -146,7 +146,8 @@ async function versionOf(
   const { url } = loadable(version, compile);
   const home = same?.loaded.home ?? join(snapshot.root, version.home);
   const loaded = { url, home, isOwn: version.isOwn };
-  const exported = same?.exported ?? (await exportsOf(loaded).catch(refuse));
+  const exported =
+    same?.exported ?? (await keepingEnvironment(() => exportsOf(loaded)).catch(refuse));
   const bindings = bindingsIn(exported);
   const twice = allModelsOf(bindings).find(
     (one, i, all) => all.findIndex((other) => other.name === one.name) < i,
@@ -156,6 +157,20 @@ async function versionOf(
       `Two models in ${name} are named ${twice.name}: give each binding its own \`protocol\``,
     );
   return { ...version, loaded, exported, bindings };
+}
+
+/**
+ * Undoes what a version does to `process.env` as it loads, for example with dotenv. The threads
+ * that run the other version would otherwise inherit it.
+ */
+async function keepingEnvironment<T>(load: () => Promise<T>): Promise<T> {
+  const original = { ...process.env };
+  try {
+    return await load();
+  } finally {
+    for (const name of Object.keys(process.env)) if (!(name in original)) delete process.env[name];
+    Object.assign(process.env, original);
+  }
 }
 
 /** The version before the file of bindings was added. */

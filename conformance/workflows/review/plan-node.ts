@@ -31,11 +31,6 @@ export interface Plan {
   readonly notRun: readonly string[];
   readonly after: Ready;
   readonly checks: readonly CheckChange[];
-  /**
-   * Whether the versions could influence each other in one thread, through a global variable or a
-   * package.
-   */
-  readonly mayShareState: boolean;
   /** Quick looks at the changed actions in the wide models, which run before the jobs. */
   readonly looks: readonly ModelJob[];
   /** In the order in which they run. */
@@ -100,7 +95,6 @@ export async function planReview(
     notRun: [...skipped, ...found.flatMap(({ notRun }) => notRun)],
     after,
     checks: scope.checks,
-    mayShareState: !scope.isClosed && !options.quick,
     looks: options.quick ? [] : firstLooks(found),
     jobs,
     apart: (reviewed) =>

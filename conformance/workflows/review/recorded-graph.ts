@@ -13,7 +13,6 @@ import {
   pairA,
   pairB,
 } from '../../runner/index.ts';
-import { Digest } from './digest.ts';
 import { Edges } from './edges.ts';
 import { dataKey, type Graph, type Way } from './graph.ts';
 import type { Labels } from './labels.ts';
@@ -27,7 +26,6 @@ import type { Identity } from './trails.ts';
 export class GraphRecorder<S, A extends Tagged> {
   private readonly labels: Labels;
   private readonly identity: Identity;
-  private readonly digest: Digest;
   private readonly states: number[] = [];
   private readonly edges: Edges = new Edges();
   private readonly paths: (() => PairPath<S, A>)[] = [];
@@ -38,7 +36,6 @@ export class GraphRecorder<S, A extends Tagged> {
   constructor(labels: Labels, identity: Identity) {
     this.labels = labels;
     this.identity = identity;
-    this.digest = new Digest(labels.texts);
   }
 
   readonly onPair: OnPair<S, A> = (pair, path, { sides, successors, isRepeat }) => {
@@ -51,7 +48,6 @@ export class GraphRecorder<S, A extends Tagged> {
 
     const steps = this.side.stepsTo(successors, pair);
     const n = this.numberOf(pair);
-    this.digest.add(pair, steps);
     this.paths[n] = path;
     this.edges.set(
       n,
@@ -93,7 +89,6 @@ export class GraphRecorder<S, A extends Tagged> {
           const { states: passed, labels } = wayTo(n);
           return passed.reduce((path, state, i) => numbering.of(path, labels[i - 1], state), -1);
         }),
-      digest: this.digest.text(),
       hasRaces: false,
       stopped: undefined,
       sameness: sameness ?? { formMatters: false, hasAllForms: true },

@@ -29,10 +29,10 @@ export interface PlannedJob extends ModelJob {
   readonly hasGeneratedStates: boolean;
 }
 
+const SOURCE = /\.([cm]?[jt]sx?|tla|md)$|(^|\/)package\.json$/;
+
 export class Scope {
   readonly checks: readonly CheckChange[];
-  /** Whether the imports of both versions show all the code and data that they use. */
-  readonly isClosed: boolean;
   /** The changed files that certainly no binding runs. */
   readonly besides: readonly string[];
   private readonly before: Ready;
@@ -61,16 +61,13 @@ export class Scope {
     this.options = options;
     const changed = repository.changed(range);
     this.changed = changed;
-    this.checks = [
-      ...(options.isOfProject ? this.removedFiles(repository) : []),
-      ...changedChecks(before.checks, after.checks),
-    ];
+    this.checks = [...this.lostFiles(repository), ...changedChecks(before.checks, after.checks)];
     const hasChild = both.some(({ bindings }) => bindings.some(isChild));
     const isContained =
       !after.isOwn && !hasChild && both.every((version) => isSelfContained(ts, version));
     // Lockstep's own protocols are pure functions, so their declarations show everything that they
     // use.
-    this.isClosed = isContained || after.isOwn;
+    const isClosed = isContained || after.isOwn;
     this.isSameCode = isContained && isSameCode(ts, before, after, changed);
     const specifications = new Set(
       both.flatMap((version) =>
@@ -79,7 +76,7 @@ export class Scope {
     );
     const others = changed.filter((path) => !specifications.has(path));
     const isUnused = (path: string): boolean =>
-      this.isClosed && /\.[cm]?[jt]s$/.test(path) && !both.some(({ texts }) => texts.has(path));
+      isClosed && /\.[cm]?[jt]s$/.test(path) && !both.some(({ texts }) => texts.has(path));
     this.besides = others.filter((path) => path.endsWith('.tla') || isUnused(path));
     const since = (base: string | undefined): readonly string[] =>
       base === undefined ? [] : repository.changed({ base, head: undefined });
@@ -97,6 +94,7 @@ export class Scope {
       working,
       snapshots: both.map(({ snapshot }) => snapshot.root),
       changed: [...old, ...now],
+      data: [...old, ...now].filter((path) => !specifications.has(path) && !SOURCE.test(path)),
       ignored: both.flatMap(({ snapshot }) => [...snapshot.ignored]),
       dependencies,
       isEdited: others.some((path) => !path.endsWith('.md')),
@@ -107,6 +105,7 @@ export class Scope {
       folder: repository.fromHere(after.home),
       checkedOut: isCheckedOut ? join(working, after.home) : undefined,
       watched: after.isOwn ? undefined : watched,
+      mayShareState: !isClosed && !options.quick,
       // Lockstep's own protocols are not watched, so every package counts.
       doubt: after.isOwn ? dependencies.map(ranWithInstalled)[0] : undefined,
       cwd,
@@ -177,13 +176,21 @@ export class Scope {
     return filesIn(this.before).filter((path) => !kept.includes(path));
   }
 
-  /** No run of a project's review loads a file of bindings that the change has removed. */
-  private removedFiles(repository: Repository): readonly CheckChange[] {
-    return this.removedBindings()
+  /** A new file with a default name is used in place of all that a search used to find. */
+  private hiddenBindings(): readonly string[] {
+    const { root, files } = this.before.snapshot;
+    if (this.options.binding !== undefined || isFile(root, this.after.entry)) return [];
+    const present = [...files].filter((path) => isFile(root, path));
+    return bindingsAmong(root, present).bindings.map(({ file }) => file);
+  }
+
+  /** No run of this command loads these files of bindings any longer. */
+  private lostFiles(repository: Repository): readonly CheckChange[] {
+    return (this.options.isOfProject ? this.removedBindings() : this.hiddenBindings())
       .map((file) => repository.fromHere(file))
       .filter((file) => !file.startsWith('..'))
       .map((file) => ({
-        subject: `The file of bindings ${file}`,
+        subject: `The check of ${file}`,
         change: 'removed',
         before: null,
         after: null,

@@ -93,8 +93,8 @@ interface PropertyCheck
 }
 
 /**
- * Finds the first invariant or action property that the specification violates. Liveness is left to
- * `lockstep check`.
+ * Finds the first assumption, invariant or action property that the specification violates. Liveness
+ * is left to `lockstep check`.
  */
 async function checkProperties(
   job: ModelJob,
@@ -118,6 +118,8 @@ async function checkProperties(
         liveness: model.liveness,
       }).notChecked,
     };
+  if (verdict === 'assumption')
+    return { violated: { property: property ?? '', path: [], link: undefined } };
   if (verdict !== 'safety')
     return {
       unchecked: `the check of the properties ended with the verdict "${verdict}"; run lockstep check`,

@@ -299,11 +299,12 @@ class ModelTest {
     };
   }
 
-  /** Uses the texts of the labels, because the ids of values and labels differ between threads. */
+  /** Uses texts and hashes, because the ids of labels and values differ between threads. */
   private digest({ version, result, trails }: Tested): string | undefined {
-    if (this.job.watched === undefined) return undefined;
-    const runs = trails(identityOf(version.model.heap, []))?.runs.map((run) =>
-      run.map(({ label }) => this.labels.texts[label]),
+    if (!this.job.mayShareState) return undefined;
+    const { model } = version;
+    const runs = trails(identityOf(model.heap, [...namesOf(model).keys()]))?.runs.map((run) =>
+      run.map(({ label, state }) => [this.labels.texts[label], model.heap.hashOfA(state())]),
     );
     return createHash('sha256')
       .update(JSON.stringify([result.states, result.transitions, runs]))

@@ -6,7 +6,7 @@
 import childProcess from 'node:child_process';
 import fs from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
-import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import workerThreads from 'node:worker_threads';
 import { isRegularFile, packageOf, pathIn } from '../../support/index-node.ts';
@@ -20,6 +20,8 @@ export interface Watched {
   readonly snapshots: readonly string[];
   /** The files in which a version differs from the working tree. */
   readonly changed: readonly string[];
+  /** Those of them that are neither source code nor specifications. */
+  readonly data: readonly string[];
   readonly ignored: readonly string[];
   readonly dependencies: readonly DependencyChange[];
   /** Whether a file other than a specification, a model's configuration or Markdown has changed. */
@@ -27,7 +29,10 @@ export interface Watched {
 }
 
 const READERS =
-  /^(readFile|open|openAsBlob|opendir|readdir|readlink|createReadStream|exists|access|l?stat|copyFile|cp)(Sync)?$/;
+  /^(readFile|open|openAsBlob|opendir|readdir|readlink|createReadStream|exists|access|l?stat|copyFile|cp|loadEnvFile)(Sync)?$/;
+
+/** Native code opens files without the functions of `fs`. */
+const NATIVE = /^node:(sqlite|wasi)$|\.node$/;
 
 /** The records cover all jobs of the thread, because a module is loaded only once. */
 const opened = new Set<string>();
@@ -43,8 +48,9 @@ let hasStartedProgram = false;
 export async function startWatching(): Promise<void> {
   if (preloaded !== undefined) return;
   preloaded = new Set(await loadedModules());
-  for (const api of [fs, fs.promises])
-    observe(api, READERS, (name, path) => {
+  for (const api of [fs, fs.promises, process])
+    observe(api, READERS, (name, given) => {
+      const path = name === 'loadEnvFile' ? (given ?? '.env') : given;
       const file = path instanceof URL ? fileURLToPath(path) : path;
       if (typeof file === 'string' || Buffer.isBuffer(file))
         (name.includes('dir') ? listed : opened).add(resolve(String(file)));
@@ -86,7 +92,7 @@ async function loadedModules(): Promise<readonly string[]> {
   urls.push(...Object.keys(createRequire(import.meta.url).cache));
   return urls
     .map((url) => (url.startsWith('file:') ? fileURLToPath(url) : url))
-    .filter((file) => isAbsolute(file));
+    .filter((file) => isAbsolute(file) || NATIVE.test(file));
 }
 
 /**
@@ -97,7 +103,7 @@ export async function sharedInput(watched: Watched): Promise<string | undefined>
   const modules = new Set((await loadedModules()).filter((file) => preloaded?.has(file) !== true));
   const engine = fs.realpathSync(packageOf().root);
   const files: string[] = [];
-  for (const file of new Set([...modules, ...opened, ...listed])) {
+  for (const file of [...new Set([...modules, ...opened, ...listed])].filter(isAbsolute)) {
     const real = fs.existsSync(file) ? fs.realpathSync(file) : file;
     // A project may be inside Lockstep's folder.
     const isEngine = ['dist', 'bin', 'conformance', 'src', 'package.json'].some(
@@ -109,6 +115,10 @@ export async function sharedInput(watched: Watched): Promise<string | undefined>
     const reason = doubtAbout(watched, real, modules.has(file), listed.has(file));
     if (reason !== undefined) return reason;
   }
+  const native = [...modules].find((name) => NATIVE.test(name));
+  const [data] = watched.data;
+  if (native !== undefined && data !== undefined)
+    return `${data} has changed, and ${basename(native)} may read it from the working tree in both versions`;
   return hasStartedProgram && watched.isEdited
     ? 'the code starts a process or a thread, which may read the working tree in both versions'
     : dependencyDoubt(watched.dependencies, {

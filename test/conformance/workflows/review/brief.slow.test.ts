@@ -133,7 +133,13 @@ test('a removed file of bindings is a changed check', async () => {
   rmSync(join(project.path, 'b/binding.js'));
   const { code, out } = await review(project);
   expect(code).toBe(20);
-  expect(out).toMatch(/The file of bindings \S*b\/binding.js was removed.*^CHANGED/ms);
+  expect(out).toMatch(/The check of \S*b\/binding.js was removed.*^CHANGED/ms);
+});
+
+test('a new file with a default name does not hide the bindings that a search found', async () => {
+  const project = twoBindings().edit(HELPER_BUG);
+  project.write({ 'binding.js': BINDING.replace('./lamps', './copy') });
+  expect((await review(project)).out).toMatch(/The check of b\/binding.js was removed.*^CHANGED/ms);
 });
 
 test('a change in one file of bindings does not hide a refutation in the next', async () => {

@@ -1,5 +1,6 @@
 /** A review says UNCHANGED only if each version ran with its own inputs. */
 import { spawnSync } from 'node:child_process';
+import { isBuiltin } from 'node:module';
 import { expect, test } from 'vitest';
 import { nodeArgs } from '../../../../conformance/support/threads.ts';
 import { Dial, type Edit, type Files, REVIEW } from './support.ts';
@@ -164,6 +165,54 @@ test('`lockstep review` gives no false pass when the old and the new version of 
   );
 });
 
+test.each([[[]], [['--quick']]])(
+  'a version does not set the environment of the other %j',
+  (more) => {
+    const dial = new Dial({ 'stride.js': "export const stride = +(process.env.STRIDE ??= '1');" });
+    dial.commit().edit(['stride.js', '1', '2']);
+    expect(review(dial, 'HEAD', ...more)).toMatch(/^REFUTED/m);
+  },
+);
+
+test('a changed file that process.loadEnvFile reads from the current folder rules out a pass', () => {
+  const dial = new Dial({
+    'stride.js': 'process.loadEnvFile(); export const stride = +process.env.STRIDE;',
+    '.env': 'STRIDE=2',
+  });
+  expect(review(dial.commit().edit(['.env', '2', '1']))).toMatch(
+    /\.env has changed.*^INCOMPLETE/ms,
+  );
+});
+
+test.skipIf(!isBuiltin('node:sqlite'))('only changed data rules out a pass with SQLite', () => {
+  const project = () =>
+    new Dial({
+      'stride.js': "import 'node:sqlite'; export const stride = 1;",
+      'dial.db': 'a',
+    }).commit();
+  expect(review(project().edit(['dial.db', 'a', 'b']))).toMatch(
+    /dial.db has changed.*^INCOMPLETE/ms,
+  );
+  expect(review(project().edit(['stride.js', '1', '2 - 1']))).toMatch(/^UNCHANGED/m);
+});
+
+test('a new constraint is not mistaken for global state', () => {
+  const dial = new Dial({ 'stride.js': "import 'node:os'; export const stride = 1;" })
+    .commit()
+    .edit(
+      ['Dial.tla', 'Top == 5', 'Top == 5\nShort == x < 2'],
+      ['Dial.cfg', 'PROPERTY Returns', 'PROPERTY Returns CONSTRAINT Short'],
+    );
+  const out = review(dial);
+  expect(out).toMatch(/^CHANGED/m);
+  expect(out).not.toContain('global state');
+});
+
+test('a false assumption is a violation', () => {
+  const dial = new Dial().commit().edit(['Dial.tla', 'Top == 5', 'Top == 5\nASSUME Size > Top']);
+  expect(review(dial)).toMatch(/^VIOLATED .* assumption/m);
+});
+
 test('code that calls process.exit makes the review fail with an error', () => {
   const dial = new Dial()
     .commit()
@@ -321,6 +370,6 @@ test('the review of a first binding does not show the existing code as added', (
 test('a binding that has moved to another file does not pass as new', () => {
   const dial = new Dial().commit();
   dial.git('mv', 'binding.js', 'moved.js');
-  expect(review(dial)).toMatch(/The file of bindings binding.js was removed.*exit 20/s);
+  expect(review(dial)).toMatch(/The check of binding.js was removed.*exit 20/s);
   expect(review(dial, 'moved.js')).toMatch(/removed binding in binding.js.*exit 21/s);
 });

@@ -75,6 +75,27 @@ describe('a cache that may evict any key', () => {
     expect(out).toMatch(/after Add\(1\), Add\(2\):.*Add\(3\).*- 1.*- 2.*^CHANGED/ms);
   });
 
+  test.each([
+    ['alone', []],
+    [
+      'with a new invariant',
+      [
+        ['Cache.cfg', 'Small', 'Small Fine'],
+        ['Cache.tla', 'Small ==', 'Fine == held # {9}\nSmall =='],
+      ],
+    ],
+  ] as const)('does not pass if a global variable hides that change, %s', async (_, more) => {
+    for (const assign of ['=', '??=']) {
+      const project = live().edit(
+        inCode('export const', `globalThis.evict ${assign} 'shift'; export const`),
+        inCode('keys.shift()', 'keys[globalThis.evict]()'),
+      );
+      const out = await review(project.commit().edit(inCode('shift', 'pop'), ...more));
+      Reflect.deleteProperty(globalThis, 'evict');
+      expect(out).toMatch(/share global state.*^INCOMPLETE/ms);
+    }
+  });
+
   test('changes if a refused call now reorders it', async () => {
     const touch = inCode('return;', 'return void (keys[0] === k && keys.reverse());');
     const out = await review(live().commit().edit(touch));

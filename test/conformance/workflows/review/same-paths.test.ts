@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { compareGraphs } from '../../../../conformance/workflows/review/changes.ts';
+import { digestOf } from '../../../../conformance/workflows/review/digest.ts';
 import { Edges, type Step } from '../../../../conformance/workflows/review/edges.ts';
 import type { Graph } from '../../../../conformance/workflows/review/graph.ts';
 import { Labels } from '../../../../conformance/workflows/review/labels.ts';
@@ -109,4 +110,22 @@ test('paths that cannot be followed give a doubt, and no change', () => {
 
   lazy.edges.set(0, [{ label: 0, kind: 'internal', isInexact: true, to: 2 }], [2]);
   expect(comparePaths(lazy, lazy, options)).toEqual(doubtful);
+});
+
+test('digests differ if a sequence of calls shows an edit, and ignore the numbers of states', () => {
+  const digest = (machine: Machine) => digestOf(graphOf(machine), labels.texts, (value) => value);
+  // These two states have the same variables.
+  const swapped = (n: number) => (n === 1 || n === 3 ? 4 - n : n);
+  fc.assert(
+    fc.property(machines, state, state, (old: Machine, from, to) => {
+      const now = old.with(from, [to, next(old, from, 1)]);
+      if (differ(old, now)) expect(digest(now)).not.toBe(digest(old));
+
+      const renumbered = old.map((_, n) =>
+        CALLS.map((call) => swapped(next(old, swapped(n), call))),
+      );
+      expect(digest(renumbered)).toBe(digest(old));
+    }),
+    { numRuns: 500 },
+  );
 });
