@@ -15,20 +15,19 @@ import { mix } from '../../runner/index.ts';
 import { sumOf } from '../../support/index.ts';
 import type { Step } from './edges.ts';
 import type { Graph } from './graph.ts';
+import type { Labels } from './labels.ts';
 
-/**
- * @param texts the text of each label
- * @param hashOf the hash of a state's variables
- */
+/** @param hashOf the hash of a state's variables */
 export function digestOf(
   { states, edges, initial }: Pick<Graph, 'states' | 'edges' | 'initial'>,
-  texts: readonly string[],
+  labels: Labels,
   hashOf: (variables: number) => number,
 ): string {
-  const labelHashes = texts.map(hashOfText);
-  // The label of internal work may contain a random id.
+  const ofLabel = labels.texts.map(hashOfText);
+  // Only an action's name counts for a hidden step, because its fields may contain a random id.
+  const ofAction = labels.texts.map((_, label) => hashOfText(`${labels.callOf(label).action}?`));
   const hashOfStep = ({ label, call = label, kind }: Step<number>): number =>
-    kind === 'internal' ? 0 : mix(labelHashes[call] ?? 0, kind === 'visible' ? 1 : 2);
+    (kind === 'visible' ? ofLabel[call] : ofAction[label]) ?? 0;
 
   // A graph may also contain further forms of its states, to which no step leads.
   const reached = new Set(initial.keys());

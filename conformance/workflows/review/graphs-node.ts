@@ -162,7 +162,7 @@ export class GraphComparison {
   private digest(graph: Graph | undefined): string | undefined {
     if (graph?.complete !== true || !this.job.mayShareState) return undefined;
     const { heap } = this.after.model;
-    return digestOf(graph, this.labels.texts, (variables) => heap.hashOfA(variables));
+    return digestOf(graph, this.labels, (variables) => heap.hashOfA(variables));
   }
 
   /**

@@ -113,7 +113,7 @@ test('paths that cannot be followed give a doubt, and no change', () => {
 });
 
 test('digests differ if a sequence of calls shows an edit, and ignore the numbers of states', () => {
-  const digest = (machine: Machine) => digestOf(graphOf(machine), labels.texts, (value) => value);
+  const digest = (machine: Machine) => digestOf(graphOf(machine), labels, (value) => value);
   // These two states have the same variables.
   const swapped = (n: number) => (n === 1 || n === 3 ? 4 - n : n);
   fc.assert(
