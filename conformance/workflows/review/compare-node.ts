@@ -5,11 +5,21 @@
 
 import { usageError } from '../../checker/index.ts';
 import { answerOf, CONFORM_LIMITS, type PoolWorker, runInPool } from '../../support/index-node.ts';
-import { type JobMessage, type Method, type ModelJob, type ModelReview, nameOf } from './job.ts';
+import {
+  emptyReview,
+  type JobMessage,
+  type Method,
+  type ModelJob,
+  type ModelReview,
+  nameOf,
+} from './job.ts';
 import type { Plan } from './plan-node.ts';
 import type { ReviewWatcher } from './request.ts';
 
 type Version = 'before' | 'after';
+
+const SHARED_STATE =
+  'a version takes other steps when it runs alone, so the versions seem to share global state';
 
 export interface Compared {
   readonly models: readonly ModelReview[];
@@ -19,30 +29,48 @@ export interface Compared {
 
 /**
  * Compares the versions in each model. They run in one thread, where shared state could make them
- * seem equal. If that is possible, equality is confirmed by running each version in threads of its
- * own.
+ * seem equal, or make the new one fail. If that is possible, the result is confirmed by running
+ * each version in threads of its own.
  */
 export async function compareModels(
   { looks, jobs, checks }: Plan,
   size: number,
   watcher: ReviewWatcher,
 ): Promise<Compared> {
-  let models = await run({ looks, jobs }, size, watcher);
+  const silent = { ...watcher, onModel() {}, onDifference() {} };
+  const runAlone = (
+    some: readonly ModelJob[],
+    version: Version,
+  ): Promise<readonly ModelReview[]> => {
+    const shared = some.filter((job) => job.mayShareState && job.compares.code);
+    return run({ jobs: shared.map((job) => withOneVersion(job, version)) }, size, silent);
+  };
+
+  const together = await run({ looks, jobs }, size, watcher);
+  let models = together.map((model) => (model.stale ? withdrawn(model, model.stale) : model));
   const dropped = jobs.map(nameOf).filter((name) => !models.some((model) => model.name === name));
+
+  for (const refuted of models.filter((model) => model.refuted > 0)) {
+    const own = jobs.filter((job) => nameOf(job) === refuted.name);
+    const [alone] = await runAlone(own, 'after');
+    if (alone?.complete !== true || alone.refuted > 0) break;
+    models = models.map((model) => (model === refuted ? withdrawn(model, SHARED_STATE) : model));
+  }
+
   // Alone, a version runs with its own bounds and variables, which such a change may have altered.
   const incomparable = new Set(checks.flatMap((one) => (one.mayWeaken ? one.models : [])));
 
   for (const version of ['after', 'before'] as const) {
-    const hasDifference = models.some(({ refuted, changes }) => refuted > 0 || changes.length > 0);
-    if (hasDifference) break;
+    // `CHANGED` still says that the new code agrees with its specification.
+    const isDecided = ({ refuted, changes }: ModelReview): boolean =>
+      refuted > 0 || (version === 'before' && changes.length > 0);
+    if (models.some(isDecided)) break;
 
     const complete = new Set(models.filter((model) => model.complete).map(({ name }) => name));
     const again = jobs
-      .filter((job) => job.mayShareState && job.compares.code && complete.has(nameOf(job)))
-      .filter((job) => version === 'after' || !incomparable.has(nameOf(job)))
-      .map((job) => withOneVersion(job, version));
-    const silent = { ...watcher, onModel() {}, onDifference() {} };
-    const results = await run({ jobs: again }, size, silent);
+      .filter((job) => complete.has(nameOf(job)))
+      .filter((job) => version === 'after' || !incomparable.has(nameOf(job)));
+    const results = await runAlone(again, version);
 
     models = models.map((model) => {
       const alone = results.find(({ name }) => name === model.name);
@@ -64,10 +92,12 @@ function withOneVersion(job: ModelJob, version: Version): ModelJob {
 function confirmed(model: ModelReview, alone: ModelReview, version: Version): ModelReview {
   if (!alone.complete) return { ...model, complete: false, leftOut: alone.unread ?? alone.leftOut };
   if (alone.digests.after === model.digests[version] && alone.refuted === 0) return model;
+  return { ...model, complete: false, leftOut: SHARED_STATE };
+}
 
-  const leftOut =
-    'a version takes other steps when it runs alone, so the versions seem to share global state';
-  return { ...model, complete: false, leftOut };
+/** Replaces a result that says nothing about the version under review. */
+function withdrawn({ name, binding, method, seconds }: ModelReview, why: string): ModelReview {
+  return { ...emptyReview(name, binding, method), seconds, unread: why };
 }
 
 /**

@@ -6,9 +6,9 @@ import type { StateLink } from '../../explorer/index.ts';
 import type { DivergenceDocument, Limit, LockstepResult } from '../../runner/index.ts';
 import type { Change } from './changes.ts';
 import type { ShownExample } from './examples-node.ts';
+import type { Watched } from './inputs-node.ts';
 import type { LinkedModel } from './links-node.ts';
 import type { Ready } from './versions-node.ts';
-import type { Watched } from './watch-node.ts';
 
 export interface ModelJob extends LinkedModel {
   readonly cwd: string;
@@ -151,6 +151,8 @@ export interface ModelReview {
   readonly seconds: number;
   /** The reason why the model was not compared. */
   readonly unread?: string | undefined;
+  /** The reason why the code that ran may not be the version under review. */
+  readonly stale?: string | undefined;
   /** The reason why a change of the code could not be looked for, or not in all states. */
   readonly leftOut?: string | undefined;
   /** The reason why the code may have states that the comparison did not tell apart. */

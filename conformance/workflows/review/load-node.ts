@@ -1,6 +1,6 @@
 /** Copies the two versions of a review, and loads their bindings and models. */
 import { join, posix } from 'node:path';
-import { orUndefined, usageError } from '../../checker/index.ts';
+import { orUndefined, usageError, withHint } from '../../checker/index.ts';
 import type { Compiler } from '../../mutation/index-node.ts';
 import type { AnyBinding } from '../../runner/index.ts';
 import { bindingsIn, hasName, type Selected } from '../../runner/index-node.ts';
@@ -22,6 +22,11 @@ import {
   readVersion,
   type Version,
 } from './versions-node.ts';
+
+/** How packages complain about a name that is registered twice. */
+const TWICE = /already|duplicate|overwrit|redefine/i;
+const SHARED_PACKAGES =
+  'A review loads both versions into one thread. If the code registers a name as it loads, do that only if the name is still free.';
 
 export type Loaded = Omit<Ready, 'checks'>;
 
@@ -133,8 +138,10 @@ async function versionOf(
 ): Promise<Loaded> {
   if (!isFile(snapshot.root, entry)) throw usageError(`There is no ${entry} in ${name}`);
   const refuse = (error: unknown): never => {
-    throw usageError(
-      `The bindings in ${name} cannot be loaded by this version of lockstep: ${messageOf(error).replaceAll(snapshot.root, '.')}`,
+    const why = messageOf(error).replaceAll(snapshot.root, '.');
+    throw withHint(
+      usageError(`The bindings in ${name} cannot be loaded by this version of lockstep: ${why}`),
+      () => (TWICE.test(why) ? SHARED_PACKAGES : undefined),
     );
   };
   let version: Version;

@@ -3,10 +3,11 @@ import type { AnyBinding } from '../../runner/index.ts';
 import { once, stopwatch } from '../../support/index.ts';
 import type { JobContext } from '../../support/index-node.ts';
 import { bindingOf, OldVersionError } from './bounds-node.ts';
+import { sharedInput, staleInput } from './inputs-node.ts';
 import { emptyReview, type JobMessage, type ModelJob, type ModelReview, nameOf } from './job.ts';
 import { searchModel } from './search-node.ts';
 import { testModel } from './test-node.ts';
-import { sharedInput, startWatching } from './watch-node.ts';
+import { startWatching } from './watch-node.ts';
 
 /**
  * The first message is sent when the versions are loaded.
@@ -47,6 +48,8 @@ export async function work(
   };
   try {
     const found = { ...nothing, ...(await compared()) };
+    const stale = job.watched && (await staleInput(job.watched));
+    if (stale !== undefined) return { ...found, stale, seconds: seconds() };
     // The doubts below concern only the comparison of the versions.
     if (found.unread !== undefined || job.look !== undefined)
       return { ...found, seconds: seconds() };

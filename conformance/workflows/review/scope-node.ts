@@ -94,6 +94,7 @@ export class Scope {
       working,
       snapshots: both.map(({ snapshot }) => snapshot.root),
       changed: [...old, ...now],
+      stale: now,
       data: [...old, ...now].filter((path) => !specifications.has(path) && !SOURCE.test(path)),
       ignored: both.flatMap(({ snapshot }) => [...snapshot.ignored]),
       dependencies,

@@ -1,32 +1,11 @@
-/**
- * Watches which files a thread uses. Code can leave its snapshot, for example by a path from the
- * current folder. Both versions then read the same file, and would seem equal even if that file has
- * changed.
- */
+/** Records which files a thread uses, and whether it starts a program. */
 import childProcess from 'node:child_process';
 import fs from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
-import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import workerThreads from 'node:worker_threads';
-import { isRegularFile, packageOf, pathIn } from '../../support/index-node.ts';
-import { type DependencyChange, dependencyDoubt } from './dependencies-node.ts';
-import { isInPackage } from './snapshot-node.ts';
-
-export interface Watched {
-  /** The root of the working tree. */
-  readonly working: string;
-  /** The roots of the snapshots. */
-  readonly snapshots: readonly string[];
-  /** The files in which a version differs from the working tree. */
-  readonly changed: readonly string[];
-  /** Those of them that are neither source code nor specifications. */
-  readonly data: readonly string[];
-  readonly ignored: readonly string[];
-  readonly dependencies: readonly DependencyChange[];
-  /** Whether a file other than a specification, a model's configuration or Markdown has changed. */
-  readonly isEdited: boolean;
-}
+import { packageOf, pathIn } from '../../support/index-node.ts';
 
 const READERS =
   /^(readFile|open|openAsBlob|opendir|readdir|readlink|createReadStream|exists|access|l?stat|copyFile|cp|loadEnvFile)(Sync)?$/;
@@ -43,6 +22,7 @@ const listed = new Set<string>();
  */
 let preloaded: ReadonlySet<string> | undefined;
 let hasStartedProgram = false;
+let isPaused = false;
 
 /** Call this before the thread loads a version. */
 export async function startWatching(): Promise<void> {
@@ -67,7 +47,7 @@ function observe(api: object, names: RegExp, note: (name: string, first: unknown
   for (const name of Object.keys(api).filter((one) => names.test(one))) {
     const original: (...args: unknown[]) => unknown = Reflect.get(api, name);
     const noted = (args: unknown[]): unknown[] => {
-      note(name, args[0]);
+      if (!isPaused) note(name, args[0]);
       return args;
     };
     const observed = new Proxy(original, {
@@ -95,60 +75,58 @@ async function loadedModules(): Promise<readonly string[]> {
     .filter((file) => isAbsolute(file) || NATIVE.test(file));
 }
 
-/**
- * Returns the reason why a version may not have run with its own files, or undefined if there is
- * none.
- */
-export async function sharedInput(watched: Watched): Promise<string | undefined> {
-  const modules = new Set((await loadedModules()).filter((file) => preloaded?.has(file) !== true));
-  const engine = fs.realpathSync(packageOf().root);
-  const files: string[] = [];
-  for (const file of [...new Set([...modules, ...opened, ...listed])].filter(isAbsolute)) {
-    const real = fs.existsSync(file) ? fs.realpathSync(file) : file;
-    // A project may be inside Lockstep's folder.
-    const isEngine = ['dist', 'bin', 'conformance', 'src', 'package.json'].some(
-      (part) => pathIn(join(engine, part), real) !== undefined,
-    );
-    if (isEngine) continue;
-    // A link and its target may name different packages.
-    files.push(...new Set([file, real]));
-    const reason = doubtAbout(watched, real, modules.has(file), listed.has(file));
-    if (reason !== undefined) return reason;
-  }
-  const native = [...modules].find((name) => NATIVE.test(name));
-  const [data] = watched.data;
-  if (native !== undefined && data !== undefined)
-    return `${data} has changed, and ${basename(native)} may read it from the working tree in both versions`;
-  return hasStartedProgram && watched.isEdited
-    ? 'the code starts a process or a thread, which may read the working tree in both versions'
-    : dependencyDoubt(watched.dependencies, {
-        files,
-        preloaded: [...(preloaded ?? [])],
-        hasStartedProgram,
-      });
+/** A file or folder that the thread has loaded or read. */
+export interface Use {
+  readonly file: string;
+  /** The same without symbolic links. */
+  readonly real: string;
+  readonly isModule: boolean;
+  readonly isListed: boolean;
 }
 
-function doubtAbout(
-  { working, snapshots, changed, ignored }: Watched,
-  file: string,
-  isModule: boolean,
-  isListed: boolean,
-): string | undefined {
-  const [copied] = snapshots.flatMap((root) => pathIn(root, file) ?? []);
-  if (copied === undefined && snapshots.some((root) => pathIn(dirname(root), file) !== undefined))
-    return undefined;
-  const path = copied ?? pathIn(working, file);
-  if (isInPackage(path ?? file)) return undefined;
-  if (path === undefined)
-    return isModule
-      ? `${file} is outside the repository, so its earlier version is unknown`
-      : undefined;
-  const isMeant = (one: string): boolean => `${path}/`.startsWith(`${one}/`);
-  if (ignored.some(isMeant) && (isListed || isRegularFile(file)))
-    return `git ignores ${path}, so its earlier version is unknown`;
-  if (copied !== undefined) return undefined;
-  const shared = changed.find(
-    (one) => isMeant(one) || (isListed && pathIn(file, join(working, one)) !== undefined),
-  );
-  return shared && `${shared} has changed, but both versions read it from the working tree`;
+export interface Uses {
+  readonly all: readonly Use[];
+  /** The name of a native module, if one was loaded. */
+  readonly native: string | undefined;
+  readonly hasStartedProgram: boolean;
+  readonly preloaded: readonly string[];
+}
+
+export const realOf = (file: string): string =>
+  fs.existsSync(file) ? fs.realpathSync(file) : file;
+
+/** Runs a function without counting the files that it looks at. */
+function unwatched<T>(look: () => T): T {
+  isPaused = true;
+  try {
+    return look();
+  } finally {
+    isPaused = false;
+  }
+}
+
+/** @param judge may look at files, which do not count as used */
+export async function withUses<T>(judge: (uses: Uses) => T): Promise<T> {
+  const modules = new Set((await loadedModules()).filter((file) => preloaded?.has(file) !== true));
+  return unwatched(() => {
+    const engine = fs.realpathSync(packageOf().root);
+    // A project may be inside Lockstep's folder.
+    const isEngine = ({ real }: Use): boolean =>
+      ['dist', 'bin', 'conformance', 'src', 'package.json'].some(
+        (part) => pathIn(join(engine, part), real) !== undefined,
+      );
+    const all = [...new Set([...modules, ...opened, ...listed])].filter(isAbsolute).map((file) => ({
+      file,
+      real: realOf(file),
+      isModule: modules.has(file),
+      isListed: listed.has(file),
+    }));
+    const native = [...modules].find((name) => NATIVE.test(name));
+    return judge({
+      all: all.filter((use) => !isEngine(use)),
+      native,
+      hasStartedProgram,
+      preloaded: [...(preloaded ?? [])],
+    });
+  });
 }

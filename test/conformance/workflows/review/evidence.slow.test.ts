@@ -1,6 +1,8 @@
 /** A review says UNCHANGED only if each version ran with its own inputs. */
 import { spawnSync } from 'node:child_process';
+import { rmSync, symlinkSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { nodeArgs } from '../../../../conformance/support/threads.ts';
 import { Dial, type Edit, type Files, REVIEW } from './support.ts';
@@ -173,6 +175,60 @@ test.each([[[]], [['--quick']]])(
     expect(review(dial, 'HEAD', ...more)).toMatch(/^REFUTED/m);
   },
 );
+
+test('a correct change of both sides is not refuted by the environment of the old version', () => {
+  const dial = new Dial({ 'stride.js': "export const stride = +(process.env.STRIDE ??= '1');" });
+  dial.commit().edit(['stride.js', '1', '3'], ['Dial.tla', 'x + 1', 'x + 3']);
+  expect(review(dial)).toMatch(/share global state.*^INCOMPLETE/ms);
+});
+
+test('a change of both sides does not hide a bug that the environment masks', () => {
+  const dial = new Dial({
+    'stride.js': "export const stride = +(process.env.STRIDE ??= '1') + 0;",
+  });
+  dial.commit().edit(['stride.js', "'1') + 0", "'2') + 2"], ['Dial.tla', 'x + 1', 'x + 3']);
+  expect(review(dial)).toMatch(/^REFUTED/m);
+});
+
+test('a name that both versions register with a package is explained', () => {
+  const dial = new Dial({
+    'stride.js': "Object.defineProperty(process, 'dial', { value: {} }); export const stride = 1;",
+  });
+  expect(review(dial.commit().edit(['stride.js', '= 1', '= 2 - 1']))).toMatch(
+    /Cannot redefine.*both versions into one thread.*exit 1$/s,
+  );
+});
+
+test.each([
+  ['a link to a file', 'now', 'a/n.txt', 'b/n.txt'],
+  ['a link to a folder', 'now/n.txt', 'a', 'b'],
+  ['a link behind a link', 'outer/n.txt', 'a', 'b'],
+])('%s that the code follows from the current folder rules out a pass', (_, read, from, to) => {
+  const files = { 'stride.js': reading(`'${read}'`), 'a/n.txt': '2', 'b/n.txt': '1' };
+  const dial = new Dial(files, { now: from, outer: 'now' }).commit();
+  rmSync(join(dial.path, 'now'));
+  symlinkSync(to, join(dial.path, 'now'));
+  expect(review(dial)).toMatch(/now has changed, but both.*^INCOMPLETE/ms);
+});
+
+test('a folder in the current folder matters only if the change creates it', () => {
+  const dial = new Dial({
+    'stride.js': "import fs from 'node:fs'; export const stride = fs.existsSync('extra') ? 1 : 2;",
+  }).commit();
+  dial.write({ 'extra/a.txt': '' });
+  expect(review(dial)).toMatch(/extra\/a.txt has changed.*^INCOMPLETE/ms);
+  dial.commit().write({ 'extra/b.txt': '' });
+  expect(review(dial)).toMatch(/^UNCHANGED/m);
+});
+
+test.each([
+  ['a bug', '1', '2', ['--quick']],
+  ['a repair', '2', '1', []],
+])('%s in data that is not checked out is neither passed nor refuted', (_, old, now, more) => {
+  const dial = new Dial({ 'stride.js': reading("'n.txt'"), 'n.txt': old }).commit();
+  dial.edit(['n.txt', old, now]).commit().edit(['n.txt', now, old]);
+  expect(review(dial, 'HEAD~..HEAD', ...more)).toMatch(/check out the version.*^INCOMPLETE/ms);
+});
 
 test('a changed file that process.loadEnvFile reads from the current folder rules out a pass', () => {
   const dial = new Dial({
