@@ -50,7 +50,8 @@ export async function compareModels(
   let models = together.map((model) => (model.stale ? withdrawn(model, model.stale) : model));
   const dropped = jobs.map(nameOf).filter((name) => !models.some((model) => model.name === name));
 
-  for (const refuted of models.filter((model) => model.refuted > 0)) {
+  // A difference within the old bounds need not occur within the new ones.
+  for (const refuted of models.filter((model) => model.refuted > 0 && !model.hasOldBounds)) {
     const own = jobs.filter((job) => nameOf(job) === refuted.name);
     const [alone] = await runAlone(own, 'after');
     if (alone?.complete !== true || alone.refuted > 0) break;

@@ -2,9 +2,9 @@
  * Identifies the behaviour of a graph, for a comparison with another thread.
  *
  * The set of steps is not enough, because hidden state may decide which step follows which path, as
- * in a queue that the specification treats as a set. So each state gets a hash of its variables, and
- * each round adds the hashes of the state's steps and their targets. After n rounds, a hash covers
- * all paths of n steps. The rounds end when they tell no more states apart.
+ * in a queue that the specification treats as a set. So each state gets a hash of its variables,
+ * and each round adds the hashes of the state's steps and their targets. After n rounds, a hash
+ * covers all paths of n steps. The rounds end when they tell no more states apart.
  *
  * Invariant: the result does not depend on the order of the search, on how the code represents its
  * states, or on the ids of values and labels, which differ between threads.

@@ -121,7 +121,10 @@ export class GraphComparison {
     // The check of a live system also tests its key, and notices mistakes in its binding.
     const isNeeded = isLive(after.binding) || (found > 0 && !isExplained);
     const checked = isNeeded && !this.checked?.divergence ? await this.checkAgain() : this.checked;
-    const divergence = isExplained ? undefined : checked?.divergence;
+    // In a graph, an exception looks like a refusal, so the check explains it better.
+    const hasThrown = checked?.divergence?.kind === 'code-failed';
+    const divergence = isExplained && !hasThrown ? undefined : checked?.divergence;
+    const difference = divergence && differenceIn(job, divergence, after, this.before);
     const isCut = checked?.verdict === 'incomplete' && checked.violation === undefined;
     const passed = checked?.verdict === 'divergent' ? undefined : checked && summaryOf(checked);
     const graphs = [...(own === undefined ? [] : [own]), ...pairs.flatMap(([, ...both]) => both)];
@@ -136,12 +139,12 @@ export class GraphComparison {
         !isCut &&
         !this.isTimeUp &&
         graphs.every((graph) => graph.complete),
-      changes,
+      changes: changes.filter(({ action }) => !hasThrown || action !== difference?.disputedAction),
       digests: {
         before: this.digest(pairs.find(([side]) => side !== 'specification')?.[1]),
         after: this.digest(own),
       },
-      ...(divergence && differenceIn(job, divergence, after, this.before)),
+      ...difference,
       refuted: Math.max(found, Number(divergence !== undefined)),
       leftOut:
         (isCut ? faultOf(checked, this.limit) : checked?.live?.pending) ??

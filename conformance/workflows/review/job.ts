@@ -123,6 +123,8 @@ export interface ModelReview {
   readonly depth: number;
   /** Whether the binding is new, so that its code was compared only with its specification. */
   readonly isNew?: boolean;
+  /** True if a search has used the old bounds, because the old specification needs them. */
+  readonly hasOldBounds?: boolean;
   /** Whether the search or the test ran to its end. */
   readonly complete: boolean;
   readonly changes: readonly ModelChange[];

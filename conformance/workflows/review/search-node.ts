@@ -62,7 +62,8 @@ async function searchBothVersions(
   after: AnyBinding,
   onProgress: OnProgress,
 ): Promise<Partial<ModelReview>> {
-  const both = await boundAlike(job, before, after, boundTo(after, await newModel(job, after)));
+  const own = boundTo(after, await newModel(job, after));
+  const both = await boundAlike(job, before, after, own);
   const found = await new GraphComparison(job, ...both, onProgress).compare();
 
   // A changed specification may break a property in a state that the code does not reach.
@@ -81,6 +82,7 @@ async function searchBothVersions(
     ...checked,
     warnings: [...(found.warnings ?? []), ...warnings],
     removedChecks: removedChecks(...both),
+    hasOldBounds: both[1] !== own,
     leftOut: found.leftOut ?? unchecked,
     ...(isRandom && { unproved: CHANCE_OR_CLOCK }),
   };
@@ -93,8 +95,8 @@ interface PropertyCheck
 }
 
 /**
- * Finds the first assumption, invariant or action property that the specification violates. Liveness
- * is left to `lockstep check`.
+ * Finds the first assumption, invariant or action property that the specification violates.
+ * Liveness is left to `lockstep check`.
  */
 async function checkProperties(
   job: ModelJob,

@@ -264,6 +264,17 @@ test('a new constraint is not mistaken for global state', () => {
   expect(out).not.toContain('global state');
 });
 
+test('a new constraint does not hide a bug outside of it', () => {
+  const dial = new Dial({ 'stride.js': "import 'node:os'; export const stride = 1;" })
+    .commit()
+    .edit(
+      ['Dial.tla', 'Top == 5', 'Top == 5\nShort == x < 2'],
+      ['Dial.cfg', 'PROPERTY Returns', 'PROPERTY Returns CONSTRAINT Short'],
+      ['binding.js', 'act(dial) {', 'act(dial) { if (dial.x === 3) return;'],
+    );
+  expect(review(dial)).toMatch(/^REFUTED/m);
+});
+
 test('a false assumption is a violation', () => {
   const dial = new Dial().commit().edit(['Dial.tla', 'Top == 5', 'Top == 5\nASSUME Size > Top']);
   expect(review(dial)).toMatch(/^VIOLATED .* assumption/m);

@@ -165,6 +165,23 @@ describe('a cache that may evict any key', () => {
     expect(await review(project.edit(...newestFirst))).toMatch(/^VIOLATED .* Small/m);
   });
 
+  test('changes if the specification no longer names a call that the code must refuse', async () => {
+    const project = live()
+      .edit(
+        ['Cache.tla', 'k \\notin held', 'k \\notin held \\cup {3}'],
+        inCode('if (keys.includes', 'if (k === 3 || keys.includes'),
+      )
+      .commit()
+      .edit(['Cache.tla', 'k \\in 1 .. 3', 'k \\in 1 .. 2'], inCode('k === 3 || ', ''));
+    expect(await review(project)).toMatch(/The test of Add\(3\) was removed.*^CHANGED/ms);
+  });
+
+  test('shows an exception instead of a refusal', async () => {
+    const out = await review(live().commit().edit(inCode('keys.shift()', 'keys.evict()')));
+    expect(out).toMatch(/^Code and specification disagree on Add.*evict is not a function/);
+    expect(out).toMatch(/^REFUTED/m);
+  });
+
   test('names a parameter that the handler reads by a wrong name', async () => {
     const out = await review(live().commit().edit(inCode('{ k }', '{ key: k = 1 }')));
     expect(out).toMatch(/the binding may be at fault.*reads `key`.*^REFUTED/ms);
