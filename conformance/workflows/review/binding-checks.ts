@@ -21,7 +21,8 @@ function untried(before: Bound, after: Bound): readonly string[] {
   const textOf = ({ action, parameters }: Call): string => callText(action, parameters);
   const shapeOf = ({ action, parameters }: Call): string => `${action}/${parameters.length}`;
   const now = callsIn(after);
-  const [texts, shapes] = [new Set(now.map(textOf)), new Set(now.map(shapeOf))];
+  const texts = new Set(now.map(textOf));
+  const shapes = new Set(now.map(shapeOf));
 
   const lost = callsIn(before).filter((one) => shapes.has(shapeOf(one)) && !texts.has(textOf(one)));
   return uniqueBy(lost, shapeOf).map((one) => `The test of ${textOf(one)}`);

@@ -240,10 +240,11 @@ test('a changed file that process.loadEnvFile reads from the current folder rule
   );
 });
 
-test.skipIf(!isBuiltin('node:sqlite'))('only changed data rules out a pass with SQLite', () => {
+test('only changed data rules out a pass with native code', () => {
+  const native = isBuiltin('node:sqlite') ? 'node:sqlite' : 'node:wasi';
   const project = () =>
     new Dial({
-      'stride.js': "import 'node:sqlite'; export const stride = 1;",
+      'stride.js': `import '${native}'; export const stride = 1;`,
       'dial.db': 'a',
     }).commit();
   expect(review(project().edit(['dial.db', 'a', 'b']))).toMatch(
