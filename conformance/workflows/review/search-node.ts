@@ -120,8 +120,11 @@ async function checkProperties(
         liveness: model.liveness,
       }).notChecked,
     };
-  if (verdict === 'assumption')
-    return { violated: { property: property ?? '', path: [], link: undefined } };
+  if (verdict === 'assumption') {
+    // An assumption without a name is already called `assumption 1`.
+    const name = `assumption ${property?.replace(/^assumption /, '')}`;
+    return { violated: { property: name, path: [], link: undefined } };
+  }
   if (verdict !== 'safety')
     return {
       unchecked: `the check of the properties ended with the verdict "${verdict}"; run lockstep check`,
