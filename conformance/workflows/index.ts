@@ -124,7 +124,7 @@ export {
 } from './names/resolve.ts';
 export type { CheckChange } from './review/checks-node.ts';
 export type { StepOutcome } from './review/examples-node.ts';
-export type { ModelChange, ModelReview } from './review/job.ts';
+export { type ModelChange, type ModelReview, TIME_IS_UP } from './review/job.ts';
 export type { Counterpart, Side } from './review/places-node.ts';
 export type { ReviewWatcher } from './review/request.ts';
 export {

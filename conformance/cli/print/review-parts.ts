@@ -2,13 +2,14 @@
 import { linkText } from '../../explorer/index.ts';
 import type { Colors } from '../../runner/index-node.ts';
 import { counted, groupBy, truncate } from '../../support/index.ts';
-import type {
-  ActionChange,
-  CheckChange,
-  ModelChange,
-  ModelReview,
-  Review,
-  StepOutcome,
+import {
+  type ActionChange,
+  type CheckChange,
+  type ModelChange,
+  type ModelReview,
+  type Review,
+  type StepOutcome,
+  TIME_IS_UP,
 } from '../../workflows/index.ts';
 import { differingModel } from './review-rules.ts';
 import { firstFew, more } from './review-verdict.ts';
@@ -182,13 +183,12 @@ export function unread({ models }: Review, most: number = Infinity): readonly st
     );
   const lines = (title: string, field: 'unread' | 'leftOut' | 'unproved'): readonly string[] =>
     [...groupBy(models, (model) => model[field])].flatMap(([why, same]) =>
-      why === undefined ? [] : `${title}: ${namesOf(same)}: ${why}`,
+      why === undefined || why === TIME_IS_UP ? [] : `${title}: ${namesOf(same)}: ${why}`,
     );
   const partial = models
     .filter(
       (model) =>
-        model.unread === undefined &&
-        model.leftOut === undefined &&
+        (model.unread ?? model.leftOut ?? TIME_IS_UP) === TIME_IS_UP &&
         model.violated === undefined &&
         !model.complete &&
         model.refuted === 0,

@@ -85,6 +85,8 @@ export type OnProgress = (states: number) => boolean;
  */
 export type JobMessage = number | { readonly differsIn: string | undefined };
 
+export const TIME_IS_UP = 'the time limit was reached';
+
 /** Thrown to end a check when the time is up. */
 export class TimeUp extends Error {}
 

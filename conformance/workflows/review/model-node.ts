@@ -4,7 +4,14 @@ import { once, stopwatch } from '../../support/index.ts';
 import type { JobContext } from '../../support/index-node.ts';
 import { bindingOf, OldVersionError } from './bounds-node.ts';
 import { sharedInput, staleInput } from './inputs-node.ts';
-import { emptyReview, type JobMessage, type ModelJob, type ModelReview, nameOf } from './job.ts';
+import {
+  emptyReview,
+  type JobMessage,
+  type ModelJob,
+  type ModelReview,
+  nameOf,
+  TIME_IS_UP,
+} from './job.ts';
 import { searchModel } from './search-node.ts';
 import { testModel } from './test-node.ts';
 import { startWatching } from './watch-node.ts';
@@ -39,7 +46,7 @@ export async function work(
     progress(() => states);
     return Date.now() <= until && !isStopped();
   };
-  if (!onProgress(0)) return unread('the time limit was reached');
+  if (!onProgress(0)) return unread(TIME_IS_UP);
   const onDifference = (differsIn: string | undefined): void => send({ differsIn });
   const compared = async (): Promise<Partial<ModelReview>> => {
     if (job.method !== 'search')

@@ -46,6 +46,7 @@ import {
   NOT_CHECKED_OUT,
   ONLY_NEW,
   type OnProgress,
+  TIME_IS_UP,
   TimeUp,
 } from './job.ts';
 import { Labels } from './labels.ts';
@@ -90,8 +91,7 @@ export async function testModel(
     const { leftOut = found.leftOut, ...compared } = await test.compare(await before(), own);
     return { ...found, ...compared, leftOut, complete: true };
   } catch (error) {
-    if (error instanceof TimeUp)
-      return { states: test.states, ...found, leftOut: 'the time limit was reached' };
+    if (error instanceof TimeUp) return { states: test.states, ...found, leftOut: TIME_IS_UP };
     if (error instanceof OldVersionError)
       return { ...found, leftOut: `the earlier version does not run: ${error.message}` };
     throw error;

@@ -273,7 +273,7 @@ describe('the time limit', () => {
         '(level) => (level === 9 && later(), ',
       ]);
       const { code, out } = await review(project.commit().edit(REFACTORING));
-      expect(out).toContain('Partly compared: tank/far: the time limit was reached');
+      expect(out).toMatch(/^Partly explored: tank\/far .* --time-limit/m);
       expect(code).toBe(21);
     },
   );
