@@ -27,6 +27,7 @@ it('every environment variable that a test reads is an input, or is known not to
     'TERM',
     'FORBID',
     'INPUT_TOKEN',
+    'STRIDE',
   ];
   const code = paths
     .filter((path) => /^test\/.*\.(ts|mjs)$/.test(path))
