@@ -16,7 +16,7 @@ const paths = [...readCheckout(root).files.keys()];
 
 it('every environment variable that a test reads is an input, or is known not to matter', () => {
   // The first two name programs, whose versions are inputs. CI_COSTS only names a report. The tests
-  // set the last two themselves.
+  // set the last three themselves.
   const others = [
     'CHROMIUM_PATH',
     'TLA2TOOLS_JAR',
