@@ -29,44 +29,51 @@ export interface Watched {
   readonly isEdited: boolean;
 }
 
-/** Returns the reason why the new version may not have run with its own files, if there is one. */
-export async function staleInput(watched: Watched): Promise<string | undefined> {
+export interface InputDoubts {
+  /** The reason why the new version may not have run with its own files. */
+  readonly stale?: string | undefined;
+  /** The reason why the two versions may have read one file, in which they should differ. */
+  readonly shared?: string | undefined;
+}
+
+export function inputDoubts(watched: Watched): Promise<InputDoubts> {
+  return withUses((uses) => ({
+    stale: staleInput(watched, uses),
+    shared: sharedInput(watched, uses),
+  }));
+}
+
+function staleInput(watched: Watched, uses: Uses): string | undefined {
   const { stale } = watched;
-  if (stale.length === 0) return undefined;
-  const file = await withUses((uses) =>
-    uses.hasStartedProgram
-      ? stale[0]
-      : (readInWorkingTree(watched, stale, uses) ?? nativeData(watched, stale, uses)),
-  );
+  const file = uses.hasStartedProgram
+    ? stale[0]
+    : (readInWorkingTree(watched, stale, uses) ?? nativeData(watched, stale, uses));
   return (
     file &&
     `the code may read ${file} from the working tree, where it differs, so check out the version under review`
   );
 }
 
-/** Returns the reason why a version may not have run with its own files, if there is one. */
-export function sharedInput(watched: Watched): Promise<string | undefined> {
-  return withUses((uses) => {
-    const [unknown] = uses.all.flatMap((use) => withoutHistory(watched, use) ?? []);
-    if (unknown !== undefined) return `${unknown}, so its earlier version is unknown`;
+function sharedInput(watched: Watched, uses: Uses): string | undefined {
+  const [unknown] = uses.all.flatMap((use) => withoutHistory(watched, use) ?? []);
+  if (unknown !== undefined) return `${unknown}, so its earlier version is unknown`;
 
-    const shared = readInWorkingTree(watched, watched.changed, uses);
-    if (shared !== undefined)
-      return `${shared} has changed, but both versions read it from the working tree`;
-    const data = nativeData(watched, watched.changed, uses);
-    if (data !== undefined)
-      return `${data} has changed, and ${basename(uses.native ?? '')} may read it from the working tree in both versions`;
+  const shared = readInWorkingTree(watched, watched.changed, uses);
+  if (shared !== undefined)
+    return `${shared} has changed, but both versions read it from the working tree`;
+  const data = nativeData(watched, watched.changed, uses);
+  if (data !== undefined)
+    return `${data} has changed, and ${basename(uses.native ?? '')} may read it from the working tree in both versions`;
 
-    const { hasStartedProgram, preloaded } = uses;
-    return hasStartedProgram && watched.isEdited
-      ? 'the code starts a process or a thread, which may read the working tree in both versions'
-      : dependencyDoubt(watched.dependencies, {
-          // A link and its target may name different packages.
-          files: uses.all.flatMap(({ file, real }) => [...new Set([file, real])]),
-          preloaded,
-          hasStartedProgram,
-        });
-  });
+  const { hasStartedProgram, preloaded } = uses;
+  return hasStartedProgram && watched.isEdited
+    ? 'the code starts a process or a thread, which may read the working tree in both versions'
+    : dependencyDoubt(watched.dependencies, {
+        // A link and its target may name different packages.
+        files: uses.all.flatMap(({ file, real }) => [...new Set([file, real])]),
+        preloaded,
+        hasStartedProgram,
+      });
 }
 
 /** Says why git has no versions of a file, unless it has, or the file belongs to a package. */

@@ -20,7 +20,7 @@ export interface ModelJob extends LinkedModel {
   readonly isNew: boolean;
   /** The parts that may differ between the versions. `checks` are the properties and the bounds. */
   readonly compares: { readonly code: boolean; readonly spec: boolean; readonly checks: boolean };
-  /** Undefined for Lockstep's own protocols, which read no files, and for a new binding. */
+  /** Undefined for Lockstep's own protocols, which read no files. */
   readonly watched: Watched | undefined;
   /**
    * Whether the versions could influence each other in one thread, through a global variable or a
@@ -42,8 +42,8 @@ export interface ModelJob extends LinkedModel {
   /** A guess at the changed actions, for a wide model with generated states. */
   readonly touched?: readonly string[] | undefined;
   /**
-   * True if every function in `calls` implements one of those actions, or a definition that they
-   * use. Our own code mirrors its specification, so no other action calls it.
+   * True if every function in `calls` has the name of one of those actions. They include each
+   * action whose code mentions such a function, even through others.
    */
   readonly isConfined?: boolean;
   /** Set for a look. It counts only if it refutes, unless the review is quick. */

@@ -3,7 +3,7 @@ import type { AnyBinding } from '../../runner/index.ts';
 import { once, stopwatch } from '../../support/index.ts';
 import type { JobContext } from '../../support/index-node.ts';
 import { bindingOf, OldVersionError } from './bounds-node.ts';
-import { sharedInput, staleInput } from './inputs-node.ts';
+import { inputDoubts } from './inputs-node.ts';
 import {
   emptyReview,
   type JobMessage,
@@ -55,12 +55,12 @@ export async function work(
   };
   try {
     const found = { ...nothing, ...(await compared()) };
-    const stale = job.watched && (await staleInput(job.watched));
+    const { stale, shared } = job.watched === undefined ? {} : await inputDoubts(job.watched);
     if (stale !== undefined) return { ...found, stale, seconds: seconds() };
     // The doubts below concern only the comparison of the versions.
     if (found.unread !== undefined || job.look !== undefined)
       return { ...found, seconds: seconds() };
-    const leftOut = found.leftOut ?? job.doubt ?? (job.watched && (await sharedInput(job.watched)));
+    const leftOut = found.leftOut ?? job.doubt ?? (job.isNew ? undefined : shared);
     return {
       ...found,
       leftOut,

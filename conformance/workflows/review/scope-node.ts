@@ -204,9 +204,7 @@ export class Scope {
    * A new binding is compared only with its specification. That must not hide an edit of a model or
    * a binding that existed before.
    */
-  private withoutOldVersion(
-    model: string,
-  ): Pick<ModelJob, 'before' | 'compares' | 'watched' | 'doubt'> {
+  private withoutOldVersion(model: string): Pick<ModelJob, 'before' | 'compares' | 'doubt'> {
     const { before, after, changed } = this;
     const removed = this.removedBindings(/binding[^/]*\.([cm]?[jt]s|json)$/i);
     const edited = filesOf(after, model).filter(
@@ -223,7 +221,6 @@ export class Scope {
     return {
       before: after.loaded,
       compares: { code: false, spec: false, checks: true },
-      watched: undefined,
       doubt,
     };
   }

@@ -1,8 +1,9 @@
 /** A review says UNCHANGED only if each version ran with its own inputs. */
 import { spawnSync } from 'node:child_process';
 import { rmSync, symlinkSync } from 'node:fs';
-import { isBuiltin } from 'node:module';
+import { createRequire, isBuiltin } from 'node:module';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { nodeArgs } from '../../../../conformance/support/threads.ts';
 import { Dial, type Edit, type Files, REVIEW } from './support.ts';
@@ -230,6 +231,18 @@ test.each([
   expect(review(dial, 'HEAD~..HEAD', ...more)).toMatch(/check out the version.*^INCOMPLETE/ms);
 });
 
+test('a new binding whose data is not checked out does not pass', () => {
+  const dial = new Dial({ 'stride.js': reading("'n.txt'"), 'n.txt': '1' });
+  const binding = dial.read('binding.js');
+  rmSync(join(dial.path, 'binding.js'));
+  dial.commit().write({ 'binding.js': binding, 'n.txt': '2' });
+  dial.commit().edit(['n.txt', '2', '1']);
+  expect(review(dial, 'HEAD~..HEAD')).toMatch(/check out the version.*^INCOMPLETE/ms);
+  // With one version, it does not matter that the data has changed.
+  dial.edit(['n.txt', '1', '1\n']).commit();
+  expect(review(dial, 'HEAD~2..HEAD')).toMatch(/^NEW.*exit \d+$/ms);
+});
+
 test('a changed file that process.loadEnvFile reads from the current folder rules out a pass', () => {
   const dial = new Dial({
     'stride.js': 'process.loadEnvFile(); export const stride = +process.env.STRIDE;',
@@ -240,8 +253,11 @@ test('a changed file that process.loadEnvFile reads from the current folder rule
   );
 });
 
-test('only changed data rules out a pass with native code', () => {
-  const native = isBuiltin('node:sqlite') ? 'node:sqlite' : 'node:wasi';
+test.each([
+  ['a module of Node', isBuiltin('node:sqlite') ? 'node:sqlite' : 'node:wasi'],
+  // The bundler's API loads its native addon.
+  ['an addon', pathToFileURL(createRequire(import.meta.url).resolve('rolldown')).href],
+])('only changed data rules out a pass with native code in %s', (_, native) => {
   const project = () =>
     new Dial({
       'stride.js': `import '${native}'; export const stride = 1;`,
