@@ -193,7 +193,9 @@ export function unread({ models }: Review, most: number = Infinity): readonly st
         !model.complete &&
         model.refuted === 0,
     )
-    .map(({ name, states }) => `${name} (${states.toLocaleString('en-US')} states)`);
+    .map(
+      ({ name, states }) => `${name} (${states === 0 ? 'not at all' : counted(states, 'state')})`,
+    );
   return [
     ...new Set(models.flatMap(({ warnings = [] }) => warnings.map((text) => `Warning: ${text}`))),
     ...lines('Not compared', 'unread'),

@@ -1,22 +1,18 @@
 /**
- * Runs the models of a review in threads. Every model gets a result or is dropped after a
- * refutation, or the review fails.
+ * Compares the versions in each model. They run in one thread, where shared state could make them
+ * seem equal, or make the new one fail. If that is possible, the result is confirmed by running
+ * each version in threads of its own.
  */
 
-import { usageError } from '../../checker/index.ts';
-import { answerOf, CONFORM_LIMITS, type PoolWorker, runInPool } from '../../support/index-node.ts';
-import {
-  emptyReview,
-  type JobMessage,
-  type Method,
-  type ModelJob,
-  type ModelReview,
-  nameOf,
-} from './job.ts';
+import { emptyReview, type ModelJob, type ModelReview, nameOf } from './job.ts';
 import type { Plan } from './plan-node.ts';
+import { runJobs } from './pool-node.ts';
 import type { ReviewWatcher } from './request.ts';
 
 type Version = 'before' | 'after';
+
+/** Runs one version in those of the named models in which the versions may share state. */
+type RunAlone = (names: readonly string[], version: Version) => Promise<readonly ModelReview[]>;
 
 const SHARED_STATE =
   'a version takes other steps when it runs alone, so the versions seem to share global state';
@@ -27,50 +23,64 @@ export interface Compared {
   readonly dropped: readonly string[];
 }
 
-/**
- * Compares the versions in each model. They run in one thread, where shared state could make them
- * seem equal, or make the new one fail. If that is possible, the result is confirmed by running
- * each version in threads of its own.
- */
 export async function compareModels(
   { looks, jobs, checks }: Plan,
   size: number,
   watcher: ReviewWatcher,
 ): Promise<Compared> {
   const silent = { ...watcher, onModel() {}, onDifference() {} };
-  const runAlone = (
-    some: readonly ModelJob[],
-    version: Version,
-  ): Promise<readonly ModelReview[]> => {
-    const shared = some.filter((job) => job.mayShareState && job.compares.code);
-    return run({ jobs: shared.map((job) => withOneVersion(job, version)) }, size, silent);
+  const runAlone: RunAlone = (names, version) => {
+    const shared = jobs
+      .filter((job) => names.includes(nameOf(job)) && job.mayShareState && job.compares.code)
+      .map((job) => withOneVersion(job, version));
+    return runJobs({ jobs: shared }, size, silent);
   };
 
-  const together = await run({ looks, jobs }, size, watcher);
-  let models = together.map((model) => (model.stale ? withdrawn(model, model.stale) : model));
-  const dropped = jobs.map(nameOf).filter((name) => !models.some((model) => model.name === name));
-
-  // A difference within the old bounds need not occur within the new ones.
-  for (const refuted of models.filter((model) => model.refuted > 0 && !model.hasOldBounds)) {
-    const own = jobs.filter((job) => nameOf(job) === refuted.name);
-    const [alone] = await runAlone(own, 'after');
-    if (alone?.complete !== true || alone.refuted > 0) break;
-    models = models.map((model) => (model === refuted ? withdrawn(model, SHARED_STATE) : model));
-  }
+  const together = await runJobs({ looks, jobs }, size, watcher);
+  const dropped = jobs.map(nameOf).filter((name) => !together.some((one) => one.name === name));
+  const current = together.map((model) => (model.stale ? withdrawn(model, model.stale) : model));
+  const refutable = await confirmRefutations(current, runAlone);
 
   // Alone, a version runs with its own bounds and variables, which such a change may have altered.
   const incomparable = new Set(checks.flatMap((one) => (one.mayWeaken ? one.models : [])));
+  return { models: await confirmAgreement(refutable, incomparable, runAlone), dropped };
+}
 
+/** Withdraws refutations until one stands when the new version runs alone. */
+async function confirmRefutations(
+  given: readonly ModelReview[],
+  runAlone: RunAlone,
+): Promise<readonly ModelReview[]> {
+  let models = given;
+  // A difference within the old bounds need not occur within the new ones.
+  for (const refuted of given.filter((model) => model.refuted > 0 && !model.hasOldBounds)) {
+    const [alone] = await runAlone([refuted.name], 'after');
+    if (alone?.complete !== true || alone.refuted > 0) break;
+    models = models.map((model) => (model === refuted ? withdrawn(model, SHARED_STATE) : model));
+  }
+  return models;
+}
+
+/**
+ * Repeats the complete models with one version at a time, until the verdict is decided.
+ * @param incomparable the models in which a version may rightly take other steps alone. They can
+ *   still refute the new version.
+ */
+async function confirmAgreement(
+  given: readonly ModelReview[],
+  incomparable: ReadonlySet<string>,
+  runAlone: RunAlone,
+): Promise<readonly ModelReview[]> {
+  let models = given;
   for (const version of ['after', 'before'] as const) {
     // `CHANGED` still says that the new code agrees with its specification.
     const isDecided = ({ refuted, changes }: ModelReview): boolean =>
       refuted > 0 || (version === 'before' && changes.length > 0);
     if (models.some(isDecided)) break;
 
-    const complete = new Set(models.filter((model) => model.complete).map(({ name }) => name));
-    const again = jobs
-      .filter((job) => complete.has(nameOf(job)))
-      .filter((job) => version === 'after' || !incomparable.has(nameOf(job)));
+    const again = models
+      .filter(({ name, complete }) => complete && (version === 'after' || !incomparable.has(name)))
+      .map(({ name }) => name);
     const results = await runAlone(again, version);
 
     models = models.map((model) => {
@@ -81,7 +91,7 @@ export async function compareModels(
         : confirmed(model, alone, version);
     });
   }
-  return { models, dropped };
+  return models;
 }
 
 function withOneVersion(job: ModelJob, version: Version): ModelJob {
@@ -99,136 +109,4 @@ function confirmed(model: ModelReview, alone: ModelReview, version: Version): Mo
 /** Replaces a result that says nothing about the version under review. */
 function withdrawn({ name, binding, method, seconds }: ModelReview, why: string): ModelReview {
   return { ...emptyReview(name, binding, method), seconds, unread: why };
-}
-
-/**
- * After a refutation, only the start of a few searches is worth waiting for. It may give a shortest
- * path, and the step of the old version.
- */
-const AFTERWARDS = { searches: 2, states: 1000 };
-
-/** Decides how much time and how many states each job gets. */
-class Schedule {
-  /**
-   * Each method has its own clock, so that tests take no time from searches. It starts when a
-   * thread has loaded the versions for its first job.
-   */
-  private readonly started: Map<Method, number> = new Map();
-  private readonly refuted: Set<string> = new Set();
-  /** The test that was the first to find a difference. It goes on until it has shrunk that. */
-  private shrinking: ModelJob | undefined;
-  private searches = 0;
-
-  start({ method }: ModelJob): void {
-    if (!this.started.has(method)) this.started.set(method, Date.now());
-  }
-
-  deadline({ method, milliseconds }: ModelJob): number | undefined {
-    const started = this.started.get(method);
-    return started === undefined ? undefined : started + milliseconds;
-  }
-
-  /** The job with its limits, or undefined if it is no longer needed. */
-  admit(job: ModelJob): ModelJob | undefined {
-    const deadline = this.deadline(job);
-    const timed = deadline === undefined ? job : { ...job, milliseconds: deadline - Date.now() };
-    if (this.refuted.size === 0) return timed;
-    if (!this.isWanted(job, 0) || ++this.searches > AFTERWARDS.searches) return undefined;
-    return { ...timed, maxStates: Math.min(job.maxStates, AFTERWARDS.states) };
-  }
-
-  /** Whether a job that has reached this many states may go on. */
-  isWanted(job: ModelJob, states: number): boolean {
-    const { method, binding } = job;
-    return (
-      this.refuted.size === 0 ||
-      job === this.shrinking ||
-      (method === 'search' && this.refuted.has(binding) && states <= 2 * AFTERWARDS.states)
-    );
-  }
-
-  /** Takes note of a difference that a test has not yet shrunk. @returns true if it is the first */
-  refute(job: ModelJob): boolean {
-    if (this.refuted.size > 0) return false;
-    this.refuted.add(job.binding);
-    this.shrinking = job;
-    return true;
-  }
-
-  /**
-   * Takes note of a result.
-   * @returns false if it was cut short after a refutation, and shows nothing
-   */
-  accept({ binding, refuted, complete, changes, violated }: ModelReview): boolean {
-    if (refuted > 0) this.refuted.add(binding);
-    return (
-      this.refuted.size === 0 || complete || refuted + changes.length > 0 || violated !== undefined
-    );
-  }
-}
-
-/**
- * After the time limit, the threads may be silent for this long, because not every phase of a model
- * reports progress.
- */
-const SILENCE_MS = 60_000;
-
-const NOT_NEEDED = 'the change is already refuted';
-
-async function run(
-  { looks = [], jobs }: Pick<Plan, 'jobs'> & Partial<Pick<Plan, 'looks'>>,
-  size: number,
-  watcher: ReviewWatcher,
-): Promise<readonly ModelReview[]> {
-  const isPreview = (job: ModelJob): boolean => looks.includes(job);
-  const pool = {
-    size,
-    interrupted: watcher.interrupted,
-    module: new URL('./model-node.ts', import.meta.url),
-    stopsItself: true,
-    threadLimits: CONFORM_LIMITS,
-  };
-  const schedule = new Schedule();
-  let heard = Date.now();
-
-  const results = await runInPool(
-    [...looks, ...jobs],
-    pool,
-    async (worker: PoolWorker<ModelJob, JobMessage, ModelReview>, planned) => {
-      const job = schedule.admit(planned);
-      if (job === undefined) return [];
-
-      const name = nameOf(job);
-      let reached = 0;
-      heard = Date.now();
-      const ending = await worker.run(job, {
-        onMessage(message) {
-          schedule.start(job);
-          heard = Date.now();
-          if (typeof message === 'number') {
-            reached = message;
-            watcher.onModelProgress(name, message);
-          } else if (schedule.refute(job)) watcher.onDifference(name, message.differsIn);
-        },
-        limit() {
-          if (!schedule.isWanted(job, reached)) return NOT_NEEDED;
-          const deadline = schedule.deadline(planned) ?? heard + planned.milliseconds;
-          const isSilent = Date.now() > Math.max(heard, deadline) + SILENCE_MS;
-          return isSilent ? 'the thread stopped responding' : undefined;
-        },
-      });
-
-      if (ending.k === 'limit' && ending.message === NOT_NEEDED) return [];
-      if (ending.k === 'crash' || ending.k === 'limit')
-        throw usageError(
-          `${name} was not compared, because ${ending.message}. Look for process.exit, an uncaught error or an endless loop in the code`,
-        );
-
-      const review = answerOf(ending);
-      if ((isPreview(planned) && review.refuted === 0) || !schedule.accept(review)) return [];
-      watcher.onModel(review);
-      return [review];
-    },
-  );
-  return results.flat();
 }

@@ -150,9 +150,8 @@ function planBinding(
     functions,
     jobs: jobs.map((job) => ({
       ...job,
-      calls: isOnlyOwnCode(job) ? calls : undefined,
+      ...(isOnlyOwnCode(job) && { calls, isConfined }),
       touched: job.hasGeneratedStates && touched.length > 0 ? touched : undefined,
-      isConfined: isConfined && isOnlyOwnCode(job),
     })),
     notRun,
   };
