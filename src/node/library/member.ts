@@ -5,6 +5,7 @@ import { membersOf } from '../../replica/elections.ts';
 import { whyNoName } from '../../replica/names.ts';
 import { OptionError } from '../server/contract/options.ts';
 import type { LockstepServer } from '../server/create-server.ts';
+import { fillDraft, replaceBackup } from '../server/disk/backup-file.ts';
 import { type Directory, isAddress } from '../server/membership/directory.ts';
 import type { Goal } from '../server/membership/membership.ts';
 import { leaderless } from '../server/turns.ts';
@@ -12,7 +13,6 @@ import type { Cancel } from '../server/world/world.ts';
 import type { Batch } from './batch.ts';
 import { CommandQueue, type Queued, type Scheduler } from './commands.ts';
 import { AbortError, QueryError, RejectedError, StoppedError, TimeoutError } from './errors.ts';
-import { Export } from './export.ts';
 import { type Box, type Outcome, resultOf } from './machine.ts';
 import type { Prepared } from './prepare.ts';
 import { saved } from './saving.ts';
@@ -144,7 +144,8 @@ export interface Member<S, C, R = undefined> {
   snapshot(options?: CallOptions): Promise<number>;
   /**
    * Writes the state of a linearizable read to a file for `restore`. The options apply to that
-   * read. If the write fails, the system's error is thrown.
+   * read. If the write fails, the system's error is thrown. After `stop()`, the export fails with
+   * `StoppedError` unless it can read the state within the 3 seconds that pending calls get.
    */
   exportSnapshot(path: string, options?: CallOptions): Promise<void>;
   /** @returns a function that removes the listener */
@@ -195,6 +196,9 @@ interface Waiting {
 /** Settles a call with the return value or the exception of `outcome`. */
 type Settle<T> = (outcome: () => T) => void;
 
+/** A stopping member refuses a `new` call, but serves a step of a `pending` call until it halts. */
+type CallKind = 'new' | 'pending';
+
 /** Milliseconds until a read is repeated while the digests of members differ. */
 const DISPUTE_RETRY = 50;
 const DEFAULT_TIMEOUT = 10_000;
@@ -230,7 +234,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   private readonly events = new EventEmitter();
   /** For each pending call, a function that fails it. */
   private readonly open: Set<(error: (mayHaveApplied: boolean) => Error) => void> = new Set();
-  private readonly exports: Set<Export> = new Set();
+  private pendingExports = 0;
   /**
    * Reads that arrive during a confirmation round wait here, and are confirmed together in the next
    * round.
@@ -367,22 +371,30 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     const { cluster = '', keepExport } = this.host;
     if (keepExport !== undefined)
       return this.look(options, (box) => keepExport(path, saved(box, this.lineage)));
-    const pending = new Export(path, () =>
-      this.look(options, (box) => {
-        const origin = { cluster, time: this.host.server.firstGroup.machine.time() };
-        return { origin, lines: snapshotLines(origin, saved(box, this.lineage)) };
-      }),
-    );
-    this.exports.add(pending);
-    await pending.run().finally(() => this.exports.delete(pending));
+    const linesOf = (box: Box<S>): Iterable<Buffer> => {
+      const origin = { cluster, time: this.host.server.firstGroup.machine.time() };
+      return snapshotLines(origin, saved(box, this.lineage));
+    };
+    this.checkRunning();
+    this.pendingExports += 1;
+    try {
+      // The read must wait for the draft even if the member is stopping, because a later export
+      // cannot cancel an export that has no draft.
+      await replaceBackup(path, async (draft) =>
+        fillDraft(draft, await this.look(options, linesOf, 'pending')),
+      );
+    } finally {
+      this.pendingExports -= 1;
+    }
   }
 
   /** A linearizable read. `use` runs before any further command changes the state. */
-  private look<T>(options: CallOptions, use: (box: Box<S>) => T): Promise<T> {
-    return this.call(options, (settle) => {
+  private look<T>(options: CallOptions, use: (box: Box<S>) => T, kind?: CallKind): Promise<T> {
+    const begin = (settle: Settle<T>): Waiting => {
       const forget = this.addReader((box) => settle(() => use(box)));
       return { giveUp: cancelling(forget, false) };
-    });
+    };
+    return this.call(options, begin, kind);
   }
 
   async addMember(
@@ -442,13 +454,12 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
 
   stop(): Promise<void> {
     const message = `${this.name} was stopped`;
-    for (const pending of this.exports) pending.readBeforeStop();
     this.ended ??= { message };
     this.stopping ??= this.host.stop(
       () => this.halt(this.host.server.control.disk.explain(message)),
       () =>
         this.open.size === 0 &&
-        this.exports.size === 0 &&
+        this.pendingExports === 0 &&
         this.host.server.firstGroup.digests?.finish() !== false,
     );
     return this.stopping;
@@ -469,12 +480,21 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     queueMicrotask(() => void this.stop().finally(() => this.emit('error', error)));
   }
 
-  private call<T>(options: CallOptions, begin: (settle: Settle<T>) => Waiting): Promise<T> {
+  /** @throws StoppedError if the member is stopping, has stopped or has failed */
+  private checkRunning(): void {
+    if (this.ended !== undefined)
+      throw new StoppedError(this.ended.message, false, this.ended.cause);
+  }
+
+  private call<T>(
+    options: CallOptions,
+    begin: (settle: Settle<T>) => Waiting,
+    kind: CallKind = 'new',
+  ): Promise<T> {
     return new Promise((resolve, reject) => {
       const { timeout = this.timeout, signal } = options;
       checkTimeout(timeout);
-      if (this.ended !== undefined)
-        throw new StoppedError(this.ended.message, false, this.ended.cause);
+      if (kind === 'new' || this.isHalted) this.checkRunning();
       if (signal?.aborted === true) throw new AbortError(false, signal.reason);
       const fail = (error: (mayHaveApplied: boolean) => Error): void =>
         settle(fails(error(waiting.giveUp())));

@@ -17,7 +17,7 @@ const FORMAT = 'lockstep-snapshot';
 const VERSION = 1;
 
 /** The source of an exported state. Releases up to 0.3.0 neither write nor read its `time`. */
-export type Origin = Omit<Salvaged<unknown>, 'value'>;
+type Origin = Omit<Salvaged<unknown>, 'value'>;
 
 /**
  * Returns the lines of a file. The first piece is taken before this function returns, which fixes
@@ -61,12 +61,6 @@ async function* linesIn(path: string): AsyncGenerator<string> {
   } finally {
     await finished(input.destroy()).catch(() => {});
   }
-}
-
-/** Reads only the header. @throws StoreError if it is invalid */
-export async function readOrigin(path: string): Promise<Origin | undefined> {
-  for await (const line of linesIn(path)) return originIn(parsed(line), path);
-  return undefined;
 }
 
 /** @throws StoreError unless the file is complete and unchanged */

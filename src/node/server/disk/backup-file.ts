@@ -8,9 +8,15 @@ import { inBackupFolder } from './backup-folders.ts';
 import { fillFile, hasCode, type Portions } from './files.ts';
 
 /**
- * Replaces a backup atomically, while other processes may do the same. Each writer creates a draft
- * before it reads the state, and deletes all earlier drafts before it renames its own. So a slow
- * writer cannot replace a backup that began later, and the draft of a killed writer does not stay.
+ * Replaces a backup atomically, while other processes may do the same. Each writer lists the
+ * drafts, creates its own, reads the state, fills its draft, deletes the listed drafts, and renames
+ * its own. So the draft of a killed writer does not stay.
+ *
+ * Once a writer A has renamed its draft, the file always contains every write that was acknowledged
+ * before A began. Suppose that B renames later. Then B's draft was not in A's list, because A has
+ * deleted those drafts, and no name is used twice. So B created its draft after A began, and read
+ * the state later still. A writer that fails or is killed only omits steps or deletes drafts.
+ *
  * Every call is asynchronous, because even closing a file can take long on a network share.
  */
 
@@ -35,16 +41,13 @@ export function fillDraft(draft: string, portions: Portions): Promise<void> {
 }
 
 /**
- * @param write reads the state, and writes it durably. It must open the draft with `r+`, which
- *   cannot create a deleted draft again. It is called again whenever a later backup has overtaken
- *   it.
- * @param check may throw to keep the present backup. It is called once no earlier draft can replace
- *   that backup any more.
+ * @param write reads the state, and writes it durably. It must not use a read that began before it
+ *   was called. It must open the draft with `r+`, which cannot create a deleted draft again. It is
+ *   called again whenever a later backup has overtaken it.
  */
 export async function replaceBackup<T>(
   path: string,
   write: (draft: string) => Promise<T>,
-  check?: (result: T) => Promise<void>,
 ): Promise<T> {
   const target = resolve(path);
   const folder = dirname(target);
@@ -63,7 +66,6 @@ export async function replaceBackup<T>(
       const result = await write(draft);
       await inBackupFolder(target, async () => {
         await removeAll(earlier);
-        await check?.(result);
         await rename(draft, target);
         await withFile(folder, 'r', promisify(fsync));
       });

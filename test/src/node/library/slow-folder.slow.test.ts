@@ -125,15 +125,46 @@ it('exports to slow folders leave threads for commands and for other exports', a
   expect(await stateIn(join(scratch, 'share/1'))).toBe(1);
 });
 
-it('an export finishes although its folder answers only after the member has stopped', async () => {
+it('stop() waits for an export whose folder answers late, and refuses new exports meanwhile', async () => {
   const a = await start('a');
   const file = join(scratch, 'share/backup');
   await a.submit(1);
   isAsleep = true;
   const exported = a.exportSnapshot(file);
+  const stopped = a.stop();
+  await expect(a.exportSnapshot(join(scratch, 'local'))).rejects.toMatchObject({
+    name: 'StoppedError',
+  });
+  expect(held).toHaveLength(1);
+  wake();
+  await Promise.all([exported, stopped]);
+  expect(await stateIn(file)).toBe(1);
+});
+
+it('an export that has read the state finishes after its member has stopped', async () => {
+  const a = await start('a');
+  const file = join(scratch, 'share/backup');
+  await a.submit(1);
+  vi.mocked(fs.promises.rename).mockImplementationOnce(async (from, to) => {
+    await a.stop();
+    await fs.promises.rename(from, to);
+  });
+  await a.exportSnapshot(file);
+  expect(await stateIn(file)).toBe(1);
+});
+
+it('an export fails and keeps the old backup if its folder answers only after the member has stopped', async () => {
+  const a = await start('a');
+  const file = join(scratch, 'share/backup');
+  await a.submit(1);
+  await a.exportSnapshot(file);
+  await a.submit(1);
+  isAsleep = true;
+  const exported = a.exportSnapshot(file);
   await a.stop();
   wake();
-  await exported;
+  await expect(exported).rejects.toMatchObject({ name: 'StoppedError', mayHaveApplied: false });
+  expect(await fs.promises.readdir(join(scratch, 'share'))).toEqual(['backup']);
   expect(await stateIn(file)).toBe(1);
 });
 
@@ -150,33 +181,6 @@ it('the slow export of a stopped member does not replace a later state', async (
   await again.exportSnapshot(file);
   wake();
   await expect(exported).rejects.toMatchObject({ name: 'StoppedError' });
-  expect(await stateIn(file)).toBe(2);
-});
-
-it('the export of a stopped member keeps a later state whose draft is renamed just before it would be deleted', async () => {
-  const a = await start('a');
-  const file = join(scratch, 'share/backup');
-  await a.submit(1);
-  isAsleep = true;
-  const older = a.exportSnapshot(file);
-  await a.stop();
-  isAsleep = false;
-  const again = await start('a');
-  await again.submit(1);
-  let resumeRename = (): void => {};
-  vi.mocked(fs.promises.rename).mockImplementationOnce(async (from, to) => {
-    wake();
-    await new Promise<void>((resolve) => {
-      resumeRename = resolve;
-    });
-    await fs.promises.rename(from, to);
-  });
-  const newer = again.exportSnapshot(file);
-  vi.mocked(fs.promises.rm).mockImplementationOnce(() => {
-    resumeRename();
-    return newer;
-  });
-  await expect(older).rejects.toMatchObject({ name: 'StoppedError' });
   expect(await stateIn(file)).toBe(2);
 });
 
