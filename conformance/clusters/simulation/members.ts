@@ -1,5 +1,6 @@
 import { asGiven } from '../../../src/core/assert.ts';
 import { read } from '../../../src/core/index.ts';
+import { parsed } from '../../../src/core/json.ts';
 import type { Batch } from '../../../src/node/library/batch.ts';
 import { RejectedError, StoppedError, TimeoutError } from '../../../src/node/library/errors.ts';
 import { type Box, type Codec, encoded, type Outcome } from '../../../src/node/library/machine.ts';
@@ -14,6 +15,7 @@ import type { Addresses } from './addresses.ts';
 import { isSameData } from './checks/disk.ts';
 import { ensure, Violation } from './checks/findings.ts';
 import type { Call, Subject } from './checks/replay.ts';
+import { valueDifference } from './checks/user-values.ts';
 import {
   anyOf,
   type Cluster,
@@ -41,6 +43,17 @@ function dataOf(value: unknown, codec: Codec<unknown> | undefined, name: string)
   return data.copy;
 }
 
+/** The caller's result has the defaults that `decode` adds, and the replay's result lacks them. */
+function isSameOutcome(
+  outcome: Outcome,
+  expected: unknown,
+  codec: Codec<unknown> | undefined,
+): boolean {
+  return outcome.result === undefined || codec === undefined
+    ? isSameData(JSON.stringify(outcome), JSON.stringify(expected))
+    : valueDifference(outcome.result, read.peek(expected, 'result'), codec, 'result') === undefined;
+}
+
 export function librarySubject({
   machine,
 }: UserMachine): Subject<Box<unknown>, Batch, readonly Outcome[]> {
@@ -49,6 +62,7 @@ export function librarySubject({
     app: (version) => prepare(inVersion(machine, version)).app,
     versionOf: ({ isLocal, version = 1 }) => (isLocal ? undefined : version),
     contents: ({ state }) => dataOf(unlabelled(state), machine.codec?.state, 'state'),
+    codec: machine.codec?.state,
     tickets: (batch) => batch.flatMap((x) => read.index(read.peek(x, 'ticket')) ?? []),
     results: (outcomes) =>
       outcomes.map((outcome) => ({ ...outcome, result: unlabelled(outcome.result) })),
@@ -269,7 +283,10 @@ export class Members implements Workload {
           JSON.stringify(dataOf(unlabelled(state), this.user.machine.codec?.state, 'state')),
         call,
       );
-      call.read((contents) => isSameData(seen, JSON.stringify(contents)));
+      const codec = this.user.machine.codec?.state;
+      call.read(
+        (contents) => valueDifference(parsed(seen), contents, codec, 'state') === undefined,
+      );
       this.countAnswer();
     } catch (error) {
       this.failed(call, error);
@@ -293,7 +310,7 @@ export class Members implements Workload {
       if (!(error instanceof RejectedError)) return this.failed(call, error);
       outcome = { rejected: error.message };
     }
-    call.wrote((expected) => isSameData(JSON.stringify(outcome), JSON.stringify(expected)));
+    call.wrote((expected) => isSameOutcome(outcome, expected, user.machine.codec?.result));
     this.countAnswer();
     // The other members may not have applied the command yet.
     const deposed = deposedIn(cluster, 0);

@@ -1,15 +1,13 @@
 import { asRecord } from '../../core/assert.ts';
 import type { Digest } from '../server/digests/digester.ts';
-import { cloneJson, firstDifference, isPlain } from '../server/values/json.ts';
+import { cloneJson } from '../server/values/json.ts';
 import { isSortedMap } from '../server/values/sorted-map.ts';
 import type { Steps } from '../server/world/steps.ts';
 import { digestOf, mix } from './digest.ts';
 import type { Codec } from './machine.ts';
+import { keepsData } from './same-state.ts';
 
-/**
- * Hashes a state that has a codec. A member that has loaded a snapshot has the defaults that
- * `decode` adds, and other members lack them.
- */
+/** Hashes a state that has a codec, with and without the defaults that `decode` adds. */
 
 /**
  * A state with fewer values always gets a full digest, which is cheap and settles a difference at
@@ -32,24 +30,6 @@ export function weightOf(data: unknown): number {
   return sum;
 }
 
-/** Whether `after` is the JSON data `before`, apart from added properties. */
-function isExtended(before: unknown, after: unknown): boolean {
-  if (typeof before !== 'object' || typeof after !== 'object' || before === null || after === null)
-    return before === after;
-  if (Array.isArray(before))
-    return (
-      Array.isArray(after) &&
-      before.length === after.length &&
-      before.every((item, n) => isExtended(item, after[n]))
-    );
-  if (!isPlain(before) || !isPlain(after)) return false;
-  for (const key in before) {
-    const part = asRecord(before)[key];
-    if (part !== undefined && !isExtended(part, asRecord(after)[key])) return false;
-  }
-  return true;
-}
-
 /** @param isFull whether to hash the state also as a snapshot would restore it */
 export function* digestWith<S>(codec: Codec<S>, state: S, isFull: boolean): Steps<Digest> {
   const data = codec.encode(state);
@@ -60,10 +40,8 @@ export function* digestWith<S>(codec: Codec<S>, state: S, isFull: boolean): Step
     yield;
     const again = codec.encode(copy);
     const { digest, cost } = yield* digestOf(again, 'encoded');
-    // `firstDifference` is far slower, but also finds defaults that are not encoded as properties.
     const onlyAdds =
-      digest !== own.digest &&
-      (isExtended(data, again) || firstDifference(state, copy, 'state') === undefined);
+      digest !== own.digest && keepsData({ state, data }, { state: copy, data: again });
     return { digest: own.digest, cost: own.cost + 2 * cost, ...(onlyAdds && { reloaded: digest }) };
   } catch {
     // A snapshot reports a `decode` that fails.

@@ -5,21 +5,21 @@ import { OptionError, settingsFor } from '../server/contract/options.ts';
 import { createEmbedded } from '../server/create-server.ts';
 import { DivergenceError } from '../server/digests/digester.ts';
 import { Machines } from '../server/simulation/machines.ts';
-import { anyDifference } from '../server/values/json.ts';
 import type { World } from '../server/world/world.ts';
 import { InvalidValueError } from './errors.ts';
 import {
   type Apply,
+  type Codec,
   encoded,
   type Inferred,
   type Machine,
   type Next,
   type ResultOf,
-  reloaded,
 } from './machine.ts';
 import { type Host, type Member, MemberHandle } from './member.ts';
 import { prepare } from './prepare.ts';
 import { checkCommon, checkKeys } from './replicate.ts';
+import { stateDifference } from './same-state.ts';
 
 /** Real members on a simulated clock, network and disks, for tests of a user's state machine. */
 
@@ -234,10 +234,14 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
       (best, member) => (this.versionOf(member) > this.versionOf(best) ? member : best),
       leader,
     );
-    const codec = this.runs.get(newest.name)?.machine.codec?.state;
+    const codec = this.codecOf(newest);
     const fault = codec && encoded(newest.state, codec, 'state').fault;
     if (fault !== undefined) throw new InvalidValueError(fault);
     return newest.state;
+  }
+
+  private codecOf({ name }: Member<S, C, R>): Codec<S> | undefined {
+    return this.runs.get(name)?.machine.codec?.state;
   }
 
   private versionOf({ name }: Member<S, C, R>): number {
@@ -253,26 +257,17 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
       `${this.versionOf(member)} ${this.runs.get(member.name)?.server.status().groups[0]?.applied}`;
     for (const member of members) {
       const first = members.find((other) => progressKey(other) === progressKey(member)) ?? member;
-      const path =
-        anyDifference(first.state, member.state, 'state') &&
-        anyDifference(this.withDefaults(first), this.withDefaults(member), 'state');
+      const path = stateDifference(
+        { state: first.state, codec: this.codecOf(first) },
+        { state: member.state, codec: this.codecOf(member) },
+        'state',
+      );
       if (path !== undefined)
         throw new Error(
           `${first.name} and ${member.name} differ at ${path}: apply depends on more than its arguments, or a codec loses data`,
           options,
         );
     }
-  }
-
-  /**
-   * The state with the defaults that its codec adds, which a member has only if it has loaded a
-   * snapshot.
-   */
-  private withDefaults({ name, state }: Member<S, C, R>): S {
-    const codec = this.runs.get(name)?.machine.codec?.state;
-    return codec === undefined || encoded(state, codec, 'state').fault !== undefined
-      ? state
-      : reloaded(state, codec);
   }
 
   private boot(name: string, world: World): Host<S>['server'] {

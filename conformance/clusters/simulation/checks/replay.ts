@@ -1,11 +1,12 @@
+import type { Codec } from '../../../../src/node/library/machine.ts';
 import type { EmbeddedApplication } from '../../../../src/node/server/contract/application.ts';
 import { decodeBatch } from '../../../../src/node/server/state/batch.ts';
 import type { Counted } from '../../../../src/node/server/state/snapshot-format.ts';
 import { Replicated } from '../../../../src/node/server/state/state-machine.ts';
 import { anyDifference } from '../../../../src/node/server/values/json.ts';
-import { isSameData } from './disk.ts';
 import { ensure, type Findings } from './findings.ts';
 import type { ReadRounds } from './reads.ts';
+import { valueDifference } from './user-values.ts';
 
 /**
  * Applies a group's committed entries to one more state machine, which never crashes and never
@@ -23,6 +24,8 @@ export interface Subject<V, O, R> {
   versionOf?(value: V): number | undefined;
   /** The state as JSON data. @param time the latest time in the log */
   contents(value: V, time: number): unknown;
+  /** The user's codec, if the contents are its output. */
+  readonly codec?: Codec<unknown> | undefined;
   tickets(op: O): readonly number[];
   /** The results of the operation's executed commands, in the order of their tickets. */
   results(response: R): readonly unknown[];
@@ -118,24 +121,22 @@ export class Replay<V, O, R> {
       'AppliedIsCommitted',
       () => `${server} has applied entry ${index}, which is not committed`,
     );
-    const expected = this.states[index] ?? '';
-    const found = this.stateText(state);
-    ensure(isSameData(expected, found), 'MachinesAgree', () => {
-      const a = JSON.parse(expected);
-      const b = JSON.parse(found);
-      const path = (anyDifference(a, b, '') ?? '').slice(1);
-      return `after entry ${index}, ${server} differs from a replay of the log at ${path}: apply depends on more than its arguments, or a snapshot loses data`;
-    });
+    const path = this.difference(this.states[index] ?? '', this.stateText(state));
+    ensure(
+      path === undefined,
+      'MachinesAgree',
+      () =>
+        `after entry ${index}, ${server} differs from a replay of the log at ${path}: apply depends on more than its arguments, or a snapshot loses data`,
+    );
   }
 
   /** Whether the first committed entries, followed by these others, give this state. */
   leadsTo(committed: number, others: readonly (string | undefined)[], value: V): boolean {
     const machine = new Replicated(this.newApp(), this.p.sessionTimeout);
     for (const entry of [...this.values.slice(0, committed), ...others]) machine.apply(entry);
-    const [expected, found] = [machine.value(), value].map((one) =>
-      JSON.stringify(this.p.subject.contents(one, machine.time())),
-    );
-    return isSameData(expected, found);
+    const textOf = (one: V): string =>
+      JSON.stringify({ state: this.p.subject.contents(one, machine.time()) });
+    return this.difference(textOf(machine.value()), textOf(value)) === undefined;
   }
 
   /** @param caller its commands must be executed in the order of their calls */
@@ -222,6 +223,17 @@ export class Replay<V, O, R> {
       !isBoth,
       'RefusedIsNotExecuted',
       () => 'a command is executed, although its client was told that it has no effect',
+    );
+  }
+
+  /** Returns the path of a difference between two JSON objects whose field `state` is contents. */
+  private difference(expected: string, found: string): string | undefined {
+    if (expected === found) return undefined;
+    const { state: ours, ...ourRest } = JSON.parse(expected);
+    const { state: theirs, ...theirRest } = JSON.parse(found);
+    return (
+      valueDifference(ours, theirs, this.p.subject.codec, 'state') ??
+      anyDifference(ourRest, theirRest, '')?.slice(1)
     );
   }
 
