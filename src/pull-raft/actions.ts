@@ -59,6 +59,7 @@ import type {
   HeartbeatRequest,
   HeartbeatResponse,
   Index,
+  Position,
   PullEntriesRequest,
   PullEntriesResponse,
   PullRaftConfig,
@@ -347,11 +348,12 @@ export function HandleUpdatePositionRequest(
   m: UpdatePositionRequest,
 ): PullRaftOutcome {
   if (m.term > s.currentTerm) return undefined;
-  const merged = mapOf(c.servers, (k) => {
-    const known = s.lastPosition[k] ?? NoPosition;
-    return k === i ? known : MaxPosition(known, m.positions[k] ?? NoPosition);
-  });
-  return { state: update(s, { lastPosition: same(s.lastPosition, merged) }), send: none() };
+  const known = (k: string): Position => s.lastPosition[k] ?? NoPosition;
+  const lastPosition = mapOf(c.servers, (k) =>
+    k === i ? known(k) : MaxPosition(known(k), m.positions[k] ?? NoPosition),
+  );
+  const isNew = c.servers.some((k) => lastPosition[k] !== known(k));
+  return { state: isNew ? { ...s, lastPosition } : s, send: none() };
 }
 
 /**

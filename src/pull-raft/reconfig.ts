@@ -77,10 +77,10 @@ export type Action =
 /** The next state, or `undefined` if the action is not enabled. */
 type Acted = ReplicaSet | undefined;
 
-/** All subsets of a sorted list. Each subset is sorted too. */
+/** All subsets of some names. Each subset is sorted. */
 export function subsets(all: readonly string[]): readonly (readonly string[])[] {
   const found: (readonly string[])[] = [none()];
-  for (const x of all) found.push(...found.map((S) => [...S, x]));
+  for (const x of all.toSorted()) found.push(...found.map((S) => [...S, x]));
   return found;
 }
 
@@ -398,7 +398,7 @@ export const invariants: Readonly<Record<string, (s: ReplicaSet) => boolean>> = 
 export function replicaSet(c: ReconfigConfig): Model<ReplicaSet, Action> {
   const actions = actionsOf(c);
   const transitionOf = kept((action: Action) => transition(c, action));
-  const config: Configuration = { members: c.initMembers, version: 1, term: 0 };
+  const config: Configuration = { members: c.initMembers.toSorted(), version: 1, term: 0 };
   const members = mapOf(
     c.servers,
     (): Member => ({ currentTerm: 0, state: 'Secondary', log: none(), config }),

@@ -290,7 +290,9 @@ function receiveResponse(c: PullRaftConfig, i: string, m: PullEntriesResponse): 
   return (run) => {
     if (!shouldSwitch(c, i, run.state, m)) return use(run);
     const begin = m.index === LastIndex(run.state) ? use : pull(c, i);
-    const introduce = when((s) => s.log === run.state.log, report(c, i));
+    // New entries or a new snapshot have been reported already.
+    const { log, snapshot } = run.state;
+    const introduce = when((s) => s.log === log && s.snapshot === snapshot, report(c, i));
     return andThen(
       take(c, i, { type: 'ChooseSyncSource', j: m.from }),
       inTurn(begin, introduce),

@@ -7,6 +7,7 @@ import {
   LastIndex,
   MayBeNeeded,
   MayStand,
+  matchIndexOf,
   StopLeading,
   UpToDate,
   Voters,
@@ -91,7 +92,7 @@ export function TransferLeadership(c: RaftConfig, i: string, s: RaftState, j: st
  */
 export function SendTimeoutNow(i: string, s: RaftState, j: string): RaftOutcome {
   if (s.transferee !== j) return undefined;
-  if (s.matchIndex[j] !== LastIndex(s)) return undefined;
+  if (matchIndexOf(s, j) !== LastIndex(s)) return undefined;
   return { state: s, send: [timeoutNowRequest(i, s, j)] };
 }
 
