@@ -240,6 +240,10 @@ export abstract class HeapScalars extends HeapTrees {
     return id;
   }
 
+  hasModel(text: string): boolean {
+    return this.modelIds.has(text);
+  }
+
   /** The name of a model value. Raises an error if the value is not a model value. */
   modelName(id: Id): string {
     if ((id & 1) === 0 && this.kindOf(id) === K_MODEL) return this.nameOf(id);

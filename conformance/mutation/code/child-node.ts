@@ -41,14 +41,14 @@ async function programOf(
 ): Promise<KeptProgram> {
   const spec = model.spec ?? binding.spec;
   const paths = { spec, config: join(dirname(spec), model.config), constant: choice?.constant };
-  const key = JSON.stringify([paths, wide && (wide.constants ?? [])]);
+  const key = JSON.stringify([paths, wide && [wide.constants, wide.names]]);
   const known = programs.get(key);
   if (known !== undefined) return known;
 
   const loaded =
     wide === undefined
       ? (await loadSpec(root, spec, paths, loadSharedModel)).model
-      : await loadWide(root, paths, wide.constants);
+      : await loadWide(root, paths, wide);
   const program = KeptProgram.ofValues(withoutProperties(loaded));
   programs.set(key, program);
   return program;

@@ -233,6 +233,7 @@ class ModelCheck {
     const options = {
       far: selected.wide?.far,
       generated: selected.wide?.generated,
+      steps: selected.wide?.steps,
       seed,
       only,
       inFull,

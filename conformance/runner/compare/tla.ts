@@ -32,8 +32,8 @@ export interface Tla {
   readonly str: (s: string) => TlaValue;
   readonly bool: (b: boolean) => TlaValue;
   /**
-   * A model value, such as a server's name. No model value has an empty name, so `''` gives the
-   * empty string.
+   * A model value, such as a server's name. A name that no model value can have, such as `''`,
+   * `'10'` or `'node-1'`, gives a string.
    */
   readonly model: (name: string) => TlaValue;
   /**
@@ -80,10 +80,9 @@ export function createTla(heap: Heap, isFault: (extra: number) => boolean = () =
   const model = modelValues(heap);
   const set = setBuilder(heap);
   const domainOf = memoized((keys: readonly string[]): Domain => {
-    const domain = setOf(heap, keys.map(model));
-    const order = Array.from({ length: heap.size(domain) }, (_, i) =>
-      keys.indexOf(heap.modelName(heap.elem(domain, i))),
-    );
+    const values: readonly number[] = keys.map(model);
+    const domain = setOf(heap, values);
+    const order = elementsOf(heap, domain).map((key) => values.indexOf(key));
     return { domain, order };
   });
   return {
@@ -131,12 +130,17 @@ function requireInteger(n: number): number {
   throw new TlaError('config', `t.int needs a whole number, not ${quoted(n)}`);
 }
 
+/** A configuration can have only such model values, but a module can make others. */
+export function isIdentifier(name: string): boolean {
+  return /^\w+$/.test(name) && /[a-z]/i.test(name);
+}
+
 function modelValues(heap: Heap): Tla['model'] {
   const known = new Map<string, TlaValue>();
   return (name) => {
     let v = known.get(name);
     if (v === undefined) {
-      v = tlaValue(name === '' ? heap.str(name) : heap.model(name));
+      v = tlaValue(isIdentifier(name) || heap.hasModel(name) ? heap.model(name) : heap.str(name));
       known.set(name, v);
     }
     return v;

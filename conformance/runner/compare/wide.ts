@@ -34,10 +34,20 @@ export interface WideModel {
    * `Quorum <- Majorities`.
    */
   readonly constants?: readonly string[] | undefined;
+  /**
+   * Other names for model values, as in `{ s1: 'node-10', s2: '7' }`. A name that is no identifier
+   * is a string in the specification, and `t.model` converts it.
+   */
+  readonly names?: Readonly<Record<string, string>> | undefined;
   /** The default is 20 runs of 300 steps. */
   readonly far?: FarRuns | undefined;
   /** The number of generated states. The default is 1,000 if the binding has `states`. */
   readonly generated?: number | undefined;
+  /**
+   * How many steps the code takes from each generated state. The states that it reaches are compared
+   * too, so the specification must be defined in them. The default is 0.
+   */
+  readonly steps?: number | undefined;
 }
 
 /**
@@ -84,6 +94,11 @@ export interface Wide<S, A extends Tagged> {
    */
   states?(tools: StateTools<S, A>): StateArbitrary<S>;
   /**
+   * Whether a state keeps the assumptions of the generator, such as one request for each ballot. A
+   * step from an unreachable state may break them, and `steps` then takes another one.
+   */
+  isPossible?(state: S, constant: (name: string) => Plain): boolean;
+  /**
    * Removes the old messages from a state. Without it, a network that keeps every message makes
    * each step of a far run slower than the last. A difference is confirmed with all messages kept.
    */
@@ -124,6 +139,7 @@ export interface WideSummary {
    */
   readonly steps: number;
   readonly farStates: number;
+  /** The generated states, and those that were reached from them. */
   readonly generatedStates: number;
   readonly reach: Reach;
 }

@@ -124,7 +124,7 @@ export class Configs {
       return unbounded(
         this.build(
           module,
-          parseConfig(wideConfig(config.source, wide.constants, this.catalogue.choice?.constant)),
+          parseConfig(wideConfig(config.source, wide, this.catalogue.choice?.constant)),
           new Heap(),
         ),
       );

@@ -12,12 +12,18 @@ const TEXT: FieldRule = ['a string', (x) => typeof x === 'string'];
 const TEXTS: FieldRule = ['an array of strings', (x) => Array.isArray(x) && x.every(TEXT[1])];
 const WHOLE: FieldRule = ['a whole number', (x) => Number.isSafeInteger(x) && Number(x) >= 0];
 
+/** A configuration can have this text between quotes. */
+function isName(x: unknown): boolean {
+  return typeof x === 'string' && /^([^"\\\r\n]|\\.)*$/.test(x);
+}
+
 const OF_WIDE: Readonly<Record<string, FieldRule>> = {
   models: [
     'an array with at least one model',
     (x) => Array.isArray(x) && x.length > 0 && x.every(isObject),
   ],
   states: FUNCTION,
+  isPossible: FUNCTION,
   lose: FUNCTION,
 };
 const OF_MODEL: Readonly<Record<string, FieldRule>> = {
@@ -25,8 +31,13 @@ const OF_MODEL: Readonly<Record<string, FieldRule>> = {
   config: TEXT,
   spec: TEXT,
   constants: TEXTS,
+  names: [
+    'an object with strings of one line, in which every quote follows a backslash',
+    (x) => isObject(x) && Object.values(x).every(isName),
+  ],
   far: ['an object with count and depth', isObject],
   generated: WHOLE,
+  steps: WHOLE,
 };
 const OF_FAR: Readonly<Record<string, FieldRule>> = { count: WHOLE, depth: WHOLE, rare: TEXTS };
 

@@ -52,10 +52,12 @@ export class Focuses<S, A extends Tagged> {
   /**
    * Only the steps of the specification with these names, and the actions that are bound to them.
    */
-  onNames(state: S, names: readonly string[]): Focus<A> {
-    const hasLabel = (unit: number | A): boolean => this.isNamed(unit, names);
-    const all = [...this.sides.code.actions(state)];
-    return { actions: all.filter((action) => hasLabel(this.unitOf(action, state))), hasLabel };
+  onNames(state: S, names: readonly string[], within?: Focus<A>): Focus<A> {
+    const all = within?.actions ?? [...this.sides.code.actions(state)];
+    return {
+      actions: all.filter((action) => this.isNamed(this.unitOf(action, state), names)),
+      hasLabel: (label) => this.isNamed(label, names) && within?.hasLabel(label) !== false,
+    };
   }
 
   private isNamed(unit: number | A, names: readonly string[]): boolean {

@@ -15,6 +15,9 @@ import { loadSharedModel } from '../project/modules.ts';
 import { constantOf, withOverrides } from '../project/overrides.ts';
 import { findSpec } from '../project/spec-files.ts';
 import { validWideModels } from './fit-node.ts';
+import { renamed } from './names.ts';
+
+type WideConstants = Pick<WideModel, 'constants' | 'names'>;
 
 export function wideModelsOf({ bindings }: Catalogue): readonly Selected[] {
   return bindings.flatMap((binding) =>
@@ -72,17 +75,18 @@ export function selectWithWide(
 }
 
 /**
- * A configuration with the constants of a wide model.
+ * A configuration with the constants and the names of a wide model.
  * @param given the values of `--constant`, which take precedence
  * @throws TlaError
  */
 export function wideConfig(
   config: Source,
-  constants: WideModel['constants'],
+  { constants, names }: WideConstants = {},
   given?: readonly string[],
 ): Source {
   const wide = withOverrides(config, { constant: constants }, true);
-  return withOverrides(wide, { constant: given }, true);
+  const whole = withOverrides(wide, { constant: given }, true);
+  return names === undefined ? whole : renamed(whole, names);
 }
 
 /**
@@ -93,16 +97,16 @@ export function wideConfig(
 export async function loadWide(
   cwd: string,
   { spec, config, constant }: ModelPaths,
-  constants: WideModel['constants'],
+  wide: WideConstants,
 ): Promise<Model> {
-  const names = (constants ?? []).map(
+  const names = (wide.constants ?? []).map(
     (given) => constantOf(given, 'A constant of a wide model').name,
   );
   const files = findSpec(cwd, spec, { config, constant });
   const { model } = await makeModel(
     cwd,
     files.spec,
-    wideConfig(files.config, constants, constant),
+    wideConfig(files.config, wide, constant),
     files.read,
     0,
     false,

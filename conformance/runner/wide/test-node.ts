@@ -15,8 +15,9 @@ import type { Divergence, LockstepResult } from '../compare/result.ts';
 import type { Pair } from '../compare/sides.ts';
 import { constantReader } from '../compare/tla.ts';
 import { FAR_RUNS, generatedCount, type WideModel } from '../compare/wide.ts';
-import { Comparer } from './comparer.ts';
+import { Comparer, type Outcome } from './comparer.ts';
 import { FarRun, type Run } from './far-run.ts';
+import { FollowUps } from './follow-up.ts';
 import { RunShrinker } from './shrink-run.ts';
 import { Unusual } from './unusual.ts';
 
@@ -32,7 +33,7 @@ const WHOLE_STATE_ONE_IN = 8;
 
 export interface WideOptions<S, A>
   extends Pick<LockstepOptions, 'onProgress' | 'onWarning' | 'isShipped'>,
-    Pick<WideModel, 'far' | 'generated'> {
+    Pick<WideModel, 'far' | 'generated' | 'steps'> {
   /** The same seed gives the same states. */
   readonly seed: number;
   /**
@@ -224,7 +225,7 @@ class WideTest<S, A extends Tagged> {
   private async generatedStates(): Promise<Divergence | undefined> {
     const { comparer } = this;
     const { wide } = this.binding;
-    const { seed, only, inFull, onDifference } = this.options;
+    const { seed, steps = 0 } = this.options;
     const count = generatedCount(this.binding, this.options);
     if (count === 0) return undefined;
     if (wide?.states === undefined)
@@ -240,19 +241,50 @@ class WideTest<S, A extends Tagged> {
     if (typeof arbitrary?.generate !== 'function')
       throw usageError('wide.states must return a fast-check arbitrary, or the result of drawn');
     const random = new Random(seed);
-    const { focuses } = comparer;
+    const starts: S[] = [];
     const passes = (state: S): boolean => {
-      const within = only && focuses.onNames(state, only);
-      const outcome = comparer.test(state, focuses.sample(state, random, within, inFull));
-      if (outcome === 'different') onDifference?.(comparer.differingAction());
+      const outcome = this.testSample(state, random);
+      if (outcome === 'same' && steps > 0) starts.push(state);
       return outcome !== 'different';
     };
-    const failing = failingState(
-      arbitrary,
-      { count, seed },
-      { passes, stillFails: (state) => comparer.differsIn(state) },
-    );
+    const stillFails = (state: S): boolean => comparer.differsIn(state);
+    const failing =
+      failingState(arbitrary, { count, seed }, { passes, stillFails }) ??
+      this.failingFollowUp(starts, steps, random);
     return failing && comparer.differenceIn(this.withFewMessages(failing.state));
+  }
+
+  /** These come last, because a generated state can be shrunk, and a later one cannot. */
+  private failingFollowUp(
+    starts: readonly S[],
+    steps: number,
+    random: Random,
+  ): { readonly state: S } | undefined {
+    const { sides, moves, focuses } = this.comparer;
+    const constant = constantReader(sides.program.model);
+    const isPossible = (state: S): boolean =>
+      this.binding.wide?.isPossible?.(state, constant) !== false;
+    const followUps = new FollowUps(sides.code, moves, isPossible);
+    for (const [n, start] of starts.entries()) {
+      // The steps have a generator of their own, so that they do not depend on what is compared.
+      const choices = Random.forRun(this.options.seed, n);
+      for (const { state, isAffected } of followUps.from(start, steps, choices)) {
+        const outcome = this.testSample(state, random, focuses.on(state, isAffected));
+        if (outcome === 'different') return { state };
+        if (outcome === 'undefined') break;
+      }
+    }
+    return undefined;
+  }
+
+  /** Compares a sample of the steps from a state that was generated, or reached from one. */
+  private testSample(state: S, random: Random, part?: Focus<A>): Outcome {
+    const { comparer } = this;
+    const { only, inFull, onDifference } = this.options;
+    const within = only === undefined ? part : comparer.focuses.onNames(state, only, part);
+    const outcome = comparer.test(state, comparer.focuses.sample(state, random, within, inFull));
+    if (outcome === 'different') onDifference?.(comparer.differingAction());
+    return outcome;
   }
 
   /** Removes every message that the difference does not need. */

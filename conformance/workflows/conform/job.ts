@@ -209,7 +209,7 @@ async function load(
 ): Promise<Model> {
   const paths = pathsOf(catalogue, selected, cwd);
   if (selected.wide !== undefined) {
-    const model = await loadWide(cwd, paths, selected.wide.constants);
+    const model = await loadWide(cwd, paths, selected.wide);
     for (const warning of model.warnings) warn(warning);
     return model;
   }

@@ -100,7 +100,7 @@ export async function newModel(job: ModelJob, after: AnyBinding): Promise<Model>
       await makeModel(
         job.cwd,
         files.spec,
-        wideConfig(files.config, wide?.constants),
+        wideConfig(files.config, wide),
         files.read,
         0,
         false,
@@ -108,7 +108,7 @@ export async function newModel(job: ModelJob, after: AnyBinding): Promise<Model>
       )
     ).model;
   if (wide === undefined) return ordinary();
-  const model = await loadWide(home, { spec, config }, wide.constants);
+  const model = await loadWide(home, { spec, config }, wide);
   if (readsData(model.module)) model.run.outside = (await ordinary()).run.outside;
   return model;
 }
@@ -210,7 +210,7 @@ function textsOf(home: string, spec: string, { model, wide }: Selected): ModelTe
     config: source,
   } = findSpec(home, spec, { config: path, ...(isFile(home, path) ? {} : { configText: '' }) });
   const config = {
-    ...parseConfig(wideConfig(source, wide?.constants)),
+    ...parseConfig(wideConfig(source, wide)),
     ...NO_PROPERTIES,
     ...(wide && NO_BOUNDS),
   };

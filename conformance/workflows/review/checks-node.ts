@@ -113,7 +113,7 @@ function modelChecks(selected: Selected, home: string, cache: Map<string, Loaded
     const paths = [files.spec, ...sources.modules.values()].flatMap((source) => source?.path ?? []);
     return { module, paths, hashes: getOrCompute(fingerprints, module, () => new Map()) };
   });
-  const config = parseConfig(wideConfig(files.config, selected.wide?.constants));
+  const config = parseConfig(wideConfig(files.config, selected.wide));
   const isUsed = ([subject]: Entry): boolean =>
     selected.wide === undefined || /^(CONSTANT|VARIABLE|ASSUME)\b/.test(subject);
   const expect = orUndefined(() => commentsOf(files.config))?.expect;
@@ -152,6 +152,7 @@ export function isOfBinding(subject: string): boolean {
     'walks',
     'far',
     'generated',
+    'steps',
     'relation',
     'network',
     'concurrency',
@@ -172,6 +173,7 @@ function bindingSettings(selected: Selected): readonly Entry[] {
     walks: JSON.stringify(model.walks),
     far: wide && JSON.stringify(wide.far ?? FAR_RUNS),
     generated: wide && String(generatedIn(selected)),
+    steps: wide?.steps?.toString(),
     relation: binding.relation ?? 'identical',
     network: JSON.stringify(live?.network),
     concurrency: (live?.races ?? live)?.concurrency?.toString(),

@@ -212,7 +212,7 @@ class ModelTest {
   /** @param changes replaces some settings of a wide model */
   private check(
     version: Bound,
-    changes: Pick<WideModel, 'far' | 'generated'>,
+    changes: Pick<WideModel, 'far' | 'generated' | 'steps'>,
     budget: Budget,
     observers: Omit<Observers, 'onProgress'>,
   ): Promise<LockstepResult> {
@@ -229,7 +229,7 @@ class ModelTest {
     if (wide === undefined || generatedIn(this.selected) === 0)
       return this.check(version, {}, budget, { onDifference: this.onDifference });
 
-    const inStates = { far: { count: 0, depth: 0 }, generated: wide.generated };
+    const inStates = { far: { count: 0, depth: 0 }, steps: 0 };
     const stop = (action: string | undefined): never => {
       this.onDifference(action);
       throw new FirstDifference();

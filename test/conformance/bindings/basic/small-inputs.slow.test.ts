@@ -25,7 +25,11 @@ async function compareAll<S extends System<object, object>, A extends Tagged>(
   replication: Replication,
 ) {
   const config = binding.spec.replace(/(\w+)\.tla$/, 'models/$1_walks.cfg');
-  const model = await loadWide(root, { spec: binding.spec, config }, ['MaxIndex = 0']);
+  const model = await loadWide(
+    root,
+    { spec: binding.spec, config },
+    { constants: ['MaxIndex = 0'] },
+  );
   return KeptProgram.ofValues(model).run((program) => {
     const sides = new Sides(program, binding);
     const check = pairCheck(sides);

@@ -182,7 +182,58 @@ describe('generated states', () => {
   });
 });
 
+describe('steps from generated states', () => {
+  /** No generated state has counted anybody, and a few steps never get to Close. */
+  const fresh = (steps: number, more: Partial<Wide<State, Action>> = {}): Wide<State, Action> => ({
+    models: [model({ far: NO_RUNS, generated: 20, steps })],
+    states: ({ drawn }) => drawn((draw) => ({ round: 1 + draw.below(500), counted: [], msgs: [] })),
+    ...more,
+  });
+  const REFUSES_REPEAT: Bugs = {
+    isCurrent: (m, s) => m.round === s.round && !s.counted.includes(m.from),
+  };
+
+  test('a bug that needs a repeated message is found only with enough steps', async () => {
+    expect(await report(check(REFUSES_REPEAT, fresh(1)))).toContain('without a difference');
+    expect(await report(check(REFUSES_REPEAT, fresh(2)))).toMatch(
+      /The specification takes Count.*which may be unreachable/s,
+    );
+  });
+
+  test('correct code passes, and the states are counted', async () => {
+    expect(await report(check({}, fresh(3)))).toMatch(/ 80 states .* without a difference/);
+  });
+
+  test('no step leads to a state that the binding calls impossible', async () => {
+    const isPossible = (s: State): boolean => s.counted.length === 0;
+    expect(await report(check(REFUSES_REPEAT, fresh(3, { isPossible })))).toContain(
+      'without a difference',
+    );
+  });
+});
+
+describe('other names', () => {
+  const names = { v1: '10', v2: 'node-1', v3: 'b', v4: '', v5: 'a\\"b', v6: 'v7', v7: 'v6' };
+  const named = { models: [model({ names })] };
+
+  test('the code gets each name as it is, and correct code passes', async () => {
+    const seen = new Set<string>();
+    const isCurrent: Bugs['isCurrent'] = (m, s) => seen.add(m.from) && m.round === s.round;
+    await check({ isCurrent }, named);
+    expect(seen).toEqual(new Set(Object.values(names)));
+  });
+
+  test('a bug that tame names hide is found', async () => {
+    const bugs: Bugs = { isCurrent: (m, s) => Boolean(m.from) && m.round === s.round };
+    expect(await report(check(bugs, { models: [model()] }))).toBe('passed');
+    expect(await report(check(bugs, named))).toContain('The specification takes Count("")');
+  });
+});
+
 test.each([
+  [{ models: [model({ names: { v1: 'v2' } })] }, 'gives v1 and v2 the same name, "v2"'],
+  [{ models: [model({ names: { v1: 'a"b' } })] }, 'every quote follows a backslash'],
+  [{ models: [model({ names: { w1: 'a' } })] }, 'has none of the model values'],
   [{ models: [] }, 'wide.models must be an array with at least one model'],
   [
     { models: [model()], state: () => undefined },

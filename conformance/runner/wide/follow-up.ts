@@ -1,0 +1,78 @@
+/**
+ * Takes a few steps from a generated state. A generator makes only the forms of data that its
+ * author has thought of. Steps make those of a real system, such as the log of a process that has
+ * just restarted, and they let a message arrive a second time.
+ *
+ * Steps of unrelated processes would show nothing new. So each step after the first is taken by the
+ * same process, or handles a message that the last step has sent.
+ */
+import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
+import type { Random } from '../../checker/index.ts';
+import { attempt, groupBy } from '../../support/index.ts';
+import { hasMoved, type Move, type Moves } from './moves.ts';
+
+/** A state after a step. */
+export interface FollowUp<S, A> {
+  readonly state: S;
+  /** Whether that step may have changed what an action does. */
+  isAffected(action: A): boolean;
+}
+
+/** The first name in an action is usually that of the process that takes it. */
+function actorOf({ names }: Move): string | undefined {
+  return names[0];
+}
+
+export class FollowUps<S, A extends Tagged> {
+  private readonly code: CodeModel<S, A>;
+  private readonly moves: Moves;
+  private readonly isPossible: (state: S) => boolean;
+
+  constructor(code: CodeModel<S, A>, moves: Moves, isPossible: (state: S) => boolean) {
+    this.code = code;
+    this.moves = moves;
+    this.isPossible = isPossible;
+  }
+
+  /** The steps end early if no action leads to another possible state. */
+  *from(start: S, steps: number, random: Random): Generator<FollowUp<S, A>> {
+    const { code, moves } = this;
+    let last: FollowUp<S, A> = { state: start, isAffected: () => true };
+    for (let n = 0; n < steps; n++) {
+      const offered = [...code.actions(last.state)];
+      const taken = this.anyStep(last.state, offered.filter(last.isAffected), random);
+      if (taken === undefined) return;
+
+      const actor = actorOf(moves.of(taken.action));
+      const known = new Set(offered.map((action) => moves.of(action)));
+      const isAffected = (action: A): boolean => {
+        const move = moves.of(action);
+        return actorOf(move) === actor || (move.hasMessage && !known.has(move));
+      };
+      last = { state: taken.state, isAffected };
+      yield last;
+    }
+  }
+
+  /** Every kind of action has the same odds, however many parameters it has. */
+  private anyStep(
+    from: S,
+    actions: readonly A[],
+    random: Random,
+  ): { readonly action: A; readonly state: S } | undefined {
+    const kinds = [...groupBy(actions, (action) => this.moves.of(action).kind).values()];
+    for (const kind of shuffled(kinds, random))
+      for (const action of shuffled(kind, random)) {
+        // An exception is for the comparison of that state to report.
+        const state = attempt(() => this.code.next(from, action));
+        if (state !== undefined && hasMoved(from, state) && this.isPossible(state))
+          return { action, state };
+      }
+    return undefined;
+  }
+}
+
+function* shuffled<T>(items: readonly T[], random: Random): Generator<T> {
+  const rest = [...items];
+  while (rest.length > 0) yield* rest.splice(random.below(rest.length), 1);
+}
