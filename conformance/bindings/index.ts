@@ -2,13 +2,16 @@
 import { type AnyBinding, anyBinding } from '../runner/index.ts';
 import { basicPullRaftBinding } from './basic/pull-raft.ts';
 import { basicRaftBinding } from './basic/raft.ts';
+import { basicPullRaftOnServers, basicRaftOnServers } from './basic/server.ts';
 import { basicPullRaftWide, basicRaftWide } from './basic/wide.ts';
 import { clientBinding } from './client/binding.ts';
+import { clientOnServers } from './client/server.ts';
 import { clientWide } from './client/wide.ts';
 import { multiPaxosBinding } from './multi-paxos/binding.ts';
 import { multiPaxosExtendedBinding } from './multi-paxos/extended.ts';
 import { multiPaxosExtendedStepBinding } from './multi-paxos/extended-step.ts';
 import { membersBinding, membersStepBinding } from './multi-paxos/members.ts';
+import { multiPaxosOnServers as multiPaxos } from './multi-paxos/server.ts';
 import { snapshotsBinding, snapshotsStepBinding } from './multi-paxos/snapshots.ts';
 import { multiPaxosStepBinding } from './multi-paxos/step.ts';
 import {
@@ -22,11 +25,13 @@ import {
   snapshotsWide,
 } from './multi-paxos/wide.ts';
 import { paxosBinding } from './paxos/binding.ts';
+import { paxosOnServers } from './paxos/server.ts';
 import { paxosWide } from './paxos/wide.ts';
 import { pullRaftArbitersBinding } from './pull-raft/arbiters.ts';
 import { pullRaftBinding } from './pull-raft/binding.ts';
 import { pullRaftMembersBinding, pullRaftMembersStepBinding } from './pull-raft/members.ts';
 import { pullRaftReconfigBinding } from './pull-raft/reconfig.ts';
+import { pullRaftOnServers as pullRaft } from './pull-raft/server.ts';
 import { pullRaftSyncBinding, pullRaftSyncStepBinding } from './pull-raft/snapshots.ts';
 import { pullRaftStepBinding } from './pull-raft/step.ts';
 import {
@@ -43,6 +48,7 @@ import { jointRaftBinding, raftBinding } from './raft/binding.ts';
 import { raftExtendedBinding } from './raft/extended.ts';
 import { raftExtendedStepBinding } from './raft/extended-step.ts';
 import { raftLeaseBinding } from './raft/leases.ts';
+import { raftOnServers as raft } from './raft/server.ts';
 import { jointRaftStepBinding, raftStepBinding } from './raft/step.ts';
 import {
   raftExtendedStepWide,
@@ -87,32 +93,36 @@ export {
   snapshotsStepBinding,
 };
 
+/**
+ * Only our own code is also run as a server. Code that users pass to a binding may rely on `bounds`,
+ * or keep data that our decoders refuse.
+ */
 export const bindings: readonly AnyBinding[] = [
-  anyBinding({ ...paxosBinding(), wide: paxosWide }),
-  anyBinding({ ...multiPaxosBinding(), wide: multiPaxosWide }),
-  anyBinding({ ...snapshotsBinding(), wide: snapshotsWide }),
-  anyBinding({ ...multiPaxosStepBinding(), wide: multiPaxosStepWide }),
-  anyBinding({ ...snapshotsStepBinding(), wide: snapshotsStepWide }),
-  anyBinding({ ...membersBinding(), wide: membersWide }),
-  anyBinding({ ...membersStepBinding(), wide: membersStepWide }),
-  anyBinding({ ...multiPaxosExtendedBinding(), wide: multiPaxosExtendedWide }),
-  anyBinding({ ...multiPaxosExtendedStepBinding(), wide: multiPaxosExtendedStepWide }),
-  anyBinding({ ...basicRaftBinding(), wide: basicRaftWide }),
-  anyBinding({ ...basicPullRaftBinding(), wide: basicPullRaftWide }),
-  anyBinding({ ...raftBinding(), wide: raftWide }),
-  anyBinding({ ...raftStepBinding(), wide: raftStepWide }),
-  anyBinding({ ...raftLeaseBinding(), wide: raftLeaseWide }),
-  anyBinding({ ...raftExtendedBinding(), wide: raftExtendedWide }),
-  anyBinding({ ...raftExtendedStepBinding(), wide: raftExtendedStepWide }),
-  anyBinding({ ...pullRaftBinding(), wide: pullRaftWide }),
-  anyBinding({ ...pullRaftStepBinding(), wide: pullRaftStepWide }),
-  anyBinding({ ...pullRaftSyncBinding(), wide: pullRaftSyncWide }),
-  anyBinding({ ...pullRaftSyncStepBinding(), wide: pullRaftSyncStepWide }),
-  anyBinding({ ...pullRaftMembersBinding(), wide: pullRaftMembersWide }),
-  anyBinding({ ...pullRaftMembersStepBinding(), wide: pullRaftMembersStepWide }),
+  anyBinding({ ...paxosBinding(paxosOnServers), wide: paxosWide }),
+  anyBinding({ ...multiPaxosBinding(multiPaxos.multiPaxos), wide: multiPaxosWide }),
+  anyBinding({ ...snapshotsBinding(multiPaxos), wide: snapshotsWide }),
+  anyBinding({ ...multiPaxosStepBinding(multiPaxos.multiPaxosStep), wide: multiPaxosStepWide }),
+  anyBinding({ ...snapshotsStepBinding(multiPaxos), wide: snapshotsStepWide }),
+  anyBinding({ ...membersBinding(multiPaxos), wide: membersWide }),
+  anyBinding({ ...membersStepBinding(multiPaxos), wide: membersStepWide }),
+  anyBinding({ ...multiPaxosExtendedBinding(multiPaxos), wide: multiPaxosExtendedWide }),
+  anyBinding({ ...multiPaxosExtendedStepBinding(multiPaxos), wide: multiPaxosExtendedStepWide }),
+  anyBinding({ ...basicRaftBinding(basicRaftOnServers), wide: basicRaftWide }),
+  anyBinding({ ...basicPullRaftBinding(basicPullRaftOnServers), wide: basicPullRaftWide }),
+  anyBinding({ ...raftBinding(raft.raft), wide: raftWide }),
+  anyBinding({ ...raftStepBinding(raft.raftStep), wide: raftStepWide }),
+  anyBinding({ ...raftLeaseBinding(raft.raftLease), wide: raftLeaseWide }),
+  anyBinding({ ...raftExtendedBinding(raft), wide: raftExtendedWide }),
+  anyBinding({ ...raftExtendedStepBinding(raft), wide: raftExtendedStepWide }),
+  anyBinding({ ...pullRaftBinding(pullRaft), wide: pullRaftWide }),
+  anyBinding({ ...pullRaftStepBinding(pullRaft), wide: pullRaftStepWide }),
+  anyBinding({ ...pullRaftSyncBinding(pullRaft), wide: pullRaftSyncWide }),
+  anyBinding({ ...pullRaftSyncStepBinding(pullRaft), wide: pullRaftSyncStepWide }),
+  anyBinding({ ...pullRaftMembersBinding(pullRaft), wide: pullRaftMembersWide }),
+  anyBinding({ ...pullRaftMembersStepBinding(pullRaft), wide: pullRaftMembersStepWide }),
   anyBinding({ ...pullRaftReconfigBinding(), wide: pullRaftReconfigWide }),
   anyBinding({ ...pullRaftArbitersBinding(), wide: pullRaftArbitersWide }),
-  anyBinding({ ...clientBinding(), wide: clientWide }),
+  anyBinding({ ...clientBinding(clientOnServers), wide: clientWide }),
   anyBinding({ ...logFileBinding(), wide: logFileWide }),
   anyBinding({ ...pageStoreBinding(), wide: pageStoreWide }),
   anyBinding({ ...raftOnDiskBinding(), wide: raftOnDiskWide }),

@@ -83,17 +83,36 @@ FewBallots ==
     /\ \A m \in msgs : m.type = "1b" \/ (m.type = "2b" /\ m.bal > 1) => m.from = r1
 
 -----------------------------------------------------------------------------
-\* Wide models, which have up to nine replicas r1, r2, ... and the changes c1, c2, ...
+\* Wide models, which have up to nine replicas with any names, and the changes c1, c2, ...
 
 \* The elements of S whose names are the prefix and a number, in the order of their numbers.
 Numbered(prefix, S) ==
     LET named(k) == {x \in S : ToString(x) = prefix \o ToString(k)}
     IN  [k \in {n \in 1 .. Cardinality(S) : named(n) # {}} |-> CHOOSE x \in named(k) : TRUE]
 
-\* Values for Order, SortedReplicas and NameCodes.
-FirstVotersLead == Numbered("r", FirstVoters)
-NumberedReplicas == Numbered("r", Replica)
-NumberedCodes(i) == <<114, 48 + CHOOSE k \in DOMAIN NumberedReplicas : NumberedReplicas[k] = i>>
+\* The elements of S in some order.
+Listed(S) ==
+    LET listed[rest \in SUBSET S] ==
+            IF rest = {} THEN <<>> ELSE LET x == CHOOSE y \in rest : TRUE IN <<x>> \o listed[rest \ {x}]
+    IN  listed[S]
+
+\* The characters of names, in runs of consecutive codes. Each run is given with its first code.
+Alphabets == {<<45, "-./0123456789:">>, <<65, "ABCDEFGHIJKLMNOPQRSTUVWXYZ">>, <<95, "_`abcdefghijklmnopqrstuvwxyz">>, <<339, "œ">>}
+CodeOf(character) ==
+    CHOOSE code \in 45 .. 339 :
+        \E run \in Alphabets : LET k == code - run[1] + 1 IN k \in 1 .. Len(run[2]) /\ SubSeq(run[2], k, k) = character
+
+\* The codes of each name. A name is a model value or a string, which ToString puts in quotes.
+Spellings ==
+    [i \in Replica |->
+        LET text == ToString(i)
+            name == IF SubSeq(text, 1, 1) = "\"" THEN i ELSE text
+        IN  [k \in 1 .. Len(name) |-> CodeOf(SubSeq(name, k, k))]]
+
+\* Values for Order, SortedReplicas and NameCodes. The order of AllReplicas would matter only if two names had the same hash.
+FirstVotersLead == Listed(FirstVoters)
+AllReplicas == Listed(Replica)
+SpelledCodes(i) == Spellings[i]
 
 \* Replaces Base, whose cost grows with the square of the log's length. ForgottenIsInSnapshot says that the two are equal.
 SnapshotSlot(i) == snapshot[i].slot
@@ -103,6 +122,6 @@ SnapshotSlot(i) == snapshot[i].slot
 FirstOrLast ==
     LET changes == Numbered("c", Value)
         n == Cardinality(Replica)
-        voters(k) == {NumberedReplicas[m] : m \in IF k <= n THEN 1 .. k ELSE k - n + 1 .. n}
+        voters(k) == {AllReplicas[m] : m \in IF k <= n THEN 1 .. k ELSE k - n + 1 .. n}
     IN  [v \in {changes[k] : k \in DOMAIN changes} |-> voters(CHOOSE k \in DOMAIN changes : changes[k] = v)]
 =============================================================================

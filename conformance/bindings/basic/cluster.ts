@@ -11,6 +11,7 @@ import {
   mapValues,
   moveOf,
   type Outcome,
+  type Protocol,
   type System,
   type Tagged,
 } from '../../../src/core/index.ts';
@@ -40,6 +41,19 @@ export interface Code<S, M, I> {
   Next(s: S, input: I): Outcome<S, M>;
 }
 
+/** The code as a `Protocol`, whose configuration is the list of servers. */
+export function protocolOf<S, M, I extends Tagged>(
+  code: Code<S, M, I>,
+): Protocol<readonly string[], S, I, M, S> {
+  return {
+    init: (servers, i) => code.Init(i, servers),
+    step: (_, __, s, input) => code.Next(s, input),
+    // Restart itself picks the fields that survive.
+    durable: (s) => s,
+    restart: (_, __, s) => code.Restart(s),
+  };
+}
+
 /** All that a server could try. The guards of the code decide what is enabled. */
 export interface Inputs<M, I> {
   /** The inputs that need no message. */
@@ -64,18 +78,12 @@ export function cluster<S extends Server, M extends Message, I extends Tagged & 
   const servers = asNames(constant('Server'));
   const values = asNames(constant('Value'));
   const maxIndex = asNumber(constant('MaxIndex'));
-  const assembly: Assembly<number, S, I, M, S, Action<I>> = {
-    protocol: {
-      init: (_, i) => code.Init(i, servers),
-      step: (_, __, s, input) => code.Next(s, input),
-      // Restart itself picks the fields that survive.
-      durable: (s) => s,
-      restart: (_, __, s) => code.Restart(s),
-    },
+  const assembly: Assembly<readonly string[], S, I, M, S, Action<I>> = {
+    protocol: protocolOf(code),
     network: 'set',
     processes: () => servers,
-    actions: (lastIndex) => {
-      const own = inputs.own(servers, values, [...Array(lastIndex + 1).keys()]);
+    actions: () => {
+      const own = inputs.own(servers, values, [...Array(maxIndex + 1).keys()]);
       return servers.flatMap((i): readonly Action<I>[] => [
         { type: 'Restart', i },
         ...own.map((input) => ({ ...input, i })),
@@ -84,7 +92,7 @@ export function cluster<S extends Server, M extends Message, I extends Tagged & 
     deliveries: (_, m) => inputs.of(m).map((input) => ({ ...input, i: m.to })),
     move: moveOf,
   };
-  const model = rememberingModel(assembly, maxIndex);
+  const model = rememberingModel(assembly, servers);
   const beyond = new Map<string, readonly Action<I>[]>();
   /** The actions of server i that name the index n and no lower one. */
   const reaching = (i: string, n: number): readonly Action<I>[] => {

@@ -1,8 +1,10 @@
 /** The wide models of the two basic protocols, and their generated states. */
+
 import type * as pull from '../../../src/basic/pull-raft.ts';
 import type * as push from '../../../src/basic/raft.ts';
 import { insert, mapOf, type System } from '../../../src/core/index.ts';
 import { asNames, type Draw, type Plain, type Wide, type WideModel } from '../../runner/index.ts';
+import { varied } from '../common/varied.ts';
 import {
   asNetwork,
   belowBoundary,
@@ -37,13 +39,14 @@ const SIZES = [
 
 /** @param factor multiplies the numbers of generated states */
 function models(module: string, rare: readonly string[], factor: number): readonly WideModel[] {
-  return SIZES.map(({ servers, depth, generated }) => ({
+  const all = SIZES.map(({ servers, depth, generated }) => ({
     name: `wide_${servers}`,
     config: `models/${module}_walks.cfg`,
     constants: [`Server = ${setOf('s', servers)}`, 'MaxIndex = 0'],
     far: { count: 1, depth, rare },
     generated: Math.round(factor * generated),
   }));
+  return varied('basic', all, 1);
 }
 
 /** The terms so far, and a source of the logs that senders of messages have. */

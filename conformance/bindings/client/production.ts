@@ -1,7 +1,6 @@
 /**
- * Checks the two ways in which a running server uses src/client differently from a model: it has no
- * bounds, and its state machine reads the operation and the time. The specification cannot see
- * either, so the binding checks them as properties of each step.
+ * A server's state machine reads the operation and the time, and a model's does not. The
+ * specification cannot see that, so the binding checks it as a property of each step.
  */
 import type {
   actions,
@@ -11,35 +10,11 @@ import type {
   Op,
   StateMachine,
 } from '../../../src/client/index.ts';
-import { at, compare } from '../../../src/core/index.ts';
-import { clientOf, clusterOf } from './processes.ts';
+import { at } from '../../../src/core/index.ts';
+import { clusterOf } from './processes.ts';
 
 type Code = typeof actions;
 type Property = (a: ClientAction, to: ObservedClients, from: ObservedClients) => boolean;
-
-/** Runs an action that has a bound, and returns its outcome. Other actions return `undefined`. */
-function outcomeOf(
-  code: Code,
-  c: Omit<ClientModelConfig, 'bounds'>,
-  s: ObservedClients,
-  a: ClientAction,
-): unknown {
-  switch (a.type) {
-    case 'Register':
-      return code.Register(c, a.c, clientOf(s.processes, a.c));
-    case 'SendCommand':
-    case 'SendRead':
-      return code[a.type](c, a.c, clientOf(s.processes, a.c), { client: a.c, number: 0 });
-    case 'AppendEntry':
-      return code.AppendEntry(c, clusterOf(s), a.m, a.t);
-    case 'Elect':
-      return code.Elect(c, clusterOf(s), a.s, a.k);
-    case 'RestartServer':
-      return code.RestartServer(c, clusterOf(s), a.s);
-    default:
-      return undefined;
-  }
-}
 
 /** The list machine with a response that depends on the operation and the time. */
 const echo: StateMachine<readonly Op[], Op, number> = {
@@ -75,11 +50,7 @@ export function productionProperties(
   code: Code,
   config: ClientModelConfig,
 ): Readonly<Record<string, Property>> {
-  const { bounds: _, ...unbounded } = config;
   return {
-    'a step is the same without bounds': (a, to, from) =>
-      to === from ||
-      compare(outcomeOf(code, unbounded, from, a), outcomeOf(code, config, from, a)) === 0,
     'the state machine gets the operation and the time of the log': getsOperationAndTime(
       code,
       config,

@@ -1,6 +1,8 @@
 /** The wide models of the client protocol. */
+
 import type { ClientAction, ObservedClients } from '../../../src/client/index.ts';
 import type { Wide, WideModel } from '../../runner/index.ts';
+import { varied } from '../common/varied.ts';
 import { setOf, withoutOld } from '../common/wide.ts';
 import { clientConfig } from './binding.ts';
 import { observedClients } from './wide-states.ts';
@@ -38,7 +40,7 @@ const models: readonly WideModel[] = [
     config: CONFIG,
     constants: [
       ...cluster(9),
-      'Client = {c1, c2, c3, c4, c5, c6, c7, c8, c9, c10, constructor}',
+      `Client = ${setOf('c', 11)}`,
       'Time = {1, 65537}',
       'Timeout = 65536',
       'Refuses = FALSE',
@@ -57,7 +59,7 @@ const models: readonly WideModel[] = [
 ];
 
 export const clientWide: Wide<ObservedClients, ClientAction> = {
-  models,
+  models: varied('client', models),
   lose: withoutOld,
   states: ({ constant, code, drawn }) => {
     const config = clientConfig(constant);

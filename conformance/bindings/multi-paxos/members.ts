@@ -45,7 +45,7 @@ export function membersConfig(constant: (name: string) => Plain): MultiPaxosMode
   const voters = asNames(constant('FirstVoters'));
   const quorum = asNumber(constant('AcceptQuorum'));
   const changes = Object.fromEntries(
-    [...asMap(constant('Change'))].map(([v, wanted]) => [asName(v), asNames(wanted)]),
+    [...asMap(constant('Change'))].map(([v, wanted]) => [asName(v), asNames(wanted).toSorted()]),
   );
   return {
     ...server.config(

@@ -190,7 +190,8 @@ function hasNewVoters(
 function haveBallots(own: Module, { bounds: _, ...c }: MultiPaxosModelConfig): boolean {
   const [first = ''] = c.replicas;
   const order = [first, 'another'];
-  const replicas = [...order, ...c.replicas.slice(1), 'n', 'n69'];
+  // The model's own names may have the same hash, and only one of those can lead.
+  const replicas = [...order, ...between(2, c.replicas.length).map((k) => `r${k}`), 'n', 'n69'];
   const open = { ...c, order, replicas };
   const start = own.protocol.init(open, first);
   // With fixed membership, a replica outside `order` owns no ballot.
@@ -413,7 +414,12 @@ export function eventProperties(c: MultiPaxosModelConfig, own: Module): Properti
       const last = history.committed.findLast(
         ({ members }, n) => n < s.commit && members !== undefined,
       );
-      return compare(own.Newest(c, s), last?.members ?? { voters: c.voters, learners: [] }) === 0;
+      return (
+        compare(
+          own.Newest(c, s),
+          last?.members ?? { voters: c.voters?.toSorted(), learners: [] },
+        ) === 0
+      );
     },
   };
 }

@@ -222,7 +222,7 @@ function acksOf(scene: Scene, replica: Replica, count: number): MultiPaxosState[
 function readingOf(scene: Scene, replica: Replica): Reading {
   const { c, draw } = scene;
   const { i, state, entries } = replica;
-  const others = c.replicas.filter((j) => j !== i);
+  const others = sorted(c.replicas).filter((j) => j !== i);
   const relayed = (q: WaitingRead): WaitingRead =>
     c.followerReads === true && draw.oneIn(2) ? { ...q, from: draw.pick(others) } : q;
   const batched = draw.oneIn(3) ? [] : someReads(scene);

@@ -3,6 +3,7 @@
  * decided log. This file repeats the rules for owners and voters, so that a fault in the code's
  * rules cannot hide itself by changing the states.
  */
+import { sortedSet } from '../../../src/core/collections.ts';
 import { compare, insert, none } from '../../../src/core/index.ts';
 import type {
   Ballot,
@@ -89,7 +90,7 @@ function changeOf(draw: Draw, c: MultiPaxosModelConfig): Entry {
   const changes = Object.entries(c.bounds.changes ?? {});
   if (changes.length === 0) return commandOf(draw, c);
   const [value, voters] = draw.pick(changes);
-  const others = c.replicas.filter((j) => !voters.includes(j));
+  const others = sortedSet(c.replicas).filter((j) => !voters.includes(j));
   return {
     type: 'value',
     value,
@@ -167,7 +168,7 @@ export interface View {
 /** MultiPaxosMembers!Newest. */
 export function membersAfter({ c }: Scene, { entries }: View, slot: Slot): Members {
   const change = entries.findLast((entry, n) => n < slot && entry?.members !== undefined);
-  return change?.members ?? { voters: c.voters ?? c.replicas, learners: none() };
+  return change?.members ?? { voters: sortedSet(c.voters ?? c.replicas), learners: none() };
 }
 
 /** MultiPaxosMembers!VotersAt. */

@@ -6,6 +6,7 @@ import { compare, insert, mapOf, none } from '../../../src/core/index.ts';
 import type {
   Cast,
   Entry,
+  MultiPaxosMessage,
   MultiPaxosModelConfig,
   ObservedMultiPaxos,
   ReplicaMessage,
@@ -20,9 +21,9 @@ import { type Scene, sceneOf } from './wide-scene.ts';
  * The history has every vote that a replica holds. Only the votes that a proposal repeats matter to
  * a step, so the others are left out.
  */
-function repeatedVotes(
-  { i, base, state }: Replica,
-  inbox: readonly ReplicaMessage[],
+export function repeatedVotes(
+  { i, base, state }: Pick<Replica, 'i' | 'base' | 'state'>,
+  inbox: readonly MultiPaxosMessage[],
 ): readonly Cast[] {
   return inbox.flatMap((m) => {
     if (m.type !== '2a' || m.slot <= base) return [];

@@ -2,6 +2,7 @@
  * The wide models of MultiPaxos. Most of the time goes to MultiPaxosExtended.tla. It covers every
  * feature, and its Next does not range over ballots and slots, so only there can they be large.
  */
+
 import { compare } from '../../../src/core/index.ts';
 import type { MultiPaxosModelConfig, ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
 import type {
@@ -12,15 +13,18 @@ import type {
   Wide,
   WideModel,
 } from '../../runner/index.ts';
+import { varied } from '../common/varied.ts';
 import { asNetwork, setOf, times, withoutOld } from '../common/wide.ts';
 import { multiPaxosConfig } from './binding.ts';
 import { extendedConfig } from './extended.ts';
 import { membersConfig } from './members.ts';
 import { snapshotsConfig } from './snapshots.ts';
+import { isPossible } from './wide-possible.ts';
 import { announcements, anyState, restingState } from './wide-states.ts';
 
 /** The generator does not use the code's actions, so this type suits every binding. */
-interface MultiPaxosWide extends Pick<Wide<ObservedMultiPaxos, never>, 'models' | 'lose'> {
+interface MultiPaxosWide
+  extends Pick<Wide<ObservedMultiPaxos, never>, 'models' | 'isPossible' | 'lose'> {
   states(
     tools: Omit<StateTools<ObservedMultiPaxos, never>, 'code'>,
   ): StateArbitrary<ObservedMultiPaxos>;
@@ -44,11 +48,12 @@ type StateOf = (draw: Draw, c: MultiPaxosModelConfig, messages: number) => Obser
 function wideOf(
   config: (constant: (name: string) => Plain) => MultiPaxosModelConfig,
   state: StateOf,
-  messages: number,
+  { messages, turn }: { readonly messages: number; readonly turn: number },
   models: readonly WideModel[],
 ): MultiPaxosWide {
   return {
-    models,
+    models: varied('multi-paxos', models, turn),
+    isPossible,
     lose: withoutOld,
     states: ({ constant, drawn }) => {
       const c = config(constant);
@@ -57,15 +62,9 @@ function wideOf(
   };
 }
 
-/**
- * Gives `Replica` and these constants the set of all replicas. Generated replicas are all alike, so
- * it is enough that one crashes.
- */
+/** Gives `Replica`, `Crashable` and these constants the set of all replicas. */
 function replicas(count: number, ...more: readonly string[]): readonly string[] {
-  return [
-    ...['Replica', ...more].map((name) => `${name} = ${setOf('r', count)}`),
-    'Crashable = {r1}',
-  ];
+  return ['Replica', 'Crashable', ...more].map((name) => `${name} = ${setOf('r', count)}`);
 }
 
 /**
@@ -81,8 +80,8 @@ function cluster(count: number, voters: number, reads: number): readonly string[
     `Value = {v1, v2, ${changes.join(', ')}}`,
     `Read = ${setOf('q', reads)}`,
     'Order <- FirstVotersLead',
-    'SortedReplicas <- NumberedReplicas',
-    'NameCodes <- NumberedCodes',
+    'SortedReplicas <- AllReplicas',
+    'NameCodes <- SpelledCodes',
     'Change <- FirstOrLast',
     'Base <- SnapshotSlot',
     'Input <- AnyInput',
@@ -107,7 +106,7 @@ const SERVER = 'models/MCMultiPaxosExtended_step_server.cfg';
 export const multiPaxosExtendedStepWide: MultiPaxosWide = wideOf(
   extendedConfig,
   restingState,
-  MESSAGES,
+  { messages: MESSAGES, turn: 1 },
   [
     {
       name: 'wide_server',
@@ -132,102 +131,121 @@ export const multiPaxosExtendedStepWide: MultiPaxosWide = wideOf(
   ],
 );
 
-export const multiPaxosExtendedWide: MultiPaxosWide = wideOf(extendedConfig, anyState, MESSAGES, [
-  {
-    name: 'wide_nine',
-    config: SERVER,
-    // With `CheckQuorum`, each replica would have an action for each of 512 sets.
-    constants: [
-      ...cluster(9, 7, 5),
-      'Alpha = 4',
-      'MaxEntries = 5',
-      'CheckQuorum = FALSE',
-      'ChunkSize = 2',
-      'MaxRetained = 11',
-    ],
-    far: NO_RUNS,
-    generated: 48,
-  },
-  {
-    name: 'wide_flexible',
-    config: SERVER,
-    constants: [
-      ...cluster(6, 6, 7),
-      'Alpha = 11',
-      'MaxEntries = 3',
-      'AcceptQuorum = 3',
-      'FollowerReads = TRUE',
-      'MaxRetained = 2',
-    ],
-    far: NO_RUNS,
-    generated: 40,
-  },
-  {
-    name: 'wide_runs',
-    config: SERVER,
-    constants: [
-      ...cluster(3, 3, 4),
-      'Input <- OneEach',
-      'FollowerReads = TRUE',
-      'ChunkSize = 2',
-      'MaxRetained = 1',
-    ],
-    far: { count: 1, depth: 200, rare: RARE_EXTENDED },
-    generated: 0,
-  },
-]);
+export const multiPaxosExtendedWide: MultiPaxosWide = wideOf(
+  extendedConfig,
+  anyState,
+  { messages: MESSAGES, turn: 2 },
+  [
+    {
+      name: 'wide_nine',
+      config: SERVER,
+      // With `CheckQuorum`, each replica would have an action for each of 512 sets.
+      constants: [
+        ...cluster(9, 7, 5),
+        'Alpha = 4',
+        'MaxEntries = 5',
+        'CheckQuorum = FALSE',
+        'ChunkSize = 2',
+        'MaxRetained = 11',
+      ],
+      far: NO_RUNS,
+      generated: 48,
+    },
+    {
+      name: 'wide_flexible',
+      config: SERVER,
+      constants: [
+        ...cluster(6, 6, 7),
+        'Alpha = 11',
+        'MaxEntries = 3',
+        'AcceptQuorum = 3',
+        'FollowerReads = TRUE',
+        'MaxRetained = 2',
+      ],
+      far: NO_RUNS,
+      generated: 40,
+    },
+    {
+      name: 'wide_runs',
+      config: SERVER,
+      constants: [
+        ...cluster(3, 3, 4),
+        'Input <- OneEach',
+        'FollowerReads = TRUE',
+        'ChunkSize = 2',
+        'MaxRetained = 1',
+      ],
+      far: { count: 1, depth: 200, rare: RARE_EXTENDED },
+      generated: 0,
+    },
+  ],
+);
 
 const MEMBERS = 'models/MCMultiPaxosMembers_walks.cfg';
 
-export const membersWide: MultiPaxosWide = wideOf(membersConfig, anyState, MESSAGES / 4, [
-  {
-    name: 'wide',
-    config: MEMBERS,
-    constants: [
-      ...replicas(4, 'Compacting', 'Successor'),
-      `FirstVoters = ${setOf('r', 4)}`,
-      'Change <- LearnsAndVotes',
-      'MaxBallot = 6',
-    ],
-    far: { count: 1, depth: 40, rare: RARE_ACTIONS },
-    generated: 35,
-  },
-]);
+export const membersWide: MultiPaxosWide = wideOf(
+  membersConfig,
+  anyState,
+  { messages: MESSAGES / 4, turn: 2 },
+  [
+    {
+      name: 'wide',
+      config: MEMBERS,
+      constants: [
+        ...replicas(4, 'Compacting', 'Successor'),
+        `FirstVoters = ${setOf('r', 4)}`,
+        'Change <- LearnsAndVotes',
+        'MaxBallot = 6',
+      ],
+      far: { count: 1, depth: 40, rare: RARE_ACTIONS },
+      generated: 35,
+    },
+  ],
+);
 
-export const membersStepWide: MultiPaxosWide = wideOf(membersConfig, restingState, FEW_MESSAGES, [
-  {
-    name: 'wide',
-    config: MEMBERS,
-    constants: [
-      'Crashable = {r1}',
-      'Read = {q1, q2}',
-      'Change <- TwoOrThree',
-      'Alpha = 1',
-      'MaxBallot = 6',
-      'MaxSlot = 8',
-    ],
-    far: { count: 1, depth: 24, rare: RARE_CHANGES },
-    generated: 40,
-  },
-]);
+export const membersStepWide: MultiPaxosWide = wideOf(
+  membersConfig,
+  restingState,
+  { messages: FEW_MESSAGES, turn: 0 },
+  [
+    {
+      name: 'wide',
+      config: MEMBERS,
+      constants: [
+        'Read = {q1, q2}',
+        'Change <- TwoOrThree',
+        'Alpha = 1',
+        'MaxBallot = 6',
+        'MaxSlot = 8',
+      ],
+      far: { count: 1, depth: 24, rare: RARE_CHANGES },
+      generated: 40,
+    },
+  ],
+);
 
 const SNAPSHOTS = 'models/MCMultiPaxosSnapshots_walks.cfg';
 const PAIR = [...replicas(2, 'Compacting'), 'Order <- TwoLead', 'MaxBallot = 4'];
 
-export const snapshotsWide: MultiPaxosWide = wideOf(snapshotsConfig, anyState, MESSAGES / 2, [
-  {
-    name: 'wide',
-    config: SNAPSHOTS,
-    constants: [...PAIR, 'MaxSlot = 80', 'MaxEntries = 16'],
-    far: { count: 1, depth: 100, rare: RARE_ACTIONS },
-    generated: 40,
-  },
-]);
+export const snapshotsWide: MultiPaxosWide = wideOf(
+  snapshotsConfig,
+  anyState,
+  { messages: MESSAGES / 2, turn: 1 },
+  [
+    {
+      name: 'wide',
+      config: SNAPSHOTS,
+      constants: [...PAIR, 'MaxSlot = 80', 'MaxEntries = 16'],
+      far: { count: 1, depth: 100, rare: RARE_ACTIONS },
+      generated: 40,
+    },
+  ],
+);
 
 export const snapshotsStepWide: MultiPaxosWide = wideOf(
   snapshotsConfig,
   restingState,
-  FEW_MESSAGES,
+  { messages: FEW_MESSAGES, turn: 2 },
   [
     {
       name: 'wide',
@@ -241,22 +259,27 @@ export const snapshotsStepWide: MultiPaxosWide = wideOf(
 
 const CORE = 'models/MCMultiPaxos_step_walks.cfg';
 
-export const multiPaxosWide: MultiPaxosWide = wideOf(multiPaxosConfig, anyState, MESSAGES / 2, [
-  {
-    name: 'wide',
-    config: CORE,
-    constants: [...replicas(8), 'MaxBallot = 6'],
-    far: NO_RUNS,
-    generated: 30,
-  },
-  {
-    name: 'wide_runs',
-    config: CORE,
-    constants: [...replicas(3), 'MaxBallot = 6'],
-    far: { count: 1, depth: 80, rare: RARE_ACTIONS },
-    generated: 0,
-  },
-]);
+export const multiPaxosWide: MultiPaxosWide = wideOf(
+  multiPaxosConfig,
+  anyState,
+  { messages: MESSAGES / 2, turn: 0 },
+  [
+    {
+      name: 'wide',
+      config: CORE,
+      constants: [...replicas(8), 'MaxBallot = 6'],
+      far: NO_RUNS,
+      generated: 30,
+    },
+    {
+      name: 'wide_runs',
+      config: CORE,
+      constants: [...replicas(3), 'MaxBallot = 6'],
+      far: { count: 1, depth: 80, rare: RARE_ACTIONS },
+      generated: 0,
+    },
+  ],
+);
 
 /**
  * This binding owes a heartbeat after any event, unless the same heartbeat is in flight. So its
@@ -268,7 +291,7 @@ const announcedState: StateOf = (draw, c, messages) => {
 };
 
 export const multiPaxosStepWide: MultiPaxosWide = {
-  ...wideOf(multiPaxosConfig, announcedState, MESSAGES, [
+  ...wideOf(multiPaxosConfig, announcedState, { messages: MESSAGES, turn: 1 }, [
     {
       name: 'wide_alone',
       config: CORE,

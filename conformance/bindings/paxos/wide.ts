@@ -1,4 +1,5 @@
 /** The wide models of Paxos, and their generated states. */
+
 import { insert, mapOf } from '../../../src/core/index.ts';
 import {
   type AcceptorState,
@@ -13,6 +14,7 @@ import {
   type ProposerState,
 } from '../../../src/paxos/index.ts';
 import { asSets, type Draw, type Wide, type WideModel } from '../../runner/index.ts';
+import { varied } from '../common/varied.ts';
 import { asNetwork, setOf, subset, times, upTo, withoutOld } from '../common/wide.ts';
 import { paxosConfig } from './binding.ts';
 
@@ -166,7 +168,7 @@ function system(draw: Draw, c: Setting): PaxosSystem {
 }
 
 export const paxosWide: Wide<PaxosSystem, PaxosAction> = {
-  models,
+  models: varied('paxos', models),
   lose: withoutOld,
   states: ({ constant, drawn }) => {
     const setting = {

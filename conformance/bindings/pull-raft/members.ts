@@ -61,8 +61,8 @@ export function pullRaftMembersConfig(constant: (name: string) => Plain): PullRa
   const config = pullRaftSyncConfig(constant);
   const wanted = asMaps(constant('Wanted')).map(
     (x): Members => ({
-      voters: asNames(x.get('voters') ?? none()),
-      learners: asNames(x.get('learners') ?? none()),
+      voters: asNames(x.get('voters') ?? none()).toSorted(),
+      learners: asNames(x.get('learners') ?? none()).toSorted(),
     }),
   );
   const bounds = { ...config.bounds, wanted, maxVersion: asNumber(constant('MaxVersion')) };

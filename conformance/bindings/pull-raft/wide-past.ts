@@ -136,7 +136,7 @@ export function changedSlightly(
   names: readonly string[],
 ): readonly string[] {
   const flipped = some(draw, servers, 1 + draw.below(2));
-  const changed = servers.filter((j) => names.includes(j) !== flipped.includes(j));
+  const changed = sortedSet(servers).filter((j) => names.includes(j) !== flipped.includes(j));
   return changed.length === 0 ? names : changed;
 }
 
@@ -150,7 +150,7 @@ export function membersNear(
     old === undefined || draw.oneIn(2)
       ? changedSlightly(draw, servers, draw.pick(bounds.wanted ?? []).voters)
       : changedSlightly(draw, servers, old.voters);
-  const rest = without(servers, voters);
+  const rest = without(sortedSet(servers), voters);
   return { voters, learners: draw.oneIn(2) ? subset(draw, rest) : rest };
 }
 
@@ -172,6 +172,12 @@ export function positionIn(log: Log, index: number = log.length): Position {
  * ways, or one from a related log.
  */
 export function positionNear(draw: Draw, past: Past, p: Position): Position {
+  const near = anyPairNear(draw, past, p);
+  // Only the position before the first entry has a term or an index of 0.
+  return near.index === 0 ? { term: 0, index: 0 } : { ...near, term: Math.max(1, near.term) };
+}
+
+function anyPairNear(draw: Draw, past: Past, p: Position): Position {
   const { term, index } = p;
   const kind = draw.below(7);
   if (kind === 0) return p;

@@ -14,9 +14,11 @@ import type {
   PullRaftState,
   RunningMember,
 } from '../../../src/pull-raft/index.ts';
+import { Base, EntryAt, Writable } from '../../../src/pull-raft/index.ts';
 import { Random } from '../../checker/index.ts';
 import type { Draw } from '../../runner/index.ts';
 import { asNetwork, times, withoutOld } from '../common/wide.ts';
+import { entriesIn } from './binding.ts';
 import type { Member } from './wide-members.ts';
 import { messageTo } from './wide-messages.ts';
 import { type Past, pastOf } from './wide-past.ts';
@@ -60,6 +62,24 @@ export function withoutOldMessages<S extends AnyMember>(
 ): State<S> {
   const waiting = Object.values(state.processes).flatMap((s) => s.waiting ?? none());
   return withoutOld(state, (m) => isOld(m) && waiting.every((query) => compare(query, m) !== 0));
+}
+
+/**
+ * What the code takes for granted, because it holds in every reachable state. The generator keeps
+ * to it, but a step from one of its states may not.
+ */
+export function isPossible({ processes, history }: State<AnyMember>): boolean {
+  // The history takes the entries of a snapshot from its committed log.
+  const hasCommittedSnapshot = ({ snapshot }: AnyMember): boolean =>
+    snapshot === undefined ||
+    entriesIn(snapshot).every((entry, k) => compare(entry, history.committed[k]?.entry) === 0);
+  // A primary stops pulling with its first entry, but a generated candidate may already have one.
+  const pullsAfterFirstEntry = (s: AnyMember): boolean => Writable(s) && s.syncSource !== undefined;
+  const hasCommitPoint = (s: AnyMember): boolean =>
+    s.commitPoint.index <= Base(s) || EntryAt(s, s.commitPoint.index)?.term === s.commitPoint.term;
+  return Object.values(processes).every(
+    (s) => hasCommittedSnapshot(s) && hasCommitPoint(s) && !pullsAfterFirstEntry(s),
+  );
 }
 
 function drawFrom(seed: number): Draw {

@@ -2,6 +2,7 @@
  * The wide models of pull-based Raft. Each model costs a compilation, so the bindings share the
  * sizes and the switches between them.
  */
+
 import type {
   PullRaftModelConfig,
   PullRaftState,
@@ -9,6 +10,7 @@ import type {
   reconfig,
 } from '../../../src/pull-raft/index.ts';
 import { asNames, type Plain, type Wide, type WideModel } from '../../runner/index.ts';
+import { varied } from '../common/varied.ts';
 import { setOf, times } from '../common/wide.ts';
 import { pullRaftConfig } from './binding.ts';
 import { pullRaftMembersConfig } from './members.ts';
@@ -19,6 +21,7 @@ import { runningMemberOf } from './wide-running.ts';
 import { replicaSetOf } from './wide-sets.ts';
 import {
   type AnyMember,
+  isPossible,
   type MemberOf,
   type State,
   stateOf,
@@ -133,13 +136,16 @@ type WideOf<S> = Wide<State<S>, never>;
 
 type ConfigOf = (constant: (name: string) => Plain) => PullRaftModelConfig;
 
+/** @param turn selects the names of the first model */
 function wide<S extends AnyMember>(
   configOf: ConfigOf,
   member: MemberOf<S>,
+  turn: number,
   all: readonly WideModel[],
 ): WideOf<S> {
   return {
-    models: all,
+    models: varied('pull-raft', all, turn),
+    isPossible,
     lose: withoutOldMessages,
     states: ({ constant, code, drawn }) => {
       const c = configOf(constant);
@@ -157,6 +163,7 @@ const actingMemberOf: MemberOf<PullRaftState> = (draw, past, i) => memberOf(draw
 export const pullRaftWide: WideOf<PullRaftState> = wide(
   pullRaftConfig,
   actingMemberOf,
+  0,
   models(CORE, RARE_ACTIONS, {
     servers: 2,
     depth: 60,
@@ -173,13 +180,13 @@ export const pullRaftWide: WideOf<PullRaftState> = wide(
 export const pullRaftStepWide: WideOf<RunningMember> = wide(
   pullRaftConfig,
   runningMemberOf,
+  1,
   models(CORE, RARE_EVENTS, {
     servers: 8,
     depth: 100,
     generated: 10,
     constants: {
       Voter: setOf('s', 7),
-      Crashable: '{s1, s8}',
       DryRun: false,
       DistinctRounds: false,
     },
@@ -189,6 +196,7 @@ export const pullRaftStepWide: WideOf<RunningMember> = wide(
 export const pullRaftSyncWide: WideOf<PullRaftState> = wide(
   pullRaftSyncConfig,
   actingMemberOf,
+  2,
   models(SYNC, RARE_ACTIONS, {
     servers: 4,
     depth: 160,
@@ -206,6 +214,7 @@ export const pullRaftSyncWide: WideOf<PullRaftState> = wide(
 export const pullRaftSyncStepWide: WideOf<RunningMember> = wide(
   pullRaftSyncConfig,
   runningMemberOf,
+  1,
   models(
     SYNC,
     RARE_EVENTS,
@@ -228,6 +237,7 @@ const VOTER_SETS = times(
 export const pullRaftMembersWide: WideOf<PullRaftState> = wide(
   pullRaftMembersConfig,
   actingMemberOf,
+  2,
   models(MEMBERS, RARE_ACTIONS, {
     servers: 9,
     depth: 60,
@@ -240,7 +250,6 @@ export const pullRaftMembersWide: WideOf<PullRaftState> = wide(
       Wanted: '<- SomeOfAll',
       VoterSets: `{${VOTER_SETS.join(', ')}}`,
       Heartbeating: '{s1, s9}',
-      Crashable: '{s1, s9}',
     },
   }),
 );
@@ -252,6 +261,7 @@ export const pullRaftMembersWide: WideOf<PullRaftState> = wide(
 export const pullRaftMembersStepWide: WideOf<RunningMember> = wide(
   pullRaftMembersConfig,
   runningMemberOf,
+  0,
   models(
     MEMBERS,
     RARE_EVENTS,
@@ -261,7 +271,7 @@ export const pullRaftMembersStepWide: WideOf<RunningMember> = wide(
       servers: 6,
       depth: 100,
       generated: 20,
-      constants: { InitVoter: setOf('s', 5), MaxEntries: 2, Crashable: '{s1, s6}' },
+      constants: { InitVoter: setOf('s', 5), MaxEntries: 2 },
     },
   ),
 );
@@ -272,25 +282,28 @@ const RECONFIG: Family = {
 };
 
 export const pullRaftReconfigWide: Wide<reconfig.ReplicaSet, never> = {
-  models: models(RECONFIG, ['BecomePrimary'], {
-    servers: 7,
-    depth: 60,
-    generated: 70,
-    constants: { InitMembers: setOf('s', 4), MaxIndex: 20 },
-  }),
+  models: varied(
+    'pull-raft',
+    models(RECONFIG, ['BecomePrimary'], {
+      servers: 7,
+      depth: 60,
+      generated: 70,
+      constants: { InitMembers: setOf('s', 4), MaxIndex: 20 },
+    }),
+  ),
   states: ({ constant, drawn }) => drawn((draw) => replicaSetOf(draw, reconfigConfig(constant))),
 };
 
 export const pullRaftArbitersWide: Wide<reconfig.ReplicaSet, never> = {
-  models: models(
-    { ...RECONFIG, config: 'models/MCPullLogArbiters_walks.cfg' },
-    ['Elect', 'StepDown'],
-    {
+  models: varied(
+    'pull-raft',
+    models({ ...RECONFIG, config: 'models/MCPullLogArbiters_walks.cfg' }, ['Elect', 'StepDown'], {
       servers: 5,
       depth: 40,
       generated: 50,
       constants: { InitMembers: setOf('s', 4), Arbiter: '{s2, s4}' },
-    },
+    }),
+    1,
   ),
   states: ({ constant, drawn }) =>
     drawn((draw) =>

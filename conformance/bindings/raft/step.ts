@@ -124,6 +124,7 @@ function properties({ bounds }: RaftModelConfig): NonNullable<Table['properties'
       const isRemoved =
         before.state === 'Leader' &&
         after.state === 'Follower' &&
+        after.leaderId === undefined &&
         after.currentTerm === before.currentTerm;
       if (a.type !== 'Receive' || !isRemoved || before.transferee !== undefined) return true;
       const next = Voters(after).find((j) => isCaughtUp(j, a, before, after));

@@ -2,6 +2,7 @@
  * The past that the servers and messages of one generated state share: related logs, with their
  * configurations and state machines.
  */
+import { sortedSet } from '../../../src/core/collections.ts';
 import { compare } from '../../../src/core/index.ts';
 import type {
   Configuration,
@@ -69,7 +70,7 @@ export function configuration(draw: Draw, servers: readonly string[]): Configura
   };
   const voters = some();
   const outgoing = draw.oneIn(3) ? some() : undefined;
-  const learners = servers.filter(
+  const learners = sortedSet(servers).filter(
     (j) => !voters.includes(j) && outgoing?.includes(j) !== true && !draw.oneIn(3),
   );
   return outgoing === undefined ? { voters, learners } : { voters, learners, outgoing };

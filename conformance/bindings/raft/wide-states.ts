@@ -2,11 +2,13 @@
  * Generates the states of all bindings of Raft. The constants of a model decide which features a
  * state has.
  */
-import { mapOf, none } from '../../../src/core/index.ts';
+import { at, mapOf, none } from '../../../src/core/index.ts';
 import type {
   CommittedEntry,
   ObservedRaft,
+  RaftMessage,
   RaftModelConfig,
+  RaftState,
   ServerMessage,
 } from '../../../src/raft/index.ts';
 import type { Draw } from '../../runner/index.ts';
@@ -64,6 +66,35 @@ function withPermits(
     m.term >= (since.get(m.candidateId) ?? Number.POSITIVE_INFINITY)
       ? { ...m, permitted: true }
       : m,
+  );
+}
+
+/**
+ * What the specification and the code take for granted, because it holds in every reachable state.
+ * The generator keeps to it, but a step from one of its states may not.
+ */
+export function isPossible(
+  { bounds }: RaftModelConfig,
+  { processes, network, history }: ObservedRaft,
+): boolean {
+  const isRecorded = (s: RaftState): boolean =>
+    bounds.maxIndex > MAX_RECORDED_INDEX ||
+    s.snapshot.lastIncludedIndex <= history.committed.length;
+  const hasCommitted = (s: RaftState): boolean =>
+    s.commitIndex <= s.snapshot.lastIncludedIndex + s.log.length;
+
+  const fitsReceiver = (m: RaftMessage): boolean => {
+    if (m.to === undefined) return true;
+    const { currentTerm, state } = at(processes, m.to);
+    // Next has UpdateTerm only for the terms in which somebody may run for election.
+    const hasKnownTerm = m.term <= Math.max(bounds.electable.length, currentTerm);
+    const isFromRival =
+      m.type === 'SnapshotChunkRequest' && state === 'Leader' && m.term === currentTerm;
+    return hasKnownTerm && !isFromRival;
+  };
+  return (
+    Object.values(processes).every((s) => isRecorded(s) && hasCommitted(s)) &&
+    network.every(fitsReceiver)
   );
 }
 

@@ -2,7 +2,8 @@
  * The wide models of Raft's five bindings. A generated configuration has any number of voters, so
  * few sizes of `Server` are needed.
  */
-import type { Tagged } from '../../../src/core/index.ts';
+
+import { kept, type Tagged } from '../../../src/core/index.ts';
 import type { ObservedRaft, RaftModelConfig } from '../../../src/raft/index.ts';
 import type {
   FarRuns,
@@ -12,11 +13,12 @@ import type {
   Wide,
   WideModel,
 } from '../../runner/index.ts';
+import { varied } from '../common/varied.ts';
 import { setOf, withoutOld } from '../common/wide.ts';
 import { raftConfig } from './binding.ts';
 import { raftExtendedConfig } from './extended.ts';
 import { raftLeaseConfig } from './leases.ts';
-import { MAX_RECORDED_INDEX, raftState } from './wide-states.ts';
+import { isPossible, MAX_RECORDED_INDEX, raftState } from './wide-states.ts';
 
 /** The actions and events that depose a leader, stop its work, or change its voters. */
 const RARE = ['Restart', 'TransferLeadership', 'AddServer', 'RemoveServer', 'ChangeVoters'];
@@ -30,7 +32,7 @@ function far(depth: number, rare: readonly string[]): FarRuns {
 
 /**
  * In far runs, the first `voters` vote, the next server is a learner, and any others may join.
- * Generated servers are all alike, so it is enough that a few may crash, take over or be removed.
+ * Generated servers are all alike, so it is enough that a few may take over or be removed.
  * Those actions are almost always enabled, and would take most of the time.
  */
 function cluster(servers: number, voters: number): readonly string[] {
@@ -43,8 +45,7 @@ function cluster(servers: number, voters: number): readonly string[] {
     all,
   ];
   return [
-    ...['Server', 'Applying', 'Compacting'].map((name) => `${name} = ${all}`),
-    'Crashable = {s1}',
+    ...['Server', 'Applying', 'Compacting', 'Crashable'].map((name) => `${name} = ${all}`),
     `Transferable = ${servers > 5 ? `{s1, s4, s${servers}}` : all}`,
     `Removable = {s1, s2, s${servers}}`,
     `InitVoters = ${setOf('s', voters)}`,
@@ -56,7 +57,7 @@ function cluster(servers: number, voters: number): readonly string[] {
 
 const RECORDED = [`MaxIndex = ${MAX_RECORDED_INDEX}`];
 const LARGE_INDEXES = ['MaxIndex = 1000000000', 'CommittedBy <- CommittedAfterGap'];
-const TWO_VALUES = 'Value = {"", v1}';
+const TWO_VALUES = 'Value = {v1, v2}';
 const MANY_READS = `Read = ${setOf('r', 12)}`;
 /** Each term is an action of every server, so only small clusters have many. */
 const SOME_TERMS = 'Electable <- AnyoneFor26Terms';
@@ -83,17 +84,19 @@ function leases(servers: number, rates: string): readonly string[] {
 const MIXED_TIMES = ['TimeoutOf <- ShorterOnSecond', 'LeaseTimeOf <- ShorterLeaseOnSecond'];
 
 /** The generator does not use the code, so this fits every binding, whatever its actions are. */
-interface RaftWide extends Pick<Wide<ObservedRaft, Tagged>, 'models' | 'lose'> {
+interface RaftWide extends Pick<Wide<ObservedRaft, Tagged>, 'models' | 'isPossible' | 'lose'> {
   states(tools: Omit<StateTools<ObservedRaft, Tagged>, 'code'>): StateArbitrary<ObservedRaft>;
 }
 
 function wide(
   configOf: (constant: (name: string) => Plain) => RaftModelConfig,
-  { isSettled }: { readonly isSettled: boolean },
+  { isSettled, turn }: { readonly isSettled: boolean; readonly turn: number },
   models: readonly WideModel[],
 ): RaftWide {
+  const keptConfig = kept(configOf);
   return {
-    models,
+    models: varied('raft', models, turn),
+    isPossible: (state, constant) => isPossible(keptConfig(constant), state),
     lose: withoutOld,
     states: ({ constant, drawn }) => {
       const c = configOf(constant);
@@ -108,7 +111,7 @@ const PLAIN = 'models/MCRaft_step_walks.cfg';
 const TIMED = 'models/MCRaftLease_walks.cfg';
 const EXTENDED = 'models/MCRaftExtended_walks.cfg';
 
-export const raftWide: RaftWide = wide(raftConfig, { isSettled: false }, [
+export const raftWide: RaftWide = wide(raftConfig, { isSettled: false, turn: 0 }, [
   {
     name: 'wide_9',
     config: PLAIN,
@@ -140,7 +143,7 @@ export const raftWide: RaftWide = wide(raftConfig, { isSettled: false }, [
   },
 ]);
 
-export const raftStepWide: RaftWide = wide(raftConfig, { isSettled: true }, [
+export const raftStepWide: RaftWide = wide(raftConfig, { isSettled: true, turn: 2 }, [
   {
     name: 'wide_4',
     config: PLAIN,
@@ -150,7 +153,7 @@ export const raftStepWide: RaftWide = wide(raftConfig, { isSettled: true }, [
   },
 ]);
 
-export const raftLeaseWide: RaftWide = wide(raftLeaseConfig, { isSettled: false }, [
+export const raftLeaseWide: RaftWide = wide(raftLeaseConfig, { isSettled: false, turn: 1 }, [
   {
     name: 'wide_4',
     config: TIMED,
@@ -160,7 +163,7 @@ export const raftLeaseWide: RaftWide = wide(raftLeaseConfig, { isSettled: false 
   },
 ]);
 
-export const raftExtendedWide: RaftWide = wide(raftExtendedConfig, { isSettled: false }, [
+export const raftExtendedWide: RaftWide = wide(raftExtendedConfig, { isSettled: false, turn: 2 }, [
   {
     name: 'wide_6',
     config: EXTENDED,
@@ -196,38 +199,42 @@ export const raftExtendedWide: RaftWide = wide(raftExtendedConfig, { isSettled: 
   },
 ]);
 
-export const raftExtendedStepWide: RaftWide = wide(raftExtendedConfig, { isSettled: true }, [
-  {
-    name: 'wide_5',
-    config: EXTENDED,
-    constants: [
-      ...cluster(5, 2),
-      ...LARGE_INDEXES,
-      ...leases(5, '{90}'),
-      SOME_TERMS,
-      TWO_VALUES,
-      'ChunkSize = 0',
-      'MaxRetained = 0',
-    ],
-    far: far(100, RARE_EVENTS),
-    generated: 40,
-  },
-  {
-    name: 'wide_7',
-    config: EXTENDED,
-    constants: [
-      ...cluster(7, 2),
-      ...LARGE_INDEXES,
-      ...UNPIPELINED,
-      SOME_TERMS,
-      TWO_VALUES,
-      'LeaseTime = 0',
-      'PreVote = FALSE',
-      'MaxEntries = 5',
-      'ChunkSize = 10',
-      'MaxRetained = 8',
-    ],
-    far: far(80, RARE_EVENTS),
-    generated: 30,
-  },
-]);
+export const raftExtendedStepWide: RaftWide = wide(
+  raftExtendedConfig,
+  { isSettled: true, turn: 0 },
+  [
+    {
+      name: 'wide_5',
+      config: EXTENDED,
+      constants: [
+        ...cluster(5, 2),
+        ...LARGE_INDEXES,
+        ...leases(5, '{90}'),
+        SOME_TERMS,
+        TWO_VALUES,
+        'ChunkSize = 0',
+        'MaxRetained = 0',
+      ],
+      far: far(100, RARE_EVENTS),
+      generated: 40,
+    },
+    {
+      name: 'wide_7',
+      config: EXTENDED,
+      constants: [
+        ...cluster(7, 2),
+        ...LARGE_INDEXES,
+        ...UNPIPELINED,
+        SOME_TERMS,
+        TWO_VALUES,
+        'LeaseTime = 0',
+        'PreVote = FALSE',
+        'MaxEntries = 5',
+        'ChunkSize = 10',
+        'MaxRetained = 8',
+      ],
+      far: far(80, RARE_EVENTS),
+      generated: 30,
+    },
+  ],
+);

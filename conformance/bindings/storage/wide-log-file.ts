@@ -1,6 +1,8 @@
 /** The wide models of the log file, and their generated states. */
+
 import type { logFile } from '../../../src/storage/index.ts';
 import type { Draw, Wide, WideModel } from '../../runner/index.ts';
+import { varied } from '../common/varied.ts';
 import { times, upTo } from '../common/wide.ts';
 import { logFileConfig } from './binding.ts';
 
@@ -117,7 +119,7 @@ function state(draw: Draw, c: logFile.LogFileConfig): State {
 }
 
 export const logFileWide: Wide<State, logFile.LogFileAction> = {
-  models,
+  models: varied('storage', models),
   states: ({ constant, drawn }) => {
     const config = logFileConfig(constant);
     return drawn((draw) => state(draw, config));

@@ -1,6 +1,8 @@
 /** The wide models of the page store, and their generated states. */
+
 import type { pageStore } from '../../../src/storage/index.ts';
 import type { Draw, Wide, WideModel } from '../../runner/index.ts';
+import { STEPS } from '../common/varied.ts';
 import { upTo } from '../common/wide.ts';
 import { pageStoreConfig } from './binding.ts';
 
@@ -72,7 +74,7 @@ function state(draw: Draw, c: pageStore.PageStoreConfig): State {
 }
 
 export const pageStoreWide: Wide<State, pageStore.PageStoreAction> = {
-  models,
+  models: models.map((model) => ({ ...model, steps: STEPS })),
   states: ({ constant, drawn }) => {
     const config = pageStoreConfig(constant);
     return drawn((draw) => state(draw, config));

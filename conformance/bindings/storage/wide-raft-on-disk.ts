@@ -1,7 +1,9 @@
 /** The wide models of Raft on disk, and their generated states. */
+
 import { insert, mapOf } from '../../../src/core/index.ts';
 import type { raftOnDisk } from '../../../src/storage/index.ts';
 import type { Draw, Wide, WideModel } from '../../runner/index.ts';
+import { varied } from '../common/varied.ts';
 import { belowBoundary, setOf, subset, times } from '../common/wide.ts';
 import { raftOnDiskConfig } from './binding.ts';
 
@@ -93,7 +95,7 @@ function state(draw: Draw, c: Config): State {
 }
 
 export const raftOnDiskWide: Wide<State, raftOnDisk.RaftOnDiskAction> = {
-  models,
+  models: varied('storage', models),
   states: ({ constant, drawn }) => {
     const config = raftOnDiskConfig(constant);
     return drawn((draw) => state(draw, config));

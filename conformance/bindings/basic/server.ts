@@ -1,0 +1,36 @@
+/** The basic protocols, with each step checked as a server takes it. */
+import * as pull from '../../../src/basic/pull-raft.ts';
+import * as push from '../../../src/basic/raft.ts';
+import type { Tagged } from '../../../src/core/index.ts';
+import { asServer } from '../server/as-server.ts';
+import { unchecked } from '../server/server.ts';
+import { type Code, protocolOf } from './cluster.ts';
+
+/** The basic protocols have no configuration, and leave the encoding to their caller. */
+function onServers<S extends { readonly id: string }, M extends object, I extends Tagged>(
+  code: Code<S, M, I>,
+): Code<S, M, I> {
+  const none: readonly string[] = [];
+  const checked = asServer<readonly string[], S, I, M, S>(protocolOf(code), {
+    config: (servers) => servers,
+    loosened: (servers) => servers,
+    decode: unchecked,
+    decodeDurable: unchecked,
+  });
+  return {
+    Init: (id, servers) => checked.init(servers, id),
+    Restart: (disk) => checked.restart(none, disk.id, disk),
+    Next: (s, input) => checked.step(none, s.id, s, input),
+  };
+}
+
+export const basicRaftOnServers: Code<push.State, push.Message, push.Input> = onServers<
+  push.State,
+  push.Message,
+  push.Input
+>(push);
+export const basicPullRaftOnServers: Code<pull.State, pull.Message, pull.Input> = onServers<
+  pull.State,
+  pull.Message,
+  pull.Input
+>(pull);

@@ -1,0 +1,29 @@
+/** The assembly of the client protocol, with each step checked as a server takes it. */
+import { client } from '../../../src/client/index.ts';
+import { mapOf } from '../../../src/core/index.ts';
+import { onServers } from '../server/as-server.ts';
+import { unchecked } from '../server/server.ts';
+import { withAnyResults } from './results.ts';
+
+export const clientOnServers: typeof client = onServers(
+  { ...client, protocol: withAnyResults(client.protocol) },
+  {
+    config: ({ bounds: _, ...settings }) => settings,
+    loosened(c) {
+      const { writes, reads } = c.bounds;
+      // A client may try the number after any that it is allowed to use.
+      const used = [0, ...Object.values(writes).flat(), ...Object.values(reads).flat()];
+      const serials = mapOf(c.clients, () => used.flatMap((n) => [n, n + 1]));
+      const bounds = {
+        writes: serials,
+        reads: serials,
+        maxLog: Number.POSITIVE_INFINITY,
+        electable: c.servers,
+        crashable: c.servers,
+      };
+      return { ...c, bounds };
+    },
+    decode: unchecked,
+    decodeDurable: unchecked,
+  },
+);

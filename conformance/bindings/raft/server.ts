@@ -1,0 +1,61 @@
+/** Raft's assemblies, with each step checked as a server takes it. */
+import * as code from '../../../src/raft/index.ts';
+import { leaseTimesOf } from '../../../src/raft/leases.ts';
+import { raft as runnable } from '../../../src/replica/protocols/raft.ts';
+import { onServers } from '../server/as-server.ts';
+import { recordDisk } from '../server/disk.ts';
+import { inEveryTerm, type Server, withoutEntries } from '../server/server.ts';
+
+export const raftServer: Server<
+  code.RaftModelConfig,
+  code.RaftState,
+  code.RaftMessage,
+  code.RaftDurable
+> = {
+  config(c, self) {
+    const { bounds: _bounds, values: _values, reads: _reads, leases: _leases, ...settings } = c;
+    const condense = (machine: readonly string[]): readonly string[] => [...machine];
+    const leases = leaseTimesOf(c, self);
+    return { ...runnable.config(c.initVoters, condense, c.servers, leases), ...settings };
+  },
+  loosened: (c) => ({
+    ...c,
+    bounds: {
+      ...c.bounds,
+      electable: inEveryTerm(c.servers),
+      applying: c.servers,
+      compacting: c.servers,
+      transferable: c.servers,
+      removable: c.servers,
+      maxIndex: Number.POSITIVE_INFINITY,
+      maxConfigs: Number.POSITIVE_INFINITY,
+    },
+  }),
+  decode: runnable.decode,
+  decodeDurable: code.decodeDurable,
+  diskFor: () => recordDisk<code.RaftConfig, code.RaftState, code.RaftDurable>(runnable),
+  sparse(s) {
+    // A missing nextIndex stands for the leader's own, and other servers need none.
+    const isImplied = (n: number, j: string): boolean =>
+      s.state !== 'Leader' || (j !== s.leaderId && n === s.nextIndex[s.leaderId ?? j]);
+    const { extended } = s;
+    return {
+      ...s,
+      nextIndex: withoutEntries(s.nextIndex, isImplied),
+      matchIndex: withoutEntries(s.matchIndex, (n) => n === 0),
+      ...(extended && {
+        extended: { ...extended, offsets: withoutEntries(extended.offsets, (n) => n === 0) },
+      }),
+    };
+  },
+  withMachine: (s, machine) => ({ ...s, machine, snapshot: { ...s.snapshot, machine } }),
+};
+
+export const raftOnServers: typeof code = {
+  ...code,
+  raft: onServers(code.raft, raftServer),
+  raftStep: onServers(code.raftStep, raftServer),
+  raftLease: onServers(code.raftLease, raftServer),
+  raftExtended: onServers(code.raftExtended, raftServer),
+  raftExtendedStep: onServers(code.raftExtendedStep, raftServer),
+};

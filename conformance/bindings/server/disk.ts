@@ -1,0 +1,50 @@
+/** What a server reads from its disk after it has written its states there. */
+import { kept } from '../../../src/core/index.ts';
+import type { Runnable, Stored } from '../../../src/replica/contract/runnable.ts';
+import {
+  type Change,
+  difference,
+  Pieces,
+  type Records,
+  recordsOf,
+  storedOf,
+} from '../../../src/replica/records.ts';
+
+/**
+ * Writes `before`, if there is one, and then `after`, and reads the disk.
+ * @returns undefined if the decoder refuses what was written
+ */
+export type Disk<C, S, D> = (c: C, before: S | undefined, after: S) => D | undefined;
+
+const GROUP = 0;
+
+/** The disk of a replica, which writes only the records that a step has changed. */
+export function recordDisk<C, S extends object, D>({
+  durable,
+  stored,
+  restored,
+}: Pick<Runnable<C, S, unknown, never, D>, 'durable' | 'stored' | 'restored'>): Disk<C, S, D> {
+  const write = (records: Records, before: Stored | undefined, after: S): Records => {
+    const pieces = new Pieces(GROUP, recordsOf('machine', records));
+    const changes = difference(GROUP, before, stored(durable(after)), pieces);
+    return changed(records, [...changes, ...pieces.changes()]);
+  };
+  const whole = kept((state: S) => write([], undefined, state));
+
+  return (c, before, after) => {
+    const records =
+      before === undefined ? whole(after) : write(whole(before), stored(durable(before)), after);
+    return restored(c, storedOf(GROUP, records));
+  };
+}
+
+/** A storage returns the records of each part in the order of their indexes. */
+function changed(records: Records, changes: readonly Change[]): Records {
+  const byKey = new Map(records.map((record) => [`${record[0].part} ${record[0].index}`, record]));
+  for (const { key, value } of changes) {
+    const name = `${key.part} ${key.index}`;
+    if (value === undefined) byKey.delete(name);
+    else byKey.set(name, [key, value]);
+  }
+  return [...byKey.values()].sort(([a], [b]) => a.index - b.index);
+}

@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { bindings } from '../../../../conformance/bindings/index.ts';
+import { whyNoName } from '../../../../src/replica/names.ts';
+
+// The page store has no names.
+const models = bindings
+  .filter(({ part }) => part !== 'page-store')
+  .flatMap(({ protocol, wide }) => (wide?.models ?? []).map((model) => ({ protocol, ...model })));
+const PREFIX: Record<string, string> = { paxos: 'a', 'multi-paxos': 'r' };
+const serversOf = ({ protocol, names }: (typeof models)[number], count: number): string[] =>
+  Array.from({ length: count }, (_, k) => names?.[`${PREFIX[protocol] ?? 's'}${k + 1}`] ?? '');
+
+test('every wide model takes steps, with names that a server accepts, out of order', () => {
+  for (const model of models) {
+    expect(model.steps).toBeGreaterThan(1);
+    expect(serversOf(model, 9).map(whyNoName)).toEqual(Array(9).fill(undefined));
+    expect(serversOf(model, 3)).not.toEqual(serversOf(model, 3).toSorted());
+  }
+});
+
+test('every protocol meets every list of names', () => {
+  for (const { protocol } of bindings) {
+    const own = models.filter((model) => model.protocol === protocol);
+    expect(new Set(own.map((model) => serversOf(model, 1)[0])).size, protocol).toBe(3);
+  }
+});

@@ -1,0 +1,189 @@
+/** A fault that only a server's circumstances reveal is found, and its circumstance is named. */
+import { describe, expect, test } from 'vitest';
+import { raftServer } from '../../../../conformance/bindings/raft/server.ts';
+import { asServer } from '../../../../conformance/bindings/server/as-server.ts';
+import type { Server } from '../../../../conformance/bindings/server/server.ts';
+import { append, items, type List } from '../../../../src/core/index.ts';
+import * as raft from '../../../../src/raft/index.ts';
+
+const servers = ['b', '10', '9'];
+const config: raft.RaftModelConfig = {
+  servers,
+  initVoters: ['b'],
+  initLearners: [],
+  preVote: true,
+  noOp: true,
+  values: ['x'],
+  reads: [],
+  bounds: {
+    electable: [['b']],
+    crashable: servers,
+    applying: servers,
+    compacting: servers,
+    transferable: servers,
+    removable: servers,
+    maxIndex: 100,
+    maxConfigs: 9,
+  },
+};
+
+const start = raft.protocol.init(config, 'b');
+const leader = raft.step(config, 'b', start, { type: 'ElectionTimeout' }).state;
+const withEntries = (count: number): raft.RaftState => {
+  let log: List<raft.Entry> = leader.log;
+  for (let n = 0; n < count; n++) log = append(log, { term: 1, type: 'value', value: `${n}` });
+  return { ...leader, log };
+};
+const REQUEST = { type: 'ClientRequest', v: 'x' } as const;
+const HEARTBEAT: raft.AppendEntriesRequest = {
+  type: 'AppendEntriesRequest',
+  to: '9',
+  term: 1,
+  leaderId: 'b',
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  entries: leader.log.slice(),
+  leaderCommit: 0,
+  round: 0,
+};
+
+type Raft = typeof raft.protocol;
+type RaftServer = Server<raft.RaftModelConfig, raft.RaftState, raft.RaftMessage, raft.RaftDurable>;
+const checked = (bug: Partial<Raft> = {}, server: Partial<RaftServer> = {}) =>
+  asServer<
+    raft.RaftModelConfig,
+    raft.RaftState,
+    raft.RaftInput,
+    raft.RaftMessage,
+    raft.RaftDurable
+  >({ ...raft.protocol, ...bug }, { ...raftServer, ...server });
+const { step } = raft.protocol;
+
+describe('correct code', () => {
+  test.each([0, 63, 64, 200])("gives the model's result with %i entries", (count) => {
+    const s = withEntries(count);
+    const c = { ...config, bounds: { ...config.bounds, maxIndex: 1000 } };
+    expect(checked().step(c, 'b', s, REQUEST)).toEqual(step(c, 'b', s, REQUEST));
+  });
+
+  test('is still refused a step beyond the bounds, in any term', () => {
+    expect(checked().step(config, 'b', withEntries(99), REQUEST)).toBeUndefined();
+    const late = { ...start, currentTerm: 2 ** 20 };
+    expect(checked().step(config, 'b', late, { type: 'Timeout' })).toBeUndefined();
+  });
+});
+
+describe('without bounds', () => {
+  test('a guard is skipped', () => {
+    const bug: Raft['step'] = (c, i, s, input) =>
+      step(c, i, c.bounds === undefined ? { ...s, state: 'Leader' } : s, input);
+    expect(() => checked({ step: bug }).step(config, 'b', start, REQUEST)).toThrow(
+      "with a server's configuration, which has no bounds, the step is taken instead of refused",
+    );
+  });
+
+  test('a step is refused', () => {
+    const bug: Raft['step'] = (c, i, s, input) => c.bounds && step(c, i, s, input);
+    expect(() => checked({ step: bug }).step(config, 'b', leader, REQUEST)).toThrow(
+      'which has no bounds, the step is refused',
+    );
+  });
+
+  test('a step is wrong that the bounds rule out', () => {
+    const bug: Raft['step'] = (c, i, s, input) =>
+      step(c, i, s, c.bounds === undefined ? { ...REQUEST, v: 'y' } : input);
+    expect(() => checked({ step: bug }).step(config, 'b', withEntries(99), REQUEST)).toThrow(
+      'another result.state.log[100].value',
+    );
+  });
+
+  test('a restart forgets the vote', () => {
+    const restart: Raft['restart'] = (c, i, d) =>
+      raft.protocol.restart(c, i, c.bounds === undefined ? { ...d, votedFor: undefined } : d);
+    const disk = raft.protocol.durable(leader);
+    expect(() => checked({ restart }).restart(config, 'b', disk)).toThrow('state.votedFor');
+  });
+});
+
+test('entries are compared by identity', () => {
+  const follower = { ...start, currentTerm: 1, log: HEARTBEAT.entries };
+  const bug: Raft['step'] = (c, i, s, input) =>
+    input.type === 'HandleAppendEntriesRequest' && input.m.entries[0] !== s.log.at(0)
+      ? undefined
+      : step(c, i, s, input);
+  const input = { type: 'HandleAppendEntriesRequest', m: HEARTBEAT } as const;
+  expect(() => checked({ step: bug }).step(config, '9', follower, input)).toThrow(
+    'such as a decoded message, the step is refused',
+  );
+});
+
+test('a long log must be in chunks', () => {
+  const bug: Raft['step'] = (c, i, s, input) =>
+    step(c, i, Array.isArray(s.log) ? { ...s, log: s.log.slice(0, 64) } : s, input);
+  expect(() => checked({ step: bug }).step(config, 'b', withEntries(70), REQUEST)).toThrow(
+    'with durable variables that were read from the disk, the step gives another result.state.log',
+  );
+});
+
+test('every server must have an entry in matchIndex', () => {
+  const bug: Raft['step'] = (c, i, s, input) =>
+    s.matchIndex['9'] === undefined ? undefined : step(c, i, s, input);
+  expect(() => checked({ step: bug }).step(config, 'b', leader, REQUEST)).toThrow(
+    'without entries for the servers of which nothing is known, the step is refused',
+  );
+});
+
+test("the application's snapshot is ignored", () => {
+  const input = { type: 'TakeSnapshot' } as const;
+  expect(checked().step(config, 'b', leader, input)).toBeDefined();
+  const bug: Raft['step'] = (c, i, s) => step(c, i, s, input);
+  expect(() => checked({ step: bug }).step(config, 'b', leader, input)).toThrow(
+    /as a server gives it.*another result.state.*machine/,
+  );
+});
+
+describe('the output of a step', () => {
+  const changing =
+    (change: (result: NonNullable<raft.RaftOutcome>) => raft.RaftOutcome): Raft['step'] =>
+    (...given) => {
+      const result = step(...given);
+      return result && change(result);
+    };
+
+  test('has a configuration that is not sorted', () => {
+    const entry = { term: 1, type: 'config', config: { voters: servers, learners: [] } } as const;
+    const bug = changing(({ state, send }) => ({
+      state: { ...state, log: append(state.log, entry) },
+      send,
+    }));
+    expect(() => checked({ step: bug }).step(config, 'b', leader, REQUEST)).toThrow(
+      'a server cannot decode its durable state',
+    );
+  });
+
+  test('has a message that cannot be cloned', () => {
+    const { log: entries } = withEntries(70);
+    const bug = changing(({ state }) => ({ state, send: [{ ...HEARTBEAT, entries } as never] }));
+    expect(() => checked({ step: bug }).step(config, 'b', leader, REQUEST)).toThrow(
+      'a server cannot decode a message',
+    );
+  });
+
+  test('is changed by the decoder', () => {
+    const decode = (x: unknown) => ({ ...(x as raft.AppendEntriesRequest), entries: [] });
+    const bug = changing(({ state }) => ({ state, send: [HEARTBEAT] }));
+    expect(() => checked({ step: bug }, { decode }).step(config, 'b', leader, REQUEST)).toThrow(
+      'encoding and decoding a message changes .entries.length',
+    );
+  });
+
+  test('is missing from the result of durable, which is out of date', () => {
+    const durable = (s: raft.RaftState) => ({
+      ...raft.protocol.durable(s),
+      log: items(s.log).slice(0, 65),
+    });
+    expect(() => checked({ durable }).step(config, 'b', withEntries(64), REQUEST)).toThrow(
+      'encoding and decoding its disk changes .log.length',
+    );
+  });
+});
