@@ -94,8 +94,8 @@ export {
 };
 
 /**
- * Only our own code is also run as a server. Code that users pass to a binding may rely on `bounds`,
- * or keep data that our decoders refuse.
+ * Only our own code is also run as a server. Code that users pass to a binding may rely on
+ * `bounds`, or keep data that our decoders refuse.
  */
 export const bindings: readonly AnyBinding[] = [
   anyBinding({ ...paxosBinding(paxosOnServers), wide: paxosWide }),

@@ -1,6 +1,6 @@
 /**
- * The names, values and results of all wide models. Those of a small model are tame: s1, s2 and s3 have the
- * same order as text, as keys of an object and in the configuration. Users' names do not.
+ * The names, values and results of all wide models. Those of a small model are tame: s1, s2 and s3
+ * have the same order as text, as keys of an object and in the configuration. Users' names do not.
  */
 import type { WideModel } from '../../runner/index.ts';
 import { times } from './wide.ts';

@@ -39,7 +39,8 @@ const pullRaftServer: Server<
   }),
   decode: runnable.decode,
   decodeDurable: code.decodeDurable,
-  // Only a program with its own storage can retain entries, because the records have no place for them.
+  // Only a program with its own storage can retain entries, because the records have no place for
+  // them.
   diskFor: (c) => ((c.maxRetained ?? 0) > 0 ? undefined : disk),
   sparse: (s) => ({ ...s, lastPosition: withoutEntries(s.lastPosition, isNoPosition) }),
   sparseMessage: (m) =>

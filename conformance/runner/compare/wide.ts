@@ -44,8 +44,8 @@ export interface WideModel {
   /** The number of generated states. The default is 1,000 if the binding has `states`. */
   readonly generated?: number | undefined;
   /**
-   * How many steps the code takes from each generated state. The states that it reaches are compared
-   * too, so the specification must be defined in them. The default is 0.
+   * How many steps the code takes from each generated state. The states that it reaches are
+   * compared too, so the specification must be defined in them. The default is 0.
    */
   readonly steps?: number | undefined;
 }
