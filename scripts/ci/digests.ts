@@ -10,7 +10,7 @@ import { isManual, isSlowTest, isTest } from './paths.ts';
 /**
  * The steps of the full run that are reused as a whole. Each slow test file is reused separately.
  */
-export const STEPS: readonly string[] = ['simulate', 'package', 'guards', 'documents'];
+export const STEPS: readonly string[] = ['simulate', 'package', 'branches', 'guards', 'documents'];
 
 export interface Digests {
   /** By the name of the step, or the path of the slow test. */
@@ -23,6 +23,7 @@ const isCode = (path: string): boolean => !isManual(path) && !isTest(path);
 
 function isInputOf(unit: string, path: string): boolean {
   if (unit === 'simulate' || unit === 'guards') return isCode(path);
+  if (unit === 'branches') return !isManual(path);
   // No file imports a test, but the tests of the manual read the titles of other tests.
   return !isTest(path) || path === unit || unit.startsWith('test/docs/');
 }

@@ -41,6 +41,7 @@ export function selectFull(
     ]),
     checkStep('as-user', ['.ci/as-user', '--gate-tests']),
     checkStep('package', ['npm', 'run', '-s', 'package-check', '--', '--built']),
+    checkStep('branches', ['npm', 'run', '-s', 'branches']),
     checkStep('guards', ['npx', 'tsx', 'scripts/guards.ts', '--check']),
     checkStep('documents', ['npm', 'run', '-s', 'doc-commands']),
     // The gate selects models by their times in this report, and other steps would distort them.

@@ -278,7 +278,7 @@ export function selectGate(repository: Repository, costs: Costs): Gate {
     ...(concerned.length === 0
       ? []
       : [`NOT RUN although their own folders changed: ${countsOf(concerned)}`]),
-    `NOT RUN guards, coverage, vacuity, pairs, most seeds of simulate, most of the package check, and all shards of check and mutate but ${shard}`,
+    `NOT RUN guards, branches, coverage, vacuity, pairs, most seeds of simulate, most of the package check, and all shards of check and mutate but ${shard}`,
     'NOT RUN most of `npm test` on the current Node, as an ordinary user',
     ...(linters.length === 0
       ? ['NOT RUN the linters of Go, Rust and Python, because no such file changed']
