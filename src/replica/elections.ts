@@ -162,7 +162,8 @@ export class Timers {
    * The link with a peer is moving a large message, behind which heartbeats and replies wait. That
    * time does not count as the peer's silence. Without a leader any peer counts, because a promise
    * of MultiPaxos may be large too. This only delays timeouts, which is always safe: leases and
-   * reads depend on the protocol's own messages.
+   * reads depend on the protocol's own messages. A leader whose links stay busy steps down by
+   * itself (see late-commits.ts).
    */
   delayed(peer: string, delay: Delay, { role, leader = peer }: View): void {
     const now = this.clock.now();

@@ -4,10 +4,11 @@ import type { MachineAt, NewVoters, ReplicaEvent, View } from './contract/runnab
 import { DivergedError } from './diverged.ts';
 import { type Clock, electors, membersOf, Timers, type Timing } from './elections.ts';
 import { Flow } from './flow.ts';
+import { LateCommits } from './late-commits.ts';
 import { admits, type Limits, mayVoteFor, NO_LIMITS } from './limits.ts';
 import { isLong } from './links/length.ts';
 import { type Delay, SIZES } from './links/signals.ts';
-import { type ClusterChange, votersAfter, whyNoQuorum } from './live-quorum.ts';
+import { type ClusterChange, quorumSize, votersAfter, whyNoQuorum } from './live-quorum.ts';
 import { type Body, Mail, type Message } from './mail.ts';
 import { isMember, Outsiders } from './outsiders.ts';
 import { decodePoll, Poll, type PollMessage } from './poll.ts';
@@ -89,6 +90,7 @@ export class Loop<T> {
   private readonly replica: Replica;
   private readonly mail: Mail;
   private readonly flow: Flow;
+  private readonly lateCommits: LateCommits;
   private readonly acknowledged: Acknowledged;
   private readonly earlierPromise: EarlierPromise;
   private readonly outsiders: Outsiders;
@@ -125,6 +127,7 @@ export class Loop<T> {
     this.meetMembers();
     this.mail = new Mail(timing.heartbeat);
     this.flow = new Flow(timing.heartbeat);
+    this.lateCommits = new LateCommits(timing.election);
     this.acknowledged = new Acknowledged(replica);
     this.earlierPromise = new EarlierPromise(replica.storedPromise, timing, clock);
     this.timers = new Timers(timing, clock, this.current);
@@ -218,22 +221,32 @@ export class Loop<T> {
       this.outsiders.heard(from);
       this.events.push({ type: 'Receive', m: body.m, from });
     } else if (body.kind === 'removed') this.remover = from;
-    // With leases, a replica that heard this leader has promised to wait.
-    else if (this.current.leader === from && this.timing.leaseReads !== true)
-      this.timers.hurry(this.current);
+    else {
+      this.lateCommits.beginProbation(this.clock.now());
+      // With leases, a replica that heard this leader has promised to wait.
+      if (this.current.leader === from && this.timing.leaseReads !== true)
+        this.timers.hurry(this.current);
+    }
   }
 
   /** See `Timers.delayed`. */
   delayed(peer: string, delay: Delay): void {
     this.timers.delayed(peer, delay, this.current);
+    this.lateCommits.delayed(peer, delay, this.clock.now());
   }
 
-  /** Appends a value to the log. */
-  propose(value: string): Acceptance | Refusal {
-    if (this.handle({ type: 'ClientRequest', v: value }).taken) return this.accepted();
-    return this.refusal(
-      'it is new, is handing over, or has too many entries that are not committed',
-    );
+  /**
+   * Appends a value to the log.
+   * @param arrivedAt when the value began to wait, if the caller has queued it
+   */
+  propose(value: string, arrivedAt: number = this.clock.now()): Acceptance | Refusal {
+    if (!this.handle({ type: 'ClientRequest', v: value }).taken)
+      return this.refusal(
+        'it is new, is handing over, or has too many entries that are not committed',
+      );
+    const acceptance = this.accepted();
+    this.lateCommits.proposed(acceptance.index, value.length, arrivedAt);
+    return acceptance;
   }
 
   /**
@@ -335,8 +348,9 @@ export class Loop<T> {
     }
     this.campaignIfSupported();
     this.look();
-    if (isBeat && this.current.role === 'leader') this.checkQuorum();
+    if (isBeat && this.current.role === 'leader') this.reviewLeadership();
     if (this.current.leader !== undefined) this.remover = undefined;
+    else this.lateCommits.extendProbation(this.clock.now());
   }
 
   /**
@@ -434,7 +448,9 @@ export class Loop<T> {
   }
 
   private get mayCampaign(): boolean {
-    return this.limits.takesPart && this.limits.mayCampaign && !this.earlierPromise.isRunning;
+    const { limits, earlierPromise, lateCommits } = this;
+    if (earlierPromise.isRunning || lateCommits.abstains(this.clock.now())) return false;
+    return limits.takesPart && limits.mayCampaign;
   }
 
   /**
@@ -514,22 +530,44 @@ export class Loop<T> {
     if (after.role === 'leader' && before.role !== 'leader') {
       this.timers.leads();
       this.flow.begin();
+      this.lateCommits.begin();
     }
     if (after.term > before.term || after.role !== before.role) this.readers.startOver();
     this.current = after;
     if (after.voters !== before.voters || after.learners !== before.learners) this.meetMembers();
   }
 
+  /** Lets a leader step down if it hears no quorum, or if its commits stay late. */
+  private reviewLeadership(): void {
+    const { lateCommits, current } = this;
+    const now = this.clock.now();
+    lateCommits.beat(current.commit, now);
+    const heard = this.timers.heardVoters(current);
+    if (heard === undefined) return;
+    if (!lateCommits.shouldMakeWay(heard, now) || !this.isQuorum(heard)) this.checkQuorum(heard);
+    else if (this.checkQuorum([])) lateCommits.madeWay(now);
+  }
+
+  /** Whether these servers could elect a leader and commit by themselves. */
+  private isQuorum(servers: readonly string[]): boolean {
+    const { voters, outgoing = voters } = this.current;
+    return [voters, outgoing].every(
+      (all) =>
+        all.filter((name) => servers.includes(name)).length >=
+        quorumSize(all.length, this.timing.acceptQuorum),
+    );
+  }
+
   /**
-   * Lets a leader step down if it hears no quorum. It then tells the other voters, so that they
-   * need not wait for their election timeouts.
+   * Steps down unless the leader forms a quorum with these voters, and returns whether it did. It
+   * then tells the other voters, so that they need not wait for their election timeouts.
    */
-  private checkQuorum(): void {
-    const heard = this.timers.heardVoters(this.current);
-    if (heard === undefined || !this.collect(this.replica.checkQuorum(heard)).taken) return;
+  private checkQuorum(heard: readonly string[]): boolean {
+    if (!this.collect(this.replica.checkQuorum(heard)).taken) return false;
     for (const to of electors(this.current))
       if (to !== this.timing.self) this.mail.notify(to, { kind: 'deaf' });
     this.look();
+    return true;
   }
 
   private meetMembers(): void {

@@ -16,7 +16,7 @@ export type Body =
     }
   /**
    * From a leader. `removed`: the receiver is no longer a member. `deaf`: the sender has stepped
-   * down for lack of a quorum, so the others need a new leader.
+   * down for lack of a quorum or because its commits stay late, so the others need a new leader.
    */
   | { readonly kind: 'removed' | 'deaf' };
 

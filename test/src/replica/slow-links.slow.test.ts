@@ -11,6 +11,8 @@ import {
 const STEP = 20;
 const LARGEST = 2 ** 22;
 
+const isCandidate = (node: RawNode) => node.status().role === 'candidate';
+
 class SlowCluster {
   now = 0;
   /** Bytes per millisecond. */
@@ -53,6 +55,20 @@ class SlowCluster {
     const total = (this.applied[name] ?? 0) + length;
     expect(node?.propose('x'.repeat(length)).accepted).toBe(true);
     expect(this.wait(60_000, () => this.applied[name] === total)).toBe(true);
+  }
+
+  /** Offers the leader one value each second. Returns the leaders that follow the present one. */
+  offer(seconds: number, length: number): readonly string[] {
+    const leaders = new Map([[this.leader.term, this.leader.name]]);
+    for (let n = 0; n < seconds; n++) {
+      this.leader.node?.propose('x'.repeat(length));
+      this.wait(1000, () => {
+        const { node, term, name } = this.leader;
+        if (node !== undefined) leaders.set(term, name);
+        return false;
+      });
+    }
+    return [...leaders.values()].slice(1);
   }
 
   /** @param total the length of all values */
@@ -141,6 +157,66 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
       expect(cluster.leader.term).toBe(term);
     },
   );
+
+  describe('under twice the load that a slow link carries', () => {
+    const [SLOW, FAST, LOAD] = [125, 125_000, 250_000];
+
+    it('replaces a slow leader with one election, and then commits at once', () => {
+      const cluster = new SlowCluster(protocol);
+      const { name, followers } = cluster.leader;
+      cluster.rate = (from) => (from === name ? SLOW : FAST);
+      expect(cluster.offer(30, LOAD)).toEqual([expect.toBeOneOf(followers)]);
+      const began = cluster.now;
+      cluster.write(LOAD);
+      expect(cluster.now - began).toBeLessThan(200);
+    });
+
+    it('leaves the election to the others, although their first attempts fail', () => {
+      const cluster = new SlowCluster(protocol);
+      const { name, node } = cluster.leader;
+      cluster.rate = (from) => (from === name ? SLOW : FAST);
+      for (let n = 0; n < 20 && node?.status().role === 'leader'; n++) cluster.offer(1, LOAD);
+      expect(node?.status().role).toBe('follower');
+      cluster.rate = () => FAST;
+      cluster.passes = ({ from, to }) => from === name || to === name;
+      expect(cluster.wait(30_000, () => [...cluster.nodes.values()].some(isCandidate))).toBe(true);
+      expect(cluster.wait(3000, () => node?.status().role !== 'follower')).toBe(false);
+    });
+
+    it('has only one election if all links are slow', () => {
+      const cluster = new SlowCluster(protocol);
+      cluster.rate = () => SLOW;
+      expect(cluster.offer(100, LOAD)).toHaveLength(1);
+    });
+
+    it('has only one election if all links are slow, and the election takes long', () => {
+      const cluster = new SlowCluster(protocol);
+      cluster.rate = () => SLOW;
+      const { node } = cluster.leader;
+      for (let n = 0; n < 20 && node?.status().role === 'leader'; n++) cluster.offer(1, LOAD);
+      cluster.wait(30_000, () => [...cluster.nodes.values()].some(isCandidate));
+      cluster.passes = () => false;
+      cluster.wait(40_000);
+      cluster.passes = () => true;
+      expect(cluster.offer(60, LOAD)).toHaveLength(1);
+    });
+
+    it.each(['up', 'down'])('keeps its leader if one follower is slow and one is %s', (state) => {
+      const cluster = new SlowCluster(protocol);
+      const [slow, other = ''] = cluster.leader.followers;
+      cluster.rate = (from, to) => (from === slow || to === slow ? SLOW : FAST);
+      if (state === 'down') cluster.nodes.delete(other);
+      expect(cluster.offer(20, LOAD)).toEqual([]);
+      expect(cluster.leader.node).toBeDefined();
+    });
+  });
+
+  it('keeps its leader while small values wait behind a large one for 16 s', () => {
+    const cluster = new SlowCluster(protocol);
+    cluster.rate = () => 125;
+    expect([...cluster.offer(1, 2_000_000), ...cluster.offer(20, 2000)]).toEqual([]);
+    cluster.expectOneCopy(2_040_000);
+  });
 
   it('replaces a leader that fails half way through a large value within two election timeouts', () => {
     const cluster = new SlowCluster(protocol);

@@ -207,6 +207,7 @@ export class Group<V, O, R> {
           client,
           key,
           text: encodeEntry(EntryOf(request, this.clock.time(machine.time()))),
+          arrivedAt: this.p.world.now(),
         });
     }
     wake();
@@ -387,7 +388,8 @@ export class Group<V, O, R> {
     this.pace.committed(this.view.commit);
     if (!this.mayAppend()) return;
     const batch = this.commands.next(this.p.settings.batchSize);
-    const outcome = this.loop.propose(encodeBatch(batch.map(({ text }) => text)));
+    const value = encodeBatch(batch.map(({ text }) => text));
+    const outcome = this.loop.propose(value, batch[0]?.arrivedAt);
     if (outcome.accepted) {
       this.pace.appended(outcome.index);
       this.commands.appended(batch, outcome.index, this.machine.applied());

@@ -8,6 +8,7 @@ interface Pending {
   /** Identifies the request, so that retries can be recognized. */
   readonly key: string;
   readonly text: string;
+  readonly arrivedAt: number;
 }
 
 /** The commands that the leader has not appended yet. */

@@ -1,0 +1,92 @@
+import { expect, it } from 'vitest';
+import { LateCommits } from '../../../src/replica/late-commits.ts';
+
+const NEVER = undefined;
+
+interface Load {
+  /** The length of the command that arrives at this time, if any. */
+  readonly command?: (now: number) => number | undefined;
+  /** How long each commit takes. */
+  readonly wait?: number;
+  /** How long the data to a voter waits for its receipt, if the voter gets any. */
+  readonly linkWait?: (voter: string) => number | undefined;
+  readonly beforeBeat?: (lateCommits: LateCommits, now: number) => void;
+}
+
+const every = (period: number) => (now: number) => (now % period === 0 ? 1000 : undefined);
+
+/** When a leader with an election timeout of 1 s first wants to make way. */
+function makesWayAt(load: Load): number | undefined {
+  const { command = every(1000), wait = 3000, linkWait = () => wait, beforeBeat } = load;
+  const lateCommits = new LateCommits(1000);
+  const arrivals: number[] = [];
+  for (let now = 0; now < 120_000; now += 100) {
+    const length = command(now);
+    if (length !== undefined) lateCommits.proposed(arrivals.push(now), length, now);
+    for (const voter of 'bc') {
+      const waited = linkWait(voter);
+      if (waited !== undefined)
+        lateCommits.delayed(voter, { direction: 'out', queuedAt: now - waited }, now);
+    }
+    beforeBeat?.(lateCommits, now);
+    lateCommits.beat(arrivals.filter((at) => at + wait <= now).length, now);
+    if (lateCommits.shouldMakeWay(['b', 'c'], now)) return now;
+  }
+  return NEVER;
+}
+
+it('a leader makes way after ten election timeouts of late commits on slow links', () => {
+  expect(makesWayAt({})).toBe(10_000);
+});
+
+it('a leader stays if its commits take less than two election timeouts', () => {
+  expect(makesWayAt({ wait: 1900 })).toBe(NEVER);
+});
+
+it('a leader stays if its commits are late although a link is fast', () => {
+  expect(makesWayAt({ linkWait: () => 100 })).toBe(NEVER);
+  expect(makesWayAt({ linkWait: () => undefined })).toBe(NEVER);
+  expect(makesWayAt({ linkWait: (voter) => (voter === 'b' ? 100 : 3000) })).toBe(NEVER);
+});
+
+it('a voter that gets its entries from another member does not count as a fast link', () => {
+  expect(makesWayAt({ linkWait: (voter) => (voter === 'b' ? undefined : 3000) })).toBe(10_000);
+});
+
+it('a leader stays if small commands wait behind a large one', () => {
+  const command = (now: number) => (now === 0 ? 4_000_000 : now < 30_000 ? 1000 : undefined);
+  expect(makesWayAt({ command, wait: 30_000 })).toBe(NEVER);
+});
+
+it('slow commands add up if each follows the answer to the last, but not after a pause', () => {
+  expect(makesWayAt({ command: every(3000) })).toBe(11_000);
+  expect(makesWayAt({ command: every(6000) })).toBe(NEVER);
+});
+
+it('the time in which a large message arrives is no pause', () => {
+  const receiving = (queuedAt: (now: number) => number): Load => ({
+    command: every(6000),
+    beforeBeat: (lateCommits, now) =>
+      lateCommits.delayed('b', { direction: 'in', queuedAt: queuedAt(now) }, now),
+  });
+  expect(makesWayAt(receiving((now) => now - (now % 6000)))).toBe(20_000);
+  expect(makesWayAt(receiving((now) => now))).toBe(NEVER);
+});
+
+it('a successor makes way only after 30 election timeouts without a late commit', () => {
+  const loadFrom = (start: number): Load => ({
+    command: (now) => (now >= start ? every(1000)(now) : undefined),
+    beforeBeat: (lateCommits, now) => now === 0 && lateCommits.beginProbation(now),
+  });
+  expect(makesWayAt(loadFrom(20_000))).toBe(NEVER);
+  expect(makesWayAt(loadFrom(30_000))).toBe(40_000);
+});
+
+it('a former leader abstains until its backlog has arrived, but not for later traffic', () => {
+  const lateCommits = new LateCommits(1000);
+  expect(lateCommits.abstains(0)).toBe(false);
+  lateCommits.madeWay(10_000);
+  lateCommits.delayed('b', { direction: 'out', queuedAt: 9000 }, 14_000);
+  lateCommits.delayed('b', { direction: 'out', queuedAt: 11_000 }, 18_000);
+  expect([18_999, 19_000].map((now) => lateCommits.abstains(now))).toEqual([true, false]);
+});
