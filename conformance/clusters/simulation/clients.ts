@@ -104,6 +104,8 @@ interface Client {
   readonly ownsSession: boolean;
   /** If true, the client leaves after one operation. */
   readonly isProbe?: boolean;
+  /** Called when an operation has ended. */
+  readonly done?: (isAnswered: boolean) => void;
   session: Session | undefined;
   sessions: number;
   server: string;
@@ -171,6 +173,14 @@ export class Clients implements Workload {
     );
   }
 
+  writeLarge(server: string, padding: string, done: (isAnswered: boolean) => void): void {
+    const name = `p${this.clients.length + 1}`;
+    const client: Client = { ...this.client(name, 0, false), server, isProbe: true, done };
+    this.clients.push(client);
+    const { key } = this.anyOp(0);
+    this.begin(client, { type: 'set', key, value: String(++this.values * 1000) }, padding);
+  }
+
   /** The number of clients that are waiting for an answer. */
   get waiting(): number {
     return this.clients.filter((c) => c.waiting !== undefined).length;
@@ -224,12 +234,12 @@ export class Clients implements Workload {
     });
   }
 
-  private begin(client: Client, op: Op): void {
+  private begin(client: Client, op: Op, padding?: string): void {
     const call = this.cluster.replayOf(client.group).begin(client.name);
     const sent = withExtras(
       op,
       call.ticket,
-      op.type === 'get' ? '' : this.paddingFor(client, call),
+      op.type === 'get' ? '' : (padding ?? this.paddingFor(client, call)),
     );
     const asked: Asked = { client: client.name, op, asked: ++this.moment, call, sent };
     client.waiting = asked;
@@ -369,6 +379,7 @@ export class Clients implements Workload {
       for (const name of deposedIn(this.cluster, client.group))
         this.probe(name, client.group, 'read', op.key);
     }
+    client.done?.(true);
     this.scheduleNext(client);
   }
 
@@ -381,6 +392,7 @@ export class Clients implements Workload {
     client.waiting = undefined;
     client.server = this.anyServer();
     this.unanswered += 1;
+    client.done?.(false);
     this.scheduleNext(client);
   }
 }

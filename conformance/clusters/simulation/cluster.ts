@@ -161,6 +161,8 @@ export interface Workload {
   ended(name: string): void;
   /** Makes one additional call at this server. */
   probe(name: string, group: number, kind: 'read' | 'write'): void;
+  /** Makes one additional write in the first group at this server, and reports how it ended. */
+  writeLarge(name: string, padding: string, done: (isAnswered: boolean) => void): void;
   /** Asks for a change in the workload's own way. Returns false if it has none for this change. */
   change?(change: ClusterChange): boolean;
   /** Saves a server's state, and calls `done` unless the server crashes first. */

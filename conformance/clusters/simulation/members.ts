@@ -147,6 +147,10 @@ export class Members implements Workload {
     if (!this.isOver && !this.cluster.isRestoring) this.at(name, (member) => this[kind](member));
   }
 
+  writeLarge(name: string, padding: string, done: (isAnswered: boolean) => void): void {
+    this.at(name, async (member) => done(await this.submit(member, padding)));
+  }
+
   change(change: ClusterChange): boolean {
     if (change.type === 'ChangeVoters') return false;
     const { type, j } = change;
@@ -294,20 +298,33 @@ export class Members implements Workload {
   }
 
   private async write(member: Member): Promise<void> {
+    await this.submit(member);
+  }
+
+  /**
+   * Returns whether the command was answered.
+   * @param largePadding makes it a command of `writeLarge`, which always gets the full time limit
+   */
+  private async submit(member: Member, largePadding?: string): Promise<boolean> {
     const { cluster, random, user } = this;
     const command = user.command(random.next, unlabelled(member.state));
     const call = cluster.replayOf(0).begin(member.name, member);
     // Short time limits end calls at every stage.
-    const timeout = random.chance(0.15) ? random.between(0.01, 20) : undefined;
+    const isHasty = largePadding === undefined && random.chance(0.15);
+    const timeout = isHasty ? random.between(0.01, 20) : undefined;
+    const padding = largePadding ?? cluster.padding?.();
     let outcome: Outcome;
     try {
       const result = await member.submit(
-        { ticket: call.ticket, command, ...(cluster.padding && { padding: cluster.padding() }) },
+        { ticket: call.ticket, command, ...(padding !== undefined && { padding }) },
         { timeout },
       );
       outcome = { result: dataOf(result, user.machine.codec?.result, 'result') };
     } catch (error) {
-      if (!(error instanceof RejectedError)) return this.failed(call, error);
+      if (!(error instanceof RejectedError)) {
+        this.failed(call, error);
+        return false;
+      }
       outcome = { rejected: error.message };
     }
     call.wrote((expected) => isSameOutcome(outcome, expected, user.machine.codec?.result));
@@ -316,6 +333,7 @@ export class Members implements Workload {
     const deposed = deposedIn(cluster, 0);
     for (const name of cluster.machines.names)
       if (deposed.includes(name) || random.chance(0.1)) this.probe(name, 0, 'read');
+    return true;
   }
 
   private countAnswer(): void {

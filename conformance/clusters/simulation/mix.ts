@@ -66,6 +66,8 @@ export interface Mix {
   /** Whether all machines lose their power together, as the last fault. */
   readonly hasBlackout: boolean;
   readonly hasOldFolders: boolean;
+  /** Whether a run with slow links ends with the trial of one slow machine. */
+  readonly hasSlowMachine: boolean;
   /**
    * The probabilities that a link is held after an election, and that a request gets a copy of an
    * old reply.
@@ -157,6 +159,7 @@ export function mixOf(seed: number, without: readonly FaultKind[]): Mix {
     },
     hasBlackout: has('crash', 0.4),
     hasOldFolders: mayLeaveSpecification && !without.includes('old-folder'),
+    hasSlowMachine: randomOf(seed, 'has slow machine').chance(0.5),
     messages: {
       hold: random.pick([0.1, 0.3]) * Number(has('hold', share / 2)),
       replay: random.pick([0.1, 0.4]) * Number(has('replay', share)),

@@ -23,6 +23,7 @@ import {
   type ClusterOptions,
   type Driver,
   keysByGroup,
+  leadersOf,
   type Node,
   type Workload,
 } from './cluster.ts';
@@ -37,6 +38,7 @@ import { type Activity, FEATURES, type Feature } from './pairs.ts';
 import { Progress } from './progress.ts';
 import { type ServerHooks, Servers } from './servers.ts';
 import { SlowLinks } from './slow-links.ts';
+import { SlowMachine } from './slow-machine.ts';
 import { loadMachine } from './user-machine.ts';
 
 /**
@@ -108,6 +110,8 @@ const ANSWERS_AFTER_FAULTS = 8;
  * of them.
  */
 const TRIAL = { after: 2, length: 15 } as const;
+/** The election timeouts for which a successor may keep its office (docs/operating.md). */
+const PROBATION = 30;
 
 /**
  * Runs one seed. If its operator restores a backup, the new cluster runs after the old one, and
@@ -178,6 +182,9 @@ class Run implements Driver {
   private readonly oldFolders: OldFolders;
   private readonly oldMessages: OldMessages;
   private readonly leaderFaults: LeaderFaults;
+  /** The simulated time of the last check after the faults, and how long the recovery has taken. */
+  private polledAt = 0;
+  private recoveryTime = 0;
 
   constructor(options: RunOptions, mix: Mix, backup?: Backup) {
     const { machine: user, operations } = mix;
@@ -385,47 +392,85 @@ class Run implements Driver {
    */
   private async recover(): Promise<void> {
     const { workload, slowLinks } = this;
-    const { machines, settings } = this.cluster;
-    let time = machines.now;
-    let end = time + MAX_RECOVERY_MS;
-    const wait = async (what: string, isDone: () => boolean): Promise<void> => {
-      do {
-        if (time >= end)
-          throw new Violation(
-            'liveness',
-            'Recovers',
-            `${MAX_RECOVERY_MS / 1000} s after the faults ${what}: ${stateOf(machines)}`,
-          );
-        time += POLL_MS;
-        await this.advance(time);
-      } while (!isDone());
-    };
+    this.polledAt = this.cluster.machines.now;
     const answered = workload.answered + ANSWERS_AFTER_FAULTS;
-    await wait('hardly any client gets an answer', () => workload.answered >= answered);
+    await this.wait('hardly any client gets an answer', () => workload.answered >= answered);
     if (slowLinks !== undefined) {
-      // Calm must last, because a timeout that a fault has caused may still be on its way.
-      let calmSince = time;
-      await wait('the slow links still keep a member from its leader', () => {
-        if (!slowLinks.isCalm()) calmSince = time;
-        return time - calmSince >= TRIAL.after * settings.election;
-      });
-      slowLinks.beginTrial();
-      time += TRIAL.length * settings.election;
-      end += TRIAL.length * settings.election;
-      await this.advance(time);
-      slowLinks.endTrial();
+      await this.judgeSlowLinks(slowLinks);
+      if (this.cluster.mix.hasSlowMachine) await this.judgeSlowMachine(slowLinks);
     }
     workload.end();
-    await wait('clients wait', () => workload.waiting === 0);
+    await this.wait('clients wait', () => workload.waiting === 0);
     // The target is fixed, because the renewals of short sessions keep the log growing.
     const committed = this.cluster.groups.map((_, g) => this.cluster.watch.committedIn(g));
-    await wait('some servers do not know everything that is committed', () =>
+    await this.wait('some servers do not know everything that is committed', () =>
       committed.every((index, g) => agree(this.cluster, g, index)),
     );
-    await wait('the members have not migrated', () => this.deployment.hasMigrated());
+    await this.wait('the members have not migrated', () => this.deployment.hasMigrated());
     workload.readAll();
-    await wait('clients wait for reads', () => workload.waiting === 0);
+    await this.wait('clients wait for reads', () => workload.waiting === 0);
     for (const { replay } of this.cluster.groups) replay.checkAnswers();
+  }
+
+  /** @throws Violation */
+  private async judgeSlowLinks(slowLinks: SlowLinks): Promise<void> {
+    await this.calmDown(slowLinks);
+    slowLinks.beginTrial();
+    const end = this.polledAt + TRIAL.length * this.cluster.settings.election;
+    await this.poll(() => this.polledAt >= end);
+    slowLinks.endTrial();
+  }
+
+  /** @throws Violation */
+  private async judgeSlowMachine(slowLinks: SlowLinks): Promise<void> {
+    const { cluster } = this;
+    await this.calmDown(slowLinks);
+    const [leader] = leadersOf(cluster.machines, 0);
+    // Without the slow machine, two voters would be no majority.
+    if (leader === undefined || leader.voters.length < 3) return;
+    // The successor of a leader that has stepped down does not make way for some time.
+    if (slowLinks.hasLeaderResigned) {
+      const { election } = (cluster.machines.process(leader.name)?.server ?? cluster).settings;
+      const end = this.polledAt + PROBATION * election;
+      await this.poll(() => this.polledAt >= end);
+    }
+    const trial = new SlowMachine(cluster, this.workload, leader);
+    await this.poll(() => trial.isDecided);
+    trial.end();
+  }
+
+  /** Calm must last, because a timeout that a fault has caused may still be on its way. */
+  private async calmDown(slowLinks: SlowLinks): Promise<void> {
+    slowLinks.stopLargeCommands();
+    let calmSince = this.polledAt;
+    await this.wait('the slow links still keep a member from its leader', () => {
+      if (!slowLinks.isCalm()) calmSince = this.polledAt;
+      return this.polledAt - calmSince >= TRIAL.after * this.cluster.settings.election;
+    });
+  }
+
+  /**
+   * Waits for a step of the recovery. All steps share one time limit, which leaves out the trials.
+   * @throws Violation
+   */
+  private async wait(what: string, isDone: () => boolean): Promise<void> {
+    await this.poll(() => {
+      this.recoveryTime += POLL_MS;
+      if (isDone()) return true;
+      if (this.recoveryTime < MAX_RECOVERY_MS) return false;
+      throw new Violation(
+        'liveness',
+        'Recovers',
+        `${MAX_RECOVERY_MS / 1000} s after the faults ${what}: ${stateOf(this.cluster.machines)}`,
+      );
+    });
+  }
+
+  private async poll(isDone: () => boolean): Promise<void> {
+    do {
+      this.polledAt += POLL_MS;
+      await this.advance(this.polledAt);
+    } while (!isDone());
   }
 }
 

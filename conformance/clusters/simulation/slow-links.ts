@@ -1,7 +1,7 @@
 /**
- * The fault `slow-link`. Every link has a bandwidth and a queue, the servers use their flow
- * control, and some commands need several election timeouts to cross a link. All sizes are scaled
- * down, so that a run stays cheap and still reaches the limits.
+ * The fault `slow-link`. Each direction of each link has its own bandwidth and a queue, the servers
+ * use their flow control, and some commands need several election timeouts to cross a link. All
+ * sizes are scaled down, so that a run stays cheap and still reaches the limits.
  *
  * Other faults justify resends and elections. So those are judged after the faults, while the links
  * stay slow and the clients go on.
@@ -17,15 +17,23 @@ import { getOrCompute } from '../../support/index.ts';
 import { Violation } from './checks/findings.ts';
 import { allMembers, type Cluster, leadersOf, type Node } from './cluster.ts';
 
-/** The characters that a link carries in one election timeout, and those that its queue holds. */
-const CAPACITY = 100_000;
+/** The characters that the slowest link carries in one election timeout. */
+export const CAPACITY = 100_000;
+/** The characters that the queue of a link holds. */
 const QUEUE = 10 * CAPACITY;
+/** A seed's fastest link may be one of these multiples of `CAPACITY`. */
+const TOP_SPEEDS = [1.2, 3, 20] as const;
 const SIZES: Sizes = { small: 1000, packet: 4000, window: 2 * CAPACITY, queue: 4 * CAPACITY };
 
 /** The largest command takes this many election timeouts, as one of 4 MB does at 5 Mbit/s. */
 const LARGEST = 6.7;
 /** The share of a link's time that large commands take on average. */
 const LOAD = 0.3;
+/**
+ * The most large commands in a row during the trial. A longer row may be a sustained overload,
+ * which justifies an election.
+ */
+const MAX_ROW = 3;
 /**
  * Padding consists of blocks with unique labels, so that the wire shows each copy, whatever message
  * carries it.
@@ -49,11 +57,28 @@ interface Trial {
   challenger?: string;
 }
 
+/** Earlier faults can have late effects: a restart or a change of members. */
+export function circumstancesOf({ machines, watch, groups }: Cluster): string {
+  const runs = machines.names.map((name) => machines.process(name)?.server.settings.gateway.client);
+  return `${runs} ${groups.map((_, g) => watch.configurationsOf(g).length)}`;
+}
+
+/** Draws a speed for each direction of each link, on a logarithmic scale. */
+function drawSpeeds(random: Random): (from: string, to: string) => number {
+  const top = random.pick(TOP_SPEEDS);
+  const speeds = new Map<string, number>();
+  return (from, to) => getOrCompute(speeds, `${from}>${to}`, () => top ** random.next());
+}
+
 export class SlowLinks {
+  /** Whether any leader has told the others that it has stepped down. */
+  hasLeaderResigned = false;
   private readonly cluster: Cluster;
   private readonly random: Random;
   private commands = 0;
   private nextLargeAt = 0;
+  /** The large commands since the last pause, and the election timeouts that they take. */
+  private row = { commands: 0, timeouts: 0 };
   /** Set while the links are judged. */
   private trial: Trial | undefined;
 
@@ -64,12 +89,15 @@ export class SlowLinks {
       rate: CAPACITY / cluster.settings.election,
       queue: QUEUE,
     };
+    cluster.machines.network.speed = drawSpeeds(cluster.random('link speeds'));
   }
 
   /** Starts a server behind its flow control. */
   start(world: World, start: (world: World) => Node): Node {
     const send: World['send'] = (to, envelopes) => {
       this.noteChallenger(settings.self);
+      if (envelopes.some((envelope) => envelope.kind === 'refusal' && envelope.deaf === true))
+        this.hasLeaderResigned = true;
       traffic.send(to, envelopes);
     };
     const node = start({ ...world, send });
@@ -94,11 +122,10 @@ export class SlowLinks {
    * The padding of the next command, which is mostly empty. Large commands sometimes come in a row.
    */
   padding(): string {
-    const { machines, settings } = this.cluster;
+    const { machines } = this.cluster;
     if (machines.now < this.nextLargeAt) return '';
     const timeouts = LARGEST * this.random.next() ** 2;
-    if (this.random.chance(0.7))
-      this.nextLargeAt = machines.now + (timeouts * settings.election) / LOAD;
+    this.pace(timeouts);
     const length = Math.ceil((timeouts * CAPACITY) / BLOCK);
     this.commands += 1;
     return Array.from({ length }, (_, n) => `<block ${n} of ${this.commands}>`.padEnd(BLOCK)).join(
@@ -106,8 +133,14 @@ export class SlowLinks {
     );
   }
 
+  /** Ends the large commands until a trial begins, so that the links can drain. */
+  stopLargeCommands(): void {
+    this.nextLargeAt = Number.POSITIVE_INFINITY;
+  }
+
   /**
    * Whether all members follow their leaders, and nothing that the faults began is still under way.
+   * That includes a backlog on any link, because it may contain messages of a former leader.
    */
   isCalm(): boolean {
     const { cluster } = this;
@@ -116,9 +149,8 @@ export class SlowLinks {
         const isRecovered = server.rollbacks.status(g).recovery === undefined;
         return view.leader === name && view.term === term && outgoing === undefined && isRecovered;
       });
-    return (
-      cluster.machines.now > cluster.machines.network.lateUntil && cluster.groups.every(isSettled)
-    );
+    const backlog = cluster.machines.network.busyUntil - cluster.machines.now;
+    return backlog < cluster.settings.election / 2 && cluster.groups.every(isSettled);
   }
 
   beginTrial(): void {
@@ -132,10 +164,11 @@ export class SlowLinks {
         this.termsOf(name).map((term, g) => Math.max(term, views[g]?.term ?? 0)),
       ]),
     );
+    this.nextLargeAt = 0;
     this.trial = {
       outsiders,
       terms,
-      circumstances: this.circumstances(),
+      circumstances: circumstancesOf(this.cluster),
       leaders: this.leaders(),
       received: new Map(),
     };
@@ -148,7 +181,7 @@ export class SlowLinks {
   endTrial(): void {
     const { trial, cluster } = this;
     this.trial = undefined;
-    if (trial === undefined || trial.circumstances !== this.circumstances()) return;
+    if (trial === undefined || trial.circumstances !== circumstancesOf(cluster)) return;
     // A server that has missed its removal may begin an election. One that only learns of a
     // member's election excuses nothing.
     if (trial.challenger !== undefined && trial.outsiders.includes(trial.challenger)) return;
@@ -176,6 +209,17 @@ export class SlowLinks {
     if (trial.received.size > 0) cluster.findings.count('slow-links-judged');
   }
 
+  /** Decides when the next large command may follow one that takes this many election timeouts. */
+  private pace(timeouts: number): void {
+    const { machines, settings } = this.cluster;
+    const isJudged = this.trial !== undefined;
+    const before = isJudged ? this.row : { commands: 0, timeouts: 0 };
+    this.row = { commands: before.commands + 1, timeouts: before.timeouts + timeouts };
+    if (this.row.commands < MAX_ROW && !this.random.chance(0.7)) return;
+    this.nextLargeAt = machines.now + (this.row.timeouts * settings.election) / LOAD;
+    this.row = { commands: 0, timeouts: 0 };
+  }
+
   private count(from: string, to: string, items: readonly unknown[]): void {
     if (this.trial === undefined) return;
     // A removed server can only guess where to send its clients' commands.
@@ -201,15 +245,6 @@ export class SlowLinks {
     return (
       this.cluster.machines.process(name)?.server.groups.map(({ loop }) => loop.view.term) ?? []
     );
-  }
-
-  /** Earlier faults can have late effects: a restart or a change of members. */
-  private circumstances(): string {
-    const { machines, watch, groups } = this.cluster;
-    const runs = machines.names.map(
-      (name) => machines.process(name)?.server.settings.gateway.client,
-    );
-    return `${runs} ${groups.map((_, g) => watch.configurationsOf(g).length)}`;
   }
 
   private leaders(): string {

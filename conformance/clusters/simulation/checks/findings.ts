@@ -65,6 +65,7 @@ export const SITUATIONS = [
   'library-call-answered',
   'entries-from-follower',
   'slow-links-judged',
+  'slow-leader-replaced',
 ] as const;
 
 export type Situation = (typeof SITUATIONS)[number];

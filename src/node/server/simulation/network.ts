@@ -25,7 +25,7 @@ export const CALM: Conditions = {
   late: 0,
 };
 
-/** The limits of each link, in characters. */
+/** The limits of a link, in characters. */
 export interface Capacity {
   /** Per millisecond. */
   readonly rate: number;
@@ -38,8 +38,10 @@ export class Network {
   conditions: Conditions = CALM;
   /** Without it, a link carries any amount at once, and keeps no order. */
   capacity: Capacity | undefined;
-  /** With a capacity, the time by which all messages that are out of order have arrived. */
-  lateUntil = 0;
+  /** The rate of one direction of a link, as a multiple of the capacity's rate. */
+  speed: (from: string, to: string) => number = () => 1;
+  /** With a capacity, the time by which all messages that were sent have arrived. */
+  busyUntil = 0;
   /** For each link, when its last message has been sent, and when it arrives. */
   private readonly queues: Map<string, { readonly sent: number; readonly arrives: number }> =
     new Map();
@@ -80,9 +82,9 @@ export class Network {
     if (this.random.chance(loss)) return [];
     const delays = this.random.chance(duplication) ? [this.delay(), this.delay()] : [this.delay()];
     const { capacity } = this;
-    return capacity === undefined
-      ? delays
-      : this.queued(`${from}>${to}`, capacity, length, now, delays);
+    if (capacity === undefined) return delays;
+    const rate = capacity.rate * this.speed(from, to);
+    return this.queued(`${from}>${to}`, { ...capacity, rate }, length, now, delays);
   }
 
   /** A message waits for those before it, and only a late one is overtaken. */
@@ -102,7 +104,7 @@ export class Network {
     );
     this.queues.set(way, { sent, arrives });
     const arrivals = delays.map((delay) => Math.max(arrives, sent + delay));
-    this.lateUntil = Math.max(this.lateUntil, ...arrivals.filter((at) => at > arrives));
+    this.busyUntil = Math.max(this.busyUntil, ...arrivals);
     return arrivals.map((at) => at - now);
   }
 

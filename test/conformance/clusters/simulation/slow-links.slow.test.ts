@@ -5,7 +5,9 @@ import { simulate } from '../../../../conformance/clusters/simulation/run.ts';
 import { Commands } from '../../../../src/node/server/requests/leader.ts';
 import { Traffic } from '../../../../src/node/server/traffic.ts';
 import { Timers } from '../../../../src/replica/elections.ts';
+import { LateCommits } from '../../../../src/replica/late-commits.ts';
 import { Outbound } from '../../../../src/replica/links/outbound.ts';
+import { PROTOCOLS } from '../../../../src/replica/protocols/index.ts';
 import { multiPaxos } from '../../../../src/replica/protocols/multi-paxos.ts';
 import { pullRaft } from '../../../../src/replica/protocols/pull-raft.ts';
 
@@ -81,6 +83,15 @@ it.each([
     'LeaderStays',
     without(Timers.prototype, 'delayed', (_, __, { role }) => role === 'leader'),
   ],
+  ...PROTOCOLS.map(
+    (protocol) =>
+      [
+        'keeps its office on slow links',
+        protocol,
+        'MajorityWorks',
+        without(LateCommits.prototype, 'shouldMakeWay'),
+      ] as const,
+  ),
 ] as const)('the simulator finds a server that %s (%s)', async (_, protocol, property, plant) => {
   const violated = async (seed: number) =>
     (await simulate({ protocol, nodes: 3, groups: 1, steps: 200, seed })).violation?.property;

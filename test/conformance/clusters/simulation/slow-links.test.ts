@@ -4,10 +4,13 @@
  */
 import { expect, it } from 'vitest';
 import { SlowLinks } from '../../../../conformance/clusters/simulation/slow-links.ts';
+import { Network } from '../../../../src/node/server/simulation/network.ts';
 import type { World } from '../../../../src/node/server/world/world.ts';
+import { randomOf } from '../../../../src/replica/random.ts';
 
 function serverOf(self: string) {
   const view = {
+    leader: 'a',
     role: self === 'a' ? 'leader' : 'follower',
     term: self === 'removed' ? 1 : 2,
     voters: ['a', 'b'],
@@ -16,21 +19,26 @@ function serverOf(self: string) {
   const group = { loop: { view }, replica: { payloadOf() {} } };
   return {
     view,
-    server: { settings: { self, election: 1000, gateway: { client: self } }, groups: [group] },
+    server: {
+      settings: { self, election: 1000, gateway: { client: self } },
+      groups: [group],
+      rollbacks: { status: () => ({}) },
+    },
   };
 }
 
 function trial() {
   const nodes = { a: serverOf('a'), b: serverOf('b'), removed: serverOf('removed') };
   type Name = keyof typeof nodes;
+  const network = new Network(randomOf(1, 'network'));
   const links = new SlowLinks({
     machines: {
       now: 0,
-      network: {},
+      network,
       names: Object.keys(nodes),
       process: (name: Name) => nodes[name],
     },
-    random: () => ({ next: () => 0.05, chance: () => false }),
+    random: () => ({ next: () => 0.05, chance: () => false, pick: () => 1 }),
     settings: { election: 1000 },
     groups: [0],
     watch: { configurationsOf: () => [] },
@@ -49,7 +57,7 @@ function trial() {
     nodes[from].view.term = term;
     worlds.get(from)?.send('b', [{ kind: 'protocol', group: 0, m }]);
   }
-  return { links, send };
+  return { links, send, network };
 }
 
 it.each([
@@ -64,6 +72,14 @@ it.each([
   }
   if (holds) expect(() => links.endTrial()).not.toThrow();
   else expect(() => links.endTrial()).toThrow('over links without loss');
+});
+
+it('the cluster is not calm while old messages wait on a link', () => {
+  const { links, network } = trial();
+  network.delays('b', 'a', 100, 0);
+  expect(links.isCalm()).toBe(true);
+  network.delays('b', 'a', 500_000, 0);
+  expect(links.isCalm()).toBe(false);
 });
 
 it('an election that a removed server begins is not judged', () => {

@@ -30,6 +30,9 @@ const list: Application<readonly string[], string, number> = {
   load: (texts) => [...texts].map(String),
 };
 
+type Tuning = Partial<Record<'snapshotSize' | 'batchSize' | 'pipeline', number>>;
+type Options = Tuning & { readonly names?: string; readonly seed?: number };
+
 class Servers {
   readonly machines: Machines<Node>;
   received: Record<string, number> = {};
@@ -37,12 +40,12 @@ class Servers {
   loading = 0;
   private starts = 0;
 
-  constructor(protocol: ProtocolName, { names = 'abc', seed = 1, snapshotSize = 1e9 } = {}) {
+  constructor(protocol: ProtocolName, { names = 'abc', seed = 1, ...tuning }: Options = {}) {
     const ended = (_: string, error: unknown) => expect(error).toBeUndefined();
     this.machines = new Machines(
       seed,
       [...names],
-      (self, world) => this.start(protocol, self, world, snapshotSize),
+      (self, world) => this.start(protocol, self, world, { snapshotSize: 1e9, ...tuning }),
       {
         handled() {},
         ended,
@@ -83,13 +86,19 @@ class Servers {
     return machines.now - began;
   }
 
+  /** Submits one command each second, without waiting for the answers. */
+  offer(seconds: number, length: number, name: string): void {
+    for (let n = 0; n < seconds; n++) {
+      this.machines.process(name)?.server.enqueue(`${n}`.padEnd(length), () => {});
+      this.machines.run(1000);
+    }
+  }
+
   /** Makes the link between the leader and one follower a hundred times as fast. */
   speedUp(follower: string): void {
     const { network } = this.machines;
     const ends = [this.roles.leader, follower];
-    const delays = network.delays.bind(network);
-    network.delays = (from, to, length, now) =>
-      delays(from, to, ends.includes(from) && ends.includes(to) ? length / 100 : length, now);
+    network.speed = (from, to) => (ends.includes(from) && ends.includes(to) ? 100 : 1);
   }
 
   restartAll(): void {
@@ -98,15 +107,11 @@ class Servers {
     this.machines.mend();
   }
 
-  private start(protocol: ProtocolName, self: string, given: World, snapshotSize: number): Node {
+  private start(protocol: ProtocolName, self: string, given: World, tuning: Tuning): Node {
     const { names } = this.machines;
     const run = `${self}.${++this.starts}`;
     const peers = Object.fromEntries(names.map((name) => [name, '']));
-    const settings = settingsFor(
-      { self, peers, protocol, tuning: { snapshotSize } },
-      { members: names.join() },
-      run,
-    );
+    const settings = settingsFor({ self, peers, protocol, tuning }, { members: names.join() }, run);
     const files = given.chunks as ChunkStore;
     const chunks: ChunkStore = {
       ...files,
@@ -149,6 +154,36 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     servers.speedUp(follower);
     servers.write(4_000_000, follower);
     expect(servers.received[leader]).toBeLessThan(4_400_000);
+  });
+
+  it('replaces a leader whose own links carry only half of the load', () => {
+    const servers = new Servers(protocol);
+    const { leader, follower } = servers.roles;
+    servers.machines.network.speed = (from) => (from === leader ? 0.1 : 100);
+    servers.offer(40, 250_000, follower);
+    expect(servers.write(1, follower)).toBeLessThan(200);
+    expect(servers.roles.leader).not.toBe(leader);
+  });
+
+  it('keeps a leader whose commits are late because the disks are busy', () => {
+    const servers = new Servers(protocol, { batchSize: 1 });
+    const { roles } = servers;
+    servers.machines.latency = [300, 400];
+    // With one command in each batch, this backlog lasts for more than ten election timeouts.
+    for (let n = 0; n < 200; n++)
+      servers.machines.process(roles.leader)?.server.enqueue(`${n}`.padEnd(2000), () => {});
+    servers.machines.run(15_000);
+    expect(servers.group(roles.leader)?.machine.value().length).toBeLessThan(200);
+    expect(servers.roles).toEqual(roles);
+  });
+
+  it('counts the time that commands wait for their batch', () => {
+    const servers = new Servers(protocol, { batchSize: 1, pipeline: 1 });
+    const { leader } = servers.roles;
+    // Each batch takes only 1.6 s from its proposal to its commit.
+    servers.machines.network.speed = (from) => (from === leader ? 0.1 : 100);
+    servers.offer(20, 200_000, leader);
+    expect(servers.roles.leader).not.toBe(leader);
   });
 
   it('postpones a snapshot until a lone slow follower has the entries', () => {
