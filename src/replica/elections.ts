@@ -56,7 +56,7 @@ const ABSENT_BEATS = 15;
 
 /**
  * All timers of one replica. Election timeouts are random, so that candidates rarely collide (Raft,
- * section 5.2). After a collision, or a leader's notice that it hears no majority, servers run in a
+ * section 5.2). After a collision, or a leader's notice that it has stepped down, servers run in a
  * fixed order.
  */
 export class Timers {
@@ -94,6 +94,8 @@ export class Timers {
    * first and the last packet.
    */
   private hold: { readonly delays: Delays; readonly since: number; until: number } | undefined;
+  /** The last leader that has said that it has stepped down, and this server's term at the time. */
+  private former: { readonly leader: string; readonly term: number } | undefined;
 
   constructor(timing: Timing, clock: Clock, view: View) {
     this.timing = timing;
@@ -165,13 +167,15 @@ export class Timers {
    * reads depend on the protocol's own messages. A leader whose links stay busy steps down by
    * itself (see late-commits.ts).
    */
-  delayed(peer: string, delay: Delay, { role, leader = peer }: View): void {
+  delayed(peer: string, delay: Delay, { role, term, leader = peer }: View): void {
     const now = this.clock.now();
     if (role === 'leader') {
       if (this.followerDelays.excuses(peer, delay, now)) this.heardAt.set(peer, now);
       return;
     }
     if (peer !== leader) return;
+    // In pull-based Raft, a former leader still sends entries, but no heartbeat follows them.
+    if (peer === this.former?.leader && term === this.former.term) return;
     this.hold ??= { delays: this.newDelays(), since: now, until: now };
     if (!this.hold.delays.excuses(peer, delay, now)) return;
     // A pause of the process may already have postponed the timer.
@@ -251,6 +255,14 @@ export class Timers {
     this.ledAt = Number.NEGATIVE_INFINITY;
     this.resetAt = now - this.timing.election;
     this.deadline = Math.min(this.deadline, now + this.staggerIn(view));
+  }
+
+  /** Handles a leader's notice that it has stepped down. */
+  steppedDown(leader: string, view: View): void {
+    if (view.leader !== leader) return;
+    this.former = { leader, term: view.term };
+    // With leases, a replica that heard this leader has promised to wait.
+    if (this.timing.leaseReads !== true) this.hurry(view);
   }
 
   /** Whether this server's leader has been silent for an election timeout. */

@@ -223,9 +223,7 @@ export class Loop<T> {
     } else if (body.kind === 'removed') this.remover = from;
     else {
       this.lateCommits.beginProbation(this.clock.now());
-      // With leases, a replica that heard this leader has promised to wait.
-      if (this.current.leader === from && this.timing.leaseReads !== true)
-        this.timers.hurry(this.current);
+      this.timers.steppedDown(from, this.current);
     }
   }
 

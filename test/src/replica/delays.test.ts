@@ -3,7 +3,12 @@ import type { Role } from '../../../src/replica/contract/runnable.ts';
 import { Timers } from '../../../src/replica/elections.ts';
 
 /** When server a gives up on the others, if it sees nothing but a packet of `peer` every 50 ms. */
-function givesUpAt(role: Role, peer: string, queuedAt: (now: number) => number): number {
+function givesUpAt(
+  role: Role,
+  peer: string,
+  queuedAt: (now: number) => number,
+  hasSteppedDown = false,
+): number {
   let now = 0;
   const view = {
     role,
@@ -20,6 +25,7 @@ function givesUpAt(role: Role, peer: string, queuedAt: (now: number) => number):
     { now: () => now, random: () => 0 },
     view,
   );
+  if (hasSteppedDown) timers.steppedDown(peer, view);
   for (; now < 10_000; now += 50) {
     timers.delayed(peer, { direction: 'in', queuedAt: queuedAt(now) }, view);
     const events = timers.due(false, 50, view);
@@ -35,6 +41,10 @@ it.each(['follower', 'leader'] as const)(
     expect(givesUpAt(role, 'b', (now) => now)).toBe(1600);
   },
 );
+
+it('a follower does not wait for the packets of a leader that has stepped down', () => {
+  expect(givesUpAt('follower', 'b', () => 0, true)).toBe(100);
+});
 
 it("another follower's traffic does not excuse a silent leader", () => {
   expect(givesUpAt('follower', 'c', () => 0)).toBe(1000);
