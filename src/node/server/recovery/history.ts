@@ -50,10 +50,11 @@ export function examine(runs: readonly Run[], memory: Memory | undefined): Findi
   if (memory === undefined || includes(runs, memory)) return 'intact';
   const common = runs.findLastIndex(({ id }) => memory.runs.includes(id));
   // The copy itself may contain runs that this server has missed or forgotten. They started before
-  // the remembered run.
+  // the remembered run. If the copy contains that run, no clock is needed to tell what came later.
+  const hasRememberedRun = runs[common]?.id === memory.runs.at(-1);
   const since = runs
     .slice(common + 1)
-    .filter((run) => run.time >= memory.time || run === runs.at(-1));
+    .filter((run) => hasRememberedRun || run.time >= memory.time || run === runs.at(-1));
   const outcome = since.find((run) => run.outcome !== undefined)?.outcome;
   return outcome === 'committed' ? 'diverged' : (outcome ?? 'old');
 }

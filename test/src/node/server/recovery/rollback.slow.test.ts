@@ -337,6 +337,12 @@ describe('comparing a folder’s history with a peer’s memory of it', () => {
     expect([finding('committed'), finding('recovered')]).toEqual(['diverged', 'recovered']);
   });
 
+  it('a recovery that follows the remembered run counts, although the clock was set back', () => {
+    const recovered = { id: 3, time: 1, from: 15, outcome: 'recovered' } as const;
+    const later = { id: 4, time: 4, from: 30, outcome: 'committed' } as const;
+    expect(examine([...start, recovered, later], memory)).toBe('recovered');
+  });
+
   it('the data-loss check reports "old", not "diverged", for a server that was restored from a backup and has committed nothing since', () => {
     const unknown = { id: 7, time: 1, from: 5, outcome: 'committed' } as const;
     expect(examine([start[0], unknown, { id: 3, time: 3, from: 30 }], memory)).toBe('old');
