@@ -46,6 +46,8 @@ export const TIMEOUTS = {
 
 /** An entry is to blame if it is more than this share of all data that was proposed with it. */
 const LARGE_SHARE = 1 / 4;
+/** A spell keeps this many stretches. They cover more time than `TIMEOUTS.patience`. */
+const MAX_STRETCHES = 32;
 
 /** The total length of some entries, and the length of the largest. */
 interface Load {
@@ -59,9 +61,15 @@ interface Proposals extends Load {
   last: number;
 }
 
-/** A period of late commits, with the load that was committed during it. */
-interface Spell extends Load {
+/** The load that was committed between a time and the start of the next stretch. */
+interface Stretch extends Load {
   readonly since: number;
+}
+
+/** A period of late commits. */
+interface Spell {
+  /** Its last stretches, newest first. Each but the newest lasts at least an election timeout. */
+  stretches: readonly Stretch[];
   /** It ends at this time, unless another commit is late before. */
   endsAt: number;
 }
@@ -123,11 +131,11 @@ export class LateCommits {
   /** Times the open entries. A leader calls it with each heartbeat. */
   beat(commit: number, now: number): void {
     if (this.spell !== undefined && now > this.spell.endsAt) this.spell = undefined;
-    for (const proposals of this.open)
-      if (proposals.last <= commit && this.spell !== undefined) add(this.spell, proposals);
+    const committed = this.open.filter(({ last }) => last <= commit);
+    if (this.spell !== undefined && committed.length > 0) this.record(this.spell, committed, now);
     this.open = this.open.filter(({ last }) => last > commit);
     if (!this.isLate(now)) return;
-    this.spell ??= { since: now, endsAt: now, total: 0, largest: 0 };
+    this.spell ??= { stretches: [{ since: now, total: 0, largest: 0 }], endsAt: now };
     this.spell.endsAt = now + this.duration('relief');
     this.extendProbation(now);
   }
@@ -135,11 +143,8 @@ export class LateCommits {
   /** Whether another leader may do better. @param voters the other voters that the leader hears */
   shouldMakeWay(voters: readonly string[], now: number): boolean {
     const { spell } = this;
-    if (spell === undefined || now - spell.since < this.duration('patience')) return false;
-    if (!this.isLate(now) || now < this.probationEnds) return false;
-    const load: Load = { total: 0, largest: 0 };
-    for (const part of [spell, ...this.open]) add(load, part);
-    return load.largest <= LARGE_SHARE * load.total && this.areLinksSlow(voters, now);
+    if (spell === undefined || !this.isLate(now) || now < this.probationEnds) return false;
+    return this.isSustained(spell, now) && this.areLinksSlow(voters, now);
   }
 
   /** Records that this leader has stepped down because of its late commits. */
@@ -182,6 +187,30 @@ export class LateCommits {
     this.packets.set(peer, { at: now, queuedAt });
     if (spell === undefined || previous?.queuedAt !== queuedAt) return;
     spell.endsAt = Math.min(spell.endsAt + now - previous.at, now + this.duration('relief'));
+  }
+
+  private record(spell: Spell, committed: readonly Load[], now: number): void {
+    const [newest] = spell.stretches;
+    if (newest === undefined) return;
+    for (const load of committed) add(newest, load);
+    if (now - newest.since < this.election) return;
+    const next: Stretch = { since: now, total: 0, largest: 0 };
+    spell.stretches = [next, ...spell.stretches].slice(0, MAX_STRETCHES);
+  }
+
+  /**
+   * Whether commits have been late for long enough with no single entry to blame. That time may
+   * begin with any stretch, because a large entry is no excuse for the delays after its commit.
+   */
+  private isSustained({ stretches }: Spell, now: number): boolean {
+    const load: Load = { total: 0, largest: 0 };
+    for (const proposals of this.open) add(load, proposals);
+    for (const stretch of stretches) {
+      add(load, stretch);
+      const isLong = now - stretch.since >= this.duration('patience');
+      if (isLong && load.largest <= LARGE_SHARE * load.total) return true;
+    }
+    return false;
   }
 
   private isLate(now: number): boolean {

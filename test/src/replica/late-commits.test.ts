@@ -8,6 +8,8 @@ interface Load {
   readonly command?: (now: number) => number | undefined;
   /** How long each commit takes. */
   readonly wait?: number;
+  /** Replaces `wait` with the time at which a command is committed. */
+  readonly committedAt?: (arrivedAt: number) => number;
   /** How long the data to a voter waits for its receipt, if the voter gets any. */
   readonly linkWait?: (voter: string) => number | undefined;
   readonly beforeBeat?: (lateCommits: LateCommits, now: number) => void;
@@ -18,6 +20,7 @@ const every = (period: number) => (now: number) => (now % period === 0 ? 1000 : 
 /** When a leader with an election timeout of 1 s first wants to make way. */
 function makesWayAt(load: Load): number | undefined {
   const { command = every(1000), wait = 3000, linkWait = () => wait, beforeBeat } = load;
+  const { committedAt = (at) => at + wait } = load;
   const lateCommits = new LateCommits(1000);
   const arrivals: number[] = [];
   for (let now = 0; now < 120_000; now += 100) {
@@ -29,7 +32,7 @@ function makesWayAt(load: Load): number | undefined {
         lateCommits.delayed(voter, { direction: 'out', queuedAt: now - waited }, now);
     }
     beforeBeat?.(lateCommits, now);
-    lateCommits.beat(arrivals.filter((at) => at + wait <= now).length, now);
+    lateCommits.beat(arrivals.filter((at) => committedAt(at) <= now).length, now);
     if (lateCommits.shouldMakeWay(['b', 'c'], now)) return now;
   }
   return NEVER;
@@ -55,7 +58,12 @@ it('a voter that gets its entries from another member does not count as a fast l
 
 it('a leader stays if small commands wait behind a large one', () => {
   const command = (now: number) => (now === 0 ? 4_000_000 : now < 30_000 ? 1000 : undefined);
-  expect(makesWayAt({ command, wait: 30_000 })).toBe(NEVER);
+  expect(makesWayAt({ command, committedAt: (at) => 30_000 + at / 30 })).toBe(NEVER);
+});
+
+it('a large command is no excuse for the late commits that follow it', () => {
+  const command = (now: number) => (now === 0 ? 4_000_000 : every(1000)(now));
+  expect(makesWayAt({ command })).toBe(11_000);
 });
 
 it('slow commands add up if each follows the answer to the last, but not after a pause', () => {

@@ -159,7 +159,9 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
   );
 
   describe('under twice the load that a slow link carries', () => {
-    const [SLOW, FAST, LOAD] = [125, 125_000, 250_000];
+    const SLOW = 125;
+    const FAST = 125_000;
+    const LOAD = 250_000;
 
     it('replaces a slow leader with one election, and then commits at once', () => {
       const cluster = new SlowCluster(protocol);
@@ -192,9 +194,11 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     it('has only one election if all links are slow, and the election takes long', () => {
       const cluster = new SlowCluster(protocol);
       cluster.rate = () => SLOW;
-      const { node } = cluster.leader;
+      const { name, node } = cluster.leader;
       for (let n = 0; n < 20 && node?.status().role === 'leader'; n++) cluster.offer(1, LOAD);
-      cluster.wait(30_000, () => [...cluster.nodes.values()].some(isCandidate));
+      // Both followers must get the backlog and the notice before the network fails.
+      cluster.passes = ({ from, to }) => from === name || to === name;
+      cluster.wait(30_000, () => [...cluster.nodes.values()].filter(isCandidate).length >= 2);
       cluster.passes = () => false;
       cluster.wait(40_000);
       cluster.passes = () => true;
