@@ -7,7 +7,7 @@
  * So the leader steps down, as it does when it hears no quorum, if all of this holds:
  *
  * - Its commits have stayed late for a while.
- * - No single entry is to blame.
+ * - No single entry is to blame, and no single message, such as an entry of another group.
  * - Its links are to blame: data waits on the link to every voter that gets any. A leader that is
  *   merely busy, or that has one fast link, would gain nothing from an election.
  * - The voters that it hears are a quorum without it. The loop checks this.
@@ -36,6 +36,11 @@ export const TIMEOUTS = {
    * also count if each is sent only after the answer to the previous one.
    */
   relief: 3,
+  /**
+   * No entry excuses a spell for longer than this after the message that began it. Sizes can
+   * mislead, because the links also carry data that is not in this log.
+   */
+  longestExcuse: 20,
   /** A link is slow if data has waited this long for its receipt. */
   slowLink: 0.5,
   /** The former leader does not run for election until this long after its backlog has arrived. */
@@ -72,12 +77,16 @@ interface Spell {
   stretches: readonly Stretch[];
   /** It ends at this time, unless another commit is late before. */
   endsAt: number;
+  /** When a link first got past the message that it was carrying at the start of the spell. */
+  movedAt?: number;
 }
 
 /** When a link last confirmed any data, and when it last confirmed data that had waited long. */
 interface Receipts {
   confirmedAt: number;
   slowAt: number;
+  /** When the last confirmed data was queued, which tells one message from the next. */
+  queuedAt: number;
 }
 
 const NEVER: number = Number.NEGATIVE_INFINITY;
@@ -170,8 +179,10 @@ export class LateCommits {
   }
 
   private confirmed(peer: string, queuedAt: number, now: number): void {
-    const receipts = this.receipts.get(peer) ?? { confirmedAt: now, slowAt: NEVER };
+    const receipts = this.receipts.get(peer) ?? { confirmedAt: now, slowAt: NEVER, queuedAt };
     this.receipts.set(peer, receipts);
+    if (this.spell !== undefined && queuedAt !== receipts.queuedAt) this.spell.movedAt ??= now;
+    receipts.queuedAt = queuedAt;
     receipts.confirmedAt = now;
     if (now - queuedAt >= this.duration('slowLink')) receipts.slowAt = now;
     if (queuedAt <= this.madeWayAt) this.abstainsUntil = now + this.duration('abstention');
@@ -199,10 +210,13 @@ export class LateCommits {
   }
 
   /**
-   * Whether commits have been late for long enough with no single entry to blame. That time may
-   * begin with any stretch, because a large entry is no excuse for the delays after its commit.
+   * Whether commits have been late for long enough with no single entry or message to blame. That
+   * time may begin with any stretch, because an entry excuses no delay after its commit.
    */
-  private isSustained({ stretches }: Spell, now: number): boolean {
+  private isSustained({ stretches, movedAt }: Spell, now: number): boolean {
+    // The commands that have waited behind one large message get a moment to be committed.
+    if (movedAt === undefined || now - movedAt < this.duration('late')) return false;
+    if (now - movedAt >= this.duration('longestExcuse')) return true;
     const load: Load = { total: 0, largest: 0 };
     for (const proposals of this.open) add(load, proposals);
     for (const stretch of stretches) {

@@ -194,6 +194,11 @@ export function groupAt({ machines }: Cluster, name: string, group: number): Gro
   return machines.process(name)?.server.groups[group];
 }
 
+/** The election timeout of a server, which may differ from the cluster's. */
+export function electionAt(cluster: Cluster, name: string): number {
+  return (cluster.machines.process(name)?.server ?? cluster).settings.election;
+}
+
 /** Whether a group has a leader, and all of that leader's members run and pass the test. */
 export function allMembers(
   cluster: Cluster,

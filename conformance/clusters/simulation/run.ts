@@ -22,6 +22,7 @@ import {
   Cluster,
   type ClusterOptions,
   type Driver,
+  electionAt,
   keysByGroup,
   leadersOf,
   type Node,
@@ -109,7 +110,7 @@ const ANSWERS_AFTER_FAULTS = 8;
  * Slow links are judged for `length` election timeouts, once the cluster has been calm for `after`
  * of them.
  */
-const TRIAL = { after: 2, length: 15 } as const;
+const TRIAL = { after: 4, length: 15 } as const;
 /** The election timeouts for which a successor may keep its office (docs/operating.md). */
 const PROBATION = 30;
 
@@ -430,8 +431,7 @@ class Run implements Driver {
     if (leader === undefined || leader.voters.length < 3) return;
     // The successor of a leader that has stepped down does not make way for some time.
     if (slowLinks.hasLeaderResigned) {
-      const { election } = (cluster.machines.process(leader.name)?.server ?? cluster).settings;
-      const end = this.polledAt + PROBATION * election;
+      const end = this.polledAt + PROBATION * electionAt(cluster, leader.name);
       await this.poll(() => this.polledAt >= end);
     }
     const trial = new SlowMachine(cluster, this.workload, leader);
@@ -439,13 +439,18 @@ class Run implements Driver {
     trial.end();
   }
 
-  /** Calm must last, because a timeout that a fault has caused may still be on its way. */
+  /**
+   * Calm must last, because a timeout that a fault has caused may still be on its way, and because
+   * a leader remembers late commits for three of its own election timeouts.
+   */
   private async calmDown(slowLinks: SlowLinks): Promise<void> {
     slowLinks.stopLargeCommands();
+    const { machines } = this.cluster;
+    const election = Math.max(...machines.names.map((name) => electionAt(this.cluster, name)));
     let calmSince = this.polledAt;
     await this.wait('the slow links still keep a member from its leader', () => {
       if (!slowLinks.isCalm()) calmSince = this.polledAt;
-      return this.polledAt - calmSince >= TRIAL.after * this.cluster.settings.election;
+      return this.polledAt - calmSince >= TRIAL.after * election;
     });
   }
 

@@ -4,7 +4,14 @@
  */
 import type { Random } from '../../../src/replica/random.ts';
 import { Violation } from './checks/findings.ts';
-import { anyOf, type Cluster, type Leader, leadersOf, type Workload } from './cluster.ts';
+import {
+  anyOf,
+  type Cluster,
+  electionAt,
+  type Leader,
+  leadersOf,
+  type Workload,
+} from './cluster.ts';
 import { CAPACITY, circumstancesOf } from './slow-links.ts';
 
 /** The speeds of the links, as multiples of `CAPACITY`. */
@@ -48,7 +55,7 @@ export class SlowMachine {
     const slow = (random.chance(0.7) ? undefined : anyOf(leader.voters, random)) ?? leader.name;
     const ways = random.pick(['from', 'from and to'] as const);
     [this.cluster, this.workload, this.leader, this.slow] = [cluster, workload, leader, slow];
-    this.election = (machines.process(slow)?.server ?? cluster).settings.election;
+    this.election = electionAt(cluster, slow);
     this.began = machines.now;
     this.circumstances = circumstancesOf(cluster);
     this.formerSpeed = machines.network.speed;

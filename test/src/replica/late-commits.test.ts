@@ -11,11 +11,17 @@ interface Load {
   /** Replaces `wait` with the time at which a command is committed. */
   readonly committedAt?: (arrivedAt: number) => number;
   /** How long the data to a voter waits for its receipt, if the voter gets any. */
-  readonly linkWait?: (voter: string) => number | undefined;
+  readonly linkWait?: (voter: string, now: number) => number | undefined;
   readonly beforeBeat?: (lateCommits: LateCommits, now: number) => void;
 }
 
 const every = (period: number) => (now: number) => (now % period === 0 ? 1000 : undefined);
+
+/** A message blocks the links for 30 s, and the commands behind it are committed within 1 s. */
+const BEHIND_ONE_MESSAGE: Load = {
+  committedAt: (at) => Math.max(at, 30_000 + at / 30),
+  linkWait: (_, now) => (now < 30_000 ? now : Math.max(0, 30 * (31_000 - now))),
+};
 
 /** When a leader with an election timeout of 1 s first wants to make way. */
 function makesWayAt(load: Load): number | undefined {
@@ -27,7 +33,7 @@ function makesWayAt(load: Load): number | undefined {
     const length = command(now);
     if (length !== undefined) lateCommits.proposed(arrivals.push(now), length, now);
     for (const voter of 'bc') {
-      const waited = linkWait(voter);
+      const waited = linkWait(voter, now);
       if (waited !== undefined)
         lateCommits.delayed(voter, { direction: 'out', queuedAt: now - waited }, now);
     }
@@ -58,7 +64,16 @@ it('a voter that gets its entries from another member does not count as a fast l
 
 it('a leader stays if small commands wait behind a large one', () => {
   const command = (now: number) => (now === 0 ? 4_000_000 : now < 30_000 ? 1000 : undefined);
-  expect(makesWayAt({ command, committedAt: (at) => 30_000 + at / 30 })).toBe(NEVER);
+  expect(makesWayAt({ command, ...BEHIND_ONE_MESSAGE })).toBe(NEVER);
+});
+
+it('a leader stays if its commands wait behind a large command of another group', () => {
+  expect(makesWayAt(BEHIND_ONE_MESSAGE)).toBe(NEVER);
+});
+
+it('a leader with a single late entry makes way if other data keeps its links slow', () => {
+  const command = (now: number) => (now === 0 ? 100 : undefined);
+  expect(makesWayAt({ command, wait: Infinity, linkWait: () => 3000 })).toBe(22_100);
 });
 
 it('a large command is no excuse for the late commits that follow it', () => {
