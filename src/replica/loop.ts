@@ -1,5 +1,4 @@
 import { assert } from '../core/index.ts';
-import { Acknowledged } from './acknowledged.ts';
 import type { MachineAt, NewVoters, ReplicaEvent, View } from './contract/runnable.ts';
 import { DivergedError } from './diverged.ts';
 import { type Clock, electors, membersOf, Timers, type Timing } from './elections.ts';
@@ -15,6 +14,7 @@ import { EarlierPromise } from './promises.ts';
 import { Readers } from './readers.ts';
 import type { Change } from './records.ts';
 import type { Handled, Outgoing, Replica } from './replica.ts';
+import { Resends } from './resends.ts';
 
 /**
  * The loop of one replica, for any protocol and without I/O. Ticks, messages and proposals go in.
@@ -89,7 +89,7 @@ export class Loop<T> {
   private readonly replica: Replica;
   private readonly mail: Mail;
   private readonly flow: Flow;
-  private readonly acknowledged: Acknowledged;
+  private readonly resends: Resends;
   private readonly earlierPromise: EarlierPromise;
   private readonly outsiders: Outsiders;
   private readonly poll: Poll = new Poll();
@@ -125,7 +125,7 @@ export class Loop<T> {
     this.meetMembers();
     this.mail = new Mail(timing.heartbeat);
     this.flow = new Flow(timing.heartbeat);
-    this.acknowledged = new Acknowledged(replica);
+    this.resends = new Resends(replica, timing.election);
     this.earlierPromise = new EarlierPromise(replica.storedPromise, timing, clock);
     this.timers = new Timers(timing, clock, this.current);
     this.outsiders = new Outsiders(
@@ -322,7 +322,7 @@ export class Loop<T> {
       if (event.type === 'Receive') this.deliver(event);
       else if (event.type === 'Forget') {
         replica.forget(event.server);
-        this.acknowledged.forget(event.server);
+        this.resends.forget(event.server);
         this.early.delete(event.server);
       } else if (event.type === 'Resign') this.collect(replica.checkQuorum([]));
       else if (event.type === 'ElectionTimeout') this.timeOut();
@@ -363,6 +363,7 @@ export class Loop<T> {
       this.current,
       this.clock.now(),
     );
+    this.resends.countHeartbeats(sendAfterWrite);
     const write = [...this.replica.changes(), ...this.earlierPromise.changes()];
     return { sendNow, write, sendAfterWrite, snapshot, apply, reads, refusedReads };
   }
@@ -420,7 +421,7 @@ export class Loop<T> {
     if (this.earlierPromise.isRunning && replica.terms(event.m).election !== undefined) return;
     const value = replica.value(commit);
     this.collect(replica.handle(event, event.from));
-    this.acknowledged.heard(event.from, event.m);
+    this.resends.heard(event.from, event.m, this.clock.now());
     // The permission to campaign was given for the previous voters, so it must be renewed.
     if (limits.candidates !== 'all' && replica.view().voters.join() !== voters.join())
       this.limits = { ...limits, mayCampaign: false };
@@ -481,7 +482,7 @@ export class Loop<T> {
   }
 
   private collect(handled: Handled): Handled {
-    for (const message of this.acknowledged.needed(handled.send))
+    for (const message of this.resends.select(handled.send, this.clock.now()))
       if (!this.withholds(message)) this.mail.add(message);
     if (this.poll.isOpen && (handled.restartsTimer || this.replica.view().role === 'leader'))
       this.poll.close();

@@ -78,6 +78,10 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
   /** See `Runnable.hasPreVote`. */
   readonly hasPreVote: boolean;
   readonly hasSnapshots: boolean;
+  /** Whether the protocol has `Runnable.acknowledges`. */
+  readonly repeatsEntries: boolean;
+  /** Whether the protocol has `Runnable.heartbeatKind`. */
+  readonly marksHeartbeats: boolean;
   /** See `Runnable.snapshotPath`. */
   readonly snapshotPath: readonly string[] | undefined;
   private readonly p: Omit<ReplicaParts<C, S, M, I, D>, 'records'>;
@@ -115,6 +119,8 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     this.storedPromise = storedPromise(group, records);
     this.hasPreVote = runnable.hasPreVote === true;
     this.hasSnapshots = own.machine !== undefined;
+    this.repeatsEntries = runnable.acknowledges !== undefined;
+    this.marksHeartbeats = runnable.heartbeatKind !== undefined;
     this.snapshotPath = runnable.snapshotPath;
     p.tracer?.restarted(group, state);
     if (p.acceptsUnlisted) p.tracer?.knows?.(group, p.servers);
@@ -248,6 +254,11 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
   /** See `Runnable.acknowledges`. */
   acknowledgedBy(m: unknown): string | undefined {
     return this.p.runnable.acknowledges?.(m);
+  }
+
+  /** See `Runnable.heartbeatKind`. */
+  heartbeatKind(m: unknown): 'request' | 'reply' | undefined {
+    return this.p.runnable.heartbeatKind?.(m);
   }
 
   /** See `Recoverable` for this method and the next two. */

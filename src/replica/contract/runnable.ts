@@ -261,6 +261,12 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
    */
   acknowledges?(m: unknown): string | undefined;
   /**
+   * Tells whether a message is a heartbeat or the reply to one. With this and `acknowledges`, an
+   * entry is repeated only if the replies show that it is missing. A heartbeat must not leave
+   * early. The message is not validated yet.
+   */
+  heartbeatKind?(m: unknown): 'request' | 'reply' | undefined;
+  /**
    * The maximum number of uncommitted entries of a leader. By default, only the settings limit it.
    */
   readonly mostOpen?: number;

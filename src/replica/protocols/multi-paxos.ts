@@ -170,6 +170,12 @@ function acknowledges(m: unknown): string | undefined {
     : undefined;
 }
 
+function heartbeatKind(m: unknown): 'request' | 'reply' | undefined {
+  const type = read.peek(m, 'type');
+  if (type === 'Heartbeat') return 'request';
+  return type === 'HeartbeatReply' ? 'reply' : undefined;
+}
+
 const recovery: Recoverable<MultiPaxosState> = {
   terms: (m) => {
     const type = read.peek(m, 'type');
@@ -236,10 +242,10 @@ export const multiPaxos: Runnable<
   replaceable,
   payload,
   acknowledges,
+  heartbeatKind,
   mostOpen: ALPHA,
   // A leader proposes a committed slot again only to a replica that reported it as missing.
   missed: (m, s) => (m.type === '2a' && m.slot <= s.commit ? m.slot : undefined),
-  isQuestion: (m) => m.type === 'HeartbeatReply' && m.missing > 0,
   view: (c, self, s) => ({
     role: roleOf(c, self, s),
     term: s.maxBal,
