@@ -14,6 +14,7 @@ import { type MembershipRequest, membersAfter, Retire } from './members.ts';
 import { asksForSlots, delivery, isBetweenReplicas, sender } from './messages.ts';
 import { protocol } from './protocol.ts';
 import type {
+  Ballot,
   Members,
   MultiPaxosConfig,
   MultiPaxosInput,
@@ -123,13 +124,24 @@ export function isFromRemovedReplica(
   return ![...Electorates(c, s).flat(), ...voters, ...learners, Owner(c, s.maxBal)].includes(from);
 }
 
+/** Whether replica i is an idle non-voter that has promised a higher ballot than `bal`. */
+export function hasHiddenBallot(
+  c: MultiPaxosConfig,
+  i: string,
+  s: MultiPaxosState,
+  bal: Ballot,
+): boolean {
+  return bal < s.maxBal && s.phase === 'idle' && !isVoter(c, s, i);
+}
+
 /**
  * A non-voter may have promised a ballot that only it and a removed replica know about. It then has
  * to reject the leader and every candidate, so it starts a higher ballot to make them aware of it.
+ * A server first makes sure that the message is not just late (src/replica/late-messages.ts).
  */
 function revealBallot(c: MultiPaxosConfig, i: string, m: MultiPaxosMessage): Actions {
   if (m.type !== 'Heartbeat' && m.type !== '1a') return nothing;
-  return startBallotIf(c, i, (s) => m.bal < s.maxBal && s.phase === 'idle' && !isVoter(c, s, i));
+  return startBallotIf(c, i, (s) => hasHiddenBallot(c, i, s, m.bal));
 }
 
 /**

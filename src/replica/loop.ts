@@ -3,6 +3,7 @@ import type { MachineAt, NewVoters, ReplicaEvent, View } from './contract/runnab
 import { DivergedError } from './diverged.ts';
 import { type Clock, electors, membersOf, Timers, type Timing } from './elections.ts';
 import { Flow } from './flow.ts';
+import { LateMessages } from './late-messages.ts';
 import { admits, type Limits, mayVoteFor, NO_LIMITS } from './limits.ts';
 import { isLong } from './links/length.ts';
 import { type Delay, SIZES } from './links/signals.ts';
@@ -92,6 +93,7 @@ export class Loop<T> {
   private readonly resends: Resends;
   private readonly earlierPromise: EarlierPromise;
   private readonly outsiders: Outsiders;
+  private readonly lateMessages: LateMessages;
   private readonly poll: Poll = new Poll();
   private readonly readers: Readers<Reader<T>> = new Readers();
   private readonly run: string;
@@ -126,6 +128,7 @@ export class Loop<T> {
     this.mail = new Mail(timing.heartbeat);
     this.flow = new Flow(timing.heartbeat);
     this.resends = new Resends(replica, timing.election);
+    this.lateMessages = new LateMessages(timing.election);
     this.earlierPromise = new EarlierPromise(replica.storedPromise, timing, clock);
     this.timers = new Timers(timing, clock, this.current);
     this.outsiders = new Outsiders(
@@ -419,6 +422,7 @@ export class Loop<T> {
       return;
     }
     if (this.earlierPromise.isRunning && replica.terms(event.m).election !== undefined) return;
+    if (this.mayBeLate(event.m)) return;
     const value = replica.value(commit);
     this.collect(replica.handle(event, event.from));
     this.resends.heard(event.from, event.m, this.clock.now());
@@ -432,6 +436,12 @@ export class Loop<T> {
       throw new DivergedError(
         `the leader lacks the committed entry ${commit}, so other servers must have lost data`,
       );
+  }
+
+  private mayBeLate(m: unknown): boolean {
+    if (!this.replica.provokesElection(m)) return false;
+    const hasLeader = this.timers.hasLeader(this.replica.view(), this.timing.self);
+    return this.lateMessages.mayBeLate(hasLeader, this.clock.now());
   }
 
   private get mayCampaign(): boolean {
@@ -487,7 +497,10 @@ export class Loop<T> {
     if (this.poll.isOpen && (handled.restartsTimer || this.replica.view().role === 'leader'))
       this.poll.close();
     // A candidate's vote for itself does not restart its timer.
-    if (handled.restartsTimer && this.replica.view().role !== 'candidate') this.timers.led();
+    if (handled.restartsTimer && this.replica.view().role !== 'candidate') {
+      this.timers.led();
+      this.lateMessages.heardLeader();
+    }
     for (const { read, index } of handled.reads) this.readers.answer(read, index);
     return handled;
   }
