@@ -2,10 +2,10 @@
  * Flow control between replicas, for every protocol and without I/O. Servers, raw nodes and the
  * simulator all put it between their messages and their transport.
  *
- * The protocols repeat a message when its answer is late, and elect a leader when the old one is
- * silent. On a slow link both make things worse. For example, 3 MB take 2.4 s at 10 Mbit/s. In that
- * time MultiPaxos would queue 24 copies of the entry, and the followers would miss the heartbeats
- * that wait behind it. So a link must tell "slow" from "lost", which no timeout can do:
+ * Servers repeat a message when its answer is late, and elect a leader when the old one is silent.
+ * On a slow link both make things worse. For example, 3 MB take 2.4 s at 10 Mbit/s. In that time a
+ * server would forward the command twice more, and the followers would miss the heartbeats that
+ * wait behind it. So a link must tell "slow" from "lost", which no timeout can do:
  *
  * - Large messages travel as numbered packets, and receipts confirm them. Only a window of data is
  *   unconfirmed, and the rest waits in a queue of limited size. Messages keep their order.
@@ -15,8 +15,8 @@
  * - Each packet and receipt is reported as a `Delay`, which pauses the timers that wait for this
  *   peer (see `Timers.delayed`).
  *
- * Small messages on an idle link bypass all of this, because a copy of them costs less than a
- * receipt.
+ * Small messages on an idle link bypass all of this, except for forwarded commands. So a protocol
+ * must not rely on its link to drop copies of small entries (see ../resends.ts).
  *
  * A link only delays, drops or repeats whole messages, which every specification allows. Its
  * signals never reach a protocol, so they confirm no entry, read or lease.

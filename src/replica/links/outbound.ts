@@ -100,17 +100,16 @@ export class Outbound<T extends object> {
     const { small, packet } = this.options.sizes;
     const lengths = messages.map(lengthOf);
     const isBusy = isPeerBusy || this.isBusy;
-    if (
-      !isBusy &&
-      lengths.every((length) => length < small) &&
-      lengths.reduce((a, b) => a + b, 0) < packet
-    )
+    const isLittle =
+      lengths.every((length) => length < small) && lengths.reduce((a, b) => a + b, 0) < packet;
+    if (!isBusy && isLittle && !messages.some((message) => this.isForwarded(message)))
       return messages;
     const huge: T[] = [];
     let n = 0;
     for (const message of messages) {
       const length = lengths[n++] ?? 0;
-      const payload = isBusy || length >= small ? this.options.payloadOf(message) : undefined;
+      const isTracked = isBusy || length >= small || this.isForwarded(message);
+      const payload = isTracked ? this.options.payloadOf(message) : undefined;
       if (length > MAX_TEXT) huge.push(message);
       else if (this.hasRoomFor(length) && !(payload && this.isCopy(payload, now)))
         this.enqueue(message, length, payload, now);
@@ -196,6 +195,14 @@ export class Outbound<T extends object> {
   /** A probe may overtake the packets of the last tick without making them count as lost. */
   private get tolerance(): number {
     return this.options.election / TICKS;
+  }
+
+  /**
+   * A forwarded command is tracked whatever its size. Its answer waits for the commit, so only a
+   * receipt can show that it has arrived.
+   */
+  private isForwarded(message: T): boolean {
+    return this.options.payloadOf(message)?.heldUntil === 'committed';
   }
 
   private isCopy({ name }: Payload, now: number): boolean {

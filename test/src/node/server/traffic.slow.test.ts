@@ -33,6 +33,8 @@ const list: Application<readonly string[], string, number> = {
 class Servers {
   readonly machines: Machines<Node>;
   received: Record<string, number> = {};
+  /** The number of commands that servers have sent to each other. */
+  forwarded = 0;
   /** The milliseconds that loading one chunk takes. */
   loading = 0;
   private starts = 0;
@@ -124,7 +126,9 @@ class Servers {
       groups: server.groups,
       takesSignals: () => true,
       transmit: (to, items) => {
-        this.received[to] = (this.received[to] ?? 0) + JSON.stringify(items).length;
+        const text = JSON.stringify(items);
+        this.received[to] = (this.received[to] ?? 0) + text.length;
+        this.forwarded += text.split('"CommandRequest"').length - 1;
         for (const frame of framesOf(items)) given.send(to, frame as never);
       },
       deliver: (from, envelopes) => server.receive(from, envelopes),
@@ -149,6 +153,17 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     servers.speedUp(follower);
     servers.write(4_000_000, follower);
     expect(servers.received[leader]).toBeLessThan(4_400_000);
+  });
+
+  it('forwards a small command once, although it waits behind a large one', () => {
+    const servers = new Servers(protocol, { names: 'abcde' });
+    const { leader, follower } = servers.roles;
+    servers.speedUp(follower);
+    servers.machines.process(leader)?.server.enqueue('x'.repeat(4_000_000), () => {});
+    servers.machines.run(500);
+    servers.forwarded = 0;
+    expect(servers.write(10, follower)).toBeGreaterThan(2000);
+    expect(servers.forwarded).toBe(1);
   });
 
   it('postpones a snapshot until a lone slow follower has the entries', () => {
