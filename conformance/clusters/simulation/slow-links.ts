@@ -16,6 +16,7 @@ import type { Random } from '../../../src/replica/random.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { Violation } from './checks/findings.ts';
 import { allMembers, type Cluster, leadersOf, type Node } from './cluster.ts';
+import { BLOCK, Copies, labelsIn, largePadding, smallPadding } from './copies.ts';
 
 /** The characters that a link carries in one election timeout, and those that its queue holds. */
 const CAPACITY = 100_000;
@@ -26,23 +27,14 @@ const SIZES: Sizes = { small: 1000, packet: 4000, window: 2 * CAPACITY, queue: 4
 const LARGEST = 6.7;
 /** The share of a link's time that large commands take on average. */
 const LOAD = 0.3;
-/**
- * Padding consists of blocks with unique labels, so that the wire shows each copy, whatever message
- * carries it.
- */
-const BLOCK = 500;
-const LABELS = /<block \d+ of \d+>/g;
-const commandOf = (label: string): string => label.slice(label.lastIndexOf(' '));
-
-/** How often each block was sent to one server. */
-type Received = Map<string, number>;
 
 /** The cluster at the start of a trial, and what was sent since. */
 interface Trial {
   readonly outsiders: readonly string[];
   readonly circumstances: string;
   readonly leaders: string;
-  readonly received: Map<string, Received>;
+  readonly received: Map<string, Copies>;
+  readonly earlierCommands: number;
   /** For each server and group, the higher of its own term and the leader's. */
   readonly terms: ReadonlyMap<string, readonly number[]>;
   /** The server that began the first later term. */
@@ -91,19 +83,18 @@ export class SlowLinks {
   }
 
   /**
-   * The padding of the next command, which is mostly empty. Large commands sometimes come in a row.
+   * The padding of the next command. Most commands get only a label, because small messages bypass
+   * flow control. Large commands sometimes come in a row.
    */
   padding(): string {
     const { machines, settings } = this.cluster;
-    if (machines.now < this.nextLargeAt) return '';
+    this.commands += 1;
+    if (machines.now < this.nextLargeAt) return smallPadding(this.commands);
     const timeouts = LARGEST * this.random.next() ** 2;
     if (this.random.chance(0.7))
       this.nextLargeAt = machines.now + (timeouts * settings.election) / LOAD;
     const length = Math.ceil((timeouts * CAPACITY) / BLOCK);
-    this.commands += 1;
-    return Array.from({ length }, (_, n) => `<block ${n} of ${this.commands}>`.padEnd(BLOCK)).join(
-      '',
-    );
+    return largePadding(this.commands, length);
   }
 
   /**
@@ -138,6 +129,7 @@ export class SlowLinks {
       circumstances: this.circumstances(),
       leaders: this.leaders(),
       received: new Map(),
+      earlierCommands: this.commands,
     };
   }
 
@@ -161,12 +153,8 @@ export class SlowLinks {
     // A member with preferences asks several sources on purpose.
     if (cluster.mix.preference > 0) return;
     for (const [name, received] of trial.received) {
-      const repeated = [...received].filter(([, copies]) => copies > 1);
-      const commands = new Set(repeated.map(([label]) => commandOf(label)));
-      const mostCopies = Math.max(...received.values());
-      // A repeated request can cross its answer on any link, so one command may be sent twice.
-      if (commands.size <= 1 && mostCopies <= 2) continue;
-      const what = `${repeated.length * BLOCK} characters up to ${mostCopies} times`;
+      const what = received.excess();
+      if (what === undefined) continue;
       throw new Violation(
         'liveness',
         'SentOnce',
@@ -180,10 +168,16 @@ export class SlowLinks {
     if (this.trial === undefined) return;
     // A removed server can only guess where to send its clients' commands.
     if (this.trial.outsiders.includes(from)) return;
-    for (const label of JSON.stringify(items).match(LABELS) ?? []) {
-      const received = getOrCompute(this.trial.received, to, (): Received => new Map());
-      received.set(label, (received.get(label) ?? 0) + 1);
-    }
+    // A removed server may never finish its recovery, and then it drops the entries that it gets.
+    if (this.trial.outsiders.includes(to) && this.isRecovering(to)) return;
+    const labels = labelsIn(items, this.trial.earlierCommands);
+    if (labels.length > 0) getOrCompute(this.trial.received, to, () => new Copies()).add(labels);
+  }
+
+  private isRecovering(name: string): boolean {
+    const { machines, groups } = this.cluster;
+    const rollbacks = machines.process(name)?.server.rollbacks;
+    return groups.some((_, g) => rollbacks?.status(g).recovery !== undefined);
   }
 
   private noteChallenger(name: string): void {

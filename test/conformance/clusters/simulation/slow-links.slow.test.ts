@@ -8,6 +8,7 @@ import { Timers } from '../../../../src/replica/elections.ts';
 import { Outbound } from '../../../../src/replica/links/outbound.ts';
 import { multiPaxos } from '../../../../src/replica/protocols/multi-paxos.ts';
 import { pullRaft } from '../../../../src/replica/protocols/pull-raft.ts';
+import { Resends } from '../../../../src/replica/resends.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -52,9 +53,15 @@ function everythingIsQueuedTwice() {
   });
 }
 
+/** Large commands still travel once, because the link drops their copies. */
+function onlyLinksDropCopies() {
+  vi.spyOn(Resends.prototype, 'select').mockImplementation((messages) => messages);
+}
+
 it.each([
   ['sends everything twice', 'raft', 'SentOnce', everythingIsQueuedTwice],
   ['repeats its open slots', 'multi-paxos', 'SentOnce', without(multiPaxos, 'payload')],
+  ['leaves its copies to the link', 'multi-paxos', 'SentOnce', onlyLinksDropCopies],
   ['answers each repeated query', 'pull-raft', 'SentOnce', repeatedQueriesAreAnswered],
   [
     'asks other members for the entries on their way',

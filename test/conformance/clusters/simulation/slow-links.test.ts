@@ -3,6 +3,7 @@
  * `removed` is no member.
  */
 import { expect, it } from 'vitest';
+import { largePadding, smallPadding } from '../../../../conformance/clusters/simulation/copies.ts';
 import { SlowLinks } from '../../../../conformance/clusters/simulation/slow-links.ts';
 import type { World } from '../../../../src/node/server/world/world.ts';
 
@@ -56,12 +57,24 @@ it.each([
   [[2, 1], true],
   [[2, 2], false],
   [[3], false],
-])('SentOnce for commands with %j copies is %s', (counts, holds) => {
+])('SentOnce for large commands with %j copies is %s', (counts, holds) => {
   const { links, send } = trial();
+  let commands = 0;
   for (const copies of counts) {
-    const command = links.padding();
+    const command = largePadding(++commands, 2);
     for (let n = 0; n < copies; n++) send('a', 2, command);
   }
+  if (holds) expect(() => links.endTrial()).not.toThrow();
+  else expect(() => links.endTrial()).toThrow('over links without loss');
+});
+
+it.each([
+  ['allows one repeated message', [[1, 2], [1, 2], [3]], true],
+  ['rejects two repeated messages', [[1], [1], [2], [2]], false],
+  ['rejects three copies', [[1], [1, 1]], false],
+])('SentOnce for small commands %s', (_, messages, holds) => {
+  const { links, send } = trial();
+  for (const commands of messages) send('a', 2, commands.map(smallPadding).join());
   if (holds) expect(() => links.endTrial()).not.toThrow();
   else expect(() => links.endTrial()).toThrow('over links without loss');
 });
