@@ -127,11 +127,13 @@ Candidates(s) == {a \in s.answers : KnowsVoters(s, a) /\ IsNeededBy(s, a) /\ (s.
 
 \* The election messages of MultiPaxos that the server handles now. It promises a ballot only after
 \* the candidate has reported that this ballot bypasses nobody. As a candidate, it handles the
-\* promises of the bypassed voters first.
+\* promises of the bypassed voters first. A handover counts as a grant for the next term. A candidate
+\* expects none, because the promises for its next ballot could then overtake the bypassed voters'.
 Expected(s) ==
     {[from |-> a.server, election |-> a.term, isGrant |-> FALSE] : a \in {b \in s.answers : Bypassed(s, b) = {}}}
-    \cup {[from |-> j, election |-> s.own.term, isGrant |-> TRUE] :
-            j \in IF Bypassed(s, s.own) = {} THEN ServersOf(s.answers) ELSE Bypassed(s, s.own)}
+    \cup {[from |-> j, election |-> term, isGrant |-> TRUE] :
+            j \in IF Bypassed(s, s.own) = {} THEN ServersOf(s.answers) ELSE Bypassed(s, s.own),
+            term \in IF s.own.promised = {} THEN {s.own.term, s.own.term + 1} ELSE {s.own.term}}
 
 \* A server that is a quorum by itself has no promises to put off. A removed server has no vote of
 \* its own, and may be the only one that knows the new voters.

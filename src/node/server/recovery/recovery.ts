@@ -168,13 +168,15 @@ function electionLimits(
   const awaited = bypassed(own);
   const ownSets = setsInNeed(survey, own);
   // RecoveryRules!Expected. In MultiPaxos, the promises of the bypassed voters come first.
+  const granters = awaited.length > 0 ? awaited : answers;
+  // A handover counts as a grant for the next term. A candidate expects none, because the promises
+  // for its next ballot could then overtake those of the bypassed voters.
+  const elections = own.promised?.length === 0 ? [own.term, own.term + 1] : [own.term];
   const expected = [
     ...complete.map(({ server, term }) => ({ from: server, election: term, isGrant: false })),
-    ...(awaited.length > 0 ? awaited : answers).map(({ server }) => ({
-      from: server,
-      election: own.term,
-      isGrant: true,
-    })),
+    ...granters.flatMap(({ server }) =>
+      elections.map((election) => ({ from: server, election, isGrant: true })),
+    ),
   ];
 
   const canWait = perSlot && ownSets.every((set) => votesToWin(survey, set) > 1);

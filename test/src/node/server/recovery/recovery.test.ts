@@ -115,6 +115,15 @@ it('while MultiPaxos shrinks five voters to two, a restored server promises a ba
   expect(expected(undefined), 'a candidate of an earlier release').not.toContainEqual(request);
 });
 
+it('a recovering server of MultiPaxos expects a handover, unless it is a candidate', () => {
+  const expected = (promised: readonly string[]) =>
+    limitsOf({ ...standing('a', 7, 5, [['a']], true), promised }, standing('b', 7, 5, [['a']]))
+      .expected;
+  const handover = { from: 'b', election: 8, isGrant: true };
+  expect(expected([])).toContainEqual(handover);
+  expect(expected(['a'])).not.toContainEqual(handover);
+});
+
 it('a recovering server that becomes the only voter through a snapshot ignores a timeout until its limits are renewed', () => {
   const servers = ['a', 'b'];
   const config = () => multiPaxos.config(servers, (machine) => machine, servers);
