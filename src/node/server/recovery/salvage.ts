@@ -39,15 +39,19 @@ export interface Remains {
 /**
  * Applies the whole log, because the lost servers may have committed and acknowledged any entry of
  * it (spec/store/Salvage.tla).
+ * @param journal the stored digests. An entry that has one was applied, so it is committed even if
+ *   the stored commit index is lower.
  */
 export function* replay<V, O, R>(
   replica: Replica,
   machine: Replicated<V, O, R>,
   mayHaveGaps: boolean,
+  journal?: Journal<V, R>,
 ): Steps {
   const { commit, last } = replica.view();
   for (let index = machine.applied() + 1; index <= last; index++) {
-    if (mayHaveGaps && index > commit) machine.acceptUnknownSessions();
+    const isCommitted = index <= commit || journal?.isReplaying(machine.commands()) === true;
+    if (mayHaveGaps && !isCommitted) machine.acceptUnknownSessions();
     yield* machine.applyInSteps(replica.value(index));
   }
 }
@@ -87,12 +91,9 @@ export function salvageState<V, O, R>(
   };
   guard(() => {
     const replica = replicaOf(remains);
-    const machine = new Replicated(
-      app,
-      remains.sessionTimeout,
-      app.digester && new Journal(app.digester, remains.records, world),
-    );
-    const work = replay(replica, machine, remains.protocol === 'multi-paxos');
+    const journal = app.digester && new Journal(app.digester, remains.records, world);
+    const machine = new Replicated(app, remains.sessionTimeout, journal);
+    const work = replay(replica, machine, remains.protocol === 'multi-paxos', journal);
     const applyLog = (): void =>
       runSlice(work, world)
         ? done(machine.value(), machine.time())
