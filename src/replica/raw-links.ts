@@ -38,14 +38,14 @@ export class RawLinks {
 
   constructor(
     self: string,
-    election: number,
+    { election, packetSize }: { readonly election: number; readonly packetSize: number },
     now: () => number,
     loop: Loop<string>,
     replica: Replica,
   ) {
     this.loop = loop;
     this.links = new Links<Body>({
-      sizes: SIZES,
+      sizes: { ...SIZES, packet: packetSize },
       election,
       now,
       // Nothing else tells two runs of a raw node apart: its clock and its default random numbers

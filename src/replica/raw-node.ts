@@ -1,6 +1,7 @@
 import { read } from '../core/index.ts';
 import { parsed } from '../core/json.ts';
 import type { View } from './contract/runnable.ts';
+import { SIZES } from './links/signals.ts';
 import {
   type Acceptance,
   type Body,
@@ -58,6 +59,12 @@ export interface RawNodeOptions {
    * to 1.5 times this time. Default: 1000.
    */
   readonly election?: number;
+  /**
+   * This replica cuts longer messages into packets of this many characters. Raise it if each
+   * message costs your transport time, whatever its length. A packet must cross a link in a third
+   * of an election timeout. With `Infinity`, nothing is cut. Default: 32,768. Minimum: 1,024.
+   */
+  readonly packetSize?: number;
   /**
    * Returns numbers in [0, 1), to spread election timeouts. Default: a sequence seeded with the
    * name.
@@ -202,6 +209,7 @@ function checkOptions({
   protocol = 'raft',
   heartbeat = 100,
   election = 1000,
+  packetSize = SIZES.packet,
 }: RawNodeOptions): void {
   if (!Array.isArray(members) || members.length === 0)
     throw new TypeError('members must be a list with at least one name');
@@ -212,6 +220,11 @@ function checkOptions({
   if (refusal !== undefined) throw new TypeError(refusal);
   if (!(heartbeat > 0 && election > heartbeat))
     throw new TypeError('heartbeat must be above 0, and election above heartbeat');
+  const isWhole = Number.isInteger(packetSize) || packetSize === Number.POSITIVE_INFINITY;
+  if (!isWhole || packetSize < SIZES.small)
+    throw new TypeError(
+      `packetSize must be a whole number of at least ${SIZES.small}, or Infinity`,
+    );
 }
 
 class LoopNode implements RawNode {
@@ -234,6 +247,7 @@ class LoopNode implements RawNode {
       protocol = 'raft',
       heartbeat = 100,
       election = 1000,
+      packetSize = SIZES.packet,
       random = randomOf(0, self).next,
       trace: write,
     } = options;
@@ -279,7 +293,7 @@ class LoopNode implements RawNode {
       { now: () => this.now, random },
       run,
     );
-    this.links = new RawLinks(self, election, () => this.now, this.loop, replica);
+    this.links = new RawLinks(self, { election, packetSize }, () => this.now, this.loop, replica);
     flushTrace();
   }
 

@@ -40,6 +40,7 @@ const SERVER_SETTINGS = {
   acceptQuorum: AGREED,
   sessionTimeout: AGREED,
   batchSize: NO_STEP,
+  packetSize: NO_STEP,
   trace: NO_STEP,
 } as const satisfies Record<
   Exclude<keyof Settings | keyof RawNodeOptions, 'self' | 'name' | 'stored'>,

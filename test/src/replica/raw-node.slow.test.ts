@@ -101,6 +101,8 @@ it('misusing the RawNode API, such as proposing a non-string value, throws an er
   expect(() => createRawNode({ ...options, protocol: 'paxos' as never })).toThrow(
     'choose one of raft, pull-raft, multi-paxos',
   );
+  for (const packetSize of [0, 1023, 2000.5, Number.NaN])
+    expect(() => createRawNode({ ...options, packetSize })).toThrow('packetSize must be');
   expect(() => createRawNode({ ...options, members: ['a', '__proto__'] })).toThrow('reserved');
   const node = createRawNode(options);
   expect(() => node.advance()).toThrow('once for each Ready');

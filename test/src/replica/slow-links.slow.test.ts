@@ -6,6 +6,7 @@ import {
   PROTOCOLS,
   type ProtocolName,
   type RawNode,
+  type RawNodeOptions,
 } from '../../../src/replica/index.ts';
 
 const STEP = 20;
@@ -15,6 +16,8 @@ class SlowCluster {
   now = 0;
   /** Bytes per millisecond. */
   rate: (from: string, to: string) => number = () => 1250;
+  /** The milliseconds that each message takes, whatever its length. */
+  overhead = 0;
   passes: (message: Message) => boolean = () => true;
   readonly nodes = new Map<string, RawNode>();
   readonly received: Record<string, number> = {};
@@ -22,8 +25,13 @@ class SlowCluster {
   readonly reads: string[] = [];
   private readonly links = new Map<string, { at: number; text: string }[]>();
 
-  constructor(protocol: ProtocolName, members = ['a', 'b', 'c']) {
-    for (const name of members) this.nodes.set(name, createRawNode({ name, members, protocol }));
+  constructor(
+    protocol: ProtocolName,
+    members = ['a', 'b', 'c'],
+    options: Partial<RawNodeOptions> = {},
+  ) {
+    for (const name of members)
+      this.nodes.set(name, createRawNode({ name, members, protocol, ...options }));
     this.wait(3000);
   }
 
@@ -79,7 +87,10 @@ class SlowCluster {
         const link = this.links.get(name + message.to) ?? [];
         link.push({
           text,
-          at: Math.max(this.now, link.at(-1)?.at ?? 0) + text.length / this.rate(name, message.to),
+          at:
+            Math.max(this.now, link.at(-1)?.at ?? 0) +
+            this.overhead +
+            text.length / this.rate(name, message.to),
         });
         this.links.set(name + message.to, link);
       }
@@ -141,6 +152,15 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
       expect(cluster.leader.term).toBe(term);
     },
   );
+
+  it('is not slowed by a transport that takes 20 ms per message, if nothing is cut', () => {
+    const cluster = new SlowCluster(protocol, [...'abc'], { packetSize: Infinity });
+    cluster.rate = () => Infinity;
+    cluster.overhead = 20;
+    const began = cluster.now;
+    for (let n = 0; n < 5; n++) cluster.write(2_000_000);
+    expect((cluster.now - began) / 5).toBeLessThan(200);
+  });
 
   it('replaces a leader that fails half way through a large value within two election timeouts', () => {
     const cluster = new SlowCluster(protocol);
