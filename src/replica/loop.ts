@@ -1,10 +1,10 @@
 import { assert } from '../core/index.ts';
-import { Acknowledged } from './acknowledged.ts';
 import type { MachineAt, NewVoters, ReplicaEvent, View } from './contract/runnable.ts';
 import { DivergedError } from './diverged.ts';
 import { type Clock, electors, membersOf, Timers, type Timing } from './elections.ts';
 import { Flow } from './flow.ts';
 import { LateCommits } from './late-commits.ts';
+import { LateMessages } from './late-messages.ts';
 import { admits, type Limits, mayVoteFor, NO_LIMITS } from './limits.ts';
 import { isLong } from './links/length.ts';
 import { type Delay, SIZES } from './links/signals.ts';
@@ -16,6 +16,7 @@ import { EarlierPromise } from './promises.ts';
 import { Readers } from './readers.ts';
 import type { Change } from './records.ts';
 import type { Handled, Outgoing, Replica } from './replica.ts';
+import { Resends } from './resends.ts';
 
 /**
  * The loop of one replica, for any protocol and without I/O. Ticks, messages and proposals go in.
@@ -91,9 +92,10 @@ export class Loop<T> {
   private readonly mail: Mail;
   private readonly flow: Flow;
   private readonly lateCommits: LateCommits;
-  private readonly acknowledged: Acknowledged;
+  private readonly resends: Resends;
   private readonly earlierPromise: EarlierPromise;
   private readonly outsiders: Outsiders;
+  private readonly lateMessages: LateMessages;
   private readonly poll: Poll = new Poll();
   private readonly readers: Readers<Reader<T>> = new Readers();
   private readonly run: string;
@@ -128,7 +130,8 @@ export class Loop<T> {
     this.mail = new Mail(timing.heartbeat);
     this.flow = new Flow(timing.heartbeat);
     this.lateCommits = new LateCommits(timing.election);
-    this.acknowledged = new Acknowledged(replica);
+    this.resends = new Resends(replica, timing.election);
+    this.lateMessages = new LateMessages(timing.election);
     this.earlierPromise = new EarlierPromise(replica.storedPromise, timing, clock);
     this.timers = new Timers(timing, clock, this.current);
     this.outsiders = new Outsiders(
@@ -333,7 +336,7 @@ export class Loop<T> {
       if (event.type === 'Receive') this.deliver(event);
       else if (event.type === 'Forget') {
         replica.forget(event.server);
-        this.acknowledged.forget(event.server);
+        this.resends.forget(event.server);
         this.early.delete(event.server);
       } else if (event.type === 'Resign') this.collect(replica.checkQuorum([]));
       else if (event.type === 'ElectionTimeout') this.timeOut();
@@ -375,6 +378,7 @@ export class Loop<T> {
       this.current,
       this.clock.now(),
     );
+    this.resends.countHeartbeats(sendAfterWrite);
     const write = [...this.replica.changes(), ...this.earlierPromise.changes()];
     return { sendNow, write, sendAfterWrite, snapshot, apply, reads, refusedReads };
   }
@@ -430,9 +434,10 @@ export class Loop<T> {
       return;
     }
     if (this.earlierPromise.isRunning && replica.terms(event.m).election !== undefined) return;
+    if (this.mayBeLate(event.m)) return;
     const value = replica.value(commit);
     this.collect(replica.handle(event, event.from));
-    this.acknowledged.heard(event.from, event.m);
+    this.resends.heard(event.from, event.m, this.clock.now());
     // The permission to campaign was given for the previous voters, so it must be renewed.
     if (limits.candidates !== 'all' && replica.view().voters.join() !== voters.join())
       this.limits = { ...limits, mayCampaign: false };
@@ -443,6 +448,12 @@ export class Loop<T> {
       throw new DivergedError(
         `the leader lacks the committed entry ${commit}, so other servers must have lost data`,
       );
+  }
+
+  private mayBeLate(m: unknown): boolean {
+    if (!this.replica.provokesElection(m)) return false;
+    const hasLeader = this.timers.hasLeader(this.replica.view(), this.timing.self);
+    return this.lateMessages.mayBeLate(hasLeader, this.clock.now());
   }
 
   private get mayCampaign(): boolean {
@@ -495,12 +506,15 @@ export class Loop<T> {
   }
 
   private collect(handled: Handled): Handled {
-    for (const message of this.acknowledged.needed(handled.send))
+    for (const message of this.resends.select(handled.send, this.clock.now()))
       if (!this.withholds(message)) this.mail.add(message);
     if (this.poll.isOpen && (handled.restartsTimer || this.replica.view().role === 'leader'))
       this.poll.close();
     // A candidate's vote for itself does not restart its timer.
-    if (handled.restartsTimer && this.replica.view().role !== 'candidate') this.timers.led();
+    if (handled.restartsTimer && this.replica.view().role !== 'candidate') {
+      this.timers.led();
+      this.lateMessages.heardLeader();
+    }
     for (const { read, index } of handled.reads) this.readers.answer(read, index);
     return handled;
   }

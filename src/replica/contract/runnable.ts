@@ -261,6 +261,12 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
    */
   acknowledges?(m: unknown): string | undefined;
   /**
+   * Tells whether a message is a heartbeat or the reply to one. With this and `acknowledges`, an
+   * entry is repeated only if the replies show that it is missing. A heartbeat must not leave
+   * early. The message is not validated yet.
+   */
+  heartbeatKind?(m: unknown): 'request' | 'reply' | undefined;
+  /**
    * The maximum number of uncommitted entries of a leader. By default, only the settings limit it.
    */
   readonly mostOpen?: number;
@@ -319,6 +325,11 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
   readonly hasPreVote?: boolean;
   /** Whether the message grants a pre-vote. The loop drops it while the replica hears a leader. */
   invitesElection?(m: M): boolean;
+  /**
+   * Whether a message of an earlier term makes the replica run for election. The loop drops it
+   * while it may just be late. The message is not validated yet.
+   */
+  provokesElection?(c: C, self: string, state: S, m: unknown): boolean;
   /**
    * For a protocol without a pre-vote: the loop polls the other servers before each
    * `ElectionTimeout` (../poll.ts).
