@@ -1,13 +1,14 @@
 import { assert } from '../core/index.ts';
-import { Acknowledged } from './acknowledged.ts';
 import type { MachineAt, NewVoters, ReplicaEvent, View } from './contract/runnable.ts';
 import { DivergedError } from './diverged.ts';
 import { type Clock, electors, membersOf, Timers, type Timing } from './elections.ts';
 import { Flow } from './flow.ts';
+import { LateCommits } from './late-commits.ts';
+import { LateMessages } from './late-messages.ts';
 import { admits, type Limits, mayVoteFor, NO_LIMITS } from './limits.ts';
 import { isLong } from './links/length.ts';
 import { type Delay, SIZES } from './links/signals.ts';
-import { type ClusterChange, votersAfter, whyNoQuorum } from './live-quorum.ts';
+import { type ClusterChange, quorumSize, votersAfter, whyNoQuorum } from './live-quorum.ts';
 import { type Body, Mail, type Message } from './mail.ts';
 import { isMember, Outsiders } from './outsiders.ts';
 import { decodePoll, Poll, type PollMessage } from './poll.ts';
@@ -15,6 +16,7 @@ import { EarlierPromise } from './promises.ts';
 import { Readers } from './readers.ts';
 import type { Change } from './records.ts';
 import type { Handled, Outgoing, Replica } from './replica.ts';
+import { Resends } from './resends.ts';
 
 /**
  * The loop of one replica, for any protocol and without I/O. Ticks, messages and proposals go in.
@@ -89,9 +91,11 @@ export class Loop<T> {
   private readonly replica: Replica;
   private readonly mail: Mail;
   private readonly flow: Flow;
-  private readonly acknowledged: Acknowledged;
+  private readonly lateCommits: LateCommits;
+  private readonly resends: Resends;
   private readonly earlierPromise: EarlierPromise;
   private readonly outsiders: Outsiders;
+  private readonly lateMessages: LateMessages;
   private readonly poll: Poll = new Poll();
   private readonly readers: Readers<Reader<T>> = new Readers();
   private readonly run: string;
@@ -125,7 +129,9 @@ export class Loop<T> {
     this.meetMembers();
     this.mail = new Mail(timing.heartbeat);
     this.flow = new Flow(timing.heartbeat);
-    this.acknowledged = new Acknowledged(replica);
+    this.lateCommits = new LateCommits(timing.election);
+    this.resends = new Resends(replica, timing.election);
+    this.lateMessages = new LateMessages(timing.election);
     this.earlierPromise = new EarlierPromise(replica.storedPromise, timing, clock);
     this.timers = new Timers(timing, clock, this.current);
     this.outsiders = new Outsiders(
@@ -218,22 +224,30 @@ export class Loop<T> {
       this.outsiders.heard(from);
       this.events.push({ type: 'Receive', m: body.m, from });
     } else if (body.kind === 'removed') this.remover = from;
-    // With leases, a replica that heard this leader has promised to wait.
-    else if (this.current.leader === from && this.timing.leaseReads !== true)
-      this.timers.hurry(this.current);
+    else {
+      this.lateCommits.beginProbation(this.clock.now());
+      this.timers.steppedDown(from, this.current);
+    }
   }
 
   /** See `Timers.delayed`. */
   delayed(peer: string, delay: Delay): void {
     this.timers.delayed(peer, delay, this.current);
+    this.lateCommits.delayed(peer, delay, this.clock.now());
   }
 
-  /** Appends a value to the log. */
-  propose(value: string): Acceptance | Refusal {
-    if (this.handle({ type: 'ClientRequest', v: value }).taken) return this.accepted();
-    return this.refusal(
-      'it is new, is handing over, or has too many entries that are not committed',
-    );
+  /**
+   * Appends a value to the log.
+   * @param arrivedAt when the value began to wait, if the caller has queued it
+   */
+  propose(value: string, arrivedAt: number = this.clock.now()): Acceptance | Refusal {
+    if (!this.handle({ type: 'ClientRequest', v: value }).taken)
+      return this.refusal(
+        'it is new, is handing over, or has too many entries that are not committed',
+      );
+    const acceptance = this.accepted();
+    this.lateCommits.proposed(acceptance.index, value.length, arrivedAt);
+    return acceptance;
   }
 
   /**
@@ -322,7 +336,7 @@ export class Loop<T> {
       if (event.type === 'Receive') this.deliver(event);
       else if (event.type === 'Forget') {
         replica.forget(event.server);
-        this.acknowledged.forget(event.server);
+        this.resends.forget(event.server);
         this.early.delete(event.server);
       } else if (event.type === 'Resign') this.collect(replica.checkQuorum([]));
       else if (event.type === 'ElectionTimeout') this.timeOut();
@@ -335,8 +349,9 @@ export class Loop<T> {
     }
     this.campaignIfSupported();
     this.look();
-    if (isBeat && this.current.role === 'leader') this.checkQuorum();
+    if (isBeat && this.current.role === 'leader') this.reviewLeadership();
     if (this.current.leader !== undefined) this.remover = undefined;
+    else this.lateCommits.extendProbation(this.clock.now());
   }
 
   /**
@@ -363,6 +378,7 @@ export class Loop<T> {
       this.current,
       this.clock.now(),
     );
+    this.resends.countHeartbeats(sendAfterWrite);
     const write = [...this.replica.changes(), ...this.earlierPromise.changes()];
     return { sendNow, write, sendAfterWrite, snapshot, apply, reads, refusedReads };
   }
@@ -418,9 +434,10 @@ export class Loop<T> {
       return;
     }
     if (this.earlierPromise.isRunning && replica.terms(event.m).election !== undefined) return;
+    if (this.mayBeLate(event.m)) return;
     const value = replica.value(commit);
     this.collect(replica.handle(event, event.from));
-    this.acknowledged.heard(event.from, event.m);
+    this.resends.heard(event.from, event.m, this.clock.now());
     // The permission to campaign was given for the previous voters, so it must be renewed.
     if (limits.candidates !== 'all' && replica.view().voters.join() !== voters.join())
       this.limits = { ...limits, mayCampaign: false };
@@ -433,8 +450,16 @@ export class Loop<T> {
       );
   }
 
+  private mayBeLate(m: unknown): boolean {
+    if (!this.replica.provokesElection(m)) return false;
+    const hasLeader = this.timers.hasLeader(this.replica.view(), this.timing.self);
+    return this.lateMessages.mayBeLate(hasLeader, this.clock.now());
+  }
+
   private get mayCampaign(): boolean {
-    return this.limits.takesPart && this.limits.mayCampaign && !this.earlierPromise.isRunning;
+    const { limits, earlierPromise, lateCommits } = this;
+    if (earlierPromise.isRunning || lateCommits.abstains(this.clock.now())) return false;
+    return limits.takesPart && limits.mayCampaign;
   }
 
   /**
@@ -481,12 +506,15 @@ export class Loop<T> {
   }
 
   private collect(handled: Handled): Handled {
-    for (const message of this.acknowledged.needed(handled.send))
+    for (const message of this.resends.select(handled.send, this.clock.now()))
       if (!this.withholds(message)) this.mail.add(message);
     if (this.poll.isOpen && (handled.restartsTimer || this.replica.view().role === 'leader'))
       this.poll.close();
     // A candidate's vote for itself does not restart its timer.
-    if (handled.restartsTimer && this.replica.view().role !== 'candidate') this.timers.led();
+    if (handled.restartsTimer && this.replica.view().role !== 'candidate') {
+      this.timers.led();
+      this.lateMessages.heardLeader();
+    }
     for (const { read, index } of handled.reads) this.readers.answer(read, index);
     return handled;
   }
@@ -514,22 +542,44 @@ export class Loop<T> {
     if (after.role === 'leader' && before.role !== 'leader') {
       this.timers.leads();
       this.flow.begin();
+      this.lateCommits.begin();
     }
     if (after.term > before.term || after.role !== before.role) this.readers.startOver();
     this.current = after;
     if (after.voters !== before.voters || after.learners !== before.learners) this.meetMembers();
   }
 
+  /** Lets a leader step down if it hears no quorum, or if its commits stay late. */
+  private reviewLeadership(): void {
+    const { lateCommits, current } = this;
+    const now = this.clock.now();
+    lateCommits.beat(current.commit, now);
+    const heard = this.timers.heardVoters(current);
+    if (heard === undefined) return;
+    if (!lateCommits.shouldMakeWay(heard, now) || !this.isQuorum(heard)) this.checkQuorum(heard);
+    else if (this.checkQuorum([])) lateCommits.madeWay(now);
+  }
+
+  /** Whether these servers could elect a leader and commit by themselves. */
+  private isQuorum(servers: readonly string[]): boolean {
+    const { voters, outgoing = voters } = this.current;
+    return [voters, outgoing].every(
+      (all) =>
+        all.filter((name) => servers.includes(name)).length >=
+        quorumSize(all.length, this.timing.acceptQuorum),
+    );
+  }
+
   /**
-   * Lets a leader step down if it hears no quorum. It then tells the other voters, so that they
-   * need not wait for their election timeouts.
+   * Steps down unless the leader forms a quorum with these voters, and returns whether it did. It
+   * then tells the other voters, so that they need not wait for their election timeouts.
    */
-  private checkQuorum(): void {
-    const heard = this.timers.heardVoters(this.current);
-    if (heard === undefined || !this.collect(this.replica.checkQuorum(heard)).taken) return;
+  private checkQuorum(heard: readonly string[]): boolean {
+    if (!this.collect(this.replica.checkQuorum(heard)).taken) return false;
     for (const to of electors(this.current))
       if (to !== this.timing.self) this.mail.notify(to, { kind: 'deaf' });
     this.look();
+    return true;
   }
 
   private meetMembers(): void {

@@ -6,15 +6,20 @@ import {
   PROTOCOLS,
   type ProtocolName,
   type RawNode,
+  type RawNodeOptions,
 } from '../../../src/replica/index.ts';
 
 const STEP = 20;
 const LARGEST = 2 ** 22;
 
+const isCandidate = (node: RawNode) => node.status().role === 'candidate';
+
 class SlowCluster {
   now = 0;
   /** Bytes per millisecond. */
   rate: (from: string, to: string) => number = () => 1250;
+  /** The milliseconds that each message takes, whatever its length. */
+  overhead = 0;
   passes: (message: Message) => boolean = () => true;
   readonly nodes = new Map<string, RawNode>();
   readonly received: Record<string, number> = {};
@@ -22,8 +27,13 @@ class SlowCluster {
   readonly reads: string[] = [];
   private readonly links = new Map<string, { at: number; text: string }[]>();
 
-  constructor(protocol: ProtocolName, members = ['a', 'b', 'c']) {
-    for (const name of members) this.nodes.set(name, createRawNode({ name, members, protocol }));
+  constructor(
+    protocol: ProtocolName,
+    members = ['a', 'b', 'c'],
+    options: Partial<RawNodeOptions> = {},
+  ) {
+    for (const name of members)
+      this.nodes.set(name, createRawNode({ name, members, protocol, ...options }));
     this.wait(3000);
   }
 
@@ -55,6 +65,20 @@ class SlowCluster {
     expect(this.wait(60_000, () => this.applied[name] === total)).toBe(true);
   }
 
+  /** Offers the leader one value each second. Returns the leaders that follow the present one. */
+  offer(seconds: number, length: number): readonly string[] {
+    const leaders = new Map([[this.leader.term, this.leader.name]]);
+    for (let n = 0; n < seconds; n++) {
+      this.leader.node?.propose('x'.repeat(length));
+      this.wait(1000, () => {
+        const { node, term, name } = this.leader;
+        if (node !== undefined) leaders.set(term, name);
+        return false;
+      });
+    }
+    return [...leaders.values()].slice(1);
+  }
+
   /** @param total the length of all values */
   expectOneCopy(total: number): void {
     expect(
@@ -79,7 +103,10 @@ class SlowCluster {
         const link = this.links.get(name + message.to) ?? [];
         link.push({
           text,
-          at: Math.max(this.now, link.at(-1)?.at ?? 0) + text.length / this.rate(name, message.to),
+          at:
+            Math.max(this.now, link.at(-1)?.at ?? 0) +
+            this.overhead +
+            text.length / this.rate(name, message.to),
         });
         this.links.set(name + message.to, link);
       }
@@ -141,6 +168,79 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
       expect(cluster.leader.term).toBe(term);
     },
   );
+
+  describe('under twice the load that a slow link carries', () => {
+    const SLOW = 125;
+    const FAST = 125_000;
+    const LOAD = 250_000;
+
+    it('replaces a slow leader with one election, and then commits at once', () => {
+      const cluster = new SlowCluster(protocol);
+      const { name, followers } = cluster.leader;
+      cluster.rate = (from) => (from === name ? SLOW : FAST);
+      expect(cluster.offer(30, LOAD)).toEqual([expect.toBeOneOf(followers)]);
+      const began = cluster.now;
+      cluster.write(LOAD);
+      expect(cluster.now - began).toBeLessThan(200);
+    });
+
+    it('leaves the election to the others, although their first attempts fail', () => {
+      const cluster = new SlowCluster(protocol);
+      const { name, node } = cluster.leader;
+      cluster.rate = (from) => (from === name ? SLOW : FAST);
+      for (let n = 0; n < 20 && node?.status().role === 'leader'; n++) cluster.offer(1, LOAD);
+      expect(node?.status().role).toBe('follower');
+      cluster.rate = () => FAST;
+      cluster.passes = ({ from, to }) => from === name || to === name;
+      expect(cluster.wait(30_000, () => [...cluster.nodes.values()].some(isCandidate))).toBe(true);
+      expect(cluster.wait(3000, () => node?.status().role !== 'follower')).toBe(false);
+    });
+
+    it('has only one election if all links are slow', () => {
+      const cluster = new SlowCluster(protocol);
+      cluster.rate = () => SLOW;
+      expect(cluster.offer(100, LOAD)).toHaveLength(1);
+    });
+
+    it('has only one election if all links are slow, and the election takes long', () => {
+      const cluster = new SlowCluster(protocol);
+      cluster.rate = () => SLOW;
+      const { name, node } = cluster.leader;
+      for (let n = 0; n < 20 && node?.status().role === 'leader'; n++) cluster.offer(1, LOAD);
+      // Both followers must get the backlog and the notice before the network fails.
+      cluster.passes = ({ from, to }) => from === name || to === name;
+      cluster.wait(30_000, () => [...cluster.nodes.values()].filter(isCandidate).length >= 2);
+      cluster.passes = () => false;
+      cluster.wait(40_000);
+      cluster.passes = () => true;
+      expect(cluster.offer(60, LOAD)).toHaveLength(1);
+    });
+
+    it.each(['up', 'down'])('keeps its leader if one follower is slow and one is %s', (state) => {
+      const cluster = new SlowCluster(protocol);
+      const [slow, other = ''] = cluster.leader.followers;
+      cluster.rate = (from, to) => (from === slow || to === slow ? SLOW : FAST);
+      if (state === 'down') cluster.nodes.delete(other);
+      expect(cluster.offer(20, LOAD)).toEqual([]);
+      expect(cluster.leader.node).toBeDefined();
+    });
+  });
+
+  it('keeps its leader while small values wait behind a large one for 16 s', () => {
+    const cluster = new SlowCluster(protocol);
+    cluster.rate = () => 125;
+    expect([...cluster.offer(1, 2_000_000), ...cluster.offer(20, 2000)]).toEqual([]);
+    cluster.expectOneCopy(2_040_000);
+  });
+
+  it('is not slowed by a transport that takes 20 ms per message, if nothing is cut', () => {
+    const cluster = new SlowCluster(protocol, [...'abc'], { packetSize: Infinity });
+    cluster.rate = () => Infinity;
+    cluster.overhead = 20;
+    const began = cluster.now;
+    for (let n = 0; n < 5; n++) cluster.write(2_000_000);
+    expect((cluster.now - began) / 5).toBeLessThan(200);
+  });
 
   it('replaces a leader that fails half way through a large value within two election timeouts', () => {
     const cluster = new SlowCluster(protocol);
