@@ -185,3 +185,36 @@ it('if a peer starts pulling at an index that a secondary lacks, the secondary d
   expect(receive({ state: 'Primary' }, query).send).toEqual([answer]);
   expect(receive({}, { ...query, exclusive: true }).send).toEqual([answer]);
 });
+
+it('a secondary that switches peers and installs a snapshot reports once, also after a restart (the paper, sync source)', () => {
+  const snapshot = { position: at(2), machine: [] };
+  const m: PullEntriesResponse = {
+    type: 'PullEntriesResponse',
+    to: 'c',
+    from: 'b',
+    term: 2,
+    index: 0,
+    exclusive: false,
+    entries: [],
+    position: at(2),
+    commitPoint: at(2),
+    rollbackId: 0,
+    primary: false,
+    snapshot,
+  };
+  const reports = (log: RunningMember['log']) =>
+    receive({ ...cutOff, log }, m).send.filter(({ type }) => type === 'UpdatePositionRequest');
+  // The empty log of a new member is a shared object, and one from a disk is not.
+  expect(reports(runningProtocol.init(config, 'c').log)).toHaveLength(1);
+  expect(reports([])).toHaveLength(1);
+});
+
+it('a report without news is not forwarded, even if the secondary has just met a member (the paper, positions)', () => {
+  const forwarded = (index: number) =>
+    receive(
+      { lastPosition: { d: at(1) } },
+      { type: 'UpdatePositionRequest', to: 'c', from: 'd', term: 2, positions: { d: at(index) } },
+    ).send;
+  expect(forwarded(1)).toEqual([]);
+  expect(forwarded(2)).toMatchObject([{ to: 'a', positions: { d: at(2) } }]);
+});
