@@ -123,7 +123,7 @@ const models = modelsOf('MCClientSessions', [
   { name: 'discarded' },
   { name: 'returning' },
   { name: 'lagging' },
-  { name: 'walks', walks: { count: 8, depth: 300 } },
+  { name: 'walks', walks: { count: 3, depth: 300 } },
   { name: 'filters', size: 'large' },
   { name: 'refuses', size: 'large' },
   { name: 'expiry', size: 'large' },

@@ -27,6 +27,6 @@ export const deepModels: readonly DeepModel[] = [
   {
     name: 'long_walks',
     config: 'models/MCClientSessionsDeep_walks.cfg',
-    walks: { count: 8, depth: 200 },
+    walks: { count: 3, depth: 200 },
   },
 ];

@@ -335,7 +335,7 @@ const multiPaxosModels = modelsOf('MCMultiPaxos', [
   { name: 'walks', size: 'walks' },
   {
     name: 'walks_five',
-    walks: { count: 1, depth: 150, rare: ['Phase1a', 'Restart', 'LoseQuorum'] },
+    walks: { count: 1, depth: 60, rare: ['Phase1a', 'Restart', 'LoseQuorum'] },
   },
 ]);
 

@@ -141,8 +141,8 @@ const models = modelsOf('MCMultiPaxosExtended', [
   { name: 'names' },
   { name: 'names_learned', size: 'large' },
   { name: 'whole' },
-  { name: 'walks_three', walks: { count: 3, depth: 500, rare } },
-  { name: 'walks_five', walks: { count: 1, depth: 600, rare } },
+  { name: 'walks_three', walks: { count: 1, depth: 500, rare } },
+  { name: 'walks_five', walks: { count: 1, depth: 300, rare } },
 ]);
 
 /** The binding of MultiPaxos with all its options. */

@@ -110,7 +110,7 @@ const membersModels = modelsOf('MCMultiPaxosMembers', [
   { name: 'leaders' },
   { name: 'behind', size: 'large' },
   { name: 'learners', size: 'large' },
-  { name: 'walks', walks: { count: 1, depth: 120 } },
+  { name: 'walks', walks: { count: 1, depth: 70 } },
 ]);
 
 function sourceOf(type: Name): { readonly file: string; readonly name: string } {

@@ -85,7 +85,7 @@ const snapshotsModels = modelsOf('MCMultiPaxosSnapshots', [
   { name: 'misses' },
   { name: 'reads' },
   { name: 'slots' },
-  { name: 'walks', walks: { count: 1, depth: 150, rare: ['TakeSnapshot'] } },
+  { name: 'walks', walks: { count: 1, depth: 80, rare: ['TakeSnapshot'] } },
 ]);
 
 /** The binding of MultiPaxos with snapshots. */

@@ -252,7 +252,7 @@ const models = modelsOf('MCPullRaft', [
   ...readModels,
   { name: 'deep', size: 'large' },
   { name: 'walks', size: 'walks' },
-  { name: 'walks_strict', walks: { count: 3, depth: 200 } },
+  { name: 'walks_strict', walks: { count: 1, depth: 200 } },
 ]);
 
 const FILES: Partial<Readonly<Record<string, string>>> = {

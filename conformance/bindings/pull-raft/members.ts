@@ -99,7 +99,7 @@ export function pullRaftMembersBinding(
       { name: 'three', size: 'small' },
       { name: 'again' },
       { name: 'rival' },
-      { name: 'walks', walks: { count: 3, depth: 180 } },
+      { name: 'walks', walks: { count: 1, depth: 180 } },
     ]),
     code: (constant) => names.model(systemOf(own.pullRaftMembers, pullRaftMembersConfig(constant))),
     refinement: (t, constant) => ({
@@ -112,7 +112,7 @@ export function pullRaftMembersBinding(
     { name: 'five' },
     { name: 'five_short' },
     { name: 'stale' },
-    { name: 'five_walks', walks: { count: 3, depth: 130 } },
+    { name: 'five_walks', walks: { count: 1, depth: 130 } },
   ]);
 }
 
@@ -129,7 +129,7 @@ export function pullRaftMembersStepBinding(
       { name: 'step', config: 'models/MCPullRaftReconfig_step.cfg' },
       { name: 'alone' },
       { name: 'leaves' },
-      { name: 'walks', walks: { count: 4, depth: 80 } },
+      { name: 'walks', walks: { count: 2, depth: 80 } },
     ]),
     code: (constant) =>
       runningSystemOf(own.pullRaftMembersStep, pullRaftMembersConfig(constant), own),

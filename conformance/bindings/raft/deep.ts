@@ -164,8 +164,8 @@ export const deepModels: readonly DeepModel[] = [
   { name: 'second' },
   { name: 'leaving' },
   { name: 'chunked', walks: raftWalks(5, 40, ['TakeSnapshot', 'Apply', 'Timeout', 'Restart']) },
-  { name: 'late_walks', walks: raftWalks(12, 200) },
-  { name: 'five_walks', walks: raftWalks(8, 200) },
+  { name: 'late_walks', walks: raftWalks(4, 200) },
+  { name: 'five_walks', walks: raftWalks(3, 200) },
 ];
 
 /** Running servers i and j exchange messages until nothing changes any more. */

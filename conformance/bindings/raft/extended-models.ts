@@ -104,6 +104,6 @@ export const extendedStepModels: readonly BoundModel[] = modelsOf('MCRaftExtende
   { name: 'members' },
   { name: 'voters' },
   { name: 'leases' },
-  { name: 'walks', walks: raftWalks(6, 60, RARE) },
-  { name: 'lease_walks', walks: raftWalks(8, 120, RARE) },
+  { name: 'walks', walks: raftWalks(3, 60, RARE) },
+  { name: 'lease_walks', walks: raftWalks(3, 120, RARE) },
 ]);

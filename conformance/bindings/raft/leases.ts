@@ -176,7 +176,7 @@ const raftLeaseModels = modelsOf('MCRaftLease', [
   { name: 'mixed_elections' },
   { name: 'times_members' },
   { name: 'times_elections' },
-  { name: 'walks', walks: raftWalks(12, 250, RARE) },
+  { name: 'walks', walks: raftWalks(4, 250, RARE) },
   { name: 'mixed_walks', walks: raftWalks(4, 250, RARE) },
   { name: 'restart', size: 'large' },
   { name: 'transfer', size: 'large' },

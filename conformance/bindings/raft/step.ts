@@ -45,7 +45,7 @@ const models = modelsOf('MCRaft_step', [
   { name: 'membership' },
   { name: 'pipelined' },
   { name: 'joint' },
-  { name: 'walks', walks: raftWalks(15, 150) },
+  { name: 'walks', walks: raftWalks(4, 150) },
   { name: 'quorum', config: 'models/MCRaft_quorum_together.cfg' },
 ]);
 

@@ -5,6 +5,7 @@
 
 import { kept, type Tagged } from '../../../src/core/index.ts';
 import type { ObservedRaft, RaftModelConfig } from '../../../src/raft/index.ts';
+import { MAX_ENTRIES } from '../../../src/replica/protocols/raft.ts';
 import type {
   FarRuns,
   Plain,
@@ -147,7 +148,13 @@ export const raftStepWide: RaftWide = wide(raftConfig, { isSettled: true, turn: 
   {
     name: 'wide_4',
     config: PLAIN,
-    constants: [...cluster(4, 3), ...LARGE_INDEXES, MANY_TERMS, TWO_VALUES],
+    constants: [
+      ...cluster(4, 3),
+      ...LARGE_INDEXES,
+      MANY_TERMS,
+      TWO_VALUES,
+      `MaxEntries = ${MAX_ENTRIES}`,
+    ],
     far: far(120, RARE_EVENTS),
     generated: 45,
   },
