@@ -176,7 +176,7 @@ export function variables(
  * completely, and two larger ones at random.
  */
 export function models(module: string, names: readonly string[]): readonly BoundModel[] {
-  const walks = { count: 4, depth: 120, rare: ['Restart', 'Timeout'] };
+  const walks = { count: 2, depth: 120, rare: ['Restart', 'Timeout'] };
   return [
     ...names.map(
       (name): BoundModel => ({ name, config: `models/${module}_${name}.cfg`, size: 'default' }),

@@ -1,12 +1,19 @@
 /** The assembly of the client protocol, with each step checked as a server takes it. */
-import { client } from '../../../src/client/index.ts';
+import {
+  type ClientModelConfig,
+  client,
+  type Message,
+  type ProcessDurable,
+  type ProcessInput,
+  type ProcessState,
+} from '../../../src/client/index.ts';
 import { mapOf } from '../../../src/core/index.ts';
-import { onServers } from '../server/as-server.ts';
+import { asServer } from '../server/as-server.ts';
 import { unchecked } from '../server/server.ts';
 import { withAnyResults } from './results.ts';
 
-export const clientOnServers: typeof client = onServers(
-  { ...client, protocol: withAnyResults(client.protocol) },
+const protocol = asServer<ClientModelConfig, ProcessState, ProcessInput, Message, ProcessDurable>(
+  client.protocol,
   {
     config: ({ bounds: _, ...settings }) => settings,
     loosened(c) {
@@ -27,3 +34,5 @@ export const clientOnServers: typeof client = onServers(
     decodeDurable: unchecked,
   },
 );
+
+export const clientOnServers: typeof client = { ...client, protocol: withAnyResults(protocol) };

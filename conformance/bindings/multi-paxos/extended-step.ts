@@ -145,7 +145,7 @@ const models = modelsOf('MCMultiPaxosExtended_step', [
   { name: 'server', walks: { count: 1, depth: 450, rare } },
   { name: 'accept_two', walks: { count: 1, depth: 150, rare } },
   { name: 'accept_one', walks: { count: 1, depth: 100, rare } },
-  { name: 'options', walks: { count: 1, depth: 200, rare } },
+  { name: 'options', walks: { count: 1, depth: 400, rare } },
 ]);
 
 /** The binding of running replicas with all options. */

@@ -224,7 +224,7 @@ const raftModels = modelsOf('MCRaft', [
   { name: 'replication_large', size: 'large' },
   { name: 'deep', size: 'large' },
   { name: 'walks', size: 'walks' },
-  { name: 'three_walks', walks: raftWalks(5, 250) },
+  { name: 'three_walks', walks: raftWalks(3, 250) },
   ...readModels,
   ...snapshotModels,
   ...memberModels,

@@ -65,7 +65,8 @@ export class Codecs<C, S extends object, M extends object, D extends object> {
     const durable = this.durable(state);
     const old = this.durable(before);
     if (same(old, durable) === old) return;
-    this.readWhole(durable);
-    if (this.disk !== undefined) decoded('its disk', durable, this.disk(this.c, before, state));
+    if (this.disk === undefined) return void this.fromDisk(state);
+    decoded('its durable state', durable, this.server.decodeDurable(durable));
+    decoded('its disk', durable, this.disk(this.c, before, state));
   }
 }
