@@ -26,7 +26,9 @@ async function constantsOf(start: string) {
   return constantReader(await loadWide(root, pathsOf(catalogue, selected, root), selected.wide));
 }
 
-/** These bindings have no servers, because each of their steps changes a whole cluster or a disk. */
+/**
+ * These bindings have no servers, because each of their steps changes a whole cluster or a disk.
+ */
 const ABSTRACT = /^storage|reconfig$|arbiters$/;
 
 test.each(
