@@ -3,7 +3,7 @@
  * anything, such as `undefined`. The protocol only stores and forwards results. So if they are all
  * replaced before a step, the step must do the same with the replacements.
  */
-import { type ClientModelConfig, client } from '../../../src/client/index.ts';
+import type { ClientModelConfig, client } from '../../../src/client/index.ts';
 import { asGiven, asRecord } from '../../../src/core/assert.ts';
 import { kept, mapValues } from '../../../src/core/index.ts';
 import { RESULTS } from '../common/varied.ts';
@@ -39,18 +39,19 @@ const withOtherMachine = kept((c: ClientModelConfig): ClientModelConfig => {
   };
 });
 
-/** The client protocol with one more check: it throws if a step depends on what the results are. */
-export function withAnyResults(protocol: ClientProtocol): ClientProtocol {
+/**
+ * The same protocol, which throws if a step depends on what the results are.
+ * @param unchecked the protocol without any other checks, which need not run twice
+ */
+export function withAnyResults(
+  protocol: ClientProtocol,
+  unchecked: ClientProtocol = protocol,
+): ClientProtocol {
   return {
     ...protocol,
     step(c, self, state, input) {
       const step = protocol.step(c, self, state, input);
-      const other = client.protocol.step(
-        withOtherMachine(c),
-        self,
-        replaced(state),
-        replaced(input),
-      );
+      const other = unchecked.step(withOtherMachine(c), self, replaced(state), replaced(input));
       const path = firstDifference(replaced(step), other);
       if (path === undefined) return step;
       throw new Error(`with results such as undefined and 0, the step gives another result${path}`);

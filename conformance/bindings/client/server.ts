@@ -35,4 +35,7 @@ const protocol = asServer<ClientModelConfig, ProcessState, ProcessInput, Message
   },
 );
 
-export const clientOnServers: typeof client = { ...client, protocol: withAnyResults(protocol) };
+export const clientOnServers: typeof client = {
+  ...client,
+  protocol: withAnyResults(protocol, client.protocol),
+};

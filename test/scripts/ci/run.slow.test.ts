@@ -165,7 +165,7 @@ describe('the full run', () => {
       out: expect.stringContaining('FAILED step package'),
     });
     const second = ci(['--full']);
-    expect(second.out).toMatch(/^REUSED 6 results .*\n\d+ passed, 0 failed\n$/m);
+    expect(second.out).toMatch(/^REUSED 7 results .*\n\d+ passed, 0 failed\n$/m);
     for (const call of ['package-check', 'test --', 'start', 'types'])
       expect(second.calls).toContain(call);
     expect(second.calls).not.toMatch(/test:slow|guards/);
