@@ -23,7 +23,7 @@ const isCode = (path: string): boolean => !isManual(path) && !isTest(path);
 
 function isInputOf(unit: string, path: string): boolean {
   if (unit === 'simulate' || unit === 'guards') return isCode(path);
-  if (unit === 'branches') return !isManual(path);
+  if (unit === 'branches') return isCode(path) || path.startsWith('test/src/');
   // No file imports a test, but the tests of the manual read the titles of other tests.
   return !isTest(path) || path === unit || unit.startsWith('test/docs/');
 }

@@ -84,7 +84,7 @@ const mutants: readonly Mutant[] = [
     breaks: 'MonotonicLastPosition',
     file: ACTIONS,
     in: 'HandleUpdatePositionRequest',
-    find: 'MaxPosition(known, m.positions[k] ?? NoPosition)',
+    find: 'MaxPosition(known(k), m.positions[k] ?? NoPosition)',
     replace: '(m.positions[k] ?? NoPosition)',
     also: [
       {

@@ -83,6 +83,10 @@ it("a change to a test repeats only that test and the manual's tests", () => {
   ]);
 });
 
+it('a change to a test of the protocols repeats the check of their branches', () => {
+  expect(repeated(edited('test/src/raft/step.test.ts'))).toContain('branches');
+});
+
 it('a new commit of the same working tree repeats only the package check', () => {
   expect(repeated({ ...checkout, committed: new Map() })).toEqual(['package']);
 });
