@@ -63,11 +63,12 @@ async function runConform(all: readonly Branch[]): Promise<void> {
     () => true,
   );
   const others = models.filter(({ wide }) => wide === undefined);
-  for (const [protocol, own] of groupBy(others, ({ binding }) => binding.protocol)) {
-    const folders = ['src/core/', `src/${protocol.replace(/^basic-.*/, 'basic')}/`];
-    const isOwn = ({ file }: Branch): boolean => folders.some((one) => file.startsWith(one));
-    await runModels(own, () => all.some((branch) => isOwn(branch) && isOpen(branch)));
-  }
+  const hasOpen = (folder: string): boolean =>
+    all.some((branch) => branch.file.startsWith(`src/${folder}/`) && isOpen(branch));
+  for (const [protocol, own] of groupBy(others, ({ binding }) => binding.protocol))
+    await runModels(own, () => hasOpen(protocol.replace(/^basic-.*/, 'basic')));
+  // Any protocol may reach the shared code.
+  await runModels(others, () => hasOpen('core'));
 }
 
 function runTests(): ReadonlyMap<string, Reached> {

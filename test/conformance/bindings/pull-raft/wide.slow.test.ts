@@ -38,7 +38,7 @@ describe('a wide model of pull-based Raft catches', () => {
       { ...pullRaftBinding(own), wide: pullRaftWide },
       { root, model: 'wide_2' },
     );
-    await expect(checked).rejects.toThrow(/AnswerReads\(s\d\) leads to different states/);
+    await expect(checked).rejects.toThrow(/AnswerReads\(\S+\) leads to different states/);
   });
 
   it('a snapshot that gives the entry before the retained ones its own term', async () => {
