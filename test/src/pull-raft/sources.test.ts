@@ -218,3 +218,9 @@ it('a report without news is not forwarded, even if the secondary has just met a
   expect(forwarded(1)).toEqual([]);
   expect(forwarded(2)).toMatchObject([{ to: 'a', positions: { d: at(2) } }]);
 });
+
+it('a secondary measures its lag against the primary, and not against its own source (the paper, sync source)', () => {
+  const stalled = { ...member, syncSource: 'b', lastPosition: { a: at(9), b: at(2) } };
+  const { state } = step(config, 'c', stalled, { type: 'HeartbeatTimeout' });
+  expect(state.review?.announced).toEqual(at(9));
+});
