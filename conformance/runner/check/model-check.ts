@@ -62,7 +62,7 @@ export interface Budget {
   readonly maxStates?: number | undefined;
   /** A limit on states that the user has not chosen, so that the default limits stay. */
   readonly ceiling?: number | undefined;
-  /** Compares only these actions of a wide model, in its generated states. */
+  /** Compares only these actions of a wide model. */
   readonly only?: readonly string[] | undefined;
   /** Compares all steps of these actions in the generated states, and a sample of the others. */
   readonly inFull?: readonly string[] | undefined;

@@ -43,8 +43,8 @@ export interface WideOptions<S, A>
    */
   readonly mayGoOn?: (() => boolean) | undefined;
   /**
-   * In generated states, compares only the specification's actions with these names. It needs the
-   * relation `identical`.
+   * Compares only the specification's actions with these names, except at the end of a far run. It
+   * needs the relation `identical`.
    */
   readonly only?: readonly string[] | undefined;
   /** In generated states, compares all steps of these actions, and not only a sample. */
@@ -175,7 +175,9 @@ class WideTest<S, A extends Tagged> {
       const action = run.actions[at];
       if (action !== undefined && !chosen.has(at)) continue;
       // The last state is compared in full, because the run may have ended at a fault.
-      const outcome = comparer.test(state, action && this.focusAt(state, action, random));
+      const focus = action && this.wantedIn(state, this.focusAt(state, action, random));
+      if (action !== undefined && focus === undefined) continue;
+      const outcome = comparer.test(state, focus);
       if (outcome === 'same') continue;
       const upToHere = { states: run.states.slice(0, at + 1), actions: run.actions.slice(0, at) };
       // The specification may be undefined here because of an earlier wrong step, which was not
@@ -185,6 +187,14 @@ class WideTest<S, A extends Tagged> {
         : comparer.firstDifference(upToHere);
     }
     return undefined;
+  }
+
+  /** Narrows a focus to the actions in `only`. Returns undefined if it has none of them. */
+  private wantedIn(state: S, focus: Focus<A>): Focus<A> | undefined {
+    const { only } = this.options;
+    if (only === undefined) return focus;
+    const wanted = this.comparer.focuses.onNames(state, only, focus);
+    return wanted.actions.length === 0 ? undefined : wanted;
   }
 
   private focusAt(state: S, action: A, random: Random): Focus<A> {
@@ -225,7 +235,7 @@ class WideTest<S, A extends Tagged> {
   private async generatedStates(): Promise<Divergence | undefined> {
     const { comparer } = this;
     const { wide } = this.binding;
-    const { seed, steps = 0 } = this.options;
+    const { seed, only, steps = 0 } = this.options;
     const count = generatedCount(this.binding, this.options);
     if (count === 0) return undefined;
     if (wide?.states === undefined)
@@ -243,7 +253,7 @@ class WideTest<S, A extends Tagged> {
     const random = new Random(seed);
     const starts: S[] = [];
     const passes = (state: S): boolean => {
-      const outcome = this.testSample(state, random);
+      const outcome = this.testSample(state, random, only && comparer.focuses.onNames(state, only));
       if (outcome === 'same' && steps > 0) starts.push(state);
       return outcome !== 'different';
     };
@@ -269,7 +279,9 @@ class WideTest<S, A extends Tagged> {
       // The steps have a generator of their own, so that they do not depend on what is compared.
       const choices = Random.forRun(this.options.seed, n);
       for (const { state, isAffected } of followUps.from(start, steps, choices)) {
-        const outcome = this.testSample(state, random, focuses.on(state, isAffected));
+        const part = this.wantedIn(state, focuses.on(state, isAffected));
+        if (part === undefined) continue;
+        const outcome = this.testSample(state, random, part);
         if (outcome === 'different') return { state };
         if (outcome === 'undefined') break;
       }
@@ -278,10 +290,9 @@ class WideTest<S, A extends Tagged> {
   }
 
   /** Compares a sample of the steps from a state that was generated, or reached from one. */
-  private testSample(state: S, random: Random, part?: Focus<A>): Outcome {
+  private testSample(state: S, random: Random, within: Focus<A> | undefined): Outcome {
     const { comparer } = this;
-    const { only, inFull, onDifference } = this.options;
-    const within = only === undefined ? part : comparer.focuses.onNames(state, only, part);
+    const { inFull, onDifference } = this.options;
     const outcome = comparer.test(state, comparer.focuses.sample(state, random, within, inFull));
     if (outcome === 'different') onDifference?.(comparer.differingAction());
     return outcome;
