@@ -200,8 +200,8 @@ class ModelTest {
 
   /**
    * Tests the new code against an unchanged specification, and records nothing. The states of a
-   * wide model do not depend on what is compared, so it leaves out the actions that cannot reach the
-   * edit.
+   * wide model do not depend on what is compared, so it leaves out the actions that cannot reach
+   * the edit.
    */
   runAlone(version: Bound): Promise<LockstepResult> {
     const { touched, isConfined } = this.job;
