@@ -8,7 +8,7 @@
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { Random } from '../../checker/index.ts';
-import { attempt, groupBy } from '../../support/index.ts';
+import { groupBy } from '../../support/index.ts';
 import { hasMoved, type Move, type Moves } from './moves.ts';
 
 /** A state after a step. */
@@ -42,6 +42,12 @@ export class FollowUps<S, A extends Tagged> {
       const offered = [...code.actions(last.state)];
       const taken = this.anyStep(last.state, offered.filter(last.isAffected), random);
       if (taken === undefined) return;
+      if (taken.hasThrown) {
+        // The last sample has left this action out. A comparison reports the exception.
+        const move = moves.of(taken.action);
+        yield { state: last.state, isAffected: (action) => moves.of(action) === move };
+        return;
+      }
 
       const actor = actorOf(moves.of(taken.action));
       const known = new Set(offered.map((action) => moves.of(action)));
@@ -59,12 +65,16 @@ export class FollowUps<S, A extends Tagged> {
     from: S,
     actions: readonly A[],
     random: Random,
-  ): { readonly action: A; readonly state: S } | undefined {
+  ): { readonly action: A; readonly state: S; readonly hasThrown?: true } | undefined {
     const kinds = [...groupBy(actions, (action) => this.moves.of(action).kind).values()];
     for (const kind of shuffled(kinds, random))
       for (const action of shuffled(kind, random)) {
-        // An exception is for the comparison of that state to report.
-        const state = attempt(() => this.code.next(from, action));
+        let state: S | undefined;
+        try {
+          state = this.code.next(from, action);
+        } catch {
+          return { action, state: from, hasThrown: true };
+        }
         if (state !== undefined && hasMoved(from, state) && this.isPossible(state))
           return { action, state };
       }
