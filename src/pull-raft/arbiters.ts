@@ -193,7 +193,7 @@ function transition(
 /** The replica set as a model that can be explored. */
 export function replicaSet(c: ArbitersConfig): Model<ReplicaSet, Action> {
   const base = replicaSetWithout(c);
-  const candidates = c.initMembers.filter((i) => !isArbiter(c, i));
+  const candidates = c.initMembers.filter((i) => !isArbiter(c, i)).sort();
   const init = base
     .init()
     .map((s) =>
