@@ -1,6 +1,7 @@
 /** The generated states of the bindings that have messages. */
 import {
   assert,
+  at,
   compare,
   mapOf,
   none,
@@ -14,7 +15,14 @@ import type {
   PullRaftState,
   RunningMember,
 } from '../../../src/pull-raft/index.ts';
-import { Base, EntryAt, Writable } from '../../../src/pull-raft/index.ts';
+import {
+  Agrees,
+  Base,
+  EntryAt,
+  LastPosition,
+  Newer,
+  Writable,
+} from '../../../src/pull-raft/index.ts';
 import { Random } from '../../checker/index.ts';
 import type { Draw } from '../../runner/index.ts';
 import { asNetwork, times, withoutOld } from '../common/wide.ts';
@@ -68,7 +76,7 @@ export function withoutOldMessages<S extends AnyMember>(
  * What the code takes for granted, because it holds in every reachable state. The generator keeps
  * to it, but a step from one of its states may not.
  */
-export function isPossible({ processes, history }: State<AnyMember>): boolean {
+export function isPossible({ processes, network, history }: State<AnyMember>): boolean {
   // The history takes the entries of a snapshot from its committed log.
   const hasCommittedSnapshot = ({ snapshot }: AnyMember): boolean =>
     snapshot === undefined ||
@@ -77,8 +85,17 @@ export function isPossible({ processes, history }: State<AnyMember>): boolean {
   const pullsAfterFirstEntry = (s: AnyMember): boolean => Writable(s) && s.syncSource !== undefined;
   const hasCommitPoint = (s: AnyMember): boolean =>
     s.commitPoint.index <= Base(s) || EntryAt(s, s.commitPoint.index)?.term === s.commitPoint.term;
-  return Object.values(processes).every(
-    (s) => hasCommittedSnapshot(s) && hasCommitPoint(s) && !pullsAfterFirstEntry(s),
+  // A snapshot is committed, so no answer of a sync source makes a member roll it back.
+  const rollsBackSnapshot = (m: PullRaftMessage): boolean => {
+    if (m.type !== 'PullEntriesResponse' || m.exclusive || m.snapshot !== undefined) return false;
+    const s = at(processes, m.to);
+    if (s.log.length > 0 || m.index !== Base(s)) return false;
+    return !Agrees(s, m) && Newer(m.position, LastPosition(s));
+  };
+  return (
+    Object.values(processes).every(
+      (s) => hasCommittedSnapshot(s) && hasCommitPoint(s) && !pullsAfterFirstEntry(s),
+    ) && !network.some(rollsBackSnapshot)
   );
 }
 
