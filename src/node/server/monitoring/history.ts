@@ -117,7 +117,7 @@ export class History {
         until: this.world.now() + this.election,
       };
     } else if (envelope.kind === 'refusal' && envelope.deaf === true) {
-      const reason = `${from} stepped down because it heard no quorum`;
+      const reason = `${from} stepped down because it heard no quorum, or because its links were too slow`;
       this.clue = {
         cause: 'lost-quorum',
         reason,
