@@ -372,10 +372,12 @@ export function owedSteps(
     const hasLeft = before.syncSource === m.from && after.syncSource === undefined;
     const follows =
       m.type === 'PullEntriesResponse' ? hasLeft : !isPreferred(config, after.syncSource);
+    // No other member leads in a primary's own term, but a generated message may claim so.
+    const hasLed = before.state === 'Primary' && before.currentTerm === m.term;
     return [
       specStep({ type: 'UpdateTerm', i, t: m.term }),
       ...(waits(config, a, m, after) ? [] : answers(m)),
-      ...(follows && isOfPrimary(m, after)
+      ...(follows && !hasLed && isOfPrimary(m, after)
         ? [specStep({ type: 'ChooseSyncSource', i, j: m.from })]
         : []),
     ];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { arbiters, reconfig } from '../../../src/pull-raft/index.ts';
 
-const constants = (names) => ({
+const constants = (names: string[]) => ({
   servers: names,
   initMembers: names,
   electable: [names],
