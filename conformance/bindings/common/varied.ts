@@ -45,6 +45,10 @@ const OTHER_KINDS: Readonly<Record<string, Kinds>> = {
   // without changes have that command in their configurations.
   'multi-paxos': { r: SERVERS, v: VALUES.map((list) => list.filter(Boolean)), q: CALLERS },
   client: { s: SERVERS, c: CALLERS },
+  basic: { s: SERVERS, v: VALUES },
+  'replica-set': { s: SERVERS },
+  'raft-on-disk': { s: SERVERS },
+  'log-file': { v: VALUES },
 };
 
 /** A model may have more reads than a list has names. The others are numbers. */

@@ -283,7 +283,7 @@ const RECONFIG: Family = {
 
 export const pullRaftReconfigWide: Wide<reconfig.ReplicaSet, never> = {
   models: varied(
-    'pull-raft',
+    'replica-set',
     models(RECONFIG, ['BecomePrimary'], {
       servers: 7,
       depth: 60,
@@ -296,7 +296,7 @@ export const pullRaftReconfigWide: Wide<reconfig.ReplicaSet, never> = {
 
 export const pullRaftArbitersWide: Wide<reconfig.ReplicaSet, never> = {
   models: varied(
-    'pull-raft',
+    'replica-set',
     models({ ...RECONFIG, config: 'models/MCPullLogArbiters_walks.cfg' }, ['Elect', 'StepDown'], {
       servers: 5,
       depth: 40,

@@ -119,7 +119,7 @@ function state(draw: Draw, c: logFile.LogFileConfig): State {
 }
 
 export const logFileWide: Wide<State, logFile.LogFileAction> = {
-  models: varied('storage', models),
+  models: varied('log-file', models),
   states: ({ constant, drawn }) => {
     const config = logFileConfig(constant);
     return drawn((draw) => state(draw, config));

@@ -95,7 +95,7 @@ function state(draw: Draw, c: Config): State {
 }
 
 export const raftOnDiskWide: Wide<State, raftOnDisk.RaftOnDiskAction> = {
-  models: varied('storage', models),
+  models: varied('raft-on-disk', models),
   states: ({ constant, drawn }) => {
     const config = raftOnDiskConfig(constant);
     return drawn((draw) => state(draw, config));

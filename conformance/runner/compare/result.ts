@@ -64,6 +64,8 @@ export interface Divergence {
    * differ.
    */
   readonly mayBeUnreachable?: true;
+  /** The code's steps from a generated state to that state. */
+  readonly earlierSteps?: readonly string[];
   /** The step on which the two sides differ. */
   readonly step: { readonly label: string; readonly action: ActionLabel | undefined } | undefined;
   /**

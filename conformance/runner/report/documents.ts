@@ -28,6 +28,8 @@ export interface DivergenceDocument {
   readonly path: readonly (string | null)[];
   /** Set if no path to the state is known, as for a generated state. */
   readonly mayBeUnreachable?: true;
+  /** The code's steps from a generated state to that state. */
+  readonly earlierSteps?: readonly string[];
   /** For each step of the path, the location of its action in the specification. */
   readonly pathSources: readonly (string | null)[];
   /** For each step of the path, the changes that it makes. */
@@ -143,6 +145,7 @@ export function divergenceDocument(
     message,
     path: path.slice(1).map((p) => p.label ?? null),
     ...(divergence.mayBeUnreachable && { mayBeUnreachable: true }),
+    ...(divergence.earlierSteps && { earlierSteps: divergence.earlierSteps }),
     pathSources: path.slice(1).map((p) => definitionOf(model, p.action?.name)),
     pathChanges: path.slice(1).map((p, i) => changesOf(model, path[i]?.values, p.values)),
     state: stateOf(model, here),

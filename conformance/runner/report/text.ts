@@ -110,7 +110,11 @@ function pathText(
     return [`${style.label(title)} ${hint}`, ...part.lines].join('\n');
   };
   if (path.length === 0) return '';
-  if (mayBeUnreachable) return state(UNREACHABLE);
+  if (mayBeUnreachable) {
+    const { earlierSteps = [] } = divergence;
+    const origin = `${style.label('It follows a generated state, after:')} ${earlierSteps.join('; ')}`;
+    return [state(UNREACHABLE), ...(earlierSteps.length > 0 ? [origin] : [])].join('\n');
+  }
 
   const steps = path.slice(1);
   const wrong =

@@ -7,15 +7,11 @@ import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { BindingError, type Misfit } from '../compare/misfit.ts';
 import type { WideModel } from '../compare/wide.ts';
 import { isObject } from './moves.ts';
+import { isName } from './names.ts';
 
 const TEXT: FieldRule = ['a string', (x) => typeof x === 'string'];
 const TEXTS: FieldRule = ['an array of strings', (x) => Array.isArray(x) && x.every(TEXT[1])];
 const WHOLE: FieldRule = ['a whole number', (x) => Number.isSafeInteger(x) && Number(x) >= 0];
-
-/** A configuration can have this text between quotes. */
-function isName(x: unknown): boolean {
-  return typeof x === 'string' && /^([^"\\\r\n]|\\.)*$/.test(x);
-}
 
 const OF_WIDE: Readonly<Record<string, FieldRule>> = {
   models: [
@@ -32,7 +28,7 @@ const OF_MODEL: Readonly<Record<string, FieldRule>> = {
   spec: TEXT,
   constants: TEXTS,
   names: [
-    'an object with strings of one line, in which every quote follows a backslash',
+    'an object with strings that a configuration can have: one line, not TRUE or FALSE, and a backslash before each quote or backslash',
     (x) => isObject(x) && Object.values(x).every(isName),
   ],
   far: ['an object with count and depth', isObject],

@@ -14,7 +14,9 @@ import { hasMoved, type Move, type Moves } from './moves.ts';
 /** A state after a step. */
 export interface FollowUp<S, A> {
   readonly state: S;
-  /** Whether that step may have changed what an action does. */
+  /** The steps from the generated state to this one. */
+  readonly actions: readonly A[];
+  /** Whether the last step may have changed what an action does. */
   isAffected(action: A): boolean;
 }
 
@@ -37,7 +39,7 @@ export class FollowUps<S, A extends Tagged> {
   /** The steps end early if no action leads to another possible state. */
   *from(start: S, steps: number, random: Random): Generator<FollowUp<S, A>> {
     const { code, moves } = this;
-    let last: FollowUp<S, A> = { state: start, isAffected: () => true };
+    let last: FollowUp<S, A> = { state: start, actions: [], isAffected: () => true };
     for (let n = 0; n < steps; n++) {
       const offered = [...code.actions(last.state)];
       const taken = this.anyStep(last.state, offered.filter(last.isAffected), random);
@@ -45,7 +47,7 @@ export class FollowUps<S, A extends Tagged> {
       if (taken.hasThrown) {
         // The last sample has left this action out. A comparison reports the exception.
         const move = moves.of(taken.action);
-        yield { state: last.state, isAffected: (action) => moves.of(action) === move };
+        yield { ...last, isAffected: (action) => moves.of(action) === move };
         return;
       }
 
@@ -55,7 +57,7 @@ export class FollowUps<S, A extends Tagged> {
         const move = moves.of(action);
         return actorOf(move) === actor || (move.hasMessage && !known.has(move));
       };
-      last = { state: taken.state, isAffected };
+      last = { state: taken.state, actions: [...last.actions, taken.action], isAffected };
       yield last;
     }
   }

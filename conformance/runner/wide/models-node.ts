@@ -15,7 +15,7 @@ import { loadSharedModel } from '../project/modules.ts';
 import { constantOf, withOverrides } from '../project/overrides.ts';
 import { findSpec } from '../project/spec-files.ts';
 import { validWideModels } from './fit-node.ts';
-import { renamed } from './names.ts';
+import { checkRenamedValues, renamed } from './names.ts';
 
 type WideConstants = Pick<WideModel, 'constants' | 'names'>;
 
@@ -86,7 +86,9 @@ export function wideConfig(
 ): Source {
   const wide = withOverrides(config, { constant: constants }, true);
   const whole = withOverrides(wide, { constant: given }, true);
-  return names === undefined ? whole : renamed(whole, names);
+  if (names === undefined) return whole;
+  checkRenamedValues(wide, names);
+  return renamed(whole, names);
 }
 
 /**

@@ -1,6 +1,43 @@
 /** Gives the model values of a configuration the names that a wide model has chosen. */
 import { cfgTokens, type Source, usageError } from '../../checker/index.ts';
+import { suggestion } from '../compare/misfit.ts';
 import { isIdentifier } from '../compare/tla.ts';
+
+type Names = Readonly<Record<string, string>>;
+
+/** A configuration reads these words as booleans. */
+const BOOLEANS: readonly string[] = ['TRUE', 'FALSE'];
+
+function modelValues(config: Source): ReturnType<typeof cfgTokens> {
+  const tokens = cfgTokens(config);
+  return tokens.filter(
+    ({ kind, text }, at) =>
+      kind === 'word' &&
+      !BOOLEANS.includes(text) &&
+      ['=', '{', ','].includes(tokens[at - 1]?.text ?? ''),
+  );
+}
+
+/** A configuration can have this text as a model value, or between quotes. */
+export function isName(x: unknown): boolean {
+  return typeof x === 'string' && /^([^"\\\r\n]|\\[ntrf\\"])*$/.test(x) && !BOOLEANS.includes(x);
+}
+
+/**
+ * A misspelled key would silently leave a name tame. But one table may serve models of several
+ * sizes, so it may have s9 if the configuration has s1.
+ * @throws TlaError `usage`
+ */
+export function checkRenamedValues(config: Source, names: Names): void {
+  const values = modelValues(config).map(({ text }) => text);
+  const seriesOf = (value: string): string => value.replace(/\d+$/, '1');
+  const known = new Set(values.map(seriesOf));
+  const unknown = Object.keys(names).find((key) => !known.has(seriesOf(key)));
+  if (unknown === undefined) return;
+  throw usageError(
+    `A wide model renames ${unknown}, but ${config.path} has no such model value${suggestion(unknown, values)}`,
+  );
+}
 
 /**
  * A name that is no identifier becomes a string. The constant in `s1 = s1` keeps its name, so the
@@ -8,16 +45,13 @@ import { isIdentifier } from '../compare/tla.ts';
  * before a quote stays in the name.
  * @throws TlaError `usage` if two model values would become one, or if none is renamed
  */
-export function renamed(config: Source, names: Readonly<Record<string, string>>): Source {
-  const tokens = cfgTokens(config);
-  const values = tokens.filter(
-    ({ kind }, at) => kind === 'word' && ['=', '{', ','].includes(tokens[at - 1]?.text ?? ''),
-  );
+export function renamed(config: Source, names: Names): Source {
+  const values = modelValues(config);
   const newName = (old: string): string => (Object.hasOwn(names, old) ? names[old] : old) ?? old;
-
-  // One table may serve models of several sizes, so single names need not occur.
   if (!values.some(({ text }) => Object.hasOwn(names, text)))
-    throw usageError(`${config.path} has none of the model values that a wide model renames`);
+    throw usageError(
+      `A wide model renames ${Object.keys(names).join(', ') || 'nothing'}, but ${config.path} has none of these model values`,
+    );
 
   const owners = new Map<string, string>();
   for (const { text } of values) {

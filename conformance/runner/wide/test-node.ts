@@ -17,7 +17,7 @@ import { constantReader } from '../compare/tla.ts';
 import { FAR_RUNS, generatedCount, type WideModel } from '../compare/wide.ts';
 import { Comparer, type Outcome } from './comparer.ts';
 import { FarRun, type Run } from './far-run.ts';
-import { FollowUps } from './follow-up.ts';
+import { type FollowUp, FollowUps } from './follow-up.ts';
 import { RunShrinker } from './shrink-run.ts';
 import { Unusual } from './unusual.ts';
 
@@ -81,6 +81,8 @@ class WideTest<S, A extends Tagged> {
   private steps = 0;
   /** The number of states in the longest run. */
   private depth = 1;
+  /** How `isPossible` has judged the states after generated ones. */
+  private readonly followUpStates = { possible: 0, impossible: 0 };
 
   constructor(binding: Binding<S, A>, options: WideOptions<S, A>, comparer: Comparer<S, A>) {
     this.binding = binding;
@@ -98,7 +100,10 @@ class WideTest<S, A extends Tagged> {
     const farStates = comparer.states;
     const divergence = inRun ?? (await this.generatedStates());
     const { states, tally, sizes } = comparer;
-    const message = divergence === undefined ? (this.errorText() ?? tally.shortfall()) : undefined;
+    const message =
+      divergence === undefined
+        ? (this.errorText() ?? this.refusalText() ?? tally.shortfall())
+        : undefined;
     const verdict = message === undefined ? 'identical' : 'incomplete';
     const { runs, steps, depth } = this;
     const wide = {
@@ -127,6 +132,14 @@ class WideTest<S, A extends Tagged> {
     if (first === undefined || this.options.mayGoOn !== undefined) return undefined;
     const place = first.loc === undefined ? '' : ` (${formatLoc(first.loc)})`;
     return `${counted(errors.length, 'state')} could not be compared: ${first.message}${place}`;
+  }
+
+  /** A wrong `isPossible` would otherwise turn `steps` off in silence. */
+  private refusalText(): string | undefined {
+    const { possible, impossible } = this.followUpStates;
+    return possible === 0 && impossible > 0
+      ? 'wide.isPossible refused every step from the generated states'
+      : undefined;
   }
 
   private farRuns(initial: readonly Pair<S>[]): Divergence | undefined {
@@ -237,11 +250,11 @@ class WideTest<S, A extends Tagged> {
     const { wide } = this.binding;
     const { seed, only, steps = 0 } = this.options;
     const count = generatedCount(this.binding, this.options);
-    if (count === 0) return undefined;
-    if (wide?.states === undefined)
+    if (wide?.states === undefined && (count > 0 || steps > 0))
       throw usageError(
-        'A wide model asks for generated states, but the binding has no wide.states',
+        `A wide model asks for ${count > 0 ? '' : 'steps from '}generated states, but the binding has no wide.states`,
       );
+    if (wide?.states === undefined || count === 0) return undefined;
     const { drawn, failingState } = await import('./generated.ts');
     const arbitrary = wide.states({
       constant: constantReader(comparer.sides.program.model),
@@ -258,10 +271,15 @@ class WideTest<S, A extends Tagged> {
       return outcome !== 'different';
     };
     const stillFails = (state: S): boolean => comparer.differsIn(state);
-    const failing =
-      failingState(arbitrary, { count, seed }, { passes, stillFails }) ??
-      this.failingFollowUp(starts, steps, random);
-    return failing && comparer.differenceIn(this.withFewMessages(failing.state));
+    const failing = failingState(arbitrary, { count, seed }, { passes, stillFails });
+    if (failing !== undefined) return comparer.differenceIn(this.withFewMessages(failing.state));
+    const later = this.failingFollowUp(starts, steps, random);
+    return (
+      later && {
+        ...comparer.differenceIn(this.withFewMessages(later.state)),
+        earlierSteps: later.actions.map((action) => comparer.sides.actionText(action)),
+      }
+    );
   }
 
   /** These come last, because a generated state can be shrunk, and a later one cannot. */
@@ -269,20 +287,27 @@ class WideTest<S, A extends Tagged> {
     starts: readonly S[],
     steps: number,
     random: Random,
-  ): { readonly state: S } | undefined {
+  ): FollowUp<S, A> | undefined {
     const { sides, moves, focuses } = this.comparer;
     const constant = constantReader(sides.program.model);
-    const isPossible = (state: S): boolean =>
-      this.binding.wide?.isPossible?.(state, constant) !== false;
+    const isPossible = (state: S): boolean => {
+      const { wide } = this.binding;
+      const answer: unknown = wide?.isPossible === undefined || wide.isPossible(state, constant);
+      if (typeof answer !== 'boolean')
+        throw usageError(`wide.isPossible must return true or false, not ${String(answer)}`);
+      this.followUpStates[answer ? 'possible' : 'impossible'] += 1;
+      return answer;
+    };
     const followUps = new FollowUps(sides.code, moves, isPossible);
     for (const [n, start] of starts.entries()) {
       // The steps have a generator of their own, so that they do not depend on what is compared.
       const choices = Random.forRun(this.options.seed, n);
-      for (const { state, isAffected } of followUps.from(start, steps, choices)) {
+      for (const followUp of followUps.from(start, steps, choices)) {
+        const { state, isAffected } = followUp;
         const part = this.wantedIn(state, focuses.on(state, isAffected));
         if (part === undefined) continue;
         const outcome = this.testSample(state, random, part);
-        if (outcome === 'different') return { state };
+        if (outcome === 'different') return followUp;
         if (outcome === 'undefined') break;
       }
     }

@@ -196,7 +196,7 @@ describe('steps from generated states', () => {
   test('a bug that needs a repeated message is found only with enough steps', async () => {
     expect(await report(check(REFUSES_REPEAT, fresh(1)))).toContain('without a difference');
     expect(await report(check(REFUSES_REPEAT, fresh(2)))).toMatch(
-      /The specification takes Count.*which may be unreachable/s,
+      /The specification takes Count.*which may be unreachable.*generated state, after: .*; Count\(/s,
     );
   });
 
@@ -209,6 +209,15 @@ describe('steps from generated states', () => {
     expect(await report(check(REFUSES_REPEAT, fresh(3, { isPossible })))).toContain(
       'without a difference',
     );
+  });
+
+  test.each([
+    [false, 'wide.isPossible refused every step'],
+    [undefined, 'must return true or false, not undefined'],
+    [Promise.resolve(false), 'must return true or false'],
+  ])('an isPossible that always returns %s gives no pass', async (answer, message) => {
+    const text = await report(check({}, fresh(3, { isPossible: () => answer as never })));
+    expect(text).toContain(message);
   });
 });
 
@@ -232,8 +241,12 @@ describe('other names', () => {
 
 test.each([
   [{ models: [model({ names: { v1: 'v2' } })] }, 'gives v1 and v2 the same name, "v2"'],
-  [{ models: [model({ names: { v1: 'a"b' } })] }, 'every quote follows a backslash'],
-  [{ models: [model({ names: { w1: 'a' } })] }, 'has none of the model values'],
+  [{ models: [model({ names: { v1: 'a"b' } })] }, 'a backslash before each quote'],
+  [{ models: [model({ names: { v1: 'dom\\host' } })] }, 'a backslash before each quote'],
+  [{ models: [model({ names: { v1: 'TRUE' } })] }, 'not TRUE or FALSE'],
+  [{ models: [model({ names: { v1: 'b', V2: 'B' } })] }, 'renames V2, but'],
+  [{ models: [model({ names: { v99: 'a' } })] }, 'has none of these model values'],
+  [{ models: [model({ steps: 3 })] }, 'steps from generated states, but the binding has no'],
   [{ models: [] }, 'wide.models must be an array with at least one model'],
   [
     { models: [model()], state: () => undefined },
