@@ -1,4 +1,4 @@
-import { type Draft as DraftOf, Immer } from 'immer';
+import { castDraft as castToDraft, type Draft as DraftOf, Immer } from 'immer';
 
 /**
  * The only import of immer. Automatic freezing is off, because it costs more than the update itself
@@ -16,5 +16,7 @@ export type Draft<T> = DraftOf<T>;
  * Lets a recipe assign a readonly value, such as the result of `insert`, to a field of the draft.
  * It changes only the type.
  */
+export const castDraft: typeof castToDraft = castToDraft;
+
 /** For `lockstep review`, which must not run a function twice on one draft. */
-export { castDraft, isDraft } from 'immer';
+export { isDraft } from 'immer';
