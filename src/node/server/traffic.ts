@@ -30,6 +30,12 @@ export interface TrafficOptions
   deliver(from: string, envelopes: readonly Envelope[]): void;
 }
 
+function isForwardedCommand(envelope: Envelope): boolean {
+  if (envelope.kind !== 'request') return false;
+  const { type } = envelope.request;
+  return type !== 'RegisterRequest' && type !== 'ReadRequest';
+}
+
 export class Traffic {
   private readonly options: TrafficOptions;
   private readonly links: Links<Envelope>;
@@ -54,6 +60,7 @@ export class Traffic {
           }
         );
       },
+      isForwarded: isForwardedCommand,
       delayed: (peer, delay) => {
         for (const { loop } of options.groups) loop.delayed(peer, delay);
       },

@@ -14,6 +14,11 @@ export interface OutboundOptions<T> {
   /** Identifies the data in a message that its sender may repeat. */
   payloadOf(message: T): Payload | undefined;
   /**
+   * A forwarded command is tracked whatever its size. Its answer waits for the commit, so only a
+   * receipt can show that it has arrived. Unlike `payloadOf`, this is called for every message.
+   */
+  readonly isForwarded?: (message: T) => boolean;
+  /**
    * Tells this text from those of the sender's earlier runs, whose packets had the same numbers.
    * Otherwise a receiver could join parts of two messages.
    */
@@ -57,6 +62,8 @@ const MAX_HOLD = 10;
 /** A longer message travels whole, because its text could exceed the longest possible string. */
 const MAX_TEXT = 2 ** 28;
 
+const never = (): boolean => false;
+
 export class Outbound<T extends object> {
   private readonly options: OutboundOptions<T>;
   private queue: Shipment<T>[] = [];
@@ -97,18 +104,18 @@ export class Outbound<T extends object> {
    *   behind it, and must not be answered twice.
    */
   send(messages: readonly T[], now: number, isPeerBusy: boolean): readonly (T | Packet<T>)[] {
-    const { small, packet } = this.options.sizes;
+    const { sizes, isForwarded = never } = this.options;
+    const { small, packet } = sizes;
     const lengths = messages.map(lengthOf);
     const isBusy = isPeerBusy || this.isBusy;
     const isLittle =
       lengths.every((length) => length < small) && lengths.reduce((a, b) => a + b, 0) < packet;
-    if (!isBusy && isLittle && !messages.some((message) => this.isForwarded(message)))
-      return messages;
+    if (!isBusy && isLittle && !messages.some(isForwarded)) return messages;
     const huge: T[] = [];
     let n = 0;
     for (const message of messages) {
       const length = lengths[n++] ?? 0;
-      const isTracked = isBusy || length >= small || this.isForwarded(message);
+      const isTracked = isBusy || length >= small || isForwarded(message);
       const payload = isTracked ? this.options.payloadOf(message) : undefined;
       if (length > MAX_TEXT) huge.push(message);
       else if (this.hasRoomFor(length) && !(payload && this.isCopy(payload, now)))
@@ -195,14 +202,6 @@ export class Outbound<T extends object> {
   /** A probe may overtake the packets of the last tick without making them count as lost. */
   private get tolerance(): number {
     return this.options.election / TICKS;
-  }
-
-  /**
-   * A forwarded command is tracked whatever its size. Its answer waits for the commit, so only a
-   * receipt can show that it has arrived.
-   */
-  private isForwarded(message: T): boolean {
-    return this.options.payloadOf(message)?.heldUntil === 'committed';
   }
 
   private isCopy({ name }: Payload, now: number): boolean {
