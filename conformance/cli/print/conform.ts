@@ -73,6 +73,7 @@ export function conformDocument(report: ConformReport): unknown {
         assumed: result.complete ? result.assumed : undefined,
         sameness: result.sameness,
         sharedSteps: result.sharedSteps,
+        unmatchedFields: result.unmatchedFields,
         properties: result.properties,
         audit: result.audit,
         violation: result.violation && {

@@ -173,7 +173,7 @@ function codeVerdict(run: CodeRun): Verdict {
     notChecked: [
       run.files !== undefined && `code outside ${run.files.join(', ')}`,
       noProgram > 0 && `${counted(noProgram, 'mutant')} that cannot be loaded`,
-      notRun > 0 && `${counted(notRun, 'mutant')} in functions that no model runs`,
+      notRun > 0 && `${counted(notRun, 'mutant')} in functions that no search or walk runs`,
     ],
     survived: `The check misses ${counted(survivors.length, noun)} in the code, within the bounds of these models.`,
   });
@@ -255,7 +255,7 @@ function notRunLines(run: CodeRun): readonly string[] {
   const lines = [...files].map(
     ([file, own]) => `  ${file}: ${own.map((f) => f.function).join(', ')}`,
   );
-  return lines.length === 0 ? [] : ['Functions that no model runs:', ...lines];
+  return lines.length === 0 ? [] : ['Functions that no search or walk runs:', ...lines];
 }
 
 /** A bug passes if it is killed, and a control passes if it is not. */

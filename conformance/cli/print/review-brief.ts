@@ -180,7 +180,7 @@ function failureSubject(review: Review, failure: Failure, colors: Colors): Subje
     isRefuted: true,
     title: colors.red(title),
     example: [
-      whereLine(model, mayBeUnreachable ? undefined : path),
+      whereLine(model, mayBeUnreachable ? undefined : path, difference?.earlierSteps),
       ...packed(actingState).map((line) => `  ${line}`),
       ...(step ? [`  ${step}`] : []),
       ...atMost(results, DIFFERENCE_LINES).map((line) => `    ${truncate(line, 4 * WIDTH)}`),
@@ -201,9 +201,14 @@ function violationSections(review: Review, colors: Colors): readonly Section[] {
 }
 
 /** Only the end of a long path is named. */
-function whereLine(model: string, path: readonly (string | null)[] | undefined): string {
+function whereLine(
+  model: string,
+  path: readonly (string | null)[] | undefined,
+  earlierSteps: readonly string[] = [],
+): string {
   const start = `Example from ${model},`;
-  if (path === undefined) return `${start} in a state that may be unreachable:`;
+  const after = earlierSteps.length === 0 ? '' : ` after ${earlierSteps.join(', ')},`;
+  if (path === undefined) return `${start}${after} in a state that may be unreachable:`;
   if (path.length === 0) return `${start} in the initial state:`;
 
   const labels = path.map((label) => label ?? 'an internal step');

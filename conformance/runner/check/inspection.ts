@@ -46,6 +46,8 @@ export class Inspection<S, A extends Tagged> {
   private unproved: string | undefined;
   /** The steps that several actions of pure code are bound to in one state. */
   private readonly shared: Set<string> = new Set();
+  /** For each field with the name of a choice, whether it ever had one of the choice's values. */
+  private readonly hasMatched: Map<string, boolean> = new Map();
   /** For each label, the last visit in which the code took it. */
   private readonly takenIn: number[] = [];
   private visits = 0;
@@ -107,8 +109,10 @@ export class Inspection<S, A extends Tagged> {
         message,
         ...(violation && { violation }),
       };
+    const unmatched = [...this.hasMatched].flatMap(([field, has]) => (has ? [] : field));
     return {
       ...result,
+      ...(unmatched.length === 0 ? {} : { unmatchedFields: unmatched }),
       ...(properties && { properties: properties.summary }),
       ...(this.shared.size === 0 ? {} : { sharedSteps: [...this.shared] }),
       ...(unproved === undefined ? {} : { unproved, complete: false }),
@@ -166,10 +170,11 @@ export class Inspection<S, A extends Tagged> {
     const wrong = names.find((name, i) => {
       const fits = (value: number | undefined): boolean =>
         value !== undefined && this.values.fits(action[name], value);
-      return (
-        all.some(({ values }) => fits(values[i])) &&
-        own.every(({ values }) => values[i] !== undefined && !fits(values[i]))
-      );
+      const isChoice = all.some(({ values }) => fits(values[i]));
+      const field = `${step.name}.${name}`;
+      if (all.some(({ values }) => values[i] !== undefined))
+        this.hasMatched.set(field, isChoice || this.hasMatched.get(field) === true);
+      return isChoice && own.every(({ values }) => values[i] !== undefined && !fits(values[i]));
     });
     return (
       wrong &&

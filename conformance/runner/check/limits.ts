@@ -49,6 +49,12 @@ export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly L
         'the check is one-way: the binding lists no owed steps, so a skipped step is not detected',
     ),
     ...comparedAsSets(sharedSteps),
+    ...limits(
+      'weakness',
+      ...(result.unmatchedFields ?? []).map(
+        (field) => `${field} never had the specification's value, so swapped results would pass`,
+      ),
+    ),
     ...limits('uncompared', hidden && `${hidden}, which \`read\` leaves out`),
     ...limits('untried', ...(live?.notTried ?? [])),
   ];

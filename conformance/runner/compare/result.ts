@@ -202,6 +202,11 @@ export interface LockstepResult {
    * are compared as a set.
    */
   readonly sharedSteps?: readonly string[];
+  /**
+   * Fields such as `Receive.m` that have the name of a choice in the specification, but never one
+   * of its values. They cannot show that the code has swapped the results of two choices.
+   */
+  readonly unmatchedFields?: readonly string[];
   /** The reason why a search without a difference is no proof. */
   readonly unproved?: string;
   /** For pure code, how far the search has tested that equal states behave alike. */

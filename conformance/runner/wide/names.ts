@@ -39,11 +39,17 @@ export function checkRenamedValues(config: Source, names: Names): void {
   );
 }
 
+/** As in TLC, `a_1` has the type `a`, and cannot be compared with a string or another type. */
+function typeOf(name: string): string | undefined {
+  return isIdentifier(name) ? /^(.)_./.exec(name)?.[1] : undefined;
+}
+
 /**
  * A name that is no identifier becomes a string. The constant in `s1 = s1` keeps its name, so the
  * specification's definitions follow the new value. A configuration has no escapes, so a backslash
  * before a quote stays in the name.
- * @throws TlaError `usage` if two model values would become one, or if none is renamed
+ * @throws TlaError `usage` if two model values would become one, if one would get another type, or
+ *   if none is renamed
  */
 export function renamed(config: Source, names: Names): Source {
   const values = modelValues(config);
@@ -61,6 +67,11 @@ export function renamed(config: Source, names: Names): Source {
         `A wide model gives ${other} and ${text} the same name, ${JSON.stringify(newName(text))}`,
       );
     owners.set(newName(text), text);
+    const type = typeOf(newName(text));
+    if (type !== undefined && type !== typeOf(text))
+      throw usageError(
+        `A wide model renames ${text} to ${newName(text)}, which is a model value of the type ${type}. Choose a name whose second character is not an underscore`,
+      );
   }
 
   const lines = config.text.split('\n');

@@ -367,6 +367,7 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
   // Without a specification, traces may differ in their variables.
   const notCompared = [...new Set(results.flatMap((r) => r.live?.notCompared ?? []))];
   const sharedSteps = [...new Set(results.flatMap((r) => r.sharedSteps ?? []))];
+  const unmatchedFields = [...new Set(results.flatMap((r) => r.unmatchedFields ?? []))];
   const result: ModelReport['result'] = {
     verdict: worst.result.verdict,
     message: worst.result.message,
@@ -384,6 +385,7 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
     ...(unproved === undefined ? {} : { unproved }),
     ...(choices.length === 0 ? {} : { choices }),
     ...(sharedSteps.length === 0 ? {} : { sharedSteps }),
+    ...(unmatchedFields.length === 0 ? {} : { unmatchedFields }),
     ...(coverage.length === 0 ? {} : { coverage: mergeCoverage(coverage) }),
   };
   const kits = reports.flatMap((r) => r.kit ?? []);

@@ -2,7 +2,7 @@
 
 import { commandFact, type Fact, fact, limitFacts, limitsOf } from '../../runner/index.ts';
 import { counted, groupBy, grouped, sumOf } from '../../support/index.ts';
-import type { ConformReport, ModelReport } from './model-report.ts';
+import { type ConformReport, isWide, type ModelReport } from './model-report.ts';
 import { namedFacts } from './verdict-models.ts';
 
 /** A line shows this many properties or actions. The JSON lists them all. */
@@ -41,6 +41,12 @@ function propertyFacts(
     ({ relation, result }) => relation === 'refines' || result.choices !== undefined,
   );
 
+  // A wide model checks only the assumptions.
+  const hasUnchecked = models.some(isWide) && checked.some((title) => title !== 'assumptions');
+  const where = hasUnchecked
+    ? 'in the compared states, not in wide models'
+    : 'in the compared states';
+
   const left = [
     ...(isSubset && checked.length > 0
       ? ['the properties in states that only the specification reaches']
@@ -48,10 +54,7 @@ function propertyFacts(
     ...propertyNames(notChecked),
   ];
   return [
-    fact(
-      'Checked',
-      checked.length > 0 && `${propertyNames(checked).join(', ')}, in the compared states`,
-    ),
+    fact('Checked', checked.length > 0 && `${propertyNames(checked).join(', ')}, ${where}`),
     fact('Not checked', left.length > 0 && left.join(', ')),
     commandFact('To check', left.length > 0 ? checkCommand : undefined),
   ];

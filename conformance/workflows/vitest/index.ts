@@ -60,7 +60,10 @@ export interface ExpectOptions {
   readonly walks?: number;
   /** The number of steps in each walk. */
   readonly depth?: number;
-  /** The seed of the walks. The default is a random seed, which a failure prints. */
+  /**
+   * The seed of the walks or the wide models. By default, walks get a random seed, which a failure
+   * prints, and wide models a fixed one.
+   */
   readonly seed?: number;
   /** For a binding of the Raft kit: runs only this schedule from a report. */
   readonly schedule?: string;
@@ -101,6 +104,8 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
     ),
   };
   const task = taskOf(options);
+  const wideTask =
+    options.seed === undefined ? task : ({ mode: 'wide', seed: options.seed } as const);
   const models: ModelReport[] = [];
   const warnings = new Set<string>();
   try {
@@ -110,7 +115,7 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
         cwd: process.cwd(),
         colors: false,
         coverage: coverage === 'guards',
-        task,
+        task: selected.wide === undefined ? task : wideTask,
       };
       const { reports } = await compare(catalogue, selected, asked, {
         warn: (text) => warnings.add(text),

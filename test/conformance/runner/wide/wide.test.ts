@@ -40,7 +40,7 @@ describe('far runs', () => {
       /^IDENTICAL Proved .* Compared: mail\/default: .* Tested: mail\/wide: \d+ states of 3 far runs/,
     );
     expect(claim).toMatch(/Sizes: sets of \d\d \(msgs\) and numbers up to \d+ \(\w+\)/);
-    expect(claim).toContain('Checked: assumptions, invariant HasVoted');
+    expect(claim).toMatch(/Checked: assumptions, invariant HasVoted, .*, not in wide models/);
     expect(proved).toBe(true);
     expect(await check({}, { models: [model()] })).toMatchObject({
       proved: false,
@@ -58,6 +58,11 @@ describe('far runs', () => {
       );
     },
   );
+
+  test("a test's seed applies to the wide models, and the others are still proved", async () => {
+    const { claim } = await expectLockstep(mail({}, { models: [model()] }), { root, seed: 7 });
+    expect(claim).toMatch(/^IDENTICAL Proved .*\(seed 7\)/);
+  });
 
   test('a step that the code wrongly refuses is found', async () => {
     const bugs: Bugs = { isMajority: (count, of) => 2 * count > of + 2 * Number(of > 5) };
@@ -243,6 +248,10 @@ test.each([
   [{ models: [model({ names: { v1: 'v2' } })] }, 'gives v1 and v2 the same name, "v2"'],
   [{ models: [model({ names: { v1: 'a"b' } })] }, 'a backslash before each quote'],
   [{ models: [model({ names: { v1: 'dom\\host' } })] }, 'a backslash before each quote'],
+  [
+    { models: [model({ names: { v1: 'a_1', v2: '7' } })] },
+    'a_1, which is a model value of the type a',
+  ],
   [{ models: [model({ names: { v1: 'TRUE' } })] }, 'not TRUE or FALSE'],
   [{ models: [model({ names: { v1: 'b', V2: 'B' } })] }, 'renames V2, but'],
   [{ models: [model({ names: { v99: 'a' } })] }, 'has none of these model values'],

@@ -95,6 +95,29 @@ test('the verdict is "tested", not "proved", if the code reaches the right next 
   );
 });
 
+test('the verdict says that swapped results would pass if a field never has the value of its choice', async () => {
+  write('');
+  const limit = "Add.n never had the specification's value";
+  const encoded = anyBinding<number, { type: 'Add'; n: string }>({
+    protocol: 'M',
+    spec: 'M.tla',
+    models: [{ name: 'default', config: 'M.cfg', size: 'default' }],
+    code: () => ({
+      init: () => [0],
+      actions: () => ['0x1', '0x2'].map((n) => ({ type: 'Add', n })),
+      next: (x, { n }) => (x < 2 ? x + 3 - Number(n) : undefined),
+    }),
+    refinement: (t) => ({
+      variables: { x: (x) => t.int(x) },
+      actions: { Add: () => [{ name: 'Add', parameters: [] }] },
+    }),
+    source: (name) => ({ file: '', name }),
+  });
+  expect((await expectLockstep(encoded, { root })).claim).toContain(limit);
+  const plain = pure((x, n) => x + n);
+  expect((await expectLockstep(plain, { root })).claim).not.toContain(limit);
+});
+
 test('`lockstep conform` exits with 12 for a violated invariant and with 10 for a false ASSUME', async () => {
   folder.write({
     'binding.mjs': `import { liveBinding } from '${new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url)}';

@@ -33,6 +33,10 @@ const TESTS = {
     models: [{ ...wide, far: { count: 1, depth: 3 }, generated: 40 }],
     states: ({ drawn }) => drawn((draw) => code.at(draw.below(1000))),
   },`,
+  steps: `models: [small], wide: {
+    models: [{ ...wide, far: { count: 0, depth: 0 }, generated: 20, steps: 1 }],
+    states: ({ drawn }) => drawn(() => code.at(500)),
+  },`,
   none: 'models: [small],',
 };
 type Kind = keyof typeof TESTS;
@@ -287,4 +291,12 @@ test('a quick review finds a bug outside the actions, beside a harmless edit of 
       ['tank.js', 'levelOf(s) - 1', '-1 + levelOf(s)'],
     );
   expect((await review(project, '--quick')).out).toMatch(/disagree on Fill.*^REFUTED/ms);
+});
+
+test('the short form names the steps after a generated state', async () => {
+  const project = tank('steps')
+    .commit()
+    .edit(['tank.js', 'levelOf(s) - 1', 'levelOf(s) - (levelOf(s) > 500 ? 2 : 1)']);
+  const { out } = await project.run([...REVIEW, 'HEAD'], { columns: 1000 });
+  expect(out).toContain('Example from tank/far, after Fill, in a state that may be unreachable');
 });
