@@ -15,6 +15,7 @@ const BESIDE: Readonly<Record<string, string>> = {
   'history.test.ts': 'the history variables of the specification',
   'members.test.ts': 'members that change, of which another paper speaks',
   'names.test.ts': 'code and specification side by side',
+  'replica-set.test.ts': 'the order of the names that a model starts with',
   'titles.test.ts': 'these titles',
   'typeok.test.ts': 'the values of the variables in a model',
 };

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { bindings } from '../../../../conformance/bindings/index.ts';
 import { whyNoName } from '../../../../src/replica/names.ts';
 
-// The page store has no names.
+// The page store and the log file have no servers.
 const models = bindings
-  .filter(({ part }) => part !== 'page-store')
+  .filter(({ part }) => part !== 'page-store' && part !== 'log-file')
   .flatMap(({ protocol, wide }) => (wide?.models ?? []).map((model) => ({ protocol, ...model })));
 const PREFIX: Record<string, string> = { paxos: 'a', 'multi-paxos': 'r' };
 const serversOf = ({ protocol, names }: (typeof models)[number], count: number): string[] =>
@@ -22,5 +22,14 @@ test('every protocol meets every list of names', () => {
   for (const { protocol } of bindings) {
     const own = models.filter((model) => model.protocol === protocol);
     expect(new Set(own.map((model) => serversOf(model, 1)[0])).size, protocol).toBe(3);
+  }
+});
+
+test("the log file's wide models take steps, and have the empty command", () => {
+  const own = bindings.find(({ part }) => part === 'log-file')?.wide?.models ?? [];
+  expect(own).not.toEqual([]);
+  for (const { steps, names } of own) {
+    expect(steps).toBeGreaterThan(1);
+    expect([names?.v1, names?.v2]).toContain('');
   }
 });
