@@ -84,7 +84,7 @@ test("every other value is low-level, except errors and other libraries' functio
     ({ name, categories }) =>
       !/(Error|Failure)$/.test(name) && !['Main API', 'Low-level'].includes(categories.join()),
   );
-  expect(unlabelled.map(({ name }) => name).sort()).toEqual(['castDraft', 'match']);
+  expect(unlabelled.map(({ name }) => name).sort()).toEqual(['match']);
 });
 
 test('the examples pass a strict type check', () => {
