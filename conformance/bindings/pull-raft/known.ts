@@ -18,7 +18,6 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
         'UpdateTerm is only tried for a message with that receiver and term, and messages stay in flight.',
         ['pullRaft-no-operand-lp2le', 'pullRaft-no-operand-y9la8'],
       ),
-      ...alike(BOUNDS, ['MayStand-no-operand-6yyui', 'ClientRequest-no-operand-g8lwl']),
       {
         id: 'EntryAt-compare-ghptu',
         reason:
@@ -117,6 +116,11 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       },
     ],
     surviving: [
+      ...alike(BOUNDS, ['MayStand-no-operand-6yyui', 'ClientRequest-no-operand-g8lwl']),
+      ...alike(
+        'The member sends the same report twice, which the specification allows. sources.test.ts counts the reports.',
+        ['receiveResponse-no-operand-i2sct', 'receiveResponse-no-operand-3391b'],
+      ),
       {
         id: 'mayCommit-no-operand-lgsfa',
         reason:

@@ -43,11 +43,6 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
         reason: 'Entries that end where the log ends, without a conflict, replace equal entries.',
       },
       { id: 'BecomeLeader-keep-field-1n724', reason: 'StopLeading has already reset matchIndex.' },
-      ...alike(BOUNDS, [
-        'MayStand-no-operand-eu9e7',
-        'MayReconfigure-no-operand-7amgd',
-        'ClientRequest-no-operand-agpt7',
-      ]),
       {
         id: 'AppendEntries-no-guard-kclm8',
         reason: 'The guard protects against a faulty follower, and the models have none.',
@@ -117,6 +112,11 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
       ),
     ],
     surviving: [
+      ...alike(BOUNDS, [
+        'MayStand-no-operand-eu9e7',
+        'MayReconfigure-no-operand-7amgd',
+        'ClientRequest-no-operand-agpt7',
+      ]),
       ...alike(
         'The specification allows both orders. They differ in the commit index that a request carries, if the same event commits.',
         ['propose-swap-stages-9kd4e', 'receive-swap-stages-kvtr3'],

@@ -52,7 +52,8 @@ export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly L
     ...limits(
       'weakness',
       ...(result.unmatchedFields ?? []).map(
-        (field) => `${field} never had the specification's value, so swapped results would pass`,
+        (field) =>
+          `${field} never had the specification's value, so it cannot show swapped results`,
       ),
     ),
     ...limits('uncompared', hidden && `${hidden}, which \`read\` leaves out`),

@@ -209,6 +209,24 @@ it('a secondary that switches peers and installs a snapshot reports once, also a
   expect(reports([])).toHaveLength(1);
 });
 
+it('a secondary that switches peers and gets new entries reports once (the paper, sync source)', () => {
+  const { state, send } = receive(cutOff, {
+    type: 'PullEntriesResponse',
+    to: 'c',
+    from: 'b',
+    term: 2,
+    index: 2,
+    exclusive: false,
+    entries: [{ term: 2 }, { term: 2 }],
+    position: at(3),
+    commitPoint: at(2),
+    rollbackId: 0,
+    primary: false,
+  });
+  expect(state).toMatchObject({ syncSource: 'b', log: { length: 3 } });
+  expect(send.filter(({ type }) => type === 'UpdatePositionRequest')).toHaveLength(1);
+});
+
 it('a report without news is not forwarded, even if the secondary has just met a member (the paper, positions)', () => {
   const forwarded = (index: number) =>
     receive(
