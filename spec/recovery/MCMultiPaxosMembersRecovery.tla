@@ -8,15 +8,16 @@ CONSTANTS v1, v2
 
 WithoutFirst == [v \in {v1} |-> {s2, s3}]
 WithoutSecond == [v \in {v1} |-> {s1, s3}]
+OnlySecond == [v \in {v1} |-> {s2}]
 WithAll == [v \in {v1} |-> Replica]
 
-\* s1 has committed the change v1 with s3, and the command v2 with s2. That ended its ballot, and only
-\* s3 got its last heartbeat. s2 has the vote `first` in the slot of the change.
-Changing(first) ==
+BothVotes == <<Vote(1, v1), Vote(1, v2)>>
+
+\* s1 has committed the change v1 and the command v2. That ended its ballot, and only s3 got its last
+\* heartbeat. The arguments are the votes of s2 and s3.
+Changing(second, third) ==
     /\ maxBal = [i \in Replica |-> 1]
-    /\ votes = [i \in Replica |-> CASE i = s1 -> <<Vote(1, v1), Vote(1, v2)>>
-                                    [] i = s2 -> <<first, Vote(1, v2)>>
-                                    [] i = s3 -> <<Vote(1, v1)>>]
+    /\ votes = [i \in Replica |-> CASE i = s1 -> BothVotes [] i = s2 -> second [] i = s3 -> third]
     /\ commit = [i \in Replica |-> IF i = s2 THEN 0 ELSE Len(votes[i])]
     /\ phase = [i \in Replica |-> "idle"]
     /\ promised = [i \in Replica |-> {}] /\ current = promised /\ heard = promised
@@ -29,8 +30,10 @@ Changing(first) ==
     /\ asked = [r \in Read |-> -1]
     /\ FoldersInit(NoData)
 
-AllHaveChange == Changing(Vote(1, v1)) /\ [][ConfigRecoveryNext]_<<vars, addedVars, folderVars>>
-SecondHasGap == Changing(NoVote) /\ [][ConfigRecoveryNext]_<<vars, addedVars, folderVars>>
+Recovering == [][ConfigRecoveryNext]_<<vars, addedVars, folderVars>>
+AllHaveChange == Changing(BothVotes, <<Vote(1, v1)>>) /\ Recovering
+SecondHasGap == Changing(<<NoVote, Vote(1, v2)>>, <<Vote(1, v1)>>) /\ Recovering
+ThirdHasNothing == Changing(BothVotes, <<>>) /\ Recovering
 
 -----------------------------------------------------------------------------
 \* s1 leads with an empty log. Commands, changes, losses and restores follow in any order.

@@ -108,9 +108,22 @@ FloorOf(s) ==
 -----------------------------------------------------------------------------
 \* Elections
 
+NeedsEveryVote(s, set) == VotesToWin(s, set) = Cardinality(set)
+
+\* A removed server never runs for election, so if only it has seen the end of a change, a candidate
+\* must learn that from its promise. An outdated set that needs every vote leaves nobody out.
+LearnsFromRemoved(s, candidate) ==
+    LET removed == NewestStanding(s)
+        outdated == ItemsOf(candidate.electorates) \ ItemsOf(removed.electorates)
+    IN  /\ s.perSlot /\ ~removed.isOld /\ removed.server # s.own.server
+        /\ removed.server \notin UNION ItemsOf(removed.electorates)
+        /\ outdated # {}
+        /\ \A set \in outdated : removed.server \in set /\ NeedsEveryVote(s, set)
+
 \* A quorum of an outdated list of voters may leave out the intact servers.
 KnowsVoters(s, candidate) ==
     \/ candidate.voters = NewestStanding(s).voters
+    \/ LearnsFromRemoved(s, candidate)
     \/ IF HaveConfigIds({s.own})
        THEN HasConfigOf(candidate, NewestStanding(s))
        ELSE ~IsAbove(NewestStanding(s).rank, candidate.rank)

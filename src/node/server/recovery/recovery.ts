@@ -126,7 +126,7 @@ export function recoveryOf(unsorted: Survey): Recovery {
 
   const takesPart = waitingFor.length === 0;
   const informed = [{ ...own, server: self }, ...answers].filter((one) =>
-    knowsVoters(own, one, newest),
+    knowsVoters(survey, one, newest),
   );
   const isBlocked =
     takesPart && !informed.some((one) => electoratesOf(one).flat().includes(one.server));
@@ -147,7 +147,7 @@ function electionLimits(
 ): Omit<Limits, 'takesPart' | 'floor'> {
   const { self, own, answers } = survey;
   const perSlot = own.promised !== undefined;
-  const isCurrent = (candidate: Standing): boolean => knowsVoters(own, candidate, newest);
+  const isCurrent = (candidate: Standing): boolean => knowsVoters(survey, candidate, newest);
 
   // RecoveryRules!Bypassed. During a change, a vote that one set needs could replace the vote of an
   // intact server in the other set.
@@ -203,11 +203,32 @@ function electionLimits(
  * RecoveryRules!KnowsVoters. A candidate counts votes by its own list of voters. A quorum of an
  * outdated list may leave out the intact servers.
  */
-function knowsVoters(own: Standing, candidate: Standing, newest: Standing): boolean {
+function knowsVoters(survey: Survey, candidate: Standing, newest: Standing): boolean {
   if (compare(candidate.voters, newest.voters) === 0) return true;
-  return own.configId === undefined
+  if (learnsFromRemoved(survey, candidate, newest)) return true;
+  return survey.own.configId === undefined
     ? compare(candidate.rank, newest.rank) >= 0
     : hasConfigOf(candidate, newest);
+}
+
+/**
+ * RecoveryRules!LearnsFromRemoved. A removed server never runs for election, so if only it has seen
+ * the end of a change, a candidate must learn that from its promise. This is safe if each outdated
+ * set needs all of its voters, including that server.
+ */
+function learnsFromRemoved(survey: Survey, candidate: Standing, newest: Standing): boolean {
+  const removed = survey.answers.find((answer) => answer === newest);
+  if (survey.own.promised === undefined || removed === undefined || removed.isOld) return false;
+  const current = electoratesOf(removed);
+  if (current.flat().includes(removed.server)) return false;
+
+  const outdated = electoratesOf(candidate).filter(
+    (set) => !current.some((other) => compare(set, other) === 0),
+  );
+  return (
+    outdated.length > 0 &&
+    outdated.every((set) => set.includes(removed.server) && votesToWin(survey, set) === set.length)
+  );
 }
 
 function votesToWin({ acceptQuorum }: Survey, { length }: readonly string[]): number {

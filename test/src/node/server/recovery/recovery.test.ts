@@ -124,6 +124,18 @@ it('a recovering server of MultiPaxos expects a handover, unless it is a candida
   expect(expected(['a'])).not.toContainEqual(handover);
 });
 
+it('a recovering server of MultiPaxos may win with outdated voters only if it needs the removed server that has the newest', () => {
+  const mayWin = (outdated: readonly string[], promised: readonly string[] | undefined) =>
+    limitsOf(
+      { ...standing('a', 7, 5, [['a'], outdated], true), promised },
+      standing('b', 7, 9, [['a']]),
+    ).mayWin;
+  expect(mayWin(['a', 'b'], [])).toBe(true);
+  expect(mayWin(['a', 'b', 'c'], []), 'c could replace b').toBe(false);
+  expect(mayWin(['a', 'c'], []), 'b is not asked').toBe(false);
+  expect(mayWin(['a', 'b'], undefined), 'in Raft').toBe(false);
+});
+
 it('a recovering server that becomes the only voter through a snapshot ignores a timeout until its limits are renewed', () => {
   const servers = ['a', 'b'];
   const config = () => multiPaxos.config(servers, (machine) => machine, servers);

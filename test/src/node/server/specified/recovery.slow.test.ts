@@ -53,6 +53,17 @@ function decision(random: Random): Line {
   const others = some(0.8).filter((name) => name !== self);
   const own = answer(self);
   const answers = (random.chance(0.5) ? others : others.toReversed()).map(answer);
+  // Chance alone would hardly ever give the newest list to an intact server that has been removed.
+  const [first] = answers;
+  if (perSlot && first !== undefined && random.chance(0.3)) {
+    const voters = [some(0.4).filter((name) => name !== first.server)];
+    const newest = { rank: [2, 0], configId: [2, 0], voters, electorates: voters };
+    Object.assign(first, newest, { isOld: random.chance(0.2) });
+    const outdated = FIVE.filter(
+      (name) => [self, first.server].includes(name) || random.chance(0.1),
+    );
+    Object.assign(own, { electorates: random.pick([[outdated], [...voters, outdated]]) });
+  }
   const acceptQuorum = random.pick([undefined, undefined, 1, 2]);
   const rest = {
     commit: random.below(3),
