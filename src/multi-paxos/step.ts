@@ -6,7 +6,9 @@ import {
   inTurn,
   none,
   type Taken as TakenBy,
+  type TypeTest,
   take as takeAction,
+  typeTest,
   when,
 } from '../core/index.ts';
 import { Electorates, IsPrepareQuorum, IsQuorum, Newest, Owner } from './log.ts';
@@ -234,6 +236,8 @@ function changeMembers(
   return takeAndAdvance(c, i, { type: 'Propose', v: named?.[0] ?? '', members });
 }
 
+const is: TypeTest<MultiPaxosEvent> = typeTest();
+
 function actionsForEvent(
   c: MultiPaxosConfig,
   i: string,
@@ -241,9 +245,9 @@ function actionsForEvent(
   event: MultiPaxosEvent,
 ): Actions {
   return match(event)
-    .with({ type: 'Receive' }, ({ m }) => receive(c, i, s, m))
-    .with({ type: 'ElectionTimeout' }, () => startBallotIf(c, i, () => mayRunForElection(c, i, s)))
-    .with({ type: 'HeartbeatTimeout' }, () =>
+    .when(is('Receive'), ({ m }) => receive(c, i, s, m))
+    .when(is('ElectionTimeout'), () => startBallotIf(c, i, () => mayRunForElection(c, i, s)))
+    .when(is('HeartbeatTimeout'), () =>
       inTurn(
         take(c, i, { type: 'StartReadRound' }),
         take(c, i, { type: 'Resend' }),
@@ -252,13 +256,11 @@ function actionsForEvent(
         requestReadIndexes(c, i),
       ),
     )
-    .with({ type: 'ClientRequest' }, (request) =>
-      takeAndAdvance(c, i, { ...request, type: 'Propose' }),
-    )
-    .with({ type: 'ClientRead' }, ({ r }) => read(c, i, r))
-    .with({ type: 'TakeSnapshot' }, (input) => take(c, i, input))
-    .with({ type: 'QuorumTimeout' }, ({ heard }) => take(c, i, { type: 'LoseQuorum', heard }))
-    .with({ type: 'TransferLeadership' }, ({ j }) => take(c, i, { type: 'HandOver', j }))
+    .when(is('ClientRequest'), (request) => takeAndAdvance(c, i, { ...request, type: 'Propose' }))
+    .when(is('ClientRead'), ({ r }) => read(c, i, r))
+    .when(is('TakeSnapshot'), (input) => take(c, i, input))
+    .when(is('QuorumTimeout'), ({ heard }) => take(c, i, { type: 'LoseQuorum', heard }))
+    .when(is('TransferLeadership'), ({ j }) => take(c, i, { type: 'HandOver', j }))
     .with(
       { type: 'AddLearner' },
       { type: 'AddServer' },

@@ -1,5 +1,5 @@
 import { match } from 'ts-pattern';
-import type { Outcome, Protocol } from '../core/index.ts';
+import { type Outcome, type Protocol, type TypeTest, typeTest } from '../core/index.ts';
 import {
   Learn,
   Phase1a,
@@ -33,6 +33,8 @@ export function init(c: PaxosModelConfig, self: string): PaxosState {
   return RestartLearner();
 }
 
+const is: TypeTest<PaxosInput> = typeTest();
+
 /** Applies one action to a process. An input for another role is not enabled. */
 export function step(
   c: PaxosModelConfig,
@@ -41,18 +43,14 @@ export function step(
   input: PaxosInput,
 ): Outcome<PaxosState, PaxosMessage> {
   return match(input)
-    .with({ type: 'Phase1a' }, ({ b }) =>
-      s.role === 'proposer' ? Phase1a(c, self, s, b) : undefined,
-    )
-    .with({ type: 'Phase1b' }, ({ m }) => (s.role === 'acceptor' ? Phase1b(self, s, m) : undefined))
-    .with({ type: 'ReceivePromise' }, ({ m }) =>
+    .when(is('Phase1a'), ({ b }) => (s.role === 'proposer' ? Phase1a(c, self, s, b) : undefined))
+    .when(is('Phase1b'), ({ m }) => (s.role === 'acceptor' ? Phase1b(self, s, m) : undefined))
+    .when(is('ReceivePromise'), ({ m }) =>
       s.role === 'proposer' ? ReceivePromise(c, s, m) : undefined,
     )
-    .with({ type: 'Phase2a' }, ({ v }) =>
-      s.role === 'proposer' ? Phase2a(c, self, s, v) : undefined,
-    )
-    .with({ type: 'Phase2b' }, ({ m }) => (s.role === 'acceptor' ? Phase2b(self, s, m) : undefined))
-    .with({ type: 'Learn' }, ({ heard, b, v }) =>
+    .when(is('Phase2a'), ({ v }) => (s.role === 'proposer' ? Phase2a(c, self, s, v) : undefined))
+    .when(is('Phase2b'), ({ m }) => (s.role === 'acceptor' ? Phase2b(self, s, m) : undefined))
+    .when(is('Learn'), ({ heard, b, v }) =>
       s.role === 'learner' ? Learn(c, s, heard, b, v) : undefined,
     )
     .exhaustive();

@@ -28,7 +28,9 @@ import {
   type Outcome,
   type Protocol,
   type Taken as TakenBy,
+  type TypeTest,
   take as takeIfEnabled,
+  typeTest,
   when,
 } from '../core/index.ts';
 import { changeMembers, type MemberChange, notCaughtUp } from '../core/members.ts';
@@ -626,19 +628,21 @@ function spreadConfig(c: PullRaftConfig, i: string, event: PullRaftEvent): Cours
 
 // Events.
 
+const is: TypeTest<PullRaftEvent> = typeTest();
+
 /** The actions that an event causes directly. */
 function actionsForEvent(c: PullRaftConfig, i: string, event: PullRaftEvent): Course {
   return match(event)
-    .with({ type: 'Receive' }, ({ m }) => receive(c, i, m))
-    .with({ type: 'ClientRequest' }, (request) => andThen(take(c, i, request), settle(c, i)))
-    .with({ type: 'ClientRead' }, ({ r }) => read(c, i, r))
-    .with({ type: 'ElectionTimeout' }, () => andThen(take(c, i, { type: 'Timeout' }), settle(c, i)))
-    .with({ type: 'HeartbeatTimeout' }, () => onHeartbeatTimeout(c, i))
-    .with({ type: 'TransferLeadership' }, ({ j }) =>
+    .when(is('Receive'), ({ m }) => receive(c, i, m))
+    .when(is('ClientRequest'), (request) => andThen(take(c, i, request), settle(c, i)))
+    .when(is('ClientRead'), ({ r }) => read(c, i, r))
+    .when(is('ElectionTimeout'), () => andThen(take(c, i, { type: 'Timeout' }), settle(c, i)))
+    .when(is('HeartbeatTimeout'), () => onHeartbeatTimeout(c, i))
+    .when(is('TransferLeadership'), ({ j }) =>
       c.servers.includes(j) ? take(c, i, { type: 'StepDown', j }) : ignore,
     )
-    .with({ type: 'QuorumTimeout' }, ({ heard }) => take(c, i, { type: 'LoseQuorum', heard }))
-    .with({ type: 'TakeSnapshot' }, (snapshot) => take(c, i, snapshot))
+    .when(is('QuorumTimeout'), ({ heard }) => take(c, i, { type: 'LoseQuorum', heard }))
+    .when(is('TakeSnapshot'), (snapshot) => take(c, i, snapshot))
     .when(isChange, (change) => requestChange(c, i, change))
     .exhaustive();
 }

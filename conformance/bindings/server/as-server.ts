@@ -101,9 +101,10 @@ class AsServer<
     if (inModel === undefined && !this.codecs.isValid(propertiesOf(input).m)) return undefined;
 
     const onServer = this.circumstances.reduce((last, one) => one.applyTo(last), call);
-    if (this.complaint(inModel, onServer) !== undefined) {
+    const step = this.take(onServer);
+    if (this.complaint(inModel, step, onServer.input) !== undefined) {
       const expected = this.take({ ...call, c: this.loosened });
-      if (this.complaint(expected, onServer) !== undefined) this.blame(call, expected);
+      if (this.complaint(expected, step, onServer.input) !== undefined) this.blame(call, expected);
     }
     if (inModel !== undefined) this.codecs.checkOutput(state, inModel);
     return inModel;
@@ -145,13 +146,12 @@ class AsServer<
   private readonly sparse = kept((state: S) => this.server.sparse?.(state) ?? state);
   private readonly sparseMessage = kept((m: M) => this.server.sparseMessage?.(m) ?? m);
 
-  /** Takes a step, and says how it differs from the model's, if it does. */
-  private complaint(inModel: Outcome<S, M>, call: Call<C, S, I>): string | undefined {
-    const step = this.take(call);
+  /** Says how a server's step differs from the model's, if it does. */
+  private complaint(inModel: Outcome<S, M>, step: Outcome<S, M>, input: I): string | undefined {
     if (inModel === undefined) return step && 'is taken instead of refused';
     if (step === undefined) return 'is refused';
 
-    const isCondensed = propertiesOf(call.input).machine === CONDENSED;
+    const isCondensed = propertiesOf(input).machine === CONDENSED;
     const expected = isCondensed ? this.server.withMachine?.(inModel.state, CONDENSED) : undefined;
     const path = firstDifference(
       this.comparable({ ...inModel, state: expected ?? inModel.state }),
@@ -160,8 +160,14 @@ class AsServer<
     return path === undefined ? undefined : `gives another result${path}`;
   }
 
+  /** Results are new objects, so caching their sparse forms would only burden the collector. */
   private comparable({ state, send, keep }: Step<S, M>): object {
-    return { state: this.sparse(state), send: send.map(this.sparseMessage), keep };
+    const { sparse, sparseMessage } = this.server;
+    return {
+      state: sparse?.(state) ?? state,
+      send: sparseMessage ? send.map((m) => sparseMessage(m)) : send,
+      keep,
+    };
   }
 
   /** Adds the server's circumstances one by one, and names the first that matters. */
@@ -169,7 +175,7 @@ class AsServer<
     let call = inModel;
     for (const { name, applyTo } of this.circumstances) {
       call = applyTo(call);
-      const complaint = this.complaint(expected, call);
+      const complaint = this.complaint(expected, this.take(call), call.input);
       if (complaint !== undefined) throw new Error(`${name}, the step ${complaint}`);
     }
     throw new Error('the step gives another result each time');

@@ -19,12 +19,17 @@ function read<T>(what: string, x: T, decode: Reader<T>): T {
   return decoded(what, x, decode(JSON.parse(JSON.stringify(x))));
 }
 
+/** The number of message texts that are remembered. */
+const MAX_TEXTS = 4096;
+
 /** The methods throw if something is refused or changed on the way. */
 export class Codecs<C, S extends object, M extends object, D extends object> {
   private readonly durable: (state: S) => D;
   private readonly server: Server<C, S, M, D>;
   private readonly c: C;
   private readonly disk: Disk<C, S, D> | undefined;
+  /** The JSON texts of recent messages that have passed `checkSent`. */
+  private readonly texts: Set<string> = new Set();
 
   constructor({ durable }: { durable(state: S): D }, server: Server<C, S, M, D>, c: C) {
     this.durable = durable;
@@ -60,7 +65,7 @@ export class Codecs<C, S extends object, M extends object, D extends object> {
 
   /** Sends the messages of a step, and writes what it has changed. */
   checkOutput(before: S, { state, send }: Step<S, M>): void {
-    for (const m of send) this.received(m);
+    for (const m of send) this.checkSent(m);
 
     const durable = this.durable(state);
     const old = this.durable(before);
@@ -68,5 +73,16 @@ export class Codecs<C, S extends object, M extends object, D extends object> {
     if (this.disk === undefined) return void this.fromDisk(state);
     decoded('its durable state', durable, this.server.decodeDurable(durable));
     decoded('its disk', durable, this.disk(this.c, before, state));
+  }
+
+  /** Many steps send equal messages, and a text needs to be parsed and decoded only once. */
+  private checkSent(m: M): void {
+    const { decode } = this.server;
+    decoded('a message', m, decode(m));
+    const text = JSON.stringify(m);
+    if (this.texts.has(text)) return;
+    decoded('a message', m, decode(JSON.parse(text)));
+    if (this.texts.size >= MAX_TEXTS) this.texts.clear();
+    this.texts.add(text);
   }
 }
