@@ -31,11 +31,11 @@ export const CHECK_FLAGS: readonly string[] = [
 
 /**
  * V8 flags for `conform`. It checks many small models, and the optimized code of one model is
- * useless for the next, so V8 inlines less and waits longer before it optimizes a large function.
- * Versions after Node.js 20 do the latter by themselves.
+ * useless for the next, so V8 also inlines less and waits longer before it optimizes a large
+ * function. Versions after Node.js 20 do the latter by themselves.
  */
 export const CONFORM_FLAGS: readonly string[] = [
-  OPTIMIZE_LATER,
+  ...CHECK_FLAGS,
   '--max-inlined-bytecode-size-cumulative=400',
   ...(process.versions.node.startsWith('20.') ? ['--bytecode-size-allowance-per-tick=50'] : []),
 ];

@@ -40,11 +40,9 @@ export function step(
   const c = among(constants, s);
   // The most frequent inputs come first, because `match` tries its arms in order.
   // Three inputs share one member of the union, and only patterns let `exhaustive` tell them apart.
+  // Patterns are slow, so they follow the other frequent inputs.
   return match(input)
     .when(is('HandlePullEntriesRequest'), ({ m }) => actions.HandlePullEntriesRequest(c, i, s, m))
-    .with({ type: 'HandlePullEntriesResponse' }, ({ m }) =>
-      actions.HandlePullEntriesResponse(c, s, m),
-    )
     .when(is('UpdatePosition'), () => actions.UpdatePosition(c, i, s))
     .when(is('HandleUpdatePositionRequest'), ({ m }) =>
       actions.HandleUpdatePositionRequest(c, i, s, m),
@@ -64,6 +62,9 @@ export function step(
     .when(is('WriteFirstEntry'), () => actions.WriteFirstEntry(s))
     .when(is('ChooseSyncSource'), ({ j }) => actions.ChooseSyncSource(c, i, s, j))
     .when(is('PullEntries'), () => actions.PullEntries(i, s))
+    .with({ type: 'HandlePullEntriesResponse' }, ({ m }) =>
+      actions.HandlePullEntriesResponse(c, s, m),
+    )
     .with({ type: 'Rollback' }, ({ m }) => actions.Rollback(c, s, m))
     .with({ type: 'LeaveSyncSource' }, ({ m }) => actions.LeaveSyncSource(c, i, s, m))
     .when(is('ClientRead'), ({ r }) => reads.ClientRead(s, r))

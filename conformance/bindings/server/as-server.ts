@@ -153,6 +153,7 @@ class AsServer<
 
     const isCondensed = propertiesOf(input).machine === CONDENSED;
     const expected = isCondensed ? this.server.withMachine?.(inModel.state, CONDENSED) : undefined;
+    if (!isCondensed && firstDifference(inModel, step) === undefined) return undefined;
     const path = firstDifference(
       this.comparable({ ...inModel, state: expected ?? inModel.state }),
       this.comparable(step),

@@ -40,11 +40,14 @@ export function recordDisk<C, S extends object, D>({
 
 /** A storage returns the records of each part in the order of their indexes. */
 function changed(records: Records, changes: readonly Change[]): Records {
-  const byKey = new Map(records.map((record) => [`${record[0].part} ${record[0].index}`, record]));
+  const result = [...records];
   for (const { key, value } of changes) {
-    const name = `${key.part} ${key.index}`;
-    if (value === undefined) byKey.delete(name);
-    else byKey.set(name, [key, value]);
+    // Most changes are at the end.
+    const at = result.findLastIndex(
+      ([{ part, index }]) => index === key.index && part === key.part,
+    );
+    if (at >= 0) result.splice(at, 1);
+    if (value !== undefined) result.push([key, value]);
   }
-  return [...byKey.values()].sort(([a], [b]) => a.index - b.index);
+  return result.sort(([a], [b]) => a.index - b.index);
 }

@@ -32,10 +32,16 @@ function inItems(a: readonly unknown[], b: readonly unknown[]): string | undefin
 type Fields = Readonly<Record<string, unknown>>;
 
 function inFields(a: Fields, b: Fields): string | undefined {
+  let unmatched = 0;
+  for (const name in b) if (b[name] !== undefined) unmatched += 1;
   for (const name in a) {
-    const path = firstDifference(a[name], Object.hasOwn(b, name) ? b[name] : undefined);
+    const field = a[name];
+    if (field !== undefined) unmatched -= 1;
+    // Most fields are identical, and `hasOwn` is slow.
+    if (field === b[name]) continue;
+    const path = firstDifference(field, Object.hasOwn(b, name) ? b[name] : undefined);
     if (path !== undefined) return `.${name}${path}`;
   }
-  for (const name in b) if (!Object.hasOwn(a, name) && b[name] !== undefined) return `.${name}`;
-  return undefined;
+  if (unmatched === 0) return undefined;
+  return `.${Object.keys(b).find((name) => !Object.hasOwn(a, name) && b[name] !== undefined)}`;
 }
