@@ -243,6 +243,7 @@ export {
   type Permutation,
 } from './values/heap.ts';
 export { isPlainName, selectorText } from './values/paths.ts';
+export { typeOfModelValue } from './values/scalars.ts';
 export {
   type Gate,
   imageOf,

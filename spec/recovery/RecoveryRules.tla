@@ -110,8 +110,8 @@ FloorOf(s) ==
 
 NeedsEveryVote(s, set) == VotesToWin(s, set) = Cardinality(set)
 
-\* A removed server never runs for election, so if only it has seen the end of a change, a candidate
-\* must learn that from its promise. An outdated set that needs every vote leaves nobody out.
+\* A server that has seen its removal take effect does not run for election, so a candidate may have
+\* to learn that from its promise. An outdated set that needs every vote leaves nobody out.
 LearnsFromRemoved(s, candidate) ==
     LET removed == NewestStanding(s)
         outdated == ItemsOf(candidate.electorates) \ ItemsOf(removed.electorates)

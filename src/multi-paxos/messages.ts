@@ -1,5 +1,5 @@
 import { match } from 'ts-pattern';
-import { none } from '../core/index.ts';
+import { none, type TypeTest, typeTest } from '../core/index.ts';
 import { Base, LastSlot, Owner, VoteOf } from './log.ts';
 import type {
   Ballot,
@@ -138,21 +138,23 @@ export function isBetweenReplicas(c: MultiPaxosConfig, m: MultiPaxosMessage): m 
   );
 }
 
+const is: TypeTest<ReplicaMessage> = typeTest();
+
 /** The input that handles a message. */
 export function delivery(message: ReplicaMessage): Delivery {
   return match<ReplicaMessage, Delivery>(message)
-    .with({ type: '2a' }, (m) => ({ type: 'Phase2b', m }))
-    .with({ type: '2b' }, (m) => ({ type: 'ReceiveAccepted', m }))
-    .with({ type: 'Heartbeat' }, (m) => ({ type: 'HandleHeartbeat', m }))
-    .with({ type: 'HeartbeatReply' }, (m) => ({ type: 'HandleHeartbeatReply', m }))
-    .with({ type: '1a' }, (m) => ({ type: 'Phase1b', m }))
-    .with({ type: '1b' }, (m) => ({ type: 'ReceivePromise', m }))
-    .with({ type: 'Snapshot' }, (m) => ({ type: 'InstallSnapshot', m }))
-    .with({ type: 'HandOver' }, (m) => ({ type: 'Phase1a', m }))
-    .with({ type: 'SnapshotChunk' }, (m) => ({ type: 'ReceiveChunk', m }))
-    .with({ type: 'ChunkRequest' }, (m) => ({ type: 'SendChunk', m }))
-    .with({ type: 'ReadIndexRequest' }, (m) => ({ type: 'HandleReadIndexRequest', m }))
-    .with({ type: 'ReadIndexResponse' }, (m) => ({ type: 'HandleReadIndexResponse', m }))
+    .when(is('2a'), (m) => ({ type: 'Phase2b', m }))
+    .when(is('2b'), (m) => ({ type: 'ReceiveAccepted', m }))
+    .when(is('Heartbeat'), (m) => ({ type: 'HandleHeartbeat', m }))
+    .when(is('HeartbeatReply'), (m) => ({ type: 'HandleHeartbeatReply', m }))
+    .when(is('1a'), (m) => ({ type: 'Phase1b', m }))
+    .when(is('1b'), (m) => ({ type: 'ReceivePromise', m }))
+    .when(is('Snapshot'), (m) => ({ type: 'InstallSnapshot', m }))
+    .when(is('HandOver'), (m) => ({ type: 'Phase1a', m }))
+    .when(is('SnapshotChunk'), (m) => ({ type: 'ReceiveChunk', m }))
+    .when(is('ChunkRequest'), (m) => ({ type: 'SendChunk', m }))
+    .when(is('ReadIndexRequest'), (m) => ({ type: 'HandleReadIndexRequest', m }))
+    .when(is('ReadIndexResponse'), (m) => ({ type: 'HandleReadIndexResponse', m }))
     .exhaustive();
 }
 

@@ -1,5 +1,5 @@
 import { match } from 'ts-pattern';
-import { type List, none } from '../core/index.ts';
+import { type List, none, type TypeTest, typeTest } from '../core/index.ts';
 import { Base, Id, LastIndex, LastPosition, Positions, Retained } from './log.ts';
 import type {
   ConfigRequest,
@@ -194,6 +194,8 @@ export function isBetweenMembers(c: PullRaftConfig, m: PullRaftMessage): m is Me
   return m.type !== 'ReadResponse' && c.servers.includes(m.to) && c.servers.includes(m.from);
 }
 
+const is: TypeTest<MemberMessage> = typeTest();
+
 /**
  * The inputs that can handle a message. A sync source's response has several, and their guards
  * decide which one applies.
@@ -201,20 +203,20 @@ export function isBetweenMembers(c: PullRaftConfig, m: PullRaftMessage): m is Me
 export function inputs(message: MemberMessage): readonly Delivery[] {
   return match(message)
     .returnType<readonly Delivery[]>()
-    .with({ type: 'RequestVoteRequest' }, (m) => [{ type: 'HandleRequestVoteRequest', m }])
-    .with({ type: 'RequestVoteResponse' }, (m) => [{ type: 'HandleRequestVoteResponse', m }])
-    .with({ type: 'PullEntriesRequest' }, (m) => [{ type: 'HandlePullEntriesRequest', m }])
-    .with({ type: 'PullEntriesResponse' }, (m) => [
+    .when(is('RequestVoteRequest'), (m) => [{ type: 'HandleRequestVoteRequest', m }])
+    .when(is('RequestVoteResponse'), (m) => [{ type: 'HandleRequestVoteResponse', m }])
+    .when(is('PullEntriesRequest'), (m) => [{ type: 'HandlePullEntriesRequest', m }])
+    .when(is('PullEntriesResponse'), (m) => [
       { type: 'HandlePullEntriesResponse', m },
       { type: 'Rollback', m },
       { type: 'LeaveSyncSource', m },
       ...(m.snapshot === undefined ? [] : [{ type: 'InitialSync', m } as const]),
     ])
-    .with({ type: 'UpdatePositionRequest' }, (m) => [{ type: 'HandleUpdatePositionRequest', m }])
-    .with({ type: 'HeartbeatRequest' }, (m) => [{ type: 'HandleHeartbeatRequest', m }])
-    .with({ type: 'HeartbeatResponse' }, (m) => [{ type: 'HandleHeartbeatResponse', m }])
-    .with({ type: 'StepUpRequest' }, (m) => [{ type: 'HandleStepUpRequest', m }])
-    .with({ type: 'ConfigRequest' }, (m) => [{ type: 'HandleConfigRequest', m }])
-    .with({ type: 'ConfigResponse' }, (m) => [{ type: 'HandleConfigResponse', m }])
+    .when(is('UpdatePositionRequest'), (m) => [{ type: 'HandleUpdatePositionRequest', m }])
+    .when(is('HeartbeatRequest'), (m) => [{ type: 'HandleHeartbeatRequest', m }])
+    .when(is('HeartbeatResponse'), (m) => [{ type: 'HandleHeartbeatResponse', m }])
+    .when(is('StepUpRequest'), (m) => [{ type: 'HandleStepUpRequest', m }])
+    .when(is('ConfigRequest'), (m) => [{ type: 'HandleConfigRequest', m }])
+    .when(is('ConfigResponse'), (m) => [{ type: 'HandleConfigResponse', m }])
     .exhaustive();
 }

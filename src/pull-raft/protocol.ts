@@ -19,6 +19,14 @@ import type {
 
 const is: TypeTest<PullRaftInput> = typeTest();
 
+/** These three inputs are one member of the union, so `exhaustive` needs one test for them. */
+function isForPulledEntries(input: PullRaftInput): input is PullRaftInput & {
+  readonly type: 'HandlePullEntriesResponse' | 'Rollback' | 'LeaveSyncSource';
+} {
+  const { type } = input;
+  return type === 'HandlePullEntriesResponse' || type === 'Rollback' || type === 'LeaveSyncSource';
+}
+
 /**
  * PullRaft!Init, for one member: a secondary in term 0, with an empty log and without a sync
  * source.
@@ -39,10 +47,15 @@ export function step(
 ): PullRaftOutcome {
   const c = among(constants, s);
   // The most frequent inputs come first, because `match` tries its arms in order.
-  // Three inputs share one member of the union, and only patterns let `exhaustive` tell them apart.
-  // Patterns are slow, so they follow the other frequent inputs.
   return match(input)
     .when(is('HandlePullEntriesRequest'), ({ m }) => actions.HandlePullEntriesRequest(c, i, s, m))
+    .when(isForPulledEntries, ({ type, m }) =>
+      match(type)
+        .with('HandlePullEntriesResponse', () => actions.HandlePullEntriesResponse(c, s, m))
+        .with('Rollback', () => actions.Rollback(c, s, m))
+        .with('LeaveSyncSource', () => actions.LeaveSyncSource(c, i, s, m))
+        .exhaustive(),
+    )
     .when(is('UpdatePosition'), () => actions.UpdatePosition(c, i, s))
     .when(is('HandleUpdatePositionRequest'), ({ m }) =>
       actions.HandleUpdatePositionRequest(c, i, s, m),
@@ -62,11 +75,6 @@ export function step(
     .when(is('WriteFirstEntry'), () => actions.WriteFirstEntry(s))
     .when(is('ChooseSyncSource'), ({ j }) => actions.ChooseSyncSource(c, i, s, j))
     .when(is('PullEntries'), () => actions.PullEntries(i, s))
-    .with({ type: 'HandlePullEntriesResponse' }, ({ m }) =>
-      actions.HandlePullEntriesResponse(c, s, m),
-    )
-    .with({ type: 'Rollback' }, ({ m }) => actions.Rollback(c, s, m))
-    .with({ type: 'LeaveSyncSource' }, ({ m }) => actions.LeaveSyncSource(c, i, s, m))
     .when(is('ClientRead'), ({ r }) => reads.ClientRead(s, r))
     .when(is('StartReadRound'), () => reads.StartReadRound(i, s, c))
     .when(is('AnswerReads'), () => reads.AnswerReads(c, i, s))

@@ -4,6 +4,7 @@
  * message to server `j`.
  */
 import { match } from 'ts-pattern';
+import { type TypeTest, typeTest } from '../core/index.ts';
 import { LastIndex, LastTerm, TermAt } from './log.ts';
 import type {
   AppendEntriesRequest,
@@ -238,24 +239,26 @@ export function isBetweenServers(c: RaftConfig, m: RaftMessage): m is ServerMess
   return m.type !== 'ReadResponse' && c.servers.includes(m.to) && c.servers.includes(sender(m));
 }
 
+const is: TypeTest<ServerMessage> = typeTest();
+
 /** The input that makes a server handle a message. */
 export function delivery(m: ServerMessage): Delivery {
   return match<ServerMessage, Delivery>(m)
-    .with({ type: 'AppendEntriesRequest' }, (m) => ({ type: 'HandleAppendEntriesRequest', m }))
-    .with({ type: 'AppendEntriesResponse' }, (m) => ({ type: 'HandleAppendEntriesResponse', m }))
-    .with({ type: 'RequestPreVoteRequest' }, (m) => ({ type: 'HandleRequestPreVoteRequest', m }))
-    .with({ type: 'RequestPreVoteResponse' }, (m) => ({ type: 'HandleRequestPreVoteResponse', m }))
-    .with({ type: 'RequestVoteRequest' }, (m) => ({ type: 'HandleRequestVoteRequest', m }))
-    .with({ type: 'RequestVoteResponse' }, (m) => ({ type: 'HandleRequestVoteResponse', m }))
-    .with({ type: 'InstallSnapshotRequest' }, (m) => ({ type: 'HandleInstallSnapshotRequest', m }))
-    .with({ type: 'InstallSnapshotResponse' }, (m) => ({
+    .when(is('AppendEntriesRequest'), (m) => ({ type: 'HandleAppendEntriesRequest', m }))
+    .when(is('AppendEntriesResponse'), (m) => ({ type: 'HandleAppendEntriesResponse', m }))
+    .when(is('RequestPreVoteRequest'), (m) => ({ type: 'HandleRequestPreVoteRequest', m }))
+    .when(is('RequestPreVoteResponse'), (m) => ({ type: 'HandleRequestPreVoteResponse', m }))
+    .when(is('RequestVoteRequest'), (m) => ({ type: 'HandleRequestVoteRequest', m }))
+    .when(is('RequestVoteResponse'), (m) => ({ type: 'HandleRequestVoteResponse', m }))
+    .when(is('InstallSnapshotRequest'), (m) => ({ type: 'HandleInstallSnapshotRequest', m }))
+    .when(is('InstallSnapshotResponse'), (m) => ({
       type: 'HandleInstallSnapshotResponse',
       m,
     }))
-    .with({ type: 'TimeoutNowRequest' }, (m) => ({ type: 'HandleTimeoutNowRequest', m }))
-    .with({ type: 'ReadIndexRequest' }, (m) => ({ type: 'HandleReadIndexRequest', m }))
-    .with({ type: 'ReadIndexResponse' }, (m) => ({ type: 'HandleReadIndexResponse', m }))
-    .with({ type: 'SnapshotChunkRequest' }, (m) => ({ type: 'HandleSnapshotChunkRequest', m }))
-    .with({ type: 'SnapshotChunkResponse' }, (m) => ({ type: 'HandleSnapshotChunkResponse', m }))
+    .when(is('TimeoutNowRequest'), (m) => ({ type: 'HandleTimeoutNowRequest', m }))
+    .when(is('ReadIndexRequest'), (m) => ({ type: 'HandleReadIndexRequest', m }))
+    .when(is('ReadIndexResponse'), (m) => ({ type: 'HandleReadIndexResponse', m }))
+    .when(is('SnapshotChunkRequest'), (m) => ({ type: 'HandleSnapshotChunkRequest', m }))
+    .when(is('SnapshotChunkResponse'), (m) => ({ type: 'HandleSnapshotChunkResponse', m }))
     .exhaustive();
 }

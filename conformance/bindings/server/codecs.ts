@@ -1,5 +1,5 @@
 /** Passes messages and durable state through a server's encoders and decoders. */
-import { kept, type Reader, type Step, same } from '../../../src/core/index.ts';
+import { kept, type Step, same } from '../../../src/core/index.ts';
 import type { Disk } from './disk.ts';
 import { firstDifference } from './same-data.ts';
 import type { Server } from './server.ts';
@@ -13,23 +13,20 @@ function decoded<T>(what: string, original: unknown, copy: T | undefined): T {
   return copy;
 }
 
-/** The decoders promise to accept a value both as it is and after JSON. */
-function read<T>(what: string, x: T, decode: Reader<T>): T {
-  decoded(what, x, decode(x));
-  return decoded(what, x, decode(JSON.parse(JSON.stringify(x))));
-}
-
 /** The number of message texts that are remembered. */
 const MAX_TEXTS = 4096;
 
-/** The methods throw if something is refused or changed on the way. */
+/**
+ * The methods throw if something is refused or changed on the way. The decoders promise to accept a
+ * value both as it is and after JSON.
+ */
 export class Codecs<C, S extends object, M extends object, D extends object> {
   private readonly durable: (state: S) => D;
   private readonly server: Server<C, S, M, D>;
   private readonly c: C;
   private readonly disk: Disk<C, S, D> | undefined;
-  /** The JSON texts of recent messages that have passed `checkSent`. */
-  private readonly texts: Set<string> = new Set();
+  /** Recent messages as their receivers get them, by their JSON texts. */
+  private readonly copies: Map<string, M> = new Map();
 
   constructor({ durable }: { durable(state: S): D }, server: Server<C, S, M, D>, c: C) {
     this.durable = durable;
@@ -38,7 +35,7 @@ export class Codecs<C, S extends object, M extends object, D extends object> {
     this.disk = server.diskFor?.(c);
   }
 
-  readonly received: (m: M) => M = kept((m) => read('a message', m, this.server.decode));
+  readonly received: (m: M) => M = kept((m) => this.transmit(m));
 
   private readonly verdicts = kept((m: object) => ({
     isValid: this.server.decode(m) !== undefined,
@@ -50,7 +47,13 @@ export class Codecs<C, S extends object, M extends object, D extends object> {
   }
 
   readWhole(durable: D): D {
-    return read('its durable state', durable, this.server.decodeDurable);
+    const { decodeDurable } = this.server;
+    decoded('its durable state', durable, decodeDurable(durable));
+    return decoded(
+      'its durable state',
+      durable,
+      decodeDurable(JSON.parse(JSON.stringify(durable))),
+    );
   }
 
   /** A long log is then one array again, as it is after a restart. */
@@ -65,7 +68,7 @@ export class Codecs<C, S extends object, M extends object, D extends object> {
 
   /** Sends the messages of a step, and writes what it has changed. */
   checkOutput(before: S, { state, send }: Step<S, M>): void {
-    for (const m of send) this.checkSent(m);
+    for (const m of send) this.transmit(m);
 
     const durable = this.durable(state);
     const old = this.durable(before);
@@ -75,14 +78,20 @@ export class Codecs<C, S extends object, M extends object, D extends object> {
     decoded('its disk', durable, this.disk(this.c, before, state));
   }
 
-  /** Many steps send equal messages, and a text needs to be parsed and decoded only once. */
-  private checkSent(m: M): void {
+  /**
+   * Returns the message as its receiver gets it. Many steps send equal messages, and a text needs to
+   * be decoded only once. But a message may differ from an earlier one with the same text, as NaN
+   * does from null, so each is compared with the copy.
+   */
+  private transmit(m: M): M {
     const { decode } = this.server;
     decoded('a message', m, decode(m));
     const text = JSON.stringify(m);
-    if (this.texts.has(text)) return;
-    decoded('a message', m, decode(JSON.parse(text)));
-    if (this.texts.size >= MAX_TEXTS) this.texts.clear();
-    this.texts.add(text);
+    const known = this.copies.get(text);
+    const copy = decoded('a message', m, known ?? decode(JSON.parse(text)));
+    if (known !== undefined) return copy;
+    if (this.copies.size >= MAX_TEXTS) this.copies.clear();
+    this.copies.set(text, copy);
+    return copy;
   }
 }

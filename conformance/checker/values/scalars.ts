@@ -27,6 +27,11 @@ const SEALED_RANK = 2 ** 30;
 /** Thrown where `withoutNewNames` forbids a name. */
 export class NewName extends Error {}
 
+/** As in TLC, `a_1` has the type `a`, and cannot be compared with a string or another type. */
+export function typeOfModelValue(name: string): string | undefined {
+  return name.length > 2 && name.charAt(1) === '_' ? name.charAt(0) : undefined;
+}
+
 export abstract class HeapScalars extends HeapTrees {
   /** The number that orders each name (see `name`). */
   private readonly ranks: number[] = [];
@@ -256,9 +261,7 @@ export abstract class HeapScalars extends HeapTrees {
     const index = this.name(text);
     this.push(index);
     this.push(this.ranks[index] ?? SEALED_RANK);
-    this.push(
-      kind === K_MODEL && text.length > 2 && text.charAt(1) === '_' ? text.charCodeAt(0) : 0,
-    );
+    this.push(kind === K_MODEL ? (typeOfModelValue(text)?.charCodeAt(0) ?? 0) : 0);
     return this.intern(kind, base);
   }
 

@@ -1,5 +1,5 @@
 /** Gives the model values of a configuration the names that a wide model has chosen. */
-import { cfgTokens, type Source, usageError } from '../../checker/index.ts';
+import { cfgTokens, type Source, typeOfModelValue, usageError } from '../../checker/index.ts';
 import { suggestion } from '../compare/misfit.ts';
 import { isIdentifier } from '../compare/tla.ts';
 
@@ -39,9 +39,9 @@ export function checkRenamedValues(config: Source, names: Names): void {
   );
 }
 
-/** As in TLC, `a_1` has the type `a`, and cannot be compared with a string or another type. */
+/** A name that is no identifier becomes a string, which has no type. */
 function typeOf(name: string): string | undefined {
-  return isIdentifier(name) ? /^(.)_./.exec(name)?.[1] : undefined;
+  return isIdentifier(name) ? typeOfModelValue(name) : undefined;
 }
 
 /**

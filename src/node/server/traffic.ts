@@ -30,10 +30,11 @@ export interface TrafficOptions
   deliver(from: string, envelopes: readonly Envelope[]): void;
 }
 
-function isForwardedCommand(envelope: Envelope): boolean {
-  if (envelope.kind !== 'request') return false;
-  const { type } = envelope.request;
-  return type !== 'RegisterRequest' && type !== 'ReadRequest';
+type Request = Extract<Envelope, { kind: 'request' }>['request'];
+type Command = Exclude<Request, { type: 'RegisterRequest' | 'ReadRequest' }>;
+
+function isCommand(request: Request): request is Command {
+  return request.type !== 'RegisterRequest' && request.type !== 'ReadRequest';
 }
 
 export class Traffic {
@@ -60,7 +61,7 @@ export class Traffic {
           }
         );
       },
-      isForwarded: isForwardedCommand,
+      isForwarded: (envelope) => envelope.kind === 'request' && isCommand(envelope.request),
       delayed: (peer, delay) => {
         for (const { loop } of options.groups) loop.delayed(peer, delay);
       },
@@ -100,13 +101,14 @@ export class Traffic {
         return { name: envelope.name, heldUntil: 'handled' };
       case 'request': {
         const { request } = envelope;
-        if (request.type === 'RegisterRequest') return undefined;
-        if (request.type === 'ReadRequest')
-          return { name: `${request.client} ${request.serial}`, heldUntil: 'handled' };
-        return {
-          name: `${request.client} ${request.session} ${request.serial}`,
-          heldUntil: 'committed',
-        };
+        if (isCommand(request))
+          return {
+            name: `${request.client} ${request.session} ${request.serial}`,
+            heldUntil: 'committed',
+          };
+        return request.type === 'ReadRequest'
+          ? { name: `${request.client} ${request.serial}`, heldUntil: 'handled' }
+          : undefined;
       }
       case 'reply': {
         const { reply } = envelope;

@@ -212,9 +212,9 @@ function knowsVoters(survey: Survey, candidate: Standing, newest: Standing): boo
 }
 
 /**
- * RecoveryRules!LearnsFromRemoved. A removed server never runs for election, so if only it has seen
- * the end of a change, a candidate must learn that from its promise. This is safe if each outdated
- * set needs all of its voters, including that server.
+ * RecoveryRules!LearnsFromRemoved. A server that has seen its removal take effect does not run for
+ * election. If no other has seen that, a candidate must learn it from that server's promise. This
+ * is safe if each outdated set needs all of its voters, including that server.
  */
 function learnsFromRemoved(survey: Survey, candidate: Standing, newest: Standing): boolean {
   const removed = survey.answers.find((answer) => answer === newest);

@@ -177,6 +177,15 @@ describe('the output of a step', () => {
     );
   });
 
+  test('is changed by JSON, after a message with the same text that was not', () => {
+    const send = [null, Number.NaN].map((round) => ({ ...HEARTBEAT, round }) as never);
+    const bug = changing(({ state }) => ({ state, send }));
+    const decode = (x: unknown) => x as raft.RaftMessage;
+    expect(() => checked({ step: bug }, { decode }).step(config, 'b', leader, REQUEST)).toThrow(
+      'encoding and decoding a message changes .round',
+    );
+  });
+
   test('is missing from the result of durable, which is out of date', () => {
     const durable = (s: raft.RaftState) => ({
       ...raft.protocol.durable(s),
