@@ -93,4 +93,10 @@ export {
   unpackError,
   withAbortSignal,
 } from './threads.ts';
-export { CHECK_FLAGS, CONFORM_FLAGS, OPTIMIZE_LATER, OPTIMIZE_LATER_STILL } from './v8-flags.ts';
+export {
+  CHECK_FLAGS,
+  CONFORM_FLAGS,
+  FEW_CORES_FLAGS,
+  OPTIMIZE_LATER,
+  OPTIMIZE_LATER_STILL,
+} from './v8-flags.ts';

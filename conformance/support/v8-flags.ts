@@ -1,4 +1,5 @@
 /** The flags that tune V8 for specifications. Scripts load this file without the checker. */
+import { availableParallelism } from 'node:os';
 
 /**
  * A V8 option that triples the threshold for optimizing a function. A specification compiles to
@@ -29,6 +30,15 @@ export const CHECK_FLAGS: readonly string[] = [
   ...(process.versions.node.startsWith('20.') ? ['--no-turbo-loop-peeling'] : []),
 ];
 
+export const SCAVENGE_ALONE = '--no-parallel-scavenge';
+
+/**
+ * With few cores, a parallel collection of young objects may have to wait for a helper thread that
+ * is not running.
+ */
+export const FEW_CORES_FLAGS: readonly string[] =
+  availableParallelism() <= 2 ? [SCAVENGE_ALONE] : [];
+
 /**
  * V8 flags for `conform`. It checks many small models, and the optimized code of one model is
  * useless for the next, so V8 also inlines less and waits longer before it optimizes a large
@@ -36,6 +46,7 @@ export const CHECK_FLAGS: readonly string[] = [
  */
 export const CONFORM_FLAGS: readonly string[] = [
   ...CHECK_FLAGS,
+  ...FEW_CORES_FLAGS,
   '--max-inlined-bytecode-size-cumulative=400',
   ...(process.versions.node.startsWith('20.') ? ['--bytecode-size-allowance-per-tick=50'] : []),
 ];

@@ -1,7 +1,7 @@
 /** Tunes V8 for `lockstep node`. */
 
-import { availableParallelism } from 'node:os';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { FEW_CORES_FLAGS } from '../../support/index-node.ts';
 
 /**
  * Optimizes a function after it has run this much bytecode. The flag only exists up to Node.js 20,
@@ -25,13 +25,6 @@ export const OPTIMIZE_EARLY: readonly string[] = optimizeAfter(40_000);
  * most pages are soon replaced by a copy.
  */
 export const ALLOCATE_YOUNG = '--no-allocation-site-pretenuring';
-
-/**
- * With few cores, a parallel collection of young objects may have to wait for a helper thread that
- * is not running.
- */
-export const SCAVENGE_ALONE = '--no-parallel-scavenge';
-const FEW_CORES = 2;
 
 const MIB = 2 ** 20;
 /**
@@ -70,8 +63,7 @@ export class ServerFlags {
   private readonly timer: NodeJS.Timeout = setInterval(() => this.adjust(), PAUSE);
 
   constructor() {
-    for (const flag of LOADING) setFlagsFromString(flag);
-    if (availableParallelism() <= FEW_CORES) setFlagsFromString(SCAVENGE_ALONE);
+    for (const flag of [...LOADING, ...FEW_CORES_FLAGS]) setFlagsFromString(flag);
   }
 
   /** The server has loaded its data, and serves clients. */

@@ -4,10 +4,9 @@ import {
   ALLOCATE_YOUNG,
   LOADING,
   OPTIMIZE_EARLY,
-  SCAVENGE_ALONE,
 } from '../../../conformance/cli/shared/server-flags.ts';
 import { packageOf } from '../../../conformance/support/package.ts';
-import { CONFORM_FLAGS } from '../../../conformance/support/v8-flags.ts';
+import { CONFORM_FLAGS, SCAVENGE_ALONE } from '../../../conformance/support/v8-flags.ts';
 import { loadedWith, readSources } from '../../../scripts/build/bundle.ts';
 import { LOCKSTEP } from '../../processes.ts';
 import { Folder } from './support.ts';
