@@ -79,9 +79,9 @@ export class Codecs<C, S extends object, M extends object, D extends object> {
   }
 
   /**
-   * Returns the message as its receiver gets it. Many steps send equal messages, and a text needs to
-   * be decoded only once. But a message may differ from an earlier one with the same text, as NaN
-   * does from null, so each is compared with the copy.
+   * Returns the message as its receiver gets it. Many steps send equal messages, and a text needs
+   * to be decoded only once. But a message may differ from an earlier one with the same text, as
+   * NaN does from null, so each is compared with the copy.
    */
   private transmit(m: M): M {
     const { decode } = this.server;
