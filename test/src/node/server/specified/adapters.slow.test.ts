@@ -54,7 +54,7 @@ const CHANGING_VOTERS: Readonly<Record<string, typeof FIXED_VOTERS>> = {
     constants: 'CONSTANTS InitVoter = {s1} Wanted <- AnyVoters MaxVersion = 9 Compacting = {}',
   },
   MultiPaxosMembers: {
-    init: 'Changing(Vote(1, v1))',
+    init: 'Changing(BothVotes, <<Vote(1, v1)>>)',
     // Rival ballots would keep a random behaviour from completing the change.
     next: String.raw`Members!MembersNext /\ <<vars, current>>' # <<vars, current>> /\ \A i \in Replica : Campaigning(i) => i = s1 /\ phase[i] = "idle"`,
     prefix: 'Config',
