@@ -199,8 +199,14 @@ export {
   verdictText,
   withFacts,
 } from './report/verdict.ts';
+export { WIDEST_VALUE } from './validate/first-difference.ts';
 export { commonHeader, type Event, ProcessLog } from './validate/log.ts';
-export type { ConfiguredChecks, Unexplained, ValidationResult } from './validate/result.ts';
+export type {
+  ConfiguredChecks,
+  StreamSummary,
+  Unexplained,
+  ValidationResult,
+} from './validate/result.ts';
 export { Specification, type SpecificationFiles } from './validate/specification.ts';
 export { type ExplainedEvent, Validator } from './validate/validator.ts';
 export type { Run } from './wide/far-run.ts';

@@ -152,6 +152,10 @@ Next ==
 
 Spec == Init /\ [][Next]_vars
 
+\* For `lockstep validate`: a server may be killed after it has written its disk, and before it has
+\* logged the steps of that write. These are at most UpdateTerm and the handling of the message.
+UnloggedBefore == [Restart |-> 2]
+
 \* The guarantees are those of BasicRaft. A configuration cannot name a definition of an instance.
 ElectionSafety     == Basic!ElectionSafety
 LeaderAppendOnly   == Basic!LeaderAppendOnly

@@ -38,7 +38,9 @@ import { reporterOption, reportOption } from '../shared/reporting.ts';
 
 interface ValidateFlags
   extends Pick<LogsRequest, 'from' | 'spec' | 'config' | 'library' | 'merge'>,
-    OrdinaryOptions {
+    Omit<OrdinaryOptions, 'unlogged' | 'unloggedBefore'> {
+  /** By action. The key '' stands for every line. */
+  readonly unlogged?: ReadonlyMap<string, number>;
   readonly workers?: number;
   readonly json?: boolean;
 }
@@ -52,8 +54,8 @@ function pairs(
   form: RegExp,
 ): (text: string, before?: ReadonlyMap<string, string>) => ReadonlyMap<string, string> {
   return (text, before = new Map()) => {
-    const [, key, value = ''] = form.exec(text) ?? [];
-    if (key === undefined || before.has(key))
+    const [whole, key = '', value = ''] = form.exec(text) ?? [];
+    if (whole === undefined || before.has(key))
       throw usageError(`Write ${usage}, once for each name, not ${JSON.stringify(text)}`);
     return new Map(before).set(key, value);
   };
@@ -64,6 +66,15 @@ function milliseconds(text: string): number {
   if (number === undefined)
     throw usageError(`--skew takes milliseconds, such as 5 or 0.5, not ${JSON.stringify(text)}`);
   return Number(number);
+}
+
+function unloggedSteps(
+  text: string,
+  before: ReadonlyMap<string, number> = new Map(),
+): ReadonlyMap<string, number> {
+  const at = text.lastIndexOf('=');
+  const steps = naturalNumber('--unlogged')(text.slice(at + 1));
+  return new Map(before).set(text.slice(0, Math.max(at, 0)), steps);
 }
 
 export function registerValidate(program: Command, host: Host): void {
@@ -109,11 +120,11 @@ export function registerValidate(program: Command, host: Host): void {
     )
     .option(
       '--merge',
-      'ordinary logs: the files are one run, such as one file per server, and their times order their lines',
+      'ordinary logs: the files are one run, such as one file per server, and times order their lines',
     )
     .option(
       '--skew <ms>',
-      'implies --merge: lines of different files that are this close may come in any order (default: 0)',
+      'implies --merge: lines of different servers that are this close may come in any order (default: 0)',
       milliseconds,
     )
     .option(
@@ -121,13 +132,22 @@ export function registerValidate(program: Command, host: Host): void {
       "implies --merge: the field with a line's time (default: a usual name such as time or ts, or the prefix)",
     )
     .option(
+      '--server <path>',
+      "implies --merge: the field with a line's server, or @first-word, if files and servers do not match (default: each file is one server's)",
+    )
+    .option(
+      '--zone <[log=]zone>',
+      'implies --merge: the zone of times that have none, such as UTC, +02:00 or Europe/Berlin, for one file or server or for all; repeatable',
+      pairs('--zone ZONE or --zone LOG=ZONE', /^(?:(.+)=)?([^=]+)$/),
+    )
+    .option(
       '--one-behaviour',
       'ordinary logs: check the properties in only one of the behaviours that explain the logs',
     )
     .option(
-      '--unlogged <n>',
-      'ordinary logs: allow up to this many unlogged steps before each line (default: 0)',
-      naturalNumber('--unlogged'),
+      '--unlogged <[action=]n>',
+      'ordinary logs: allow up to this many unlogged steps before each line (default: 0), or only those that a crash has lost before an action, as in Restart=1; repeatable',
+      unloggedSteps,
     )
     .option(
       '--max-states <n>',
@@ -154,6 +174,18 @@ const CODES: Readonly<Record<ValidationResult['verdict'], number>> = {
   incomplete: EXIT.incomplete,
 };
 
+function ordinaryOptions(flags: ValidateFlags): OrdinaryOptions {
+  const { field, action, ignore, maxStates, skipOtherMessages, oneBehaviour } = flags;
+  const { skew, time, server, zone } = flags;
+  const named = [...(flags.unlogged ?? [])].filter(([name]) => name !== '');
+  return {
+    ...{ field, action, ignore, maxStates, skipOtherMessages, oneBehaviour },
+    ...{ skew, time, server, zone },
+    unlogged: flags.unlogged?.get(''),
+    unloggedBefore: named.length === 0 ? undefined : new Map(named),
+  };
+}
+
 async function validate(
   host: Host,
   paths: readonly string[],
@@ -170,30 +202,10 @@ async function validate(
     const total = sumOf(explained, Number);
     return [counted(total, 'action'), `${grouped(total / Math.max(seconds(), 0.001))}/s`];
   });
-  const {
-    field,
-    action,
-    ignore,
-    unlogged,
-    maxStates,
-    skipOtherMessages,
-    skew,
-    time,
-    oneBehaviour,
-  } = flags;
+  const ordinary = ordinaryOptions(flags);
   const result = await validateLogs({
     ...flags,
-    ordinary: {
-      field,
-      action,
-      ignore,
-      unlogged,
-      maxStates,
-      skipOtherMessages,
-      skew,
-      time,
-      oneBehaviour,
-    },
+    ordinary,
     cwd: io.cwd,
     paths,
     traceSpecifications:
@@ -214,8 +226,8 @@ async function validate(
     ...result,
     events,
     seconds: seconds(),
-    unlogged: unlogged ?? 0,
-    skew: skew ?? 0,
+    unlogged: ordinary.unlogged ?? 0,
+    skew: ordinary.skew,
     explorer,
     command: shellLine(host.argv),
   };
@@ -229,5 +241,3 @@ async function validate(
   );
   return firstUnexplained(report)?.violated === undefined ? CODES[report.verdict] : EXIT.safety;
 }
-
-/** The first unexplained line, from the first group that has one. */

@@ -12,6 +12,7 @@ import {
   type Verdict,
   verdictFields,
   verdictText,
+  WIDEST_VALUE,
 } from '../../runner/index.ts';
 import {
   type Colors,
@@ -36,6 +37,7 @@ import {
   truncate,
 } from '../../support/index.ts';
 import type { PageStyle } from '../shared/page-style.ts';
+import { orderAssumptions, orderWarning, streamTable } from './validate-streams.ts';
 
 export interface ValidateReport extends LogsResult {
   /** The number of explained actions in all groups. */
@@ -43,8 +45,8 @@ export interface ValidateReport extends LogsResult {
   readonly seconds: number;
   /** The number of unlogged steps that were allowed before each line. */
   readonly unlogged: number;
-  /** In milliseconds. */
-  readonly skew: number;
+  /** In milliseconds, if the option was given. */
+  readonly skew: number | undefined;
   /**
    * The command that opens the first unexplained line in the explorer. Undefined if the explorer
    * cannot read these logs.
@@ -92,7 +94,8 @@ export function validateDocument(report: ValidateReport): unknown {
       ...(g.omissions && {
         file: report.runs?.[g.group]?.[0],
         files: report.runs?.[g.group],
-        skew: report.skew,
+        streams: g.streams,
+        skew: report.skew ?? 0,
         unlogged: report.unlogged,
         ...g.omissions,
       }),
@@ -102,24 +105,31 @@ export function validateDocument(report: ValidateReport): unknown {
   };
 }
 
-/** Longer values are truncated. */
-const WIDEST = 300;
-
 function cut(text: string): string {
-  return text.length <= WIDEST
+  return text.length <= WIDEST_VALUE
     ? text
-    : `${truncate(text, WIDEST + 3)} (${grouped(text.length)} characters)`;
+    : `${truncate(text, WIDEST_VALUE + 3)} (${grouped(text.length)} characters)`;
+}
+
+function differenceRows(
+  { first, ...whole }: Unexplained['differences'][number],
+  colors: Colors,
+): readonly string[] {
+  const { log, spec } = first ?? whole;
+  const [noLog, noSpec] = first ? ['none', 'none'] : ['unchanged', 'there is no such variable'];
+  const where = first ? `, first at ${oneLine(first.path)}` : '';
+  return [
+    `  ${colors.bold(oneLine(whole.variable))}${where}`,
+    `    log:           ${log === undefined ? noLog : cut(JSON.stringify(log))}`,
+    `    specification: ${spec === undefined ? noSpec : cut(spec)}`,
+  ];
 }
 
 /** Prints an unexplained line, with the specification's values and false guards. */
 function unexplainedText(at: Unexplained, colors: Colors): string {
-  const rows = at.differences.map(({ variable, log, spec }) => [
-    `  ${colors.bold(oneLine(variable))}`,
-    `    log:           ${log === undefined ? 'unchanged' : cut(JSON.stringify(log))}`,
-    `    specification: ${spec === undefined ? 'there is no such variable' : cut(spec)}`,
-  ]);
+  const rows = at.differences.map((difference) => differenceRows(difference, colors));
   const guards = at.guards.map(({ at: place, text }) => `  ${place}: false here: ${text}`);
-  const title = `${colors.bold(`${at.file}:${at.line}`)}: ${colors.red(cut(at.action))}`;
+  const title = `${colors.bold(`${at.file}:${at.line}`)}: ${colors.red(cut(at.action))}${at.time === undefined ? '' : ` at ${at.time}`}`;
   const notes = [at.earlierRule, at.advice].flatMap((note) =>
     note === undefined ? [] : [`  Note: ${oneLine(note)}`],
   );
@@ -212,7 +222,11 @@ function validateVerdict(report: ValidateReport): Verdict {
   const parts = report.ordinary === undefined ? 'groups' : 'separate runs';
   const size = `${counted(report.events, unit)}${of}${groups.length < 2 ? '' : ` in ${groups.length} ${parts}`}`;
   const unseen = [...new Set(groups.flatMap((g) => g.omissions?.unseenVariables ?? []))];
-  const isMerged = report.runs?.some((files) => files.length > 1);
+  const afterCrash = Object.entries(groups[0]?.omissions?.unloggedBefore ?? {}).map(
+    ([action, steps]) =>
+      groups.some(({ actions }) => actions.has(action)) &&
+      `a crash may have lost the lines of up to ${counted(steps, 'step')} before each ${action}`,
+  );
   const skipped = notesOf(report).length + sumOf(groups, (g) => g.omissions?.skippedLines ?? 0);
 
   const facts = [
@@ -220,9 +234,11 @@ function validateVerdict(report: ValidateReport): Verdict {
     fact('Compared', verdict === 'explained' ? size : `${size} without a difference`),
     fact(
       'Assumed',
-      isMerged && `lines of different files may swap if they are at most ${skew} ms apart (--skew)`,
+      ...orderAssumptions(groups[0]?.streams ?? [], skew ?? 0),
       unlogged > 0 && `up to ${counted(unlogged, 'unlogged step')} may precede each line`,
+      ...afterCrash,
     ),
+    fact('Warning', ...groups.map((g) => orderWarning(g, report.runs?.[g.group]?.[0], skew))),
     fact(
       'Not compared',
       verdict === 'explained' &&
@@ -285,6 +301,7 @@ export function validateText(report: ValidateReport, { colors, reading }: PageSt
   const verdict = verdictText(validateVerdict(told), { colors, reading });
   return joinBlocks([
     actionTable(report, colors),
+    ...report.groups.map(({ streams = [] }) => streamTable(streams, colors)),
     [...omitted, ...notes],
     ...unexplained,
     isLong ? message : '',

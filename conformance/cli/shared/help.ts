@@ -70,7 +70,7 @@ const GROUPS: Readonly<Record<string, Groups>> = {
   validate: {
     'The specification': 'spec config library one-behaviour unlogged',
     'Reading the logs': 'from field action ignore skip-other-messages',
-    'Several logs of one run': 'merge skew time',
+    'Several logs of one run': 'merge skew time server zone',
   },
   lab: {
     Schedules: 'runs seed schedule no-snapshots no-restarts',

@@ -25,9 +25,9 @@ import {
 } from '../../checker/index.ts';
 import { getOrCompute, groupBy } from '../../support/index.ts';
 import type { Fields, Json } from '../adapters/contract.ts';
-import { type Branch, branchesOf, namesOf, passedAs } from './branches.ts';
+import { type Branch, branchesOf, namesOf, passedAs, primedIn } from './branches.ts';
 import { Choices, chosenNames } from './choices.ts';
-import { fromJson } from './json.ts';
+import { fromJson, toJson } from './json.ts';
 import { ANY_SERVER, Locality } from './locality.ts';
 import type { FalseGuard } from './result.ts';
 import type { State } from './specification.ts';
@@ -86,6 +86,7 @@ export class Actions {
   private readonly choices: Choices;
   private readonly loc: Loc;
   private readonly branches: readonly Branch[];
+  private readonly primed: Map<Branch, ReturnType<typeof primedIn>> = new Map();
   private readonly programs: Map<string, Program> = new Map();
 
   /** @param unrelated receives the logged names that were not compared */
@@ -231,6 +232,27 @@ export class Actions {
     // A computed argument comes from no set.
     const passed = isParameter ? steps.flatMap(({ args }) => args.slice(0, 1)) : [];
     return new Set([...values, ...passed]);
+  }
+
+  /** The innermost actions that may change one of these variables. */
+  changing(variables: readonly number[]): readonly string[] {
+    const names = this.branches.flatMap((branch) => {
+      const primed = getOrCompute(this.primed, branch, () =>
+        primedIn(branch.formula((_, body) => body)),
+      );
+      if (!variables.some((v) => primed === 'any' || primed.has(v))) return [];
+      return namesOf(branch).findLast((name) => this.signatures.has(name)) ?? [];
+    });
+    return [...new Set(names)];
+  }
+
+  /** The value of a definition without parameters, if the specification has it. */
+  constant(name: string): Json | undefined {
+    const { model } = this;
+    if (model.module.lookup(name) === undefined) return undefined;
+    const options = { calls: { actions: [], next: [], values: [name] } };
+    const program = compileProgram(onlyDefinitions(model), plainLayout(model.module), options);
+    return toJson(model.heap, program.value(name));
   }
 
   /** See locality.ts. @param messages the variables that are sets */

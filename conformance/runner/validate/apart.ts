@@ -19,12 +19,12 @@ import { type Blocked, rejection } from './rejection.ts';
 import { isCollection, partAt, type Shown } from './shown.ts';
 import type { State } from './specification.ts';
 import { Undecided, Unknown } from './stops.ts';
-import type { Cursor } from './timeline.ts';
+import type { Cursor } from './streams/timeline.ts';
 
-/** How far one file has got. */
+/** How far one stream has got. */
 interface Position {
   readonly cursor: Cursor;
-  /** The possible states of each server that writes to this file, by its name as JSON. */
+  /** The possible states of each server that writes to this stream, by its name as JSON. */
   readonly servers: ReadonlyMap<string, readonly State[]>;
 }
 
@@ -36,7 +36,7 @@ export class ServersApart {
   /** A state whose sets have all messages. */
   private network: State = [];
   private positions: readonly Position[] = [];
-  private readonly fileOfServer: Map<string, string> = new Map();
+  private readonly streamOfServer: Map<string, number> = new Map();
   private readonly localActions: Map<string, boolean> = new Map();
 
   constructor(pass: Pass) {
@@ -64,7 +64,7 @@ export class ServersApart {
 
   private takeWindow(): void {
     const { pass } = this;
-    const { skew } = pass.timeline;
+    const { window: skew } = pass.timeline;
     const [oldest] = headsOf(this.positions);
     if (oldest === undefined) throw undecided();
     const due = oldest.entry.time + skew;
@@ -82,12 +82,12 @@ export class ServersApart {
     if (isStuck) {
       const near = heads.filter(({ entry }) => entry.time <= first.entry.time + skew);
       const blocked = near.map(({ entry, position }) => this.prepared(entry, position));
-      throw rejection(pass.evaluator, blocked);
+      throw rejection(pass, blocked);
     }
     if (pass.evaluator.hasGarbage) this.renew();
   }
 
-  /** The positions that each file reaches up to a time, once no line sends anything new. */
+  /** The positions that each stream reaches up to a time, once no line sends anything new. */
   private saturated(horizon: bigint): readonly (readonly Position[])[] {
     for (;;) {
       const { network } = this;
@@ -107,7 +107,8 @@ export class ServersApart {
     if (line === undefined || line.time > horizon) return undefined;
     if (line.isStart) return { ...position, cursor };
     const { entry, states } = this.prepared(line, position);
-    const reached = states.flatMap((state) => this.pass.after(entry, state));
+    const before = this.withMissingSteps(line, entry, states);
+    const reached = before.flatMap((state) => this.pass.after(entry, state));
     if (reached.length === 0) return undefined;
     for (const state of reached) this.send(state);
     const current = reached.map((state) => this.withNetwork(state));
@@ -119,20 +120,43 @@ export class ServersApart {
     };
   }
 
+  /** The states before a line, with all that the steps lost in a crash could have reached. */
+  private withMissingSteps(line: Entry, own: Entry, states: readonly State[]): readonly State[] {
+    const { evaluator, maxStates } = this.pass;
+    const { missingSteps } = evaluator;
+    const limit = missingSteps.limitBefore(line.action);
+    if (limit === 0) return states;
+    // What the line shows decides which steps are tried.
+    if (own.seen.length < line.seen.length) throw undecided();
+    let all = states;
+    for (let missing = 0; missing < limit; missing++) {
+      const tried = all.flatMap((state) => missingSteps.actionsBefore(own, state));
+      if (all.length > maxStates || !tried.every((action) => this.isLocal(action)))
+        throw undecided();
+      const next = all.flatMap((state) => missingSteps.statesBefore(own, state));
+      all = uniqueBy([...all, ...next], String);
+    }
+    return all;
+  }
+
+  private isLocal(action: string): boolean {
+    return getOrCompute(this.localActions, action, () =>
+      this.pass.evaluator.actions.isLocal(action, this.messages),
+    );
+  }
+
   /**
    * The line without what it shows of other servers, and its server's states.
    * @throws Undecided if the line is not local
    */
   private prepared(entry: Entry, { servers }: Position): Blocked {
-    const { action, file, owners } = entry;
+    const { action, stream, owners } = entry;
     const [server] = owners;
     if (action === undefined || server === undefined || typeof server === 'object')
       throw undecided();
     const name = JSON.stringify(server);
-    const isLocal = getOrCompute(this.localActions, action, () =>
-      this.pass.evaluator.actions.isLocal(action, this.messages),
-    );
-    if (!isLocal || getOrCompute(this.fileOfServer, name, () => file) !== file) throw undecided();
+    if (!this.isLocal(action) || getOrCompute(this.streamOfServer, name, () => stream) !== stream)
+      throw undecided();
     const states = (servers.get(name) ?? this.initial).map((state) => this.withNetwork(state));
     return {
       entry: {
@@ -200,7 +224,7 @@ export class ServersApart {
   }
 }
 
-/** The next line of each file, oldest first. */
+/** The next line of each stream, oldest first. */
 function headsOf(
   positions: readonly Position[],
 ): readonly { readonly entry: Entry; readonly position: Position }[] {

@@ -83,6 +83,26 @@ export function namesOf({ actions }: Branch): readonly string[] {
   return actions.map(({ name }) => name);
 }
 
+/** The variables that a formula primes outside UNCHANGED, or `any` if it primes an expression. */
+export function primedIn(formula: Expr): ReadonlySet<number> | 'any' {
+  const variables = new Set<number>();
+  const entered = new Set<OpSym>();
+  let isExact = true;
+  const visit = (x: Expr): void => {
+    const [primed] = x.k === 'prim' && x.op === "'" ? x.args : [];
+    if (primed?.k === 'ref' && primed.sym.k === 'var') variables.add(primed.sym.index);
+    else if (primed !== undefined) isExact = false;
+    for (const op of calledBy(x)) {
+      if (op.k !== 'op' || op.body === undefined || entered.has(op)) continue;
+      entered.add(op);
+      visit(op.body);
+    }
+    forEachChild(x, visit);
+  };
+  visit(formula);
+  return isExact ? variables : 'any';
+}
+
 function isNamed({ actions }: Branch): boolean {
   return actions.length > 0;
 }

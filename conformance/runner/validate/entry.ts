@@ -6,7 +6,10 @@ import { Unknown } from './stops.ts';
 export interface Entry extends Observation {
   readonly file: string;
   readonly line: number;
-  /** In nanoseconds. It is 0 if the run has only one file. */
+  /** The number of its stream, and its position there. */
+  readonly stream: number;
+  readonly index: number;
+  /** In nanoseconds. It is 0 if the run is not ordered by time. */
   readonly time: bigint;
   /** True if the line shows the initial state. */
   readonly isStart: boolean;

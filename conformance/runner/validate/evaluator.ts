@@ -10,13 +10,19 @@ import { Domain } from './domain.ts';
 import { type Entry, unknownAt } from './entry.ts';
 import { matches, toJson } from './json.ts';
 import { Mapping, type MappingOptions } from './mapping.ts';
+import { MissingSteps } from './missing-steps.ts';
 import type { Reading } from './reading.ts';
 import type { Omissions } from './result.ts';
 import { type Mismatch, ShownValues } from './shown.ts';
 import { modelOf, type SpecificationFiles, type State } from './specification.ts';
 import { LIMITS, type Limits, nextRenewal, OutOfBounds } from './stops.ts';
 
-export type EvaluatorOptions = MappingOptions & Partial<Pick<Limits, 'garbage' | 'values'>>;
+export interface EvaluatorOptions
+  extends MappingOptions,
+    Partial<Pick<Limits, 'garbage' | 'values'>> {
+  /** For an action that follows a crash, the number of steps that may be missing before it. */
+  readonly unloggedBefore?: ReadonlyMap<string, number> | undefined;
+}
 
 /**
  * Unused values are also discarded at this size of the heap, because each version of a growing set
@@ -28,6 +34,7 @@ const MAX_HARMLESS = 100_000;
 export class Evaluator {
   readonly files: SpecificationFiles;
   readonly mapping: Mapping;
+  readonly missingSteps: MissingSteps;
   readonly variables: readonly string[];
   readonly signatures: ReadonlyMap<string, Signature>;
   readonly initName: string;
@@ -68,6 +75,7 @@ export class Evaluator {
       this.actions.hidden,
       reading,
     );
+    this.missingSteps = new MissingSteps(this, options.unloggedBefore);
     this.renewAt = model.heap.count + (options.garbage ?? LIMITS.garbage);
   }
 
@@ -152,6 +160,24 @@ export class Evaluator {
     return fitting.map((step) => step.state);
   }
 
+  /** The states to which a call leads, whatever its line shows of the variables. @throws Unknown */
+  statesOf(entry: Entry, state: State): readonly State[] {
+    return this.steps(entry, state).flatMap((step) =>
+      this.wrongArguments(entry, step).length === 0 ? [step.state] : [],
+    );
+  }
+
+  /** The variables of a state that differ from what a line shows. */
+  wrongVariables({ seen, owners }: Entry, state: State): ReadonlyMap<number, Mismatch> {
+    const { heap } = this.actions.model;
+    return new Map(
+      seen.flatMap((shown) => {
+        const mismatch = this.shown.mismatch(heap, shown, owners, state, this.initial);
+        return mismatch === undefined ? [] : [[shown.variable, mismatch] as const];
+      }),
+    );
+  }
+
   /** Compares the logged arguments and variables with a step. */
   mismatches(entry: Entry, step: CallStep): readonly Mismatch[] {
     const { heap } = this.actions.model;
@@ -205,6 +231,7 @@ export class Evaluator {
         ]),
       ],
       partialVariables: this.variables.filter((_, i) => shown.partial.has(i)),
+      unloggedBefore: Object.fromEntries(this.missingSteps.limits),
       untakenActions: this.actions.except(this.taken),
     };
   }

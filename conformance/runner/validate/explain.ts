@@ -3,6 +3,7 @@
  * differ from it.
  */
 import { TlaError } from '../../checker/index.ts';
+import { differenceOf } from './first-difference.ts';
 import { fieldOf, matches } from './json.ts';
 import type { Event } from './log.ts';
 import type { Network } from './network.ts';
@@ -134,7 +135,7 @@ export class Explainer {
         variable,
       );
       if (value !== undefined && matches(heap, log, value)) return [];
-      return [{ variable, log, spec: value === undefined ? undefined : heap.toText(value) }];
+      return [differenceOf(heap, variable, log, value, matches)];
     });
     // A wrong variable is reported once, so its fields are not searched.
     const seen = Object.fromEntries(

@@ -3,13 +3,11 @@
  * pieces, because they may not fit in memory.
  */
 
-import { readdirSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { loadModule, usageError } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
 import {
   answerOf,
-  isFolder,
   type JobContext,
   type PoolWorker,
   readLines,
@@ -19,6 +17,8 @@ import {
 import type { Fields } from '../adapters/contract.ts';
 import { packageRoot, typedPath } from '../project/folder.ts';
 import { findSpec } from '../project/spec-files.ts';
+import { Evaluator } from './evaluator.ts';
+import { filesLikeTraceLogs, findOrdinaryLogs, findTraceLogs } from './folders-node.ts';
 import { foreignConstants, processesIn } from './foreign.ts';
 import { type LogSource, objectLines, parsed } from './lines.ts';
 import { commonHeader, isHeader, type Log, ProcessLog } from './log.ts';
@@ -26,35 +26,6 @@ import { OrdinaryLog, type OrdinaryOptions } from './ordinary.ts';
 import type { ValidationResult } from './result.ts';
 import { isTraceModule, Specification } from './specification.ts';
 import { Validator } from './validator.ts';
-
-/** In a folder, the files with this suffix are the logs. */
-const SUFFIX = '.ndjson';
-
-/**
- * A note for each file in a folder that looks like a log but is skipped, such as a rotated or
- * compressed log.
- */
-function skippedFiles(
-  cwd: string,
-  paths: readonly string[],
-  logName: RegExp = /\.(ndjson|jsonl)\b/i,
-): readonly string[] {
-  return paths
-    .filter((path) => isFolder(cwd, path))
-    .flatMap((path) => readdirSync(resolve(cwd, path)).map((name) => join(path, name)))
-    .filter((file) => logName.test(basename(file)) && !file.endsWith(SUFFIX))
-    .map((file) => `${file} is skipped, because its name does not end with ${SUFFIX}`);
-}
-
-/** Replaces each folder with the logs in it. @throws TlaError `usage` */
-function findLogs(cwd: string, paths: readonly string[]): readonly string[] {
-  return paths.flatMap((path) => {
-    if (!isFolder(cwd, path)) return [path];
-    const found = readdirSync(resolve(cwd, path)).filter((name) => name.endsWith(SUFFIX));
-    if (found.length === 0) throw usageError(`The folder ${path} has no files *${SUFFIX}`);
-    return found.sort().map((name) => join(path, name));
-  });
-}
 
 /**
  * The first line that is not blank. As the first read of a pipe, this also saves its contents for
@@ -206,22 +177,17 @@ export interface LogsRequest {
 
 export async function validateLogs(request: LogsRequest): Promise<LogsResult> {
   const { cwd, paths, from, config, library } = request;
-  const logs = findLogs(cwd, paths);
-  const empty = logs.find((path) => firstLine(cwd, path) === undefined);
-  // A server that has written nothing has not started yet.
-  if (empty !== undefined)
-    return {
-      verdict: 'incomplete',
-      message: `${empty} is empty`,
-      protocol: '',
-      processes: [],
-      spec: request.spec ?? '',
-      groups: [],
-    };
-  const hasHeader = logs.some((path) => isHeader(parsed(firstLine(cwd, path) ?? '') ?? {}));
+  const hasHeader = filesLikeTraceLogs(cwd, paths).some((path) =>
+    isHeader(parsed(firstLine(cwd, path) ?? '') ?? {}),
+  );
   const own = from === undefined && !hasHeader ? request.spec : undefined;
   if (own !== undefined && !isTraceModule(findSpec(cwd, own, { library, config })))
-    return validateOrdinary(request, logs, own);
+    return validateOrdinary(request, own);
+
+  const { logs, notes } = findTraceLogs(cwd, paths);
+  // A server that has written nothing has not started yet.
+  const empty = logs.find((path) => firstLine(cwd, path) === undefined);
+  if (empty !== undefined) return notChecked(request, `${empty} is empty`);
   if (Object.values(request.ordinary ?? {}).some((value) => value !== undefined))
     throw usageError(
       'Options such as --field, --skew and --unlogged need an ordinary log and --spec, not a trace log or --from',
@@ -254,19 +220,35 @@ export async function validateLogs(request: LogsRequest): Promise<LogsResult> {
     processes,
     spec,
     groups: reports,
-    notes: skippedFiles(cwd, paths),
+    notes,
   };
 }
 
+function notChecked({ spec = '' }: LogsRequest, message: string): LogsResult {
+  return { verdict: 'incomplete', message, protocol: '', processes: [], spec, groups: [] };
+}
+
 /** Validates the logs as one run, or each as a run of its own. */
-async function validateOrdinary(
-  request: LogsRequest,
-  logs: readonly string[],
-  spec: string,
-): Promise<LogsResult> {
-  const { cwd, paths, config, library, ordinary = {} } = request;
+async function validateOrdinary(request: LogsRequest, spec: string): Promise<LogsResult> {
+  const { cwd, paths, config, library, ordinary: given = {} } = request;
   const isOneRun =
-    request.merge === true || ordinary.skew !== undefined || ordinary.time !== undefined;
+    request.merge === true ||
+    [given.skew, given.time, given.server, given.zone].some((option) => option !== undefined);
+  const ordinary = { ...given, merge: isOneRun };
+  let evaluator: Evaluator | undefined;
+  const { logs, notes, unread } = findOrdinaryLogs(cwd, paths, () => {
+    evaluator ??= new Evaluator(findSpec(cwd, spec, { library, config }), ordinary);
+    return evaluator.mapping;
+  });
+  if (unread[0] !== undefined)
+    return notChecked(
+      request,
+      `${unread[0]} may have events, but was not read because of its name; name the logs instead of their folder`,
+    );
+  const empty = logs.filter((path) => firstLine(cwd, path) === undefined);
+  if (empty.length > 0 && (!isOneRun || empty.length === logs.length))
+    return notChecked(request, `${empty[0]} is empty`);
+
   const twice = !isOneRun
     ? undefined
     : logs.find(
@@ -287,7 +269,6 @@ async function validateOrdinary(
     ordinary,
   }));
   const groups = await validateAll(jobs, request);
-  const notes = skippedFiles(cwd, paths, /\.(ndjson|jsonl|log)\b/i);
   return {
     ...overall(groups, names),
     protocol: '',

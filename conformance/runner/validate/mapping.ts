@@ -8,10 +8,11 @@ import type { Fields, Json } from '../adapters/contract.ts';
 import { suggestion } from '../compare/misfit.ts';
 import type { Call, Signature } from './actions.ts';
 import { ACTION, Doubts, isLoggersOwn, spellingKey } from './doubts.ts';
-import type { LoggerLine } from './logger-lines.ts';
+import { Prefixes } from './prefixes.ts';
 import type { Reading } from './reading.ts';
 import type { Omissions } from './result.ts';
 import { isCollection, type Shown } from './shown.ts';
+import type { LoggerLine } from './streams/logger-lines.ts';
 
 export interface MappingOptions {
   /**
@@ -68,6 +69,7 @@ export class Mapping {
   private readonly names: readonly string[];
   private readonly mapped: ReadonlyMap<string, readonly string[]>;
   private readonly paths: readonly string[];
+  private readonly prefixes: Prefixes;
   private readonly hiddenKeys: readonly string[];
   /** The parts of variables that `field` maps. */
   private readonly parts: readonly string[];
@@ -110,6 +112,7 @@ export class Mapping {
     this.names = names;
     this.mapped = new Map(mapped.map((name) => [name, this.pathOf(name).split('|')]));
     this.paths = [...this.mapped.values()].flat();
+    this.prefixes = new Prefixes(this.mapped.get(ACTION)?.includes(PREFIX) === true);
     this.hiddenKeys = hidden.map(spellingKey);
     this.parts = mapped.filter((name) => this.isPart(name));
     this.wholes = variables.filter(
@@ -150,16 +153,42 @@ export class Mapping {
     return this.hiddenKeys.includes(spellingKey(action));
   }
 
-  read({ data, prefix }: LoggerLine): Observation {
-    if (data === undefined) {
-      this.doubts.inText(prefix, this.pathOf(ACTION));
+  /** True if a word of the text names an action. */
+  readonly mentionsAction = (text: string): boolean =>
+    text.split(/[^\w.-]+/).some((word) => this.doubts.isAction(word));
+
+  /** The action that a line names. Unlike `read`, this keeps no account of the line. */
+  actionIn(line: LoggerLine): string | undefined {
+    const fields = this.fieldsOf(line);
+    const path = (this.mapped.get(ACTION) ?? [ACTION]).find((one) => fields?.has(one));
+    return this.actionOf(fields?.get(path ?? '') ?? null);
+  }
+
+  showsVariable(line: LoggerLine): boolean {
+    const fields = this.fieldsOf(line);
+    const paths = [...this.wholes, ...this.parts].flatMap((name) => this.mapped.get(name) ?? name);
+    return paths.some((path) => fields?.has(path) && !this.options.ignore?.includes(path));
+  }
+
+  /** The fields of a line by their paths. Undefined for plain text. */
+  private fieldsOf({ data, prefix }: LoggerLine): Map<string, Json> | undefined {
+    const message = this.prefixes.lastWord(prefix);
+    const isAction = message !== undefined && this.doubts.isAction(message);
+    if (data === undefined && !(isAction && this.prefixes.isEvent(prefix))) return undefined;
+    const fields = new Map<string, Json>();
+    this.flatten(data ?? {}, '', fields);
+    if (message !== undefined && (isAction || this.paths.includes(PREFIX)))
+      fields.set(PREFIX, message);
+    return fields;
+  }
+
+  read(line: LoggerLine): Observation {
+    const fields = this.fieldsOf(line);
+    if (fields === undefined) {
+      this.doubts.inText(line.prefix, this.pathOf(ACTION));
       return NOTHING;
     }
-    const fields = new Map<string, Json>();
-    this.flatten(data, '', fields);
-    const word = prefix === '' ? undefined : /([\w.-]+)[\s:]*$/.exec(prefix.slice(-100))?.[1];
-    if (word !== undefined && (this.paths.includes(PREFIX) || this.doubts.isAction(word)))
-      fields.set(PREFIX, word);
+    if (line.data !== undefined) this.prefixes.learn(line.prefix);
     const left = new Map(fields);
     const take = (name: string): Json | undefined => {
       const path = this.mapped.has(name)
@@ -242,7 +271,7 @@ export class Mapping {
     if (uncompared !== undefined) return uncompared.advice();
     const missing = this.paths.find((path) => !this.used.has(path));
     return missing === undefined
-      ? this.doubts.lasting()
+      ? (this.prefixes.doubt() ?? this.doubts.lasting())
       : `--field names ${missing}, but no line has that field where it would be compared`;
   }
 

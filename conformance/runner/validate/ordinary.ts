@@ -6,6 +6,7 @@
  */
 import { getOrCompute } from '../../support/index.ts';
 import { ServersApart } from './apart.ts';
+import { Evaluator } from './evaluator.ts';
 import type { LogSource } from './lines.ts';
 import {
   INTERRUPTED_CHECK,
@@ -15,9 +16,12 @@ import {
   type PassResult,
 } from './pass.ts';
 import { Reading, type Suspect, suspectText } from './reading.ts';
-import type { ValidationResult } from './result.ts';
+import type { Unexplained, ValidationResult } from './result.ts';
 import { type Beam, Search } from './search.ts';
 import type { SpecificationFiles } from './specification.ts';
+import { OutOfBounds, outcomeOf } from './stops.ts';
+import { summariesOf, whyNotComparable } from './streams/comparable.ts';
+import { inFileOrder, type Streams, surveyOf, whyNotIdle } from './streams/survey.ts';
 
 export interface OrdinaryOptions extends PassOptions {
   /**
@@ -33,6 +37,8 @@ export class OrdinaryLog {
   warnings: readonly string[] = [];
   private readonly files: SpecificationFiles;
   private readonly logs: readonly LogSource[];
+  private streams: Streams;
+  private isSurveyed = false;
   private readonly group: number;
   private readonly options: OrdinaryOptions;
   private onProgress: (events: number) => boolean = () => false;
@@ -50,6 +56,7 @@ export class OrdinaryLog {
   ) {
     this.files = files;
     this.logs = logs;
+    this.streams = { logs, streams: [] };
     this.group = group;
     this.options = options;
   }
@@ -61,8 +68,48 @@ export class OrdinaryLog {
    */
   run(onProgress: (events: number) => boolean = () => false): ValidationResult {
     this.onProgress = onProgress;
-    const { at, ...result } = this.withSuspects(this.decide());
-    return { ...result, at: at && { ...at, group: this.group } };
+    const [only, ...others] = this.logs;
+    const isMerged = only === undefined || others.length > 0 || this.options.merge === true;
+    if (!isMerged) this.streams = inFileOrder(only);
+    const refused = isMerged ? this.survey() : undefined;
+    const { at, ...result } = refused ?? this.withSuspects(this.decide());
+    return {
+      ...result,
+      at: at && { ...at, group: this.group, ...(at.advice === undefined && this.skewAdvice()) },
+      ...(isMerged && this.isSurveyed && { streams: summariesOf(this.streams) }),
+    };
+  }
+
+  /** Finds the streams of a merged run. Returns a result if they cannot be checked. */
+  private survey(): ValidationResult | undefined {
+    const { logs, options } = this;
+    const evaluator = new Evaluator(this.files, options);
+    this.warnings = evaluator.actions.model.warnings;
+    const outcome = outcomeOf(() => {
+      this.streams = surveyOf(logs, evaluator, options, () => {
+        if (this.onProgress(0)) throw new OutOfBounds(INTERRUPTED_CHECK);
+      });
+      this.isSurveyed = true;
+      const why = whyNotComparable(this.streams, options) ?? whyNotIdle(this.streams, evaluator);
+      if (why !== undefined) throw new OutOfBounds(why);
+    });
+    if (outcome.verdict === 'explained') return undefined;
+    const omissions = {
+      skippedLines: 0,
+      ignoredFields: [],
+      unseenVariables: [],
+      untakenActions: [],
+    };
+    return { ...outcome, events: 0, actions: new Map(), omissions };
+  }
+
+  private skewAdvice(): Pick<Unexplained, 'advice'> | undefined {
+    const { skew = 0, server } = this.options;
+    if (skew === 0 || server !== undefined || this.streams.streams.length > 1) return undefined;
+    return {
+      advice:
+        "--skew swaps only the lines of different servers. If several write to this file, name each line's server with --server",
+    };
   }
 
   /** A pass stands only if the logs are also explained with the suspects as arguments. */
@@ -107,8 +154,8 @@ export class OrdinaryLog {
 
   private decide(): ValidationResult {
     const { oneBehaviour = false } = this.options;
-    // The lines of one file mostly leave few candidates, but the orders of several files multiply.
-    const early = this.logs.length === 1 && !oneBehaviour ? this.search() : undefined;
+    // The lines of one stream mostly leave few candidates, but the orders of several multiply.
+    const early = this.streams.streams.length < 2 && !oneBehaviour ? this.search() : undefined;
     if (early?.isUndecided === false) return early;
     const cheap = this.cheapSearches();
     const { properties, verdict } = cheap;
@@ -134,7 +181,7 @@ export class OrdinaryLog {
     if (!best.isUndecided) return best;
     const apart = this.passOf((pass) => new ServersApart(pass).run());
     if (!apart.isUndecided) return apart;
-    for (const keepsOrder of this.logs.length === 1 ? [true] : [true, false]) {
+    for (const keepsOrder of this.streams.streams.length < 2 ? [true] : [true, false]) {
       for (const width of WIDTHS.filter(
         (one) => one <= (this.options.maxStates ?? MAX_CANDIDATES),
       )) {
@@ -152,7 +199,7 @@ export class OrdinaryLog {
   }
 
   private passOf(search: (pass: Pass) => void): PassResult {
-    const pass = new Pass(this.files, this.logs, this.options, this.onProgress, this.reading);
+    const pass = new Pass(this.files, this.streams, this.options, this.onProgress, this.reading);
     this.warnings = pass.evaluator.actions.model.warnings;
     const result = pass.resultOf(() => search(pass));
     if (result.verdict === 'explained')

@@ -1,12 +1,12 @@
 /** One pass of a search over ordinary logs, with the counts for its report. */
 import type { Entry } from './entry.ts';
 import { Evaluator, type EvaluatorOptions } from './evaluator.ts';
-import type { LogSource } from './lines.ts';
 import type { Reading } from './reading.ts';
 import type { ValidationResult } from './result.ts';
 import type { SpecificationFiles, State } from './specification.ts';
 import { OutOfBounds, outcomeOf, Undecided } from './stops.ts';
-import { Timeline, type TimeOptions } from './timeline.ts';
+import type { Streams, TimeOptions } from './streams/survey.ts';
+import { Timeline } from './streams/timeline.ts';
 
 export interface PassOptions extends EvaluatorOptions, TimeOptions {
   /** The number of steps that may be missing before each line. */
@@ -40,23 +40,23 @@ export class Pass {
   widest = 0;
   private readonly onProgress: (events: number) => boolean;
   private readonly counts: Map<string, number> = new Map();
-  /** The last line of each file that has been tried, and that has fitted. */
-  private readonly tried: Map<string, number> = new Map();
-  private readonly fitted: Map<string, number> = new Map();
+  /** The last line of each stream that has been tried, and that has fitted. */
+  private readonly tried: Map<number, number> = new Map();
+  private readonly fitted: Map<number, number> = new Map();
 
   constructor(
     files: SpecificationFiles,
-    logs: readonly LogSource[],
+    streams: Streams,
     options: PassOptions,
     onProgress: (events: number) => boolean,
     reading?: Reading,
   ) {
     this.evaluator = new Evaluator(files, options, reading);
-    this.timeline = new Timeline(logs, this.evaluator, options);
+    this.timeline = new Timeline(streams, this.evaluator, options);
     this.unlogged = options.unlogged ?? 0;
     this.maxStates = options.maxStates ?? MAX_CANDIDATES;
     this.messageAge = options.messageAge ?? MESSAGE_AGE;
-    this.isMerged = logs.length > 1;
+    this.isMerged = streams.streams.length > 1;
     this.onProgress = onProgress;
   }
 
@@ -82,6 +82,7 @@ export class Pass {
     const outcome = outcomeOf(() => {
       try {
         search();
+        timeline.finish();
       } catch (error) {
         isUndecided = error instanceof Undecided;
         throw error;
@@ -98,18 +99,21 @@ export class Pass {
       widest: this.widest,
       events: this.events,
       actions: this.counts,
-      omissions: { ...evaluator.omissions(), skippedLines: timeline.skippedLines },
+      omissions: {
+        ...evaluator.omissions(),
+        skippedLines: timeline.skippedLines,
+        timeGoesBackAt: timeline.timeGoesBackAt,
+      },
       properties: { ...evaluator.checks.summary(), isOnlyBehaviour: true },
     };
   }
 
   private requireNoDoubt(): void {
     const { mapping, unrelated } = this.evaluator;
-    const [idle] = this.timeline.idle;
-    if (idle !== undefined) {
+    if (this.events === 0) {
       const advice = mapping.doubts.first() ?? '--field maps other field names';
       throw new OutOfBounds(
-        `nothing was compared${this.isMerged ? ` in ${idle}` : ''}, because no line has an action or a variable; ${advice}`,
+        `nothing was compared, because no line has an action or a variable; ${advice}`,
       );
     }
     const doubt = mapping.doubt(unrelated);
@@ -117,9 +121,9 @@ export class Pass {
   }
 }
 
-/** Records a line if it is beyond the last one of its file. @returns true if it is */
-function advanced(last: Map<string, number>, { file, line }: Entry): boolean {
-  if (line <= (last.get(file) ?? 0)) return false;
-  last.set(file, line);
+/** Records a line if it is beyond the last one of its stream. @returns true if it is */
+function advanced(last: Map<number, number>, { stream, index }: Entry): boolean {
+  if (index <= (last.get(stream) ?? -1)) return false;
+  last.set(stream, index);
   return true;
 }

@@ -5,7 +5,9 @@ import { functionEntries } from '../../traces/index.ts';
 import type { CallStep } from './actions.ts';
 import type { Entry } from './entry.ts';
 import type { Evaluator } from './evaluator.ts';
+import { differenceOf } from './first-difference.ts';
 import { equals } from './json.ts';
+import type { Pass } from './pass.ts';
 import type { Unexplained } from './result.ts';
 import type { Mismatch } from './shown.ts';
 import type { State } from './specification.ts';
@@ -23,9 +25,12 @@ export interface Blocked {
  * others.
  * @param blocked the lines that may come next, oldest first
  */
-export function rejection(evaluator: Evaluator, blocked: readonly Blocked[]): Stuck {
+export function rejection({ evaluator, timeline }: Pass, blocked: readonly Blocked[]): Stuck {
   const ranked = blocked.map((one) => {
-    const { at, lacksChoice } = reasonOf(evaluator, one);
+    const states = one.states.map((state) => evaluator.missingSteps.closest(one.entry, state));
+    const { at: reason, lacksChoice } = reasonOf(evaluator, { ...one, states });
+    const time = timeline.timeTextOf(one.entry);
+    const at = time === undefined ? reason : { ...reason, time };
     const peers = one.entry.owners.slice(1);
     const namesAnother = blocked.some(
       (other) => other !== one && peers.includes(other.entry.owners[0] ?? null),
@@ -51,11 +56,7 @@ function reasonOf(
       .flatMap((state) => stepsFrom(state).map((step) => evaluator.mismatches(entry, step)))
       .sort((a, b) => a.length - b.length);
   const differencesOf = (found: readonly Mismatch[] = []): Unexplained['differences'] =>
-    found.map(({ name, log, value }) => ({
-      variable: name,
-      log,
-      spec: value === undefined ? undefined : actions.model.heap.toText(value),
-    }));
+    found.map(({ name, log, value }) => differenceOf(actions.model.heap, name, log, value, equals));
   const hasArguments = (found: readonly Mismatch[]): boolean =>
     found.every(({ name }) => !Object.hasOwn(entry.parameters, name));
   const closest = compared((state) => evaluator.steps(entry, state)).find(hasArguments);

@@ -11,6 +11,12 @@ export interface Difference {
    * The specification's value as TLA+ text. Undefined if the specification shows no such variable.
    */
   readonly spec: string | undefined;
+  /** In long values, the first part that differs. A side is undefined if it lacks the part. */
+  readonly first?: {
+    readonly path: string;
+    readonly log: Json | undefined;
+    readonly spec: string | undefined;
+  };
 }
 
 /** A guard that is false although the log says that its action was taken. */
@@ -27,6 +33,8 @@ export interface Unexplained {
   readonly group: number;
   /** Empty for an ordinary log. */
   readonly process: string;
+  /** The line's time, if times order the run. */
+  readonly time?: string;
   /** The action with its parameters, as the specification writes it. */
   readonly action: string;
   readonly message: string;
@@ -44,7 +52,7 @@ export interface Unexplained {
    */
   readonly earlierRule?: string | undefined;
   /**
-   * In merged logs, the other files' lines that could come next by their time, and do not fit
+   * In merged logs, the other streams' lines that could come next by their time, and do not fit
    * either.
    */
   readonly others?: readonly Unexplained[];
@@ -103,8 +111,34 @@ export interface Omissions {
   readonly optionalChoices?: readonly string[];
   /** The first few messages that were skipped because they name no action. */
   readonly skippedMessages?: readonly string[];
+  /** For each action that follows a crash, the most steps that may be missing before it. */
+  readonly unloggedBefore?: Readonly<Record<string, number>>;
+  /** In a file that is not merged, the first line that is older than the one before it. */
+  readonly timeGoesBackAt?: number | undefined;
   /** A line without an action counts for each action that fits it. */
   readonly untakenActions: readonly string[];
+}
+
+/** What one server has logged in a merged run, or a file without events. */
+export interface StreamSummary {
+  readonly name: string;
+  readonly files: readonly string[];
+  /** The number of lines with something to compare. */
+  readonly lines: number;
+  readonly clock:
+    | {
+        readonly field: string;
+        readonly form: string;
+        /** The zone that `--zone` has given. */
+        readonly zone: string | undefined;
+        /** False if the times are comparable only on the assumption that the hosts agree. */
+        readonly isAbsolute: boolean;
+        /** The milliseconds that the last digit stands for. */
+        readonly precision: number;
+        readonly first: string;
+        readonly last: string;
+      }
+    | undefined;
 }
 
 export interface ValidationResult {
@@ -119,4 +153,5 @@ export interface ValidationResult {
   readonly unknown?: UnknownEvent;
   readonly properties?: ConfiguredChecks;
   readonly omissions?: Omissions;
+  readonly streams?: readonly StreamSummary[];
 }

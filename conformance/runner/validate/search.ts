@@ -1,7 +1,7 @@
 /**
  * Searches for the behaviours that explain ordinary logs. A line need not determine its step, and
- * the lines of several files need not have one order. So after n lines, the search has candidates:
- * the cuts and states in which a behaviour that explains n lines can end.
+ * the lines of several streams need not have one order. So after n lines, the search has
+ * candidates: the cuts and states in which a behaviour that explains n lines can end.
  *
  * The full search keeps all candidates. A beam search keeps only the most likely ones, so it can
  * find a behaviour but never rule one out.
@@ -16,7 +16,7 @@ import type { Pass } from './pass.ts';
 import { rejection, unexplained } from './rejection.ts';
 import type { State } from './specification.ts';
 import { Stuck, Undecided } from './stops.ts';
-import type { Advance, Cursor, Cut } from './timeline.ts';
+import type { Advance, Cursor, Cut } from './streams/timeline.ts';
 
 export interface Beam {
   readonly width: number;
@@ -165,7 +165,22 @@ export class Search {
   }
 
   /** Adds the candidates to which a line leads. @returns false if there are none */
-  private extend(from: Candidate, { entry, cut }: Advance, after: Candidates): boolean {
+  private extend(from: Candidate, advance: Advance, after: Candidates): boolean {
+    const { missingSteps } = this.evaluator;
+    const { entry } = advance;
+    let level: readonly Candidate[] = [from];
+    for (let missing = 0; ; missing++) {
+      if (level.filter((one) => this.extendAtOnce(one, advance, after)).length > 0) return true;
+      if (missing === missingSteps.limitBefore(entry.action)) return false;
+      const earlier: Candidates = new Map();
+      for (const one of level)
+        for (const state of missingSteps.statesBefore(entry, one.state))
+          this.add(earlier, this.moved(one, state, entry, one.cut), entry);
+      level = [...earlier.values()];
+    }
+  }
+
+  private extendAtOnce(from: Candidate, { entry, cut }: Advance, after: Candidates): boolean {
     const states = this.pass.after(entry, from.state);
     let fits = false;
     for (const state of this.beam === undefined ? states : likelyFirst(entry, states, from.state)) {
@@ -256,7 +271,7 @@ export class Search {
     const cut = before[0]?.cut ?? [];
     const states = before.filter((one) => keyOf(one.cut) === keyOf(cut)).map(({ state }) => state);
     const blocked = this.pass.timeline.advances(cut).map(({ entry }) => ({ entry, states }));
-    return rejection(this.evaluator, blocked);
+    return rejection(this.pass, blocked);
   }
 }
 

@@ -249,17 +249,28 @@ const first = [
   { ...promote, time: '2026-05-01T09:00:01Z' },
   { action: 'Demote', i: 'a', time: '2026-05-01T09:00:02.005Z' },
 ];
-const second = { action: 'Promote', i: 'b', time: '2026-05-01T11:00:02+02:00' };
+const second = { action: 'Promote', i: 'b', time: '2026-05-01T11:00:02.000+02:00' };
 
 it.each<[object, string, number, string]>([
   [second, '', 0, 'in 2 separate runs'],
   [second, '--merge', 20, 'explains 1.log:1'],
-  [second, '--skew 4.9', 20, 'explains 1.log:1'],
+  [second, '--skew 4', 20, 'explains 1.log:1'],
   [second, '--skew 5', 0, 'at most 5 ms apart'],
   [second, '--skew 5s', 1, '--skew takes milliseconds'],
   [second, '--merge ./1.log', 1, 'is named twice'],
   [promote, '--merge', 1, '1.log:1: the files cannot be merged'],
-  [{ text: 'hello' }, '--merge', 21, 'nothing was compared in 1.log'],
+  [{ text: 'hello' }, '--merge', 0, 'no step was taken in 1.log'],
+  [{ text: 'will promote b' }, '--merge', 21, 'nothing was compared in 1.log'],
+  [{ ...second, time: '2026-05-01T11:00:02+02:00' }, '--merge', 0, 'which is up to 1 s'],
+  [{ ...second, time: '2026-05-01 11:00:02.000' }, '--merge', 21, '--zone 1.log=ZONE'],
+  [{ ...second, time: '2026-05-01 11:00:02.000' }, '--zone Europe/Berlin', 20, '09:00:02.000Z'],
+  [{ ...second, time: '2026-05-01 09:00:03.000' }, '--merge', 0, 'times of 1.log are in UTC'],
+  [{ ...second, time: '2026-10-25 02:30:00' }, '--zone Europe/Berlin', 21, 'skips or repeats'],
+  [{ ...second, time: '09:00:03' }, '--merge', 21, 'cannot be compared'],
+  [second, '--zone UTC', 1, 'all times already have a zone'],
+  [second, '--zone CET', 1, '--zone takes UTC, an offset'],
+  [second, '--server node', 1, '--server node names no server here'],
+  [second, '--server i', 20, 'explains 1.log:1'],
 ])('a second file with %j and "%s" exits with %i', (line, options, code, text) =>
   expectResult([first, [line]], options, code, text),
 );

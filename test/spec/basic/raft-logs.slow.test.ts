@@ -52,6 +52,8 @@ const match = (index: number): Step => [
   { j: 2, 'matchIndex[i][j]': index },
 ];
 const vote = (granted: boolean): Step => ['HandleRequestVote', 1, { j: 2, granted }];
+const ENTRY = { term: 1, value: 42 };
+const EMPTY = { term: 1, value: null };
 const NO_OP: Step = ['AppendNoOp', 1];
 const RIVAL: readonly Step[] = [
   ['Timeout', 2],
@@ -66,6 +68,16 @@ it.each<[string, readonly Step[]]>([
   ['a leader that steps down', [['StepDown', 1, { state: 'Follower', votedFor: 1 }]]],
   ['a late commitIndex', [send(1, 1), accept(1, 0), accept(1, 1)]],
   ['a restart that keeps commitIndex', [['Restart', 1, { commitIndex: 1 }]]],
+  ['a command without its line', [['Restart', 1, { log: [ENTRY, { term: 1, value: 7 }] }]]],
+  ['a stored entry without its line', [NO_OP, send(1, 2), ['Restart', 2, { log: [ENTRY, EMPTY] }]]],
+  ['an election without its line', [['Restart', 2, { currentTerm: 2, votedFor: 2 }]]],
+  [
+    'a term and a vote without their lines',
+    [
+      ['Timeout', 2],
+      ['Restart', 1, { currentTerm: 2, votedFor: 2 }],
+    ],
+  ],
   ['a response that lowers matchIndex', [['AcknowledgeCommitted', 2, { j: 1 }], match(0)]],
 ])('allows %s', async (_, steps) => {
   expect(await validateAfterExample(steps)).toMatchObject({ code: 0 });
@@ -82,6 +94,9 @@ it.each<[string, readonly Step[], string]>([
     'n <= commitIndex[i]',
   ],
   ['a restart that raises commitIndex', [['Restart', 2, { commitIndex: 1 }]], 'commitIndex'],
+  ['a restart that loses a vote', [['Restart', 2, { currentTerm: 1, votedFor: null }]], 'votedFor'],
+  ['a restart that loses an entry', [['Restart', 2, { log: [] }]], 'log'],
+  ['a restart with an entry that was not sent', [['Restart', 2, { log: [ENTRY, EMPTY] }]], 'log'],
   ['a matchIndex that no response reported', [NO_OP, match(2)], 'matchIndex'],
 ])('rejects %s', async (_, steps, reason) => {
   expect(await validateAfterExample(steps)).toMatchObject({

@@ -6,9 +6,11 @@ import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ServersApart } from '../../../../conformance/runner/validate/apart.ts';
+import { Evaluator } from '../../../../conformance/runner/validate/evaluator.ts';
 import { OrdinaryLog } from '../../../../conformance/runner/validate/ordinary.ts';
 import { Pass } from '../../../../conformance/runner/validate/pass.ts';
 import { Search } from '../../../../conformance/runner/validate/search.ts';
+import { inFileOrder, surveyOf } from '../../../../conformance/runner/validate/streams/survey.ts';
 
 type State = { readonly x: Readonly<Record<string, number>>; readonly msgs: readonly string[] };
 type Label = {
@@ -172,7 +174,12 @@ it('no search accepts or rejects wrongly, and together they decide as a search o
       const files = filesOf(guard, hasInvariant);
       const options = { skew, messageAge: 1, ...(renews === 0 && { garbage: 0 }) };
       const verdictOf = (search: (pass: Pass) => { run(): void }) => {
-        const pass = new Pass(files, logs, options, () => false);
+        const pass = new Pass(
+          files,
+          surveyOf(logs, new Evaluator(files, options), options, () => {}),
+          options,
+          () => false,
+        );
         return pass.resultOf(() => search(pass).run()).verdict;
       };
       const found = violations(written, skew, guard, hasInvariant);
@@ -216,7 +223,12 @@ it('a beam search keeps few messages in its states, and still finds the oldest o
   const lines = [...rounds.flat(), { action: 'Take', i: 'c', x: 1 }].map((line) =>
     JSON.stringify(line),
   );
-  const pass = new Pass(filesOf('x[i] > 0', false), [{ name: 'log', lines }], {}, () => false);
+  const pass = new Pass(
+    filesOf('x[i] > 0', false),
+    inFileOrder({ name: 'log', lines }),
+    {},
+    () => false,
+  );
   const after = pass.after.bind(pass);
   let scanned = 0;
   pass.after = (entry, state) => {

@@ -2,10 +2,10 @@
  * Reads a log in which JSON objects follow prefixes, between lines of plain text. Text that may
  * hide an event is refused.
  */
-import { hasInvalidBytes, NOT_UTF8 } from '../../support/index.ts';
-import type { Fields } from '../adapters/contract.ts';
+import { hasInvalidBytes, NOT_UTF8 } from '../../../support/index.ts';
+import type { Fields } from '../../adapters/contract.ts';
+import { endOfObject, type LogSource, noteTorn, parsed, refusal } from '../lines.ts';
 import { printedLines } from './containers.ts';
-import { endOfObject, type LogSource, noteTorn, parsed, refusal } from './lines.ts';
 
 export interface LoggerLine {
   /** The 1-based line number. */
@@ -17,6 +17,11 @@ export interface LoggerLine {
    * comes first.
    */
   readonly prefix: string;
+  /**
+   * True if the line was cut off. `data` is then the object at its end, if any, because a restarted
+   * process goes on writing in the same line.
+   */
+  readonly isTorn?: true;
 }
 
 type Content = Omit<LoggerLine, 'line'>;
@@ -43,11 +48,13 @@ const COLOUR = new RegExp(`${ESCAPE}\\[[0-9;]*[mK]`, 'g');
 /**
  * Yields every line that is not blank.
  * @param mayBeEvent returns true if unparsed text has the action's field or a variable as a key
+ * @param yieldsTorn whether the caller judges damaged lines, because it knows of restarts
  * @throws TlaError `usage` for a line that may be an event but cannot be read
  */
 export function* loggerLines(
   source: LogSource,
   mayBeEvent: (text: string) => boolean,
+  yieldsTorn = false,
 ): Generator<LoggerLine, void, void> {
   // An event inside a string has escaped quotes.
   const reader = new TextReader((text) => mayBeEvent(text.replaceAll('\\', '')));
@@ -66,6 +73,7 @@ export function* loggerLines(
     if (text.trim() === '') continue;
     const content = reader.read(text, data);
     if (content === 'unclosed' && isPartial) noteTorn(source, line);
+    else if (yieldsTorn && mayBeTorn(content, text)) yield tornLine(line, stamp, text);
     else if (content === 'unclosed') torn = line;
     else if (hasInvalidBytes(text)) throw refusal(source, line, NOT_UTF8);
     else if (typeof content === 'string') throw refuse(line, content);
@@ -77,6 +85,28 @@ export function* loggerLines(
   }
   const last = torn ?? opening?.line;
   if (last !== undefined) noteTorn(source, last);
+}
+
+/** An open string in the torn part can make the rest of the line look like anything. */
+function mayBeTorn(content: Content | Cause, text: string): boolean {
+  if (content === 'unclosed') return true;
+  return (content === 'invalid' || content === 'several') && objectAtEnd(text) !== undefined;
+}
+
+function tornLine(line: number, stamp: string, text: string): LoggerLine {
+  const prefix = stamp + text.slice(0, text.indexOf('{')).replace(COLOUR, '');
+  return { line, data: objectAtEnd(text), prefix, isTorn: true };
+}
+
+/** The outermost object that ends the text. */
+function objectAtEnd(raw: string): Fields | undefined {
+  const text = raw.replace(COLOUR, '').trimEnd();
+  if (!text.endsWith('}')) return undefined;
+  for (const { index } of text.matchAll(/\{\s*"/g)) {
+    const data = parsed(text.slice(index));
+    if (data !== undefined) return data;
+  }
+  return undefined;
 }
 
 /**

@@ -2,8 +2,8 @@
  * Recovers the lines that a program printed from the files of a container runtime. Other lines pass
  * through unchanged.
  */
-import type { Fields } from '../adapters/contract.ts';
-import { type LogSource, parsed, refuseCompressed } from './lines.ts';
+import type { Fields } from '../../adapters/contract.ts';
+import { type LogSource, parsed, refuseCompressed } from '../lines.ts';
 
 export interface PrintedLine {
   /** The 1-based number of the line of the file where the text starts. */

@@ -1,0 +1,91 @@
+/** Decides whether the clocks of a run can order its lines, and describes them for the report. */
+import { shellWords } from '../../../support/index.ts';
+import type { StreamSummary } from '../result.ts';
+import { formText, isAbsolute, millisecondsOf, startOf, timeText } from './clock.ts';
+import { idleLogs, type Stream, type Streams, type TimeOptions, type Times } from './survey.ts';
+import { COUNTER, SECOND } from './times.ts';
+
+/** Two zones differ by at least this much. */
+const LEAST_OFFSET = 15n * 60n * SECOND;
+
+type Timed = Stream & { readonly times: Times };
+
+export function skewOf({ skew = 0 }: TimeOptions): bigint {
+  return BigInt(Math.round(skew * 1e6));
+}
+
+/** The reason why the times cannot order the lines, with its remedy. */
+export function whyNotComparable({ streams }: Streams, options: TimeOptions): string | undefined {
+  const timed = streams.filter((stream): stream is Timed => stream.times !== undefined);
+  return setback(timed, options) ?? otherStart(timed) ?? unknownZone(timed);
+}
+
+function setback(streams: readonly Timed[], options: TimeOptions): string | undefined {
+  const found = streams.find(
+    ({ times }) => times.setback.by >= skewOf(options) + times.clock.precision,
+  );
+  if (found === undefined) return undefined;
+  const { file, line, by } = found.times.setback;
+  const remedy =
+    options.server === undefined
+      ? "if several servers write to this file, name each line's server with --server, and otherwise raise --skew"
+      : 'raise --skew';
+  return `${file}:${line} is ${millisecondsOf(by)} ms older than an earlier line of ${found.name}, so the order of the lines is not known; ${remedy}`;
+}
+
+function otherStart([first, ...others]: readonly Timed[]): string | undefined {
+  if (first === undefined) return undefined;
+  const start = startOf(first.times.clock.form);
+  const other = others.find(({ times }) => startOf(times.clock.form) !== start);
+  if (other === undefined) return undefined;
+  const [a, b] = [first, other].map(({ name, times }) => `${name} (${times.clock.form})`);
+  return `the clocks of ${a} and ${b} cannot be compared; log a full date with a zone, or name its field with --time`;
+}
+
+/**
+ * Nothing in a time without a zone says which zone its host had. But another zone would move the
+ * whole stream by a quarter of an hour or more. So streams that begin and end together are taken to
+ * be in one zone, and the verdict states that.
+ */
+function unknownZone(streams: readonly Timed[]): string | undefined {
+  const known = streams.filter(({ times }) => isAbsolute(times.clock));
+  const local = streams.filter(
+    ({ times: { clock } }) => !isAbsolute(clock) && clock.form !== COUNTER,
+  );
+  for (const stream of local) {
+    const isApart = (other: Timed): boolean => !areTogether(stream.times, other.times);
+    const other = (known.every(isApart) ? known[0] : undefined) ?? local.find(isApart);
+    if (other === undefined) continue;
+    const option = shellWords(['--zone', `${stream.parts[0]?.server || stream.name}=ZONE`]);
+    return `the times of ${stream.name} have no zone, and it does not begin and end with ${other.name}; give its zone with ${option}, or that of all hosts with --zone ZONE, where ZONE is UTC, +02:00, Europe/Berlin or the like`;
+  }
+  return undefined;
+}
+
+/** Within half of the least offset, this zone fits better than any other. */
+function areTogether(a: Times, b: Times): boolean {
+  const isClose = (difference: bigint): boolean =>
+    -LEAST_OFFSET / 2n < difference && difference < LEAST_OFFSET / 2n;
+  return isClose(a.first - b.first) && isClose(a.last - b.last);
+}
+
+/** The streams, and the files without events. */
+export function summariesOf(run: Streams): readonly StreamSummary[] {
+  return [
+    ...run.streams.map(({ name, parts, times }) => ({
+      name,
+      files: parts.map(({ log }) => log.name),
+      lines: parts.reduce((sum, { lines }) => sum + lines, 0),
+      clock: times && {
+        field: times.clock.source,
+        form: formText(times.clock),
+        zone: times.clock.zone?.name,
+        isAbsolute: isAbsolute(times.clock),
+        precision: millisecondsOf(times.clock.precision),
+        first: timeText(times.clock, times.first),
+        last: timeText(times.clock, times.last),
+      },
+    })),
+    ...idleLogs(run).map(({ name }) => ({ name, files: [name], lines: 0, clock: undefined })),
+  ];
+}

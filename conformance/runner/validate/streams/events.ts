@@ -1,0 +1,126 @@
+/** Reads the lines of a file that have something to compare, and counts the others. */
+import { usageError } from '../../../checker/index.ts';
+import { suggestion } from '../../compare/misfit.ts';
+import { unknownAt } from '../entry.ts';
+import type { Evaluator } from '../evaluator.ts';
+import { type LogSource, noteTorn, refusal } from '../lines.ts';
+import type { Observation } from '../mapping.ts';
+import { isCollection } from '../shown.ts';
+import { type LoggerLine, loggerLines } from './logger-lines.ts';
+import { valueAt } from './times.ts';
+
+/** Names a line's server by the start of the line, as docker compose and kubectl do. */
+const FIRST_WORD = '@first-word';
+
+/** The most torn lines of unknown servers that may wait for a restart. */
+const MAX_TORN = 100;
+
+export interface LogEvent {
+  readonly line: LoggerLine;
+  readonly observed: Observation;
+  /** Empty without `--server`. */
+  readonly server: string;
+  /** True if the line shows the initial state. */
+  readonly isStart: boolean;
+}
+
+/** A line that was cut off. Its server is unknown if only its fields would tell. */
+interface Torn {
+  readonly line: number;
+  readonly server: string | undefined;
+}
+
+export class EventReader {
+  skippedLines = 0;
+  private readonly evaluator: Evaluator;
+  private readonly serverPath: string | undefined;
+
+  constructor(evaluator: Evaluator, serverPath: string | undefined) {
+    this.evaluator = evaluator;
+    this.serverPath = serverPath;
+  }
+
+  /** @throws Unknown, TlaError `usage` */
+  *eventsOf(log: LogSource): Generator<LogEvent, void, void> {
+    const { mapping, signatures, initName } = this.evaluator;
+    const begun = new Set<string | undefined>();
+    for (const line of this.wholeLines(log)) {
+      const place = { file: log.name, line: line.line };
+      const observed = mapping.read(line);
+      const { action, seen, problem } = observed;
+      if (problem !== undefined) throw unknownAt(place, problem);
+
+      const server = this.serverOf(line);
+      const isStart = action === initName && !signatures.has(action) && !begun.has(server);
+      if ((action === undefined || isStart) && seen.length === 0) {
+        this.skippedLines += 1;
+        continue;
+      }
+      if (action !== undefined && !isStart && !signatures.has(action))
+        throw unknownAt(place, this.unknownAction(action), action);
+      if (server === undefined)
+        throw usageError(
+          `${log.name}:${line.line}: --server ${this.serverPath} names no server here`,
+        );
+      begun.add(server);
+      yield { line, observed, server, isStart };
+    }
+  }
+
+  /**
+   * A crash may cut a line off. It is skipped if its server's next event is a restart, before which
+   * a step may be missing anyway. Any other damaged line could hide a wrong step.
+   */
+  private *wholeLines(log: LogSource): Generator<LoggerLine, void, void> {
+    const { mapping, missingSteps, signatures } = this.evaluator;
+    const refuse = ({ line }: Torn): Error =>
+      refusal(log, line, 'is not a JSON object, and no restart of its server follows it');
+    let pending: readonly Torn[] = [];
+    for (const line of loggerLines(log, mapping.mayBeEvent, missingSteps.hasRestarts)) {
+      if (line.isTorn === true) {
+        const server = this.serverOf({ ...line, data: {} });
+        const own = pending.filter((torn) => torn.server === server);
+        // One crash tears one line.
+        if (own[0] !== undefined && (server !== undefined || own.length >= MAX_TORN))
+          throw refuse(own[0]);
+        pending = [...pending, { line: line.line, server }];
+      }
+      const action = pending.length === 0 ? undefined : mapping.actionIn(line);
+      const isEvent = action !== undefined && signatures.has(action);
+      // A line with only variables is a step too.
+      if (isEvent || (pending.length > 0 && !line.isTorn && mapping.showsVariable(line))) {
+        const server = this.serverOf(line);
+        const isRestart = missingSteps.limitBefore(action) > 0;
+        const own = pending.filter(
+          (torn) => torn.server === server || (isRestart && torn.server === undefined),
+        );
+        if (!isRestart && own[0] !== undefined) throw refuse(own[0]);
+        for (const torn of own) noteTorn(log, torn.line);
+        pending = pending.filter((torn) => !own.includes(torn));
+      }
+      // The object at the end of a torn line is an inner one, unless it is an event.
+      if (line.isTorn !== true || isEvent) yield line;
+    }
+    for (const torn of pending) {
+      if (torn.server === undefined) throw refuse(torn);
+      noteTorn(log, torn.line);
+    }
+  }
+
+  private serverOf({ data, prefix }: LoggerLine): string | undefined {
+    const path = this.serverPath;
+    if (path === undefined) return '';
+    if (path === FIRST_WORD) return /^\s*\[?([^\s\]|]+)/.exec(prefix)?.[1];
+    const name = valueAt(data, path) ?? '';
+    return name === '' || isCollection(name) ? undefined : String(name);
+  }
+
+  private unknownAction(action: string): string {
+    const { signatures, files, mapping } = this.evaluator;
+    if (mapping.isHidden(action))
+      return `has the action ${JSON.stringify(action)}, which a line cannot name, because Next also uses it below \\A or =>, in a recursive operator, or as an argument`;
+    const meant = suggestion(action, [...signatures.keys()].slice(1));
+    const advice = '--action maps other names, and --skip-other-messages skips such lines';
+    return `has the action ${JSON.stringify(action)}, which ${files.spec.path} does not know${meant} (${advice})`;
+  }
+}

@@ -1,0 +1,164 @@
+/** `lockstep validate` with the logs of killed servers, and with folders of logs. */
+import { gzipSync } from 'node:zlib';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Folder } from './support.ts';
+
+const SPEC = {
+  'M.tla': `---- MODULE M ----
+EXTENDS Integers, Sequences
+CONSTANTS Node, Value
+VARIABLES disk, isUp
+Init == disk = [i \\in Node |-> <<>>] /\\ isUp = TRUE
+Write(i, v) == isUp /\\ disk' = [disk EXCEPT ![i] = Append(@, v)] /\\ UNCHANGED isUp
+Close == isUp /\\ isUp' = FALSE /\\ UNCHANGED disk
+Restart(i) == UNCHANGED <<disk, isUp>>
+Next == Close \\/ \\E i \\in Node : Restart(i) \\/ \\E v \\in Value : Write(i, v)
+Short == \\A i \\in Node : Len(disk[i]) < 2
+====`,
+  'M.cfg': 'INIT Init NEXT Next CONSTANTS Node = {a, b} Value <- Nat',
+  'Short.cfg': 'INIT Init NEXT Next CONSTANTS Node = {a, b} Value <- Nat INVARIANT Short',
+};
+
+async function validate(files: Record<string, string | Uint8Array>, line: string) {
+  const folder = new Folder();
+  onTestFinished(() => folder.remove());
+  folder.write({ ...SPEC, ...files } as Record<string, string>);
+  const words = ['validate', ...line.split(' '), '--spec', 'M.tla', '--workers', '1'];
+  const { code, out, err } = await folder.run(words);
+  return { code, text: (out + err).replace(/\s+/g, ' ') };
+}
+
+const result = (code: number, text = '') => ({ code, text: expect.stringContaining(text) });
+const write = (v: number, i = 'a', time = 1) => JSON.stringify({ time, action: 'Write', i, v });
+const restart = (disk: number[], i = 'a') =>
+  JSON.stringify({ time: 9, action: 'Restart', i, disk });
+const log = (...lines: string[]) => lines.map((line) => `${line}\n`).join('');
+
+describe('a step whose line a crash has lost', () => {
+  it.each<[string, string[], string, number, string?]>([
+    ['is rejected by default', [write(1), restart([1, 7])], '', 20],
+    ['may precede a restart', [write(1), restart([1, 7])], 'Restart=1', 0, '1 step before each'],
+    ['may repeat a value', [write(1), restart([1, 1])], 'Restart=1', 0],
+    ['is only one step', [write(1), restart([1, 7, 8])], 'Restart=1', 20],
+    ['may be two if that is asked for', [write(1), restart([1, 7, 8])], 'Restart=2', 0],
+    ['does not excuse a lost write', [write(1), write(2), restart([1])], 'Restart=2', 20],
+    [
+      'does not precede other lines',
+      [JSON.stringify({ action: 'Write', i: 'a', v: 1, disk: [7, 1] })],
+      'Restart=1',
+      20,
+    ],
+    [
+      "is not another server's",
+      [JSON.stringify({ action: 'Restart', i: 'a', 'disk[b]': [7] })],
+      'Restart=1',
+      20,
+    ],
+    [
+      'must satisfy the invariants',
+      [write(1), restart([1, 7])],
+      'Restart=1 --config Short.cfg',
+      12,
+    ],
+    ['needs a known action', [write(1)], 'Restrat=1', 1, 'did you mean Restart'],
+  ])('%s', async (_, lines, unlogged, code, text) => {
+    const options = unlogged && ` --unlogged ${unlogged}`;
+    expect(await validate({ log: log(...lines) }, `log${options}`)).toEqual(result(code, text));
+  });
+
+  it('is also allowed by the search of each server apart', async () => {
+    const files = { a: log(write(1), restart([1, 7]), restart([1, 7, 8])), b: log(write(2, 'b')) };
+    const line = 'a b --merge --unlogged Restart=1';
+    expect(await validate(files, line)).toEqual(result(0));
+    const lost = { ...files, b: log(write(2, 'b'), restart([], 'b')) };
+    expect(await validate(lost, line)).toEqual(result(20, 'b:2: Restart'));
+  });
+});
+
+describe('a torn line', () => {
+  const event = JSON.stringify({ action: 'Write', i: 'a', more: { text: 'x}' }, v: 7 });
+  const line = 'log --unlogged Restart=1';
+
+  it.each(['', '\n', 'starting\n', '{"msg":"starting"}\n'])(
+    'is skipped before a restart, wherever it ends, if %j follows it',
+    async (rest) => {
+      const cuts = Array.from({ length: event.length - 1 }, (_, n) => event.slice(0, n + 1));
+      const text = cuts.map((torn, n) => `${torn}${rest}${restart(Array(n + 1).fill(7))}\n`);
+      expect(await validate({ log: text.join('') }, line)).toEqual(
+        result(0, 'this line is skipped, because it was cut off'),
+      );
+    },
+  );
+
+  it.each([`\n${write(2)}\n`, `${write(2)}\n`, '\n{"isUp":true}\n', `\n${event.slice(0, 20)}\n`])(
+    'is refused before the other step %j',
+    async (rest) => {
+      const text = `${event.slice(0, 20)}${rest}${restart([2])}\n`;
+      expect(await validate({ log: text }, line)).toEqual(result(1, 'log:1: this line is not'));
+    },
+  );
+
+  it('waits for the restart of its own server in a shared file', async () => {
+    const lines = [`a | ${event.slice(0, 20)}`, `b | ${write(2, 'b')}`, `a | ${restart([7])}`];
+    const shared = `${line} --server @first-word`;
+    expect(await validate({ log: log(...lines) }, shared)).toEqual(result(0));
+    const wrong = lines.with(1, `a | ${write(2)}`);
+    expect(await validate({ log: log(...wrong) }, shared)).toEqual(result(1, 'no restart'));
+  });
+});
+
+it('long values are shown at their first difference', async () => {
+  const values = Array.from({ length: 200 }, (_, n) => n);
+  const lines = [...values.map((v) => write(v)), restart(values.with(150, 7))];
+  expect(await validate({ log: log(...lines) }, 'log')).toEqual(
+    result(20, 'first at disk["a"][151] log: 7 specification: 150'),
+  );
+});
+
+describe('a folder', () => {
+  const good = log(write(1));
+  const bad = log(restart([5], 'b'));
+
+  it.each(['b.json', 'b.jsonl', 'b.log', 'B.LOG'])('has the log %s', async (name) => {
+    const files = { 'run/a.ndjson': good, [`run/${name}`]: bad };
+    expect(await validate(files, 'run --merge')).toEqual(result(20, name));
+  });
+
+  it.each<[string, string | Uint8Array]>([
+    ['b.log.1', bad],
+    ['b.txt', bad],
+    ['b.log.gz', gzipSync(bad)],
+  ])('gets no pass while %s is not read', async (name, content) => {
+    const files = { 'run/a.log': good, [`run/${name}`]: content };
+    expect(await validate(files, 'run --merge')).toEqual(result(21, `${name} may have events`));
+  });
+
+  it('may have other files, which are named', async () => {
+    const files = { 'a.log': good, 'idle.ndjson': '', 'package.json': '{\n  "name": "x"\n}\n' };
+    const found = await validate(files, '. --merge');
+    expect(found).toEqual(result(0, 'not read as logs: M.cfg, M.tla, Short.cfg, package.json'));
+    expect(found).toEqual(result(0, 'no step was taken in idle.ndjson'));
+  });
+});
+
+describe('with the action in the prefix', () => {
+  const write = (lead: string) => `${lead}Write {"i":"a","v":1}`;
+
+  it.each<[string[], number]>([
+    [['12:00:01\tINFO\tClose', write('12:00:02\tINFO\t')], 20],
+    [['warn close', write('info ')], 20],
+    [[write('pool '), 'pool Close', write('pool ')], 20],
+    [['pool Close', write('pool ')], 21],
+    [['INFO about to close', write('INFO ')], 0],
+  ])('%j exits with %i', async (lines, code) => {
+    const found = await validate({ log: log(...lines) }, 'log --field action=@prefix');
+    expect(found).toEqual(result(code));
+  });
+});
+
+it('warns if the time goes back in a file that is checked in its own order', async () => {
+  const files = { log: log(write(1, 'a', 5), write(1, 'b', 3)) };
+  expect(await validate(files, 'log')).toEqual(result(0, 'the time goes back at log:2'));
+  expect(await validate(files, 'log --merge')).toEqual(result(21, '2 ms older'));
+  expect(await validate(files, 'log --skew 2')).toEqual(result(0, 'no lines were swapped'));
+});
