@@ -3,7 +3,7 @@
  * `--check` it writes nothing, and fails if a file is out of date. Other arguments select
  * protocols.
  */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -86,6 +86,17 @@ function generate(protocol: string, spec: string, config: string): boolean {
   return isCurrent;
 }
 
+/** The example of `init` that has generated types. */
+function generateExample(): boolean {
+  const cwd = join(root, 'conformance/workflows/init/templates/bounded-queue');
+  const words = ['codegen', 'spec/BoundedQueue.tla', '--live', '--out', 'types.ts'];
+  const command = [join(root, 'dist/conformance/cli/main.js'), ...words];
+  const check = args.includes('--check') ? ['--check'] : [];
+  return (
+    spawnSync(process.execPath, [...command, ...check], { cwd, stdio: 'inherit' }).status === 0
+  );
+}
+
 if (unknown.length > 0) {
   console.error(
     `There is no ${unknown.join(', ')}; there are: ${Object.keys(sources).join(', ')}, and --check`,
@@ -102,5 +113,5 @@ if (unknown.length > 0) {
     ([protocol]) => named.length === 0 || named.includes(protocol),
   );
   const failed = chosen.filter(([protocol, { spec, config }]) => !generate(protocol, spec, config));
-  if (failed.length > 0) process.exitCode = 1;
+  if (failed.length > 0 || (named.length === 0 && !generateExample())) process.exitCode = 1;
 }

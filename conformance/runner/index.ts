@@ -9,6 +9,7 @@ export {
 } from './adapters/contract.ts';
 export { pathsFile } from './adapters/export.ts';
 export { Unfinished } from './adapters/graph.ts';
+export { isNilName } from './adapters/matcher.ts';
 export { LiveModel } from './adapters/model.ts';
 export { isOverEmptySet, possibleLabels } from './adapters/names.ts';
 export { requireFields, toJson } from './adapters/to-json.ts';
@@ -138,7 +139,7 @@ export {
   type TraceOutcome,
   type TraceResult,
 } from './replay/index.ts';
-export { failureText } from './replay/text.ts';
+export { failureText, stepsBefore } from './replay/text.ts';
 export { codePlace, type SourceReader, sourceProblem } from './report/code-place.ts';
 export { definitionsIn } from './report/definitions.ts';
 export {

@@ -7,6 +7,7 @@ import type { Source } from '../checker/index.ts';
 import { type JsonNode, parseJson, required } from './itf/json.ts';
 import { jsonError, refuse } from './itf/scanner.ts';
 import { isAuxiliary } from './itf/trace.ts';
+import { plainOfText } from './plain-text.ts';
 import { printedState } from './tlc-text.ts';
 import {
   type Decoding,
@@ -17,9 +18,12 @@ import {
 } from './trace.ts';
 import { apalacheCall, decodeTla, type TlaNode, textOfNode, ValueReader } from './value.ts';
 
-const apalacheText: Decoding<TlaNode> = (source, { heap, modelValues }) => ({
-  value: (node) => decodeTla({ heap, modelValues, source, quotesModelValues: true }, node),
-});
+const apalacheText: Decoding<TlaNode> = {
+  forModel: (source, { heap, modelValues }) => ({
+    value: (node) => decodeTla({ heap, modelValues, source, quotesModelValues: true }, node),
+  }),
+  plain: plainOfText,
+};
 
 /**
  * Apalache lists the constants of `--cinit` in every state, like variables. Any name whose value

@@ -12,6 +12,7 @@ export {
   type ItfAction,
   type ItfState,
   type ItfTrace,
+  isAuxiliary,
   KnownTexts,
   readItfTrace,
   writeItfTrace,

@@ -45,9 +45,11 @@ import { decodeTla, ValueReader } from './value.ts';
 /** In newline-delimited JSON, this field names the action that led to the state. */
 const ACTION = '_action';
 
-const lossy: Decoding<JsonNode> = (source, model) => {
-  const notation = new LossyJson(source, model);
-  return { value: (node) => notation.idOf(node), notation };
+const lossy: Decoding<JsonNode> = {
+  forModel(source, model) {
+    const notation = new LossyJson(source, model);
+    return { value: (node) => notation.idOf(node), notation };
+  },
 };
 
 const JSON_PARTS: NodeParts<JsonNode> = {

@@ -5,6 +5,7 @@
 
 import type { Source } from '../checker/index.ts';
 import { refuse } from './itf/scanner.ts';
+import { plainOfText } from './plain-text.ts';
 import {
   type Decoding,
   type OpenTrace,
@@ -16,9 +17,12 @@ import {
 import { decodeTla, NAME, type TlaNode, textOfNode, type ValueReader } from './value.ts';
 
 /** Decodes values that are written as TLA+ text. */
-export const tlaText: Decoding<TlaNode> = (source, { heap, modelValues }) => ({
-  value: (node) => decodeTla({ heap, modelValues, source }, node),
-});
+export const tlaText: Decoding<TlaNode> = {
+  forModel: (source, { heap, modelValues }) => ({
+    value: (node) => decodeTla({ heap, modelValues, source }, node),
+  }),
+  plain: plainOfText,
+};
 
 /** Matches an action's name, including any instance prefix, as in `Inner!Send`. */
 const ACTION = new RegExp(`${NAME.source}(?:!${NAME.source})*`, 'uy');

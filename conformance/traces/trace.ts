@@ -5,7 +5,7 @@
 
 import type { Heap, Id, Source } from '../checker/index.ts';
 import { getOrCompute } from '../support/index.ts';
-import type { PlainTrace } from './itf/plain.ts';
+import type { ItfValue, PlainTrace } from './itf/plain.ts';
 import { lineAt, refuse } from './itf/scanner.ts';
 import type { ItfState, ItfTrace, KnownTexts } from './itf/trace.ts';
 
@@ -55,7 +55,11 @@ export interface OpenTrace {
   readonly lines: readonly number[];
   /** The trace is in ITF, which numbers its states from 0. */
   readonly isItf?: true;
-  /** Reads an ITF trace as JavaScript values. @throws TlaError `usage` for an invalid value */
+  /**
+   * Reads the trace as JavaScript values. It is absent for TLC's JSON, which writes sets and
+   * sequences alike.
+   * @throws TlaError `usage` for an invalid value
+   */
   readonly plain?: () => PlainTrace;
   /** @throws TlaError `usage`, with path, line and column, for an invalid value */
   decode(model: TraceModel): RecordedTrace;
@@ -83,11 +87,16 @@ export interface WrittenLoop<N> {
   readonly action: WrittenAction<N> | undefined;
 }
 
-/** Creates the decoder of a format's values for one model. */
-export type Decoding<N> = (
-  source: Source,
-  model: TraceModel,
-) => { readonly value: (node: N) => Id; readonly notation?: Notation };
+/** How the values of a format are read. */
+export interface Decoding<N> {
+  /** Creates the decoder for one model. */
+  forModel(
+    source: Source,
+    model: TraceModel,
+  ): { readonly value: (node: N) => Id; readonly notation?: Notation };
+  /** Absent if the values are ambiguous without a model. */
+  readonly plain?: (source: Source, node: N) => ItfValue;
+}
 
 /**
  * Builds a trace from parsed states. A lasso gets one more state, which repeats the first state of
@@ -112,7 +121,7 @@ export function openStates<N>(
   const states = loop === undefined ? written : [...written, loopState(source, written, loop)];
   const lines = states.map(({ at }) => lineAt(source, at));
   const decode = (model: TraceModel): RecordedTrace => {
-    const { value, notation } = decoding(source, model);
+    const { value, notation } = decoding.forModel(source, model);
     const kept = vars.filter((name) => model.variables.has(name) || !extras.includes(name));
     // With `-difftrace`, states share the nodes of unchanged variables.
     const known = new Map<N, Id>();
@@ -136,7 +145,24 @@ export function openStates<N>(
       ...(notation === undefined ? {} : { notation }),
     };
   };
-  return { vars, extras, lines, decode };
+  const { plain } = decoding;
+  if (plain === undefined) return { vars, extras, lines, decode };
+  return { vars, extras, lines, decode, plain: () => plainOf(states, (x) => plain(source, x)) };
+}
+
+function plainOf<N>(
+  states: readonly WrittenState<N>[],
+  convert: (node: N) => ItfValue,
+): PlainTrace {
+  return {
+    constants: {},
+    states: states.map(({ action, values }) => ({
+      variables: Object.fromEntries([...values].map(([name, node]) => [name, convert(node)])),
+      action: action?.name,
+      picks: action?.parameters.length ? { parameters: action.parameters.map(convert) } : {},
+    })),
+    loop: undefined,
+  };
 }
 
 /** Splits the states of concatenated files into separate behaviours. */

@@ -184,6 +184,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
   'Check my code': [
     ['docs/from-code.md', 'Tutorial'],
     ['docs/bindings.md'],
+    ['docs/typescript.md'],
     ['docs/test-runners.md'],
     ['docs/four-checks.md'],
     ['docs/raft-kit.md'],

@@ -68,7 +68,7 @@ export function registerCodegen(program: Command, host: Host): void {
     .option('--out <file>', 'the file to write (default: stdout)')
     .option(
       '--live',
-      'write the types for a live binding: values as plain JSON, the constants, and HandlerAction if Action does not fit the handlers',
+      'write the types for a live binding: SPEC, which types the whole binding, and values as plain JSON',
     )
     .option('--check', 'write nothing; fail if the --out file is out of date')
     .option(
@@ -207,8 +207,7 @@ function compare(host: Host, path: string, expected: string, command: string): n
   const actual = existsSync(absolute) ? readTextFile(absolute).replaceAll('\r\n', '\n') : undefined;
   // Earlier releases did not write the last types, and their files must still pass.
   const missing = missingType(actual ?? '', expected);
-  if (missing !== undefined)
-    io.err(`Warning: ${path} lacks the type ${missing}. To add it: ${command}\n`);
+  if (missing !== undefined) io.err(`Warning: ${path} lacks ${missing}. To add it: ${command}\n`);
   if (actual === expected || missing !== undefined) {
     io.out(`${path} is up to date\n`);
     return EXIT.ok;

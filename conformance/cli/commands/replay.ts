@@ -56,7 +56,7 @@ export function registerReplay(program: Command, host: Host): void {
   program
     .command('replay')
     .description(
-      'Replays traces from TLC, Apalache, Quint or Lockstep against a specification and its code. In every state of a trace, the specification and the code must allow exactly the same steps. If you give no traces, a model checker first generates random ones. A trace binding needs no specification, and compares the code with the states of ITF traces.',
+      'Replays traces from TLC, Apalache, Quint or Lockstep against a specification and its code. In every state of a trace, the specification and the code must allow exactly the same steps. If you give no traces, a model checker first generates random ones. A trace binding needs no specification, and compares the code with the recorded states.',
     )
     .argument(
       '[binding]',

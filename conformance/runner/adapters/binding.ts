@@ -18,6 +18,7 @@ import type { Edge } from './graph.ts';
 import { InProcess } from './in-process.ts';
 import { VARIANTS } from './merge.ts';
 import { type Description, LiveModel } from './model.ts';
+import type { Spec, SpecTypes, TypedLiveOptions } from './typed.ts';
 import type { Network } from './variables.ts';
 
 /** What every live binding has, in any language. */
@@ -64,6 +65,11 @@ export interface LiveOptions {
    * find a missing guard.
    */
   readonly replay?: 'recorded' | undefined;
+  /**
+   * The variables that `read` leaves out. If this is given, it must return all others. A trace
+   * binding may also list fields, such as `accounts[*].history`.
+   */
+  readonly omit?: readonly string[] | undefined;
   /** The number of seconds after which an action counts as stuck. The default is 10. */
   readonly timeout?: number | undefined;
 }
@@ -82,6 +88,19 @@ export interface LiveBinding extends AnyBinding {
 const TIMEOUT_SECONDS = 10;
 const CONCURRENCY = 2;
 
+/**
+ * Binds a system `S` to a specification, with the types that `lockstep codegen --live` has written.
+ * `read` must return every variable that `omit` does not list.
+ * @param types the generated `SPEC`
+ * @throws BindingError if a field is missing or misspelled
+ */
+export function liveBinding<
+  T extends SpecTypes,
+  S,
+  const Omitted extends string = never,
+  const Result extends string = never,
+  const Messages extends string = never,
+>(types: Spec<T>, options: TypedLiveOptions<NoInfer<T>, S, Omitted, Result, Messages>): LiveBinding;
 /**
  * Binds a system `S` with actions `A` and constants `C` to a specification.
  * @throws BindingError if a field is missing or misspelled
@@ -102,7 +121,13 @@ const CONCURRENCY = 2;
  */
 export function liveBinding<S, A extends { readonly type: string } = Action, C = Fields>(
   options: LiveOptions & (HandlerAdapter<S, A, C> | Adapter<S, A, C> | Command),
-): LiveBinding {
+): LiveBinding;
+export function liveBinding(...given: readonly [object, object?]): LiveBinding {
+  const [first, second] = given;
+  return bindingOf(typedAs(second === undefined ? first : { omit: [], ...second }));
+}
+
+function bindingOf(options: LiveOptions & (AnyAdapter | Command)): LiveBinding {
   const name = basename(String(options.spec), '.tla');
   const protocol = options.protocol ?? name;
   const misfits = misfitsOf(options);
@@ -138,6 +163,7 @@ function describe({
   deviations,
   replay,
   variants,
+  omit,
 }: LiveOptions): Omit<Description, 'command' | 'driver'> {
   return {
     relation: network === undefined ? (relation ?? 'identical') : 'refines',
@@ -147,6 +173,7 @@ function describe({
     hasRaces: false,
     replay,
     variants,
+    omit,
   };
 }
 
@@ -248,7 +275,7 @@ function sourceOf(
 export type FieldRule = readonly [expected: string, test: (x: unknown) => boolean];
 
 const isText = (x: unknown): boolean => typeof x === 'string' && x !== '';
-const isTexts = (x: unknown): boolean =>
+export const isTexts = (x: unknown): boolean =>
   Array.isArray(x) && x.every((item) => typeof item === 'string');
 const fieldsOf = (x: unknown): Readonly<Record<string, unknown>> =>
   typeof x === 'object' && x !== null ? asRecord(x) : {};
@@ -285,6 +312,7 @@ const COMMON: Readonly<Record<string, FieldRule>> = {
     (x) => hasTexts(x, 'nodes', 'variable'),
   ],
   deviations: ['a list of names', isTexts],
+  omit: ['a list of the variables that `read` leaves out', isTexts],
   timeout: TIMEOUT,
   replay: ["'recorded'", (x) => x === 'recorded'],
   variants: ['a whole number, at least 1', (x) => Number.isInteger(x) && Number(x) >= 1],

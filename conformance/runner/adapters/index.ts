@@ -6,6 +6,7 @@ export type { Calls, StatusNames } from './calls.ts';
 export type { Action, Json } from './contract.ts';
 export { type Returns, UNCHANGED } from './returns.ts';
 export { type TraceBinding, type TraceOptions, traceBinding } from './trace-binding.ts';
+export type { Spec, SpecTypes } from './typed.ts';
 export type { Network } from './variables.ts';
 export type { ReportedStep, World } from './world.ts';
 export type { Awaitable } from './wrap.ts';

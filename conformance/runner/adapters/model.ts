@@ -38,7 +38,7 @@ import { Merger, VARIANTS } from './merge.ts';
 import { MAX_MOVES, MovePlan } from './moves.ts';
 import { callerLabels, type HandlerNames, handlerLabels, isOverEmptySet } from './names.ts';
 import { groupMessage, IN_A_RACE, lostCallNote } from './race-report.ts';
-import { type Returns, resultTest, resultVariable } from './returns.ts';
+import { type Returns, resultTest } from './returns.ts';
 import {
   distinct,
   joined,
@@ -73,6 +73,8 @@ export interface Description {
   readonly lateTimers?: number | undefined;
   readonly neverOverlap?: readonly (readonly string[])[] | undefined;
   readonly returns?: Returns | undefined;
+  /** What `read` leaves out, if the binding declares that. */
+  readonly omit?: readonly string[] | undefined;
   readonly handlers?: HandlerNames | undefined;
   /**
    * Without handlers, true if an action keeps its own name where the checker names it after a
@@ -203,7 +205,7 @@ export class LiveModel implements Running<number, Edge> {
     const { model } = program;
     this.description = description;
     this.values = new Values(model);
-    this.variables = new Variables(model, this.values, network, returns && resultVariable(returns));
+    this.variables = new Variables(model, this.values, description);
     this.hasResult = returns && resultTest(returns, this.variables.result, this.values);
     this.labels = labelsFor(program, description);
     this.plan = new MovePlan(

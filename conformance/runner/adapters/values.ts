@@ -46,11 +46,6 @@ export class Values {
     return Object.fromEntries(found);
   }
 
-  /** The names of the model values that `null` stands for. */
-  nilNames(): readonly string[] {
-    return [...this.model.modelValues].filter(isNilName);
-  }
-
   /** @throws TlaError for an infinite set */
   toJson(id: number): Json {
     const { heap } = this;

@@ -6,6 +6,7 @@ import { constantValue, type Model, setOf, TlaError } from '../../checker/index.
 import { suggestion } from '../compare/misfit.ts';
 import type { Fields, Observation } from './contract.ts';
 import type { Local, Message } from './graph.ts';
+import { type Returns, resultVariable } from './returns.ts';
 import type { State } from './steps.ts';
 import type { Values } from './values.ts';
 
@@ -15,6 +16,36 @@ export interface Network {
   readonly nodes: string;
   /** The name of the variable that is the set of all messages sent so far. */
   readonly variable: string;
+}
+
+interface Declarations {
+  readonly network: Network | undefined;
+  readonly returns?: Returns | undefined;
+  readonly omit?: readonly string[] | undefined;
+}
+
+/**
+ * Holds `read` to the binding's `omit`.
+ * @param absent the variables that `read` has left out
+ * @throws TlaError
+ */
+export function requireOmitted(
+  omit: readonly string[],
+  absent: readonly string[],
+  returned: readonly string[],
+): void {
+  const lost = absent.filter((name) => !omit.includes(name));
+  if (lost.length > 0)
+    throw new TlaError(
+      'config',
+      `\`read\` leaves out ${lost.join(', ')}, which \`omit\` does not list`,
+    );
+  const extra = omit.filter((name) => returned.includes(name));
+  if (extra.length > 0)
+    throw new TlaError(
+      'config',
+      `\`omit\` lists ${extra.join(', ')}, but the binding supplies that`,
+    );
 }
 
 export class Variables {
@@ -29,6 +60,7 @@ export class Variables {
   /** False if some state had no key. */
   hasKeys = true;
   private readonly values: Values;
+  private readonly omit: readonly string[] | undefined;
   private readonly nodeValues: readonly number[];
   /** The position of the network's variable, or -1. */
   private readonly network: number;
@@ -40,12 +72,15 @@ export class Variables {
   readonly result: number;
 
   /** @throws TlaError if the network does not fit the specification */
-  constructor(model: Model, values: Values, network: Network | undefined, result?: string) {
+  constructor(model: Model, values: Values, { network, returns, omit }: Declarations) {
+    const result = returns && resultVariable(returns);
+    this.omit = omit;
     this.values = values;
     this.names = model.module.variables.map(({ name }) => name);
     this.network =
       network === undefined ? -1 : this.positionOf(network.variable, '`network.variable` is');
     this.result = result === undefined ? -1 : this.positionOf(result, '`returns` names');
+    for (const name of omit ?? []) this.positionOf(name, '`omit` lists');
     const nodes = network && constantValue(model, network.nodes);
     if (nodes !== undefined && !model.heap.isSet(nodes))
       throw new TlaError('config', `The nodes, ${network?.nodes}, must be a set`);
@@ -94,6 +129,8 @@ export class Variables {
           `\`read\` must not return ${this.names[this.network]}: it consists of the messages that the nodes send`,
         );
       this.read = names;
+      const { compared, notCompared } = this.summary();
+      if (this.omit !== undefined) requireOmitted(this.omit, notCompared, compared);
     }
     if (
       names.length !== this.read.length ||

@@ -3,34 +3,34 @@
  * takes the steps as long as each has only one possible action. Any other step is a search, which
  * replays the path on a new system for each action.
  */
-import { TlaError, usageError } from '../../checker/index.ts';
+import { usageError } from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
 import { stopwatch, uniqueBy } from '../../support/index.ts';
-import { messageWithLine } from '../../support/index-node.ts';
-import type { ItfRecord, PlainState, PlainTrace } from '../../traces/index.ts';
+import type { PlainState, PlainTrace } from '../../traces/index.ts';
 import type { LiveBinding } from '../adapters/binding.ts';
 import {
   type Action,
   type Driver,
   type Failure,
-  type Fields,
   isFailure,
   type Observation,
   type Reply,
 } from '../adapters/contract.ts';
-import { fromJson, requireActions, requireFields, toJson } from '../adapters/to-json.ts';
-import { isTraceBinding } from '../adapters/trace-binding.ts';
-import { fieldName } from '../adapters/witnesses.ts';
+import { Stuck } from '../adapters/waiter.ts';
 import type { LiveSummary } from '../compare/result.ts';
 import { finished } from '../compare/waiting.ts';
 import type { TraceOutcome } from './index.ts';
 import { Omissions } from './omissions.ts';
-import { differences, isSequence, jsonText, type PlainDifference } from './plain-values.ts';
+import { differences, jsonText, type PlainDifference } from './plain-values.ts';
+import { type Declared, fieldsOf, RecordedActions } from './recorded-actions-node.ts';
 
 /** How a replay ended. */
 interface Ending extends Pick<TraceOutcome, 'verdict' | 'message' | 'stateNumber' | 'line'> {
   /** The exception that the code threw. */
   readonly error?: unknown;
+  /** The steps before the one that failed. */
+  readonly path?: readonly string[];
+  readonly notes?: readonly string[];
   /** The action whose result is nearest to a state that the code does not reach. */
   readonly nearest?: {
     readonly step: string | undefined;
@@ -44,19 +44,11 @@ export interface PlainReplayed extends Ending {
   /** The type of the action in each step. */
   readonly taken: readonly string[];
   readonly live: LiveSummary;
+  /** The nested fields that `read` has returned, if the binding has no `omit`. */
+  readonly shownFields: readonly string[];
   /** True if a specification has followed the trace. */
   readonly isFollowed: boolean;
   readonly seconds: number;
-}
-
-/** What a model tells without computing a state. */
-export interface Declared {
-  readonly constants: Fields;
-  readonly actions: readonly Action[];
-  /** The model values that `null` stands for. */
-  readonly nil: readonly string[];
-  /** Set if the specification has followed the trace, and has named its steps. */
-  readonly followed: PlainTrace | undefined;
 }
 
 export interface PlainSetting {
@@ -106,17 +98,14 @@ export class PlainReplay {
   private readonly targets: readonly PlainState[];
   private readonly setting: PlainSetting;
   private readonly driver: Driver;
-  private readonly variables: readonly string[];
-  /**
-   * Undefined with a specification, because `conform` would reject a `read` that leaves out fields.
-   */
-  private readonly omissions: Omissions | undefined;
-  /** The variables that `read` returns. The first observation decides. */
-  private compared: readonly string[] = [];
+  private readonly actions: RecordedActions;
+  private readonly omissions: Omissions;
   private readonly taken: string[] = [];
   private readonly limits: Set<string> = new Set();
   /** The last step of the system that the driver keeps. */
   private kept: Step | undefined;
+  /** The step that a failure is about. */
+  private last: Step | undefined;
   private hasWarned = false;
   private readonly seconds: () => number = stopwatch();
 
@@ -126,7 +115,7 @@ export class PlainReplay {
     const trace = declared?.followed ?? file.trace.plain?.();
     if (trace === undefined)
       throw usageError(
-        `${file.name} is not ITF, so it needs a specification. Name only the .itf.json files, or use liveBinding`,
+        `${file.name} writes sets and sequences alike, so it needs a specification. Use TLC's output or -dumpTrace tla, or liveBinding`,
       );
     this.binding = binding;
     this.file = file;
@@ -137,13 +126,13 @@ export class PlainReplay {
     const back = states[loop ?? -1];
     this.targets =
       back === undefined ? states : [...states, { ...back, action: undefined, picks: {} }];
-    this.variables = Object.keys(first?.variables ?? {});
-    this.omissions = declared === undefined ? new Omissions(trace, file.name) : undefined;
+    this.actions = new RecordedActions(binding, file, this.targets, setting);
+    this.omissions = new Omissions(trace, file.name, binding.live.omit, declared === undefined);
     const constants =
       declared?.constants ?? fieldsOf({ ...first?.picks, ...trace.constants, ...first?.variables });
     this.driver = binding.live.driver({
       constants,
-      actions: declared?.actions ?? [],
+      actions: this.actions.all,
       root,
       timeout: binding.live.timeout,
     });
@@ -152,14 +141,12 @@ export class PlainReplay {
   /** @throws TlaError if the binding does not fit the trace */
   async run(): Promise<PlainReplayed> {
     // Only a replay that has failed still keeps a system.
-    const ending = await this.follow().finally(() =>
-      this.release(true).finally(() => this.driver.close()),
-    );
-    const { binding, file, taken, compared, driver } = this;
-    const notCompared = [
-      ...this.variables.filter((name) => !compared.includes(name)),
-      ...(this.omissions?.fields ?? []),
-    ];
+    const ending = await this.follow()
+      .then((found) => this.withNotes(found))
+      .finally(() => this.release(true).finally(() => this.driver.close()));
+    const { binding, file, taken, driver } = this;
+    const { compared, notCompared, shownFields } = this.omissions;
+    if (this.actions.hasInferred) this.limits.add(INFERRED);
     const limits = [...this.limits, driver.pending].filter((limit) => limit !== undefined);
     const live = {
       compared,
@@ -176,24 +163,39 @@ export class PlainReplay {
       name: file.name,
       taken,
       live,
+      shownFields,
       isFollowed,
       seconds: this.seconds(),
     };
   }
 
+  /** A handler that reads a parameter which it did not get looks like a bug of the code. */
+  private async withNotes(ending: Ending): Promise<Ending> {
+    const { driver, last } = this;
+    if (ending.verdict !== 'divergent' || last === undefined) return ending;
+    const path = stepsTo(last.before ?? CREATE).flatMap((step) => stepText(step) ?? []);
+    const hasHandlers = this.binding.live.handlers !== undefined;
+    if (!hasHandlers || driver.unknownNames === undefined || ending.error instanceof Stuck)
+      return { ...ending, path };
+    await this.release(true);
+    const actions = actionsTo(last);
+    const notes = await finished(
+      driver.unknownNames([{ node: undefined, path: actions }], actions),
+    );
+    return { ...ending, path, notes };
+  }
+
   private async follow(): Promise<Ending> {
     let matches: readonly Reached[] = [];
     let hasChanged = false;
-    for (const [i, target] of this.targets.entries()) {
-      const previous = this.targets[i - 1];
-      const named = previous && this.namedAction(target, previous, i);
+    for (const i of this.targets.keys()) {
       const isAtTarget = ({ seen }: Reached): boolean => this.compare(seen, i).length === 0;
       hasChanged ||= !matches.every(isAtTarget);
       // A step without a name may change only variables that the code does not have.
-      const unmoved = named === undefined ? matches.filter(isAtTarget) : [];
+      const unmoved = this.actions.isNamed(i) ? [] : matches.filter(isAtTarget);
       const branches = matches.map(({ step, seen }) => ({
         step,
-        next: this.actionsFor(seen, named, target, i),
+        next: this.actions.leadingTo(i, seen.actions),
       }));
       const only = i === 0 ? CREATE : onlyStep(branches, i);
       const surprise =
@@ -213,7 +215,7 @@ export class PlainReplay {
       const action = matches[0]?.step.action;
       if (action !== undefined && unmoved.length === 0) this.taken.push(action.type);
     }
-    if (this.taken.length === 0 || (!hasChanged && this.omissions?.fields[0] !== undefined))
+    if (this.taken.length === 0 || (!hasChanged && this.omissions.omittedFields.length > 0))
       return {
         verdict: 'incomplete',
         message: 'the trace has no step that changes what `read` returns, so nothing was compared',
@@ -314,84 +316,17 @@ export class PlainReplay {
     return { ...ending, message: `${ending.message} ${where}` };
   }
 
-  private namedAction(
-    { action, picks, variables }: PlainState,
-    previous: PlainState,
-    i: number,
-  ): Action | undefined {
-    if (action !== undefined) return withPicks({ type: action }, picks);
-    const actionOf = isTraceBinding(this.binding) ? this.binding.actionOf : undefined;
-    try {
-      const given = actionOf?.(
-        fromJson(fieldsOf(variables)),
-        fromJson(fieldsOf(previous.variables)),
-        fromJson(fieldsOf(picks)),
-      );
-      const [own] =
-        given === undefined ? [] : requireActions(toJson([given], 'The action'), 'The actions');
-      return own && withPicks(own, picks);
-    } catch (error) {
-      throw new TlaError(
-        'config',
-        `${this.file.name}: \`actionOf\` fails for state ${i + 1}: ${messageWithLine(error)}`,
-      );
-    }
-  }
-
-  private actionsFor(
-    seen: Observation,
-    named: Action | undefined,
-    target: PlainState,
-    i: number,
-  ): readonly Action[] {
-    const { declared } = this.setting;
-    if (named !== undefined && declared === undefined) return [named];
-    // The specification has named every step but those that repeat a state.
-    if (named === undefined && declared?.followed?.states[i] !== undefined) return [];
-    const listed = seen.actions ?? declared?.actions;
-    if (listed === undefined) {
-      const advice = this.file.trace.vars.includes('mbt::actionTaken')
-        ? ", or use a named action in each branch of Quint's step"
-        : '';
-      throw usageError(
-        `${this.file.name} does not name the step to state ${i + 1}. Add \`actionOf\` or \`actions\` to the binding${advice}`,
-      );
-    }
-    const instances =
-      named === undefined || declared === undefined
-        ? listed
-        : instancesOf(target, listed, declared);
-    // An action that the specification does not list may take any step.
-    const fitting =
-      instances.length > 0
-        ? instances
-        : listed.filter(({ type }) => !declared?.actions.some((step) => step.type === type));
-    if (named === undefined || instances.length !== 1) this.limits.add(INFERRED);
-    return declared === undefined
-      ? fitting.map((action) => withPicks(action, target.picks))
-      : fitting;
-  }
-
-  /** @throws TlaError unless `read` always returns the same variables of the trace */
+  /** @throws TlaError if `read` returns other variables than it should */
   private compare({ variables }: Observation, i: number): readonly PlainDifference[] {
-    const names = Object.keys(variables).sort();
-    const wrong = (rule: string): TlaError =>
-      new TlaError(
-        'config',
-        `${this.file.name}: \`read\` returns ${names.join(', ') || 'no variable'}, but it must ${rule}`,
-      );
-    if (names.length === 0 || names.some((name) => !this.variables.includes(name)))
-      throw wrong(`return some of the trace's variables: ${this.variables.join(', ')}`);
-    if (this.compared.length === 0) this.compared = names;
-    if (names.join() !== this.compared.join())
-      throw wrong(`always return the same variables: ${this.compared.join(', ')}`);
-    const leniency = this.omissions ?? this.setting.declared;
-    return names.flatMap((name) =>
-      differences(this.targets[i]?.variables[name], variables[name], name, leniency),
+    const { omissions } = this;
+    omissions.requireVariables(variables);
+    return omissions.compared.flatMap((name) =>
+      differences(this.targets[i]?.variables[name], variables[name], name, omissions),
     );
   }
 
   private failed(step: Step, { error, cause }: Failure): Ending {
+    this.last = step;
     const ending = this.endAt(
       step.target,
       'divergent',
@@ -401,9 +336,11 @@ export class PlainReplay {
   }
 
   private unreached(results: readonly Reached[], i: number): Ending {
-    const [nearest, other] = results
-      .map(({ step, seen }) => ({ step: stepText(step), differences: this.compare(seen, i) }))
+    const [closest, other] = results
+      .map(({ step, seen }) => ({ step, differences: this.compare(seen, i) }))
       .sort((a, b) => a.differences.length - b.differences.length);
+    this.last = closest?.step;
+    const nearest = closest && { ...closest, step: stepText(closest.step) };
     if (nearest === undefined)
       return this.endAt(i, 'divergent', 'the binding lists no action for the step to');
     const cause =
@@ -444,46 +381,12 @@ function actionsTo(last: Step): readonly Action[] {
   return stepsTo(last).flatMap(({ action }) => action ?? []);
 }
 
-/** Adds the picks for which an action has no field of its own. */
-function withPicks(action: Action, picks: ItfRecord): Action {
-  const fields = Object.entries(fieldsOf(picks)).map(
-    ([name, value]) => [fieldName(name), value] as const,
-  );
-  return {
-    ...action,
-    ...Object.fromEntries(fields.filter(([name]) => !Object.hasOwn(action, name))),
-  };
-}
-
-/** The actions with the name and the parameters that a state records. */
-function instancesOf(
-  { action, picks }: PlainState,
-  listed: readonly Action[],
-  declared: Declared,
-): readonly Action[] {
-  const { parameters = [], ...named } = picks;
-  const [, ...names] = Object.keys(declared.actions.find(({ type }) => type === action) ?? {});
-  const recorded = [
-    ...(isSequence(parameters) ? parameters : []).map(
-      (value, i) => [names[i] ?? '', value] as const,
-    ),
-    ...Object.entries(named).map(([name, value]) => [fieldName(name), value] as const),
-  ];
-  const agrees = (one: Action): boolean =>
-    recorded.every(
-      ([name, value]) =>
-        one[name] === undefined || differences(value, one[name], name, declared).length === 0,
-    );
-  return listed.filter((one) => one.type === action && agrees(one));
-}
-
-function fieldsOf(record: ItfRecord): Fields {
-  return requireFields(toJson(record, 'The trace'), 'The trace');
-}
-
 function stepText({ action }: Step): string | undefined {
   const { type, ...fields } = action ?? { type: undefined };
-  const parameters = Object.entries<Action[string]>(fields).map(
+  const all = Object.entries<Action[string]>(fields);
+  // The list of a trace's arguments says nothing new once they have names.
+  const named = all.filter(([name, value]) => name !== 'parameters' || !Array.isArray(value));
+  const parameters = (named.length > 0 ? named : all).map(
     ([name, value]) => `${name}: ${jsonText(value)}`,
   );
   return parameters.length === 0 ? type : `${type}(${parameters.join(', ')})`;

@@ -5,6 +5,7 @@
 import { groupBy, truncate } from '../../support/index.ts';
 import type { ItfRecord, ItfValue } from '../../traces/index.ts';
 import { type Fields, isFields, isList, itemsIn, type Json } from '../adapters/contract.ts';
+import { isNilName } from '../adapters/matcher.ts';
 import { bigintOf, toJson } from '../adapters/to-json.ts';
 
 /** A place where the code differs from the trace. A side is null if it has no value there. */
@@ -20,8 +21,8 @@ type Differences = readonly PlainDifference[];
 export interface Leniency {
   /** True if the JSON, which has other fields of the record, may lack this field and does. */
   omits?(record: ItfRecord, field: string, json: Fields): boolean;
-  /** The model values that `null` stands for. */
-  readonly nil?: readonly ItfValue[];
+  /** True if the JSON may lack all fields of a record, because the binding has listed them. */
+  mayOmitAll?(): boolean;
 }
 
 const MAX_TEXT = 200;
@@ -40,7 +41,7 @@ export function differences(
     },
   ];
   if (expected === undefined || json === undefined) return whole();
-  if (json === null && leniency.nil?.includes(expected) === true) return [];
+  if (json === null && isNilName(expected)) return [];
   const big = bigintOf(json);
   // A number never equals a bigint, because it may have been rounded to that value.
   if (typeof expected !== 'object') return expected === json || expected === big ? [] : whole();
@@ -48,15 +49,23 @@ export function differences(
   const items = itemsIn(json);
   if (expected instanceof Set)
     return items === undefined ? whole() : ofSets([...expected], items, path, leniency);
-  if (isSequence(expected))
-    return items === undefined ? whole() : ofParts([...expected.entries()], items, path, leniency);
+  if (isSequence(expected)) {
+    if (items !== undefined) return ofParts([...expected.entries()], items, path, leniency);
+    // TLA+ cannot tell a sequence from a map with the keys 1 to n.
+    const isMap = Object.keys(json ?? {}).every((key) => /^[1-9]\d*$/.test(key));
+    const entries = expected.map((item, i) => [i + 1, item] as const);
+    return isMap ? ofParts(entries, json ?? {}, path, leniency) : whole();
+  }
   if (!(expected instanceof Map)) {
-    if (items?.length === 0) return ofParts(Object.entries(expected), {}, path, leniency);
-    if (!isFields(json)) return whole();
+    const isEmpty = items?.length === 0;
+    if (isEmpty && leniency.mayOmitAll?.() !== true)
+      return ofParts(Object.entries(expected), {}, path, leniency);
+    const fields = isEmpty ? {} : fieldsOf(json);
+    if (fields === undefined) return whole();
     const shown = Object.entries(expected).filter(
-      ([field]) => leniency.omits?.(expected, field, json) !== true,
+      ([field]) => leniency.omits?.(expected, field, fields) !== true,
     );
-    return ofParts(shown, json, path, leniency);
+    return ofParts(shown, fields, path, leniency);
   }
   const entries = [...expected];
   if (items === undefined)
@@ -71,6 +80,16 @@ export function differences(
     path,
     leniency,
   );
+}
+
+/** A record may also be a list of pairs, each with a name of its own. */
+function fieldsOf(json: Json): Fields | undefined {
+  if (!isList(json)) return isFields(json) ? json : undefined;
+  const pairs = json.flatMap((pair) =>
+    isList(pair) && pair.length === 2 && typeof pair[0] === 'string' ? [[pair[0], pair[1]]] : [],
+  );
+  const fields: Fields = Object.fromEntries(pairs);
+  return Object.keys(fields).length === json.length ? fields : undefined;
 }
 
 export function isSequence(value: ItfValue): value is readonly ItfValue[] {

@@ -268,7 +268,7 @@ export class Session {
     const actions = new Steps(on.program(), values, labelsFor(on.program(), binding.live)).all.map(
       ({ action }) => action,
     );
-    const declared = { constants: values.constants(), actions, nil: values.nilNames(), followed };
+    const declared = { constants: values.constants(), actions, followed };
     return new PlainReplay(binding, file, {
       root: this.wanted.catalogue.root,
       declared,
@@ -284,6 +284,8 @@ export class Session {
     const { selected, config, changed } = on.about;
     const actions = once(() => new Set(on.program().instances.map(({ name }) => name)));
     const actionFor = (name: string): string | undefined => {
+      // Quint's name for its next-state relation says only that some step was taken.
+      if (name === 'step' && !actions().has(name)) return undefined;
       const replaced = configs.replacedBy(name, config);
       if (replaced !== undefined && actions().has(replaced)) return replaced;
       return changed?.module.lookup(name) === undefined ? name : undefined;

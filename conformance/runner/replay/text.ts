@@ -15,6 +15,24 @@ const MAX_LINES = 20;
 const UNCHECKED =
   'This is not a divergence, but the rest of the trace was not checked. `lockstep conform` follows the choices of the code.';
 
+/** The most steps that are shown before a failure. */
+const MAX_STEPS = 10;
+
+/** Lists the last steps before a failure, each with the number of the state that it leads to. */
+export function stepsBefore(
+  steps: readonly string[],
+  style: ReportStyle = PLAIN,
+): readonly string[] {
+  if (steps.length === 0) return [];
+  const first = Math.max(0, steps.length - MAX_STEPS);
+  const title = first === 0 ? 'The steps before:' : `The last ${MAX_STEPS} steps before:`;
+  const width = String(steps.length + 1).length;
+  const lines = steps
+    .slice(first)
+    .map((step, n) => `  to state ${String(first + n + 2).padStart(width)}  ${step}`);
+  return [style.label(title), ...lines];
+}
+
 /**
  * Formats the report for a trace that could not be replayed.
  * @param reasons extra lines that explain the failure
@@ -37,6 +55,12 @@ export function failureText(
     };
     const changesTo = (to: readonly number[]): readonly string[] =>
       last === undefined || to.length === 0 ? [] : changeLines(model, last.values, to);
+    parts.push(
+      ...stepsBefore(
+        path.slice(1).map(({ label }) => label ?? 'a step'),
+        style,
+      ),
+    );
     const name = nearest?.label ?? 'the nearest initial state';
     section('Changes in the trace:', changesTo(expected));
     if (nearest !== undefined) {

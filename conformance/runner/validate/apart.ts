@@ -19,7 +19,7 @@ import { type Blocked, rejection } from './rejection.ts';
 import { isCollection, partAt, type Shown } from './shown.ts';
 import type { State } from './specification.ts';
 import { Undecided, Unknown } from './stops.ts';
-import type { Cursor } from './streams/timeline.ts';
+import type { Cursor } from './timeline.ts';
 
 /** How far one stream has got. */
 interface Position {

@@ -20,11 +20,11 @@ import { findSpec } from '../project/spec-files.ts';
 import { Evaluator } from './evaluator.ts';
 import { filesLikeTraceLogs, findOrdinaryLogs, findTraceLogs } from './folders-node.ts';
 import { foreignConstants, processesIn } from './foreign.ts';
-import { type LogSource, objectLines, parsed } from './lines.ts';
 import { commonHeader, isHeader, type Log, ProcessLog } from './log.ts';
 import { OrdinaryLog, type OrdinaryOptions } from './ordinary.ts';
 import type { ValidationResult } from './result.ts';
 import { isTraceModule, Specification } from './specification.ts';
+import { type LogSource, objectLines, parsed } from './text/lines.ts';
 import { Validator } from './validator.ts';
 
 /**

@@ -14,9 +14,9 @@
 
 import { orUndefined, TlaError, usageError } from '../../checker/index.ts';
 import { type Fields, isFields, isList } from '../adapters/contract.ts';
-import type { ObjectLine } from './lines.ts';
 import type { Event } from './log.ts';
 import type { Specification, State } from './specification.ts';
+import type { ObjectLine } from './text/lines.ts';
 
 const NAMES = 'TraceNames';
 const LINES = 'TraceLines';

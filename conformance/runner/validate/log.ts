@@ -3,7 +3,7 @@
 import { type TlaError, usageError } from '../../checker/index.ts';
 import { type Fields, isFields } from '../adapters/contract.ts';
 import { sortedJson, union } from './json.ts';
-import { type LogSource, objectLines, parsed } from './lines.ts';
+import { type LogSource, objectLines, parsed } from './text/lines.ts';
 
 /** The first line of a log, and of each part that was written after a restart. */
 interface Header {

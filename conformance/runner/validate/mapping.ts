@@ -12,7 +12,7 @@ import { Prefixes } from './prefixes.ts';
 import type { Reading } from './reading.ts';
 import type { Omissions } from './result.ts';
 import { isCollection, type Shown } from './shown.ts';
-import type { LoggerLine } from './streams/logger-lines.ts';
+import type { LoggerLine } from './text/logger-lines.ts';
 
 export interface MappingOptions {
   /**

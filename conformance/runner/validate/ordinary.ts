@@ -6,8 +6,8 @@
  */
 import { getOrCompute } from '../../support/index.ts';
 import { ServersApart } from './apart.ts';
+import { summariesOf, whyNotComparable } from './comparable.ts';
 import { Evaluator } from './evaluator.ts';
-import type { LogSource } from './lines.ts';
 import {
   INTERRUPTED_CHECK,
   MAX_CANDIDATES,
@@ -20,8 +20,8 @@ import type { Unexplained, ValidationResult } from './result.ts';
 import { type Beam, Search } from './search.ts';
 import type { SpecificationFiles } from './specification.ts';
 import { OutOfBounds, outcomeOf } from './stops.ts';
-import { summariesOf, whyNotComparable } from './streams/comparable.ts';
-import { inFileOrder, type Streams, surveyOf, whyNotIdle } from './streams/survey.ts';
+import { inFileOrder, type Streams, surveyOf, whyNotIdle } from './survey.ts';
+import type { LogSource } from './text/lines.ts';
 
 export interface OrdinaryOptions extends PassOptions {
   /**

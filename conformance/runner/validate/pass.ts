@@ -5,8 +5,8 @@ import type { Reading } from './reading.ts';
 import type { ValidationResult } from './result.ts';
 import type { SpecificationFiles, State } from './specification.ts';
 import { OutOfBounds, outcomeOf, Undecided } from './stops.ts';
-import type { Streams, TimeOptions } from './streams/survey.ts';
-import { Timeline } from './streams/timeline.ts';
+import type { Streams, TimeOptions } from './survey.ts';
+import { Timeline } from './timeline.ts';
 
 export interface PassOptions extends EvaluatorOptions, TimeOptions {
   /** The number of steps that may be missing before each line. */

@@ -16,7 +16,7 @@ import type { Pass } from './pass.ts';
 import { rejection, unexplained } from './rejection.ts';
 import type { State } from './specification.ts';
 import { Stuck, Undecided } from './stops.ts';
-import type { Advance, Cursor, Cut } from './streams/timeline.ts';
+import type { Advance, Cursor, Cut } from './timeline.ts';
 
 export interface Beam {
   readonly width: number;

@@ -13,7 +13,6 @@ import { Checks } from './checks.ts';
 import { Explainer, type Explanation, type Shown } from './explain.ts';
 import { eventName, foreignTurn, timeFields } from './foreign.ts';
 import { matches } from './json.ts';
-import { type LogSource, type ObjectLine, objectLines } from './lines.ts';
 import type { Event, Log, Turn } from './log.ts';
 import { type Near, Network } from './network.ts';
 import { numberProblem, RelativeTimes } from './numbers.ts';
@@ -29,6 +28,7 @@ import {
   Unknown,
   type Why,
 } from './stops.ts';
+import { type LogSource, type ObjectLine, objectLines } from './text/lines.ts';
 
 interface Process {
   readonly log: Log;

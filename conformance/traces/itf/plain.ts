@@ -21,7 +21,7 @@ export interface PlainState {
   readonly variables: ItfRecord;
   /** The name of the action that led here, if the trace records it. */
   readonly action: string | undefined;
-  /** Quint's `nondet` picks by name, or the list `parameters` of a trace from Lockstep. */
+  /** Quint's `nondet` picks by name, or the list `parameters` of a trace from Lockstep or TLC. */
   readonly picks: ItfRecord;
 }
 

@@ -19,6 +19,7 @@ import {
   Sides,
   type StateValues,
   settingsOf,
+  stepsBefore,
   type TraceResult,
   typedAs,
   uncheckedProperties,
@@ -78,10 +79,9 @@ export function traceReport(
 
 const MAX_DIFFERENCES = 20;
 
-function plainReport(
-  { binding, taken, live, seconds, nearest, isFollowed, error, ...outcome }: PlainReplayed,
-  cwd: string,
-): ModelReport {
+function plainReport(replayed: PlainReplayed, cwd: string): ModelReport {
+  const { binding, taken, live, seconds, nearest, isFollowed, error, ...rest } = replayed;
+  const { path = [], notes = [], shownFields, ...outcome } = rest;
   const { name, verdict, stateNumber = 0 } = outcome;
   const { step, differences = [] } = nearest ?? {};
   const message = outcome.message && `${name}: ${outcome.message}`;
@@ -89,6 +89,7 @@ function plainReport(
   const lines = [
     message,
     ...stack.map((frame) => `  at ${frame}`),
+    ...stepsBefore(path),
     ...(nearest === undefined ? [] : [`Differences after ${step ?? 'create'}:`]),
     ...differences
       .slice(0, MAX_DIFFERENCES)
@@ -99,6 +100,7 @@ function plainReport(
     ...(differences.length > MAX_DIFFERENCES
       ? [`  and ${differences.length - MAX_DIFFERENCES} more`]
       : []),
+    ...notes.map((note) => `Note: ${note}`),
   ];
   const changes = { trace: null, nearest: null };
   const failure = nearest && {
@@ -116,6 +118,7 @@ function plainReport(
   return {
     ...emptyReport(`${binding.protocol} (traces only)`, ''),
     tracesOnly: true,
+    shownFields,
     bounds: isFollowed
       ? "Only the recorded steps were run, because of `replay: 'recorded'`."
       : 'No specification was evaluated.',

@@ -16,8 +16,8 @@ import type {
   TraceResult,
 } from '../../runner/index.ts';
 import type { ModelChoice, ProtocolCoverage, TraceOrigin } from '../../runner/index-node.ts';
-import { counted, groupBy, sumOf } from '../../support/index.ts';
-import { sameBug } from './same-bug.ts';
+import { counted, getOrCompute, groupBy, sumOf } from '../../support/index.ts';
+import { sameBug, traceFaultOf } from './same-bug.ts';
 
 interface Audited {
   readonly audit?: AuditMode | undefined;
@@ -148,6 +148,8 @@ export interface ModelReport {
   readonly beyond?: Beyond | undefined;
   /** Set if the code was compared with the states of traces, and no specification was evaluated. */
   readonly tracesOnly?: true;
+  /** The nested fields that `read` has returned, although it could have left them out. */
+  readonly shownFields?: readonly string[];
   /** The lines of the configuration that a replay has not applied, such as `Put <- PutEagerly`. */
   readonly unapplied?: readonly string[];
   /** A sentence that lists the bounds of the model. */
@@ -216,7 +218,11 @@ export const EXPLAINED = 10;
 /** The text report of a model: its first failed traces, then its divergence. */
 export function detailsOf({ traces, details }: ModelReport): string {
   const failed = traces.filter(({ verdict }) => verdict !== 'identical');
-  const shown = failed.slice(0, EXPLAINED).map((trace) => trace.details);
+  const firsts = new Map<string, TraceReport>();
+  const shown = failed.slice(0, EXPLAINED).map((trace) => {
+    const first = getOrCompute(firsts, traceFaultOf(trace) ?? trace.name, () => trace);
+    return first === trace ? trace.details : likeAnother(trace, first.name);
+  });
   const more = failed.length - shown.length;
   return [
     ...shown,
@@ -225,6 +231,11 @@ export function detailsOf({ traces, details }: ModelReport): string {
   ]
     .filter((part) => part !== '')
     .join('\n');
+}
+
+/** The short report of a trace that fails in the same way as an earlier one. */
+export function likeAnother({ name, message }: TraceReport, earlier: string): string {
+  return `${name}: ${message}. It fails as ${earlier} does.\n`;
 }
 
 /** Like `detailsOf`, for a terminal without `--verbose`. */
@@ -368,9 +379,10 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
   const notCompared = [...new Set(results.flatMap((r) => r.live?.notCompared ?? []))];
   const sharedSteps = [...new Set(results.flatMap((r) => r.sharedSteps ?? []))];
   const unmatchedFields = [...new Set(results.flatMap((r) => r.unmatchedFields ?? []))];
+  const unsteady = worst.result.verdict === 'identical' ? unsteadyRead(reports) : undefined;
   const result: ModelReport['result'] = {
-    verdict: worst.result.verdict,
-    message: worst.result.message,
+    verdict: unsteady === undefined ? worst.result.verdict : 'incomplete',
+    message: unsteady ?? worst.result.message,
     complete: false,
     states: sumOf(results, (r) => r.states),
     transitions: sumOf(results, (r) => r.transitions),
@@ -393,10 +405,31 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
   return {
     ...worst,
     ...(kit && { kit }),
+    ...(first.shownFields && {
+      shownFields: [...new Set(reports.flatMap((r) => r.shownFields ?? []))],
+    }),
     cached: reports.find((r) => r.cached)?.cached,
     result,
     traces: reports.flatMap((r) => r.traces),
   };
+}
+
+/**
+ * Without `omit`, each trace compares what `read` returns in it. Code that loses an account in only
+ * some traces would then pass all of them.
+ */
+export function unsteadyRead(reports: readonly ModelReport[]): string | undefined {
+  const plain = reports.filter(({ tracesOnly }) => tracesOnly);
+  const shown = new Set(
+    plain.flatMap(({ result, shownFields = [] }) => [
+      ...(result.live?.compared ?? []),
+      ...shownFields,
+    ]),
+  );
+  const path = plain
+    .flatMap(({ result }) => result.live?.notCompared ?? [])
+    .find((x) => shown.has(x));
+  return path && `\`read\` returns ${path} in only some traces, but it must always return the same`;
 }
 
 /** A warning or a limit may occur in only one shard. */

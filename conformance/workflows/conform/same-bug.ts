@@ -31,6 +31,36 @@ export function isExample<M extends Checked>(models: readonly M[], model: M): bo
   return sameBug(models, model).example === model;
 }
 
+interface FailedTrace {
+  readonly stack?: readonly string[];
+  readonly failure:
+    | {
+        readonly step?: string;
+        readonly differences: readonly { readonly path: string }[];
+        readonly specGuard?: { readonly text: string };
+      }
+    | undefined;
+}
+
+/**
+ * Identifies the fault of a trace by the place of an exception, or by the action and the variables
+ * that differ. Arguments and keys do not count.
+ */
+export function traceFaultOf({ stack, failure }: FailedTrace): string | undefined {
+  if (failure === undefined) return stack?.[0];
+  const variables = failure.differences.map(({ path }) => path.replace(/[.[].*/s, ''));
+  const action = failure.step?.replace(/\(.*/s, '');
+  return JSON.stringify([action, failure.specGuard?.text ?? [...new Set(variables)]]);
+}
+
+/** Identifies the fault of a replay of one trace. */
+export function replayFaultOf(
+  model: Checked & { readonly traces: readonly FailedTrace[] },
+): string | undefined {
+  const [trace]: readonly FailedTrace[] = model.traces;
+  return placeOf({ ...model, traces: [] }) ?? (trace && traceFaultOf(trace));
+}
+
 /**
  * Identifies a bug by its locations. If the specification has no action for it, as for a wrong
  * initial state, the message must be the same.

@@ -22,7 +22,7 @@ import { configsIn, makeModel, orShipped } from '../../engines/index-node.ts';
 import { findModule } from '../../runner/index-node.ts';
 import { shellWords } from '../../support/index.ts';
 import { readText } from '../../support/index-node.ts';
-import { Emitter, emit } from '../tla-to-ts/emit.ts';
+import { emit } from '../tla-to-ts/emit.ts';
 import { type Learned, learn } from '../tla-to-ts/learn.ts';
 import { liveSkeleton } from '../tla-to-ts/live-skeleton.ts';
 import { pureSkeleton } from '../tla-to-ts/skeleton.ts';
@@ -45,8 +45,8 @@ interface FromProject {
 const USE_LIVE =
   'The stubs are pure functions. If your code is a class or another object with state, run init with --live instead.';
 
-const useChoices = (learned: Learned): string =>
-  `Some actions choose a value from the state. To pass it to your code, use the type ${new Emitter(learned, 'json').handlerType()}WithChoices, and list the \`actions\` in binding.ts.`;
+const useChoices = (live: boolean): string =>
+  `Some actions choose a value from the state. To pass it to your code, use ${live ? 'SPEC_WITH_CHOICES' : 'the type ActionWithChoices'}, and list the \`actions\` in binding.ts.`;
 
 const ONE_MODEL =
   'The configuration is one of the shipped models, and may leave actions out. If the test says that some are never taken, ' +
@@ -98,9 +98,7 @@ export async function projectFrom(
     notes: [
       ...brought.notes,
       ...hints,
-      ...([...brought.learned.choices.values()].flat().length > 0
-        ? [useChoices(brought.learned)]
-        : []),
+      ...([...brought.learned.choices.values()].flat().length > 0 ? [useChoices(live)] : []),
       ...(live ? [] : [USE_LIVE]),
     ],
     install: installing(kept, folder),

@@ -1,6 +1,7 @@
 /** Generates the expressions with which a binding converts the code's data to TLA+ values. */
-import { type Emitter, member, propertyName, quoted } from './emit.ts';
+import type { Emitter } from './emit.ts';
 import type { Shape, Variant } from './learn.ts';
+import { member, propertyName, quoted } from './syntax.ts';
 
 /**
  * Returns the source of `toTla`, the function that converts data whose type does not determine the

@@ -19,6 +19,8 @@ import {
   type TypeTexts,
   type Variant,
 } from './learn.ts';
+import { aliasesIn, readType } from './read-types.ts';
+import { propertyName, quoted } from './syntax.ts';
 
 const LINE = 140;
 /**
@@ -40,6 +42,7 @@ const FURTHER_TYPES = {
   HandlerAction:
     '/** The actions for `handlers`, under the names that the next-state relation lists. `Action` has the names for `act`. */',
   HandlerActionWithChoices: '/** Like `ActionWithChoices`, but for `handlers`. */',
+  SPEC: '/** The first argument of `liveBinding` or `traceBinding`, which gives the binding its types. */',
 } as const;
 
 /**
@@ -112,6 +115,7 @@ export class Emitter {
       ...this.messageSections(),
       ...this.actionSections(),
       ...this.furtherSections(),
+      ...this.specSections(),
     ];
   }
 
@@ -179,6 +183,41 @@ export class Emitter {
       ...section('HandlerAction', this.members(handled)),
       ...section('HandlerActionWithChoices', this.membersWithChoices(handled)),
     ];
+  }
+
+  /** The constants that type a whole binding. They fit `Spec` in runner/adapters/typed.ts. */
+  private specSections(): readonly string[] {
+    const { handled, variables } = this.learned;
+    if (handled === undefined) return [];
+    const action = this.handlerType();
+    const read = variables.map(
+      ({ name, shape }) => `      readonly ${propertyName(name)}: ${readType(shape)};`,
+    );
+    const plain = `${FURTHER_TYPES.SPEC}
+export const SPEC: {
+  readonly parameters: typeof ACTIONS;
+  readonly types?: {
+    readonly action: ${action};
+    readonly actionName: ${action === 'Action' ? 'Action' : '(Action | HandlerAction)'}['type'];
+    readonly constants: Constants;
+    readonly state: State;
+    readonly read: {
+${read.join('\n')}
+    };
+  };
+} = { parameters: ACTIONS };`;
+    const aliases = aliasesIn(plain);
+    const last =
+      aliases.length === 0
+        ? []
+        : [`// The forms in which \`read\` may return a collection.\n${aliases.join('\n')}`];
+    if (this.membersWithChoices(handled).length === 0) return [plain, ...last];
+    const withChoices = `/** Like \`SPEC\`, with the values that the actions choose from the state. The binding must then list its \`actions\`. */
+export const SPEC_WITH_CHOICES: {
+  readonly parameters: typeof ACTIONS;
+  readonly types?: Omit<NonNullable<typeof SPEC.types>, 'action'> & { readonly action: ${action}WithChoices; readonly hasChoices: true };
+} = { parameters: ACTIONS };`;
+    return [plain, withChoices, ...last];
   }
 
   /** Returns the name of the type that fits `handlers`. */
@@ -379,20 +418,6 @@ function constArray(name: string, items: readonly string[]): string {
   return flat.length <= LINE
     ? flat
     : `export const ${name} = [\n${items.map((i) => `  ${quoted(i)},`).join('\n')}\n] as const;`;
-}
-
-export function quoted(text: string): string {
-  const escaped = JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'");
-  return `'${escaped}'`;
-}
-
-export function propertyName(name: string): string {
-  return /^[A-Za-z_$][\w$]*$/.test(name) ? name : quoted(name);
-}
-
-/** Returns the expression that reads a property of `x`. */
-export function member(x: string, name: string): string {
-  return propertyName(name) === name ? `${x}.${name}` : `${x}[${quoted(name)}]`;
 }
 
 /** Converts "request-vote" to "RequestVote". "1a" is unchanged. */

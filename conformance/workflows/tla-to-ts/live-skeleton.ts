@@ -1,5 +1,5 @@
 /** Generates a starter project whose code is a class with a method for each action. */
-import { Emitter, propertyName, quoted } from './emit.ts';
+import { Emitter } from './emit.ts';
 import { camel, Identifiers } from './identifiers.ts';
 import type { Shape } from './learn.ts';
 import { literal } from './literals.ts';
@@ -14,6 +14,7 @@ import {
   stubsOf,
   testText,
 } from './stubs.ts';
+import { propertyName, quoted } from './syntax.ts';
 
 interface Class {
   readonly name: string;
@@ -29,7 +30,7 @@ interface Class {
 export function liveSkeleton(input: SkeletonInput): Skeleton {
   const { learned } = input;
   const emitter = new Emitter(learned, 'json');
-  const scope = new Identifiers(['liveBinding', 'constants', ...emitter.exported()]);
+  const scope = new Identifiers(['liveBinding', 'SPEC', 'constants', ...emitter.exported()]);
   // An object with a method `then` would be mistaken for a promise.
   const members = new Identifiers([], ['constructor', 'constants', 'then']);
   const system: Class = {
@@ -46,7 +47,7 @@ export function liveSkeleton(input: SkeletonInput): Skeleton {
   const exported = bindingName(input, scope);
   return {
     code: codeText(input, emitter, system),
-    binding: bindingText(input, system, exported, emitter.handlerType()),
+    binding: bindingText(input, system, exported),
     test: testText(input, exported),
   };
 }
@@ -113,7 +114,6 @@ function bindingText(
   input: SkeletonInput,
   { name, fields, methods }: Class,
   exported: string,
-  actionType: string,
 ): string {
   const file = `src/${input.name}.ts`;
   const handlers = methods.map(({ action, identifier, parameters }) => {
@@ -126,9 +126,9 @@ function bindingText(
   return `/** Connects ${file} to ${input.spec}. If you already have a class, import it instead, and adapt the fields below. */
 import { liveBinding } from 'lockstep-consensus/live';
 import { ${name} } from './${file}';
-import type { ${[actionType, 'Constants'].sort().join(', ')} } from './types.ts';
+import { SPEC } from './types.ts';
 
-export const ${exported} = liveBinding<${name}, ${actionType}, Constants>({
+export const ${exported} = liveBinding(SPEC, {
   protocol: ${quoted(input.name)},
   spec: ${quoted(input.spec)},
   models: ${modelsText(input)},

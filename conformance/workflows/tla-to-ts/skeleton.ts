@@ -2,7 +2,7 @@
 
 import { fieldName } from '../../runner/index.ts';
 import { Builders, toTlaText } from './builders.ts';
-import { Emitter, member, propertyName, quoted } from './emit.ts';
+import { Emitter } from './emit.ts';
 import { Identifiers } from './identifiers.ts';
 import type { LearnedAction } from './learn.ts';
 import { literal } from './literals.ts';
@@ -17,6 +17,7 @@ import {
   stubsOf,
   testText,
 } from './stubs.ts';
+import { member, propertyName, quoted } from './syntax.ts';
 
 /** The names that the generated files use themselves. */
 const TAKEN =

@@ -25,11 +25,19 @@ import {
   verdictLine,
   verdictText,
 } from '../../runner/index.ts';
-import { type Catalogue, Session } from '../../runner/index-node.ts';
-import { once } from '../../support/index.ts';
+import { type Catalogue, isLive, Session } from '../../runner/index-node.ts';
+import { getOrCompute, once } from '../../support/index.ts';
 import { traceReport } from '../conform/explain-trace.ts';
 import { catalogueFor } from '../conform/load.ts';
-import { byModel, detailsOf, type ModelReport, overallVerdict } from '../conform/model-report.ts';
+import {
+  byModel,
+  detailsOf,
+  likeAnother,
+  type ModelReport,
+  overallVerdict,
+  unsteadyRead,
+} from '../conform/model-report.ts';
+import { replayFaultOf } from '../conform/same-bug.ts';
 import { conformVerdict } from '../conform/verdict.ts';
 import { rootOf } from './root.ts';
 
@@ -236,6 +244,7 @@ export function replayTests<S, A extends Tagged, V extends string>(
   options: ReplayOptions = {},
 ): void {
   const replayer = once(() => replayerFor(binding, options));
+  const earlier = new EarlierTests();
   const define = (name: string, body: () => Promise<void>, skip = false): unknown =>
     withOptions(test)(name, { timeout: TIMEOUT, skip }, () => plainErrors(body));
   /** An error in reading a file becomes a failing test, so that the other tests still run. */
@@ -253,7 +262,7 @@ export function replayTests<S, A extends Tagged, V extends string>(
       reading(file, () => {
         for (const trace of readTraceFile(process.cwd(), file))
           define(trace.name, async () => {
-            requirePass(await (await replayer())([trace]));
+            earlier.requirePass(await (await replayer())([trace]));
           });
       });
     }
@@ -264,6 +273,50 @@ export function replayTests<S, A extends Tagged, V extends string>(
         !entry.holdsTrace,
       );
   });
+}
+
+/** What the tests of one call of `replayTests` have found so far. */
+class EarlierTests {
+  /** For each fault, the trace whose test has printed its report. */
+  private readonly reported: Map<string, string> = new Map();
+  /** Only what they have compared is kept of the traces that passed. */
+  private passed: readonly ModelReport[] = [];
+
+  requirePass(reports: readonly ModelReport[]): void {
+    const failed = reports.filter(({ result }) => result.verdict !== 'identical');
+    const repeats = failed.flatMap((report) => this.repeatOf(report) ?? []);
+    if (failed.length > 0 && repeats.length === failed.length)
+      throw new Error(repeats.join('').trimEnd());
+    requirePass(reports);
+
+    const all = [...this.passed, ...reports.map((report) => ({ ...report, traces: [] }))];
+    const unsteady = unsteadyRead(all);
+    if (unsteady !== undefined) throw new Error(unsteady);
+    this.passed = byModel(all);
+  }
+
+  private repeatOf(report: ModelReport): string | undefined {
+    const [trace] = report.traces;
+    const fault = replayFaultOf(report);
+    if (trace === undefined || fault === undefined) return undefined;
+    const first = getOrCompute(this.reported, fault, () => trace.name);
+    return first === trace.name ? undefined : likeAnother(trace, first);
+  }
+}
+
+/** A passing test prints no verdict, so this says what the code itself has kept from comparison. */
+function omissionWarner(): (binding: AnyBinding, report: ModelReport) => void {
+  const shown = new Set<string>();
+  return (binding, { result }) => {
+    const { notCompared = [] } = result.live ?? {};
+    if (!isLive(binding) || binding.live.omit !== undefined || result.verdict !== 'identical')
+      return;
+    if (notCompared.every((path) => shown.has(path))) return;
+    for (const path of notCompared) shown.add(path);
+    process.emitWarning(
+      `${binding.protocol}: not compared, because \`read\` leaves it out: ${notCompared.join(', ')}. If that is no bug, add \`omit: ${JSON.stringify(notCompared)}\` to the binding`,
+    );
+  };
 }
 
 async function replayerFor<S, A extends Tagged, V extends string>(
@@ -281,13 +334,16 @@ async function replayerFor<S, A extends Tagged, V extends string>(
     (text) => process.emitWarning(text),
   );
   const task = { mode: 'replay', files: [], leftOut: [], config } as const;
+  const warnOfOmissions = omissionWarner();
   const replayAll = async (traces: readonly TraceInFile[]): Promise<readonly ModelReport[]> => {
     const reports: ModelReport[] = [];
     for (const trace of traces)
-      for (const replayed of await session.replay(trace))
-        reports.push(
-          traceReport({ cwd, colors: false, catalogue, argument: '', task }, replayed, true),
-        );
+      for (const replayed of await session.replay(trace)) {
+        const run = { cwd, colors: false, catalogue, argument: '', task };
+        const report = traceReport(run, replayed, true);
+        warnOfOmissions(('on' in replayed ? replayed.on.about.selected : replayed).binding, report);
+        reports.push(report);
+      }
     return reports;
   };
   // Concurrent tests take turns, because they share the session.
@@ -323,9 +379,10 @@ function leftOutText({ path, reason }: LeftOut): string {
 /** @throws the reports of the failed and unread traces, followed by the verdict */
 function requirePass(reports: readonly ModelReport[], leftOut: readonly LeftOut[] = []): Verdict {
   const task = { mode: 'replay', files: [], leftOut, config: undefined } as const;
+  const models = byModel(reports);
   const verdict = conformVerdict({
-    ...overallVerdict(reports, [], task),
-    models: byModel(reports),
+    ...overallVerdict(models, [], task),
+    models,
     task,
     never: [],
     coverage: undefined,
@@ -333,7 +390,9 @@ function requirePass(reports: readonly ModelReport[], leftOut: readonly LeftOut[
   });
 
   const unread = leftOut.filter(({ holdsTrace }) => holdsTrace).map(leftOutText);
-  const problems = [...reports.map(detailsOf), ...unread].filter((problem) => problem !== '');
+  const problems = [...models.map(detailsOf), unsteadyRead(reports) ?? '', ...unread].filter(
+    (problem) => problem !== '',
+  );
   if (problems.length === 0) return verdict;
   throw new Error(`${problems.join('\n').trimEnd()}\n\n${verdictText(verdict)}`);
 }

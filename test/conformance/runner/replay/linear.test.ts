@@ -168,8 +168,10 @@ describe('a trace binding', () => {
       const hasUnnamed = flip();
       const hasCopy = flip();
       const hasKey = flip();
-      const states: State[] = [['init', { s: { sum: 0, steps: 0, note: 'new', reply: 'none' } }]];
-      const totals = { sum: 0, steps: 0, reply: 'none' };
+      const states: State[] = [
+        ['init', { s: { sum: 0, steps: 0, note: 'new', reply: 'no reply' } }],
+      ];
+      const totals = { sum: 0, steps: 0, reply: 'no reply' };
       while (totals.steps < 25) {
         const type = flip() ? 'Add' : 'Get';
         const n = 1 + random.below(3);
@@ -201,7 +203,8 @@ describe('a trace binding', () => {
             return isAsync ? Promise.resolve(reply) : reply;
           },
           read: (s) => ({ s }),
-          returns: { variable: 's.reply', initial: 'none' },
+          omit: ['s.note'],
+          returns: { variable: 's.reply', initial: 'no reply' },
           ...(hasActionOf
             ? { actionOf: (_state, _previous, picks) => ({ type: 'n' in picks ? 'Add' : 'Get' }) }
             : { actions: () => [{ type: 'Add' }, { type: 'Get' }] }),

@@ -1,14 +1,19 @@
 /** A trace binding whose `read` leaves out nested fields. */
-import { expect, test } from 'vitest';
-import { traceBinding } from '../../../../conformance/runner/adapters/index.ts';
+import { describe, expect, test, vi } from 'vitest';
+import { liveBinding, traceBinding } from '../../../../conformance/runner/adapters/index.ts';
 import { toJson } from '../../../../conformance/runner/adapters/to-json.ts';
 import { differences } from '../../../../conformance/runner/replay/plain-values.ts';
 import { moduleAddress } from '../../../../conformance/support/threads.ts';
-import { expectReplay } from '../../../../conformance/workflows/vitest/index.ts';
-import { project } from '../adapters/support.ts';
+import {
+  expectLockstep,
+  expectReplay,
+  replayTests,
+} from '../../../../conformance/workflows/vitest/index.ts';
+import { module, project } from '../adapters/support.ts';
 import { quintTrace } from './itf.ts';
 
 const folder = project();
+const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
 const map = (...pairs: readonly unknown[]): object => ({ '#map': pairs });
 const set = (...elements: readonly unknown[]): object => ({ '#set': elements });
 const trace = (values: readonly unknown[]): string =>
@@ -18,12 +23,13 @@ const trace = (values: readonly unknown[]): string =>
   );
 
 /** Replays a trace of the variable `v` on code that shows the given values in turn. */
-function replay(recorded: readonly unknown[], shown: readonly unknown[]) {
+function replay(recorded: readonly unknown[], shown: readonly unknown[], omit?: string[]) {
   return expectReplay(
     traceBinding({
       create: () => ({ at: 0 }),
       act: (s) => s.at++,
       read: ({ at }) => ({ v: shown[at] }),
+      omit,
     }),
     trace(recorded),
   );
@@ -60,6 +66,8 @@ test.each<[string, unknown[], unknown[], string]>([
     expect((await replay(recorded, shown)).claim).toContain(
       `Not compared: ${name}, which \`read\` leaves out.`,
     );
+    expect((await replay(recorded, shown, [name])).claim).toContain(`Not compared: ${name},`);
+    await expect(replay(recorded, shown, [])).rejects.toThrow('DIVERGENT');
   },
 );
 
@@ -165,4 +173,88 @@ test('each record of a set is compared once, although the code has another order
   const omits = (_: unknown, field: string): boolean => field === 'note' && ++comparisons > 0;
   expect(differences(new Set(records), toJson(shown, ''), 'v', { omits })).toEqual([]);
   expect(comparisons).toBe(500);
+});
+
+describe('with omit', () => {
+  const accounts = [0, 1].map((n) => ({ ann: { a: n, b: 0 }, bob: { a: 0, b: n } }));
+  const shown = [0, 1].map((n) => ({ ann: { a: n }, bob: a0 }));
+
+  test('[*] also stands for the keys of a map that is written as a record', async () => {
+    expect((await replay(accounts, shown, ['v[*].b'])).claim).toContain('Not compared: v[*].b,');
+  });
+
+  test('a lost account is a difference', async () => {
+    const lost = shown.map(({ ann }) => ({ ann }));
+    await expect(replay(accounts, lost, ['v[*].b'])).rejects.toThrow('v.bob: the trace has');
+  });
+
+  test('a listed field must not be returned', async () => {
+    await expect(replay([ab0, ab1], [ab0, ab1], ['v.b'])).rejects.toThrow('although `omit` lists');
+  });
+
+  test.each<[string[], string | undefined]>([
+    [['y'], undefined],
+    [[], '`read` leaves out y, which `omit` does not list'],
+    [['x', 'y'], '`omit` lists x, but the binding supplies that'],
+  ])('%j is checked against the variables that read returns', async (omit, error) => {
+    const body = "VARIABLES x, y\nInit == x = 0 /\\ y = 0\nSet == x' = 1 /\\ y' = 1\nNext == Set";
+    folder.write(module('Two', body));
+    const code = {
+      create: () => ({ x: 0 }),
+      handlers: { Set: (s: object) => Object.assign(s, { x: 1 }) },
+      read: (s: object) => s,
+      omit,
+    };
+    const path = quintTrace(
+      folder,
+      [0, 1].map((x) => ['Set', { x, y: x }]),
+    );
+    const live = liveBinding({ spec: 'Two.tla', ...code });
+    const options = { root: folder.path };
+    for (const run of [
+      () => expectLockstep(live, options),
+      () => expectReplay(live, path, options),
+      () => expectReplay(traceBinding(code), path),
+    ])
+      expect(await run().then(() => undefined, String)).toEqual(
+        error && expect.stringContaining(error),
+      );
+  });
+});
+
+describe('without omit', () => {
+  /** The code loses b if the trace starts with 0. */
+  const binding = traceBinding<{ a: number; b?: number }, { type: string }, { v: { a: number } }>({
+    create: ({ v }) => (v.a === 0 ? { a: 0 } : v),
+    act: (v) => Object.assign(v, { a: v.a + 1 }),
+    read: (v) => ({ v }),
+  });
+  const paths = (...starts: number[]) =>
+    starts.map((a, n) => {
+      trace([a, a + 1].map((a) => ({ a, b: 7 })));
+      folder.write({ [`${n}.itf.json`]: folder.read('quint.itf.json') });
+      return `${folder.path}/${n}.itf.json`;
+    });
+  const outcomes = async (files: string[]) => {
+    const tests: (() => Promise<void>)[] = [];
+    replayTests((_name, _options, body) => tests.push(body), binding, files);
+    const found = [];
+    for (const body of tests) found.push(await body().catch(String));
+    return found;
+  };
+
+  test('the tests show once what was left out', async () => {
+    warned.mockClear();
+    expect(await outcomes(paths(0, 0))).toEqual([undefined, undefined]);
+    expect(warned.mock.calls).toEqual([[expect.stringContaining('add `omit: ["v.b"]`')]]);
+  });
+
+  test.each([
+    [0, 5],
+    [5, 0],
+  ])('a field that only some traces show gets no pass', async (...starts) => {
+    const message = 'returns v.b in only some traces';
+    expect(await outcomes(paths(...starts))).toEqual([undefined, expect.stringContaining(message)]);
+    await expect(expectReplay(binding, paths(...starts))).rejects.toThrow(message);
+  });
 });

@@ -250,6 +250,8 @@ test('if a trace has a wrong value after a step, the replay report shows it next
   const [one] = result.traces;
   expect(one === undefined ? '' : failureText({ heap, variables: ['count', 'msgs'] }, one)).toBe(
     `bad.itf.json: Increment(n1) does not lead to state 3 of the trace
+The steps before:
+  to state 2  Increment(n1)
 Changes in the trace:
   (nothing changes)
 Changes made by Increment(n1):

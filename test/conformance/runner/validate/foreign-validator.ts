@@ -1,9 +1,9 @@
 import { foreignFormats } from '../../../../conformance/bindings/traces.ts';
 import { findSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import { foreignConstants, processesIn } from '../../../../conformance/runner/validate/foreign.ts';
-import { objectLines } from '../../../../conformance/runner/validate/lines.ts';
 import type { ValidationResult } from '../../../../conformance/runner/validate/result.ts';
 import { Specification } from '../../../../conformance/runner/validate/specification.ts';
+import { objectLines } from '../../../../conformance/runner/validate/text/lines.ts';
 import { Validator } from '../../../../conformance/runner/validate/validator.ts';
 
 export type Validate = (lines: readonly string[]) => ValidationResult;

@@ -10,7 +10,7 @@ import { Evaluator } from '../../../../conformance/runner/validate/evaluator.ts'
 import { OrdinaryLog } from '../../../../conformance/runner/validate/ordinary.ts';
 import { Pass } from '../../../../conformance/runner/validate/pass.ts';
 import { Search } from '../../../../conformance/runner/validate/search.ts';
-import { inFileOrder, surveyOf } from '../../../../conformance/runner/validate/streams/survey.ts';
+import { inFileOrder, surveyOf } from '../../../../conformance/runner/validate/survey.ts';
 
 type State = { readonly x: Readonly<Record<string, number>>; readonly msgs: readonly string[] };
 type Label = {

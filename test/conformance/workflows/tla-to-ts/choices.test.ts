@@ -15,6 +15,7 @@ ${next}`;
   return folder
     .read('types.ts')
     .split('ActionWithChoices =')[1]
+    ?.split('\n\n')[0]
     ?.replaceAll('readonly ', '')
     .replace(/\s+/g, ' ')
     .trim();
@@ -62,9 +63,11 @@ test('--check accepts a file from before ActionWithChoices, but not one where th
     folder.write({ 'types.ts': changed });
     return folder.run(['codegen', 'Mail.tla', '--live', '--out', 'types.ts', '--check']);
   };
-  expect(await check(text.slice(0, text.lastIndexOf('\n/**')))).toMatchObject({
+  expect(
+    await check(text.slice(0, text.indexOf('\n/** The actions with the values'))),
+  ).toMatchObject({
     code: 0,
-    err: expect.stringContaining('lacks the type'),
+    err: expect.stringContaining('lacks ActionWithChoices'),
   });
   expect((await check(text.replace('m: Message', 'm: string'))).code).toBe(20);
 });

@@ -109,12 +109,15 @@ test('each caller of a definition gets its choices, and the types for act keep t
   ]);
 });
 
-test('--check accepts a file from before HandlerAction', async () => {
+test.each([
+  ['HandlerAction', 'The actions for'],
+  ['SPEC', 'The first argument'],
+])('--check accepts a file from before %s', async (name, comment) => {
   await generate('Next == Pause');
   const text = folder.read('types.ts');
-  folder.write({ 'types.ts': text.slice(0, text.lastIndexOf('\n/**')) });
+  folder.write({ 'types.ts': text.slice(0, text.indexOf(`\n/** ${comment}`)) });
   expect(await folder.run([...CODEGEN, '--check'])).toMatchObject({
     code: 0,
-    err: expect.stringContaining('lacks the type HandlerAction'),
+    err: expect.stringContaining(`lacks ${name}`),
   });
 });

@@ -4,14 +4,7 @@
  */
 import { liveBinding } from 'lockstep-consensus/live';
 import { Ring } from './src/ring.ts';
-
-interface Constants {
-  readonly Producer: readonly string[];
-  readonly Capacity: number;
-  readonly Count: number;
-}
-
-type Action = { readonly type: 'Put'; readonly p: string } | { readonly type: 'Take' };
+import { SPEC } from './types.ts';
 
 /** The ring, and the producers and the consumer that use it. */
 interface System {
@@ -32,14 +25,14 @@ function consume({ ring, received }: System): void {
   if (item !== undefined) received.set(item.from, item.number);
 }
 
-export const boundedQueue = liveBinding<System, Action, Constants>({
+export const boundedQueue = liveBinding(SPEC, {
   protocol: 'bounded-queue',
   spec: 'spec/BoundedQueue.tla',
   models: [
     { name: 'small', config: 'BoundedQueue_small.cfg', size: 'small' },
     { name: 'default', config: 'BoundedQueue.cfg', size: 'default' },
   ],
-  create: ({ Producer, Capacity, Count }) => ({
+  create: ({ Producer, Capacity, Count }): System => ({
     ring: new Ring(Capacity),
     count: Count,
     sent: new Map(Producer.map((p) => [p, 0])),

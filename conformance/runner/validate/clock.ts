@@ -1,8 +1,8 @@
 /** The clock of a stream: where its lines have their times, and what those times mean. */
-import { unknownAt } from '../entry.ts';
-import type { LoggerLine } from './logger-lines.ts';
-import { COUNTER, type Form, MILLISECOND, SECOND, type Time, timeOf } from './times.ts';
-import type { Zone } from './zones.ts';
+import { unknownAt } from './entry.ts';
+import type { LoggerLine } from './text/logger-lines.ts';
+import { COUNTER, type Form, MILLISECOND, SECOND, type Time, timeOf } from './text/times.ts';
+import type { Zone } from './text/zones.ts';
 
 export interface Clock extends Omit<Time, 'nanoseconds'> {
   /** The path of a field, or `IN_PREFIX`. */

@@ -4,8 +4,8 @@
  */
 import { hasInvalidBytes, NOT_UTF8 } from '../../../support/index.ts';
 import type { Fields } from '../../adapters/contract.ts';
-import { endOfObject, type LogSource, noteTorn, parsed, refusal } from '../lines.ts';
 import { printedLines } from './containers.ts';
+import { endOfObject, type LogSource, noteTorn, parsed, refusal } from './lines.ts';
 
 export interface LoggerLine {
   /** The 1-based line number. */

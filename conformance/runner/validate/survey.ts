@@ -6,15 +6,15 @@
  * then a broken lock looks like two workers that have taken turns. So each stream has one clock,
  * which all of its lines must fit, and the run has no verdict unless its clocks can be compared.
  */
-import { usageError } from '../../../checker/index.ts';
-import { getOrCompute, groupBy } from '../../../support/index.ts';
-import type { Evaluator } from '../evaluator.ts';
-import type { LogSource } from '../lines.ts';
+import { usageError } from '../../checker/index.ts';
+import { getOrCompute, groupBy } from '../../support/index.ts';
 import { type Clock, formText, readClock } from './clock.ts';
+import type { Evaluator } from './evaluator.ts';
 import { EventReader } from './events.ts';
-import type { LoggerLine } from './logger-lines.ts';
-import { timeOf, USUAL_SOURCES } from './times.ts';
-import { type Zone, zoneNamed } from './zones.ts';
+import type { LogSource } from './text/lines.ts';
+import type { LoggerLine } from './text/logger-lines.ts';
+import { timeOf, USUAL_SOURCES } from './text/times.ts';
+import { type Zone, zoneNamed } from './text/zones.ts';
 
 export interface TimeOptions {
   /** True if the files are one run, whose lines are ordered by time. */

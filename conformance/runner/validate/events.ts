@@ -1,13 +1,13 @@
 /** Reads the lines of a file that have something to compare, and counts the others. */
-import { usageError } from '../../../checker/index.ts';
-import { suggestion } from '../../compare/misfit.ts';
-import { unknownAt } from '../entry.ts';
-import type { Evaluator } from '../evaluator.ts';
-import { type LogSource, noteTorn, refusal } from '../lines.ts';
-import type { Observation } from '../mapping.ts';
-import { isCollection } from '../shown.ts';
-import { type LoggerLine, loggerLines } from './logger-lines.ts';
-import { valueAt } from './times.ts';
+import { usageError } from '../../checker/index.ts';
+import { suggestion } from '../compare/misfit.ts';
+import { unknownAt } from './entry.ts';
+import type { Evaluator } from './evaluator.ts';
+import type { Observation } from './mapping.ts';
+import { isCollection } from './shown.ts';
+import { type LogSource, noteTorn, refusal } from './text/lines.ts';
+import { type LoggerLine, loggerLines } from './text/logger-lines.ts';
+import { valueAt } from './text/times.ts';
 
 /** Names a line's server by the start of the line, as docker compose and kubectl do. */
 const FIRST_WORD = '@first-word';

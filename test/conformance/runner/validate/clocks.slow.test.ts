@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { OrdinaryLog } from '../../../../../conformance/runner/validate/ordinary.ts';
+import { OrdinaryLog } from '../../../../conformance/runner/validate/ordinary.ts';
 
 const text = `---- MODULE Cron ----
 VARIABLE busy

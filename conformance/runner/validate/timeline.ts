@@ -3,15 +3,15 @@
  * line of another stream must come first if it is certainly older. A time stands for every moment
  * up to its clock's next digit, and two clocks may differ by the skew.
  */
-import { getOrCompute } from '../../../support/index.ts';
-import { byTime, type Entry, unknownAt } from '../entry.ts';
-import type { Evaluator } from '../evaluator.ts';
-import type { LogSource } from '../lines.ts';
+import { getOrCompute } from '../../support/index.ts';
 import { readClock, timeText } from './clock.ts';
 import { skewOf } from './comparable.ts';
+import { byTime, type Entry, unknownAt } from './entry.ts';
+import type { Evaluator } from './evaluator.ts';
 import { EventReader, type LogEvent } from './events.ts';
 import type { Part, Stream, Streams, TimeOptions } from './survey.ts';
-import { type Time, timeOf, USUAL_SOURCES } from './times.ts';
+import type { LogSource } from './text/lines.ts';
+import { type Time, timeOf, USUAL_SOURCES } from './text/times.ts';
 
 /**
  * A position in a stream. Lines are read on demand, and freed once no search holds an earlier

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import {
   type LoggerLine,
   loggerLines,
-} from '../../../../../conformance/runner/validate/streams/logger-lines.ts';
+} from '../../../../../conformance/runner/validate/text/logger-lines.ts';
 
 const EVENT = { level: 30, args: { text: 'a "}" NaN \\' }, action: 'Ask' };
 const TEXT = JSON.stringify(EVENT);

@@ -1,9 +1,9 @@
 /** Decides whether the clocks of a run can order its lines, and describes them for the report. */
-import { shellWords } from '../../../support/index.ts';
-import type { StreamSummary } from '../result.ts';
+import { shellWords } from '../../support/index.ts';
 import { formText, isAbsolute, millisecondsOf, startOf, timeText } from './clock.ts';
+import type { StreamSummary } from './result.ts';
 import { idleLogs, type Stream, type Streams, type TimeOptions, type Times } from './survey.ts';
-import { COUNTER, SECOND } from './times.ts';
+import { COUNTER, SECOND } from './text/times.ts';
 
 /** Two zones differ by at least this much. */
 const LEAST_OFFSET = 15n * 60n * SECOND;

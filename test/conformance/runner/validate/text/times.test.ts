@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { timeOf } from '../../../../../conformance/runner/validate/streams/times.ts';
+import { timeOf } from '../../../../../conformance/runner/validate/text/times.ts';
 
 /** 2024-05-06T07:08:09.5Z */
 const TIME = 1_714_979_289_500_000_000n;

@@ -3,7 +3,7 @@
  * through unchanged.
  */
 import type { Fields } from '../../adapters/contract.ts';
-import { type LogSource, parsed, refuseCompressed } from '../lines.ts';
+import { type LogSource, parsed, refuseCompressed } from './lines.ts';
 
 export interface PrintedLine {
   /** The 1-based number of the line of the file where the text starts. */

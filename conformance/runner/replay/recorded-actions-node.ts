@@ -1,0 +1,185 @@
+/**
+ * Says which actions of the code may take a recorded step. The binding's `actionOf` decides first,
+ * and then the name in the trace. A step that is still open may be any fitting action that the
+ * binding or the specification lists.
+ */
+import { TlaError, usageError } from '../../checker/index.ts';
+import type { TraceInFile } from '../../engines/index-node.ts';
+import { messageWithLine } from '../../support/index-node.ts';
+import type { ItfRecord, PlainState, PlainTrace } from '../../traces/index.ts';
+import type { LiveBinding } from '../adapters/binding.ts';
+import type { Action, Fields } from '../adapters/contract.ts';
+import { fromJson, requireActions, requireFields, toJson } from '../adapters/to-json.ts';
+import { isTraceBinding, type TraceBinding } from '../adapters/trace-binding.ts';
+import { fieldName } from '../adapters/witnesses.ts';
+import { differences, isSequence } from './plain-values.ts';
+
+/** What a model tells without computing a state. */
+export interface Declared {
+  readonly constants: Fields;
+  readonly actions: readonly Action[];
+  /** Set if the specification has followed the trace, and has named its steps. */
+  readonly followed: PlainTrace | undefined;
+}
+
+/** What is known of one step. */
+interface Known {
+  readonly action: Action;
+  /** False if the action has parameters that the trace does not record. */
+  readonly isComplete: boolean;
+}
+
+export class RecordedActions {
+  /** True once some step was left to any listed action with the right result. */
+  hasInferred = false;
+  private readonly binding: LiveBinding;
+  private readonly own: TraceBinding | undefined;
+  private readonly file: TraceInFile;
+  private readonly targets: readonly PlainState[];
+  private readonly declared: Declared | undefined;
+  private readonly warn: (text: string) => void;
+  private hasWarned = false;
+  /** By the position of the state that the step leads to. */
+  private readonly known: readonly (Known | undefined)[];
+
+  /** @throws TlaError */
+  constructor(
+    binding: LiveBinding,
+    file: TraceInFile,
+    targets: readonly PlainState[],
+    { declared, warn }: { readonly declared?: Declared; warn(text: string): void },
+  ) {
+    this.binding = binding;
+    this.own = isTraceBinding(binding) ? binding : undefined;
+    this.file = file;
+    this.targets = targets;
+    this.declared = declared;
+    this.warn = warn;
+    this.known = targets.map((target, i) => {
+      const previous = targets[i - 1];
+      return previous && (this.fromBinding(target, previous, i) ?? this.fromTrace(target, i));
+    });
+  }
+
+  /** The actions that the specification has, or else those that the trace takes. */
+  get all(): readonly Action[] {
+    const taken = this.known.flatMap((step) => (step?.isComplete ? step.action : []));
+    return this.declared?.actions ?? (this.binding.live.handlers === undefined ? [] : taken);
+  }
+
+  isNamed(i: number): boolean {
+    return this.known[i] !== undefined;
+  }
+
+  /**
+   * The actions that may lead to state `i`.
+   * @param offered the actions that the binding lists in the state before
+   * @throws TlaError
+   */
+  leadingTo(i: number, offered: readonly Action[] | undefined): readonly Action[] {
+    const { declared } = this;
+    const known = this.known[i];
+    const { picks = {} } = this.targets[i] ?? {};
+    if (known?.isComplete === true && declared === undefined) return [known.action];
+    // The specification has named every step but those that repeat a state.
+    if (known === undefined && declared?.followed?.states[i] !== undefined) return [];
+    const listed = offered ?? declared?.actions;
+    if (listed === undefined) throw this.unnamed(i, known);
+
+    const instances = known === undefined ? listed : this.instancesOf(known.action, picks, listed);
+    if (known === undefined || instances.length !== 1) this.hasInferred = true;
+    if (declared === undefined) return instances.map((action) => withPicks(action, picks));
+    if (instances.length > 0) return instances;
+    // An action that the specification does not list may take any step.
+    return listed.filter(({ type }) => !declared.actions.some((step) => step.type === type));
+  }
+
+  private fromBinding(target: PlainState, previous: PlainState, i: number): Known | undefined {
+    const actionOf = this.own?.actionOf;
+    if (actionOf === undefined) return undefined;
+    const { action: name, variables, picks } = target;
+    const copyOf = (record: ItfRecord): Fields => fromJson(fieldsOf(record));
+    try {
+      const given = actionOf(copyOf(variables), copyOf(previous.variables), copyOf(picks), name);
+      const [action] =
+        given === undefined ? [] : requireActions(toJson([given], 'The action'), 'The actions');
+      return action && { action: withPicks(action, picks), isComplete: true };
+    } catch (error) {
+      const text = `${this.file.name}: \`actionOf\` fails for state ${i + 1}: ${messageWithLine(error)}`;
+      if (name === undefined) throw new TlaError('config', text);
+      // Released versions did not call it for a named step, so it may rely on that.
+      if (!this.hasWarned) this.warn(`${text}. The trace's own names are used where it fails`);
+      this.hasWarned = true;
+      return undefined;
+    }
+  }
+
+  private fromTrace({ action: type, picks }: PlainState, i: number): Known | undefined {
+    if (type === undefined) return undefined;
+    const action = withPicks({ type }, picks);
+    if (this.own === undefined) return { action, isComplete: true };
+
+    const { handlers } = this.binding.live;
+    const { parameters = {} } = this.own;
+    // A name such as Next or step says only that some step was taken.
+    if (handlers?.names.includes(type) === false && /^(Next|step)$/.test(type)) return undefined;
+    const names = Object.hasOwn(parameters, type) ? parameters[type]?.map(fieldName) : undefined;
+    const values = Array.isArray(action.parameters) ? action.parameters : [];
+    if (names === undefined && (handlers === undefined || values.length === 0))
+      return { action, isComplete: true };
+    if (values.length > 0 && values.length !== names?.length)
+      throw usageError(
+        `${this.file.name} gives ${type} ${values.length} arguments without names in state ${i + 1}, but the binding's \`parameters\` has ${names?.length ?? 'no'} names for it`,
+      );
+    const named = { ...action, ...Object.fromEntries(values.map((x, n) => [names?.[n], x])) };
+    return { action: named, isComplete: (names ?? []).every((name) => name in named) };
+  }
+
+  /** The listed actions with the name and the parameters that a state records. */
+  private instancesOf(
+    { type }: Action,
+    picks: ItfRecord,
+    listed: readonly Action[],
+  ): readonly Action[] {
+    const { parameters = [], ...named } = picks;
+    const [, ...names] = Object.keys(this.declared?.actions.find((one) => one.type === type) ?? {});
+    const recorded = [
+      ...(isSequence(parameters) ? parameters : []).map(
+        (value, i) => [names[i] ?? '', value] as const,
+      ),
+      ...Object.entries(named).map(([name, value]) => [fieldName(name), value] as const),
+    ];
+    const agrees = (one: Action): boolean =>
+      recorded.every(
+        ([name, value]) =>
+          one[name] === undefined || differences(value, one[name], name).length === 0,
+      );
+    return listed.filter((one) => one.type === type && agrees(one));
+  }
+
+  private unnamed(i: number, known: Known | undefined): TlaError {
+    const { name, trace } = this.file;
+    const what = known === undefined ? 'name' : `record the arguments of ${known.action.type},`;
+    const advice = trace.vars.includes('mbt::actionTaken')
+      ? ", or use a named action in each branch of Quint's step"
+      : '';
+    return usageError(
+      `${name} does not ${what} the step to state ${i + 1}. Add \`actionOf\` or \`actions\` to the binding${advice}`,
+    );
+  }
+}
+
+/** Adds the picks for which an action has no field of its own. */
+function withPicks(action: Action, picks: ItfRecord): Action {
+  const fields = Object.entries(fieldsOf(picks)).map(
+    ([name, value]) => [fieldName(name), value] as const,
+  );
+  return {
+    ...action,
+    ...Object.fromEntries(fields.filter(([name]) => !Object.hasOwn(action, name))),
+  };
+}
+
+export function fieldsOf(record: ItfRecord): Fields {
+  return requireFields(toJson(record, 'The trace'), 'The trace');
+}

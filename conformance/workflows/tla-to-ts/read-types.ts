@@ -1,0 +1,84 @@
+/**
+ * The types that `read` may return for a variable. They are wider than those of `State`, because
+ * the code keeps its data in its own way: see "Values" in docs/bindings.md.
+ */
+import { isNilName } from '../../runner/index.ts';
+import type { FunctionShape, Shape, Variant } from './learn.ts';
+import { propertyName } from './syntax.ts';
+
+/**
+ * No name of a specification has a dollar sign. `& object` keeps a string from being a collection.
+ */
+const ALIASES: Readonly<Record<string, string>> = {
+  $Set: '<T> = (Iterable<T> & object) | Readonly<Record<string, never>> | null | undefined',
+  $Sequence:
+    '<T> = (Iterable<T> & object) | ReadonlyMap<number, T> | Readonly<Record<number, T>> | null | undefined',
+  $Function: '<K, V> = Iterable<readonly [K, V]> | Readonly<Partial<Record<string, V>>>',
+};
+
+/** The declarations of the aliases that some types use. */
+export function aliasesIn(types: string): readonly string[] {
+  return Object.entries(ALIASES).flatMap(([name, rest]) =>
+    types.includes(`${name}<`) ? `type ${name}${rest};` : [],
+  );
+}
+
+export function readType(whole: Shape): string {
+  const open = new Set<Shape>();
+
+  function typeOf(shape: Shape): string {
+    // A message may contain a message, and a model may never give a place any value.
+    if (open.has(shape)) return 'unknown';
+    open.add(shape);
+    const parts = [...new Set([...scalars(shape), ...collections(shape)])];
+    open.delete(shape);
+    return parts.join(' | ') || 'unknown';
+  }
+
+  function collections({ set, sequence, fn, records }: Shape): readonly string[] {
+    return [
+      ...(set === undefined ? [] : [`$Set<${typeOf(set)}>`]),
+      // A function over 1..n is a sequence too. An array's type seldom says that it is a tuple.
+      ...(sequence === undefined ? [] : [`$Sequence<${typeOf(sequence.item)}>`]),
+      ...(fn === undefined ? [] : functionTypes(fn)),
+      ...[...records.values()].flatMap(recordTypes),
+    ];
+  }
+
+  function functionTypes({ key, value }: FunctionShape): readonly string[] {
+    const values = typeOf(value);
+    return [`$Function<${typeOf(key)}, ${values}>`, ...(key.int ? [`$Sequence<${values}>`] : [])];
+  }
+
+  function recordTypes({ fields, partial }: Variant): readonly string[] {
+    const types = [...fields].map(([name, shape]) => [name, typeOf(shape), shape] as const);
+    const members = types.map(
+      ([name, type, shape]) =>
+        `readonly ${propertyName(name)}${partial || hasNil(shape) ? '?' : ''}: ${type}`,
+    );
+    const [only, ...others] = new Set(types.map(([, type]) => type));
+    // A function over strings is a record too, and then its values have one type.
+    const asFunction =
+      only === undefined || others.length > 0
+        ? 'Iterable<readonly [string, unknown]>'
+        : `$Function<string, ${only}>`;
+    return [`{ ${members.join('; ')} }`, asFunction];
+  }
+
+  return typeOf(whole);
+}
+
+function hasNil({ models, strings }: Shape): boolean {
+  return [...models, ...strings].some(isNilName);
+}
+
+/** TypeScript widens the literals in a system's fields, so any string fits a name. */
+function scalars(shape: Shape): readonly string[] {
+  const { bool, int, text, models, strings, nameSets } = shape;
+  return [
+    ...(bool ? ['boolean'] : []),
+    ...(int ? ['number', 'bigint'] : []),
+    ...(text || models.size + strings.size + nameSets.size > 0 ? ['string'] : []),
+    ...(hasNil(shape) ? ['null', 'undefined'] : []),
+  ];
+}
