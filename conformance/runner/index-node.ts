@@ -1,7 +1,6 @@
 /** The exports of this folder that need Node. */
 export {
   COMMAND,
-  type Command,
   type FieldRule,
   FUNCTION,
   fieldMisfits,
@@ -14,6 +13,7 @@ export { KEY_IS_WRONG, type LiveResult } from './adapters/check.ts';
 export { ChildDriver, transportError, wrapIntegers } from './adapters/child.ts';
 export { Clock } from './adapters/clock.ts';
 export { Tracker, Work } from './adapters/deferred.ts';
+export type { Command } from './adapters/options.ts';
 export { type Budget, checkBinding, type Observers } from './check/model-check.ts';
 export { limitOf, OUT_OF_MEMORY } from './check/stops.ts';
 export { type Compiler, loadCompiler } from './loader/compiler.ts';
@@ -133,6 +133,7 @@ export {
   type Unlisted,
   unlistedModels,
 } from './project/unlisted.ts';
+export { blindSpots } from './replay/blind-spots-node.ts';
 export { guardAt, returnTaken } from './replay/code-guard-node.ts';
 export {
   type Generating,

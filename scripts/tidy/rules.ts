@@ -24,8 +24,9 @@ const isPure = (path: string): boolean =>
 const isFunctional = (path: string): boolean => isPure(path) && !path.startsWith('src/replica/');
 const isTest = (path: string): boolean => path.startsWith('test/') && isCode(path);
 /** The formatter skips the recorded programs of earlier releases, and generated types. */
+const GENERATED = /^conformance\/(bindings\/[^/]+\/generated|.+\/templates\/[^/]+\/types\.ts$)/;
 const isFormatted = (path: string): boolean =>
-  isCode(path) && !/^test\/compat\/programs\/|^conformance\/bindings\/[^/]+\/generated/.test(path);
+  isCode(path) && !path.startsWith('test/compat/programs/') && !GENERATED.test(path);
 
 /** The only files that may cast. They explain each cast, and other code calls their helpers. */
 export const CAST_HELPERS: readonly string[] = [

@@ -153,8 +153,8 @@ Next ==
 Spec == Init /\ [][Next]_vars
 
 \* For `lockstep validate`: a server may be killed after it has written its disk, and before it has
-\* logged the steps of that write. These are at most UpdateTerm and the handling of the message.
-UnloggedBefore == [Restart |-> 2]
+\* logged the steps of that write. For example, it counts a vote, wins, and appends an entry.
+UnloggedBefore == [Restart |-> 3]
 
 \* The guarantees are those of BasicRaft. A configuration cannot name a definition of an instance.
 ElectionSafety     == Basic!ElectionSafety

@@ -51,7 +51,8 @@ export function orderAssumptions(
         `so may those within a clock's precision, which is up to ${precisionText(coarsest)}`,
       );
     if (local.length === timed.length) all.push('all times count from one start, in one zone');
-    else if (local.length > 0) all.push(`the times of ${namesOf(local)} are in UTC (--zone)`);
+    else if (local.length > 0)
+      all.push(`the times of ${namesOf(local)} are in UTC, because no --zone names theirs`);
   }
   if (idle.length > 0) all.push(`no step was taken in ${namesOf(idle)}`);
   return all;
@@ -67,6 +68,11 @@ export function orderWarning(
   if (line !== undefined)
     return `the time goes back at ${oneLine(file ?? '')}:${line}, but the lines were checked in the order of the file; if several servers write to it, add --server`;
   const active = streams?.filter(({ lines }) => lines > 0);
-  if (skew === undefined || active?.length !== 1) return undefined;
+  const apart = active?.find(({ clock }) => clock?.isApart);
+  if (apart !== undefined)
+    return `the times of ${oneLine(apart.name)} are far from all others; if its server ran with them, its clock or zone is wrong`;
+  const [only, other] = active ?? [];
+  if (skew === undefined || other !== undefined || only?.files[0] !== only?.name) return undefined;
+  if (only === undefined) return undefined;
   return "no lines were swapped (--skew), because all count as one server's; if they are not, add --server";
 }

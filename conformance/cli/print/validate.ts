@@ -234,7 +234,7 @@ function validateVerdict(report: ValidateReport): Verdict {
     fact('Compared', verdict === 'explained' ? size : `${size} without a difference`),
     fact(
       'Assumed',
-      ...orderAssumptions(groups[0]?.streams ?? [], skew ?? 0),
+      ...orderAssumptions(verdict === 'incomplete' ? [] : (groups[0]?.streams ?? []), skew ?? 0),
       unlogged > 0 && `up to ${counted(unlogged, 'unlogged step')} may precede each line`,
       ...afterCrash,
     ),

@@ -9,6 +9,9 @@ const FIRED_TIMERS =
 const UNFIRED_TIMERS =
   'the code starts timers that no call awaits. If their work belongs to the action, return a promise for it. Otherwise add an action that calls `world.advance`';
 
+/** The start of the text about calls that did not return in their own step. */
+export const WAITING_CALLS = 'comparing when the waiting calls of';
+
 export class Seen {
   /** Set once a call has left something to run later, so that calls could overlap. */
   isAsync = false;
@@ -56,8 +59,7 @@ export class Seen {
     const { returning, waiting } = this;
     return [
       returning.size > 0 && `comparing the results of ${namesIn(returning)} (\`returns\`)`,
-      waiting.size > 0 &&
-        `comparing when the waiting calls of ${namesIn(waiting)} return, unless \`read\` shows it`,
+      waiting.size > 0 && `${WAITING_CALLS} ${namesIn(waiting)} return, unless \`read\` shows it`,
     ].filter((text) => text !== false);
   }
 

@@ -6,14 +6,9 @@ import type { AnyBinding } from '../compare/binding.ts';
 import { typedAs } from '../compare/cast.ts';
 import { BindingError } from '../compare/misfit.ts';
 import type { Adapter, HandlerAdapter } from './adapter.ts';
-import {
-  type Command,
-  isTexts,
-  type LiveBinding,
-  type LiveOptions,
-  liveBinding,
-} from './binding.ts';
+import { isTexts, type LiveBinding, liveBinding } from './binding.ts';
 import type { Action, Fields } from './contract.ts';
+import type { Command, LiveOptions } from './options.ts';
 import type { Spec, SpecTypes, TypedTraceOptions } from './typed.ts';
 
 export interface TraceOptions<A, V> extends Pick<LiveOptions, 'protocol' | 'timeout' | 'omit'> {
@@ -114,6 +109,14 @@ function bindingOf(options: TraceOptions<Action, Fields> & Command): TraceBindin
     misfits.push({
       at: ['parameters'],
       text: "parameters must have a list of names for each action, such as { Send: ['i', 'j'] }",
+    });
+  const ofKeys = isTexts(options.omit)
+    ? options.omit?.find((path) => path.endsWith(']'))
+    : undefined;
+  if (ofKeys !== undefined)
+    misfits.push({
+      at: ['omit'],
+      text: `omit lists ${ofKeys}, but the keys and items of a collection cannot be left out; list the collection itself`,
     });
   if (misfits.length > 0) throw new BindingError(protocol, misfits);
   // Nothing reads `spec`, because there is no model.

@@ -4,8 +4,8 @@
  */
 import type { DefaultWalks } from '../compare/binding.ts';
 import type { Adapter, Handlers } from './adapter.ts';
-import type { LiveOptions } from './binding.ts';
 import type { Action } from './contract.ts';
+import type { LiveOptions } from './options.ts';
 import type { World } from './world.ts';
 
 export interface SpecTypes {
@@ -61,7 +61,16 @@ type Late<S, Type, Early = string> = 0 extends 1 & S ? Type : unknown extends S 
 type LateHandlers<S, A extends { readonly type: string }> = Handlers<S, A> | Late<S, never, object>;
 
 /** The same type. It keeps the compiler from widening the `type` that a callback returns. */
-type Literal<A extends { readonly type: string }> = A & { readonly type: A['type'] };
+type Literal<A extends { readonly type: string }, Fields> = Fields & { readonly type: A['type'] };
+
+/** A binding also lists calls that the code must refuse, with names that no model has. */
+type WithAnyNames<A> = {
+  readonly [Field in keyof A]: Field extends 'type'
+    ? A[Field]
+    : A[Field] extends string
+      ? string
+      : A[Field];
+};
 
 /** The options that live bindings and trace bindings share. */
 type Shared<
@@ -75,7 +84,7 @@ type Shared<
 > = Pick<Adapter<S, Action, C>, 'key' | 'copy' | 'teardown' | 'clock'> &
   Pick<LiveOptions, 'protocol' | 'timeout'> & {
     create(constants: C, world: World): Awaitable<S>;
-    actions?(system: S, constants: C): readonly Literal<A>[];
+    actions?(system: S, constants: C): readonly Literal<A, WithAnyNames<A>>[];
     readonly omit?: (readonly Omitted[] & readonly Late<S, Omittable>[]) | undefined;
     readonly returns?:
       | { readonly variable: Result & Late<S, PathOf<T>>; readonly initial: unknown }
@@ -144,5 +153,5 @@ export type TypedTraceOptions<T extends SpecTypes, S, Omitted, Result> = Shared<
     previous: T['state'],
     picks: Readonly<Record<string, unknown>>,
     name: string | undefined,
-  ): Literal<T['action']> | undefined;
+  ): Literal<T['action'], Partial<T['action']>> | undefined;
 };

@@ -100,7 +100,7 @@ export class Omissions implements Leniency {
     const problem =
       this.omit === undefined
         ? 'only sometimes, but it must always return the same fields'
-        : 'although `omit` lists it';
+        : '(or `returns` sets it), although `omit` lists it';
     throw new TlaError('config', `${this.name}: \`read\` returns ${path} ${problem}`);
   }
 

@@ -86,7 +86,7 @@ const MAX_MATCHES = 200;
 /** The first search after this many steps causes a warning. */
 const LONG_PATH = 200;
 
-const INFERRED =
+export const INFERRED =
   'the trace does not identify some steps, so any listed action with the right result was accepted';
 const ANEW = 'The code must be deterministic, and `create` must make all state anew';
 

@@ -103,7 +103,9 @@ export class RecordedActions {
       const given = actionOf(copyOf(variables), copyOf(previous.variables), copyOf(picks), name);
       const [action] =
         given === undefined ? [] : requireActions(toJson([given], 'The action'), 'The actions');
-      return action && { action: withPicks(action, picks), isComplete: true };
+      if (action === undefined) return undefined;
+      const recorded = action.type === name ? this.namedArguments(name, picks) : {};
+      return { action: withPicks(withPicks(action, recorded), picks), isComplete: true };
     } catch (error) {
       const text = `${this.file.name}: \`actionOf\` fails for state ${i + 1}: ${messageWithLine(error)}`;
       if (name === undefined) throw new TlaError('config', text);
@@ -120,10 +122,9 @@ export class RecordedActions {
     if (this.own === undefined) return { action, isComplete: true };
 
     const { handlers } = this.binding.live;
-    const { parameters = {} } = this.own;
     // A name such as Next or step says only that some step was taken.
     if (handlers?.names.includes(type) === false && /^(Next|step)$/.test(type)) return undefined;
-    const names = Object.hasOwn(parameters, type) ? parameters[type]?.map(fieldName) : undefined;
+    const names = this.parametersOf(type);
     const values = Array.isArray(action.parameters) ? action.parameters : [];
     if (names === undefined && (handlers === undefined || values.length === 0))
       return { action, isComplete: true };
@@ -131,8 +132,21 @@ export class RecordedActions {
       throw usageError(
         `${this.file.name} gives ${type} ${values.length} arguments without names in state ${i + 1}, but the binding's \`parameters\` has ${names?.length ?? 'no'} names for it`,
       );
-    const named = { ...action, ...Object.fromEntries(values.map((x, n) => [names?.[n], x])) };
-    return { action: named, isComplete: (names ?? []).every((name) => name in named) };
+    // A parameter may itself be called `parameters`, so the names come first.
+    const named = withPicks(withPicks({ type }, this.namedArguments(type, picks)), picks);
+    return { action: named, isComplete: (names ?? []).every((name) => fieldName(name) in named) };
+  }
+
+  private parametersOf(type: string): readonly string[] | undefined {
+    const { parameters = {} } = this.own ?? {};
+    return Object.hasOwn(parameters, type) ? parameters[type] : undefined;
+  }
+
+  /** The arguments that a trace records as a list, by the names that the binding gives them. */
+  private namedArguments(type: string, { parameters: values = [] }: ItfRecord): ItfRecord {
+    const names = this.parametersOf(type) ?? [];
+    if (!isSequence(values) || values.length !== names.length) return {};
+    return Object.fromEntries(values.map((value, n) => [names[n], value]));
   }
 
   /** The listed actions with the name and the parameters that a state records. */

@@ -237,13 +237,23 @@ export class Actions {
   /** The innermost actions that may change one of these variables. */
   changing(variables: readonly number[]): readonly string[] {
     const names = this.branches.flatMap((branch) => {
-      const primed = getOrCompute(this.primed, branch, () =>
-        primedIn(branch.formula((_, body) => body)),
-      );
-      if (!variables.some((v) => primed === 'any' || primed.has(v))) return [];
+      if (!variables.some((v) => this.isPrimed(branch, v))) return [];
       return namesOf(branch).findLast((name) => this.signatures.has(name)) ?? [];
     });
     return [...new Set(names)];
+  }
+
+  mayChange(action: string, variable: number): boolean {
+    return this.branches.some(
+      (branch) => namesOf(branch).includes(action) && this.isPrimed(branch, variable),
+    );
+  }
+
+  private isPrimed(branch: Branch, variable: number): boolean {
+    const primed = getOrCompute(this.primed, branch, () =>
+      primedIn(branch.formula((_, body) => body)),
+    );
+    return primed === 'any' || primed.has(variable);
   }
 
   /** The value of a definition without parameters, if the specification has it. */

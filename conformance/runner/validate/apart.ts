@@ -107,8 +107,7 @@ export class ServersApart {
     if (line === undefined || line.time > horizon) return undefined;
     if (line.isStart) return { ...position, cursor };
     const { entry, states } = this.prepared(line, position);
-    const before = this.withMissingSteps(line, entry, states);
-    const reached = before.flatMap((state) => this.pass.after(entry, state));
+    const reached = states.flatMap((state) => this.after(line, entry, state));
     if (reached.length === 0) return undefined;
     for (const state of reached) this.send(state);
     const current = reached.map((state) => this.withNetwork(state));
@@ -120,23 +119,25 @@ export class ServersApart {
     };
   }
 
-  /** The states before a line, with all that the steps lost in a crash could have reached. */
-  private withMissingSteps(line: Entry, own: Entry, states: readonly State[]): readonly State[] {
-    const { evaluator, maxStates } = this.pass;
-    const { missingSteps } = evaluator;
-    const limit = missingSteps.limitBefore(line.action);
-    if (limit === 0) return states;
+  /**
+   * The states after a line. A restart may need the steps whose lines a crash has lost.
+   * @param own the line without what it shows of other servers
+   */
+  private after(line: Entry, own: Entry, state: State): readonly State[] {
+    const { pass } = this;
+    const { missingSteps } = pass.evaluator;
+    let reached = pass.after(own, state);
+    if (missingSteps.limitBefore(line.action) === 0) return reached;
     // What the line shows decides which steps are tried.
     if (own.seen.length < line.seen.length) throw undecided();
-    let all = states;
-    for (let missing = 0; missing < limit; missing++) {
-      const tried = all.flatMap((state) => missingSteps.actionsBefore(own, state));
-      if (all.length > maxStates || !tried.every((action) => this.isLocal(action)))
-        throw undecided();
-      const next = all.flatMap((state) => missingSteps.statesBefore(own, state));
-      all = uniqueBy([...all, ...next], String);
-    }
-    return all;
+    if (reached.length > 0) return reached;
+
+    if (!missingSteps.actions.every((action) => this.isLocal(action))) throw undecided();
+    missingSteps.tryPaths(own, state, (paths) => {
+      reached = paths.flatMap((path) => pass.after(own, path.at(-1) ?? state));
+      return reached.length > 0;
+    });
+    return reached;
   }
 
   private isLocal(action: string): boolean {

@@ -8,6 +8,8 @@ import { COUNTER, SECOND } from './text/times.ts';
 /** Two zones differ by at least this much. */
 const LEAST_OFFSET = 15n * 60n * SECOND;
 
+const HALF_A_DAY = 12n * 3600n * SECOND;
+
 type Timed = Stream & { readonly times: Times };
 
 export function skewOf({ skew = 0 }: TimeOptions): bigint {
@@ -26,6 +28,8 @@ function setback(streams: readonly Timed[], options: TimeOptions): string | unde
   );
   if (found === undefined) return undefined;
   const { file, line, by } = found.times.setback;
+  if (found.times.clock.form === 'time of day' && by > HALF_A_DAY)
+    return `the time of day starts again at ${file}:${line}; log a full date`;
   const remedy =
     options.server === undefined
       ? "if several servers write to this file, name each line's server with --server, and otherwise raise --skew"
@@ -53,8 +57,8 @@ function unknownZone(streams: readonly Timed[]): string | undefined {
     ({ times: { clock } }) => !isAbsolute(clock) && clock.form !== COUNTER,
   );
   for (const stream of local) {
-    const isApart = (other: Timed): boolean => !areTogether(stream.times, other.times);
-    const other = (known.every(isApart) ? known[0] : undefined) ?? local.find(isApart);
+    const differs = (other: Timed): boolean => !areTogether(stream.times, other.times);
+    const other = (known.every(differs) ? known[0] : undefined) ?? local.find(differs);
     if (other === undefined) continue;
     const option = shellWords(['--zone', `${stream.parts[0]?.server || stream.name}=ZONE`]);
     return `the times of ${stream.name} have no zone, and it does not begin and end with ${other.name}; give its zone with ${option}, or that of all hosts with --zone ZONE, where ZONE is UTC, +02:00, Europe/Berlin or the like`;
@@ -67,6 +71,16 @@ function areTogether(a: Times, b: Times): boolean {
   const isClose = (difference: bigint): boolean =>
     -LEAST_OFFSET / 2n < difference && difference < LEAST_OFFSET / 2n;
   return isClose(a.first - b.first) && isClose(a.last - b.last);
+}
+
+/** True if no other stream comes near, which a wrong zone or unit would explain. */
+function isApart(own: Times, { streams }: Streams): boolean {
+  const others = streams.flatMap(({ times }) =>
+    times === undefined || times === own ? [] : times,
+  );
+  const isFar = ({ first, last }: Times): boolean =>
+    first - own.last > LEAST_OFFSET / 2n || own.first - last > LEAST_OFFSET / 2n;
+  return others.length > 0 && others.every(isFar);
 }
 
 /** The streams, and the files without events. */
@@ -84,6 +98,7 @@ export function summariesOf(run: Streams): readonly StreamSummary[] {
         precision: millisecondsOf(times.clock.precision),
         first: timeText(times.clock, times.first),
         last: timeText(times.clock, times.last),
+        isApart: isApart(times, run),
       },
     })),
     ...idleLogs(run).map(({ name }) => ({ name, files: [name], lines: 0, clock: undefined })),

@@ -4,13 +4,11 @@ import { suggestion } from '../compare/misfit.ts';
 import { unknownAt } from './entry.ts';
 import type { Evaluator } from './evaluator.ts';
 import type { Observation } from './mapping.ts';
+import { FIRST_WORD, firstWord } from './prefixes.ts';
 import { isCollection } from './shown.ts';
 import { type LogSource, noteTorn, refusal } from './text/lines.ts';
 import { type LoggerLine, loggerLines } from './text/logger-lines.ts';
 import { valueAt } from './text/times.ts';
-
-/** Names a line's server by the start of the line, as docker compose and kubectl do. */
-const FIRST_WORD = '@first-word';
 
 /** The most torn lines of unknown servers that may wait for a restart. */
 const MAX_TORN = 100;
@@ -108,11 +106,12 @@ export class EventReader {
   }
 
   private serverOf({ data, prefix }: LoggerLine): string | undefined {
-    const path = this.serverPath;
-    if (path === undefined) return '';
-    if (path === FIRST_WORD) return /^\s*\[?([^\s\]|]+)/.exec(prefix)?.[1];
-    const name = valueAt(data, path) ?? '';
-    return name === '' || isCollection(name) ? undefined : String(name);
+    if (this.serverPath === undefined) return '';
+    for (const path of this.serverPath.split('|')) {
+      const name = (path === FIRST_WORD ? firstWord(prefix) : valueAt(data, path)) ?? '';
+      if (name !== '' && !isCollection(name)) return String(name);
+    }
+    return undefined;
   }
 
   private unknownAction(action: string): string {

@@ -18,7 +18,7 @@ import type { Fields } from '../adapters/contract.ts';
 import { packageRoot, typedPath } from '../project/folder.ts';
 import { findSpec } from '../project/spec-files.ts';
 import { Evaluator } from './evaluator.ts';
-import { filesLikeTraceLogs, findOrdinaryLogs, findTraceLogs } from './folders-node.ts';
+import { filesLikeTraceLogs, findOrdinaryLogs, findTraceLogs, identityOf } from './folders-node.ts';
 import { foreignConstants, processesIn } from './foreign.ts';
 import { commonHeader, isHeader, type Log, ProcessLog } from './log.ts';
 import { OrdinaryLog, type OrdinaryOptions } from './ordinary.ts';
@@ -249,11 +249,8 @@ async function validateOrdinary(request: LogsRequest, spec: string): Promise<Log
   if (empty.length > 0 && (!isOneRun || empty.length === logs.length))
     return notChecked(request, `${empty[0]} is empty`);
 
-  const twice = !isOneRun
-    ? undefined
-    : logs.find(
-        (log, i) => logs.findIndex((other) => resolve(cwd, other) === resolve(cwd, log)) < i,
-      );
+  const files = isOneRun ? logs.map((log) => identityOf(cwd, log)) : [];
+  const twice = logs[files.findIndex((file, i) => files.indexOf(file) < i)];
   if (twice !== undefined)
     throw usageError(`${twice} is named twice, but a run has each file once`);
   const runs = isOneRun ? [logs] : logs.map((log) => [log]);

@@ -1,10 +1,10 @@
 /**
  * Finds the logs in the folders that a user names. A log that is not read must not go unnoticed.
  */
-import { readdirSync } from 'node:fs';
+import { readdirSync, realpathSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
-import { attempt } from '../../support/index.ts';
+import { attempt, GZIP, uniqueBy } from '../../support/index.ts';
 import { isFolder, readLines } from '../../support/index-node.ts';
 import type { Mapping } from './mapping.ts';
 
@@ -76,7 +76,14 @@ export function findOrdinaryLogs(
 
   const all = paths.flatMap((path) => {
     if (!isFolder(cwd, path)) return { file: path, kind: 'log' };
-    const own = filesIn(cwd, path).map((file) => ({ file, kind: kindOf(file) }));
+    // A link such as current.log is no second log.
+    const files = filesIn(cwd, path).toSorted(
+      (a, b) => Number(!LOG_NAME.test(a)) - Number(!LOG_NAME.test(b)),
+    );
+    const own = uniqueBy(files, (file) => identityOf(cwd, file)).map((file) => ({
+      file,
+      kind: kindOf(file),
+    }));
     if (own.some(({ kind }) => kind !== 'other')) return own;
     throw usageError(
       `The folder ${path} has no files *.ndjson, and no *.jsonl, *.json or *.log with events`,
@@ -94,10 +101,17 @@ export function findOrdinaryLogs(
   };
 }
 
+/** The same for a file and a link to it. */
+export function identityOf(cwd: string, file: string): string {
+  const path = resolve(cwd, file);
+  return attempt(() => realpathSync(path)) ?? path;
+}
+
 /** A file that cannot be read may have any line. */
 function mayHaveLine(cwd: string, file: string, isWanted: (line: string) => boolean): boolean {
   const found = attempt(() => {
-    for (const line of readLines(resolve(cwd, file))) if (isWanted(line)) return true;
+    for (const line of readLines(resolve(cwd, file)))
+      if (line.startsWith(GZIP) || isWanted(line)) return true;
     return false;
   });
   return found ?? true;

@@ -8,7 +8,7 @@ import type { Fields, Json } from '../adapters/contract.ts';
 import { suggestion } from '../compare/misfit.ts';
 import type { Call, Signature } from './actions.ts';
 import { ACTION, Doubts, isLoggersOwn, spellingKey } from './doubts.ts';
-import { Prefixes } from './prefixes.ts';
+import { FIRST_WORD, firstWord, Prefixes } from './prefixes.ts';
 import type { Reading } from './reading.ts';
 import type { Omissions } from './result.ts';
 import { isCollection, type Shown } from './shown.ts';
@@ -24,6 +24,8 @@ export interface MappingOptions {
   readonly action?: ReadonlyMap<string, string> | undefined;
   /** The paths of the fields that are never compared. */
   readonly ignore?: readonly string[] | undefined;
+  /** The path of the field with a line's server. It may be an omitted argument too. */
+  readonly server?: string | undefined;
   /** Skips the lines whose action field names no action. */
   readonly skipOtherMessages?: boolean | undefined;
 }
@@ -70,6 +72,7 @@ export class Mapping {
   private readonly mapped: ReadonlyMap<string, readonly string[]>;
   private readonly paths: readonly string[];
   private readonly prefixes: Prefixes;
+  private readonly hasFirstWord: boolean;
   private readonly hiddenKeys: readonly string[];
   /** The parts of variables that `field` maps. */
   private readonly parts: readonly string[];
@@ -113,6 +116,7 @@ export class Mapping {
     this.mapped = new Map(mapped.map((name) => [name, this.pathOf(name).split('|')]));
     this.paths = [...this.mapped.values()].flat();
     this.prefixes = new Prefixes(this.mapped.get(ACTION)?.includes(PREFIX) === true);
+    this.hasFirstWord = [...this.paths, ...(options.server?.split('|') ?? [])].includes(FIRST_WORD);
     this.hiddenKeys = hidden.map(spellingKey);
     this.parts = mapped.filter((name) => this.isPart(name));
     this.wholes = variables.filter(
@@ -179,6 +183,8 @@ export class Mapping {
     this.flatten(data ?? {}, '', fields);
     if (message !== undefined && (isAction || this.paths.includes(PREFIX)))
       fields.set(PREFIX, message);
+    const first = this.hasFirstWord ? firstWord(prefix) : undefined;
+    if (first !== undefined) fields.set(FIRST_WORD, first);
     return fields;
   }
 

@@ -2,16 +2,22 @@
  * Finds the steps whose lines a crash has lost. A server writes its disk and then its log, so it
  * may be killed in between, and its restart then shows a state that no line has led to.
  *
- * Such a step is tried only if the restart does not fit without it. It is a step of the same
- * server, and it changes a variable in which the restart's line differs from the state. Otherwise
- * every restart would multiply the candidates by all the messages that the server could have sent.
+ * Such steps are tried only if the restart does not fit without them, and the fewest first. They
+ * are steps of the same server, and each changes a variable in which the restart's line differs
+ * from the state. Otherwise every restart would multiply the candidates by all the messages that
+ * the server could have sent.
+ *
+ * Only as a last resort may the first step change nothing that the line shows. For example, a
+ * leader counts an acknowledgement, commits, and writes its commit index. A leader has many such
+ * steps, so a path after one is kept only if the line's variables get values that no other path
+ * gives them.
  */
 import { usageError } from '../../checker/index.ts';
 import { uniqueBy } from '../../support/index.ts';
 import { type Fields, isFields, type Json } from '../adapters/contract.ts';
 import { suggestion } from '../compare/misfit.ts';
-import type { Entry } from './entry.ts';
-import type { Evaluator } from './evaluator.ts';
+import type { Actions, Signature } from './actions.ts';
+import { type Entry, unknownAt } from './entry.ts';
 import { toJson } from './json.ts';
 import { isCollection, type Mismatch } from './shown.ts';
 import type { State } from './specification.ts';
@@ -19,6 +25,21 @@ import { Unknown } from './stops.ts';
 
 /** A specification may define this record, in place of the option. */
 const DEFINITION = 'UnloggedBefore';
+
+/** The states after each of some missing steps. */
+type Path = readonly State[];
+
+/** What this search needs from the evaluator, which owns it. */
+interface Evaluator {
+  readonly actions: Actions;
+  readonly variables: readonly string[];
+  readonly signatures: ReadonlyMap<string, Signature>;
+  setsIn(states: readonly State[]): readonly number[];
+  statesOf(entry: Entry, state: State): readonly State[];
+  wrongVariables(entry: Entry, state: State): ReadonlyMap<number, Mismatch>;
+}
+
+const MAX_PATHS = 10_000;
 
 export class MissingSteps {
   /** For each action that follows a crash, the most steps that may be missing before it. */
@@ -46,19 +67,82 @@ export class MissingSteps {
     return this.limits.get(action ?? '') ?? 0;
   }
 
-  /** The actions that could change a variable in which a restart's line differs from a state. */
-  actionsBefore(restart: Entry, state: State): readonly string[] {
-    const { evaluator } = this;
-    const wrong = evaluator.wrongVariables(restart, state);
-    return evaluator.actions.changing([...wrong.keys()]).filter((name) => !this.limits.has(name));
+  /**
+   * Offers the paths of missing steps before a restart, in groups, until `accept` takes a group.
+   * @returns false if it takes none
+   * @throws Unknown
+   */
+  tryPaths(restart: Entry, start: State, accept: (paths: readonly Path[]) => boolean): boolean {
+    const limit = this.limitBefore(restart.action);
+    if (limit === 0) return false;
+    const shownIn = (state: State): string =>
+      restart.seen.map(({ variable }) => state[variable]).join();
+    const known = new Set([shownIn(start)]);
+
+    const follow = (first: readonly Path[], isLastResort: boolean): boolean => {
+      let paths = first;
+      while (paths[0] !== undefined && paths[0].length < limit) {
+        const longer = paths.flatMap((path) =>
+          this.statesBefore(restart, path.at(-1) ?? start).flatMap((state) => {
+            const isNew = known.size < known.add(shownIn(state)).size;
+            return isNew || !isLastResort ? [[...path, state]] : [];
+          }),
+        );
+        paths = uniqueBy(longer, (path) => String(path.at(-1)));
+        if (paths.length > MAX_PATHS)
+          throw unknownAt(restart, `may follow more than ${MAX_PATHS} sequences of missing steps`);
+        if (accept(paths.filter((path) => this.mayFit(restart, path.at(-1) ?? start)))) return true;
+      }
+      return false;
+    };
+    return follow([[]], false) || (limit > 1 && follow(this.unseenSteps(restart, start), true));
   }
 
-  /** The states after one missing step. @throws Unknown */
-  statesBefore(restart: Entry, state: State): readonly State[] {
+  /** The actions that a missing step may have. */
+  get actions(): readonly string[] {
+    return this.changing([...this.evaluator.variables.keys()]);
+  }
+
+  private changing(variables: readonly number[]): readonly string[] {
+    return this.evaluator.actions.changing(variables).filter((name) => !this.limits.has(name));
+  }
+
+  /** A restart may have many steps, so this first compares the variables that it keeps. */
+  private mayFit(restart: Entry, state: State): boolean {
+    const { evaluator } = this;
+    return [...evaluator.wrongVariables(restart, state).keys()].every((variable) =>
+      evaluator.actions.mayChange(restart.action ?? '', variable),
+    );
+  }
+
+  /** The states after one step that changes a variable in which the line differs. */
+  private statesBefore(restart: Entry, state: State): readonly State[] {
     const wrong = this.evaluator.wrongVariables(restart, state);
-    const states = this.actionsBefore(restart, state)
-      .flatMap((action) => this.stepsOf(action, restart, state, [...wrong.values()]))
-      .filter((to) => [...wrong.keys()].some((v) => to[v] !== state[v]));
+    return this.statesChanging([...wrong.keys()], restart, state, [...wrong.values()]);
+  }
+
+  /** The steps that change only what the line does not show. Sending a message does not count. */
+  private unseenSteps(restart: Entry, state: State): readonly Path[] {
+    const { evaluator } = this;
+    const shown = restart.seen.map(({ variable }) => variable);
+    const sets = evaluator.setsIn([state]);
+    const unseen = [...evaluator.variables.keys()].filter(
+      (v) => !shown.includes(v) && !(sets.includes(v) && evaluator.actions.isMonotonic(v)),
+    );
+    return this.statesChanging(unseen, restart, state, [])
+      .filter((to) => shown.every((v) => to[v] === state[v]))
+      .map((to) => [to]);
+  }
+
+  private statesChanging(
+    variables: readonly number[],
+    restart: Entry,
+    state: State,
+    wrong: readonly Mismatch[],
+  ): readonly State[] {
+    const states = this.changing(variables)
+      .flatMap((action) => this.stepsOf(action, restart, state, wrong))
+      .filter((to) => variables.some((v) => to[v] !== state[v]));
     return uniqueBy(states, String);
   }
 

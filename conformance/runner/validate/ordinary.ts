@@ -73,6 +73,9 @@ export class OrdinaryLog {
     if (!isMerged) this.streams = inFileOrder(only);
     const refused = isMerged ? this.survey() : undefined;
     const { at, ...result } = refused ?? this.withSuspects(this.decide());
+    const doubt = this.streams.hasOtherClocks ? this.otherClockDoubt(result.verdict) : undefined;
+    if (doubt !== undefined)
+      return { ...result, verdict: 'incomplete', message: doubt, at: undefined };
     return {
       ...result,
       at: at && { ...at, group: this.group, ...(at.advice === undefined && this.skewAdvice()) },
@@ -101,6 +104,16 @@ export class OrdinaryLog {
       untakenActions: [],
     };
     return { ...outcome, events: 0, actions: new Map(), omissions };
+  }
+
+  /** A small number may be a duration, so it decides only if the dates give the same verdict. */
+  private otherClockDoubt(verdict: ValidationResult['verdict']): string | undefined {
+    if (verdict === 'incomplete') return undefined;
+    const options = { ...this.options, skipsCounters: true };
+    const other = new OrdinaryLog(this.files, this.logs, this.group, options).run(this.onProgress);
+    if (other.verdict === verdict) return undefined;
+    const fields = [summariesOf(this.streams), other.streams].map((all) => all?.[0]?.clock?.field);
+    return `the lines have two times, ${fields.join(' and ')}, which give different verdicts; name the right one with --time`;
   }
 
   private skewAdvice(): Pick<Unexplained, 'advice'> | undefined {

@@ -12,6 +12,13 @@ const END = 100;
 /** The most words that are remembered, because a log may have new ones in every line. */
 const MAX_WORDS = 1000;
 
+/** The path of the start of a line, where docker compose and kubectl name the server. */
+export const FIRST_WORD = '@first-word';
+
+export function firstWord(prefix: string): string | undefined {
+  return /^\s*\[?([^\s\]|]+)/.exec(prefix)?.[1];
+}
+
 export class Prefixes {
   private readonly holdsAction: boolean;
   /** The words that precede a message with JSON, such as a logger's name. */

@@ -137,6 +137,8 @@ export interface StreamSummary {
         readonly precision: number;
         readonly first: string;
         readonly last: string;
+        /** True if all other streams end long before it, or begin long after it. */
+        readonly isApart: boolean;
       }
     | undefined;
 }

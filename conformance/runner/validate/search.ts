@@ -166,18 +166,19 @@ export class Search {
 
   /** Adds the candidates to which a line leads. @returns false if there are none */
   private extend(from: Candidate, advance: Advance, after: Candidates): boolean {
-    const { missingSteps } = this.evaluator;
     const { entry } = advance;
-    let level: readonly Candidate[] = [from];
-    for (let missing = 0; ; missing++) {
-      if (level.filter((one) => this.extendAtOnce(one, advance, after)).length > 0) return true;
-      if (missing === missingSteps.limitBefore(entry.action)) return false;
-      const earlier: Candidates = new Map();
-      for (const one of level)
-        for (const state of missingSteps.statesBefore(entry, one.state))
-          this.add(earlier, this.moved(one, state, entry, one.cut), entry);
-      level = [...earlier.values()];
-    }
+    const fitsAfter = (path: readonly State[]): boolean => {
+      const last = path.reduce((one, state) => this.moved(one, state, entry, one.cut), from);
+      return this.extendAtOnce(last, advance, after);
+    };
+    return (
+      this.extendAtOnce(from, advance, after) ||
+      this.evaluator.missingSteps.tryPaths(
+        entry,
+        from.state,
+        (paths) => paths.filter(fitsAfter).length > 0,
+      )
+    );
   }
 
   private extendAtOnce(from: Candidate, { entry, cut }: Advance, after: Candidates): boolean {

@@ -13,7 +13,7 @@ import type { Evaluator } from './evaluator.ts';
 import { EventReader } from './events.ts';
 import type { LogSource } from './text/lines.ts';
 import type { LoggerLine } from './text/logger-lines.ts';
-import { timeOf, USUAL_SOURCES } from './text/times.ts';
+import { COUNTER, timeOf, USUAL_SOURCES } from './text/times.ts';
 import { type Zone, zoneNamed } from './text/zones.ts';
 
 export interface TimeOptions {
@@ -21,7 +21,9 @@ export interface TimeOptions {
   readonly merge?: boolean | undefined;
   /** The most milliseconds by which the clocks of two servers differ. */
   readonly skew?: number | undefined;
-  /** The path of the field with a line's time. */
+  /** Takes a small number for a duration, and not for a time. */
+  readonly skipsCounters?: boolean;
+  /** The path of the field with a line's time, or several paths with `|` between them. */
   readonly time?: string | undefined;
   /** The path of the field with a line's server. */
   readonly server?: string | undefined;
@@ -56,6 +58,8 @@ export interface Stream {
 export interface Streams {
   readonly logs: readonly LogSource[];
   readonly streams: readonly Stream[];
+  /** True if a small number was chosen as the time, although every stream has a date too. */
+  readonly hasOtherClocks?: boolean;
 }
 
 /** The streams of a run that is one file in the order of its steps. */
@@ -77,13 +81,13 @@ class PartSurvey implements Part {
   hasTime = false;
   /** Says which line has ruled out the last clock. */
   problem: string | undefined;
-  private readonly path: string | undefined;
+  private readonly options: TimeOptions;
   private readonly zone: Zone | undefined;
 
-  constructor(log: LogSource, server: string, path: string | undefined, zone: Zone | undefined) {
+  constructor(log: LogSource, server: string, options: TimeOptions, zone: Zone | undefined) {
     this.log = log;
     this.server = server;
-    this.path = path;
+    this.options = options;
     this.zone = zone;
   }
 
@@ -112,9 +116,9 @@ class PartSurvey implements Part {
   }
 
   private clocksOf(line: LoggerLine): readonly Clock[] {
-    return (this.path === undefined ? USUAL_SOURCES : [this.path]).flatMap((source) => {
+    return (this.options.time?.split('|') ?? USUAL_SOURCES).flatMap((source) => {
       const time = timeOf(line, source);
-      if (time === undefined) return [];
+      if (time === undefined || (time.form === COUNTER && this.options.skipsCounters)) return [];
       const { form, hasZone, precision } = time;
       return { source, form, hasZone, precision, zone: hasZone ? undefined : this.zone };
     });
@@ -123,9 +127,9 @@ class PartSurvey implements Part {
   private problemAt(line: LoggerLine, clock: Clock | undefined): string {
     const start = `${this.log.name}:${line.line}: the files cannot be merged, because`;
     if (clock === undefined)
-      return this.path === undefined
+      return this.options.time === undefined
         ? `${start} no time was found in this line; name its field with --time`
-        : `${start} ${this.path} is not a time in this line`;
+        : `${start} ${this.options.time} is not a time in this line`;
     const time = timeOf(line, clock.source);
     const here = time === undefined ? 'no time' : formText(time);
     return `${start} ${clock.source} changes its form here, from "${formText(clock)}" to "${here}"; name another field with --time, or each line's server with --server`;
@@ -151,8 +155,10 @@ export function surveyOf(
       const part = getOrCompute(own, server, () => {
         if (servers.add(server).size > MAX_STREAMS)
           throw usageError(`--server ${options.server} names more than ${MAX_STREAMS} servers`);
-        const zone = zones.get(server || log.name) ?? zones.get(log.name) ?? zones.get('');
-        return new PartSurvey(log, server, options.time, zone);
+        const zone = [server || log.name, ...namesOf(log), '']
+          .map((of) => zones.get(of))
+          .find(Boolean);
+        return new PartSurvey(log, server, options, zone);
       });
       part.add(line);
       onLine();
@@ -167,9 +173,14 @@ export function surveyOf(
   const problem = parts.find((part) => part.problem !== undefined)?.problem;
   if (problem !== undefined) throw usageError(problem);
 
-  const streams = [...groupBy(parts, nameOf).values()].flatMap(streamsOf);
-  requireUsed(zones, streams);
-  return { logs, streams };
+  const streams = [...groupBy(parts, nameOf).values()].flatMap(streamOf);
+  requireUsed(zones, { logs, streams });
+  const isCounter = (times: Times | undefined): boolean => times?.clock.form === COUNTER;
+  const hasOtherClocks =
+    options.time === undefined &&
+    parts.some(({ clocks }) => isCounter(clocks[0])) &&
+    parts.every(({ clocks }) => !clocks.every(isCounter));
+  return { logs, streams, hasOtherClocks };
 }
 
 /**
@@ -198,26 +209,23 @@ function nameOf({ server, log }: Part): string {
   return server || log.name;
 }
 
-/**
- * Joins the files of one server, such as rotated ones. They stay apart if they have different
- * clocks or overlap, as stdout and stderr do.
- */
-function streamsOf(parts: readonly PartSurvey[]): readonly Stream[] {
+/** Joins the files of one server, such as rotated ones. @throws TlaError `usage` */
+function streamOf(parts: readonly PartSurvey[]): Stream | [] {
   const timed = parts
     .flatMap((part) => (part.clocks[0] === undefined ? [] : { part, times: part.clocks[0] }))
     .sort((a, b) => Number(a.times.first - b.times.first || a.times.last - b.times.last));
   const [oldest, ...rest] = timed;
   if (oldest === undefined) return [];
 
-  let joined: Times | undefined = oldest.times;
-  for (const { times } of rest) joined = joined && followedBy(joined, times);
-  if (joined !== undefined)
-    return [{ name: nameOf(oldest.part), parts: timed.map(({ part }) => part), times: joined }];
-  return timed.map(({ part, times }) => ({
-    name: `${part.server} in ${part.log.name}`,
-    parts: [part],
-    times,
-  }));
+  const name = nameOf(oldest.part);
+  const times = rest.reduce((before, { part, times }) => {
+    const joined = followedBy(before, times);
+    if (joined !== undefined) return joined;
+    throw usageError(
+      `The times do not say where ${part.log.name} belongs among the files of the server ${name}, because they overlap or have different clocks; join these files in their order`,
+    );
+  }, oldest.times);
+  return { name, parts: timed.map(({ part }) => part), times };
 }
 
 function followedBy(a: Times, b: Times): Times | undefined {
@@ -233,9 +241,17 @@ function followedBy(a: Times, b: Times): Times | undefined {
   };
 }
 
-function requireUsed(zones: ReadonlyMap<string, Zone>, streams: readonly Stream[]): void {
+/** The names by which `--zone` may mean a file. */
+function namesOf({ name }: LogSource): readonly string[] {
+  return [name, name.replace(/.*[\\/]/, '')];
+}
+
+/** A zone may be meant for a server that has logged nothing this time. */
+function requireUsed(zones: ReadonlyMap<string, Zone>, run: Streams): void {
+  const { streams } = run;
+  const idle = idleLogs(run).flatMap((log) => ['', ...namesOf(log)]);
   for (const [of, zone] of zones) {
-    if (streams.length === 0 || streams.some(({ times }) => times?.clock.zone === zone)) continue;
+    if (idle.includes(of) || streams.some(({ times }) => times?.clock.zone === zone)) continue;
     const local = streams.flatMap(({ name, times }) => (times?.clock.hasZone ? [] : name));
     const why =
       local.length === 0

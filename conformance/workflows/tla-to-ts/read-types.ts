@@ -3,7 +3,7 @@
  * the code keeps its data in its own way: see "Values" in docs/bindings.md.
  */
 import { isNilName } from '../../runner/index.ts';
-import type { FunctionShape, Shape, Variant } from './learn.ts';
+import type { FunctionShape, SequenceShape, Shape, Variant } from './learn.ts';
 import { propertyName } from './syntax.ts';
 
 /**
@@ -38,11 +38,19 @@ export function readType(whole: Shape): string {
   function collections({ set, sequence, fn, records }: Shape): readonly string[] {
     return [
       ...(set === undefined ? [] : [`$Set<${typeOf(set)}>`]),
-      // A function over 1..n is a sequence too. An array's type seldom says that it is a tuple.
-      ...(sequence === undefined ? [] : [`$Sequence<${typeOf(sequence.item)}>`]),
+      ...(sequence === undefined
+        ? []
+        : [sequenceType(sequence, fn !== undefined || records.size > 0)]),
       ...(fn === undefined ? [] : functionTypes(fn)),
       ...[...records.values()].flatMap(recordTypes),
     ];
+  }
+
+  /** An array's type seldom says that it is a tuple, so all positions have one type. */
+  function sequenceType({ lengths, item }: SequenceShape, mayBeFunction: boolean): string {
+    // An empty function is a sequence too.
+    const isEmptyFunction = mayBeFunction && lengths.size === 1 && lengths.has(0);
+    return isEmptyFunction ? '$Set<never>' : `$Sequence<${typeOf(item)}>`;
   }
 
   function functionTypes({ key, value }: FunctionShape): readonly string[] {

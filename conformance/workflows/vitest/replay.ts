@@ -25,7 +25,7 @@ import {
   verdictLine,
   verdictText,
 } from '../../runner/index.ts';
-import { type Catalogue, isLive, Session } from '../../runner/index-node.ts';
+import { blindSpots, type Catalogue, Session } from '../../runner/index-node.ts';
 import { getOrCompute, once } from '../../support/index.ts';
 import { traceReport } from '../conform/explain-trace.ts';
 import { catalogueFor } from '../conform/load.ts';
@@ -304,21 +304,6 @@ class EarlierTests {
   }
 }
 
-/** A passing test prints no verdict, so this says what the code itself has kept from comparison. */
-function omissionWarner(): (binding: AnyBinding, report: ModelReport) => void {
-  const shown = new Set<string>();
-  return (binding, { result }) => {
-    const { notCompared = [] } = result.live ?? {};
-    if (!isLive(binding) || binding.live.omit !== undefined || result.verdict !== 'identical')
-      return;
-    if (notCompared.every((path) => shown.has(path))) return;
-    for (const path of notCompared) shown.add(path);
-    process.emitWarning(
-      `${binding.protocol}: not compared, because \`read\` leaves it out: ${notCompared.join(', ')}. If that is no bug, add \`omit: ${JSON.stringify(notCompared)}\` to the binding`,
-    );
-  };
-}
-
 async function replayerFor<S, A extends Tagged, V extends string>(
   subject: Subject<S, A, V>,
   options: ReplayOptions,
@@ -334,14 +319,17 @@ async function replayerFor<S, A extends Tagged, V extends string>(
     (text) => process.emitWarning(text),
   );
   const task = { mode: 'replay', files: [], leftOut: [], config } as const;
-  const warnOfOmissions = omissionWarner();
+  const warned = new Set<string>();
   const replayAll = async (traces: readonly TraceInFile[]): Promise<readonly ModelReport[]> => {
     const reports: ModelReport[] = [];
     for (const trace of traces)
       for (const replayed of await session.replay(trace)) {
         const run = { cwd, colors: false, catalogue, argument: '', task };
         const report = traceReport(run, replayed, true);
-        warnOfOmissions(('on' in replayed ? replayed.on.about.selected : replayed).binding, report);
+        const { binding } = 'on' in replayed ? replayed.on.about.selected : replayed;
+        const { verdict, live } = report.result;
+        for (const text of verdict === 'identical' ? blindSpots(binding, live) : [])
+          if (warned.size < warned.add(text).size) process.emitWarning(text);
         reports.push(report);
       }
     return reports;

@@ -1,4 +1,6 @@
 /** `lockstep validate` with the logs of killed servers, and with folders of logs. */
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Folder } from './support.ts';
@@ -19,10 +21,11 @@ Short == \\A i \\in Node : Len(disk[i]) < 2
   'Short.cfg': 'INIT Init NEXT Next CONSTANTS Node = {a, b} Value <- Nat INVARIANT Short',
 };
 
-async function validate(files: Record<string, string | Uint8Array>, line: string) {
+async function validate(files: Record<string, string | Uint8Array>, line: string, link?: string) {
   const folder = new Folder();
   onTestFinished(() => folder.remove());
   folder.write({ ...SPEC, ...files } as Record<string, string>);
+  if (link !== undefined) symlinkSync('a.log', join(folder.path, link));
   const words = ['validate', ...line.split(' '), '--spec', 'M.tla', '--workers', '1'];
   const { code, out, err } = await folder.run(words);
   return { code, text: (out + err).replace(/\s+/g, ' ') };
@@ -133,10 +136,20 @@ describe('a folder', () => {
     expect(await validate(files, 'run --merge')).toEqual(result(21, `${name} may have events`));
   });
 
+  it('gets no pass if a log is compressed under its plain name', async () => {
+    const files = { 'run/a.log': good, 'run/b.log': gzipSync(bad) };
+    expect(await validate(files, 'run --merge')).toEqual(result(1, 'is compressed'));
+  });
+
+  it('has each log once, although a link leads to it', async () => {
+    const files = { 'run/a.log': log(write(1), restart([1])) };
+    expect(await validate(files, 'run --merge', 'run/current.log')).toEqual(result(0, '2 lines'));
+  });
+
   it('may have other files, which are named', async () => {
     const files = { 'a.log': good, 'idle.ndjson': '', 'package.json': '{\n  "name": "x"\n}\n' };
     const found = await validate(files, '. --merge');
-    expect(found).toEqual(result(0, 'not read as logs: M.cfg, M.tla, Short.cfg, package.json'));
+    expect(found).toEqual(result(0, 'not read as logs: package.json, M.cfg, M.tla, Short.cfg'));
     expect(found).toEqual(result(0, 'no step was taken in idle.ndjson'));
   });
 });
@@ -161,4 +174,41 @@ it('warns if the time goes back in a file that is checked in its own order', asy
   expect(await validate(files, 'log')).toEqual(result(0, 'the time goes back at log:2'));
   expect(await validate(files, 'log --merge')).toEqual(result(21, '2 ms older'));
   expect(await validate(files, 'log --skew 2')).toEqual(result(0, 'no lines were swapped'));
+});
+
+describe('in a merged run', () => {
+  const at = (second: number, fields: object) =>
+    JSON.stringify({ timestamp: `2026-06-01T09:00:0${second}.000Z`, ...fields });
+  const late = { action: 'Write', i: 'b', v: 1 };
+
+  it('a duration does not order the lines alone', async () => {
+    const files = {
+      a: log(at(1, { time: 9, action: 'Close' })),
+      b: log(at(2, { ...late, time: 3 })),
+    };
+    expect(await validate(files, 'a b --merge')).toEqual(result(21, 'time and timestamp'));
+    expect(await validate(files, 'a b --time ts|timestamp')).toEqual(result(20));
+  });
+
+  it("a server's files are not interleaved", async () => {
+    const files = { a: log(write(1), write(3)), b: log(write(2)) };
+    expect(await validate(files, 'a b --server i')).toEqual(result(1, 'join these files'));
+  });
+
+  it('the first word may be an omitted argument', async () => {
+    const files = {
+      log: log(
+        `a | ${at(1, { action: 'Write', v: 1 })}`,
+        `b | ${at(2, { action: 'Restart', i: 'b', disk: [1] })}`,
+      ),
+    };
+    const line = 'log --server @first-word';
+    expect(await validate(files, line)).toEqual(result(21, "--field 'i=i|@first-word'"));
+    expect(await validate(files, `${line} --field i=i|@first-word`)).toEqual(result(20));
+  });
+
+  it('a stream that is far from the others gets a warning', async () => {
+    const files = { a: log(at(1, late)), b: log(at(2, late).replace('T09', 'T11')) };
+    expect(await validate(files, 'a b --merge')).toEqual(result(0, 'far from all others'));
+  });
 });

@@ -78,6 +78,18 @@ it.each<[string, readonly Step[]]>([
       ['Restart', 1, { currentTerm: 2, votedFor: 2 }],
     ],
   ],
+  [
+    'a response and a stored commit without their lines',
+    [NO_OP, send(1, 2), accept(1, 1), ['Restart', 1, { commitIndex: 2, log: [ENTRY, EMPTY] }]],
+  ],
+  [
+    'a won election and its first entry without their lines',
+    [
+      ...RIVAL,
+      vote(true),
+      ['Restart', 2, { state: 'Follower', log: [ENTRY, { term: 2, value: null }] }],
+    ],
+  ],
   ['a response that lowers matchIndex', [['AcknowledgeCommitted', 2, { j: 1 }], match(0)]],
 ])('allows %s', async (_, steps) => {
   expect(await validateAfterExample(steps)).toMatchObject({ code: 0 });

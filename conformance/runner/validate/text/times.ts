@@ -47,9 +47,9 @@ const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', '
 
 const DATE = String.raw`(?<year>\d{4})[-/](?<month>\d\d)[-/](?<day>\d\d)[Tt ]`;
 const SYSLOG_DATE = String.raw`(?<monthName>${MONTHS.join('|')}) {1,2}(?<syslogDay>\d\d?) `;
-const CLOCK = String.raw`(?<hour>[01]?\d|2[0-3]):(?<minute>[0-5]\d):(?<second>[0-5]\d|60)(?:[.,](?<fraction>\d+))?`;
-const OFFSET = String.raw` ?(?<sign>[+-])(?<zoneHour>[01]\d|2[0-3])(?::?(?<zoneMinute>[0-5]\d))?`;
-const TIME = String.raw`(?:${DATE}|${SYSLOG_DATE})?${CLOCK}(?<zone>[Zz]|${OFFSET}| (?:UTC|GMT)(?![+-]))?`;
+const CLOCK = String.raw`(?<hour>[01]?\d|2[0-3]):(?<minute>[0-5]\d):(?<second>[0-5]\d|60)(?:[.,](?<fraction>\d+))?(?:\s?(?<half>[AP]M|[ap]m)\b)?`;
+const OFFSET = String.raw` ?(?<sign>[+-])(?<zoneHour>[01]\d|2[0-3]|(?<=(?:UTC|GMT).)\d)(?::?(?<zoneMinute>[0-5]\d))?`;
+const TIME = String.raw`(?:${DATE}|${SYSLOG_DATE})?${CLOCK}(?<zone>[Zz]|(?: ?(?:UTC|GMT))?${OFFSET}| (?:UTC|GMT)(?![+-]))?`;
 /** Go's `Time.String` adds the zone's name and the monotonic clock after the offset. */
 const GO_SUFFIX = String.raw`(?<=[+-]\d{4}) [\w+-]+(?: m=[+-][\d.]+)?`;
 const WHOLE_TIME = new RegExp(`^${TIME}(?: UTC| GMT|${GO_SUFFIX})?$`);
@@ -144,7 +144,9 @@ function timeOfParts(
 
   const { hour, minute, second, fraction = '', sign, zoneHour = 0, zoneMinute = 0 } = parts;
   const offset = (sign === '-' ? -1 : 1) * (Number(zoneHour) * 60 + Number(zoneMinute));
-  const whole = date.setUTCHours(Number(hour), Number(minute) - offset, Number(second));
+  const half = parts.half?.toUpperCase();
+  const hours = half === undefined ? Number(hour) : (Number(hour) % 12) + (half === 'PM' ? 12 : 0);
+  const whole = date.setUTCHours(hours, Number(minute) - offset, Number(second));
   const withoutYear = monthName === undefined ? 'time of day' : 'date without a year';
   return {
     nanoseconds: BigInt(whole) * MILLISECOND + billionths(fraction),

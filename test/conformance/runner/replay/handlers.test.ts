@@ -111,6 +111,11 @@ describe("the arguments in TLC's trace", () => {
     );
   });
 
+  test('also fill an action that actionOf only names', async () => {
+    const binding = traceBinding({ ...adder(), parameters, actionOf: () => ({ type: 'Add' }) });
+    await expectReplay(binding, tlcTrace(['Add(2)', 2]));
+  });
+
   test('are no reason to blame the code if they have no names', async () => {
     await expect(expectReplay(traceBinding(adder()), tlcTrace(['Add(2)', 2]))).rejects.toThrow(
       "the binding's `parameters` has no names for it",
@@ -195,6 +200,22 @@ describe('a step that Quint calls step', () => {
     await expectReplay(binding, trace());
     expect(warned.mock.calls).toEqual([[expect.stringContaining('`actionOf` fails')]]);
   });
+});
+
+test('a passing test warns of a call that has not returned, and of inferred steps', async () => {
+  const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warned.mockRestore());
+  const binding = traceBinding({
+    create: () => ({ x: 0 }),
+    handlers: { Add: (s) => new Promise(() => s.x++) },
+    actions: () => [{ type: 'Add' }],
+    read: (s) => s,
+  });
+  await expectReplay(binding, tlcTrace(['Next', 1]));
+  expect(warned.mock.calls).toEqual([
+    [expect.stringContaining('Swapped actions or arguments would pass')],
+    [expect.stringContaining('A call that never returns would pass')],
+  ]);
 });
 
 test('a handler moves the time', async () => {

@@ -188,6 +188,10 @@ describe('with omit', () => {
     await expect(replay(accounts, lost, ['v[*].b'])).rejects.toThrow('v.bob: the trace has');
   });
 
+  test("a map's keys cannot be listed", () => {
+    expect(() => replay(accounts, [{}, {}], ['v[*]'])).toThrow('cannot be left out');
+  });
+
   test('a listed field must not be returned', async () => {
     await expect(replay([ab0, ab1], [ab0, ab1], ['v.b'])).rejects.toThrow('although `omit` lists');
   });

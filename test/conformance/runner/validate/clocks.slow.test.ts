@@ -168,9 +168,11 @@ it('a wrong run passes only within the stated skew and precision, and a right ru
     try {
       result = new OrdinaryLog(files, logs, 0, { merge: true, skew, server, zone }).run();
     } catch (error) {
-      expect({ isDeclared, error: String(error) }).toEqual({
+      // Two files of one server may have only lines with the same time.
+      const isTie = layout === 'rotated' && String(error).includes('join these files');
+      expect({ isDeclared: isDeclared && !isTie, error: String(error) }).toEqual({
         isDeclared: false,
-        error: expect.stringContaining('--server'),
+        error: expect.stringMatching(/--server|join these files/),
       });
       return void outcomes.add('refused');
     }

@@ -3,8 +3,8 @@
  *
  *     lockstep codegen spec/BoundedQueue.tla --live --out types.ts
  *
- * Names, and the order of parameters, are those of the specification. The shapes of values are
- * those that occur in all 219 reachable states of that model.
+ * Names, and the order of parameters, are those of the specification. The shapes of values are those that occur in all
+ * 219 reachable states of that model.
  */
 
 /** An element of Producer; in this model p1, p2. */
@@ -29,9 +29,7 @@ export interface State {
   readonly received: Readonly<Record<Producer, number>>;
 }
 
-/**
- * The actions in the order of the next-state relation, with the names of their parameters in order.
- */
+/** The actions in the order of the next-state relation, with the names of their parameters in order. */
 export const ACTIONS = {
   Put: ['p'],
   Take: [],

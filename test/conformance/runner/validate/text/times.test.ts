@@ -10,6 +10,9 @@ it.each([
   ['2024-05-05 23:08:09.5 -0800 PST m=+0.01', TIME],
   ['2024-05-06 07:08:09,500', TIME],
   ['2024/05/06 07:08:09', TIME - 500_000_000n],
+  ['12:01:02.5 AM', 62_500_000_000n],
+  ['2024-05-06 7:08:09.5 PM GMT+1200', TIME],
+  ['2024-05-06 09:08:09.5 UTC+2', TIME],
   ['00:01:02.5', 62_500_000_000n],
   [1714979289.500001, TIME + 1000n],
   [1714979289500, TIME],
@@ -21,18 +24,12 @@ it.each([
   expect(timeOf({ line: 1, data: { ts }, prefix: '' }, 'ts')?.nanoseconds).toBe(time),
 );
 
-it.each([
-  '',
-  '5ms',
-  '2024-02-30T00:00:00Z',
-  '25:00:00',
-  '07:08:09 PM',
-  '2024-05-06 07:08:09 PST',
-  null,
-  -1,
-])('%j is no time', (time) => {
-  expect(timeOf({ line: 1, data: { time }, prefix: '' }, 'time')).toBeUndefined();
-});
+it.each(['', '5ms', '2024-02-30T00:00:00Z', '25:00:00', '2024-05-06 07:08:09 PST', null, -1])(
+  '%j is no time',
+  (time) => {
+    expect(timeOf({ line: 1, data: { time }, prefix: '' }, 'time')).toBeUndefined();
+  },
+);
 
 it.each([
   ['web-1  | 2024-05-06T07:08:09.5Z ', TIME],
