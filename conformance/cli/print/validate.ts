@@ -222,6 +222,7 @@ function validateVerdict(report: ValidateReport): Verdict {
   const parts = report.ordinary === undefined ? 'groups' : 'separate runs';
   const size = `${counted(report.events, unit)}${of}${groups.length < 2 ? '' : ` in ${groups.length} ${parts}`}`;
   const unseen = [...new Set(groups.flatMap((g) => g.omissions?.unseenVariables ?? []))];
+  const unseenArguments = [...new Set(groups.flatMap((g) => g.omissions?.unseenParameters ?? []))];
   const afterCrash = Object.entries(groups[0]?.omissions?.unloggedBefore ?? {}).map(
     ([action, steps]) =>
       groups.some(({ actions }) => actions.has(action)) &&
@@ -237,6 +238,10 @@ function validateVerdict(report: ValidateReport): Verdict {
       ...orderAssumptions(verdict === 'incomplete' ? [] : (groups[0]?.streams ?? []), skew ?? 0),
       unlogged > 0 && `up to ${counted(unlogged, 'unlogged step')} may precede each line`,
       ...afterCrash,
+      verdict === 'unexplained' &&
+        afterCrash.length > 0 &&
+        (groups[0]?.streams?.length ?? 0) > 1 &&
+        'no crash has lost the line of a step that others have seen (flush the log before sending)',
     ),
     fact('Warning', ...groups.map((g) => orderWarning(g, report.runs?.[g.group]?.[0], skew))),
     fact(
@@ -244,6 +249,9 @@ function validateVerdict(report: ValidateReport): Verdict {
       verdict === 'explained' &&
         unseen.length > 0 &&
         `${unseen.join(', ')}, which no line of a log showed`,
+      verdict === 'explained' &&
+        unseenArguments.length > 0 &&
+        `${unseenArguments.join(', ')}, so any argument was allowed (--field names one)`,
     ),
     fact('Limits', skipped > 0 && 'some input was skipped'),
     ...(verdict === 'explained' ? propertyFacts(checksOf(report)) : []),

@@ -494,6 +494,8 @@ export class Scheduler {
     this.seen.isAsync ||=
       settings.firesTimers && (clock.timers.size > 0 || this.seen.longestFired >= 0);
     if (settings.overlap === undefined) {
+      for (const { delay } of clock.timers.values())
+        this.seen.longestIdle = Math.max(this.seen.longestIdle, delay);
       if (settings.comparesResults) this.keepResult();
       return { ...effects, ...this.closeGroup() };
     }

@@ -12,6 +12,9 @@ const UNFIRED_TIMERS =
 /** The start of the text about calls that did not return in their own step. */
 export const WAITING_CALLS = 'comparing when the waiting calls of';
 
+/** The end of the text about a timer that has never fired. */
+export const IDLE_TIMER = 'because no call waited for it';
+
 export class Seen {
   /** Set once a call has left something to run later, so that calls could overlap. */
   isAsync = false;
@@ -23,6 +26,8 @@ export class Seen {
    */
   longestFired = -1;
   longestLeft = -1;
+  /** Without overlapping calls, the longest delay of a timer that was pending after a call. */
+  longestIdle = -1;
   /**
    * The types of the actions that have moved the time, that have returned a value, and that have
    * waited for a later action.
@@ -48,6 +53,10 @@ export class Seen {
       firesTimers &&
         longestLeft > this.longestFired &&
         `a timer of ${longestLeft} ms, because shorter timers always came first`,
+      firesTimers &&
+        !hasOverlap &&
+        this.longestIdle > this.longestFired &&
+        `a timer of ${this.longestIdle} ms, ${IDLE_TIMER}`,
       usesTimers && !isTimeFrozen && lateness === undefined && 'late timers (`lateTimers`)',
       heldBack.size > 0 &&
         `the calls of ${namesIn(heldBack)} that the binding holds back (\`world.skip\`)`,

@@ -48,7 +48,17 @@ function objectToJson(x: object, where: string, depth: number): Json {
   if (isAnyPromise(x)) throw new TlaError('config', `${where} contains a promise; await it first`);
   if ('toJSON' in x && typeof x.toJSON === 'function') return part(x.toJSON());
   if (isIterable(x)) return Array.from(x, part);
-  return Object.fromEntries(Object.entries(x).map(([name, value]) => [name, part(value)]));
+  const fields = Object.entries(x);
+  return fields.length === 0
+    ? withoutFields(x)
+    : Object.fromEntries(fields.map(([name, value]) => [name, part(value)]));
+}
+
+/** An error or a weak map shows no fields, but must not pass for an empty collection. */
+function withoutFields(x: object): Json {
+  const kind = Object.prototype.toString.call(x);
+  if (kind === '[object Object]') return {};
+  return kind === '[object Error]' ? String(x) : kind;
 }
 
 /** The integer that `{"#bigint": "123"}` stands for, as in ITF. It is a number if that is exact. */

@@ -3,7 +3,7 @@
  * trace has caused, and not the binding, because each may hide a bug.
  */
 import { isLive } from '../adapters/binding.ts';
-import { WAITING_CALLS } from '../adapters/seen.ts';
+import { IDLE_TIMER, WAITING_CALLS } from '../adapters/seen.ts';
 import type { AnyBinding } from '../compare/binding.ts';
 import type { LiveSummary } from '../compare/result.ts';
 import { INFERRED } from './plain-node.ts';
@@ -22,5 +22,9 @@ export function blindSpots(binding: AnyBinding, live: LiveSummary | undefined): 
     );
   for (const text of notTried.filter((one) => one.startsWith(WAITING_CALLS)))
     found.push(`not tried: ${text}. A call that never returns would pass`);
+  for (const text of notTried.filter((one) => one.endsWith(IDLE_TIMER)))
+    found.push(
+      `not tried: ${text}. What it does is unchecked until a step calls \`world.advance\``,
+    );
   return found.map((text) => `${binding.protocol}: ${text}`);
 }

@@ -1,5 +1,6 @@
 /** Reads the lines of a file that have something to compare, and counts the others. */
 import { usageError } from '../../checker/index.ts';
+import { counted } from '../../support/index.ts';
 import { suggestion } from '../compare/misfit.ts';
 import { unknownAt } from './entry.ts';
 import type { Evaluator } from './evaluator.ts';
@@ -10,7 +11,7 @@ import { type LogSource, noteTorn, refusal } from './text/lines.ts';
 import { type LoggerLine, loggerLines } from './text/logger-lines.ts';
 import { valueAt } from './text/times.ts';
 
-/** The most torn lines of unknown servers that may wait for a restart. */
+/** The most torn lines of one server, or of unknown ones, that may wait for a restart. */
 const MAX_TORN = 100;
 
 export interface LogEvent {
@@ -71,16 +72,29 @@ export class EventReader {
    */
   private *wholeLines(log: LogSource): Generator<LoggerLine, void, void> {
     const { mapping, missingSteps, signatures } = this.evaluator;
+    const advice =
+      this.serverPath === undefined
+        ? "; if several servers write to this file, name each line's server with --server"
+        : '';
     const refuse = ({ line }: Torn): Error =>
-      refusal(log, line, 'is not a JSON object, and no restart of its server follows it');
+      refusal(log, line, `is not a JSON object, and no restart of its server comes next${advice}`);
+    /** Each torn line of a known server may hide one of its missing steps. */
+    const requireAtMost = (
+      limit: number,
+      all: readonly Torn[],
+      server: string | undefined,
+    ): void => {
+      const own = all.filter((torn) => server !== undefined && torn.server === server);
+      if (own[0] === undefined || own.length <= limit) return;
+      const text = `is not a JSON object, and is the first of ${own.length} torn lines of its server, but --unlogged allows ${counted(limit, 'missing step')} here`;
+      throw refusal(log, own[0].line, text);
+    };
     let pending: readonly Torn[] = [];
     for (const line of loggerLines(log, mapping.mayBeEvent, missingSteps.hasRestarts)) {
       if (line.isTorn === true) {
         const server = this.serverOf({ ...line, data: {} });
         const own = pending.filter((torn) => torn.server === server);
-        // One crash tears one line.
-        if (own[0] !== undefined && (server !== undefined || own.length >= MAX_TORN))
-          throw refuse(own[0]);
+        if (own[0] !== undefined && own.length >= MAX_TORN) throw refuse(own[0]);
         pending = [...pending, { line: line.line, server }];
       }
       const action = pending.length === 0 ? undefined : mapping.actionIn(line);
@@ -93,6 +107,7 @@ export class EventReader {
           (torn) => torn.server === server || (isRestart && torn.server === undefined),
         );
         if (!isRestart && own[0] !== undefined) throw refuse(own[0]);
+        requireAtMost(missingSteps.limitBefore(action), own, server);
         for (const torn of own) noteTorn(log, torn.line);
         pending = pending.filter((torn) => !own.includes(torn));
       }
@@ -101,6 +116,7 @@ export class EventReader {
     }
     for (const torn of pending) {
       if (torn.server === undefined) throw refuse(torn);
+      requireAtMost(1, pending, torn.server);
       noteTorn(log, torn.line);
     }
   }

@@ -71,6 +71,8 @@ export function inFileOrder(log: LogSource): Streams {
 /** Each line is compared with the next line of every stream. */
 const MAX_STREAMS = 1000;
 
+const TIME_FORMS = 'A time is a text such as 2026-05-01T09:00:01.250Z, or a single number';
+
 class PartSurvey implements Part {
   readonly log: LogSource;
   readonly server: string;
@@ -128,8 +130,8 @@ class PartSurvey implements Part {
     const start = `${this.log.name}:${line.line}: the files cannot be merged, because`;
     if (clock === undefined)
       return this.options.time === undefined
-        ? `${start} no time was found in this line; name its field with --time`
-        : `${start} ${this.options.time} is not a time in this line`;
+        ? `${start} no time was found in this line; name its field with --time. ${TIME_FORMS}`
+        : `${start} ${this.options.time} is not a time in this line. ${TIME_FORMS}`;
     const time = timeOf(line, clock.source);
     const here = time === undefined ? 'no time' : formText(time);
     return `${start} ${clock.source} changes its form here, from "${formText(clock)}" to "${here}"; name another field with --time, or each line's server with --server`;

@@ -75,6 +75,7 @@ describe('a step whose line a crash has lost', () => {
     expect(await validate(files, line)).toEqual(result(0));
     const lost = { ...files, b: log(write(2, 'b'), restart([], 'b')) };
     expect(await validate(lost, line)).toEqual(result(20, 'b:2: Restart'));
+    expect(await validate(lost, line)).toEqual(result(20, 'flush the log'));
   });
 });
 
@@ -101,13 +102,29 @@ describe('a torn line', () => {
     },
   );
 
+  it('may be one of several, if as many steps may be missing', async () => {
+    const torn = event.slice(0, 20);
+    const files = { log: log(torn, torn, restart([7])) };
+    expect(await validate(files, line)).toEqual(result(1, 'allows 1 missing step'));
+    expect(await validate(files, 'log --unlogged Restart=2')).toEqual(result(0));
+    const atEnd = { log: log(write(1), torn, torn) };
+    expect(await validate(atEnd, 'log --unlogged Restart=2')).toEqual(result(1, 'log:2'));
+  });
+
   it('waits for the restart of its own server in a shared file', async () => {
     const lines = [`a | ${event.slice(0, 20)}`, `b | ${write(2, 'b')}`, `a | ${restart([7])}`];
     const shared = `${line} --server @first-word`;
     expect(await validate({ log: log(...lines) }, shared)).toEqual(result(0));
+    expect(await validate({ log: log(...lines) }, line)).toEqual(result(1, 'with --server'));
     const wrong = lines.with(1, `a | ${write(2)}`);
     expect(await validate({ log: log(...wrong) }, shared)).toEqual(result(1, 'no restart'));
   });
+});
+
+it('the verdict names an argument that no line showed', async () => {
+  expect(await validate({ log: log('{"action":"Restart"}') }, 'log')).toEqual(
+    result(0, 'i of Restart, so any argument was allowed'),
+  );
 });
 
 it('long values are shown at their first difference', async () => {

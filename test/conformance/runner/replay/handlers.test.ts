@@ -218,6 +218,41 @@ test('a passing test warns of a call that has not returned, and of inferred step
   ]);
 });
 
+test('a passing test warns of a timer that has never fired', async () => {
+  const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warned.mockRestore());
+  const binding = traceBinding({
+    create: () => ({ x: 0 }),
+    handlers: {
+      Add(s) {
+        s.x++;
+        setTimeout(() => s.x--, 5);
+      },
+    },
+    read: (s) => s,
+  });
+  await expectReplay(binding, tlcTrace(['Add', 1]));
+  expect(warned.mock.calls).toEqual([[expect.stringContaining('not tried: a timer of 5 ms')]]);
+});
+
+test.each([new Error('ENOENT'), new WeakMap(), /a/, new DOMException('no')])(
+  '%s does not pass for an empty collection',
+  async (wrong) => {
+    const trace = quintTrace(folder, [
+      ['init', { x: [1] }],
+      ['Clear', { x: [] }],
+    ]);
+    const clearing = (value: unknown) =>
+      traceBinding({
+        create: (): { x: unknown } => ({ x: [1] }),
+        handlers: { Clear: (s) => void Object.assign(s, { x: value }) },
+        read: (s) => s,
+      });
+    await expectReplay(clearing({}), trace);
+    await expect(expectReplay(clearing(wrong), trace)).rejects.toThrow('DIVERGENT');
+  },
+);
+
 test('a handler moves the time', async () => {
   const binding = traceBinding({
     create: () => ({ x: 0 }),
