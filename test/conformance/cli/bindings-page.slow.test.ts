@@ -125,6 +125,9 @@ test("the tutorial's pool passes, and its planted bug gives the report that the 
   const buggy = project(live);
   correct.write(files);
   buggy.write({ ...files, 'pool.ts': tutorial.block('// pool.ts').replace(` ${condition}`, '') });
+  const [, codegen = ''] = /^npx lockstep (codegen .*)$/m.exec(tutorial.text) ?? [];
+  for (const folder of [correct, buggy])
+    expect(await folder.run(codegen.split(' '))).toMatchObject({ code: 0 });
 
   await expect(compare(correct, 'guards', 'pool.binding.ts')).resolves.toMatchObject({
     states: 10,
