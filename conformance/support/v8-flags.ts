@@ -40,7 +40,7 @@ export const FEW_CORES_FLAGS: readonly string[] =
   availableParallelism() <= 2 ? [SCAVENGE_ALONE] : [];
 
 /**
- * V8 flags for `conform`. It checks many small models, and the optimized code of one model is
+ * V8 flags for `conform` and `replay`. They check small models, and the optimized code of one is
  * useless for the next, so V8 also inlines less and waits longer before it optimizes a large
  * function. Versions after Node.js 20 do the latter by themselves.
  */

@@ -61,6 +61,8 @@ export async function generateBehaviours(request: BehaviourRequest): Promise<Beh
   const question: Question = {
     ...model,
     checkDeadlock: false,
+    // The replay audits states of these behaviours, and reports only its own audit.
+    audit: 'off',
     simulate: { runs, depth, seed, folder },
   };
   const answer = await ask(opened.engine, question);
