@@ -72,7 +72,7 @@ export function orderWarning(
   if (apart !== undefined)
     return `the times of ${oneLine(apart.name)} are far from all others; if its server ran with them, its clock or zone is wrong`;
   const [only, other] = active ?? [];
-  if (skew === undefined || other !== undefined || only?.files[0] !== only?.name) return undefined;
-  if (only === undefined) return undefined;
+  const isOneFile = only !== undefined && other === undefined && only.files[0] === only.name;
+  if (skew === undefined || !isOneFile) return undefined;
   return "no lines were swapped (--skew), because all count as one server's; if they are not, add --server";
 }

@@ -223,11 +223,12 @@ function validateVerdict(report: ValidateReport): Verdict {
   const size = `${counted(report.events, unit)}${of}${groups.length < 2 ? '' : ` in ${groups.length} ${parts}`}`;
   const unseen = [...new Set(groups.flatMap((g) => g.omissions?.unseenVariables ?? []))];
   const unseenArguments = [...new Set(groups.flatMap((g) => g.omissions?.unseenParameters ?? []))];
-  const afterCrash = Object.entries(groups[0]?.omissions?.unloggedBefore ?? {}).map(
-    ([action, steps]) =>
-      groups.some(({ actions }) => actions.has(action)) &&
-      `a crash may have lost the lines of up to ${counted(steps, 'step')} before each ${action}`,
-  );
+  const afterCrash = Object.entries(groups[0]?.omissions?.unloggedBefore ?? {})
+    .filter(([action]) => groups.some(({ actions }) => actions.has(action)))
+    .map(
+      ([action, steps]) =>
+        `a crash may have lost the lines of up to ${counted(steps, 'step')} before each ${action}`,
+    );
   const skipped = notesOf(report).length + sumOf(groups, (g) => g.omissions?.skippedLines ?? 0);
 
   const facts = [
@@ -238,10 +239,6 @@ function validateVerdict(report: ValidateReport): Verdict {
       ...orderAssumptions(verdict === 'incomplete' ? [] : (groups[0]?.streams ?? []), skew ?? 0),
       unlogged > 0 && `up to ${counted(unlogged, 'unlogged step')} may precede each line`,
       ...afterCrash,
-      verdict === 'unexplained' &&
-        afterCrash.length > 0 &&
-        (groups[0]?.streams?.length ?? 0) > 1 &&
-        'no crash has lost the line of a step that others have seen (flush the log before sending)',
     ),
     fact('Warning', ...groups.map((g) => orderWarning(g, report.runs?.[g.group]?.[0], skew))),
     fact(

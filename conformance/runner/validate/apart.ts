@@ -104,12 +104,15 @@ export class ServersApart {
 
   private next(position: Position, horizon: bigint): Position | undefined {
     const { entry: line, next: cursor } = position.cursor.here;
-    if (line === undefined || line.time > horizon) return undefined;
+    if (line === undefined) return undefined;
+    const isLater = line.time > horizon;
+    // The steps that are missing before a restart may have sent their messages long before it.
+    if (isLater && this.pass.evaluator.restarts.limitBefore(line.action) === 0) return undefined;
     if (line.isStart) return { ...position, cursor };
     const { entry, states } = this.prepared(line, position);
     const reached = states.flatMap((state) => this.after(line, entry, state));
-    if (reached.length === 0) return undefined;
     for (const state of reached) this.send(state);
+    if (reached.length === 0 || isLater) return undefined;
     const current = reached.map((state) => this.withNetwork(state));
     const distinct = uniqueBy(current, String);
     if (distinct.length > this.pass.maxStates) throw undecided();
@@ -125,19 +128,17 @@ export class ServersApart {
    */
   private after(line: Entry, own: Entry, state: State): readonly State[] {
     const { pass } = this;
-    const { missingSteps } = pass.evaluator;
-    let reached = pass.after(own, state);
-    if (missingSteps.limitBefore(line.action) === 0) return reached;
+    const { missingSteps } = pass;
+    const reached = pass.after(own, state);
+    if (pass.evaluator.restarts.limitBefore(line.action) === 0) return reached;
     // What the line shows decides which steps are tried.
     if (own.seen.length < line.seen.length) throw undecided();
     if (reached.length > 0) return reached;
 
     if (!missingSteps.actions.every((action) => this.isLocal(action))) throw undecided();
-    missingSteps.tryPaths(own, state, (paths) => {
-      reached = paths.flatMap((path) => pass.after(own, path.at(-1) ?? state));
-      return reached.length > 0;
-    });
-    return reached;
+    return missingSteps
+      .pathsBefore(own, state)
+      .flatMap((path) => pass.after(own, path.at(-1) ?? state));
   }
 
   private isLocal(action: string): boolean {

@@ -48,29 +48,32 @@ function otherStart([first, ...others]: readonly Timed[]): string | undefined {
 
 /**
  * Nothing in a time without a zone says which zone its host had. But another zone would move the
- * whole stream by a quarter of an hour or more. So streams that begin and end together are taken to
- * be in one zone, and the verdict states that.
+ * whole stream by a quarter of an hour or more. So streams that begin or end together are taken to
+ * be in one zone, and the verdict states that. Asking for both would refuse every run in which a
+ * server starts late or dies early.
  */
 function unknownZone(streams: readonly Timed[]): string | undefined {
   const known = streams.filter(({ times }) => isAbsolute(times.clock));
   const local = streams.filter(
     ({ times: { clock } }) => !isAbsolute(clock) && clock.form !== COUNTER,
   );
-  for (const stream of local) {
-    const differs = (other: Timed): boolean => !areTogether(stream.times, other.times);
-    const other = (known.every(differs) ? known[0] : undefined) ?? local.find(differs);
-    if (other === undefined) continue;
-    const option = shellWords(['--zone', `${stream.parts[0]?.server || stream.name}=ZONE`]);
-    return `the times of ${stream.name} have no zone, and it does not begin and end with ${other.name}; give its zone with ${option}, or that of all hosts with --zone ZONE, where ZONE is UTC, +02:00, Europe/Berlin or the like`;
-  }
-  return undefined;
+  const placed = new Set(known.length > 0 ? known : local.slice(0, 1));
+  // The loop also visits the streams that it adds.
+  for (const other of placed)
+    for (const stream of local) if (areTogether(stream.times, other.times)) placed.add(stream);
+
+  const stream = local.find((one) => !placed.has(one));
+  if (stream === undefined) return undefined;
+  const [other] = placed;
+  const option = shellWords(['--zone', `${stream.parts[0]?.server || stream.name}=ZONE`]);
+  return `the times of ${stream.name} have no zone, and it neither begins nor ends with ${other?.name}; give its zone with ${option}, or that of all hosts with --zone ZONE, where ZONE is UTC, +02:00, Europe/Berlin or the like`;
 }
 
 /** Within half of the least offset, this zone fits better than any other. */
 function areTogether(a: Times, b: Times): boolean {
   const isClose = (difference: bigint): boolean =>
     -LEAST_OFFSET / 2n < difference && difference < LEAST_OFFSET / 2n;
-  return isClose(a.first - b.first) && isClose(a.last - b.last);
+  return isClose(a.first - b.first) || isClose(a.last - b.last);
 }
 
 /** True if no other stream comes near, which a wrong zone or unit would explain. */

@@ -10,8 +10,8 @@ import { Domain } from './domain.ts';
 import { type Entry, unknownAt } from './entry.ts';
 import { matches, toJson } from './json.ts';
 import { Mapping, type MappingOptions } from './mapping.ts';
-import { MissingSteps } from './missing-steps.ts';
 import type { Reading } from './reading.ts';
+import { Restarts } from './restarts.ts';
 import type { Omissions } from './result.ts';
 import { type Mismatch, ShownValues } from './shown.ts';
 import { modelOf, type SpecificationFiles, type State } from './specification.ts';
@@ -34,7 +34,7 @@ const MAX_HARMLESS = 100_000;
 export class Evaluator {
   readonly files: SpecificationFiles;
   readonly mapping: Mapping;
-  readonly missingSteps: MissingSteps;
+  readonly restarts: Restarts;
   readonly variables: readonly string[];
   readonly signatures: ReadonlyMap<string, Signature>;
   readonly initName: string;
@@ -75,7 +75,7 @@ export class Evaluator {
       this.actions.hidden,
       reading,
     );
-    this.missingSteps = new MissingSteps(this, options.unloggedBefore);
+    this.restarts = new Restarts(this.actions, options.unloggedBefore);
     this.renewAt = model.heap.count + (options.garbage ?? LIMITS.garbage);
   }
 
@@ -231,7 +231,7 @@ export class Evaluator {
         ]),
       ],
       partialVariables: this.variables.filter((_, i) => shown.partial.has(i)),
-      unloggedBefore: Object.fromEntries(this.missingSteps.limits),
+      unloggedBefore: Object.fromEntries(this.restarts.limits),
       untakenActions: this.actions.except(this.taken),
     };
   }

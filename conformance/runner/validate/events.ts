@@ -71,7 +71,7 @@ export class EventReader {
    * a step may be missing anyway. Any other damaged line could hide a wrong step.
    */
   private *wholeLines(log: LogSource): Generator<LoggerLine, void, void> {
-    const { mapping, missingSteps, signatures } = this.evaluator;
+    const { mapping, restarts, signatures } = this.evaluator;
     const advice =
       this.serverPath === undefined
         ? "; if several servers write to this file, name each line's server with --server"
@@ -90,7 +90,7 @@ export class EventReader {
       throw refusal(log, own[0].line, text);
     };
     let pending: readonly Torn[] = [];
-    for (const line of loggerLines(log, mapping.mayBeEvent, missingSteps.hasRestarts)) {
+    for (const line of loggerLines(log, mapping.mayBeEvent, restarts.limits.size > 0)) {
       if (line.isTorn === true) {
         const server = this.serverOf({ ...line, data: {} });
         const own = pending.filter((torn) => torn.server === server);
@@ -102,12 +102,12 @@ export class EventReader {
       // A line with only variables is a step too.
       if (isEvent || (pending.length > 0 && !line.isTorn && mapping.showsVariable(line))) {
         const server = this.serverOf(line);
-        const isRestart = missingSteps.limitBefore(action) > 0;
+        const isRestart = restarts.limitBefore(action) > 0;
         const own = pending.filter(
           (torn) => torn.server === server || (isRestart && torn.server === undefined),
         );
         if (!isRestart && own[0] !== undefined) throw refuse(own[0]);
-        requireAtMost(missingSteps.limitBefore(action), own, server);
+        requireAtMost(restarts.limitBefore(action), own, server);
         for (const torn of own) noteTorn(log, torn.line);
         pending = pending.filter((torn) => !own.includes(torn));
       }

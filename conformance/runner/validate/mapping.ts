@@ -281,6 +281,11 @@ export class Mapping {
       : `--field names ${missing}, but no line has that field where it would be compared`;
   }
 
+  /** What may help if a log has no line that could be compared. */
+  adviceWithoutEvents(): string {
+    return this.doubts.first() ?? '--field maps other field names';
+  }
+
   omissions(): Pick<
     Omissions,
     'ignoredFields' | 'unseenVariables' | 'unseenParameters' | 'optionalChoices' | 'skippedMessages'

@@ -12,74 +12,44 @@
  * steps, so a path after one is kept only if the line's variables get values that no other path
  * gives them.
  */
-import { usageError } from '../../checker/index.ts';
 import { uniqueBy } from '../../support/index.ts';
-import { type Fields, isFields, type Json } from '../adapters/contract.ts';
-import { suggestion } from '../compare/misfit.ts';
-import type { Actions, Signature } from './actions.ts';
+import type { Fields, Json } from '../adapters/contract.ts';
 import { type Entry, unknownAt } from './entry.ts';
+import type { Evaluator } from './evaluator.ts';
 import { toJson } from './json.ts';
 import { isCollection, type Mismatch } from './shown.ts';
 import type { State } from './specification.ts';
 import { Unknown } from './stops.ts';
 
-/** A specification may define this record, in place of the option. */
-const DEFINITION = 'UnloggedBefore';
-
 /** The states after each of some missing steps. */
 type Path = readonly State[];
-
-/** What this search needs from the evaluator, which owns it. */
-interface Evaluator {
-  readonly actions: Actions;
-  readonly variables: readonly string[];
-  readonly signatures: ReadonlyMap<string, Signature>;
-  setsIn(states: readonly State[]): readonly number[];
-  statesOf(entry: Entry, state: State): readonly State[];
-  wrongVariables(entry: Entry, state: State): ReadonlyMap<number, Mismatch>;
-}
 
 const MAX_PATHS = 10_000;
 
 export class MissingSteps {
-  /** For each action that follows a crash, the most steps that may be missing before it. */
-  readonly limits: ReadonlyMap<string, number>;
   private readonly evaluator: Evaluator;
 
-  /** @throws TlaError `usage` */
-  constructor(evaluator: Evaluator, given: ReadonlyMap<string, number> = new Map()) {
+  constructor(evaluator: Evaluator) {
     this.evaluator = evaluator;
-    const all = new Map([...declaredLimits(evaluator), ...given]);
-    const actions = [...evaluator.signatures.keys()];
-    for (const action of all.keys())
-      if (!actions.includes(action))
-        throw usageError(
-          `${given.has(action) ? '--unlogged' : DEFINITION}: ${action} is not an action${suggestion(action, actions)}`,
-        );
-    this.limits = new Map([...all].filter(([, steps]) => steps > 0));
-  }
-
-  get hasRestarts(): boolean {
-    return this.limits.size > 0;
-  }
-
-  limitBefore(action: string | undefined): number {
-    return this.limits.get(action ?? '') ?? 0;
   }
 
   /**
-   * Offers the paths of missing steps before a restart, in groups, until `accept` takes a group.
-   * @returns false if it takes none
+   * The shortest paths of missing steps after which a line fits. There are none if the line is no
+   * restart, or if it fits without them.
    * @throws Unknown
    */
-  tryPaths(restart: Entry, start: State, accept: (paths: readonly Path[]) => boolean): boolean {
-    const limit = this.limitBefore(restart.action);
-    if (limit === 0) return false;
+  pathsBefore(restart: Entry, start: State): readonly Path[] {
+    const { evaluator } = this;
+    const limit = evaluator.restarts.limitBefore(restart.action);
+    const fits = (state: State): boolean =>
+      this.mayFit(restart, state) && evaluator.after(restart, state).length > 0;
+    if (limit === 0 || fits(start)) return [];
+
     const shownIn = (state: State): string =>
       restart.seen.map(({ variable }) => state[variable]).join();
     const known = new Set([shownIn(start)]);
 
-    const follow = (first: readonly Path[], isLastResort: boolean): boolean => {
+    const follow = (first: readonly Path[], isLastResort: boolean): readonly Path[] => {
       let paths = first;
       while (paths[0] !== undefined && paths[0].length < limit) {
         const longer = paths.flatMap((path) =>
@@ -91,11 +61,13 @@ export class MissingSteps {
         paths = uniqueBy(longer, (path) => String(path.at(-1)));
         if (paths.length > MAX_PATHS)
           throw unknownAt(restart, `may follow more than ${MAX_PATHS} sequences of missing steps`);
-        if (accept(paths.filter((path) => this.mayFit(restart, path.at(-1) ?? start)))) return true;
+        const fitting = paths.filter((path) => fits(path.at(-1) ?? start));
+        if (fitting.length > 0) return fitting;
       }
-      return false;
+      return [];
     };
-    return follow([[]], false) || (limit > 1 && follow(this.unseenSteps(restart, start), true));
+    const found = follow([[]], false);
+    return found.length > 0 || limit === 1 ? found : follow(this.unseenSteps(restart, start), true);
   }
 
   /** The actions that a missing step may have. */
@@ -104,7 +76,8 @@ export class MissingSteps {
   }
 
   private changing(variables: readonly number[]): readonly string[] {
-    return this.evaluator.actions.changing(variables).filter((name) => !this.limits.has(name));
+    const { actions, restarts } = this.evaluator;
+    return actions.changing(variables).filter((name) => !restarts.limits.has(name));
   }
 
   /** A restart may have many steps, so this first compares the variables that it keeps. */
@@ -150,7 +123,7 @@ export class MissingSteps {
   closest(entry: Entry, start: State): State {
     const distance = (state: State): number => this.evaluator.wrongVariables(entry, state).size;
     let best = start;
-    for (let missing = 0; missing < this.limitBefore(entry.action); missing++)
+    for (let missing = 0; missing < this.evaluator.restarts.limitBefore(entry.action); missing++)
       for (const state of this.statesBefore(entry, best))
         if (distance(state) < distance(best)) best = state;
     return best;
@@ -193,13 +166,4 @@ export class MissingSteps {
     }
     return [...surplus].flatMap(([x, n]) => (n > 0 && x !== null ? [x] : []));
   }
-}
-
-function declaredLimits({ actions }: Evaluator): readonly (readonly [string, number])[] {
-  const declared = actions.constant(DEFINITION);
-  if (declared === undefined) return [];
-  const limits = Object.entries(isFields(declared) ? declared : {});
-  if (limits.length === 0 || limits.some(([, n]) => typeof n !== 'number'))
-    throw usageError(`${DEFINITION} must be a record such as [Restart |-> 1]`);
-  return limits.map(([action, n]) => [action, Number(n)]);
 }

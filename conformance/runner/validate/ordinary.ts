@@ -16,7 +16,7 @@ import {
   type PassResult,
 } from './pass.ts';
 import { Reading, type Suspect, suspectText } from './reading.ts';
-import type { Unexplained, ValidationResult } from './result.ts';
+import type { ValidationResult } from './result.ts';
 import { type Beam, Search } from './search.ts';
 import type { SpecificationFiles } from './specification.ts';
 import { OutOfBounds, outcomeOf } from './stops.ts';
@@ -78,7 +78,7 @@ export class OrdinaryLog {
       return { ...result, verdict: 'incomplete', message: doubt, at: undefined };
     return {
       ...result,
-      at: at && { ...at, group: this.group, ...(at.advice === undefined && this.skewAdvice()) },
+      at: at && { ...at, group: this.group },
       ...(isMerged && this.isSurveyed && { streams: summariesOf(this.streams) }),
     };
   }
@@ -114,15 +114,6 @@ export class OrdinaryLog {
     if (other.verdict === verdict) return undefined;
     const fields = [summariesOf(this.streams), other.streams].map((all) => all?.[0]?.clock?.field);
     return `the lines have two times, ${fields.join(' and ')}, which give different verdicts; name the right one with --time`;
-  }
-
-  private skewAdvice(): Pick<Unexplained, 'advice'> | undefined {
-    const { skew = 0, server } = this.options;
-    if (skew === 0 || server !== undefined || this.streams.streams.length > 1) return undefined;
-    return {
-      advice:
-        "--skew swaps only the lines of different servers. If several write to this file, name each line's server with --server",
-    };
   }
 
   /** A pass stands only if the logs are also explained with the suspects as arguments. */

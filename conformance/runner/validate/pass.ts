@@ -1,6 +1,7 @@
 /** One pass of a search over ordinary logs, with the counts for its report. */
 import type { Entry } from './entry.ts';
 import { Evaluator, type EvaluatorOptions } from './evaluator.ts';
+import { MissingSteps } from './missing-steps.ts';
 import type { Reading } from './reading.ts';
 import type { ValidationResult } from './result.ts';
 import type { SpecificationFiles, State } from './specification.ts';
@@ -30,6 +31,7 @@ export interface PassResult extends ValidationResult {
 
 export class Pass {
   readonly evaluator: Evaluator;
+  readonly missingSteps: MissingSteps;
   readonly timeline: Timeline;
   readonly unlogged: number;
   readonly maxStates: number;
@@ -52,6 +54,7 @@ export class Pass {
     reading?: Reading,
   ) {
     this.evaluator = new Evaluator(files, options, reading);
+    this.missingSteps = new MissingSteps(this.evaluator);
     this.timeline = new Timeline(streams, this.evaluator, options);
     this.unlogged = options.unlogged ?? 0;
     this.maxStates = options.maxStates ?? MAX_CANDIDATES;
@@ -111,9 +114,8 @@ export class Pass {
   private requireNoDoubt(): void {
     const { mapping, unrelated } = this.evaluator;
     if (this.events === 0) {
-      const advice = mapping.doubts.first() ?? '--field maps other field names';
       throw new OutOfBounds(
-        `nothing was compared, because no line has an action or a variable; ${advice}`,
+        `nothing was compared, because no line has an action or a variable; ${mapping.adviceWithoutEvents()}`,
       );
     }
     const doubt = mapping.doubt(unrelated);

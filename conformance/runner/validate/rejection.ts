@@ -25,9 +25,12 @@ export interface Blocked {
  * others.
  * @param blocked the lines that may come next, oldest first
  */
-export function rejection({ evaluator, timeline }: Pass, blocked: readonly Blocked[]): Stuck {
+export function rejection(
+  { evaluator, missingSteps, timeline }: Pass,
+  blocked: readonly Blocked[],
+): Stuck {
   const ranked = blocked.map((one) => {
-    const states = one.states.map((state) => evaluator.missingSteps.closest(one.entry, state));
+    const states = one.states.map((state) => missingSteps.closest(one.entry, state));
     const { at: reason, lacksChoice } = reasonOf(evaluator, { ...one, states });
     const time = timeline.timeTextOf(one.entry);
     const at = time === undefined ? reason : { ...reason, time };

@@ -29,6 +29,8 @@ type Place = Pick<Entry, 'file' | 'line'>;
 interface Candidate {
   readonly cut: Cut;
   readonly state: State;
+  /** The streams whose next line is a restart, and whose missing steps have been taken. */
+  readonly repaired: readonly number[];
   /** True if some behaviour that ends here satisfies all properties. */
   readonly isClean: boolean;
   /**
@@ -86,6 +88,7 @@ export class Search {
         {
           cut,
           state,
+          repaired: [],
           isClean: property === undefined,
           violation: property && { property, at: undefined },
         },
@@ -164,30 +167,46 @@ export class Search {
     return [...after.values()];
   }
 
-  /** Adds the candidates to which a line leads. @returns false if there are none */
+  /**
+   * Adds the candidates to which a line leads. If it does not fit, it may need the steps whose
+   * lines a crash has lost. It is then the restart itself, or a line of another server that has
+   * seen their effect. The missing steps of as few servers as possible are taken.
+   * @returns false if there are no candidates
+   */
   private extend(from: Candidate, advance: Advance, after: Candidates): boolean {
     const { entry } = advance;
-    const fitsAfter = (path: readonly State[]): boolean => {
-      const last = path.reduce((one, state) => this.moved(one, state, entry, one.cut), from);
-      return this.extendAtOnce(last, advance, after);
-    };
-    return (
-      this.extendAtOnce(from, advance, after) ||
-      this.evaluator.missingSteps.tryPaths(
-        entry,
-        from.state,
-        (paths) => paths.filter(fitsAfter).length > 0,
-      )
-    );
+    if (this.extendAtOnce(from, advance, after)) return true;
+
+    const tried: Candidates = new Map();
+    let level: readonly Candidate[] = [from];
+    while (level.length > 0 && tried.size <= this.pass.maxStates) {
+      level = level
+        .flatMap((one) => this.afterMissing(one, entry))
+        .filter((one) => this.add(tried, one, entry));
+      if (level.filter((one) => this.extendAtOnce(one, advance, after)).length > 0) return true;
+    }
+    return false;
+  }
+
+  /** The candidates after the missing steps of one server whose next line is a restart. */
+  private afterMissing(from: Candidate, at: Entry): readonly Candidate[] {
+    return from.cut.flatMap(({ here: { entry: next } }) => {
+      if (next === undefined || from.repaired.includes(next.stream)) return [];
+      return this.pass.missingSteps.pathsBefore(next, from.state).map((path) => ({
+        ...path.reduce((one, state) => this.moved(one, state, at, one.cut), from),
+        repaired: [...from.repaired, next.stream].sort((a, b) => a - b),
+      }));
+    });
   }
 
   private extendAtOnce(from: Candidate, { entry, cut }: Advance, after: Candidates): boolean {
     const states = this.pass.after(entry, from.state);
+    const repaired = from.repaired.filter((stream) => stream !== entry.stream);
     let fits = false;
     for (const state of this.beam === undefined ? states : likelyFirst(entry, states, from.state)) {
       const candidate = this.moved(from, state, entry, cut);
       if (this.beam !== undefined && !candidate.isClean) continue;
-      this.add(after, candidate, entry);
+      this.add(after, { ...candidate, repaired }, entry);
       fits = true;
     }
     return fits;
@@ -215,7 +234,7 @@ export class Search {
   }
 
   private moved(
-    { state: before, isClean, violation }: Candidate,
+    { state: before, repaired, isClean, violation }: Candidate,
     state: State,
     at: Entry,
     cut: Cut,
@@ -225,6 +244,7 @@ export class Search {
     return {
       cut,
       state,
+      repaired,
       isClean: isClean && property === undefined,
       violation: violation ?? (property && { property, at }),
     };
@@ -232,13 +252,13 @@ export class Search {
 
   /** Merges a candidate into a set. Returns true if it adds anything. @throws Unknown, Undecided */
   private add(all: Candidates, candidate: Candidate, at: Place): boolean {
-    const { cut, state } = candidate;
+    const { cut, state, repaired } = candidate;
     const { error } = this.evaluator.checks;
-    const key = `${keyOf(cut)} ${state}`;
+    const key = `${keyOf(cut)} ${state} ${repaired}`;
     const known = all.get(key);
     const isClean = candidate.isClean || known?.isClean === true;
     const violation = known?.violation ?? candidate.violation;
-    all.set(key, { cut, state, isClean, violation });
+    all.set(key, { cut, state, repaired, isClean, violation });
     if (error !== undefined) throw unknownAt(at, `cannot be checked, because ${error}`);
     if (all.size > this.pass.maxStates && this.beam === undefined)
       throw new Undecided(

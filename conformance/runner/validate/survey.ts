@@ -195,8 +195,7 @@ export function whyNotIdle(run: Streams, { mapping }: Evaluator): string | undef
     for (const text of lines) {
       line += 1;
       if (!mapping.mentionsAction(text)) continue;
-      const advice = mapping.doubts.first() ?? '--field maps other field names';
-      return `nothing was compared in ${name}, although its line ${line} names an action; ${advice}, or leave the file out if its server was idle`;
+      return `nothing was compared in ${name}, although its line ${line} names an action; ${mapping.adviceWithoutEvents()}, or leave the file out if its server was idle`;
     }
   }
   return undefined;

@@ -233,9 +233,9 @@ export function detailsOf({ traces, details }: ModelReport): string {
     .join('\n');
 }
 
-/** The short report of a trace that fails in the same way as an earlier one. */
+/** The short report of a trace that fails at the same action and variables as an earlier one. */
 export function likeAnother({ name, message }: TraceReport, earlier: string): string {
-  return `${name}: ${message}. It fails as ${earlier} does.\n`;
+  return `${name}: ${message}. The full report of ${earlier} is about a similar failure.\n`;
 }
 
 /** Like `detailsOf`, for a terminal without `--verbose`. */

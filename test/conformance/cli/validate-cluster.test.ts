@@ -274,3 +274,15 @@ it.each<[object, string, number, string]>([
 ])('a second file with %j and "%s" exits with %i', (line, options, code, text) =>
   expectResult([first, [line]], options, code, text),
 );
+
+it.each<[string, string[], string[], number]>([
+  ['dies early', ['09:00', '10:00'], ['09:01', '09:20'], 0],
+  ['starts late', ['09:00', '10:00'], ['09:40', '09:59'], 0],
+  ['may be an hour ahead', ['09:00', '11:00'], ['10:00', '12:00'], 21],
+  ['runs only in between', ['09:00', '11:00'], ['10:00', '10:01'], 21],
+])('times without a zone of a server that %s', (_, a, b, code) => {
+  const lines = (times: string[]) =>
+    times.map((time) => ({ time: `2026-05-01 ${time}:00`, action: 'Send', i: 'b' }));
+  const text = code === 0 ? 'in one zone' : 'neither begins nor ends with';
+  return expectResult([lines(a), lines(b)], '--merge', code, text);
+});

@@ -75,7 +75,59 @@ describe('a step whose line a crash has lost', () => {
     expect(await validate(files, line)).toEqual(result(0));
     const lost = { ...files, b: log(write(2, 'b'), restart([], 'b')) };
     expect(await validate(lost, line)).toEqual(result(20, 'b:2: Restart'));
-    expect(await validate(lost, line)).toEqual(result(20, 'flush the log'));
+  });
+});
+
+describe('a missing step that another server has seen before the restart', () => {
+  const MODEL = `---- MODULE M ----
+CONSTANT Node
+VARIABLES voted, won, sent
+Init == voted = [i \\in Node |-> FALSE] /\\ won = voted /\\ sent = {}
+Vote(i) == voted' = [voted EXCEPT ![i] = TRUE] /\\ sent' = sent \\cup {i} /\\ UNCHANGED won
+Win(i) == "a" \\in sent /\\ "b" \\in sent /\\ won' = [won EXCEPT ![i] = TRUE] /\\ UNCHANGED <<voted, sent>>
+Restart(i) == UNCHANGED <<voted, won, sent>>
+Next == \\E i \\in Node : Vote(i) \\/ Win(i) \\/ Restart(i)
+====`;
+  const at = (time: number, action: string, i: string, more = {}) =>
+    JSON.stringify({ time, action, i, ...more });
+  const back = (i: string, more = {}) => at(90, 'Restart', i, { voted: true, won: false, ...more });
+  const voted = [at(1, 'Vote', 'b')];
+
+  it.each<[string, string[], string[], number, number?]>([
+    ['explains that line', [back('a')], voted, 0],
+    ['may be one of each killed server', [back('a')], [back('b')], 0],
+    ['must show in the restart', [back('a', { voted: false })], voted, 20],
+    ['counts towards the limit', [back('a', { won: true })], voted, 20],
+    ['may be one of several', [back('a', { won: true })], voted, 0, 2],
+    [
+      'does not precede an earlier line of its server',
+      [back('a', { time: 60, voted: false }), back('a')],
+      voted,
+      20,
+    ],
+  ])('%s', async (_, a, b, code, limit = 1) => {
+    const files = {
+      'M.tla': MODEL,
+      'M.cfg': 'INIT Init NEXT Next CONSTANT Node = {"a", "b", "c"}',
+      a: log(...a),
+      b: log(...b),
+      c: log(at(50, 'Win', 'c')),
+    };
+    const line = `a b c --merge --unlogged Restart=${limit}`;
+    expect(await validate(files, line)).toEqual(result(code));
+  });
+
+  it('does not let the search of each server apart blame that line', async () => {
+    const files = {
+      'M.tla': MODEL,
+      'M.cfg': 'INIT Init NEXT Next CONSTANT Node = {"a", "b", "c"}',
+      a: log(back('a')),
+      b: log(...voted, back('b', { time: 200, voted: false })),
+      c: log(at(50, 'Win', 'c')),
+    };
+    expect(await validate(files, 'a b c --merge --unlogged Restart=1')).toEqual(
+      result(20, 'explains b:2'),
+    );
   });
 });
 

@@ -278,7 +278,9 @@ test('each failing test gives the steps before the difference, and a bug has one
   await expect(tests[0]?.()).rejects.toThrow(
     'The steps before:\n  to state 2  Add(k: 0)\n  to state 3  Add(k: 0)\nDifferences after Add(k: 1)',
   );
-  await expect(tests[1]?.()).rejects.toThrow(/^[^\n]*Add\(k: 2\).*It fails as .*a\.out does\.$/);
+  await expect(tests[1]?.()).rejects.toThrow(
+    /^[^\n]*Add\(k: 2\).*The full report of .*a\.out is about a similar failure\.$/,
+  );
   const all = await expectReplay(binding, names).catch(String);
   expect(String(all).match(/Differences after/g)).toHaveLength(1);
 });
