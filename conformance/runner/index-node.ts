@@ -8,12 +8,12 @@ export {
   isLive,
   startedBinding,
   TIMEOUT,
-} from './adapters/binding.ts';
-export { KEY_IS_WRONG, type LiveResult } from './adapters/check.ts';
-export { ChildDriver, transportError, wrapIntegers } from './adapters/child.ts';
-export { Clock } from './adapters/clock.ts';
-export { Tracker, Work } from './adapters/deferred.ts';
-export type { Command } from './adapters/options.ts';
+} from './adapters/binding/binding.ts';
+export type { Command } from './adapters/binding/options.ts';
+export { KEY_IS_WRONG, type LiveResult } from './adapters/check/check.ts';
+export { ChildDriver, transportError, wrapIntegers } from './adapters/drivers/child.ts';
+export { Tracker, Work } from './adapters/pending-work/deferred.ts';
+export { Clock } from './adapters/time/clock.ts';
 export { type Budget, checkBinding, type Observers } from './check/model-check.ts';
 export { limitOf, OUT_OF_MEMORY } from './check/stops.ts';
 export { type Compiler, loadCompiler } from './loader/compiler.ts';

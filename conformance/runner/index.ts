@@ -1,4 +1,6 @@
 /** Compares code, traces and logs with a specification. These exports also run in a browser. */
+
+export { pathsFile } from './adapters/check/export.ts';
 export {
   type Failure,
   type Fields,
@@ -7,13 +9,12 @@ export {
   type Json,
   ownFields,
 } from './adapters/contract.ts';
-export { pathsFile } from './adapters/export.ts';
-export { Unfinished } from './adapters/graph.ts';
-export { isNilName } from './adapters/matcher.ts';
-export { LiveModel } from './adapters/model.ts';
-export { isOverEmptySet, possibleLabels } from './adapters/names.ts';
-export { requireFields, toJson } from './adapters/to-json.ts';
-export { fieldName, Witnesses } from './adapters/witnesses.ts';
+export { Unfinished } from './adapters/model/graph.ts';
+export { LiveModel } from './adapters/model/model.ts';
+export { isOverEmptySet, possibleLabels } from './adapters/model/names.ts';
+export { fieldName, Witnesses } from './adapters/model/witnesses.ts';
+export { isNilName } from './adapters/values/matcher.ts';
+export { requireFields, toJson } from './adapters/values/to-json.ts';
 export { type Limit, type Limited, limitFacts, limitsOf } from './check/limits.ts';
 export { actionText, callText } from './compare/action-text.ts';
 export {

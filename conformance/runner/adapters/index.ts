@@ -1,13 +1,13 @@
 /** Bindings for live systems: objects with state, async code, and programs in other languages. */
 
-export type { Adapter, HandlerAdapter, Handlers } from './adapter.ts';
-export { type LiveBinding, liveBinding } from './binding.ts';
-export type { Calls, StatusNames } from './calls.ts';
+export type { Adapter, HandlerAdapter, Handlers } from './binding/adapter.ts';
+export { type LiveBinding, liveBinding } from './binding/binding.ts';
+export type { Command, LiveOptions } from './binding/options.ts';
+export { type Returns, UNCHANGED } from './binding/returns.ts';
+export { type TraceBinding, type TraceOptions, traceBinding } from './binding/trace-binding.ts';
+export type { Spec, SpecTypes } from './binding/typed.ts';
 export type { Action, Json } from './contract.ts';
-export type { Command, LiveOptions } from './options.ts';
-export { type Returns, UNCHANGED } from './returns.ts';
-export { type TraceBinding, type TraceOptions, traceBinding } from './trace-binding.ts';
-export type { Spec, SpecTypes } from './typed.ts';
-export type { Network } from './variables.ts';
-export type { ReportedStep, World } from './world.ts';
-export type { Awaitable } from './wrap.ts';
+export type { Network } from './model/variables.ts';
+export type { Calls, StatusNames } from './scheduler/calls.ts';
+export type { ReportedStep, World } from './scheduler/world.ts';
+export type { Awaitable } from './scheduler/wrap.ts';

@@ -11,8 +11,8 @@ import {
   Visited,
 } from '../../checker/index.ts';
 import type { Action } from '../adapters/contract.ts';
-import { Values } from '../adapters/values.ts';
-import { Witnesses } from '../adapters/witnesses.ts';
+import { Witnesses } from '../adapters/model/witnesses.ts';
+import { Values } from '../adapters/values/values.ts';
 import type { Relation } from '../compare/binding.ts';
 import { typedAs } from '../compare/cast.ts';
 import { pathStep } from '../compare/divergence.ts';

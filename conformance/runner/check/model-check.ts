@@ -21,8 +21,8 @@ import {
   type Model,
   type Program,
 } from '../../checker/index.ts';
-import { isLive, type LiveBinding } from '../adapters/binding.ts';
-import { checkLive, type LiveResult } from '../adapters/check.ts';
+import { isLive, type LiveBinding } from '../adapters/binding/binding.ts';
+import { checkLive, type LiveResult } from '../adapters/check/check.ts';
 import type { Binding, BoundModel } from '../compare/binding.ts';
 import type { OnPair } from '../compare/exhaustive.ts';
 import { type LockstepProgress, type LockstepResult, stoppedResult } from '../compare/result.ts';

@@ -2,9 +2,9 @@ import { resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { readText } from '../../support/index-node.ts';
 import { parseJson } from '../../traces/index.ts';
-import { liveBinding } from '../adapters/binding.ts';
-import type { Command } from '../adapters/options.ts';
-import { traceBinding } from '../adapters/trace-binding.ts';
+import { liveBinding } from '../adapters/binding/binding.ts';
+import type { Command } from '../adapters/binding/options.ts';
+import { traceBinding } from '../adapters/binding/trace-binding.ts';
 import type { AnyBinding } from '../compare/binding.ts';
 import { importFile } from './import-file.ts';
 

@@ -3,7 +3,7 @@
 import { dirname, join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { isRegularFile, readTextFile, shellLine } from '../../support/index-node.ts';
-import { isTraceBinding } from '../adapters/trace-binding.ts';
+import { isTraceBinding } from '../adapters/binding/trace-binding.ts';
 import {
   type AnyBinding,
   type BoundModel,

@@ -2,8 +2,8 @@
  * A passing test prints no verdict. These warnings repeat the parts of one that the code or the
  * trace has caused, and not the binding, because each may hide a bug.
  */
-import { isLive } from '../adapters/binding.ts';
-import { IDLE_TIMER, WAITING_CALLS } from '../adapters/seen.ts';
+import { isLive } from '../adapters/binding/binding.ts';
+import { IDLE_TIMER, WAITING_CALLS } from '../adapters/scheduler/seen.ts';
 import type { AnyBinding } from '../compare/binding.ts';
 import type { LiveSummary } from '../compare/result.ts';
 import { INFERRED } from './plain-node.ts';

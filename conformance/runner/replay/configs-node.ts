@@ -19,7 +19,7 @@ import {
 import { configsIn, moduleReader, movedConfig } from '../../engines/index-node.ts';
 import { getOrCompute, once } from '../../support/index.ts';
 import { readText } from '../../support/index-node.ts';
-import { isLive } from '../adapters/binding.ts';
+import { isLive } from '../adapters/binding/binding.ts';
 import { titleOf } from '../compare/binding.ts';
 import { constantReader } from '../compare/tla.ts';
 import { type Catalogue, pathsOf, type Selected } from '../project/catalogue.ts';

@@ -5,8 +5,10 @@
  */
 
 import type { Program } from '../../checker/index.ts';
-import { type LiveBinding, startedBinding } from '../adapters/binding.ts';
-import { confirm, unconfirmed } from '../adapters/confirm.ts';
+import { type LiveBinding, startedBinding } from '../adapters/binding/binding.ts';
+import { confirm, unconfirmed } from '../adapters/check/confirm.ts';
+import { isAboutAllPaths } from '../adapters/check/stuck.ts';
+import { uncalledActions } from '../adapters/check/uncalled.ts';
 import {
   type Action,
   type Driver,
@@ -14,12 +16,10 @@ import {
   type Reply,
   type Request,
 } from '../adapters/contract.ts';
-import { type Edge, Unfinished } from '../adapters/graph.ts';
-import { digest } from '../adapters/key.ts';
-import { type Description, LiveModel } from '../adapters/model.ts';
-import { IN_A_RACE } from '../adapters/race-report.ts';
-import { isAboutAllPaths } from '../adapters/stuck.ts';
-import { uncalledActions } from '../adapters/uncalled.ts';
+import { digest } from '../adapters/keys/key.ts';
+import { type Edge, Unfinished } from '../adapters/model/graph.ts';
+import { type Description, LiveModel } from '../adapters/model/model.ts';
+import { IN_A_RACE } from '../adapters/model/race-report.ts';
 import { finished, type Waiting } from '../compare/waiting.ts';
 import {
   DEFAULT_OPTIONS,

@@ -26,8 +26,8 @@ import {
   type TraceModel,
   writeItfTrace,
 } from '../../traces/index.ts';
-import { isLive } from '../adapters/binding.ts';
-import { labelsFor } from '../adapters/model.ts';
+import { isLive } from '../adapters/binding/binding.ts';
+import { labelsFor } from '../adapters/model/model.ts';
 import { finished } from '../compare/waiting.ts';
 import type { Selected } from '../project/catalogue.ts';
 import { type Fit, follow } from './follow.ts';

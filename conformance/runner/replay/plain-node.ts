@@ -7,7 +7,7 @@ import { usageError } from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
 import { stopwatch, uniqueBy } from '../../support/index.ts';
 import type { PlainState, PlainTrace } from '../../traces/index.ts';
-import type { LiveBinding } from '../adapters/binding.ts';
+import type { LiveBinding } from '../adapters/binding/binding.ts';
 import {
   type Action,
   type Driver,
@@ -16,7 +16,7 @@ import {
   type Observation,
   type Reply,
 } from '../adapters/contract.ts';
-import { Stuck } from '../adapters/waiter.ts';
+import { Stuck } from '../adapters/pending-work/waiter.ts';
 import type { LiveSummary } from '../compare/result.ts';
 import { finished } from '../compare/waiting.ts';
 import type { TraceOutcome } from './index.ts';

@@ -5,8 +5,8 @@
 import { groupBy, truncate } from '../../support/index.ts';
 import type { ItfRecord, ItfValue } from '../../traces/index.ts';
 import { type Fields, isFields, isList, itemsIn, type Json } from '../adapters/contract.ts';
-import { isNilName } from '../adapters/matcher.ts';
-import { bigintOf, toJson } from '../adapters/to-json.ts';
+import { isNilName } from '../adapters/values/matcher.ts';
+import { bigintOf, toJson } from '../adapters/values/to-json.ts';
 
 /** A place where the code differs from the trace. A side is null if it has no value there. */
 export interface PlainDifference {

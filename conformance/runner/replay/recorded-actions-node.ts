@@ -7,11 +7,11 @@ import { TlaError, usageError } from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
 import { messageWithLine } from '../../support/index-node.ts';
 import type { ItfRecord, PlainState, PlainTrace } from '../../traces/index.ts';
-import type { LiveBinding } from '../adapters/binding.ts';
+import type { LiveBinding } from '../adapters/binding/binding.ts';
+import { isTraceBinding, type TraceBinding } from '../adapters/binding/trace-binding.ts';
 import type { Action, Fields } from '../adapters/contract.ts';
-import { fromJson, requireActions, requireFields, toJson } from '../adapters/to-json.ts';
-import { isTraceBinding, type TraceBinding } from '../adapters/trace-binding.ts';
-import { fieldName } from '../adapters/witnesses.ts';
+import { fieldName } from '../adapters/model/witnesses.ts';
+import { fromJson, requireActions, requireFields, toJson } from '../adapters/values/to-json.ts';
 import { differences, isSequence } from './plain-values.ts';
 
 /** What a model tells without computing a state. */

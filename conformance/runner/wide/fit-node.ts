@@ -2,7 +2,7 @@
  * Validates a binding's `wide`, because a misspelled field would silently leave a test small. The
  * binding may be JavaScript.
  */
-import { type FieldRule, FUNCTION, fieldMisfits } from '../adapters/binding.ts';
+import { type FieldRule, FUNCTION, fieldMisfits } from '../adapters/binding/binding.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { BindingError, type Misfit } from '../compare/misfit.ts';
 import type { WideModel } from '../compare/wide.ts';

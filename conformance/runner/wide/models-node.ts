@@ -1,7 +1,7 @@
 /** Selects the wide models of a catalogue, and derives each from its configuration. */
 import { type Model, type Source, usageError, withoutProperties } from '../../checker/index.ts';
 import { makeModel } from '../../engines/index-node.ts';
-import { isLive } from '../adapters/binding.ts';
+import { isLive } from '../adapters/binding/binding.ts';
 import { titleOf } from '../compare/binding.ts';
 import { suggestion } from '../compare/misfit.ts';
 import { FAR_RUNS, type WideModel } from '../compare/wide.ts';

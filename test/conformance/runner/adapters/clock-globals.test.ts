@@ -3,12 +3,12 @@ import os from 'node:os';
 import timers from 'node:timers';
 import promises from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { Clock, Timer } from '../../../../conformance/runner/adapters/clock.ts';
+import { Clock, Timer } from '../../../../conformance/runner/adapters/time/clock.ts';
 import {
   releaseGlobals,
   withClock,
-} from '../../../../conformance/runner/adapters/clock-globals.ts';
-import { rounds } from '../../../../conformance/runner/adapters/clock-promises.ts';
+} from '../../../../conformance/runner/adapters/time/clock-globals.ts';
+import { rounds } from '../../../../conformance/runner/adapters/time/clock-promises.ts';
 
 function virtually<T>(code: () => T, clock = new Clock()): T {
   try {

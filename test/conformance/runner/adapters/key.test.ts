@@ -3,7 +3,7 @@ import {
   firstDifference,
   snapshot,
   structuralKey,
-} from '../../../../conformance/runner/adapters/key.ts';
+} from '../../../../conformance/runner/adapters/keys/key.ts';
 
 const same = (x: unknown) => x;
 const keyOf = (x: unknown) => structuralKey(x, same);

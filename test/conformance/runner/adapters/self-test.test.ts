@@ -6,7 +6,10 @@ import { afterEach, expect, test, vi } from 'vitest';
 type Change = (callbacks: HookCallbacks) => HookCallbacks;
 
 const { createHook } = hooks;
-const source = new URL('../../../../conformance/runner/adapters/self-test.ts', import.meta.url);
+const source = new URL(
+  '../../../../conformance/runner/adapters/pending-work/self-test.ts',
+  import.meta.url,
+);
 let copies = 0;
 let isOver = false;
 

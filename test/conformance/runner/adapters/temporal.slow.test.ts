@@ -1,10 +1,10 @@
 /** This quick test is in the slow tier because it is skipped if Node lacks Temporal. */
 import { expect, test, vi } from 'vitest';
-import { Clock } from '../../../../conformance/runner/adapters/clock.ts';
+import { Clock } from '../../../../conformance/runner/adapters/time/clock.ts';
 import {
   releaseGlobals,
   withClock,
-} from '../../../../conformance/runner/adapters/clock-globals.ts';
+} from '../../../../conformance/runner/adapters/time/clock-globals.ts';
 import { realTemporal } from '../../engines/real.ts';
 
 /** `timeZoneId` reads no clock, and only the draft of Temporal has the other functions. */

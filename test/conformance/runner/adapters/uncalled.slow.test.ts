@@ -3,7 +3,7 @@
  * are.
  */
 import { expect, test } from 'vitest';
-import type { World } from '../../../../conformance/runner/adapters/world.ts';
+import type { World } from '../../../../conformance/runner/adapters/scheduler/world.ts';
 import { check, module, project } from './support.ts';
 
 const folder = project();

@@ -1,7 +1,7 @@
 /** A trace binding whose `read` leaves out nested fields. */
 import { describe, expect, test, vi } from 'vitest';
 import { liveBinding, traceBinding } from '../../../../conformance/runner/adapters/index.ts';
-import { toJson } from '../../../../conformance/runner/adapters/to-json.ts';
+import { toJson } from '../../../../conformance/runner/adapters/values/to-json.ts';
 import { differences } from '../../../../conformance/runner/replay/plain-values.ts';
 import { moduleAddress } from '../../../../conformance/support/threads.ts';
 import {

@@ -1,0 +1,352 @@
+/** `liveBinding`, which binds objects with state, async code and child processes. */
+import { basename } from 'node:path';
+import { asRecord } from '../../../../src/core/assert.ts';
+import { usageError } from '../../../checker/index.ts';
+import { type AnyBinding, anyBinding, type Binding } from '../../compare/binding.ts';
+import { typedAs } from '../../compare/cast.ts';
+import { BindingError, type Misfit, suggestion } from '../../compare/misfit.ts';
+import type { Action, Fields } from '../contract.ts';
+import { ChildDriver } from '../drivers/child.ts';
+import { InProcess } from '../drivers/in-process.ts';
+import type { Edge } from '../model/graph.ts';
+import { VARIANTS } from '../model/merge.ts';
+import { type Description, LiveModel } from '../model/model.ts';
+import type { Adapter, AnyAdapter, HandlerAdapter } from './adapter.ts';
+import type { Command, LiveOptions } from './options.ts';
+import type { Spec, SpecTypes, TypedLiveOptions } from './typed.ts';
+
+/** A binding whose system is live. */
+export interface LiveBinding extends AnyBinding {
+  readonly live: Description;
+}
+
+const TIMEOUT_SECONDS = 10;
+const CONCURRENCY = 2;
+
+/**
+ * Binds a system `S` to a specification, with the types that `lockstep codegen --live` has written.
+ * `read` must return every variable that `omit` does not list.
+ * @param types the generated `SPEC`
+ * @throws BindingError if a field is missing or misspelled
+ */
+export function liveBinding<
+  T extends SpecTypes,
+  S,
+  const Omitted extends string = never,
+  const Result extends string = never,
+  const Messages extends string = never,
+>(types: Spec<T>, options: TypedLiveOptions<NoInfer<T>, S, Omitted, Result, Messages>): LiveBinding;
+/**
+ * Binds a system `S` with actions `A` and constants `C` to a specification.
+ * @throws BindingError if a field is missing or misspelled
+ * @category Main API
+ * @example
+ * import { expectLockstep } from 'lockstep-consensus/vitest';
+ *
+ * const binding = liveBinding({
+ *   spec: 'spec/Counter.tla',
+ *   create: () => ({ count: 0 }),
+ *   act(counter, action) {
+ *     const count = counter.count + (action.type === 'Add' ? Number(action.k) : -1);
+ *     if (count >= 0 && count <= 10) counter.count = count;
+ *   },
+ *   read: ({ count }) => ({ count }),
+ * });
+ * console.log((await expectLockstep(binding)).states); // => 11
+ */
+export function liveBinding<S, A extends { readonly type: string } = Action, C = Fields>(
+  options: LiveOptions & (HandlerAdapter<S, A, C> | Adapter<S, A, C> | Command),
+): LiveBinding;
+export function liveBinding(...given: readonly [object, object?]): LiveBinding {
+  const [first, second] = given;
+  return bindingOf(typedAs(second === undefined ? first : { omit: [], ...second }));
+}
+
+function bindingOf(options: LiveOptions & (AnyAdapter | Command)): LiveBinding {
+  const name = basename(String(options.spec), '.tla');
+  const protocol = options.protocol ?? name;
+  const misfits = misfitsOf(options);
+  if (misfits.length > 0)
+    throw new BindingError(typeof options.spec === 'string' ? protocol : 'the system', misfits);
+  const live =
+    'command' in options ? describeCommand(options) : describeAdapter(typedAs(options), protocol);
+  const pureOnly = (): never => {
+    throw usageError(
+      `This command needs a binding of pure functions, but ${protocol} is a live binding`,
+    );
+  };
+  const binding: Binding<number, Edge> = {
+    protocol,
+    spec: options.spec,
+    relation: live.relation,
+    models: (options.models ?? [{ name: 'default', config: `${name}.cfg` }]).map((model) => ({
+      size: model.walks === undefined ? 'default' : 'walks',
+      ...model,
+    })),
+    code: pureOnly,
+    refinement: pureOnly,
+    start: (program, root = process.cwd()) => new LiveModel(program, live, { root }),
+    source: (action) => sourceOf(options.source, action),
+  };
+  return { ...anyBinding(binding), live };
+}
+
+function describe({
+  network,
+  relation,
+  timeout,
+  deviations,
+  replay,
+  variants,
+  omit,
+}: LiveOptions): Omit<Description, 'command' | 'driver'> {
+  return {
+    relation: network === undefined ? (relation ?? 'identical') : 'refines',
+    network,
+    timeout: timeout ?? TIMEOUT_SECONDS,
+    deviations: deviations ?? [],
+    hasRaces: false,
+    replay,
+    variants,
+    omit,
+  };
+}
+
+function describeCommand(options: LiveOptions & Command): Description {
+  return {
+    ...describe(options),
+    command: options.command,
+    driver: (setting) => new ChildDriver(options.command, setting),
+  };
+}
+
+/**
+ * With handlers, single calls are searched first, and then races. With `act`, `concurrency` selects
+ * one of these two searches.
+ */
+function describeAdapter(options: LiveOptions & AnyAdapter, title: string): Description {
+  const {
+    handlers,
+    concurrency = CONCURRENCY,
+    clock,
+    network,
+    lateTimers,
+    returns,
+    models = [],
+  } = options;
+  const isSampled =
+    handlers === undefined && clock !== undefined && (options.key ?? network) === undefined;
+  const isListed = (options.actions ?? network) !== undefined;
+  const single: Description = {
+    ...describe(options),
+    variants: options.variants ?? (isSampled ? VARIANTS : undefined),
+    lateTimers,
+    neverOverlap: options.neverOverlap,
+    returns,
+    listsActions: options.actions !== undefined,
+    handlers: handlers && {
+      title,
+      names: Object.keys(handlers),
+      isListed,
+      hasOtherModels: models.length > 1,
+    },
+    command: undefined,
+    driver: (setting) => new InProcess(options, undefined, setting),
+  };
+  const races: Description = {
+    ...single,
+    relation: 'refines',
+    hasRaces: true,
+    concurrency,
+    driver: (setting) => new InProcess(options, concurrency, setting),
+  };
+  if (handlers === undefined) return options.concurrency === undefined ? single : races;
+  return (options.copy ?? network) === undefined ? { ...single, races } : single;
+}
+
+export function isLive(binding: AnyBinding): binding is LiveBinding {
+  return 'live' in binding;
+}
+
+/** Whether the binding's code runs as another program. */
+export function isChild(binding: AnyBinding): boolean {
+  return isLive(binding) && binding.live.command !== undefined;
+}
+
+/** A binding for a system that is already started. */
+export function startedBinding(
+  { protocol, spec, models }: LiveBinding,
+  model: LiveModel,
+): Binding<number, Edge> {
+  const parts = {
+    code: () => model.code,
+    refinement: () => model.refinement,
+    source: () => ({ file: '', name: '' }),
+  };
+  return {
+    protocol,
+    spec,
+    relation: model.description.relation,
+    models,
+    ...parts,
+    start: () => model,
+  };
+}
+
+function sourceOf(
+  source: LiveOptions['source'],
+  action: string,
+): { readonly file: string; readonly name: string } {
+  const place =
+    typeof source === 'object'
+      ? Object.hasOwn(source, action)
+        ? source[action]
+        : source['*']
+      : source;
+  const [file = '', name = action] = (place ?? '').split(/#(.*)/);
+  return { file, name };
+}
+
+export type FieldRule = readonly [expected: string, test: (x: unknown) => boolean];
+
+const isText = (x: unknown): boolean => typeof x === 'string' && x !== '';
+export const isTexts = (x: unknown): boolean =>
+  Array.isArray(x) && x.every((item) => typeof item === 'string');
+const fieldsOf = (x: unknown): Readonly<Record<string, unknown>> =>
+  typeof x === 'object' && x !== null ? asRecord(x) : {};
+const hasTexts = (x: unknown, ...names: readonly string[]): boolean =>
+  names.every((name) => isText(fieldsOf(x)[name]));
+export const FUNCTION: FieldRule = ['a function', (x) => typeof x === 'function'];
+/** Timers cannot wait longer than about 24 days. */
+export const TIMEOUT: FieldRule = [
+  'a number of seconds, at most 1,000,000',
+  (x) => typeof x === 'number' && x > 0 && x <= 1e6,
+];
+export const COMMAND: FieldRule = [
+  'a list with the program and its arguments, such as ["go", "run", "./adapter"]',
+  (x) => isTexts(x) && hasTexts(x, '0'),
+];
+
+const COMMON: Readonly<Record<string, FieldRule>> = {
+  spec: [
+    'the path of the specification. To replay ITF traces without one, use traceBinding, or "spec": null in JSON',
+    isText,
+  ],
+  protocol: ['a name', isText],
+  models: [
+    'a list of objects with a name and a config',
+    (x) => Array.isArray(x) && x.every((model) => hasTexts(model, 'name', 'config')),
+  ],
+  relation: ['identical or refines', (x) => x === 'identical' || x === 'refines'],
+  source: [
+    'a file, or an object with a file for each action',
+    (x) => isText(x) || (typeof x === 'object' && isTexts(Object.values(x ?? [0]))),
+  ],
+  network: [
+    'an object with the names `nodes` and `variable`',
+    (x) => hasTexts(x, 'nodes', 'variable'),
+  ],
+  deviations: ['a list of names', isTexts],
+  omit: ['a list of the variables that `read` leaves out', isTexts],
+  timeout: TIMEOUT,
+  replay: ["'recorded'", (x) => x === 'recorded'],
+  variants: ['a whole number, at least 1', (x) => Number.isInteger(x) && Number(x) >= 1],
+};
+const OF_COMMAND: Readonly<Record<string, FieldRule>> = { ...COMMON, command: COMMAND };
+const OF_ADAPTER: Readonly<Record<string, FieldRule>> = {
+  ...COMMON,
+  ...Object.fromEntries(
+    ['create', 'act', 'read', 'key', 'copy', 'actions', 'teardown'].map((name) => [name, FUNCTION]),
+  ),
+  returns: [
+    "an object such as { variable: 'last.reply', initial: 'none' }",
+    (x) => hasTexts(x, 'variable') && 'initial' in fieldsOf(x),
+  ],
+  handlers: [
+    'an object with a function for each action',
+    (x) =>
+      !Array.isArray(x) &&
+      Object.keys(fieldsOf(x)).length > 0 &&
+      Object.values(fieldsOf(x)).every(FUNCTION[1]),
+  ],
+  neverOverlap: [
+    "a list of pairs of actions, such as [['Close', 'Send']]",
+    (x) => Array.isArray(x) && x.every((pair) => isTexts(pair) && pair.length === 2),
+  ],
+  lateTimers: [
+    'the number of milliseconds by which a timer may be late, such as 100',
+    (x) => Number.isFinite(x) && Number(x) > 0,
+  ],
+  clock: ["'virtual'", (x) => x === 'virtual'],
+  concurrency: [
+    'a whole number from 1 to 6',
+    (x) => Number.isInteger(x) && Number(x) >= 1 && Number(x) <= 6,
+  ],
+};
+
+const CONFLICTS: readonly (readonly [string, string])[] = [
+  ...['copy', 'network', 'replay'].map((name) => [name, 'concurrency'] as const),
+  ['copy', 'clock'],
+  ['copy', 'lateTimers'],
+  ['act', 'handlers'],
+  ['variants', 'network'],
+  ['replay', 'network'],
+];
+
+/** Validates the options, because a binding may be JSON or JavaScript. */
+function misfitsOf(options: object): readonly Misfit[] {
+  const given = new Map(Object.entries(options).filter(([, value]) => value !== undefined));
+  const isCommand =
+    given.has('command') ||
+    !(given.has('handlers') || [...given.values()].some((value) => typeof value === 'function'));
+  const required = [
+    'spec',
+    ...(isCommand ? ['command'] : ['create', given.has('act') ? 'act' : 'handlers', 'read']),
+  ];
+  const conflicts = CONFLICTS.filter((pair) => pair.every((name) => given.has(name)));
+  return [
+    ...fieldMisfits(options, isCommand ? OF_COMMAND : OF_ADAPTER, required),
+    ...conflicts.map(([name, other]) => say(name, `cannot be combined with ${other}`)),
+    ...(given.has('lateTimers') &&
+    !['handlers', 'clock', 'concurrency'].some((name) => given.has(name))
+      ? [say('lateTimers', "needs `handlers` or `clock: 'virtual'`")]
+      : []),
+    ...unknownInPairs(given.get('neverOverlap'), Object.keys(fieldsOf(given.get('handlers')))),
+    ...(given.has('replay') && given.get('relation') === 'refines'
+      ? [say('replay', "cannot be combined with the relation 'refines'")]
+      : []),
+  ];
+}
+
+function unknownInPairs(pairs: unknown, handlers: readonly string[]): readonly Misfit[] {
+  const unknown =
+    Array.isArray(pairs) && handlers.length > 0
+      ? pairs.flat().filter((name) => !handlers.includes(name))
+      : [];
+  return unknown.map((name) =>
+    say('neverOverlap', `names ${name}, which has no handler${suggestion(String(name), handlers)}`),
+  );
+}
+
+const say = (name: string, text: string): Misfit => ({ at: [name], text: `${name} ${text}` });
+
+/** The fields that are unknown, wrong or missing. */
+export function fieldMisfits(
+  options: object,
+  rules: Readonly<Record<string, FieldRule>>,
+  required: readonly string[],
+): readonly Misfit[] {
+  const given = new Map(Object.entries(options).filter(([, value]) => value !== undefined));
+  const wrong = [...given].flatMap(([name, value]) => {
+    const rule = Object.hasOwn(rules, name) ? rules[name] : undefined;
+    if (rule === undefined)
+      return [say(name, `is not a field of this binding${suggestion(name, Object.keys(rules))}`)];
+    return rule[1](value) ? [] : [say(name, `must be ${rule[0]}`)];
+  });
+  return [
+    ...wrong,
+    ...required
+      .filter((name) => !given.has(name))
+      .map((name) => say(name, `is missing: it must be ${rules[name]?.[0]}`)),
+  ];
+}

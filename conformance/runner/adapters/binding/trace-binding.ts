@@ -1,0 +1,132 @@
+/**
+ * `traceBinding`, which binds a system to traces whose model is not in TLA+, or is not at hand.
+ */
+import { asRecord } from '../../../../src/core/assert.ts';
+import type { AnyBinding } from '../../compare/binding.ts';
+import { typedAs } from '../../compare/cast.ts';
+import { BindingError } from '../../compare/misfit.ts';
+import type { Action, Fields } from '../contract.ts';
+import type { Adapter, HandlerAdapter } from './adapter.ts';
+import { isTexts, type LiveBinding, liveBinding } from './binding.ts';
+import type { Command, LiveOptions } from './options.ts';
+import type { Spec, SpecTypes, TypedTraceOptions } from './typed.ts';
+
+export interface TraceOptions<A, V> extends Pick<LiveOptions, 'protocol' | 'timeout' | 'omit'> {
+  /**
+   * Returns the action of a step, from the variables after and before it, Quint's picks, and the
+   * name that the trace gives it. If the result is undefined, that name applies.
+   */
+  actionOf?(
+    state: V,
+    previous: V,
+    picks: Readonly<Record<string, unknown>>,
+    name?: string,
+  ): A | undefined;
+  /**
+   * The names of each action's parameters in order, because TLC and Lockstep record only values.
+   */
+  readonly parameters?: Readonly<Record<string, readonly string[]>> | undefined;
+}
+
+export interface TraceBinding extends LiveBinding {
+  /** Callers written for release 0.2.1 pass no picks. */
+  readonly actionOf:
+    | ((
+        state: unknown,
+        previous: unknown,
+        picks?: Readonly<Record<string, unknown>>,
+        name?: string,
+      ) => unknown)
+    | undefined;
+  readonly parameters?: TraceOptions<unknown, unknown>['parameters'];
+}
+
+const NEED_SPEC: readonly string[] = [
+  'spec',
+  'models',
+  'relation',
+  'source',
+  'network',
+  'deviations',
+  'concurrency',
+  'replay',
+];
+
+/**
+ * Binds a system `S` to traces, with the types that `lockstep codegen --live` has written. `read`
+ * must return everything that `omit` does not list.
+ * @param types the generated `SPEC`
+ * @throws BindingError if a field is missing or misspelled
+ */
+export function traceBinding<
+  T extends SpecTypes,
+  S,
+  const Omitted extends string = never,
+  const Result extends string = never,
+>(types: Spec<T>, options: TypedTraceOptions<NoInfer<T>, S, Omitted, Result>): TraceBinding;
+/**
+ * Binds a system `S` with actions `A` to traces with the variables `V`.
+ * @throws BindingError if a field is missing or misspelled
+ * @category Main API
+ * @example
+ * import { expectReplay } from 'lockstep-consensus/vitest';
+ *
+ * const binding = traceBinding<{ count: number }, { type: 'Add'; k: number }, { count: number }>({
+ *   create: () => ({ count: 0 }),
+ *   actionOf: (state, previous) => ({ type: 'Add', k: state.count - previous.count }),
+ *   act(counter, { k }) {
+ *     counter.count += k;
+ *   },
+ *   read: ({ count }) => ({ count }),
+ * });
+ * // In this trace, count is 0, 3 and 2.
+ * const { traces } = await expectReplay(binding, 'good.itf.json');
+ * console.log(traces[0]?.steps); // => 2
+ */
+export function traceBinding<S, A extends { readonly type: string } = Action, V = Fields>(
+  options: TraceOptions<A, V> &
+    (
+      | Omit<HandlerAdapter<S, A, V>, 'concurrency'>
+      | Omit<Adapter<S, A, V>, 'concurrency'>
+      | Command
+    ),
+): TraceBinding;
+export function traceBinding(...given: readonly [object, object?]): TraceBinding {
+  const [first, second] = given;
+  const typed = second && { omit: [], parameters: asRecord(first).parameters, ...second };
+  return bindingOf(typedAs(typed ?? first));
+}
+
+function bindingOf(options: TraceOptions<Action, Fields> & Command): TraceBinding {
+  const { actionOf, parameters, protocol = 'system', ...adapter } = options;
+  const misfits = NEED_SPEC.filter((name) => name in options).map((name) => ({
+    at: [name],
+    text: `${name} is only for a binding with a specification; remove it, or use liveBinding`,
+  }));
+  if (actionOf !== undefined && typeof actionOf !== 'function')
+    misfits.push({ at: ['actionOf'], text: 'actionOf must be a function' });
+  if (parameters !== undefined && !Object.values(parameters ?? [0]).every(isTexts))
+    misfits.push({
+      at: ['parameters'],
+      text: "parameters must have a list of names for each action, such as { Send: ['i', 'j'] }",
+    });
+  const ofKeys = isTexts(options.omit)
+    ? options.omit?.find((path) => path.endsWith(']'))
+    : undefined;
+  if (ofKeys !== undefined)
+    misfits.push({
+      at: ['omit'],
+      text: `omit lists ${ofKeys}, but the keys and items of a collection cannot be left out; list the collection itself`,
+    });
+  if (misfits.length > 0) throw new BindingError(protocol, misfits);
+  // Nothing reads `spec`, because there is no model.
+  return {
+    ...liveBinding({ ...adapter, protocol, spec: protocol, models: [] }),
+    actionOf: typedAs(actionOf),
+    parameters,
+  };
+}
+
+export function isTraceBinding(binding: AnyBinding): binding is TraceBinding {
+  return 'actionOf' in binding;
+}

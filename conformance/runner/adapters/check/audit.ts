@@ -1,0 +1,205 @@
+/**
+ * Tests the assumption that states with the same key behave alike. The search reaches each state by
+ * one path only, so this takes other paths on one living system, and compares the result with what
+ * the search has recorded.
+ */
+import { Random } from '../../../checker/index.ts';
+import type { Waiting } from '../../compare/waiting.ts';
+import {
+  isFailure,
+  isFields,
+  isList,
+  type Json,
+  type Observation,
+  type Reply,
+} from '../contract.ts';
+import {
+  type Edge,
+  edgesFrom,
+  edgesTo,
+  type Graph,
+  type Local,
+  merged,
+  type Route,
+} from '../model/graph.ts';
+import { PENDING } from '../scheduler/moves.ts';
+
+/** The most paths to try if the system has no key, and if it has one. */
+const PATHS = { withoutKey: 3000, withKey: 300 } as const;
+/**
+ * After leaving the search's own path, each path takes a random number of steps, up to one of
+ * these.
+ */
+const LENGTHS: readonly number[] = [1, 2, 4, 8, 32];
+const BATCH = 50;
+/** The attempts to draw an action that is not refused. */
+const DRAWS = 16;
+
+/**
+ * Returns a short path on which the system does not behave as recorded, if it finds one.
+ * @param isKeyless true to ignore the keys
+ */
+export function* audit(
+  graph: Graph,
+  isKeyless: boolean,
+  onProgress: () => void,
+  round: number = 0,
+): Waiting<Route | undefined> {
+  const isUnprovable = graph.options.driver.isUnprovable === true;
+  const random = Random.forRun(1, round);
+  const others = graph.expanded
+    .flatMap(edgesFrom)
+    .filter((edge) => edge.to !== undefined && merged(edge.to).via !== edge && isReplayable(edge));
+  // Most edges of a race only reorder its moves, so they do not count.
+  const size = isUnprovable
+    ? others.filter(({ to }) => to?.seen.isBusy !== true).length
+    : others.length;
+  const count = Math.min(
+    isKeyless || graph.roots[0]?.seen.key === undefined ? PATHS.withoutKey : PATHS.withKey,
+    50 * size,
+  );
+  for (let done = 0; done < count; done += BATCH) {
+    const paths = Array.from({ length: BATCH }, (_, i) =>
+      randomPath(random, others, isUnprovable && i % 2 === 0),
+    );
+    const found = yield* firstSurprise(graph, paths, isKeyless);
+    onProgress();
+    if (found !== undefined) {
+      const path = yield* shrink(graph, found, isKeyless);
+      return { node: path[0]?.from.node ?? 0, path: path.map((edge) => edge.action) };
+    }
+  }
+  return undefined;
+}
+
+type Path = readonly Edge[];
+
+/**
+ * False if the limit on variants has merged states whose pending timers may differ, so that the
+ * recorded moves would not fit.
+ */
+function isReplayable({ to }: Edge): boolean {
+  if (to === undefined || to.seen.key === merged(to).seen.key) return true;
+  return [to, merged(to)].every(
+    ({ seen }) => seen.actions?.some((move) => PENDING in move) !== true,
+  );
+}
+
+/**
+ * @param avoidsRefusals true to prefer actions that change the state. In many models, nearly all
+ *   actions are refused.
+ */
+function randomPath(random: Random, starts: readonly Edge[], avoidsRefusals: boolean): Path {
+  const pick = (edges: readonly Edge[]): Edge | undefined => {
+    const drawn = Array.from({ length: avoidsRefusals ? DRAWS : 1 }, () => random.pick(edges));
+    return drawn.find((one) => one?.to !== undefined && merged(one.to) !== one.from) ?? drawn[0];
+  };
+  let edge = pick(starts);
+  const path = edge === undefined ? [] : [...edgesTo(edge.from)];
+  for (
+    let left = 1 + random.below(random.pick(LENGTHS) ?? 1);
+    edge?.to !== undefined && isReplayable(edge) && left >= 0;
+    left--
+  ) {
+    path.push(edge);
+    edge = pick(edgesFrom(merged(edge.to)));
+  }
+  return path;
+}
+
+function* firstSurprise(
+  graph: Graph,
+  paths: readonly Path[],
+  isKeyless: boolean,
+): Waiting<Path | undefined> {
+  const { driver, nodes } = graph.options;
+  const requests = paths.map((path) => {
+    const actions = path.map((edge) => edge.action);
+    return {
+      node: nodes[path[0]?.from.node ?? 0],
+      path: actions.slice(0, -1),
+      next: actions.slice(-1),
+      isKeyless,
+    };
+  });
+  // The driver answers fewer requests only after a failure, which is a surprise too.
+  const replies = yield* driver.run(requests);
+  return paths[
+    replies.findIndex((reply, i) => !isAsRecorded(graph, reply, paths[i]?.at(-1), isKeyless))
+  ];
+}
+
+function isAsRecorded(
+  graph: Graph,
+  { state, next: [tried] }: Reply,
+  edge: Edge | undefined,
+  isKeyless: boolean,
+): boolean {
+  if (edge?.to === undefined) return true;
+  if (
+    tried === undefined ||
+    isFailure(tried.seen) ||
+    !graph.matches(state, edge.from, isKeyless) ||
+    !graph.matches(tried.seen, edge.to, isKeyless)
+  )
+    return false;
+  return reportsSame(graph, tried.seen, edge) && listsSameActions(tried.seen, merged(edge.to));
+}
+
+/** True if an action sent the recorded messages, and reported the recorded steps. */
+export function reportsSame(graph: Graph, seen: Observation, edge: Edge): boolean {
+  const sent = new Set(seen.sent?.map((one) => graph.messageFor(one)));
+  const isSent =
+    sent.size === new Set(edge.sent).size && edge.sent.every((message) => sent.has(message));
+  const isSameCalls =
+    JSON.stringify([seen.calls, seen.waits ?? []]) ===
+    JSON.stringify([edge.calls, edge.waits ?? []]);
+  return (
+    isSent &&
+    (isSameCalls || !graph.options.driver.isUnprovable) &&
+    unordered(seen.steps) === unordered(edge.steps) &&
+    unordered(seen.owed) === unordered(edge.owed)
+  );
+}
+
+export function listsSameActions({ actions }: Observation, { seen }: Local): boolean {
+  return unordered(actions) === unordered(seen.actions);
+}
+
+/** Encodes JSON without its order, because any array may stand for a set. */
+function unordered(json: Json | undefined): string {
+  if (isList(json)) return `[${json.map(unordered).sort()}]`;
+  if (!isFields(json)) return JSON.stringify(json ?? null);
+  const fields = Object.entries(json).map(([name, value]) => `${name}:${unordered(value)}`);
+  return `{${fields.sort()}}`;
+}
+
+/**
+ * Cuts the path after its first surprise, and then drops steps for as long as a surprise remains.
+ */
+function* shrink(graph: Graph, found: Path, isKeyless: boolean): Waiting<Path> {
+  for (let path = found; ; ) {
+    const prefixes = path.slice(1).map((_, i) => path.slice(0, i + 1));
+    const without = [8, 4, 2, 1].flatMap((n) =>
+      path.map((_, i) => rerouted(path[0], path.toSpliced(i, n))),
+    );
+    const shorter = [...prefixes, ...without].filter((one) => one.length > 0);
+    const next = shorter.length === 0 ? undefined : yield* firstSurprise(graph, shorter, isKeyless);
+    if (next === undefined) return path;
+    path = next;
+  }
+}
+
+/** Takes the same actions from the initial state, as far as the search has recorded them. */
+function rerouted(first: Edge | undefined, wanted: Path): Path {
+  const path: Edge[] = [];
+  let at = first?.from;
+  for (const { action } of wanted) {
+    const text = JSON.stringify(action);
+    const edge = at && edgesFrom(at).find((one) => JSON.stringify(one.action) === text);
+    if (edge?.to === undefined) break;
+    path.push(edge);
+    at = merged(edge.to);
+  }
+  return path;
+}

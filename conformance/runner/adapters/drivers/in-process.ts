@@ -1,0 +1,646 @@
+/** Runs a JavaScript system in this thread. It waits only if the code starts asynchronous work. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { Random, TlaError, usageError } from '../../../checker/index.ts';
+import { getOrCompute, groupBy, messageOf, truncate } from '../../../support/index.ts';
+import { messageWithLine } from '../../../support/index-node.ts';
+import type { Waiting } from '../../compare/waiting.ts';
+import { type AnyAdapter, dispatch, requireHandler, schedulingOf } from '../binding/adapter.ts';
+import { withoutResult, withResult } from '../binding/returns.ts';
+import {
+  type Action,
+  CHOICES,
+  type Driver,
+  type Effects,
+  type Failure,
+  type Fields,
+  isFailure,
+  isList,
+  type Json,
+  type Observation,
+  type Reply,
+  type Request,
+  type Scheduling,
+  type Setting,
+  type Tried,
+} from '../contract.ts';
+import { digest, firstDifference, type Snapshot, snapshot, structuralKey } from '../keys/key.ts';
+import { Outside } from '../keys/outside.ts';
+import { Work } from '../pending-work/deferred.ts';
+import { isPromise, Stuck, Waiter } from '../pending-work/waiter.ts';
+import { callsOf } from '../scheduler/moves.ts';
+import { type Context, type Move, type Scheduled, Scheduler } from '../scheduler/scheduler.ts';
+import { Seen } from '../scheduler/seen.ts';
+import { Surroundings } from '../scheduler/world.ts';
+import { wrapperTargets } from '../scheduler/wrap.ts';
+import { Timer } from '../time/clock.ts';
+import { plainActionText } from '../values/action-text.ts';
+import { fromJson, requireActions, requireFields, toJson } from '../values/to-json.ts';
+import { UnknownNames } from './unknown-names.ts';
+
+/** The check fails if one action can make more combinations of choices than this. */
+const MAX_CHOICES = 10_000;
+
+/**
+ * A system that is dropped gets this many steps to end its calls, because a call may retry for
+ * ever.
+ */
+const MAX_WIND_DOWN = 32;
+/** The random walks that find out whether an action moves the time. */
+const PROBE = { walks: 8, steps: 24 } as const;
+
+/** One system with its surroundings. */
+interface Instance {
+  readonly system: unknown;
+  readonly around: Surroundings;
+  readonly scheduler: Scheduler;
+  readonly work: Work;
+  /** With `returns`, the last result of a call. */
+  result: Json;
+  /** The path that it has taken. Undefined if no race needs the keys along it. */
+  prefix: Prefix | undefined;
+}
+
+/**
+ * A node in the tree of all paths. It keeps the key after its last move, which each longer path
+ * would otherwise compute again.
+ */
+interface Prefix {
+  key?: string;
+  next?: Map<Action, Prefix>;
+}
+
+interface Attempt extends Tried {
+  readonly move: Move | undefined;
+}
+
+/**
+ * The parts of a key that a report can name: the system's fields unless it has its own key, and the
+ * pending wrapped calls.
+ */
+interface KeyParts {
+  readonly fields: Snapshot | undefined;
+  readonly calls: readonly string[];
+}
+
+const VIRTUAL_CLOCK =
+  'the clock was virtual, so a bug that needs other timing or other random numbers may be missed';
+const STILL_WAITS =
+  'some calls of `act` were left waiting for a later action or for `world.advance`';
+
+/** The options for which a report must not advise `clock`. */
+const EXCLUDE_CLOCK = ['concurrency', 'copy'] as const;
+
+export class InProcess implements Driver {
+  gap: string | undefined;
+  isKeyPartial = false;
+  private readonly seen: Seen = new Seen();
+  private readonly paths: Prefix = {};
+  private isProbed = false;
+  private scheduling: Scheduling;
+  private readonly waiter: Waiter;
+  private readonly context: AsyncLocalStorage<Context> = new AsyncLocalStorage();
+  private readonly adapter: AnyAdapter;
+  private readonly setting: Setting;
+  /** The objects of the runner that a system may hold. They are not part of its state. */
+  private readonly worlds: WeakSet<object> = new WeakSet();
+  /** The systems that have not been torn down, oldest first. */
+  private readonly alive: Instance[] = [];
+  /** Set only while a difference is explained, so the search passes ordinary objects. */
+  private names: UnknownNames | undefined;
+
+  /** @param overlap the number of calls that may overlap, or undefined for single calls */
+  constructor(adapter: AnyAdapter, overlap: number | undefined, setting: Setting) {
+    this.adapter = adapter;
+    this.setting = setting;
+    this.scheduling = schedulingOf(adapter, overlap);
+    this.waiter = new Waiter(setting.timeout, adapter.handlers !== undefined);
+    if (adapter.clock !== undefined) this.gap = VIRTUAL_CLOCK;
+    if (overlap !== undefined)
+      this.gap =
+        overlap === 1
+          ? 'only one call ran at a time'
+          : `only groups of up to ${overlap} overlapping calls were tried`;
+  }
+
+  get pending(): string | undefined {
+    return (
+      this.waiter.tracker.pending ??
+      (this.seen.waiting.size > 0 && this.adapter.handlers === undefined ? STILL_WAITS : undefined)
+    );
+  }
+
+  get isAsync(): boolean {
+    return this.seen.isAsync;
+  }
+
+  get isUnprovable(): boolean {
+    const { isVirtual, overlap } = this.scheduling;
+    return (
+      this.adapter.handlers !== undefined &&
+      isVirtual &&
+      (this.isAsync || this.seen.usesClock || overlap !== undefined)
+    );
+  }
+
+  get note(): string | undefined {
+    return this.seen.timerNote(this.scheduling);
+  }
+
+  notTried(hasRaces: boolean): readonly string[] {
+    const { adapter, scheduling, seen } = this;
+    return [
+      ...seen.notTried(scheduling, hasRaces && adapter.concurrency !== 1),
+      ...(adapter.handlers ? seen.notCompared() : []),
+    ];
+  }
+
+  *run(requests: readonly Request[]): Waiting<readonly Reply[]> {
+    yield* this.probe(requests[0]?.node);
+    const replies: Reply[] = [];
+    for (const request of requests) {
+      const reply = yield* this.withTeardown(this.answer(request), ({ state }) => isFailure(state));
+      replies.push(reply);
+      if (reply.next.some(isStuck)) break;
+    }
+    return replies;
+  }
+
+  *advance(action: Action | undefined): Waiting<Observation | Failure | undefined> {
+    yield* this.probe(undefined);
+    if (action === undefined) yield* this.release(false);
+    try {
+      const instance = this.alive[0] ?? (yield* this.replay(undefined, []));
+      if (action !== undefined) {
+        yield* this.step(instance, action);
+        if (instance.around.options.slice(choicesOf(action).length).some((count) => count > 1))
+          return undefined;
+      }
+      return yield* this.observe(instance, {}, true);
+    } catch (error) {
+      return failure(error);
+    }
+  }
+
+  release(hasFailed: boolean): Waiting<void> {
+    return this.tearDown(0, hasFailed);
+  }
+
+  *difference(
+    node: string | undefined,
+    a: readonly Action[],
+    b: readonly Action[],
+  ): Waiting<string | undefined> {
+    if (this.adapter.key !== undefined && this.scheduling.overlap === undefined) return undefined;
+    const left = yield* this.withTeardown(this.snapshotAfter(node, a));
+    const right = yield* this.withTeardown(this.snapshotAfter(node, b));
+    const call = left.calls.find((text) => !right.calls.includes(text));
+    return (
+      (left.fields && right.fields && firstDifference(left.fields, right.fields)) ??
+      (call && `the wrapped call ${truncate(call, 200)}`)
+    );
+  }
+
+  *unknownNames(
+    routes: readonly Pick<Request, 'node' | 'path'>[],
+    known: readonly Action[],
+  ): Waiting<readonly string[]> {
+    const shared = this.adapter.handlers === undefined ? [...this.setting.actions, ...known] : [];
+    const names = new UnknownNames(shared);
+    this.names = names;
+    for (const { node, path } of routes) {
+      try {
+        yield* this.withTeardown(this.replay(node, path, { isKeyless: true }));
+      } catch {
+        // The path may end with the error that is being reported.
+      }
+    }
+    this.names = undefined;
+    return names.notes();
+  }
+
+  *watchOutside(routes: readonly Pick<Request, 'node' | 'path'>[]): Waiting<void> {
+    if (this.adapter.key !== undefined || this.gap !== undefined) return;
+    const outside = new Outside();
+    try {
+      for (const { node, path } of routes)
+        if (this.gap === undefined && !outside.isExhausted)
+          yield* this.withTeardown(this.watch(outside, node, path));
+    } catch (error) {
+      this.gap = `the search for state outside the system failed: ${failure(error).error}`;
+    }
+  }
+
+  private *watch(
+    outside: Outside,
+    node: string | undefined,
+    path: readonly Action[],
+  ): Waiting<void> {
+    const instance = yield* this.replay(node, []);
+    const look = outside.around(
+      instance.system,
+      [this.adapter.act, ...Object.values(this.adapter.handlers ?? {})],
+      this.unwrap,
+    );
+    const before = look();
+    for (const action of path) yield* this.step(instance, action);
+    // Vitest turns each imported module into a variable that the user has never seen.
+    const name = firstDifference(before, look())?.replace(/^the field |__vi\w+__\./g, '');
+    if (name === undefined) return;
+    this.isKeyPartial = true;
+    this.gap = `the actions change ${name}, which is outside the system; keep it in what \`create\` returns, or write a \`key\``;
+  }
+
+  close(): void {
+    this.waiter.tracker.stop();
+    this.context.disable();
+  }
+
+  /**
+   * If an action moves the time, then the specification describes the timers, and the scheduler
+   * must leave them alone. A few random walks find that out before the search. If they miss the
+   * action, `world.advance` later fails with advice, so a miss cannot cause a pass.
+   */
+  private *probe(node: string | undefined): Waiting<void> {
+    const { scheduling, seen } = this;
+    if (this.isProbed || !scheduling.isVirtual || !scheduling.firesTimers) return;
+    this.isProbed = true;
+    this.scheduling = { ...scheduling, overlap: undefined, firesTimers: false };
+    // Nodes have clocks of their own, and their timeouts are actions.
+    if (node !== undefined) return;
+    for (let walk = 0; walk < PROBE.walks && seen.ticks.size === 0; walk++) {
+      try {
+        yield* this.withTeardown(this.wander(Random.forRun(1, walk)));
+      } catch (error) {
+        // The search reports an error with its shortest path.
+        if (error instanceof Stuck) break;
+      }
+    }
+    this.seen.waiting.clear();
+    this.scheduling = { ...scheduling, firesTimers: seen.ticks.size === 0 };
+  }
+
+  private *wander(random: Random): Waiting<void> {
+    const instance = yield* this.replay(undefined, []);
+    for (let step = 0; step < PROBE.steps && this.seen.ticks.size === 0; step++) {
+      // The type is drawn first, because a tick has no parameters and may be one among hundreds of
+      // actions.
+      const byType = groupBy(this.listed(instance) ?? this.setting.actions, ({ type }) => type);
+      const action = random.pick(random.pick([...byType.values()]) ?? []);
+      if (action !== undefined) yield* this.step(instance, action);
+    }
+  }
+
+  /** Tears down the systems that a computation creates. */
+  private *withTeardown<T>(computation: Waiting<T>, isFailed?: (result: T) => boolean): Waiting<T> {
+    const kept = this.alive.length;
+    let hasFailed = true;
+    try {
+      const result = yield* computation;
+      hasFailed = isFailed?.(result) === true;
+      return result;
+    } finally {
+      yield* this.tearDown(kept, hasFailed);
+    }
+  }
+
+  /**
+   * @param hasFailed true if there is an earlier error, which an error of `teardown` must not hide
+   */
+  private *tearDown(kept: number, hasFailed: boolean): Waiting<void> {
+    for (const instance of this.alive.splice(kept)) {
+      const { system, work } = instance;
+      if (this.adapter.handlers !== undefined || this.scheduling.overlap !== undefined)
+        yield* this.windDown(instance);
+      try {
+        if (this.adapter.teardown !== undefined)
+          yield* this.waiter.perform(work, () => this.adapter.teardown?.(system), 'teardown');
+      } catch (error) {
+        if (!hasFailed)
+          throw new TlaError(
+            'config',
+            `\`teardown\` must work in every state, but it failed: ${messageWithLine(error)}`,
+          );
+      }
+    }
+  }
+
+  private *windDown({ scheduler, around, work }: Instance): Waiting<void> {
+    // The code may still report steps or make choices.
+    around.begin([]);
+    for (
+      let left = MAX_WIND_DOWN, step = scheduler.windDown();
+      left > 0 && step !== undefined;
+      left--, step = scheduler.windDown()
+    ) {
+      try {
+        yield* this.waiter.perform(work, step, 'teardown');
+      } catch {
+        // These steps are on no path of the search, which finds an error when it takes them itself.
+        return;
+      }
+    }
+  }
+
+  private *snapshotAfter(node: string | undefined, path: readonly Action[]): Waiting<KeyParts> {
+    const instance = yield* this.replay(node, path);
+    return {
+      fields: this.adapter.key === undefined ? this.snapshotOf(instance) : undefined,
+      calls: instance.scheduler.heldCalls(),
+    };
+  }
+
+  private snapshotOf(instance: Instance): Snapshot {
+    return snapshot(instance.system, this.unwrap);
+  }
+
+  private *answer(request: Request): Waiting<Reply> {
+    let base: Instance;
+    let state: Observation;
+    try {
+      base = yield* this.replay(request.node, request.path, request);
+      state = yield* this.observe(base, {}, request.isKeyless);
+    } catch (error) {
+      return { state: failure(error), next: [] };
+    }
+    const key =
+      this.scheduling.overlap === undefined && !this.isUnprovable && state.key !== undefined
+        ? this.keyOf(base)
+        : state.key;
+    if (key !== state.key)
+      this.gap ??=
+        '`read` changes the system, and the actions were tried only on systems that had not been read';
+    // The next system may need the same port or file.
+    if (this.adapter.copy === undefined) yield* this.tearDown(0, false);
+    const next: Tried[] = [];
+    // After a call that leaves no callback, a call in the same tick is no different from a later
+    // one.
+    const atomic = new Set<Action>();
+    for (const action of request.next) {
+      const [first, second] = callsOf(action);
+      if (second !== undefined && (atomic.has(first) || this.seen.ticks.has(second.type))) continue;
+      const waiting = [action];
+      for (const variant of waiting) {
+        const attempt = this.attempt(request, base, variant, waiting);
+        const { move, ...tried } = yield* this.withTeardown(attempt, ({ seen }) => isFailure(seen));
+        if (move !== undefined && !move.isAsync && waiting.length === 1) atomic.add(action);
+        if (move?.isVoid) continue;
+        next.push(tried);
+        if (isStuck(tried)) return { state, next };
+      }
+    }
+    if (this.adapter.copy !== undefined && key !== undefined && this.keyOf(base) !== key)
+      throw new TlaError(
+        'config',
+        '`copy` is too shallow: an action on the copy changed the original',
+      );
+    return { state, next };
+  }
+
+  /**
+   * Runs one action on a new system. It appends the action's other combinations of choices to
+   * `variants`.
+   */
+  private *attempt(
+    { node, path, isKeyless }: Request,
+    base: Instance,
+    action: Action,
+    variants: Action[],
+  ): Waiting<Attempt> {
+    let scheduler: Scheduler | undefined;
+    try {
+      const instance =
+        this.adapter.copy === undefined
+          ? yield* this.replay(node, path, { isKeyless })
+          : yield* this.copied(base);
+      scheduler = instance.scheduler;
+      const effects = yield* this.step(instance, action);
+      const given = choicesOf(action);
+      const { options } = instance.around;
+      const made = options.map((_, i) => given[i] ?? 0);
+      for (let i = given.length; i < options.length; i++)
+        for (let option = 1; option < (options[i] ?? 0); option++)
+          variants.push({ ...action, [CHOICES]: [...made.slice(0, i), option] });
+      if (variants.length > MAX_CHOICES)
+        throw usageError(`${action.type} has more than ${MAX_CHOICES} combinations of choices`);
+      return {
+        action: made.length === 0 ? action : { ...action, [CHOICES]: made },
+        seen: yield* this.observe(instance, effects, isKeyless),
+        text: scheduler.text(),
+        move: scheduler.move,
+      };
+    } catch (error) {
+      return { action, seen: failure(error), text: scheduler?.text(), move: scheduler?.move };
+    }
+  }
+
+  private *copied(base: Instance): Waiting<Instance> {
+    const copy = {
+      ...base,
+      scheduler: this.schedulerFor(() => base.around),
+      system: yield* this.waiter.perform(
+        base.work,
+        () => this.adapter.copy?.(base.system) ?? base.system,
+        'create',
+      ),
+    };
+    this.alive.push(copy);
+    if (this.keyOf(copy) === this.keyOf(base)) return copy;
+    const where = firstDifference(this.snapshotOf(base), this.snapshotOf(copy)) ?? 'its key';
+    throw new TlaError(
+      'config',
+      `\`copy\` is not faithful: the copy differs in ${where}. It must also keep the objects that fields share`,
+    );
+  }
+
+  private *replay(
+    node: string | undefined,
+    path: readonly Action[],
+    { isPatient = false, isKeyless = false } = {},
+  ): Waiting<Instance> {
+    const scheduler = this.schedulerFor(() => around);
+    const around: Surroundings = new Surroundings(node ?? '', scheduler);
+    this.worlds.add(around.world);
+    const excludesClock = EXCLUDE_CLOCK.find((option) => this.adapter[option] !== undefined);
+    const work = new Work(
+      isPatient,
+      this.scheduling.isVirtual ? scheduler.clock : undefined,
+      excludesClock,
+    );
+    if (this.scheduling.isVirtual) work.onPolling = () => scheduler.unblock();
+    // The code gets copies, because it may keep and change them.
+    const { constants } = this.setting;
+    const copy = fromJson<Fields>(constants);
+    const create = (): unknown =>
+      this.adapter.create(this.names?.ofConstants(constants, copy) ?? copy, around.world);
+    const result = toJson(this.adapter.returns?.initial, '`returns.initial`');
+    const prefix = isKeyless || this.scheduling.overlap === undefined ? undefined : this.paths;
+    const instance = {
+      prefix,
+      system: yield* this.waiter.perform(work, create, 'create'),
+      around,
+      scheduler,
+      work,
+      result,
+    };
+    this.alive.push(instance);
+    for (const action of path) yield* this.step(instance, action);
+    return instance;
+  }
+
+  private schedulerFor(around: () => Surroundings): Scheduler {
+    return new Scheduler(
+      this.scheduling,
+      this.context,
+      this.seen,
+      () => around().world.choose([false, true]),
+      this.setting.actionText ?? plainActionText,
+    );
+  }
+
+  /** Makes one move of the scheduler. */
+  private *step(instance: Instance, action: Action): Waiting<Effects> {
+    const { adapter, waiter } = this;
+    const { system, around, scheduler, work } = instance;
+    const { overlap, isVirtual } = this.scheduling;
+    const scheduled: Scheduled = {
+      act: (call) => dispatch(adapter, system, call, around.world, this.names),
+      hasCallbacks: () => work.hasTasks || work.clock?.hasStep === true,
+      lists: (call) =>
+        this.listed(instance)?.some((other) => JSON.stringify(other) === JSON.stringify(call)) ??
+        true,
+      key: () => this.keyOf(instance),
+      finalKey: () => {
+        const { prefix } = instance;
+        if (prefix !== undefined) prefix.key ??= this.keyOf(instance);
+        return prefix?.key ?? '';
+      },
+    };
+    const own = adapter.handlers === undefined ? 'act' : 'the handler';
+    const caller = overlap === undefined || isVirtual ? own : 'A wrapped function';
+    if (instance.prefix !== undefined) {
+      instance.prefix.next ??= new Map();
+      instance.prefix = getOrCompute(instance.prefix.next, action, () => ({}));
+    }
+    around.begin(choicesOf(action));
+    const { taskCount } = work;
+    yield* waiter.perform(work, () => scheduler.begin(action, scheduled), caller);
+    if (work.taskCount > taskCount) scheduler.noteCallbacks();
+    while (overlap === undefined && scheduler.awaitsTimer)
+      yield* waiter.perform(work, () => scheduler.fireTimer(), caller);
+    const effects = scheduler.finish(around.end(), scheduled);
+    if (scheduler.result !== undefined) instance.result = scheduler.result;
+    this.noteClock(instance);
+    return effects;
+  }
+
+  private noteClock({ scheduler: { clock } }: Instance): void {
+    this.seen.usesTimers ||= clock.hasHadTimer;
+    this.seen.usesClock ||= clock.isUsed && this.scheduling.isVirtual;
+    if (this.seen.usesClock) this.gap ??= VIRTUAL_CLOCK;
+  }
+
+  /**
+   * Calls a function of the binding that only looks at the system, so that it sees the system's
+   * time.
+   */
+  private looking<T>({ work }: Instance, code: () => T): T {
+    return work.clock === undefined ? code() : this.waiter.tracker.run(work, code);
+  }
+
+  private listed(instance: Instance): readonly Action[] | undefined {
+    const { adapter, setting } = this;
+    const listed =
+      adapter.actions &&
+      this.looking(instance, () => adapter.actions?.(instance.system, fromJson(setting.constants)));
+    const actions =
+      listed &&
+      requireActions(toJson(listed, 'The result of `actions`'), 'The result of `actions`');
+    for (const action of actions ?? []) requireHandler(adapter, action);
+    return actions;
+  }
+
+  private *observe(
+    instance: Instance,
+    effects: Effects,
+    isKeyless: boolean = false,
+  ): Waiting<Observation> {
+    const { adapter, setting } = this;
+    const { system, around, scheduler, work } = instance;
+    const { returns } = adapter;
+    // The key comes first, because a replay does not call `read`.
+    const key = isKeyless
+      ? undefined
+      : ((this.isUnprovable ? instance.prefix?.key : undefined) ?? this.keyOf(instance));
+    // The variables are not compared while calls overlap, and `read` may need a lock that one of
+    // them holds.
+    let read =
+      scheduler.isBusy && this.scheduling.isVirtual
+        ? {}
+        : this.looking(instance, () => adapter.read(system));
+    if (isPromise(read)) read = yield* this.waiter.resultOf<object>(work, read, 'read');
+    const result = 'The result of `read`';
+    const own = this.looking(instance, () => requireFields(toJson(read, result), result));
+    const variables = returns === undefined ? own : withResult(own, returns, instance.result);
+    const actions = this.listed(instance);
+    this.noteClock(instance);
+    this.gap ??= around.gap;
+    if (this.scheduling.overlap === undefined) return { ...effects, variables, key, actions };
+    return {
+      ...effects,
+      variables: returns === undefined ? variables : withoutResult(variables, returns),
+      key: `${key} ${scheduler.key()}`,
+      actions: scheduler.moves(actions ?? setting.actions),
+      isBusy: scheduler.isBusy,
+      hasRoomForPair: scheduler.room >= 2,
+    };
+  }
+
+  private keyOf(instance: Instance): string {
+    const { scheduler, work } = instance;
+    const { isUnprovable } = this;
+    const isOwn = this.adapter.key !== undefined;
+    const state = isOwn
+      ? this.looking(instance, () => this.adapter.key?.(instance.system))
+      : instance.system;
+    if (isOwn && state === undefined) throw new TlaError('config', '`key` returns nothing');
+    const timers = scheduler.isBusy && this.scheduling.firesTimers ? '' : (work.clock?.key() ?? '');
+    const pending =
+      isOwn || this.adapter.handlers === undefined ? timers : timers + scheduler.waitingKey();
+    if (typeof state === 'string') return digest(state) + pending;
+    const { key, gap } = structuralKey(
+      state,
+      this.unwrap,
+      isUnprovable && !isOwn && instance.around.world.node === '',
+    );
+    // Naming one function or promise would suggest that a proof is within reach.
+    if (isUnprovable) this.gap ??= gap && 'the key cannot see all of the state';
+    this.gap ??=
+      gap &&
+      `${isOwn ? 'the result of `key` is not plain data' : 'the default key cannot see all of the state'}: ${gap}`;
+    this.isKeyPartial ||= !isOwn && gap !== undefined;
+    return key + pending;
+  }
+
+  private readonly unwrap = (x: object): unknown => {
+    if (x instanceof Timer) return 'timer';
+    return this.worlds.has(x) ? 'world' : (wrapperTargets.get(x) ?? x);
+  };
+}
+
+/**
+ * The check ends at an action that is stuck, and each further one could cost another time limit.
+ */
+function isStuck({ seen }: Tried): boolean {
+  return isFailure(seen) && seen.cause instanceof Stuck;
+}
+
+function choicesOf(action: Action): readonly number[] {
+  const choices = action[CHOICES];
+  return isList(choices) ? choices.map(Number) : [];
+}
+
+/** A mistake in the binding is rethrown, so that it is not blamed on the code. */
+function failure(error: unknown): Failure {
+  if (error instanceof TlaError) throw error;
+  return { error: messageOf(error), cause: error };
+}

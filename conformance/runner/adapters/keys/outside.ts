@@ -1,0 +1,108 @@
+/**
+ * Looks for state that the default key misses because no field leads to it: variables of modules
+ * and closures, static fields, and entries of weak maps. It follows the names that the handlers or
+ * `act` and the system's classes mention.
+ */
+import { createRequire } from 'node:module';
+import { types } from 'node:util';
+import type { Request } from '../contract.ts';
+import { type Edge, edgesFrom, type Graph, merged, routeTo } from '../model/graph.ts';
+import { type NamedValues, outerVariables } from './debugger.ts';
+import { isNative, objectsIn, type Snapshot, snapshot, type Unwrap } from './key.ts';
+
+/** The debugger is slow, so one snapshot opens at most this many functions. */
+const MAX_FUNCTIONS = 150;
+/** No further path is tried once the snapshots have this many parts in all. */
+const MAX_PARTS = 20_000;
+const MAX_TRANSITIONS = 40;
+
+/** Node changes variables of these modules for its own purposes. */
+const NODE_MODULES =
+  'assert async_hooks buffer console crypto events fs fs/promises process stream timers timers/promises util zlib';
+
+/**
+ * Paths that end with each action, both taken and refused, and then with transitions from all over
+ * the graph.
+ */
+export function sampleRoutes(graph: Graph): readonly Pick<Request, 'node' | 'path'>[] {
+  const edges = graph.expanded.flatMap(edgesFrom);
+  const kindOf = ({ type, from, to }: Edge): string => `${type} ${to && merged(to) === from}`;
+  const first = new Map(edges.toReversed().map((edge) => [kindOf(edge), edge]));
+  const spread = edges
+    .toReversed()
+    .filter((_, i) => i % Math.ceil(edges.length / MAX_TRANSITIONS) === 0);
+  return [...new Set([...first.values(), ...spread])].map(({ from, action }) => ({
+    node: graph.options.nodes[from.node],
+    path: [...routeTo(from).path, action],
+  }));
+}
+
+export class Outside {
+  private parts = 0;
+  private readonly ofNode: ReadonlySet<unknown>;
+
+  constructor() {
+    const modules = NODE_MODULES.split(' ').map((name) =>
+      createRequire(process.execPath)(`node:${name}`),
+    );
+    const exported = modules.flatMap((one) =>
+      Object.values(Object.getOwnPropertyDescriptors(one)).map(({ value }) => value),
+    );
+    this.ofNode = new Set([globalThis, ...modules, ...exported]);
+  }
+
+  get isExhausted(): boolean {
+    return this.parts >= MAX_PARTS;
+  }
+
+  /** Returns a function that takes a snapshot of what is outside of this system. */
+  around(system: unknown, code: readonly unknown[], unwrap: Unwrap): () => Snapshot {
+    const classes = objectsIn(system, unwrap).flatMap(
+      (x) => Object.getPrototypeOf(x)?.constructor ?? [],
+    );
+    const roots = new Set([...code, ...classes]);
+    return () => {
+      let opened = 0;
+      const objects = objectsIn(system, unwrap);
+      const hidden = (x: object): NamedValues => {
+        if (types.isWeakMap(x))
+          return [['', objects.filter((one) => x.has(one)).map((one) => x.get(one))]];
+        if (types.isWeakSet(x)) return [['', objects.filter((one) => x.has(one)).length]];
+        if (typeof x !== 'function')
+          return Object.prototype.toString.call(x) === '[object Module]'
+            ? Object.entries(x)
+            : [['', x.constructor]];
+        return isNative(x) || ++opened > MAX_FUNCTIONS ? [] : partsOfFunction(x);
+      };
+      const taken = snapshot(
+        roots,
+        (x) => (x === system || this.isForeign(x) ? 'skipped' : unwrap(x)),
+        hidden,
+      );
+      this.parts += taken.parts.length;
+      return taken;
+    };
+  }
+
+  /**
+   * A binding leads to the runner's own state. `act` seems to mention it if a parameter has the
+   * same name.
+   */
+  private isForeign(x: object): boolean {
+    return this.ofNode.has(x) || ['live', 'protocol'].every((name) => Object.hasOwn(x, name));
+  }
+}
+
+/**
+ * The source of a class includes its methods. Methods that were assigned to a prototype are
+ * enumerable.
+ */
+function partsOfFunction(x: object): NamedValues {
+  const fields = [x, Reflect.get(x, 'prototype') ?? {}].flatMap((owner) =>
+    Object.entries(Object.getOwnPropertyDescriptors(owner)),
+  );
+  const own: NamedValues = fields
+    .filter(([, { enumerable }]) => enumerable)
+    .map(([name, { value }]) => [name, value]);
+  return [...outerVariables(x), ...own, ['', Object.getPrototypeOf(x)]];
+}

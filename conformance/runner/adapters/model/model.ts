@@ -1,0 +1,781 @@
+/**
+ * Presents a live system to the runner as if it were pure code. A state is a number that stands for
+ * the state of each node, the messages sent so far, and the values of the specification's
+ * variables. An action is a recorded edge.
+ */
+import type { Model as CodeModel } from '../../../../src/core/index.ts';
+import {
+  type ActionLabel,
+  compileProgram,
+  type Program,
+  plainLayout,
+  TlaError,
+} from '../../../checker/index.ts';
+import { getOrCompute } from '../../../support/index.ts';
+import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../../compare/binding.ts';
+import { tlaValue } from '../../compare/cast.ts';
+import { atOnce, begun, type Waiting } from '../../compare/waiting.ts';
+import { type Returns, resultTest } from '../binding/returns.ts';
+import {
+  type Action,
+  BACKGROUND,
+  CHOICES,
+  type Driver,
+  type Failure,
+  type Setting,
+} from '../contract.ts';
+import { MAX_MOVES, MovePlan } from '../scheduler/moves.ts';
+import { type ActionText, actionTextIn } from '../values/action-text.ts';
+import { toJson } from '../values/to-json.ts';
+import { Values } from '../values/values.ts';
+import {
+  type Advice,
+  type Edge,
+  Graph,
+  type Local,
+  type Message,
+  merged,
+  type Route,
+  type Wanted,
+} from './graph.ts';
+import { Merger, VARIANTS } from './merge.ts';
+import { callerLabels, type HandlerNames, handlerLabels, isOverEmptySet } from './names.ts';
+import { groupMessage, IN_A_RACE, lostCallNote } from './race-report.ts';
+import {
+  distinct,
+  joined,
+  NO_STEPS,
+  type ResultTest,
+  type Run,
+  type State,
+  Steps,
+} from './steps.ts';
+import { type Network, Variables } from './variables.ts';
+
+/** A live system, as its binding describes it. */
+export interface Description {
+  readonly relation: Relation;
+  readonly network: Network | undefined;
+  readonly timeout: number;
+  /** The actions of the specification that the report counts. */
+  readonly deviations: readonly string[];
+  /** True if the runner chooses the order in which awaited calls complete. */
+  readonly hasRaces: boolean;
+  /** Whether the binding has `actions`. For another program, only its replies show that. */
+  readonly listsActions?: boolean;
+  /** With `hasRaces`, the number of calls that may overlap. */
+  readonly concurrency?: number | undefined;
+  /**
+   * The same system with overlapping calls. It is searched after this one, if the code turns out to
+   * be async.
+   */
+  readonly races?: Description | undefined;
+  readonly lateTimers?: number | undefined;
+  readonly neverOverlap?: readonly (readonly string[])[] | undefined;
+  readonly returns?: Returns | undefined;
+  /** What `read` leaves out, if the binding declares that. */
+  readonly omit?: readonly string[] | undefined;
+  readonly handlers?: HandlerNames | undefined;
+  /**
+   * Without handlers, true if an action keeps its own name where the checker names it after a
+   * helper.
+   */
+  readonly namesCallers?: boolean | undefined;
+  /** Set if a replay runs only the steps of its traces. */
+  readonly replay?: 'recorded' | undefined;
+  /**
+   * The most keys to explore for each state of the specification. Keys then need not repeat in a
+   * replay.
+   */
+  readonly variants?: number | undefined;
+  /** The program that serves the adapter, if the system is a child process. */
+  readonly command: readonly string[] | undefined;
+  driver(setting: Setting): Driver;
+}
+
+export interface ModelOptions {
+  readonly root: string;
+  /** Stops the check if the system seems to have infinitely many states. */
+  readonly detectsGrowth?: boolean;
+  readonly apart?: readonly Route[];
+  /**
+   * Also tells states apart by the variables that `read` leaves out, which often stand for what the
+   * key cannot see.
+   */
+  readonly isSplit?: boolean;
+  /** Lifts the limit on variants, for walks and traces, which end without it. */
+  readonly keepsAllKeys?: boolean;
+  /** True for random walks, which see only a part of the graph. */
+  readonly isWalk?: boolean;
+  /**
+   * Replaces the budget of the search for races. It is infinite if another limit ends that search.
+   */
+  readonly maxMoves?: number | undefined;
+}
+
+/** A state of the whole system. */
+export interface Global {
+  readonly locals: readonly Local[];
+  /** Sorted by id. */
+  readonly messages: readonly Message[];
+  readonly state: State;
+  /**
+   * Set if several serial orders explain a race, and differ in variables that `read` leaves out.
+   * For example, two clients that join a hidden queue may be in either order. Guessing could blame
+   * correct code, so all of these runs go on until later actions leave only one. `state` stays
+   * where they began, and the runner sees no step until then.
+   */
+  readonly open?: readonly Run[] | undefined;
+  /** The state and the action that first led here. */
+  readonly via: readonly [Global, Edge] | undefined;
+}
+
+/** What an action means in one state. */
+export interface Move {
+  /** Undefined for a refusal or a failure. */
+  readonly to: number | undefined;
+  readonly steps: readonly SpecStep[];
+  /**
+   * Set if the specification does not allow the result. It lists what the specification allows
+   * instead.
+   */
+  readonly allowed?: readonly Run[];
+}
+
+/** The actions of this many states run at once, which saves round trips to a child process. */
+const BATCH = 128;
+
+/**
+ * A race is followed for this many steps while its order is open. A hidden history may never reveal
+ * the order.
+ */
+const MAX_OPEN_STEPS = 8;
+
+const NAME_IT =
+  "use the specification's names for the action and its fields, or report the step and its values with `world.took`";
+
+const REFUSED: Move = { to: undefined, steps: NO_STEPS };
+
+export class LiveModel implements Running<number, Edge> {
+  readonly code: CodeModel<number, Edge>;
+  readonly refinement: Refinement<number, Edge, string>;
+  readonly description: Description;
+  readonly constants: Setting['constants'];
+  readonly graph: Graph;
+  readonly values: Values;
+  readonly variables: Variables;
+  readonly steps: Steps;
+  readonly labels: readonly ActionLabel[];
+  readonly actionText: ActionText;
+  readonly plan: MovePlan;
+  readonly globals: Global[] = [];
+  /** Whether the code has reported steps, and whether it has reported owed steps. */
+  readonly reported: { steps: boolean; owed: boolean } = { steps: false, owed: false };
+  /** Describes the first field of an action that was not compared with the specification. */
+  uncompared: string | undefined;
+  /** The actions with a call that fits the specification only because it `seemsSkipped`. */
+  readonly excused: Set<string> = new Set();
+  /** The actions and parameters that were allowed to match anything. */
+  private readonly wildcards: Set<string> = new Set();
+  readonly merger: Merger;
+  private readonly hasResult: ResultTest | undefined;
+  private readonly visited: Set<number> = new Set();
+  private readonly ids: Map<string, number> = new Map();
+  /** The runner asks about the same state several times in a row. */
+  private last: { readonly state: number; readonly moves: Map<Edge, Move> } = {
+    state: -1,
+    moves: new Map(),
+  };
+  /** A batch that has been sent, and whose results are not recorded yet. */
+  private ahead: Waiting<void> | undefined;
+  private readonly owedTested: Set<Edge> = new Set();
+  /** The table of actions. It grows, because a system may name new actions at any time. */
+  private readonly table: Record<string, (edge: Edge, from: number) => readonly SpecStep[]> =
+    Object.create(null);
+
+  /** @throws TlaError */
+  constructor(program: Program, description: Description, options: ModelOptions) {
+    const { root, detectsGrowth = false, apart = [] } = options;
+    const { handlers, hasRaces, network } = description;
+    const returns = hasRaces ? description.returns : undefined;
+    const isSplit =
+      options.isSplit === true ||
+      description.variants !== undefined ||
+      (handlers !== undefined && network === undefined);
+    const { model } = program;
+    this.description = description;
+    this.values = new Values(model);
+    this.variables = new Variables(model, this.values, description);
+    this.hasResult = returns && resultTest(returns, this.variables.result, this.values);
+    this.labels = labelsFor(program, description);
+    this.plan = new MovePlan(
+      handlers === undefined ? Infinity : (options.maxMoves ?? MAX_MOVES),
+      options.isWalk === true,
+    );
+    // The search for an explanation must not count towards the coverage of guards.
+    this.steps = new Steps(
+      program.guardCounts === undefined
+        ? program
+        : compileProgram(model, plainLayout(model.module)),
+      this.values,
+      this.labels,
+    );
+    this.actionText = actionTextIn(model, this.steps);
+    const advice = adviceFor(description);
+    this.merger = new Merger(this.variables, {
+      detectsGrowth,
+      isSplit,
+      variants: () => (options.keepsAllKeys ? undefined : this.variants),
+      advice,
+    });
+    this.constants = this.values.constants();
+    const offered = this.steps.all.filter(
+      ({ instances }) => !handlers || !instances.every((i) => isOverEmptySet(program.instances[i])),
+    );
+    const actions = offered.map((step) => step.action);
+    const { nodes } = this.variables;
+    const ofNode = nodes.map((node) =>
+      actions.filter((action) => node === undefined || String(Object.values(action)[1]) === node),
+    );
+    this.graph = new Graph({
+      driver: description.driver({
+        constants: this.constants,
+        actions,
+        root,
+        timeout: description.timeout,
+        actionText: this.actionText,
+      }),
+      actionText: this.actionText,
+      nodes,
+      actions: (node) => ofNode[node] ?? [],
+      select: (local, moves, spent) => (hasRaces ? this.plan.select(local, moves, spent) : moves),
+      validate: (seen) => this.variables.validate(seen),
+      fits: (variables, { values, seen }) =>
+        values === undefined
+          ? JSON.stringify(variables) === JSON.stringify(seen.variables)
+          : this.variables.fit(variables, values),
+      apart,
+      isSplit,
+      keysRepeat: () => this.variants === undefined,
+      advice,
+    });
+    if (description.relation === 'identical')
+      for (const name of this.steps.names) this.register(name);
+    this.code = {
+      init: () => this.init(),
+      actions: (s) => this.actions(s),
+      next: (s, edge) => this.next(s, edge),
+    };
+    this.refinement = {
+      variables: Object.fromEntries(
+        this.variables.names.map((name, i) => [
+          name,
+          (s: number) => tlaValue(this.at(s).state[i] ?? -1),
+        ]),
+      ),
+      actions: this.table,
+      owed: (edge, to) => this.owed(edge, to),
+    };
+  }
+
+  /**
+   * The most keys to explore for each state of the specification. A binding with handlers gets a
+   * limit once no proof is possible.
+   */
+  get variants(): number | undefined {
+    const { variants, network } = this.description;
+    return (
+      variants ??
+      (this.graph.options.driver.isUnprovable && network === undefined ? VARIANTS : undefined)
+    );
+  }
+
+  /**
+   * True if the code chooses its own steps and owes none, so that a skipped step would go
+   * unnoticed.
+   */
+  get isOneWay(): boolean {
+    return this.description.relation === 'refines' && this.reported.steps && !this.reported.owed;
+  }
+
+  /** What the comparison takes on trust, as clauses for the verdict. */
+  limits(): readonly string[] {
+    const { description, variables, wildcards } = this;
+    return [
+      ...wildcards,
+      ...(description.hasRaces ? ['the variables are not compared while calls overlap'] : []),
+      ...(description.hasRaces && description.handlers && this.reported.owed
+        ? ['a race owes only the steps that all of its calls owe']
+        : []),
+      ...(variables.hasNetwork
+        ? [
+            'a reported step may be explained by another message, and is not verified if it changes nothing',
+          ]
+        : []),
+      ...(description.command === undefined
+        ? []
+        : ['work that outlives an action is noticed only if the adapter reports it']),
+    ];
+  }
+
+  allowed(s: number, edge: Edge): readonly State[] | undefined {
+    return this.move(s, edge).allowed?.flatMap(({ steps, state }) =>
+      steps.length === 0 ? [] : [state],
+    );
+  }
+
+  at(s: number): Global {
+    const found = this.globals[s];
+    if (found === undefined) throw new Error('internal: a live system has no such state');
+    return found;
+  }
+
+  *prepare(states: readonly number[]): Waiting<void> {
+    const { graph, ahead } = this;
+    yield* graph.start();
+    this.ahead = undefined;
+    if (ahead !== undefined) yield* ahead;
+    const [first] = states;
+    if (first === undefined) return;
+    // For a single system in this process, a batch would only run many states beyond a difference.
+    const batch = (this.description.command ?? this.description.network) === undefined ? 1 : BATCH;
+    if (!this.isPrepared(first)) yield* graph.expand(this.missing(states.slice(0, batch)));
+    // After a crash, the driver may not have reached all nodes of the first state.
+    while (!this.isPrepared(first)) yield* graph.expand(this.missing([first]));
+    // A child process works on the next batch while the runner compares this one.
+    const later =
+      this.description.command === undefined ? [] : this.missing(states.slice(BATCH, 2 * BATCH));
+    if (later.length > 0) this.ahead = begun(graph.expand(later));
+  }
+
+  isPrepared(s: number): boolean {
+    const { locals, messages } = this.at(s);
+    return (
+      locals.every((local) => local.own !== undefined) &&
+      messages.every((m) => locals[m.node]?.received?.has(m) === true)
+    );
+  }
+
+  isBusy(s: number): boolean {
+    const { locals, open } = this.at(s);
+    return open !== undefined || locals.some(({ seen }) => seen.isBusy === true);
+  }
+
+  /** True if the runner has compared the sides in this state. */
+  isVisited(s: number): boolean {
+    return this.visited.has(s);
+  }
+
+  private missing(states: readonly number[]): readonly Wanted[] {
+    const found = new Map<Local, Set<Message>>();
+    for (const { locals, messages } of states.map((s) => this.at(s))) {
+      for (const local of locals)
+        if (local.own === undefined && !found.has(local)) found.set(local, new Set());
+      for (const message of messages) {
+        const local = locals[message.node];
+        if (local !== undefined && local.received?.has(message) !== true)
+          found.set(local, (found.get(local) ?? new Set()).add(message));
+      }
+    }
+    return [...found].map(([local, messages]) => ({ local, messages: [...messages] }));
+  }
+
+  text(edge: Edge): string {
+    return this.graph.text(edge);
+  }
+
+  detailedText(edge: Edge): string | undefined {
+    return edge.text;
+  }
+
+  reworded(message: string, s: number, edge: Edge): string {
+    const { hasRaces, handlers } = this.description;
+    const { failure, calls = [] } = edge;
+    const isOfGroup =
+      failure === undefined && calls.length > 0 && this.move(s, edge).allowed !== undefined;
+    const text =
+      (isOfGroup
+        ? groupMessage(calls, this.wouldExplain(s, edge, calls), this.actionText)
+        : undefined) ?? message;
+    return hasRaces && handlers !== undefined ? IN_A_RACE + text : text;
+  }
+
+  /**
+   * Advice for a difference at the end of a race.
+   * @param step the text of the action that differs
+   */
+  raceNote(s: number, step: string): string | undefined {
+    const edge = this.actions(s).find((one) => one.calls !== undefined && this.text(one) === step);
+    return (
+      edge?.calls &&
+      lostCallNote(edge.calls, (calls) => this.wouldExplain(s, edge, calls), this.actionText)
+    );
+  }
+
+  /**
+   * True if these calls would explain the variables after an action, whatever they have returned.
+   */
+  private wouldExplain(s: number, edge: Edge, calls: Edge['calls']): boolean {
+    const from = this.at(s);
+    const { to } = edge;
+    return (
+      to !== undefined &&
+      this.runsFrom(from, { ...edge, calls }, undefined).some(({ state }) =>
+        this.variables.describes(state, from.state, to, []),
+      )
+    );
+  }
+
+  close(): void {
+    this.graph.options.driver.close();
+  }
+
+  private register(type: string): void {
+    this.table[type] ??= (edge, from) => this.move(from, edge).steps;
+  }
+
+  private init(): readonly number[] {
+    const { graph, variables } = this;
+    atOnce(graph.start());
+    if (graph.failure !== undefined) throw errorOf(graph.failure);
+    const all = this.steps.initialStates().map((state) => ({ state, steps: NO_STEPS }));
+    const initial = { result: toJson(this.description.returns?.initial, '`returns.initial`') };
+    const fitting = all.filter(
+      ({ state }) =>
+        variables.withOnly(state, []).every((value, i) => value === state[i]) &&
+        graph.roots.every((root) =>
+          variables.fit(root.seen.variables, variables.partOf(state, root.node)),
+        ),
+    );
+    const [first] = all;
+    if (first === undefined) throw new TlaError('config', 'The specification has no initial state');
+    const starts = fitting.filter(({ state }) => this.hasResult?.(initial, state, state) !== false);
+    if (starts.length === 0 && fitting.length > 0)
+      throw new TlaError('config', '`returns.initial` is not the value that Init gives');
+    const state =
+      this.only(starts, 'Init')?.state ??
+      graph.roots.reduce(
+        (built, root) => variables.converted(built, built, root, []),
+        variables.withOnly(first.state, []),
+      );
+    return [
+      this.idOf({
+        locals: graph.roots.map((root) => this.merger.merge(root, [state])),
+        messages: [],
+        state,
+        via: undefined,
+      }),
+    ];
+  }
+
+  private actions(s: number): readonly Edge[] {
+    if (!this.isPrepared(s)) atOnce(this.prepare([s]));
+    const { locals, messages } = this.at(s);
+    this.visited.add(s);
+    const edges: Edge[] = [];
+    for (const local of locals) for (const edge of local.own ?? []) edges.push(edge);
+    for (const message of messages)
+      for (const edge of locals[message.node]?.received?.get(message) ?? []) edges.push(edge);
+    for (const { type } of edges) {
+      this.register(type);
+      this.steps.offered.add(type);
+    }
+    return edges;
+  }
+
+  private next(s: number, edge: Edge): number | undefined {
+    const { to } = this.move(s, edge);
+    if (edge.failure !== undefined) throw errorOf(edge.failure);
+    return to;
+  }
+
+  /**
+   * Whether the binding has `actions`. A state's own list does not show that, because the scheduler
+   * lists its moves there too.
+   */
+  get listsActions(): boolean {
+    return this.description.listsActions ?? this.graph.roots[0]?.seen.actions !== undefined;
+  }
+
+  move(s: number, edge: Edge): Move {
+    if (this.last.state !== s) this.last = { state: s, moves: new Map() };
+    const { moves } = this.last;
+    let move = moves.get(edge);
+    if (move === undefined) {
+      move = this.explained(this.at(s), edge);
+      if (move !== REFUSED) moves.set(edge, move);
+    }
+    return move;
+  }
+
+  /** Whether an action counts as a refusal if it changes nothing, even if it reports a step. */
+  mayRepeat({ received, steps }: Edge): boolean {
+    return received !== undefined || (steps !== undefined && this.variables.hasNetwork);
+  }
+
+  private explained(from: Global, edge: Edge): Move {
+    const { to } = edge;
+    if (to === undefined || edge.failure !== undefined)
+      return { to: undefined, steps: this.claimOf(edge), allowed: this.runsOf(from.state, edge) };
+    const sent =
+      edge.sent.length === 0
+        ? edge.sent
+        : [...new Set(edge.sent.filter((message) => !from.messages.includes(message)))];
+    const isSame = sent.length === 0 && merged(to) === edge.from;
+    // Most deliveries repeat an earlier one. Their owed steps are still tested.
+    if (isSame && this.mayRepeat(edge)) return REFUSED;
+    const stay: Run = { steps: NO_STEPS, state: from.state };
+    if (to.seen.isBusy === true && edge.steps === undefined)
+      return this.arrive(from, edge, to, sent, stay, from.open);
+    const fits = ({ state }: Run): boolean => this.variables.describes(state, from.state, to, sent);
+    const isOwn =
+      edge.steps === undefined && edge.calls === undefined && !this.steps.defines(edge.type);
+    if (isOwn && fits(stay)) return this.arrive(from, edge, to, sent, stay);
+    const allowed = this.runsFrom(from, edge, this.hasResult);
+    const fitting = allowed.filter(fits);
+    if (fitting.length > 0) this.noteExcuses(from, edge, fits);
+    if (fitting.length > 1 && (from.open !== undefined || (edge.calls?.length ?? 0) > 1))
+      return this.leaveOpen(from, edge, to, fitting);
+    const run = this.only(fitting, edge);
+    if (run !== undefined) {
+      this.noteLimits(edge, run, allowed.length);
+      return this.arrive(from, edge, to, sent, run);
+    }
+    // The runner reports this refusal when it finds that only the specification takes the step.
+    // Another choice or action could hide that.
+    const isAlone =
+      !(CHOICES in edge.action) &&
+      edge.from.own?.every(({ action }) => this.steps.isPlain(action)) === true;
+    if (this.description.relation === 'identical' && isAlone && fits(stay))
+      return { ...this.arrive(from, edge, to, sent, stay), allowed };
+    const nearest = this.nearest(
+      this.hasResult ? this.runsFrom(from, edge, undefined) : allowed,
+      from.state,
+      to,
+      sent,
+    );
+    const state = this.variables.converted(nearest?.state ?? from.state, from.state, to, sent);
+    const steps =
+      nearest === undefined || nearest.steps.length === 0 || isOwn
+        ? this.claimOf(edge)
+        : nearest.steps;
+    const move = this.arrive(from, edge, to, sent, { steps, state });
+    // A wrong result may change nothing, but must not pass as a refusal.
+    return { ...move, to: move.to ?? (edge.calls && this.idOf(from)), allowed };
+  }
+
+  private noteExcuses(from: Global, edge: Edge, fits: (run: Run) => boolean): void {
+    const doubtful = edge.calls?.find(
+      ({ seemsSkipped, action }) => seemsSkipped && !this.excused.has(action.type),
+    );
+    if (doubtful === undefined) return;
+    const calls = edge.calls?.map((call) => ({ ...call, seemsSkipped: false }));
+    if (!this.runsFrom(from, { ...edge, calls }, this.hasResult).some(fits))
+      this.excused.add(doubtful.action.type);
+  }
+
+  /** Keeps all explanations of a race; see `Global.open`. */
+  private leaveOpen(from: Global, edge: Edge, to: Local, runs: readonly Run[]): Move {
+    for (const run of runs) this.noteLimits(edge, run, runs.length);
+    // The code may be beyond the constraints, where the runner stops.
+    const beyond = runs.find(({ state }) => !this.steps.isWithin(state));
+    if (beyond !== undefined) return this.arrive(from, edge, to, [], beyond);
+    if (runs.some(({ steps }) => steps.length > MAX_OPEN_STEPS)) {
+      this.wildcards.add(
+        `a race whose order \`read\` does not show was followed for only ${MAX_OPEN_STEPS} steps`,
+      );
+      return REFUSED;
+    }
+    const sorted = runs.toSorted((a, b) => (a.state.join() < b.state.join() ? -1 : 1));
+    return this.arrive(from, edge, to, [], { steps: NO_STEPS, state: from.state }, sorted);
+  }
+
+  private runsFrom(
+    { state, open }: Global,
+    edge: Edge,
+    hasResult: ResultTest | undefined,
+  ): readonly Run[] {
+    if (open === undefined) return this.runsOf(state, edge, hasResult);
+    return distinct(
+      open.flatMap((run) =>
+        this.runsOf(run.state, edge, hasResult).map((next) => joined(run, next)),
+      ),
+    );
+  }
+
+  private noteLimits({ action, steps, calls }: Edge, run: Run, results: number): void {
+    this.uncompared ??= run.uncompared && `${run.uncompared} was not compared; ${NAME_IT}`;
+    if (run.steps.length === 0) return;
+    if (steps !== undefined && results > 1)
+      this.wildcards.add('a reported step may have any result that fits the reported values');
+    for (const one of steps ?? calls?.map((call) => call.action) ?? [action]) {
+      // Work in the background may take only a step that has no handler.
+      if (one.type === BACKGROUND && this.description.handlers?.isListed === false) continue;
+      if (!this.steps.defines(one.type)) this.wildcards.add(`${one.type} may take any step`);
+      for (const name of this.steps.omitted(one))
+        this.wildcards.add(`${one.type} may have any ${name}`);
+    }
+  }
+
+  /** What the specification allows for an action. @throws TlaError */
+  private runsOf(
+    state: State,
+    { action, steps, owed, calls }: Edge,
+    hasResult?: ResultTest,
+  ): readonly Run[] {
+    if (this.description.relation === 'identical' && (steps !== undefined || owed !== undefined))
+      throw new TlaError(
+        'config',
+        "The code reports its steps, which needs relation: 'refines' in the binding",
+      );
+    this.reported.steps ||=
+      steps !== undefined || (calls === undefined && !this.steps.defines(action.type));
+    if (steps !== undefined) return this.steps.inOrder(state, steps, action);
+    return calls === undefined
+      ? this.steps.after(state, action)
+      : this.steps.inAnyOrder(state, calls, hasResult);
+  }
+
+  /** The steps to name in a report if the specification cannot explain an action. */
+  private claimOf({ action, steps, calls }: Edge): readonly SpecStep[] {
+    const actions: readonly Action[] = steps ?? calls?.map((call) => call.action) ?? [action];
+    return actions
+      .filter(
+        ({ type }) => this.steps.has(type) || (calls === undefined && this.steps.defines(type)),
+      )
+      .map((one) => this.steps.claimed(one));
+  }
+
+  /** The run that is closest to the code's result. */
+  private nearest(
+    runs: readonly Run[],
+    from: State,
+    to: Local,
+    sent: readonly Message[],
+  ): Run | undefined {
+    const distance = ({ state }: Run): number =>
+      this.variables.converted(state, from, to, sent).filter((x, i) => x !== state[i]).length;
+    return runs
+      .map((run) => ({ run, distance: distance(run) }))
+      .sort((a, b) => a.distance - b.distance)[0]?.run;
+  }
+
+  /**
+   * @throws TlaError if the runs lead to different states, because guessing one could blame correct
+   *   code later
+   */
+  private only(runs: readonly Run[], cause: Edge | string): Run | undefined {
+    const [first] = runs;
+    if (first === undefined || runs.length === 1) return first;
+    const open = this.variables.names.filter((_, i) =>
+      runs.some(({ state }) => state[i] !== first.state[i]),
+    );
+    if (open.length === 0) return first;
+    const step = typeof cause === 'string' ? cause : this.text(cause);
+    throw new TlaError(
+      'config',
+      `After ${step}, the specification allows several values of ${open.join(', ')}. \`read\` must tell them apart`,
+    );
+  }
+
+  private arrive(
+    from: Global,
+    edge: Edge,
+    to: Local,
+    sent: readonly Message[],
+    { steps, state }: Run,
+    open?: readonly Run[],
+  ): Move {
+    const local = this.merger.merge(to, open?.map((run) => run.state) ?? [state]);
+    if (
+      steps.length === 0 &&
+      local === edge.from &&
+      sent.length === 0 &&
+      state === from.state &&
+      open === from.open
+    )
+      return REFUSED;
+    const messages =
+      sent.length === 0 ? from.messages : [...from.messages, ...sent].sort((a, b) => a.id - b.id);
+    return {
+      to: this.idOf({
+        locals: from.locals.with(local.node, local),
+        messages,
+        state,
+        open,
+        via: [from, edge],
+      }),
+      steps,
+    };
+  }
+
+  private idOf(global: Global): number {
+    let identity = global.state.join();
+    for (const { id } of global.locals) identity += ` ${id}`;
+    for (const { id } of global.messages) identity += `;${id}`;
+    for (const { state } of global.open ?? []) identity += `|${state}`;
+    return getOrCompute(this.ids, identity, () => this.globals.push(global) - 1);
+  }
+
+  /**
+   * With a network, only the messages of this action count. An older message could otherwise hide a
+   * missing or wrong reply.
+   */
+  private owed(edge: Edge, to: number): readonly OwedStep<number>[] {
+    const { owed, received, sent } = edge;
+    if (owed === undefined || this.owedTested.has(edge) || this.at(to).open !== undefined)
+      return NO_STEPS;
+    this.reported.owed = true;
+    const steps = owed.flatMap((action) => this.steps.reported(action));
+    if (!this.variables.hasNetwork) return steps;
+    this.owedTested.add(edge);
+    const state = this.variables.withOnly(
+      this.at(to).state,
+      received === undefined ? sent : [received, ...sent],
+    );
+    const alone = this.idOf({ locals: [], messages: [], state, via: undefined });
+    return steps.map(({ name, parameters }) => ({ name, parameters, in: alone }));
+  }
+}
+
+/**
+ * The name and parameters under which the code gets each action instance.
+ * @throws BindingError if the handlers do not fit
+ */
+export function labelsFor(
+  program: Program,
+  { handlers, namesCallers }: Description,
+): readonly ActionLabel[] {
+  if (handlers !== undefined) return handlerLabels(program, handlers);
+  return namesCallers ? callerLabels(program) : program.instances;
+}
+
+/** Names only the options that suit the binding. */
+function adviceFor({ hasRaces, network, handlers }: Description): Advice {
+  const orVariants =
+    hasRaces || network !== undefined ? '' : ', or set `variants: 8` to test only some of the keys';
+  const time = hasRaces
+    ? 'with `world.now` and `world.random`'
+    : "in JavaScript, with `clock: 'virtual'`";
+  const key = hasRaces
+    ? 'The arguments and results of wrapped calls are part of the key, so use a random id or temporary path only inside a wrapped function'
+    : "Set `clock: 'virtual'` if JavaScript code reads the time or random numbers";
+  return {
+    otherKey: `${handlers ? 'Leave' : `${key}. Otherwise leave`} the field out of the \`key\`${orVariants}`,
+    otherResult: handlers
+      ? 'Make all state anew in `create`, and pass real I/O through `world.wrap`'
+      : `Let the binding supply time and random numbers (${time}), and make all state anew in \`create\``,
+    endlessKeys: `Give the binding a \`key\` that leaves out what cannot affect behaviour${orVariants}, or set --max-states if the number is finite`,
+  };
+}
+
+/** The actions that first led to a state. */
+export function edgesOf(global: Global): readonly Edge[] {
+  const edges: Edge[] = [];
+  for (let via = global.via; via !== undefined; via = via[0].via) edges.push(via[1]);
+  return edges.reverse();
+}
+
+function errorOf({ error, cause }: Failure): unknown {
+  return cause ?? new Error(error);
+}

@@ -1,0 +1,124 @@
+/**
+ * Calls the functions of a binding, and waits for their results and their callbacks. Synchronous
+ * code causes no wait at all.
+ */
+import { TlaError } from '../../../checker/index.ts';
+import { messageOf } from '../../../support/index.ts';
+import { typedAs } from '../../compare/cast.ts';
+import { awaited, type Waiting } from '../../compare/waiting.ts';
+import { Tracker, type Work } from './deferred.ts';
+
+/** What the runner waits for. */
+export type Caller = 'create' | 'act' | 'the handler' | 'read' | 'teardown' | 'A wrapped function';
+
+const NO_LOCK = 'It must not wait for a lock or another call, or for a virtual timer';
+const IF_LATE: Readonly<Record<Caller, string>> = {
+  create: 'If it waits for a virtual timer, call `world.advance` before it waits',
+  act: "If it should wait for a later action or a timer, set `clock: 'virtual'`, and remove any `copy`",
+  'the handler': 'If it should wait for a later action or a timer, remove `copy`',
+  read: NO_LOCK,
+  teardown: NO_LOCK,
+  'A wrapped function': NO_LOCK,
+};
+const NEVER_IDLE =
+  'It waits for real I/O or a real timer, or its callbacks never end. Replace that part with a fake';
+
+/** A `teardown` may wait for a call that never ends, while an interval keeps firing. */
+const MAX_TIMERS = 100;
+
+/** The code ran out of time. */
+export class Stuck extends Error {}
+
+export class Waiter {
+  readonly tracker: Tracker = new Tracker();
+  private readonly seconds: number;
+  private readonly firesTimers: boolean;
+
+  /** @param firesTimers true to fire the virtual timers while `create` or `teardown` waits */
+  constructor(seconds: number, firesTimers: boolean) {
+    this.firesTimers = firesTimers;
+    this.seconds = seconds;
+  }
+
+  /** Calls the code, and waits for its result and for the work that it has started. */
+  *perform<T>(work: Work, code: () => T | PromiseLike<T>, what: Caller): Waiting<T> {
+    const { tracker, seconds } = this;
+    const made = tracker.run(work, code);
+    // Node calls no hook if a promise is resolved with another promise. That shows only in the next
+    // microtask.
+    if (!work.hasTasks && work.taskCount > 0) yield Promise.resolve();
+    const isIdle = work.clock === undefined || !(work.hasTasks || work.clock.hasStep);
+    const result = isPromise(made) || !isIdle ? yield* this.resultOf(work, made, what) : made;
+    // Closing often rejects the calls that still wait. That is no finding, so only the callbacks
+    // run.
+    if (what !== 'teardown') yield* tracker.settle(work, seconds);
+    else if (work.hasTasks) yield* tracker.drain(work, seconds, () => false);
+    if (what === 'teardown') work.failure = undefined;
+    return result;
+  }
+
+  resultOf<T>(work: Work, made: T | PromiseLike<T>, what: Caller): Waiting<T> {
+    return work.clock === undefined
+      ? this.inTime(work, made, what)
+      : this.untilIdle(work, made, what);
+  }
+
+  /**
+   * With a virtual clock, a call that only a later action can end stays pending. If it fails then,
+   * that action fails.
+   */
+  private *untilIdle<T>(work: Work, made: T | PromiseLike<T>, what: Caller): Waiting<T> {
+    const call: { isOver?: true; value?: T; failure?: Work['failure'] } = isPromise(made)
+      ? {}
+      : { isOver: true, value: made };
+    if (isPromise(made))
+      made.then(
+        (value) => Object.assign(call, { isOver: true, value }),
+        (error: unknown) => {
+          work.failure ??= { error };
+          Object.assign(call, { isOver: true, failure: { error } });
+        },
+      );
+    const needsResult = what === 'create' || what === 'read';
+    let timersLeft =
+      this.firesTimers && (what === 'create' || what === 'teardown') ? MAX_TIMERS : 0;
+    const waits = (hasOpen: boolean): boolean => {
+      if (call.isOver) return false;
+      const timer = hasOpen || timersLeft-- <= 0 ? undefined : work.clock?.pending()[0];
+      if (timer !== undefined) this.tracker.run(work, () => work.clock?.fire(timer));
+      return timer !== undefined || hasOpen || needsResult;
+    };
+    if (!(yield* this.tracker.drain(work, this.seconds, waits)))
+      throw this.late(work, what, needsResult ? IF_LATE[what] : NEVER_IDLE);
+    if (call.failure !== undefined) throw call.failure.error;
+    return typedAs(call.value);
+  }
+
+  private *inTime<T>(work: Work, promise: T | PromiseLike<T>, what: Caller): Waiting<T> {
+    let timer: NodeJS.Timeout | undefined;
+    const limit = new Promise<never>((_, reject) => {
+      timer = setTimeout(() => reject(this.late(work, what, IF_LATE[what])), this.seconds * 1000);
+    });
+    try {
+      return yield* awaited(Promise.race([promise, limit]));
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  private late({ failure }: Work, what: Caller, advice: string): Error {
+    // A callback that throws never resolves its promise, so the exception is the better lead.
+    if (failure !== undefined && IF_LATE[what] !== NO_LOCK)
+      return new Stuck(
+        `${what} did not return, after a callback threw: ${messageOf(failure.error)}`,
+        { cause: failure.error },
+      );
+
+    const text = `${what} did not return within the binding's \`timeout\` of ${this.seconds} s. ${advice}`;
+    return IF_LATE[what] === NO_LOCK ? new TlaError('config', text) : new Stuck(text);
+  }
+}
+
+export function isPromise<T>(x: T | PromiseLike<T>): x is PromiseLike<T> {
+  return typeof x === 'object' && x !== null && 'then' in x && typeof x.then === 'function';
+}

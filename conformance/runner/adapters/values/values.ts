@@ -1,0 +1,214 @@
+/**
+ * Converts between plain JSON and TLA+ values. The specification's value decides how the JSON is
+ * read, so an adapter needs no types.
+ */
+import {
+  constantValue,
+  functionOf,
+  type Heap,
+  type Model,
+  orUndefined,
+  sequenceOf,
+  setOf,
+  TlaError,
+} from '../../../checker/index.ts';
+import { getOrCompute } from '../../../support/index.ts';
+import { scalarOf } from '../../../traces/index.ts';
+import { withDuplicate } from '../../compare/duplicates.ts';
+import { type Fields, isFields, isList, type Json } from '../contract.ts';
+import { finiteElements, fits, isNilName, keyName, type MatchOptions, partOf } from './matcher.ts';
+
+type Entry = readonly [key: number, value: number];
+
+const FINITE: MatchOptions = { mustBeFinite: true };
+
+export class Values {
+  readonly heap: Heap;
+  private readonly model: Model;
+  /**
+   * The JSON texts behind each model value that `toValue` has made up. There may be several,
+   * because long names are truncated.
+   */
+  private readonly madeUp: Map<number, Set<string>> = new Map();
+
+  constructor(model: Model) {
+    this.model = model;
+    this.heap = model.heap;
+  }
+
+  /** The model's constants, except operators and infinite sets. */
+  constants(): Fields {
+    const plain = this.model.module.constants.filter(({ arity }) => arity === 0);
+    const found = plain.flatMap(
+      ({ name }) =>
+        orUndefined(() => [[name, this.toJson(constantValue(this.model, name))] as const]) ?? [],
+    );
+    return Object.fromEntries(found);
+  }
+
+  /** @throws TlaError for an infinite set */
+  toJson(id: number): Json {
+    const { heap } = this;
+    const scalar = scalarOf(this.heap, id);
+    if (scalar !== undefined) return scalar;
+    if (heap.isSet(id)) return this.elements(id).map((x) => this.toJson(x));
+    const entries = this.entries(id);
+    if (heap.isSeq(id)) return entries.map(([, value]) => this.toJson(value));
+    if (!this.hasSimpleKeys(entries))
+      return entries.map((entry) => entry.map((x) => this.toJson(x)));
+    return Object.fromEntries(
+      entries.map(([key, value]) => [String(scalarOf(this.heap, key)), this.toJson(value)]),
+    );
+  }
+
+  /** True if the JSON stands for this value. */
+  fits(json: Json | undefined, id: number): boolean {
+    return fits(this.heap, json, id, FINITE);
+  }
+
+  /** True for a function over 1..n or 0..n-1. */
+  private isArray(entries: readonly Entry[]): boolean {
+    const [first, last] = [entries[0], entries.at(-1)].map(
+      (entry) => entry && scalarOf(this.heap, entry[0]),
+    );
+    return (first === 0 || first === 1) && last === first + entries.length - 1;
+  }
+
+  /**
+   * Converts JSON that the specification did not expect, for a report. `like` shows which arrays
+   * are sets.
+   */
+  toValue(json: Json | undefined, like: number | undefined): number {
+    const { heap } = this;
+    if (like !== undefined && this.fits(json, like)) return like;
+    if (typeof json === 'boolean') return json ? 2 : 0;
+    if (typeof json === 'string')
+      return this.model.modelValues.has(json) ? heap.model(json) : heap.str(json);
+    if (typeof json === 'number' && (json | 0) === json) return heap.int(json);
+    const shape = like === undefined || scalarOf(this.heap, like) !== undefined ? undefined : like;
+    if (json === undefined || (json === null && shape === undefined)) return heap.model('null');
+    // No specification has a model value with a name such as 1.5.
+    if (typeof json === 'number') return this.standIn(heap.model(String(json)), json);
+    try {
+      return isFields(json) && sizeOf(json) > 0
+        ? this.toFunction(json, shape)
+        : this.toCollection(isList(json) ? json : [], shape);
+    } catch (error) {
+      // TLA+ cannot put values of different kinds into one set.
+      if (error instanceof TlaError) return this.standIn(heap.model(JSON.stringify(json)), json);
+      throw error;
+    }
+  }
+
+  /** Remembers the JSON for which a made-up model value stands, and returns that value. */
+  private standIn(id: number, json: Json): number {
+    getOrCompute(this.madeUp, id, () => new Set()).add(JSON.stringify(json));
+    return id;
+  }
+
+  private toCollection(items: readonly Json[], like: number | undefined): number {
+    const { heap } = this;
+    if (like !== undefined && heap.isSet(like)) {
+      const elements = this.elements(like);
+      const values = items.map((item) =>
+        this.toValue(item, elements.find((x) => this.fits(item, x)) ?? elements[0]),
+      );
+      const wrong = withDuplicate(heap, values, 'element');
+      return wrong === undefined ? setOf(heap, values) : this.standIn(wrong, items);
+    }
+    const entries = like === undefined ? [] : this.entries(like);
+    const [[firstKey, firstValue] = []] = entries;
+    const pairs =
+      entries.length === 0 || this.isArray(entries)
+        ? []
+        : items.filter(isList).filter((item) => item.length === 2);
+    if (pairs.length > 0 && pairs.length === items.length) {
+      const found = pairs.map(
+        ([key, value]): Entry => [this.toValue(key, firstKey), this.toValue(value, firstValue)],
+      );
+      const keys = found.map(([key]) => key);
+      const wrong = withDuplicate(heap, keys, 'key');
+      return wrong === undefined ? functionOf(heap, new Map(found)) : this.standIn(wrong, items);
+    }
+    const values = items.map((item, i) => this.toValue(item, entries[i]?.[1] ?? firstValue));
+    const isFromZero =
+      firstKey !== undefined && scalarOf(this.heap, firstKey) === 0 && this.isArray(entries);
+    return isFromZero
+      ? functionOf(heap, new Map(values.map((value, i) => [heap.int(i), value])))
+      : sequenceOf(heap, values);
+  }
+
+  private toFunction(fields: Fields, like: number | undefined): number {
+    const entries = like === undefined || this.heap.isSet(like) ? [] : this.entries(like);
+    const found = Object.entries(fields).map(([name, json]): Entry => {
+      const own = entries.find(([key]) => keyName(this.heap, key) === name);
+      const key =
+        own?.[0] ??
+        this.toValue(/^(0|-?[1-9]\d{0,8})$/.test(name) ? Number(name) : name, undefined);
+      return [key, this.toValue(json, (own ?? entries[0])?.[1])];
+    });
+    return functionOf(this.heap, new Map(found));
+  }
+
+  /**
+   * The value as a pattern for the libraries, which know no types. `sample` shows which JSON form
+   * the adapter uses.
+   */
+  toPattern(id: number, sample: Json | undefined): Json {
+    // The code never returns the name of a made-up value, so a test that forbade this name would
+    // always pass.
+    const texts = this.madeUp.get(id);
+    if (texts !== undefined)
+      return { '#oneOf': Array.from(texts, (text) => inAnyOrder(JSON.parse(text))) };
+    const scalar = scalarOf(this.heap, id);
+    if (scalar !== undefined) return isNilName(scalar) ? { '#oneOf': [scalar, null] } : scalar;
+    if (this.heap.isSet(id)) {
+      const items = isList(sample) ? sample : [];
+      return {
+        '#set': this.elements(id).map((x) =>
+          this.toPattern(x, items.find((item) => this.fits(item, x)) ?? items[0]),
+        ),
+      };
+    }
+    const entries = this.entries(id);
+    const parts = entries.map(
+      ([key, value]) => [key, this.toPattern(value, partOf(this.heap, sample, id, key))] as const,
+    );
+    const isObject =
+      sizeOf(sample) > 0 ? isFields(sample) : !this.heap.isSeq(id) && this.hasSimpleKeys(entries);
+    if (isObject)
+      return Object.fromEntries(parts.map(([key, part]) => [keyName(this.heap, key), part]));
+    if (entries.length === 0 || this.isArray(entries)) return parts.map(([, part]) => part);
+    return { '#set': parts.map(([key, part]) => [this.toPattern(key, undefined), part]) };
+  }
+
+  /** @throws TlaError for an infinite set */
+  elements(set: number): readonly number[] {
+    return finiteElements(this.heap, set);
+  }
+
+  private entries(f: number): readonly Entry[] {
+    const { heap } = this;
+    const found: Entry[] = [];
+    if (heap.isSeq(f))
+      for (let i = 1, n = heap.len(f); i <= n; i++) found.push([heap.int(i), heap.at(f, i)]);
+    else for (const key of this.elements(heap.domain(f))) found.push([key, heap.apply(f, key)]);
+    return found;
+  }
+
+  private hasSimpleKeys(entries: readonly Entry[]): boolean {
+    return entries.every(([key]) => scalarOf(this.heap, key) !== undefined);
+  }
+}
+
+/** A pattern for this JSON that ignores the order of each array, because any array may be a set. */
+function inAnyOrder(json: Json): Json {
+  if (isList(json)) return { '#set': json.map(inAnyOrder) };
+  return isFields(json)
+    ? Object.fromEntries(Object.entries(json).map(([name, value]) => [name, inAnyOrder(value)]))
+    : json;
+}
+
+function sizeOf(json: Json | undefined): number {
+  return isList(json) ? json.length : isFields(json) ? Object.keys(json).length : 0;
+}
