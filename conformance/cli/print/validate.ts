@@ -224,7 +224,9 @@ function validateVerdict(report: ValidateReport): Verdict {
   const unseen = [...new Set(groups.flatMap((g) => g.omissions?.unseenVariables ?? []))];
   const unseenArguments = [...new Set(groups.flatMap((g) => g.omissions?.unseenParameters ?? []))];
   const afterCrash = Object.entries(groups[0]?.omissions?.unloggedBefore ?? {})
-    .filter(([action]) => groups.some(({ actions }) => actions.has(action)))
+    .filter(
+      ([action]) => verdict === 'unexplained' || groups.some(({ actions }) => actions.has(action)),
+    )
     .map(
       ([action, steps]) =>
         `a crash may have lost the lines of up to ${counted(steps, 'step')} before each ${action}`,
@@ -239,6 +241,9 @@ function validateVerdict(report: ValidateReport): Verdict {
       ...orderAssumptions(verdict === 'incomplete' ? [] : (groups[0]?.streams ?? []), skew ?? 0),
       unlogged > 0 && `up to ${counted(unlogged, 'unlogged step')} may precede each line`,
       ...afterCrash,
+      verdict === 'unexplained' &&
+        afterCrash.length > 0 &&
+        'no missing step is needed earlier than a line shows it (flush each line to be sure)',
     ),
     fact('Warning', ...groups.map((g) => orderWarning(g, report.runs?.[g.group]?.[0], skew))),
     fact(

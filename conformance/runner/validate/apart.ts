@@ -28,6 +28,12 @@ interface Position {
   readonly servers: ReadonlyMap<string, readonly State[]>;
 }
 
+/** The next line of a stream. */
+interface Head {
+  readonly entry: Entry;
+  readonly position: Position;
+}
+
 export class ServersApart {
   private readonly pass: Pass;
   private initial: readonly State[] = [];
@@ -82,9 +88,32 @@ export class ServersApart {
     if (isStuck) {
       const near = heads.filter(({ entry }) => entry.time <= first.entry.time + skew);
       const blocked = near.map(({ entry, position }) => this.prepared(entry, position));
-      throw rejection(pass, blocked);
+      const stuck = rejection(pass, blocked);
+      throw this.mayHaveSeenMissingSteps(first, heads) ? undecided() : stuck;
     }
     if (pass.evaluator.hasGarbage) this.renew();
+  }
+
+  /** True if a line fits once the servers that are down have taken any steps that may be missing. */
+  private mayHaveSeenMissingSteps(blocked: Head, heads: readonly Head[]): boolean {
+    const { evaluator, missingSteps, maxStates } = this.pass;
+    for (const { entry, position } of heads.filter((head) => head !== blocked)) {
+      const limit = evaluator.restarts.limitBefore(entry.action);
+      if (limit === 0) continue;
+      if (!missingSteps.actions.every((action) => this.isLocal(action))) return true;
+
+      let { states } = this.prepared(entry, position);
+      for (let missing = 0; missing < limit; missing++) {
+        const reached = states.flatMap((state) => missingSteps.anyStepBefore(entry, state));
+        for (const state of reached) this.send(state);
+        states = uniqueBy(
+          reached.map((state) => this.withNetwork(state)),
+          String,
+        );
+        if (states.length > maxStates) return true;
+      }
+    }
+    return this.next(blocked.position, blocked.entry.time) !== undefined;
   }
 
   /** The positions that each stream reaches up to a time, once no line sends anything new. */
@@ -130,14 +159,15 @@ export class ServersApart {
     const { pass } = this;
     const { missingSteps } = pass;
     const reached = pass.after(own, state);
-    if (pass.evaluator.restarts.limitBefore(line.action) === 0) return reached;
+    const limit = pass.evaluator.restarts.limitBefore(line.action);
+    if (limit === 0) return reached;
     // What the line shows decides which steps are tried.
     if (own.seen.length < line.seen.length) throw undecided();
     if (reached.length > 0) return reached;
 
     if (!missingSteps.actions.every((action) => this.isLocal(action))) throw undecided();
     return missingSteps
-      .pathsBefore(own, state)
+      .pathsBefore(own, state, limit)
       .flatMap((path) => pass.after(own, path.at(-1) ?? state));
   }
 
@@ -227,9 +257,7 @@ export class ServersApart {
 }
 
 /** The next line of each stream, oldest first. */
-function headsOf(
-  positions: readonly Position[],
-): readonly { readonly entry: Entry; readonly position: Position }[] {
+function headsOf(positions: readonly Position[]): readonly Head[] {
   const heads = positions.flatMap((position) => {
     const { entry } = position.cursor.here;
     return entry === undefined ? [] : [{ entry, position }];

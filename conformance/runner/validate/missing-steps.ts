@@ -11,6 +11,9 @@
  * leader counts an acknowledgement, commits, and writes its commit index. A leader has many such
  * steps, so a path after one is kept only if the line's variables get values that no other path
  * gives them.
+ *
+ * Another server may have seen a missing step long before the restart. If no line fits while a
+ * server is down, the searches therefore try any steps of that server (`anyStepBefore`).
  */
 import { uniqueBy } from '../../support/index.ts';
 import type { Fields, Json } from '../adapters/contract.ts';
@@ -36,11 +39,11 @@ export class MissingSteps {
   /**
    * The shortest paths of missing steps after which a line fits. There are none if the line is no
    * restart, or if it fits without them.
+   * @param limit the most steps of a path
    * @throws Unknown
    */
-  pathsBefore(restart: Entry, start: State): readonly Path[] {
+  pathsBefore(restart: Entry, start: State, limit: number): readonly Path[] {
     const { evaluator } = this;
-    const limit = evaluator.restarts.limitBefore(restart.action);
     const fits = (state: State): boolean =>
       this.mayFit(restart, state) && evaluator.after(restart, state).length > 0;
     if (limit === 0 || fits(start)) return [];
@@ -60,7 +63,10 @@ export class MissingSteps {
         );
         paths = uniqueBy(longer, (path) => String(path.at(-1)));
         if (paths.length > MAX_PATHS)
-          throw unknownAt(restart, `may follow more than ${MAX_PATHS} sequences of missing steps`);
+          throw unknownAt(
+            restart,
+            `may follow more than ${MAX_PATHS} sequences of missing steps; allow fewer, and flush the log more often`,
+          );
         const fitting = paths.filter((path) => fits(path.at(-1) ?? start));
         if (fitting.length > 0) return fitting;
       }
@@ -68,6 +74,17 @@ export class MissingSteps {
     };
     const found = follow([[]], false);
     return found.length > 0 || limit === 1 ? found : follow(this.unseenSteps(restart, start), true);
+  }
+
+  /**
+   * The states after any one step of a server whose next line is this restart. Another server may
+   * have seen an effect that the restart does not show, such as a message.
+   * @throws Unknown
+   */
+  anyStepBefore(restart: Entry, state: State): readonly State[] {
+    const { variables } = this.evaluator;
+    const wrong = this.evaluator.wrongVariables(restart, state);
+    return this.statesChanging([...variables.keys()], restart, state, [...wrong.values()]);
   }
 
   /** The actions that a missing step may have. */

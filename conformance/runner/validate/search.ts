@@ -29,8 +29,8 @@ type Place = Pick<Entry, 'file' | 'line'>;
 interface Candidate {
   readonly cut: Cut;
   readonly state: State;
-  /** The streams whose next line is a restart, and whose missing steps have been taken. */
-  readonly repaired: readonly number[];
+  /** The stream of each missing step that was taken before its restart, in ascending order. */
+  readonly early: readonly number[];
   /** True if some behaviour that ends here satisfies all properties. */
   readonly isClean: boolean;
   /**
@@ -88,7 +88,7 @@ export class Search {
         {
           cut,
           state,
-          repaired: [],
+          early: [],
           isClean: property === undefined,
           violation: property && { property, at: undefined },
         },
@@ -157,57 +157,101 @@ export class Search {
   }
 
   private successors(candidates: readonly Candidate[], oldest: Entry): readonly Candidate[] {
-    const { beam, pass } = this;
     const after: Candidates = new Map();
-    for (const from of this.afterUnlogged(candidates, oldest)) {
-      for (const advance of pass.timeline.advances(from.cut))
-        if (this.extend(from, advance, after) && beam?.keepsOrder) break;
-      if (beam !== undefined && after.size >= beam.width) break;
+    const before = this.afterUnlogged(candidates, oldest);
+    let fits = false;
+    for (const from of before) {
+      if (this.extendByAny(from, after)) fits = true;
+      if (this.beam !== undefined && after.size >= this.beam.width) break;
     }
+    if (!fits) this.extendAfterEarlySteps(before, oldest, after);
     return [...after.values()];
   }
 
-  /**
-   * Adds the candidates to which a line leads. If it does not fit, it may need the steps whose
-   * lines a crash has lost. It is then the restart itself, or a line of another server that has
-   * seen their effect. The missing steps of as few servers as possible are taken.
-   * @returns false if there are no candidates
-   */
+  /** Adds the candidates to which the next lines lead. @returns false if none fits */
+  private extendByAny(from: Candidate, after: Candidates): boolean {
+    let fits = false;
+    for (const advance of this.pass.timeline.advances(from.cut)) {
+      if (!this.extend(from, advance, after)) continue;
+      fits = true;
+      if (this.beam?.keepsOrder) break;
+    }
+    return fits;
+  }
+
+  /** A restart may need the steps whose lines the crash has lost. */
   private extend(from: Candidate, advance: Advance, after: Candidates): boolean {
     const { entry } = advance;
     if (this.extendAtOnce(from, advance, after)) return true;
-
-    const tried: Candidates = new Map();
-    let level: readonly Candidate[] = [from];
-    while (level.length > 0 && tried.size <= this.pass.maxStates) {
-      level = level
-        .flatMap((one) => this.afterMissing(one, entry))
-        .filter((one) => this.add(tried, one, entry));
-      if (level.filter((one) => this.extendAtOnce(one, advance, after)).length > 0) return true;
-    }
-    return false;
+    const paths = this.pass.missingSteps.pathsBefore(
+      entry,
+      from.state,
+      this.stepsLeft(from, entry),
+    );
+    const fitsAfter = (path: readonly State[]): boolean => {
+      const last = path.reduce((one, state) => this.moved(one, state, entry, one.cut), from);
+      return this.extendAtOnce(last, advance, after) && last.isClean === from.isClean;
+    };
+    return paths.filter(fitsAfter).length > 0;
   }
 
-  /** The candidates after the missing steps of one server whose next line is a restart. */
-  private afterMissing(from: Candidate, at: Entry): readonly Candidate[] {
-    return from.cut.flatMap(({ here: { entry: next } }) => {
-      if (next === undefined || from.repaired.includes(next.stream)) return [];
-      return this.pass.missingSteps.pathsBefore(next, from.state).map((path) => ({
-        ...path.reduce((one, state) => this.moved(one, state, at, one.cut), from),
-        repaired: [...from.repaired, next.stream].sort((a, b) => a - b),
-      }));
+  /**
+   * A line that does not fit may have seen the missing steps of servers that are down. This takes
+   * as few of them as possible.
+   */
+  private extendAfterEarlySteps(
+    from: readonly Candidate[],
+    oldest: Entry,
+    after: Candidates,
+  ): void {
+    const tried: Candidates = new Map();
+    let level = from;
+    while (level.length > 0) {
+      const next: Candidate[] = [];
+      for (const one of level) {
+        if (tried.size > this.pass.maxStates) return;
+        next.push(...this.afterEarlyStep(one, oldest).filter((to) => this.add(tried, to, oldest)));
+      }
+      if (next.filter((one) => this.extendByAny(one, after)).length > 0) return;
+      level = next;
+    }
+  }
+
+  private afterEarlyStep(from: Candidate, at: Entry): readonly Candidate[] {
+    const restarts = from.cut.flatMap(({ here: { entry } }) =>
+      entry !== undefined && this.stepsLeft(from, entry) > 0 ? entry : [],
+    );
+    // If only the restart itself can depend on its missing steps, `extend` has tried them.
+    const involved = [
+      ...restarts,
+      ...this.pass.timeline.advances(from.cut).map(({ entry }) => entry),
+    ];
+    if (new Set(involved).size < 2) return [];
+
+    return restarts.flatMap((next) => {
+      const early = [...from.early, next.stream].sort((a, b) => a - b);
+      return this.pass.missingSteps
+        .anyStepBefore(next, from.state)
+        .map((state) => ({ ...this.moved(from, state, at, from.cut), early }));
     });
   }
 
+  /** The number of steps that may still be missing before a line. */
+  private stepsLeft({ early }: Candidate, { action, stream }: Entry): number {
+    const limit = this.evaluator.restarts.limitBefore(action);
+    return limit === 0 ? 0 : limit - early.filter((one) => one === stream).length;
+  }
+
+  /** @returns false if the line does not fit, or only by violating a property */
   private extendAtOnce(from: Candidate, { entry, cut }: Advance, after: Candidates): boolean {
     const states = this.pass.after(entry, from.state);
-    const repaired = from.repaired.filter((stream) => stream !== entry.stream);
+    const early = from.early.filter((stream) => stream !== entry.stream);
     let fits = false;
     for (const state of this.beam === undefined ? states : likelyFirst(entry, states, from.state)) {
       const candidate = this.moved(from, state, entry, cut);
       if (this.beam !== undefined && !candidate.isClean) continue;
-      this.add(after, { ...candidate, repaired }, entry);
-      fits = true;
+      this.add(after, { ...candidate, early }, entry);
+      fits ||= candidate.isClean === from.isClean;
     }
     return fits;
   }
@@ -234,7 +278,7 @@ export class Search {
   }
 
   private moved(
-    { state: before, repaired, isClean, violation }: Candidate,
+    { state: before, early, isClean, violation }: Candidate,
     state: State,
     at: Entry,
     cut: Cut,
@@ -244,7 +288,7 @@ export class Search {
     return {
       cut,
       state,
-      repaired,
+      early,
       isClean: isClean && property === undefined,
       violation: violation ?? (property && { property, at }),
     };
@@ -252,13 +296,13 @@ export class Search {
 
   /** Merges a candidate into a set. Returns true if it adds anything. @throws Unknown, Undecided */
   private add(all: Candidates, candidate: Candidate, at: Place): boolean {
-    const { cut, state, repaired } = candidate;
+    const { cut, state, early } = candidate;
     const { error } = this.evaluator.checks;
-    const key = `${keyOf(cut)} ${state} ${repaired}`;
+    const key = `${keyOf(cut)} ${state} ${early}`;
     const known = all.get(key);
     const isClean = candidate.isClean || known?.isClean === true;
     const violation = known?.violation ?? candidate.violation;
-    all.set(key, { cut, state, repaired, isClean, violation });
+    all.set(key, { cut, state, early, isClean, violation });
     if (error !== undefined) throw unknownAt(at, `cannot be checked, because ${error}`);
     if (all.size > this.pass.maxStates && this.beam === undefined)
       throw new Undecided(

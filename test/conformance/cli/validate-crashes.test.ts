@@ -117,6 +117,47 @@ Next == \\E i \\in Node : Vote(i) \\/ Win(i) \\/ Restart(i)
     expect(await validate(files, line)).toEqual(result(code));
   });
 
+  const withModel = (model: string, config: string, a: string[], b: string[], limit: number) =>
+    validate(
+      {
+        'M.tla': `---- MODULE M ----\nEXTENDS Naturals\n${model}\n====`,
+        'M.cfg': `INIT Init NEXT Next ${config}`,
+        a: log(...a),
+        b: log(...b),
+      },
+      `a b --merge --unlogged Restart=${limit}`,
+    );
+
+  it.each([
+    [1, 20],
+    [2, 0],
+  ])(
+    'may be a request, and another one the end of its exchange (limit %i)',
+    async (limit, code) => {
+      const model = `VARIABLES done, sent
+Init == done = [i \\in {"a", "b"} |-> FALSE] /\\ sent = {}
+Ask(i) == sent' = sent \\cup {"ask"} /\\ UNCHANGED done
+Reply(i) == i = "b" /\\ "ask" \\in sent /\\ sent' = sent \\cup {"reply"} /\\ UNCHANGED done
+End(i) == "reply" \\in sent /\\ done' = [done EXCEPT ![i] = TRUE] /\\ UNCHANGED sent
+Restart(i) == UNCHANGED <<done, sent>>
+Next == \\E i \\in {"a", "b"} : Ask(i) \\/ Reply(i) \\/ End(i) \\/ Restart(i)`;
+      const a = [at(90, 'Restart', 'a', { done: true })];
+      expect(await withModel(model, '', a, [at(50, 'Reply', 'b')], limit)).toEqual(result(code));
+    },
+  );
+
+  it('leaves a violation undecided if it would avoid it', async () => {
+    const model = `VARIABLE own
+Init == own = [i \\in {"a", "b"} |-> FALSE]
+Set(i, v) == own' = [own EXCEPT ![i] = v]
+Restart(i) == UNCHANGED own
+Next == \\E i \\in {"a", "b"} : Restart(i) \\/ \\E v \\in BOOLEAN : Set(i, v)
+One == ~(own["a"] /\\ own["b"])`;
+    const a = [at(1, 'Set', 'a', { v: true }), at(90, 'Restart', 'a', { own: false })];
+    const b = [at(50, 'Set', 'b', { v: true })];
+    expect(await withModel(model, 'INVARIANT One', a, b, 1)).toEqual(result(21, 'but not in all'));
+  });
+
   it('does not let the search of each server apart blame that line', async () => {
     const files = {
       'M.tla': MODEL,
