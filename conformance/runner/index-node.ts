@@ -10,7 +10,8 @@ export {
   TIMEOUT,
 } from './adapters/binding/binding.ts';
 export type { Command } from './adapters/binding/options.ts';
-export { KEY_IS_WRONG, type LiveResult } from './adapters/check/check.ts';
+export type { LiveResult } from './adapters/check/check.ts';
+export { KEY_IS_WRONG } from './adapters/check/summary.ts';
 export { ChildDriver, transportError, wrapIntegers } from './adapters/drivers/child.ts';
 export { Tracker, Work } from './adapters/pending-work/deferred.ts';
 export { Clock } from './adapters/time/clock.ts';

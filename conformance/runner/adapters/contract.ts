@@ -27,6 +27,9 @@ export const BACKGROUND = 'Complete';
 /** The field of an action that records which options `world.choose` returns. */
 export const CHOICES = '#choices';
 
+/** The check fails if one action can make more combinations of choices than this. */
+export const MAX_CHOICES = 10_000;
+
 /** A message that a node sends. */
 export interface Sent {
   readonly to: string;
@@ -126,6 +129,40 @@ export interface Reply {
   readonly next: readonly Tried[];
 }
 
+/**
+ * Picks one of `count` options for `world.choose`.
+ * @param position the number of earlier choices in this move
+ */
+export type Chooser = (count: number, position: number) => number;
+
+/** The result of a move on the system that a driver keeps. Its action has the choices it made. */
+export interface Moved extends Tried {
+  /** True if it has left callbacks, so that a further call in the same tick could matter. */
+  readonly isAsync: boolean;
+  /** True if it has turned out to be impossible, so that the system is of no further use. */
+  readonly isVoid: boolean;
+}
+
+/** A driver that keeps one system, and needs no keys. */
+export interface Tourer {
+  /**
+   * True if no proof is possible, so that tours replace the search. A few random calls may not have
+   * shown that yet.
+   */
+  readonly isToured: boolean;
+  /** The types of the actions that move the time. */
+  readonly ticks: ReadonlySet<string>;
+  /** Makes those random calls. */
+  probe(): Waiting<void>;
+  /**
+   * Replaces the kept system with a new one.
+   * @param isPatient true to wait longer for real I/O
+   */
+  open(isPatient: boolean): Waiting<Observation | Failure>;
+  take(move: Action, choose: Chooser): Waiting<Moved>;
+  release(hasFailed: boolean): Waiting<void>;
+}
+
 /** Runs a system. */
 export interface Driver {
   /** The reason why the system may have states or steps that the runner has not seen. */
@@ -141,8 +178,10 @@ export interface Driver {
    * possible then.
    */
   readonly isUnprovable?: boolean;
-  /** Helps to read a difference. */
-  readonly note?: string | undefined;
+  /** They help to read a difference. */
+  readonly notes?: readonly string[];
+  /** Set if the system runs in this process. */
+  readonly tourer?: Tourer;
   /**
    * The kinds of behaviour that were left out.
    * @param hasRaces true if this search or another one lets calls overlap

@@ -10,4 +10,4 @@ export type { Action, Json } from './contract.ts';
 export type { Network } from './model/variables.ts';
 export type { Calls, StatusNames } from './scheduler/calls.ts';
 export type { ReportedStep, World } from './scheduler/world.ts';
-export type { Awaitable } from './scheduler/wrap.ts';
+export type { Awaitable, WrapOptions } from './scheduler/wrap.ts';

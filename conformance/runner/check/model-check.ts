@@ -21,6 +21,7 @@ import {
   type Model,
   type Program,
 } from '../../checker/index.ts';
+import { stopwatch } from '../../support/index.ts';
 import { isLive, type LiveBinding } from '../adapters/binding/binding.ts';
 import { checkLive, type LiveResult } from '../adapters/check/check.ts';
 import type { Binding, BoundModel } from '../compare/binding.ts';
@@ -56,7 +57,7 @@ export interface LoadedModel {
 export interface Budget {
   /** Replaces the model's search or its own walks. */
   readonly walks?: BoundModel['walks'];
-  /** The seed of walks and wide models. */
+  /** The seed of walks, tours and wide models. */
   readonly seed?: number | undefined;
   /** The user's limit on states. It replaces the limits that a live system has by default. */
   readonly maxStates?: number | undefined;
@@ -132,9 +133,10 @@ class ModelCheck {
     const kept = this.loaded.program();
     if (isLive(binding)) return kept.run((program) => this.live(program, binding));
 
+    const all = { isRecorded: true, walks: this.walks };
     const result =
       wide === undefined
-        ? kept.run((program) => binding.open((typed) => atOnce(this.search(program, typed, true))))
+        ? kept.run((program) => binding.open((typed) => atOnce(this.search(program, typed, all))))
         : await kept.run((program) => binding.open((typed) => this.wide(program, typed)));
     return { result, paths: undefined };
   }
@@ -145,26 +147,31 @@ class ModelCheck {
   };
 
   private live(program: Program, binding: LiveBinding): Promise<LiveResult> {
-    const isWalk = this.walks !== undefined;
-    // Walks and the user's limit end the check, even if the system has endless states.
-    const isBounded = isWalk || this.budget.maxStates !== undefined;
+    const { seed = DEFAULT_SEED, maxStates, ceiling } = this.budget;
+    const { walks } = this;
+    const seconds = stopwatch();
     return checkLive(program, binding, {
       root: this.loaded.root,
       exportAs: this.observers.exportAs,
-      isWalk,
-      keepsAllKeys: isWalk,
-      detectsGrowth: !isBounded,
-      maxMoves: isBounded ? Infinity : undefined,
-      search: (started, isOfRaces) => this.search(program, started, !isOfRaces),
+      seed,
+      walks,
+      maxStates,
+      ceiling,
+      search: (started, over) =>
+        this.search(program, started, {
+          isRecorded: over !== 'second stage',
+          walks: over === 'system' ? walks : undefined,
+        }),
       stopped: (why) => stoppedResult(why, this.last),
-      onProgress: () => this.onProgress(this.last),
+      onProgress: (counts) =>
+        this.onProgress({ ...this.last, ...(counts && { ...counts, seconds: seconds() }) }),
     });
   }
 
   private *search<S, A extends Tagged>(
     program: Program,
     binding: Binding<S, A>,
-    isRecorded: boolean,
+    { isRecorded, walks }: Pick<Budget, 'walks'> & { readonly isRecorded: boolean },
   ): Waiting<LockstepResult> {
     const { model, isShipped } = this.loaded;
     const { seed, maxStates, ceiling, skips = [], audit } = this.budget;
@@ -186,7 +193,7 @@ class ModelCheck {
     };
 
     const options = {
-      walks: this.walks,
+      walks,
       seed,
       maxStates: maxStates ?? ceiling,
       isShipped,

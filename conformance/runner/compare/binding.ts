@@ -194,6 +194,11 @@ export interface Running<S, A extends Tagged> {
    * the action's arguments.
    */
   allowed?(state: S, action: A): readonly (readonly number[])[] | undefined;
+  /**
+   * False if tours have left out the call for this action instance, so that the missing step is no
+   * difference.
+   */
+  hasTried?(state: S, instance: number): boolean;
   /** Formats an action for reports. */
   text(action: A): string;
   /**

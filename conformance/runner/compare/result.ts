@@ -123,11 +123,20 @@ export interface LiveSummary {
   readonly notes?: readonly string[];
   /** The kinds of behaviour that the search has left out, such as overlapping calls. */
   readonly notTried?: readonly string[];
-  /** The size of the search for races, if one followed the search of single calls. */
-  readonly races?: { readonly states: number; readonly transitions: number };
+  /** The seed of the tours, if they replaced the search. */
+  readonly seed?: number;
+  /** What the tours with overlapping calls have covered. */
+  readonly races?: {
+    readonly states: number;
+    readonly transitions: number;
+    /** How often calls have overlapped. */
+    readonly runs?: number;
+    /** The ordered pairs of calls that conflict in these states. */
+    readonly conflicts?: { readonly tried: number; readonly all: number };
+  };
   /** What the comparison takes on trust. */
   readonly limits: readonly string[];
-  /** Set if a test of the key has led to the divergence, so that a shorter path may exist. */
+  /** Set if no breadth-first search has found the divergence, so that a shorter path may exist. */
   readonly isPathLonger?: true;
   /** The specification's actions that the code never took. */
   readonly neverTaken: readonly string[];

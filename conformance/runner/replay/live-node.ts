@@ -7,7 +7,6 @@
 import type { Program } from '../../checker/index.ts';
 import { type LiveBinding, startedBinding } from '../adapters/binding/binding.ts';
 import { confirm, unconfirmed } from '../adapters/check/confirm.ts';
-import { isAboutAllPaths } from '../adapters/check/stuck.ts';
 import { uncalledActions } from '../adapters/check/uncalled.ts';
 import {
   type Action,
@@ -20,6 +19,7 @@ import { digest } from '../adapters/keys/key.ts';
 import { type Edge, Unfinished } from '../adapters/model/graph.ts';
 import { type Description, LiveModel } from '../adapters/model/model.ts';
 import { IN_A_RACE } from '../adapters/model/race-report.ts';
+import { isAboutAllPaths } from '../adapters/scheduler/stuck.ts';
 import { finished, type Waiting } from '../compare/waiting.ts';
 import {
   DEFAULT_OPTIONS,
@@ -86,7 +86,7 @@ export class LiveReplayer {
   }
 
   private *attempts(trace: NamedTrace): Waiting<ReplayResult> {
-    const { hasRaces } = this.binding.live;
+    const hasRaces = this.binding.live.overlap !== undefined;
     const alone = this.start(false);
     const result = yield* replayed(alone, trace, {
       isExact: true,
@@ -147,7 +147,7 @@ export class LiveReplayer {
     const model = new LiveModel(
       program,
       { ...binding.live, driver },
-      { root, detectsGrowth: isMerged, keepsAllKeys: !isMerged, maxMoves: Infinity },
+      { root, detectsGrowth: isMerged, keepsAllKeys: !isMerged },
     );
     return {
       model,
@@ -181,7 +181,8 @@ function* replayed(
   const doubts = [model.graph.options.driver.pending, model.uncompared].filter(
     (doubt) => doubt !== undefined,
   );
-  const notTried = model.graph.options.driver.notTried?.(model.description.hasRaces) ?? [];
+  const notTried =
+    model.graph.options.driver.notTried?.(model.description.overlap !== undefined) ?? [];
   const live = {
     ...model.variables.summary(),
     notTried,

@@ -94,7 +94,9 @@ export class ServersApart {
     if (pass.evaluator.hasGarbage) this.renew();
   }
 
-  /** True if a line fits once the servers that are down have taken any steps that may be missing. */
+  /**
+   * True if a line fits once the servers that are down have taken any steps that may be missing.
+   */
   private mayHaveSeenMissingSteps(blocked: Head, heads: readonly Head[]): boolean {
     const { evaluator, missingSteps, maxStates } = this.pass;
     for (const { entry, position } of heads.filter((head) => head !== blocked)) {

@@ -224,7 +224,7 @@ async function load(
 function budgetOf(task: Search): Budget {
   switch (task.mode) {
     case 'exhaustive':
-      return { maxStates: task.maxStates };
+      return { maxStates: task.maxStates, seed: task.seed };
     case 'simulate':
       return { walks: { count: task.walks, depth: task.depth }, seed: task.seed };
     case 'wide':

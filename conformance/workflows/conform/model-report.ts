@@ -27,10 +27,14 @@ interface Audited {
 export type Task = Search | Replaying;
 
 /** A task that explores the model itself, and needs no traces. */
-export type Search =
-  | (Audited & { readonly mode: 'exhaustive'; readonly maxStates: number | undefined })
-  | Walking
-  | Widening;
+export type Search = Searching | Walking | Widening;
+
+interface Searching extends Audited {
+  readonly mode: 'exhaustive';
+  readonly maxStates: number | undefined;
+  /** The seed of the tours of async code, if the user has chosen one. */
+  readonly seed?: number | undefined;
+}
 
 /** Tests only wide models. An exhaustive run tests them too, with the default seed. */
 export interface Widening extends Audited {

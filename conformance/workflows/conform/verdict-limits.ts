@@ -84,6 +84,22 @@ function liveFacts(models: readonly ModelReport[]): readonly Fact[] {
   );
 }
 
+type Races = NonNullable<NonNullable<ModelReport['result']['live']>['races']>;
+
+function racesText(all: readonly Races[]): string | undefined {
+  const runs = sumOf(all, (races) => races.runs ?? 0);
+  if (runs === 0) return undefined;
+  const states = counted(
+    sumOf(all, (races) => races.states),
+    'state',
+  );
+  const conflicts = all.flatMap((races) => races.conflicts ?? []);
+  const [tried, of] = [sumOf(conflicts, (one) => one.tried), sumOf(conflicts, (one) => one.all)];
+  const pairs =
+    of === 0 ? '' : `, with ${grouped(tried)} of ${counted(of, 'conflicting pair')} of calls`;
+  return `${counted(runs, 'race')} in ${states}${pairs}`;
+}
+
 /** The facts about one live binding, over all of its models. */
 function bindingFacts(models: readonly ModelReport[]): readonly Fact[] {
   const summaries = models.flatMap(({ result }) => result.live ?? []);
@@ -100,10 +116,9 @@ function bindingFacts(models: readonly ModelReport[]): readonly Fact[] {
   const deviated = Object.keys(deviations).map(
     (name) => `${name} ${grouped(sumOf(summaries, (one) => one.deviations[name] ?? 0))}`,
   );
-  const raced = sumOf(summaries, ({ races }) => races?.transitions ?? 0);
 
   return [
-    fact('Tested', raced > 0 && `races, in ${counted(raced, 'further transition')}`),
+    fact('Tested', racesText(summaries.flatMap(({ races }) => races ?? []))),
     fact('Variables', compared.join(', ')),
     fact('Never taken', never.join(', '), ...untaken),
     fact('Deviations', deviated.join(', ')),

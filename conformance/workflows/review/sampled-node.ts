@@ -58,7 +58,9 @@ export class SampledChanges {
   inCode(old: Trails, now: Trails): void {
     const bindings = [this.options.old.binding, this.options.now.binding];
     const hasChoice = this.hasChoice();
-    const hasRaces = bindings.some((binding) => isLive(binding) && binding.live.hasRaces);
+    const hasRaces = bindings.some(
+      (binding) => isLive(binding) && binding.live.overlap !== undefined,
+    );
     const initialOf = ({ initial }: Trails): readonly number[] =>
       initial.map((stop) => stop.state());
     this.compareStarts('code', initialOf(old), initialOf(now));

@@ -177,7 +177,10 @@ class ModelTest {
     const { wide } = this.selected;
     let trails: Tested['trails'] = () => undefined;
     const record: Observers['record'] = <S, A extends Tagged>() => {
-      const recorder = new Recorder<S, A>(this.labels, isLive(binding) && binding.live.hasRaces);
+      const recorder = new Recorder<S, A>(
+        this.labels,
+        isLive(binding) && binding.live.overlap !== undefined,
+      );
       trails = (identity) => recorder.trails(identity);
       return {
         onPair: wide === undefined ? recorder.onWalk : recorder.onWide,

@@ -61,8 +61,8 @@ export interface ExpectOptions {
   /** The number of steps in each walk. */
   readonly depth?: number;
   /**
-   * The seed of the walks or the wide models. By default, walks get a random seed, which a failure
-   * prints, and wide models a fixed one.
+   * The seed of the walks, the tours of async code, or the wide models. By default, walks get a
+   * random seed, which a failure prints, and the others a fixed one.
    */
   readonly seed?: number;
   /** For a binding of the Raft kit: runs only this schedule from a report. */
@@ -163,10 +163,10 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
   };
 }
 
-function taskOf({ walks, maxStates, depth = DEPTH, seed = anySeed() }: ExpectOptions): Search {
+function taskOf({ walks, maxStates, depth = DEPTH, seed }: ExpectOptions): Search {
   return walks === undefined
-    ? { mode: 'exhaustive', maxStates }
-    : { mode: 'simulate', walks, depth, seed };
+    ? { mode: 'exhaustive', maxStates, ...(seed === undefined ? {} : { seed }) }
+    : { mode: 'simulate', walks, depth, seed: seed ?? anySeed() };
 }
 
 /** The full reports of all problems, or undefined if there are none. */

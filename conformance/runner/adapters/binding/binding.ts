@@ -105,7 +105,6 @@ function describe({
     network,
     timeout: timeout ?? TIMEOUT_SECONDS,
     deviations: deviations ?? [],
-    hasRaces: false,
     replay,
     variants,
     omit,
@@ -121,8 +120,8 @@ function describeCommand(options: LiveOptions & Command): Description {
 }
 
 /**
- * With handlers, single calls are searched first, and then races. With `act`, `concurrency` selects
- * one of these two searches.
+ * With handlers, single calls are checked first, and then races. With `act`, `concurrency` selects
+ * one of these two stages.
  */
 function describeAdapter(options: LiveOptions & AnyAdapter, title: string): Description {
   const {
@@ -140,6 +139,7 @@ function describeAdapter(options: LiveOptions & AnyAdapter, title: string): Desc
   const single: Description = {
     ...describe(options),
     variants: options.variants ?? (isSampled ? VARIANTS : undefined),
+    mayTour: (options.copy ?? network) === undefined,
     lateTimers,
     neverOverlap: options.neverOverlap,
     returns,
@@ -156,12 +156,11 @@ function describeAdapter(options: LiveOptions & AnyAdapter, title: string): Desc
   const races: Description = {
     ...single,
     relation: 'refines',
-    hasRaces: true,
-    concurrency,
+    overlap: concurrency,
     driver: (setting) => new InProcess(options, concurrency, setting),
   };
   if (handlers === undefined) return options.concurrency === undefined ? single : races;
-  return (options.copy ?? network) === undefined ? { ...single, races } : single;
+  return single.mayTour ? { ...single, races } : single;
 }
 
 export function isLive(binding: AnyBinding): binding is LiveBinding {

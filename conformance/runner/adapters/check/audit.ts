@@ -22,7 +22,6 @@ import {
   merged,
   type Route,
 } from '../model/graph.ts';
-import { PENDING } from '../scheduler/moves.ts';
 
 /** The most paths to try if the system has no key, and if it has one. */
 const PATHS = { withoutKey: 3000, withKey: 300 } as const;
@@ -32,8 +31,6 @@ const PATHS = { withoutKey: 3000, withKey: 300 } as const;
  */
 const LENGTHS: readonly number[] = [1, 2, 4, 8, 32];
 const BATCH = 50;
-/** The attempts to draw an action that is not refused. */
-const DRAWS = 16;
 
 /**
  * Returns a short path on which the system does not behave as recorded, if it finds one.
@@ -43,25 +40,17 @@ export function* audit(
   graph: Graph,
   isKeyless: boolean,
   onProgress: () => void,
-  round: number = 0,
 ): Waiting<Route | undefined> {
-  const isUnprovable = graph.options.driver.isUnprovable === true;
-  const random = Random.forRun(1, round);
+  const random = Random.forRun(1, 0);
   const others = graph.expanded
     .flatMap(edgesFrom)
-    .filter((edge) => edge.to !== undefined && merged(edge.to).via !== edge && isReplayable(edge));
-  // Most edges of a race only reorder its moves, so they do not count.
-  const size = isUnprovable
-    ? others.filter(({ to }) => to?.seen.isBusy !== true).length
-    : others.length;
+    .filter((edge) => edge.to !== undefined && merged(edge.to).via !== edge);
   const count = Math.min(
     isKeyless || graph.roots[0]?.seen.key === undefined ? PATHS.withoutKey : PATHS.withKey,
-    50 * size,
+    50 * others.length,
   );
   for (let done = 0; done < count; done += BATCH) {
-    const paths = Array.from({ length: BATCH }, (_, i) =>
-      randomPath(random, others, isUnprovable && i % 2 === 0),
-    );
+    const paths = Array.from({ length: BATCH }, () => randomPath(random, others));
     const found = yield* firstSurprise(graph, paths, isKeyless);
     onProgress();
     if (found !== undefined) {
@@ -74,35 +63,16 @@ export function* audit(
 
 type Path = readonly Edge[];
 
-/**
- * False if the limit on variants has merged states whose pending timers may differ, so that the
- * recorded moves would not fit.
- */
-function isReplayable({ to }: Edge): boolean {
-  if (to === undefined || to.seen.key === merged(to).seen.key) return true;
-  return [to, merged(to)].every(
-    ({ seen }) => seen.actions?.some((move) => PENDING in move) !== true,
-  );
-}
-
-/**
- * @param avoidsRefusals true to prefer actions that change the state. In many models, nearly all
- *   actions are refused.
- */
-function randomPath(random: Random, starts: readonly Edge[], avoidsRefusals: boolean): Path {
-  const pick = (edges: readonly Edge[]): Edge | undefined => {
-    const drawn = Array.from({ length: avoidsRefusals ? DRAWS : 1 }, () => random.pick(edges));
-    return drawn.find((one) => one?.to !== undefined && merged(one.to) !== one.from) ?? drawn[0];
-  };
-  let edge = pick(starts);
+function randomPath(random: Random, starts: readonly Edge[]): Path {
+  let edge = random.pick(starts);
   const path = edge === undefined ? [] : [...edgesTo(edge.from)];
   for (
     let left = 1 + random.below(random.pick(LENGTHS) ?? 1);
-    edge?.to !== undefined && isReplayable(edge) && left >= 0;
+    edge?.to !== undefined && left >= 0;
     left--
   ) {
     path.push(edge);
-    edge = pick(edgesFrom(merged(edge.to)));
+    edge = random.pick(edgesFrom(merged(edge.to)));
   }
   return path;
 }
@@ -151,12 +121,8 @@ export function reportsSame(graph: Graph, seen: Observation, edge: Edge): boolea
   const sent = new Set(seen.sent?.map((one) => graph.messageFor(one)));
   const isSent =
     sent.size === new Set(edge.sent).size && edge.sent.every((message) => sent.has(message));
-  const isSameCalls =
-    JSON.stringify([seen.calls, seen.waits ?? []]) ===
-    JSON.stringify([edge.calls, edge.waits ?? []]);
   return (
     isSent &&
-    (isSameCalls || !graph.options.driver.isUnprovable) &&
     unordered(seen.steps) === unordered(edge.steps) &&
     unordered(seen.owed) === unordered(edge.owed)
   );

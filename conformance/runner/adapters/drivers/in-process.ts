@@ -9,6 +9,7 @@ import { withoutResult, withResult } from '../binding/returns.ts';
 import {
   type Action,
   CHOICES,
+  type Chooser,
   type Driver,
   type Effects,
   type Failure,
@@ -16,19 +17,23 @@ import {
   isFailure,
   isList,
   type Json,
+  MAX_CHOICES,
+  type Moved,
   type Observation,
   type Reply,
   type Request,
   type Scheduling,
   type Setting,
+  type Tourer,
   type Tried,
 } from '../contract.ts';
 import { digest, firstDifference, type Snapshot, snapshot, structuralKey } from '../keys/key.ts';
 import { Outside } from '../keys/outside.ts';
 import { Work } from '../pending-work/deferred.ts';
 import { isPromise, Stuck, Waiter } from '../pending-work/waiter.ts';
+import type { Context } from '../scheduler/held-calls.ts';
 import { callsOf } from '../scheduler/moves.ts';
-import { type Context, type Move, type Scheduled, Scheduler } from '../scheduler/scheduler.ts';
+import { type Move, type Scheduled, Scheduler } from '../scheduler/scheduler.ts';
 import { Seen } from '../scheduler/seen.ts';
 import { Surroundings } from '../scheduler/world.ts';
 import { wrapperTargets } from '../scheduler/wrap.ts';
@@ -36,9 +41,6 @@ import { Timer } from '../time/clock.ts';
 import { plainActionText } from '../values/action-text.ts';
 import { fromJson, requireActions, requireFields, toJson } from '../values/to-json.ts';
 import { UnknownNames } from './unknown-names.ts';
-
-/** The check fails if one action can make more combinations of choices than this. */
-const MAX_CHOICES = 10_000;
 
 /**
  * A system that is dropped gets this many steps to end its calls, because a call may retry for
@@ -90,7 +92,8 @@ const STILL_WAITS =
 /** The options for which a report must not advise `clock`. */
 const EXCLUDE_CLOCK = ['concurrency', 'copy'] as const;
 
-export class InProcess implements Driver {
+export class InProcess implements Driver, Tourer {
+  readonly tourer: Tourer = this;
   gap: string | undefined;
   isKeyPartial = false;
   private readonly seen: Seen = new Seen();
@@ -142,8 +145,17 @@ export class InProcess implements Driver {
     );
   }
 
-  get note(): string | undefined {
-    return this.seen.timerNote(this.scheduling);
+  get isToured(): boolean {
+    const { clock, concurrency, handlers } = this.adapter;
+    return this.isUnprovable || (clock ?? (handlers ? undefined : concurrency)) !== undefined;
+  }
+
+  get ticks(): ReadonlySet<string> {
+    return this.seen.ticks;
+  }
+
+  get notes(): readonly string[] {
+    return this.seen.notes(this.scheduling);
   }
 
   notTried(hasRaces: boolean): readonly string[] {
@@ -166,19 +178,48 @@ export class InProcess implements Driver {
   }
 
   *advance(action: Action | undefined): Waiting<Observation | Failure | undefined> {
-    yield* this.probe(undefined);
-    if (action === undefined) yield* this.release(false);
+    if (action === undefined) return yield* this.open(false);
+    let hasChoice = false;
+    const { seen } = yield* this.take(action, (count, position) => {
+      const given = choicesOf(action)[position];
+      hasChoice ||= given === undefined && count > 1;
+      return given ?? 0;
+    });
+    return hasChoice && !isFailure(seen) ? undefined : seen;
+  }
+
+  *open(isPatient: boolean): Waiting<Observation | Failure> {
+    yield* this.probe();
+    yield* this.release(false);
     try {
-      const instance = this.alive[0] ?? (yield* this.replay(undefined, []));
-      if (action !== undefined) {
-        yield* this.step(instance, action);
-        if (instance.around.options.slice(choicesOf(action).length).some((count) => count > 1))
-          return undefined;
-      }
+      const instance = yield* this.replay(undefined, [], { isPatient, isKeyless: true });
       return yield* this.observe(instance, {}, true);
     } catch (error) {
       return failure(error);
     }
+  }
+
+  *take(move: Action, choose: Chooser): Waiting<Moved> {
+    const [instance] = this.alive;
+    if (instance === undefined) throw new Error('internal: the driver keeps no system');
+    const { scheduler, around } = instance;
+    let seen: Observation | Failure;
+    try {
+      seen = yield* this.observe(instance, yield* this.step(instance, move, choose), true);
+    } catch (error) {
+      seen = failure(error);
+    }
+
+    // The second call of a pair does not start if the first one has ruled it out.
+    const { started, isAsync = false, isVoid = false } = scheduler.move;
+    const action = started.length === 1 ? callsOf(move)[0] : move;
+    return {
+      action: around.taken.length === 0 ? action : { ...action, [CHOICES]: around.taken },
+      seen,
+      text: scheduler.text(),
+      isAsync,
+      isVoid: isVoid && started.length > 1,
+    };
   }
 
   release(hasFailed: boolean): Waiting<void> {
@@ -260,7 +301,7 @@ export class InProcess implements Driver {
    * must leave them alone. A few random walks find that out before the search. If they miss the
    * action, `world.advance` later fails with advice, so a miss cannot cause a pass.
    */
-  private *probe(node: string | undefined): Waiting<void> {
+  *probe(node?: string): Waiting<void> {
     const { scheduling, seen } = this;
     if (this.isProbed || !scheduling.isVirtual || !scheduling.firesTimers) return;
     this.isProbed = true;
@@ -308,9 +349,11 @@ export class InProcess implements Driver {
    */
   private *tearDown(kept: number, hasFailed: boolean): Waiting<void> {
     for (const instance of this.alive.splice(kept)) {
-      const { system, work } = instance;
+      const { system, work, around } = instance;
       if (this.adapter.handlers !== undefined || this.scheduling.overlap !== undefined)
         yield* this.windDown(instance);
+      around.wrappers.restore();
+      if (work.clock !== undefined) work.traffic.reset();
       try {
         if (this.adapter.teardown !== undefined)
           yield* this.waiter.perform(work, () => this.adapter.teardown?.(system), 'teardown');
@@ -326,7 +369,7 @@ export class InProcess implements Driver {
 
   private *windDown({ scheduler, around, work }: Instance): Waiting<void> {
     // The code may still report steps or make choices.
-    around.begin([]);
+    around.begin(() => 0);
     for (
       let left = MAX_WIND_DOWN, step = scheduler.windDown();
       left > 0 && step !== undefined;
@@ -415,8 +458,7 @@ export class InProcess implements Driver {
       scheduler = instance.scheduler;
       const effects = yield* this.step(instance, action);
       const given = choicesOf(action);
-      const { options } = instance.around;
-      const made = options.map((_, i) => given[i] ?? 0);
+      const { options, taken: made } = instance.around;
       for (let i = given.length; i < options.length; i++)
         for (let option = 1; option < (options[i] ?? 0); option++)
           variants.push({ ...action, [CHOICES]: [...made.slice(0, i), option] });
@@ -457,7 +499,7 @@ export class InProcess implements Driver {
     path: readonly Action[],
     { isPatient = false, isKeyless = false } = {},
   ): Waiting<Instance> {
-    const scheduler = this.schedulerFor(() => around);
+    const scheduler = this.schedulerFor(() => around, isPatient);
     const around: Surroundings = new Surroundings(node ?? '', scheduler);
     this.worlds.add(around.world);
     const excludesClock = EXCLUDE_CLOCK.find((option) => this.adapter[option] !== undefined);
@@ -466,7 +508,10 @@ export class InProcess implements Driver {
       this.scheduling.isVirtual ? scheduler.clock : undefined,
       excludesClock,
     );
-    if (this.scheduling.isVirtual) work.onPolling = () => scheduler.unblock();
+    if (this.scheduling.isVirtual) {
+      work.mover = scheduler;
+      work.traffic.reset();
+    }
     // The code gets copies, because it may keep and change them.
     const { constants } = this.setting;
     const copy = fromJson<Fields>(constants);
@@ -487,18 +532,15 @@ export class InProcess implements Driver {
     return instance;
   }
 
-  private schedulerFor(around: () => Surroundings): Scheduler {
-    return new Scheduler(
-      this.scheduling,
-      this.context,
-      this.seen,
-      () => around().world.choose([false, true]),
-      this.setting.actionText ?? plainActionText,
-    );
+  private schedulerFor(around: () => Surroundings, isPatient: boolean = false): Scheduler {
+    const { scheduling: settings, context, seen } = this;
+    const actionText = this.setting.actionText ?? plainActionText;
+    const choose = (): boolean => around().world.choose([false, true]);
+    return new Scheduler({ settings, context, seen, actionText }, choose, isPatient);
   }
 
   /** Makes one move of the scheduler. */
-  private *step(instance: Instance, action: Action): Waiting<Effects> {
+  private *step(instance: Instance, action: Action, choose?: Chooser): Waiting<Effects> {
     const { adapter, waiter } = this;
     const { system, around, scheduler, work } = instance;
     const { overlap, isVirtual } = this.scheduling;
@@ -521,7 +563,8 @@ export class InProcess implements Driver {
       instance.prefix.next ??= new Map();
       instance.prefix = getOrCompute(instance.prefix.next, action, () => ({}));
     }
-    around.begin(choicesOf(action));
+    around.begin(choose ?? ((_, position) => choicesOf(action)[position] ?? 0));
+    if (isVirtual && scheduler.isQuiet) work.traffic.reset();
     const { taskCount } = work;
     yield* waiter.perform(work, () => scheduler.begin(action, scheduled), caller);
     if (work.taskCount > taskCount) scheduler.noteCallbacks();
@@ -573,10 +616,9 @@ export class InProcess implements Driver {
       : ((this.isUnprovable ? instance.prefix?.key : undefined) ?? this.keyOf(instance));
     // The variables are not compared while calls overlap, and `read` may need a lock that one of
     // them holds.
-    let read =
-      scheduler.isBusy && this.scheduling.isVirtual
-        ? {}
-        : this.looking(instance, () => adapter.read(system));
+    const isCompared = !scheduler.isBusy || effects.steps !== undefined;
+    const isRead = isCompared || !(this.scheduling.isVirtual || isKeyless);
+    let read = isRead ? this.looking(instance, () => adapter.read(system)) : {};
     if (isPromise(read)) read = yield* this.waiter.resultOf<object>(work, read, 'read');
     const result = 'The result of `read`';
     const own = this.looking(instance, () => requireFields(toJson(read, result), result));
@@ -588,7 +630,7 @@ export class InProcess implements Driver {
     return {
       ...effects,
       variables: returns === undefined ? variables : withoutResult(variables, returns),
-      key: `${key} ${scheduler.key()}`,
+      key: key && `${key} ${scheduler.key()}`,
       actions: scheduler.moves(actions ?? setting.actions),
       isBusy: scheduler.isBusy,
       hasRoomForPair: scheduler.room >= 2,
@@ -607,11 +649,8 @@ export class InProcess implements Driver {
     const pending =
       isOwn || this.adapter.handlers === undefined ? timers : timers + scheduler.waitingKey();
     if (typeof state === 'string') return digest(state) + pending;
-    const { key, gap } = structuralKey(
-      state,
-      this.unwrap,
-      isUnprovable && !isOwn && instance.around.world.node === '',
-    );
+    const isQuick = isUnprovable && !isOwn && instance.around.world.node === '';
+    const { key, gap } = keyOrError(() => structuralKey(state, this.unwrap, isQuick));
     // Naming one function or promise would suggest that a proof is within reach.
     if (isUnprovable) this.gap ??= gap && 'the key cannot see all of the state';
     this.gap ??=
@@ -637,6 +676,19 @@ function isStuck({ seen }: Tried): boolean {
 function choicesOf(action: Action): readonly number[] {
   const choices = action[CHOICES];
   return isList(choices) ? choices.map(Number) : [];
+}
+
+/** Computing a key is the runner's own work, so its errors must not be blamed on the code. */
+function keyOrError<T>(work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    if (error instanceof TlaError) throw error;
+    throw new TlaError(
+      'config',
+      `The key of the system cannot be computed: ${messageOf(error)}. Give the binding a \`key\` with only the state that matters`,
+    );
+  }
 }
 
 /** A mistake in the binding is rethrown, so that it is not blamed on the code. */

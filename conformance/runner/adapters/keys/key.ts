@@ -66,6 +66,8 @@ const READABLE: ReadonlySet<string> = new Set([
   'ArrayBuffer',
 ]);
 
+const MAX_ELEMENTS = 2 ** 16;
+
 /** A value to describe, and the way to it. */
 interface Place {
   readonly value: unknown;
@@ -143,15 +145,17 @@ class Outline {
       this.unseen(parent, 'a view of a part of a buffer', '');
     // Two views of one buffer differ from views of two equal buffers.
     else if (types.isTypedArray(x)) this.queue.push({ value: x.buffer, parent, name: 'buffer' });
+    if (types.isTypedArray(x) && x.length > MAX_ELEMENTS)
+      this.unseen(parent, 'a large typed array, whose other fields are not read', '');
     if (types.isDate(x)) return `Date ${x.getTime()}`;
     if (types.isRegExp(x)) return String(x);
-    if (types.isAnyArrayBuffer(x)) return `${name} ${Buffer.from(x).toString('hex')}`;
+    if (types.isAnyArrayBuffer(x)) return `${name} ${hash('sha1', new Uint8Array(x), 'base64')}`;
     return String(name);
   }
 
   private fields(x: object, parent: Place): string {
     // The stack of an error depends on the runner's own calls.
-    const names = Reflect.ownKeys(x).filter((name) => name !== 'stack' || !isAnyError(x));
+    const names = keysOf(x).filter((name) => name !== 'stack' || !isAnyError(x));
     for (const name of names) {
       const { value, get } = Reflect.getOwnPropertyDescriptor(x, name) ?? {};
       this.queue.push({ value: get ?? value, parent, name: String(name) });
@@ -175,6 +179,12 @@ class Outline {
     this.gap ??= `${pathOf(place)} is ${what}`;
     return text;
   }
+}
+
+/** The elements of a large typed array are too many to list, and its buffer stands for them. */
+function keysOf(x: object): readonly (string | symbol)[] {
+  const isLarge = types.isTypedArray(x) && x.length > MAX_ELEMENTS;
+  return isLarge ? [] : Reflect.ownKeys(x);
 }
 
 /** True for promises, weak maps, iterators and other built-in objects that hide their state. */

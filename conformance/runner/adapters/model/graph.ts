@@ -18,6 +18,7 @@ import {
   type Sent,
   type Tried,
 } from '../contract.ts';
+import { withPairs } from '../scheduler/moves.ts';
 
 /** A state of the system, or of one node. */
 export interface Local {
@@ -40,8 +41,6 @@ export interface Local {
    * set.
    */
   same: Local | undefined;
-  /** True if it is a further sample of the code's states for one state of the specification. */
-  isVariant: boolean;
   /** The results of the system's own actions. */
   own: readonly Edge[] | undefined;
   received: Map<Message, readonly Edge[]> | undefined;
@@ -108,8 +107,6 @@ export interface GraphOptions {
   readonly nodes: readonly (string | undefined)[];
   /** The actions to try if the system does not list its own. */
   actions(node: number): readonly Action[];
-  /** Selects the moves of a search for races. @param spent the number of moves that have run */
-  select(local: Local, actions: readonly Action[], spent: number): readonly Action[];
   /** Validates a new state. @throws TlaError */
   validate(seen: Observation): void;
   /** True if these variables are those of a recorded state. */
@@ -136,7 +133,6 @@ export class Graph {
   readonly expanded: Local[] = [];
   /** The error that `create` raised. */
   failure: Failure | undefined;
-  private spent = 0;
   private readonly locals: Map<string, Local> = new Map();
   private readonly messages: Map<string, Message> = new Map();
   /**
@@ -157,33 +153,31 @@ export class Graph {
   }
 
   *start(): Waiting<void> {
-    const { driver, nodes, apart } = this.options;
+    const { driver, nodes } = this.options;
     while (this.roots.length < nodes.length && this.failure === undefined) {
       const node = this.roots.length;
       const [reply] = yield* driver.run([{ node: nodes[node], path: [], next: [] }]);
-      const state = reply?.state ?? { error: 'no reply' };
-      if (isFailure(state)) this.failure = state;
-      else
-        this.roots.push(
-          this.localFor(
-            node,
-            state,
-            undefined,
-            apart.some((route) => route.node === node) ? node : -1,
-          ),
-        );
+      this.startWith(reply?.state ?? { error: 'no reply' });
     }
+  }
+
+  /** Records the initial state of the next node. */
+  startWith(state: Reply['state']): void {
+    const node = this.roots.length;
+    const apart = this.options.apart.some((route) => route.node === node) ? node : -1;
+    if (isFailure(state)) this.failure = state;
+    else this.roots.push(this.localFor(node, state, undefined, apart));
   }
 
   /** Runs what is missing. After a crash it may run less, but always the first entry. */
   *expand(wanted: readonly Wanted[]): Waiting<void> {
-    const { driver, nodes, actions, select } = this.options;
+    const { driver, nodes, actions } = this.options;
     const requests = wanted.map(({ local, messages }) => ({
       node: nodes[local.node],
       path: routeTo(local).path,
       next: [
         ...(local.own === undefined
-          ? select(local, local.seen.actions ?? actions(local.node), this.spent)
+          ? withPairs(local.seen.actions ?? actions(local.node), local.seen)
           : []),
         ...messages.map(delivery),
       ],
@@ -195,9 +189,16 @@ export class Graph {
     }
   }
 
+  /** Records one action that the caller has run. */
+  add(local: Local, tried: Tried): Edge {
+    const edge = this.edgeFor(local, tried, undefined);
+    if (local.own === undefined) this.expanded.push(local);
+    local.own = [...(local.own ?? []), edge];
+    return edge;
+  }
+
   private record({ local, messages }: Wanted, { state, next }: Reply): void {
     this.requireSame(local, state);
-    this.spent += next.length;
     const own: Edge[] = [];
     const received = new Map(messages.map((message): [Message, Edge[]] => [message, []]));
     for (const tried of next) {
@@ -223,7 +224,8 @@ export class Graph {
     );
   }
 
-  private requireSame(local: Local, seen: Reply['state']): void {
+  /** @throws Unfinished */
+  requireSame(local: Local, seen: Reply['state']): void {
     if (this.matches(seen, local)) return;
     const route = routeTo(local);
     const path = ['create', ...edgesTo(local).map((edge) => this.text(edge))].join(', ');
@@ -287,7 +289,6 @@ export class Graph {
         apart,
         values: undefined,
         same: undefined,
-        isVariant: false,
         own: undefined,
         received: undefined,
       };

@@ -23,7 +23,7 @@ import type { Variables } from './variables.ts';
 const MAX_KEYS_ON_PATH = 64;
 const MAX_KEYS = 5000;
 /** Replays make longer paths slow, and an unbounded specification is their usual cause. */
-const MAX_DEPTH = 1000;
+export const MAX_DEPTH = 1000;
 
 /** The default for a binding's `variants`, where it needs one. */
 export const VARIANTS = 8;
@@ -58,11 +58,7 @@ export class Merger {
     const { detectsGrowth, isSplit, advice } = this.options;
     const variants = this.options.variants();
     const [state = []] = states;
-    if (detectsGrowth && local.depth > MAX_DEPTH)
-      throw new Unfinished(
-        `a shortest path has more than ${MAX_DEPTH} steps`,
-        'Bound the model with a CONSTRAINT, or set --max-states if it is finite',
-      );
+    if (detectsGrowth && local.depth > MAX_DEPTH) throw tooDeep();
     if (local.seen.isBusy === true && isSplit) {
       const first = getOrCompute(
         this.busy,
@@ -82,12 +78,18 @@ export class Merger {
       this.dropped.add(local);
     }
     if (local.same !== undefined) return local.same;
-    local.isVariant = variants !== undefined && (group.size > 0 || states.length > 1);
     group.set(key, local);
     if (detectsGrowth && variants === undefined && group.size >= MAX_KEYS_ON_PATH)
       requireBound(local, group, advice);
     return local;
   }
+}
+
+export function tooDeep(): Unfinished {
+  return new Unfinished(
+    `a shortest path has more than ${MAX_DEPTH} steps`,
+    'Bound the model with a CONSTRAINT, or set --max-states if it is finite',
+  );
 }
 
 function requireBound(local: Local, group: ReadonlyMap<string, Local>, advice: Advice): void {

@@ -2,6 +2,18 @@
  * Presents a live system to the runner as if it were pure code. A state is a number that stands for
  * the state of each node, the messages sent so far, and the values of the specification's
  * variables. An action is a recorded edge.
+ *
+ * The runner compares values of the specification, but a live system gives only JSON, and may leave
+ * out variables. So this model works backwards. For each edge it asks the specification for the
+ * results of that action, or of the serial orders of a race, and keeps the one that the JSON
+ * describes. That result becomes the next state, and the runner then verifies it as it would for
+ * pure code. If no result fits, the model builds a state from the JSON, and the runner reports it.
+ *
+ * Invariant: a `Move` without `allowed` leads to a state that the specification reaches by the
+ * move's steps, and that agrees with everything that `read` has returned.
+ *
+ * The edges come from a search, which asks the driver for them (`prepare`), or from tours, which
+ * bring them (`record`).
  */
 import type { Model as CodeModel } from '../../../../src/core/index.ts';
 import {
@@ -22,9 +34,11 @@ import {
   CHOICES,
   type Driver,
   type Failure,
+  isFailure,
+  type Observation,
   type Setting,
+  type Tried,
 } from '../contract.ts';
-import { MAX_MOVES, MovePlan } from '../scheduler/moves.ts';
 import { type ActionText, actionTextIn } from '../values/action-text.ts';
 import { toJson } from '../values/to-json.ts';
 import { Values } from '../values/values.ts';
@@ -59,14 +73,17 @@ export interface Description {
   readonly timeout: number;
   /** The actions of the specification that the report counts. */
   readonly deviations: readonly string[];
-  /** True if the runner chooses the order in which awaited calls complete. */
-  readonly hasRaces: boolean;
+  /**
+   * The number of calls that may overlap. If it is set, the runner chooses the order in which
+   * awaited calls complete.
+   */
+  readonly overlap?: number | undefined;
+  /** True if tours may replace the search. */
+  readonly mayTour?: boolean;
   /** Whether the binding has `actions`. For another program, only its replies show that. */
   readonly listsActions?: boolean;
-  /** With `hasRaces`, the number of calls that may overlap. */
-  readonly concurrency?: number | undefined;
   /**
-   * The same system with overlapping calls. It is searched after this one, if the code turns out to
+   * The same system with overlapping calls. It is toured after this one, if the code turns out to
    * be async.
    */
   readonly races?: Description | undefined;
@@ -105,13 +122,13 @@ export interface ModelOptions {
   readonly isSplit?: boolean;
   /** Lifts the limit on variants, for walks and traces, which end without it. */
   readonly keepsAllKeys?: boolean;
-  /** True for random walks, which see only a part of the graph. */
-  readonly isWalk?: boolean;
-  /**
-   * Replaces the budget of the search for races. It is infinite if another limit ends that search.
-   */
-  readonly maxMoves?: number | undefined;
+  /** True if tours bring the edges. States without a key are then merged by their variables. */
+  readonly isRecorded?: boolean;
+  /** Makes `prepare` throw `NeedsTours` once no proof is possible. */
+  readonly yieldsToTours?: boolean;
 }
+
+export class NeedsTours extends Error {}
 
 /** A state of the whole system. */
 export interface Global {
@@ -140,6 +157,8 @@ export interface Move {
    * instead.
    */
   readonly allowed?: readonly Run[];
+  /** Set if the specification's state is not known after it. */
+  readonly isLost?: true;
 }
 
 /** The actions of this many states run at once, which saves round trips to a child process. */
@@ -167,7 +186,7 @@ export class LiveModel implements Running<number, Edge> {
   readonly steps: Steps;
   readonly labels: readonly ActionLabel[];
   readonly actionText: ActionText;
-  readonly plan: MovePlan;
+  readonly isRecorded: boolean;
   readonly globals: Global[] = [];
   /** Whether the code has reported steps, and whether it has reported owed steps. */
   readonly reported: { steps: boolean; owed: boolean } = { steps: false, owed: false };
@@ -179,6 +198,10 @@ export class LiveModel implements Running<number, Edge> {
   private readonly wildcards: Set<string> = new Set();
   readonly merger: Merger;
   private readonly hasResult: ResultTest | undefined;
+  private readonly yieldsToTours: boolean;
+  private readonly ofNode: readonly (readonly Action[])[];
+  /** The recorded states in which the tours have tried every action. */
+  private readonly allTried: Set<number> = new Set();
   private readonly visited: Set<number> = new Set();
   private readonly ids: Map<string, number> = new Map();
   /** The runner asks about the same state several times in a row. */
@@ -195,10 +218,11 @@ export class LiveModel implements Running<number, Edge> {
 
   /** @throws TlaError */
   constructor(program: Program, description: Description, options: ModelOptions) {
-    const { root, detectsGrowth = false, apart = [] } = options;
-    const { handlers, hasRaces, network } = description;
-    const returns = hasRaces ? description.returns : undefined;
+    const { root, detectsGrowth = false, apart = [], isRecorded = false } = options;
+    const { handlers, overlap, network } = description;
+    const returns = overlap === undefined ? undefined : description.returns;
     const isSplit =
+      isRecorded ||
       options.isSplit === true ||
       description.variants !== undefined ||
       (handlers !== undefined && network === undefined);
@@ -208,10 +232,8 @@ export class LiveModel implements Running<number, Edge> {
     this.variables = new Variables(model, this.values, description);
     this.hasResult = returns && resultTest(returns, this.variables.result, this.values);
     this.labels = labelsFor(program, description);
-    this.plan = new MovePlan(
-      handlers === undefined ? Infinity : (options.maxMoves ?? MAX_MOVES),
-      options.isWalk === true,
-    );
+    this.isRecorded = isRecorded;
+    this.yieldsToTours = options.yieldsToTours === true;
     // The search for an explanation must not count towards the coverage of guards.
     this.steps = new Steps(
       program.guardCounts === undefined
@@ -225,7 +247,7 @@ export class LiveModel implements Running<number, Edge> {
     this.merger = new Merger(this.variables, {
       detectsGrowth,
       isSplit,
-      variants: () => (options.keepsAllKeys ? undefined : this.variants),
+      variants: () => (options.keepsAllKeys || isRecorded ? undefined : this.variants),
       advice,
     });
     this.constants = this.values.constants();
@@ -234,7 +256,7 @@ export class LiveModel implements Running<number, Edge> {
     );
     const actions = offered.map((step) => step.action);
     const { nodes } = this.variables;
-    const ofNode = nodes.map((node) =>
+    this.ofNode = nodes.map((node) =>
       actions.filter((action) => node === undefined || String(Object.values(action)[1]) === node),
     );
     this.graph = new Graph({
@@ -247,8 +269,7 @@ export class LiveModel implements Running<number, Edge> {
       }),
       actionText: this.actionText,
       nodes,
-      actions: (node) => ofNode[node] ?? [],
-      select: (local, moves, spent) => (hasRaces ? this.plan.select(local, moves, spent) : moves),
+      actions: (node) => this.actionsOf(node),
       validate: (seen) => this.variables.validate(seen),
       fits: (variables, { values, seen }) =>
         values === undefined
@@ -303,8 +324,8 @@ export class LiveModel implements Running<number, Edge> {
     const { description, variables, wildcards } = this;
     return [
       ...wildcards,
-      ...(description.hasRaces ? ['the variables are not compared while calls overlap'] : []),
-      ...(description.hasRaces && description.handlers && this.reported.owed
+      ...(description.overlap ? ['the variables are not compared while calls overlap'] : []),
+      ...(description.overlap && description.handlers && this.reported.owed
         ? ['a race owes only the steps that all of its calls owe']
         : []),
       ...(variables.hasNetwork
@@ -337,6 +358,7 @@ export class LiveModel implements Running<number, Edge> {
     if (ahead !== undefined) yield* ahead;
     const [first] = states;
     if (first === undefined) return;
+    if (this.needsTours) throw new NeedsTours();
     // For a single system in this process, a batch would only run many states beyond a difference.
     const batch = (this.description.command ?? this.description.network) === undefined ? 1 : BATCH;
     if (!this.isPrepared(first)) yield* graph.expand(this.missing(states.slice(0, batch)));
@@ -348,7 +370,68 @@ export class LiveModel implements Running<number, Edge> {
     if (later.length > 0) this.ahead = begun(graph.expand(later));
   }
 
+  /** True once a search should give way to tours. */
+  get needsTours(): boolean {
+    const { mayTour = false } = this.description;
+    return this.yieldsToTours && mayTour && this.graph.options.driver.tourer?.isToured === true;
+  }
+
+  /** The actions to try if the system does not list its own. */
+  actionsOf(node: number): readonly Action[] {
+    return this.ofNode[node] ?? [];
+  }
+
+  /** Notes that the code may be asked to take an action of this type. */
+  offer(type: string): void {
+    this.register(type);
+    this.steps.offered.add(type);
+  }
+
+  /** Adds an action that a tour has taken in a state. */
+  record(s: number, tried: Tried): Edge {
+    this.register(tried.action.type);
+    return this.graph.add(this.onlyLocal(s), tried);
+  }
+
+  /** Adds the moves of one system. Each gets a key of its own, so that no states are merged. */
+  recordPath(moves: readonly Tried[]): void {
+    let [s] = this.init();
+    for (const [i, { seen, ...move }] of moves.entries()) {
+      if (s === undefined) return;
+      const keyed = isFailure(seen) ? seen : { ...seen, key: String(i) };
+      s = this.move(s, this.record(s, { ...move, seen: keyed })).to;
+    }
+  }
+
+  /** @throws Unfinished unless a new system starts as the first one did */
+  sameStart(seen: Observation | Failure): Observation {
+    const [root] = this.graph.roots;
+    if (root !== undefined) this.graph.requireSame(root, seen);
+    if (isFailure(seen)) throw errorOf(seen);
+    return seen;
+  }
+
+  noteAllTried(s: number): void {
+    this.allTried.add(s);
+  }
+
+  hasTried(s: number, instance: number): boolean {
+    if (!this.isRecorded || this.allTried.has(s)) return true;
+    const isRefusal = (edge: Edge): boolean =>
+      !(CHOICES in edge.action) &&
+      this.move(s, edge).allowed !== undefined &&
+      this.steps.named(edge.action).some(({ instances }) => instances.includes(instance));
+    return this.actions(s).some(isRefusal);
+  }
+
+  private onlyLocal(s: number): Local {
+    const [local] = this.at(s).locals;
+    if (local === undefined) throw new Error('internal: a toured system is a single node');
+    return local;
+  }
+
   isPrepared(s: number): boolean {
+    if (this.isRecorded) return true;
     const { locals, messages } = this.at(s);
     return (
       locals.every((local) => local.own !== undefined) &&
@@ -389,7 +472,7 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   reworded(message: string, s: number, edge: Edge): string {
-    const { hasRaces, handlers } = this.description;
+    const { overlap, handlers } = this.description;
     const { failure, calls = [] } = edge;
     const isOfGroup =
       failure === undefined && calls.length > 0 && this.move(s, edge).allowed !== undefined;
@@ -397,7 +480,7 @@ export class LiveModel implements Running<number, Edge> {
       (isOfGroup
         ? groupMessage(calls, this.wouldExplain(s, edge, calls), this.actionText)
         : undefined) ?? message;
-    return hasRaces && handlers !== undefined ? IN_A_RACE + text : text;
+    return overlap !== undefined && handlers !== undefined ? IN_A_RACE + text : text;
   }
 
   /**
@@ -476,10 +559,7 @@ export class LiveModel implements Running<number, Edge> {
     for (const local of locals) for (const edge of local.own ?? []) edges.push(edge);
     for (const message of messages)
       for (const edge of locals[message.node]?.received?.get(message) ?? []) edges.push(edge);
-    for (const { type } of edges) {
-      this.register(type);
-      this.steps.offered.add(type);
-    }
+    for (const { type } of edges) this.offer(type);
     return edges;
   }
 
@@ -584,7 +664,7 @@ export class LiveModel implements Running<number, Edge> {
       this.wildcards.add(
         `a race whose order \`read\` does not show was followed for only ${MAX_OPEN_STEPS} steps`,
       );
-      return REFUSED;
+      return { ...REFUSED, isLost: true };
     }
     const sorted = runs.toSorted((a, b) => (a.state.join() < b.state.join() ? -1 : 1));
     return this.arrive(from, edge, to, [], { steps: NO_STEPS, state: from.state }, sorted);
@@ -751,7 +831,8 @@ export function labelsFor(
 }
 
 /** Names only the options that suit the binding. */
-function adviceFor({ hasRaces, network, handlers }: Description): Advice {
+function adviceFor({ overlap, network, handlers }: Description): Advice {
+  const hasRaces = overlap !== undefined;
   const orVariants =
     hasRaces || network !== undefined ? '' : ', or set `variants: 8` to test only some of the keys';
   const time = hasRaces

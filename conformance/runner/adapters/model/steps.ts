@@ -58,7 +58,7 @@ export class Steps {
   readonly all: readonly Step[];
   /** The types of the actions that the code has been asked to take. */
   readonly offered: Set<string> = new Set();
-  private readonly program: Program;
+  readonly program: Program;
   private readonly values: Values;
   private readonly witnesses: Witnesses;
   private readonly byName: ReadonlyMap<string, readonly Step[]>;

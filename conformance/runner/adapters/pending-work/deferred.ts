@@ -21,12 +21,14 @@ import {
   isHandle,
   isOpen,
   isOperation,
+  isSocket,
   isTimer,
   needsWatching,
   type Resource,
   watch,
 } from './resources.ts';
 import { requireTracking } from './self-test.ts';
+import { Traffic } from './traffic.ts';
 
 /** Work that has called back this often after one action counts as endless. */
 const MAX_CALLBACKS = 200;
@@ -38,6 +40,18 @@ const BUSY_TURNS = 100;
 const POLLING_TURNS = 20;
 /** How long a patient wait lasts, at least. */
 const PATIENT_MS = 200;
+
+/** The scheduler, as a wait under a virtual clock sees it. */
+export interface Mover {
+  /** True if the move leaves calls for later moves. */
+  readonly isBusy: boolean;
+  /** Called if the code seems to poll with `setImmediate`. */
+  unblock(): void;
+  /** The milliseconds without traffic after which the move stops waiting for I/O. */
+  patience(): number;
+  /** Called when it does. */
+  stopWaiting(): void;
+}
 
 /** What the code of one system has started. */
 export class Work {
@@ -57,8 +71,8 @@ export class Work {
   /** True if the runner also waits a while for timers, sockets and processes. */
   readonly isPatient: boolean;
   readonly clock: Clock | undefined;
-  /** Called if the code seems to poll with `setImmediate`. */
-  onPolling: (() => void) | undefined;
+  readonly traffic: Traffic = new Traffic();
+  mover: Mover | undefined;
   /** The option of the binding that cannot be combined with `clock`, if it has one. */
   readonly excludesClock: string | undefined;
 
@@ -179,13 +193,13 @@ export class Tracker {
     for (let turn = 0, polls = 0; ; turn++) {
       yield* nextTurn(turn);
       const open = [...work.open.values()].filter(isOpen);
-      const { onPolling } = work;
+      const { mover } = work;
       if (
-        onPolling !== undefined &&
+        mover !== undefined &&
         open.some(({ type }) => type === 'Immediate') &&
         ++polls % POLLING_TURNS === 0
       ) {
-        this.run(work, onPolling);
+        this.run(work, () => mover.unblock());
         turn = 0;
       }
       if (this.hasGivenUp || !open.some(endsSoon)) {
@@ -220,8 +234,9 @@ export class Tracker {
     } while (!this.hasGivenUp && open.some((resource) => turn < turns || endsSoon(resource)));
     // Even I/O that has ended by now prevents a proof, because the next action could have started
     // before it.
-    const outlived = open[0] ?? late.find(({ type }) => type !== 'Immediate');
-    this.pending ??= outlived && describe(outlived, work);
+    const outlived =
+      open.find(isSocket) ?? open[0] ?? late.find(({ type }) => type !== 'Immediate');
+    if (work.mover?.isBusy !== true) this.pending ??= outlived && describe(outlived, work);
     // What is left must not keep the process alive.
     for (const { object } of open) Reflect.get(object, 'unref')?.call(object);
     const { failure } = work;
@@ -263,6 +278,8 @@ function describe(resource: Resource, { clock }: Work): string {
     return clock === undefined
       ? "the code leaves a real timer running after an action; set `clock: 'virtual'`, or with `concurrency` give it `world.setTimeout`"
       : 'the code starts a real timer despite the virtual clock; if a module keeps `setTimeout` when it loads, import it inside `create`';
+  if (isSocket(resource) && clock !== undefined)
+    return 'a socket stays open after an action, so I/O that no call awaits may be missed';
   const what = /^(FSREQ|FILE|BLOB)/.test(resource.type)
     ? 'a file operation'
     : `I/O or other work (${resource.type})`;

@@ -28,6 +28,12 @@ const PASSIVE = /^(FILEHANDLE|DIRHANDLE|DNSCHANNEL|HTTPCLIENTREQUEST)$/;
 /** The names of the cryptographic jobs end with `REQUEST`. */
 const OPERATION = /^(FSREQ|FILEHANDLECLOSEREQ$|BLOBREADER$|ZLIB$|WebAssembly\.)|REQUEST$/;
 
+const SOCKET = /^(TCP|PIPE)WRAP$/;
+
+/** The sockets that the code of any system has opened. Systems may share a pool. */
+const sockets: Set<Resource> = new Set();
+let socketsOpened = 0;
+
 let isReadingBlob = false;
 /**
  * The async ids of the files that readers of Blobs have opened. Their requests never call back, so
@@ -48,6 +54,10 @@ export function needsWatching(id: number, type: string, trigger: number, object:
   if (isReadingBlob && type === 'FILEHANDLE') {
     blobFiles.add(id);
     collectedFiles.register(object, id);
+  }
+  if (SOCKET.test(type)) {
+    sockets.add({ type, object });
+    socketsOpened += 1;
   }
   if (MICROTASK.test(type) || PASSIVE.test(type) || blobFiles.has(trigger)) return false;
   return object instanceof EngineTask || !(object instanceof AsyncResource);
@@ -93,6 +103,29 @@ export function watch({ type, object }: Resource, onStart: () => void): void {
       }
     });
   else onStart();
+}
+
+/** It changes whenever a socket opens or closes, or passes bytes. Those of modules count too. */
+export function socketActivity(): string {
+  for (const socket of sockets) if (!isOpen(socket)) sockets.delete(socket);
+  const owners: readonly object[] = Reflect.get(process, '_getActiveHandles')?.() ?? [];
+  const handles = new Set([
+    ...[...sockets].map(({ object }) => object),
+    ...owners.map((owner) => Reflect.get(owner, '_handle')).filter(isTcp),
+  ]);
+  let bytes = 0;
+  for (const handle of handles)
+    for (const count of ['bytesRead', 'bytesWritten']) bytes += Reflect.get(handle, count) || 0;
+  return `${socketsOpened} ${bytes}`;
+}
+
+/** The other handles are those of the runner, such as its standard output. */
+function isTcp(handle: object | null | undefined): boolean {
+  return /^(TCP|TLSWrap)$/.test(handle?.constructor?.name ?? '');
+}
+
+export function isSocket({ type }: Resource): boolean {
+  return SOCKET.test(type);
 }
 
 export function isTimer({ type }: Resource): boolean {

@@ -26,6 +26,14 @@ const NEVER_IDLE =
 /** A `teardown` may wait for a call that never ends, while an interval keeps firing. */
 const MAX_TIMERS = 100;
 
+/** `create` and `teardown` get their timers only after the sockets were silent for this long. */
+const SILENCE_MS = 1000;
+/** A wait that may end without an error must do so before the `timeout`. */
+const SHARE_OF_TIMEOUT = 0.9;
+
+/** Says whether to go on waiting, given whether new I/O is open and whether the call has ended. */
+type Wait = (hasOpen: boolean, isOver: boolean) => boolean;
+
 /** The code ran out of time. */
 export class Stuck extends Error {}
 
@@ -80,18 +88,43 @@ export class Waiter {
         },
       );
     const needsResult = what === 'create' || what === 'read';
-    let timersLeft =
-      this.firesTimers && (what === 'create' || what === 'teardown') ? MAX_TIMERS : 0;
-    const waits = (hasOpen: boolean): boolean => {
-      if (call.isOver) return false;
-      const timer = hasOpen || timersLeft-- <= 0 ? undefined : work.clock?.pending()[0];
-      if (timer !== undefined) this.tracker.run(work, () => work.clock?.fire(timer));
-      return timer !== undefined || hasOpen || needsResult;
-    };
+    const isMove = !needsResult && what !== 'teardown';
+    const goesOn = isMove ? this.waitOfMove(work) : this.waitOutsideMoves(work, what);
+    const waits = (hasOpen: boolean): boolean => goesOn(hasOpen, call.isOver === true);
+    work.traffic.listen();
     if (!(yield* this.tracker.drain(work, this.seconds, waits)))
       throw this.late(work, what, needsResult ? IF_LATE[what] : NEVER_IDLE);
     if (call.failure !== undefined) throw call.failure.error;
     return typedAs(call.value);
+  }
+
+  /** A move waits for I/O as long as the scheduler expects a reply. */
+  private waitOfMove({ traffic, mover }: Work): Wait {
+    return (hasOpen, isOver) => {
+      const patience = mover?.patience() ?? 0;
+      if (patience === 0) return false;
+      const { isUsed, silence } = traffic.look();
+      const hasOwnIo = hasOpen && !isOver;
+      if (!isUsed && !hasOwnIo) return false;
+      // A call that outlasts the `timeout` with I/O of its own has hung. On a connection that was
+      // open before, it may wait for a later action.
+      const longest = hasOwnIo ? Infinity : this.seconds * 1000 * SHARE_OF_TIMEOUT;
+      if (silence < Math.min(patience, longest)) return true;
+      mover?.stopWaiting();
+      return false;
+    };
+  }
+
+  private waitOutsideMoves(work: Work, what: Caller): Wait {
+    let timersLeft = this.firesTimers && what !== 'read' ? MAX_TIMERS : 0;
+    return (hasOpen, isOver) => {
+      if (isOver) return false;
+      const { isUsed, silence } = work.traffic.look();
+      if (hasOpen || (isUsed && silence < SILENCE_MS)) return true;
+      const timer = timersLeft-- <= 0 ? undefined : work.clock?.pending()[0];
+      if (timer !== undefined) this.tracker.run(work, () => work.clock?.fire(timer));
+      return timer !== undefined || what !== 'teardown';
+    };
   }
 
   private *inTime<T>(work: Work, promise: T | PromiseLike<T>, what: Caller): Waiting<T> {

@@ -1,6 +1,6 @@
 /**
- * Decides when the code of one system runs. The search asks for one move at a time, and all promise
- * callbacks run between two moves:
+ * Decides when the code of one system runs. A tour or a search asks for one move at a time, and all
+ * promise callbacks run between two moves:
  *
  * - start a call, which is an action of the specification;
  * - start two calls in one tick, so that their promise callbacks interleave;
@@ -16,53 +16,25 @@
  * have returned.
  */
 import type { AsyncLocalStorage } from 'node:async_hooks';
+import { types } from 'node:util';
 import { TlaError } from '../../../checker/index.ts';
 import { grouped, messageOf, truncate } from '../../../support/index.ts';
 import { isNotWritten } from '../../compare/binding.ts';
 import { UNCHANGED } from '../binding/returns.ts';
-import { NEVER_RETURNS } from '../check/stuck.ts';
 import { type Action, BACKGROUND, type Effects, type Json, type Scheduling } from '../contract.ts';
 import { digest } from '../keys/key.ts';
+import type { Mover } from '../pending-work/deferred.ts';
 import { isPromise } from '../pending-work/waiter.ts';
 import { Clock, type Timer } from '../time/clock.ts';
 import type { ActionText } from '../values/action-text.ts';
 import { toJson } from '../values/to-json.ts';
+import { type Awaited, type Context, Held, HeldCalls } from './held-calls.ts';
+import type { Interceptor } from './interceptor.ts';
 import { callsOf, PENDING, PHASE } from './moves.ts';
+import { Patience } from './patience.ts';
 import type { Seen } from './seen.ts';
+import { NEVER_RETURNS } from './stuck.ts';
 import { type Task, Tasks } from './tasks.ts';
-import { valueText } from './wrap.ts';
-
-/** Follows the code through its callbacks, to tell on whose behalf it runs. */
-export interface Context {
-  readonly task: Task | undefined;
-  /** Set inside the target of a wrapped call. */
-  readonly inside?: Held;
-}
-
-/** A wrapped call or a timer. */
-interface Awaited {
-  readonly task: Task | undefined;
-  /** The system's key after the move that made it. */
-  madeIn?: string;
-}
-
-/** A wrapped call that has not returned. */
-interface Held extends Awaited {
-  readonly text: string;
-  /**
-   * True if it was made while the time moved. The time then waits for it, or every later timer of
-   * that tick would be late.
-   */
-  readonly pausesClock: boolean;
-  run(): Promise<Result>;
-  isRunning?: boolean;
-  result?: Result;
-}
-
-interface Result {
-  readonly text: string;
-  deliver(): void;
-}
 
 /** What the current move has done. */
 export interface Move {
@@ -101,6 +73,8 @@ const MAX_TIMERS = 6;
  * interval could overtake it for ever.
  */
 const MAX_OVERTAKES = 2;
+/** A further timer may fire after this many completions, because a call may poll for its effect. */
+const POLLS_BEFORE_TIMER = 32;
 /** A call that has not returned after this many timers counts as stuck. */
 const MAX_FIRED = 500;
 /**
@@ -109,37 +83,56 @@ const MAX_FIRED = 500;
  */
 const MAX_CALLS_IN_MOVE = 10_000;
 
-export class Scheduler {
+/** With a virtual clock, the time moves at most this often during one group. */
+const MAX_TICKS = 3;
+
+/** What the schedulers of one driver share. */
+export interface Shared {
+  readonly settings: Scheduling;
+  readonly context: AsyncLocalStorage<Context>;
+  readonly seen: Seen;
+  readonly actionText: ActionText;
+}
+
+export class Scheduler implements Interceptor, Mover {
   readonly clock: Clock = new Clock();
   readonly settings: Scheduling;
   /** With `returns`, the result of the last call that had one. */
   result: Json | undefined;
   move: Move = { started: [] };
   private readonly context: AsyncLocalStorage<Context>;
-  private readonly seen: Seen;
+  readonly seen: Seen;
   private readonly tasks: Tasks;
-  private readonly held: Held[] = [];
+  private readonly held: HeldCalls;
+  private readonly ioWait: Patience;
+  /** The ends of the calls in progress. */
+  private readonly ends: Set<Promise<void>> = new Set();
   private readonly timers: Map<Timer, Awaited> = new Map();
-  private group: { fired: number; overtakes: number; isReported?: true } = {
+  private group: { fired: number; overtakes: number; sinceTimer: number; isReported?: true } = {
     fired: 0,
     overtakes: 0,
+    sinceTimer: 0,
   };
   private callsInMove = 0;
   private isTimeRead = false;
-  /** Outside of moves, as in `create` and `read`, wrapped calls run at once. */
-  private isInMove = false;
+  /** The id of the last timer that was set before the current group. */
+  private lastTimerBefore = 0;
+  isInMove = false;
   private failure: { readonly error: unknown } | undefined;
 
-  /** @param choose makes the search try both answers */
+  /**
+   * @param choose makes the runner try both answers
+   * @param isPatient true to wait longer for real I/O
+   */
   constructor(
-    settings: Scheduling,
-    context: AsyncLocalStorage<Context>,
-    seen: Seen,
+    { settings, context, seen, actionText }: Shared,
     choose: () => boolean,
-    actionText: ActionText,
+    isPatient: boolean = false,
   ) {
     const { overlap, lateness } = settings;
     this.tasks = new Tasks(actionText);
+    this.held = new HeldCalls(this.clock, context);
+    this.ioWait = new Patience(this.tasks, this.held, seen.outlasting, isPatient);
     this.settings = settings;
     this.context = context;
     this.seen = seen;
@@ -158,7 +151,7 @@ export class Scheduler {
     const { overlap, isVirtual } = this.settings;
     if (overlap === undefined) return false;
     return isVirtual
-      ? this.held.some((call) => !call.isRunning) || this.awaitsTimer
+      ? this.held.parked.length > 0 || this.awaitsTimer
       : this.tasks.running !== undefined;
   }
 
@@ -169,47 +162,53 @@ export class Scheduler {
     );
   }
 
-  /** The number of further calls that may start now. */
+  /** True between two groups. */
+  get isQuiet(): boolean {
+    return this.tasks.group.length === 0;
+  }
+
+  /**
+   * The number of further calls that may start now. The passing of time is no call, because a lock
+   * could otherwise never expire between two calls.
+   */
   get room(): number {
     const { overlap = 1, isVirtual } = this.settings;
     const { group } = this.tasks;
-    if (isVirtual) return overlap - group.filter((task) => !task.isBackground).length;
-    const unawaited = this.held.filter((call) => this.ownerOf(call) === undefined).length;
+    const isCall = (task: Task): boolean => !task.isBackground && !(task.movesTime && overlap > 1);
+    if (isVirtual) return overlap - group.filter(isCall).length;
+    const unawaited = this.held.all.filter((call) => this.ownerOf(call) === undefined).length;
     return this.clock.timers.size >= MAX_TIMERS ? 0 : overlap - Math.max(group.length, unawaited);
   }
 
   /**
-   * The moves that are possible now, except for pairs: `own` if another call may start, and the
+   * The moves that are possible now, except for pairs: those of `own` that may start, and the
    * completions.
    */
   moves(own: readonly Action[]): readonly Action[] {
+    const { room, settings } = this;
+    const ticks = this.tasks.group.filter((task) => task.movesTime).length;
+    const mayStart = ({ type }: Action): boolean =>
+      this.seen.ticks.has(type) && settings.overlap !== 1 ? ticks < MAX_TICKS : room > 0;
+    return [...own.filter((call) => mayStart(call) && this.mayJoin(call)), ...this.completions()];
+  }
+
+  private completions(): readonly Action[] {
     const move = (awaited: Awaited | undefined, at: number, phase: string): Action => ({
       type: this.ownerOf(awaited)?.action.type ?? BACKGROUND,
       [PENDING]: at,
       [PHASE]: phase,
     });
-    const completions = this.held.flatMap((call, i) =>
-      call.isRunning
-        ? []
-        : (call.result === undefined ? ['return', 'run'] : ['return']).map((phase) =>
-            move(call, i, phase),
-          ),
-    );
+    const completions = this.held.all.flatMap((call, i) => {
+      if (!call.needsMove) return [];
+      const hasBegun = call.isRunning || call.result !== undefined;
+      return (hasBegun ? ['return'] : ['return', 'run']).map((phase) => move(call, i, phase));
+    });
     const [timer] = this.settings.firesTimers ? this.clock.pending() : [];
-    if (timer !== undefined && (completions.length === 0 || this.group.overtakes < MAX_OVERTAKES))
+    const { overtakes, sinceTimer } = this.group;
+    const mayOvertake = overtakes < MAX_OVERTAKES || sinceTimer >= POLLS_BEFORE_TIMER;
+    if (timer !== undefined && (completions.length === 0 || mayOvertake))
       completions.push(move(this.timers.get(timer), 0, 'fire'));
-    if (this.room <= 0) return completions;
-    // A race between different calls is easier to read, so it should be found first.
-    const { actionText } = this.tasks;
-    const started = this.tasks.group.map(({ action }) => actionText(action));
-    const isStarted = (action: Action): number =>
-      Number(started.length > 0 && started.includes(actionText(action)));
-    return [
-      ...own
-        .filter((action) => this.mayJoin(action))
-        .toSorted((a, b) => isStarted(a) - isStarted(b)),
-      ...completions,
-    ];
+    return completions;
   }
 
   /**
@@ -221,6 +220,7 @@ export class Scheduler {
     const at = action[PENDING];
     this.isInMove = true;
     this.callsInMove = 0;
+    if (this.isQuiet) this.lastTimerBefore = this.clock.made;
     this.move = { started: [] };
     if (action[PHASE] === 'fire') return this.fireTimer();
     if (typeof at === 'number') return this.complete(at, action[PHASE] === 'return');
@@ -333,7 +333,7 @@ export class Scheduler {
    * move's own text does not.
    */
   private watched(task: Task, call: Promise<void>): Promise<void> {
-    return call.catch((error: unknown) => {
+    const end = call.catch((error: unknown) => {
       const [first, second] = this.move.started;
       const isClear =
         (first === task && second === undefined) ||
@@ -347,6 +347,8 @@ export class Scheduler {
           : new Error(`the ${which} ${task.text} rejected: ${messageOf(error)}`, { cause: error }),
       };
     });
+    if (this.settings.overlap !== undefined) this.ends.add(end);
+    return end;
   }
 
   /**
@@ -361,83 +363,103 @@ export class Scheduler {
     return true;
   }
 
-  /**
-   * Runs a callback that the code has passed to a wrapped function, as in `db.transaction(work)`.
-   * Its own wrapped calls are held again.
-   */
-  callBack(call: () => unknown): unknown {
-    return this.context.run({ task: this.context.getStore()?.task }, call);
+  get holdsCalls(): boolean {
+    const inside = this.context.getStore()?.inside;
+    return this.settings.overlap !== undefined && this.isInMove && inside?.isRunning !== true;
   }
 
-  /**
-   * Holds a wrapped call until the search completes it. Calls that its target makes belong to it.
-   */
-  async intercept(text: () => string, perform: () => unknown): Promise<unknown> {
-    const { task, inside } = this.context.getStore() ?? {};
-    this.seen.isAsync ||= this.isInMove;
-    if (this.isInMove && ++this.callsInMove > MAX_CALLS_IN_MOVE) {
-      this.failure ??= {
-        error: new Error(
-          `it still calls ${text()} after ${grouped(MAX_CALLS_IN_MOVE)} wrapped calls, so it seems to poll for ever`,
-        ),
-      };
-      // A loop that retries would catch a rejection.
-      return new Promise(() => {});
-    }
-    if (this.settings.overlap === undefined || !this.isInMove || inside?.isRunning)
-      return perform();
-    return new Promise((resolve, reject) => {
-      const run = async (): Promise<Result> => {
-        try {
-          const value = await perform();
-          return {
-            text: value === undefined ? 'returns' : `returns ${valueText(value)}`,
-            deliver: () => resolve(value),
-          };
-        } catch (error) {
-          return { text: `throws ${String(error)}`, deliver: () => reject(error) };
-        }
-      };
-      this.held.push({ text: text(), task, pausesClock: this.clock.isAdvancing, run });
-      this.pauseClock();
-    });
+  admit(text: () => string): boolean {
+    if (!this.isInMove) return true;
+    this.seen.isAsync = true;
+    this.seen.hasWrappedCalls = true;
+    if (++this.callsInMove <= MAX_CALLS_IN_MOVE) return true;
+    // A loop that retries would catch a rejection.
+    this.failure ??= {
+      error: new Error(
+        `it still calls ${text()} after ${grouped(MAX_CALLS_IN_MOVE)} wrapped calls, so it seems to poll for ever`,
+      ),
+    };
+    return false;
   }
 
-  private pauseClock(): void {
-    this.clock.isPaused = this.held.some((call) => call.pausesClock && !call.isRunning);
+  hold(text: () => string, perform: () => unknown): Held | undefined {
+    if (!this.holdsCalls) return undefined;
+    const call = new Held(text(), perform, this.context.getStore()?.task, this.clock.isAdvancing);
+    this.held.add(call);
+    return call;
   }
 
-  private async complete(at: number, returns: boolean): Promise<void> {
-    const { move } = this;
-    const call = this.held[at];
-    if (call === undefined) throw new Error('a call that was pending in an earlier run is missing');
-    const task = this.ownerOf(call) ?? this.tasks.background();
-    const hasRun = call.result !== undefined;
-    move.text = () => moveText(task, call.text, 'runs');
+  holdResult(text: () => string, perform: () => unknown): unknown {
+    if (!this.holdsCalls) return perform();
+    const task = this.context.getStore()?.task;
+    const call = new Held(text(), () => made, task, this.clock.isAdvancing);
+    const made: unknown = this.context.run({ task, parent: call }, perform);
+    if (!types.isPromise(made)) return made;
+
+    this.seen.hasWrappedCalls = true;
+    this.held.add(call);
+    void this.held.resume(call);
+    return call.promise;
+  }
+
+  inside<T>(call: Held, perform: () => T): T {
+    const { isRunning } = call;
     call.isRunning = true;
-    this.pauseClock();
-    const result =
-      call.result ?? (await this.context.run({ task: call.task, inside: call }, call.run));
-    call.result = result;
-    call.isRunning = false;
-    if (returns) {
-      move.text = () => moveText(task, call.text, `${hasRun ? '' : 'runs and '}${result.text}`);
-      this.held.splice(this.held.indexOf(call), 1);
-      task.awaited(`${call.madeIn} ${call.text} ${result.text}`);
-      result.deliver();
+    try {
+      return this.context.run({ task: call.task, inside: call }, perform);
+    } finally {
+      call.isRunning = isRunning;
     }
-    this.pauseClock();
+  }
+
+  release(call: Held): void {
+    this.held.remove(call);
+  }
+
+  caller(): (callback: () => unknown) => unknown {
+    const { task, inside, parent = inside } = this.context.getStore() ?? {};
+    // A listener runs on behalf of whichever call has caused its event.
+    const taskNow = (): Task | undefined =>
+      parent?.isRunning ? task : this.context.getStore()?.task;
+    return (callback) => this.context.run({ task: taskNow(), parent }, callback);
+  }
+
+  patience(): number {
+    const isAwaited = (timer: Timer): boolean => timer.hasRef() && timer.id > this.lastTimerBefore;
+    return this.ioWait.milliseconds([...this.clock.timers.values()].some(isAwaited));
+  }
+
+  stopWaiting(): void {
+    this.ioWait.giveUp();
+  }
+
+  private complete(at: number, returns: boolean): Promise<void> {
+    const call = this.held.all[at];
+    if (call === undefined) throw missing('wrapped call');
+    this.group.sinceTimer += 1;
+    const task = this.ownerOf(call) ?? this.tasks.background();
+    const hasBegun = call.isRunning || call.result !== undefined;
+    let returned: string | undefined;
+    this.move.text = () => {
+      const end = returned ?? (call.isBlocked ? 'waits' : undefined);
+      const verbs = [hasBegun ? undefined : 'runs', end].filter((verb) => verb !== undefined);
+      return moveText(task, call.text, verbs.join(' and ') || 'waits');
+    };
+    const onReturn = (result: string): void => {
+      returned = result;
+      task.awaited(`${call.madeIn} ${call.text} ${result}`);
+    };
+    return this.held.resume(call, returns ? onReturn : undefined);
   }
 
   /** Fires the timer that is due first. @throws the code's error */
   fireTimer(): void {
     const { group, tasks, settings } = this;
     const [timer] = this.clock.pending();
-    if (timer === undefined)
-      throw new Error('a timer that was pending in an earlier run is missing');
+    if (timer === undefined) throw missing('timer');
     if (settings.isVirtual && ++group.fired > MAX_FIRED)
       throw new Error(`${tasks.running?.text ?? 'a call'} ${STILL_RUNNING}`);
-    if (settings.isVirtual && this.held.some((call) => !call.isRunning)) group.overtakes += 1;
+    if (settings.isVirtual && this.held.parked.length > 0) group.overtakes += 1;
     if (settings.overlap !== undefined) {
       const origin = this.timers.get(timer);
       const task = this.ownerOf(origin) ?? tasks.background();
@@ -445,6 +467,7 @@ export class Scheduler {
       this.move.text = () => moveText(task, `a timer of ${timer.delay} ms`, 'fires');
     }
     this.seen.longestFired = Math.max(this.seen.longestFired, timer.delay);
+    group.sinceTimer = 0;
     this.clock.delay(timer);
     this.clock.fire(timer);
   }
@@ -457,7 +480,11 @@ export class Scheduler {
         'config',
         `world.${isStalled ? 'stall' : 'advance'} needs \`clock: 'virtual'\` in the binding`,
       );
-    if (this.isInMove) this.seen.ticks.add(this.currentTask().action.type);
+    if (this.isInMove) {
+      const task = this.currentTask();
+      task.movesTime = true;
+      this.seen.ticks.add(task.action.type);
+    }
     this.move.advanced = this.clock.advance(milliseconds, isStalled);
     return this.move.advanced;
   }
@@ -494,21 +521,19 @@ export class Scheduler {
     this.seen.isAsync ||=
       settings.firesTimers && (clock.timers.size > 0 || this.seen.longestFired >= 0);
     if (settings.overlap === undefined) {
-      for (const { delay } of clock.timers.values())
-        this.seen.longestIdle = Math.max(this.seen.longestIdle, delay);
+      this.seen.noteUnfired(clock);
       if (settings.comparesResults) this.keepResult();
       return { ...effects, ...this.closeGroup() };
     }
     const stuck =
-      settings.isVirtual || held.length + clock.timers.size > 0 ? undefined : tasks.running;
+      settings.isVirtual || held.all.length + clock.timers.size > 0 ? undefined : tasks.running;
     if (stuck !== undefined)
       throw new Error(
         `${stuck.text} ${NEVER_RETURNS}. If it should wait for a later action, set \`clock: 'virtual'\``,
       );
     if (effects.steps !== undefined) this.group.isReported = true;
     if (!this.isBusy) {
-      for (const { delay } of clock.timers.values())
-        this.seen.longestLeft = Math.max(this.seen.longestLeft, delay);
+      this.seen.noteUnfired(clock);
       return {
         owed: tasks.owed(),
         ...effects,
@@ -523,7 +548,9 @@ export class Scheduler {
   }
 
   private closeGroup(): Effects {
-    this.group = { fired: 0, overtakes: 0 };
+    this.group = { fired: 0, overtakes: 0, sinceTimer: 0 };
+    this.ioWait.endGroup();
+    this.ends.clear();
     for (const task of this.tasks.group)
       if (task.isRunning) this.seen.waiting.add(task.action.type);
     return this.tasks.close();
@@ -562,22 +589,27 @@ export class Scheduler {
    */
   windDown(): (() => unknown) | undefined {
     this.isInMove = false;
-    const at = this.held.findIndex((call) => !call.isRunning);
+    const at = this.held.all.findIndex((call) => call.needsMove);
     if (at >= 0) return () => this.complete(at, true);
-    const [timer] = this.tasks.running === undefined ? [] : this.clock.pending();
+    if (this.tasks.running === undefined) return undefined;
+    // The calls may still have real I/O under way, which must not reach the next system.
+    const ends = [...this.ends];
+    this.ends.clear();
+    if (ends.length > 0 && this.settings.isVirtual) return () => Promise.all(ends);
+    const [timer] = this.clock.pending();
     return timer && (() => this.clock.fire(timer));
   }
 
   /** Lets code go on that polls with `setImmediate`, because the move would otherwise never end. */
   unblock(): void {
-    const at = this.held.findIndex((call) => !call.isRunning);
+    const at = this.held.all.findIndex((call) => !call.isRunning);
     if (at >= 0) void this.complete(at, true);
     else if (this.awaitsTimer) this.fireTimer();
   }
 
   /** Describes the wrapped calls that have not returned. */
   heldCalls(): readonly string[] {
-    return this.held.map(({ text }) => text);
+    return this.held.all.map(({ text }) => text);
   }
 
   /** The calls that wait for a later action, which stand for state that a key may not see. */
@@ -586,7 +618,10 @@ export class Scheduler {
   }
 
   private pending(): readonly (Awaited & Partial<Held>)[] {
-    return [...this.held, ...this.clock.pending().flatMap((timer) => this.timers.get(timer) ?? [])];
+    return [
+      ...this.held.all,
+      ...this.clock.pending().flatMap((timer) => this.timers.get(timer) ?? []),
+    ];
   }
 
   /**
@@ -621,6 +656,13 @@ export class Scheduler {
       ]),
     );
   }
+}
+
+function missing(what: string): TlaError {
+  return new TlaError(
+    'config',
+    `The system is not deterministic: a ${what} that was pending in an earlier run is missing. Make all state anew in \`create\``,
+  );
 }
 
 const STILL_RUNNING = `has not returned after ${MAX_FIRED} timers. If it should wait for a later action, set \`clock: 'virtual'\`, so that only \`world.advance\` fires timers`;

@@ -3,11 +3,15 @@
  * as not tried.
  */
 import type { Scheduling } from '../contract.ts';
+import type { Clock } from '../time/clock.ts';
 
 const FIRED_TIMERS =
   "Lockstep fired the timers, because no action called `world.advance`. To stop the time instead, set `clock: 'virtual'`";
 const UNFIRED_TIMERS =
   'the code starts timers that no call awaits. If their work belongs to the action, return a promise for it. Otherwise add an action that calls `world.advance`';
+
+const NO_FAILURES = 'failures of wrapped calls (let a fake throw, after `world.choose`)';
+const MAX_NAMES = 4;
 
 /** The start of the text about calls that did not return in their own step. */
 export const WAITING_CALLS = 'comparing when the waiting calls of';
@@ -26,8 +30,16 @@ export class Seen {
    */
   longestFired = -1;
   longestLeft = -1;
-  /** Without overlapping calls, the longest delay of a timer that was pending after a call. */
-  longestIdle = -1;
+  /** Whether the code has made a wrapped call in a move, and whether one of them has failed. */
+  hasWrappedCalls = false;
+  hasFailedCall = false;
+  /** The wrapped methods that have returned no promise, and those whose result was ever used. */
+  readonly synchronous: Set<string> = new Set();
+  readonly used: Set<string> = new Set();
+  /** The methods of handed objects that gave the code a result, but could not be held. */
+  readonly unheld: Set<string> = new Set();
+  /** See `Patience`. */
+  readonly outlasting: Set<string> = new Set();
   /**
    * The types of the actions that have moved the time, that have returned a value, and that have
    * waited for a later action.
@@ -38,9 +50,13 @@ export class Seen {
   /** The types of the actions whose handler has called `world.skip`. */
   readonly heldBack: Set<string> = new Set();
 
+  noteUnfired({ timers }: Clock): void {
+    for (const { delay } of timers.values()) this.longestLeft = Math.max(this.longestLeft, delay);
+  }
+
   /** @param hasOverlap true if this search or another one lets calls overlap */
   notTried(
-    { firesTimers, lateness, neverOverlap }: Scheduling,
+    { overlap, firesTimers, lateness, neverOverlap }: Scheduling,
     hasOverlap: boolean,
   ): readonly string[] {
     const { isAsync, usesTimers, ticks, longestLeft, heldBack } = this;
@@ -51,13 +67,18 @@ export class Seen {
       ticks.size > 0 && `other calls while the time moves in ${namesIn(ticks)}`,
       usesTimers && isTimeFrozen && 'timers with a delay, because no action moved the time',
       firesTimers &&
+        overlap !== undefined &&
         longestLeft > this.longestFired &&
         `a timer of ${longestLeft} ms, because shorter timers always came first`,
       firesTimers &&
+        overlap === undefined &&
         !hasOverlap &&
-        this.longestIdle > this.longestFired &&
-        `a timer of ${this.longestIdle} ms, ${IDLE_TIMER}`,
+        longestLeft > this.longestFired &&
+        `a timer of ${longestLeft} ms, ${IDLE_TIMER}`,
       usesTimers && !isTimeFrozen && lateness === undefined && 'late timers (`lateTimers`)',
+      this.hasWrappedCalls && !this.hasFailedCall && NO_FAILURES,
+      this.unheld.size > 0 &&
+        `other calls right before ${someOf(this.unheld)}, because only methods that return a promise are held there`,
       heldBack.size > 0 &&
         `the calls of ${namesIn(heldBack)} that the binding holds back (\`world.skip\`)`,
     ].filter((text) => text !== false);
@@ -72,16 +93,25 @@ export class Seen {
     ].filter((text) => text !== false);
   }
 
-  /**
-   * Tells the reader of a difference what happened to the timers, if the binding does not move the
-   * time.
-   */
-  timerNote({ isVirtual, firesTimers }: Scheduling): string | undefined {
-    if (!isVirtual || !firesTimers || !this.usesTimers) return undefined;
-    return this.longestFired < 0 ? UNFIRED_TIMERS : FIRED_TIMERS;
+  /** Tells the reader of a difference what Lockstep has done to the code. */
+  notes({ isVirtual, firesTimers }: Scheduling): readonly string[] {
+    const unused = new Set([...this.synchronous].filter((name) => !this.used.has(name)));
+    return [
+      isVirtual &&
+        firesTimers &&
+        this.usesTimers &&
+        (this.longestFired < 0 ? UNFIRED_TIMERS : FIRED_TIMERS),
+      unused.size > 0 &&
+        `the code never awaits ${someOf(unused)}, which \`world.wrap\` makes async. If the real method is synchronous, name it in the option \`sync\` of \`world.wrap\``,
+    ].filter((text) => text !== false);
   }
 }
 
 function namesIn(types: ReadonlySet<string>): string {
   return [...types].sort().join(', ');
+}
+
+function someOf(names: ReadonlySet<string>): string {
+  const shown = namesIn(new Set([...names].slice(0, MAX_NAMES)));
+  return names.size > MAX_NAMES ? `${shown} and others` : shown;
 }

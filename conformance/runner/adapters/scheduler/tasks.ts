@@ -25,6 +25,8 @@ export class Task {
    * Its end is then unknown.
    */
   isDetached = false;
+  /** True if it has called `world.advance`. */
+  movesTime = false;
   /** True if the binding held it back while another call was in progress. */
   isSkipped = false;
   /** True if it looks as if it was held back, although the binding has not said so. */

@@ -5,11 +5,11 @@
 import { TlaError } from '../../../checker/index.ts';
 import { typedAs } from '../../compare/cast.ts';
 import { UNCHANGED } from '../binding/returns.ts';
-import type { Effects, Sent } from '../contract.ts';
+import type { Chooser, Effects, Sent } from '../contract.ts';
 import { requireActions, toJson } from '../values/to-json.ts';
 import { type Calls, type StatusNames, TrackedCalls } from './calls.ts';
 import type { Scheduler } from './scheduler.ts';
-import { type Awaitable, wrapped } from './wrap.ts';
+import { type Awaitable, type WrapOptions, Wrappers } from './wrap.ts';
 
 /** A step of the specification, with its parameters by name: `{ type: 'Vote', i: 's1' }`. */
 export type ReportedStep = { readonly type: string; readonly [parameter: string]: unknown };
@@ -23,9 +23,14 @@ export interface World {
   readonly node: string;
   /**
    * Wraps a function, or an object's methods, so that the runner decides when each call runs and
-   * returns.
+   * returns. What its calls hand to the code is wrapped too. The result can be passed wherever the
+   * target can.
    */
-  readonly wrap: <T extends object>(name: string, target: T) => Awaitable<T>;
+  readonly wrap: <T extends object>(
+    name: string,
+    target: T,
+    options?: WrapOptions,
+  ) => Awaitable<T> & T;
   /**
    * Virtual timers, for code that is given its timers. With `handlers` or `clock`, the global
    * timers are virtual too.
@@ -81,12 +86,16 @@ export class Surroundings {
   gap: string | undefined;
   /** The number of options at each choice that the current action has made. */
   options: number[] = [];
-  /** The options to take. Undefined outside of actions. */
-  private script: readonly number[] | undefined;
+  /** The options that it has taken. */
+  taken: number[] = [];
+  readonly wrappers: Wrappers;
+  /** Undefined outside of actions. */
+  private chooser: Chooser | undefined;
   private effects: Effects = {};
 
   constructor(node: string, scheduler: Scheduler) {
     const { clock, settings } = scheduler;
+    this.wrappers = new Wrappers(scheduler);
     const requireControl = (name: string): void => {
       if (settings.isVirtual || settings.overlap !== undefined) return;
       throw new TlaError(
@@ -112,9 +121,9 @@ export class Surroundings {
     };
     this.world = {
       node,
-      wrap: (name, target) => {
+      wrap: (name, target, options = {}) => {
         requireControl('wrap');
-        return typedAs(wrapped(name, target, scheduler));
+        return typedAs(this.wrappers.wrap(name, target, options));
       },
       sleep: (milliseconds) => {
         requireControl('sleep');
@@ -151,27 +160,33 @@ export class Surroundings {
     };
   }
 
-  begin(script: readonly number[]): void {
-    this.script = script;
+  begin(chooser: Chooser): void {
+    this.chooser = chooser;
     this.options = [];
+    this.taken = [];
     this.effects = {};
   }
 
   end(): Effects {
-    this.script = undefined;
+    this.chooser = undefined;
     return this.effects;
   }
 
   private record(name: string, effects: Effects): void {
-    if (this.script === undefined)
+    if (this.chooser === undefined)
       throw new TlaError('config', `world.${name} can be called only during an action`);
     this.effects = { ...this.effects, ...effects };
   }
 
   private choose<T>(options: readonly T[]): T {
-    if (this.script === undefined)
+    if (this.chooser === undefined)
       this.gap ??= 'outside of actions, world.choose takes only the first option';
-    const index = this.script?.[this.options.push(options.length) - 1] ?? 0;
+    const index =
+      options.length === 0 ? 0 : (this.chooser?.(options.length, this.taken.length) ?? 0);
+    if (this.chooser !== undefined) {
+      this.options.push(options.length);
+      this.taken.push(index);
+    }
     for (const option of options.slice(index, index + 1)) return option;
     throw new TlaError('config', 'world.choose needs at least one option');
   }

@@ -1,72 +1,148 @@
-/** The wrappers of `world.wrap`, which pass each call of a function or method to the scheduler. */
-import { inspect } from 'node:util';
-import { getOrCompute } from '../../../support/index.ts';
-import type { Scheduling } from '../contract.ts';
+/**
+ * The wrappers of `world.wrap`, which pass each call of a function or method to the scheduler.
+ *
+ * The target's own methods always become async, because fakes are usually written as synchronous
+ * functions. If the code uses such a result without awaiting it, the call runs at once
+ * (unawaited.ts). Whatever a call hands to the code is wrapped in turn (handed.ts).
+ */
+import { types } from 'node:util';
+import { once } from '../../../support/index.ts';
+import { typedAs } from '../../compare/cast.ts';
+import { isPromise } from '../pending-work/waiter.ts';
+import { Handed } from './handed.ts';
+import type { Interceptor } from './interceptor.ts';
+import { usableAtOnce } from './unawaited.ts';
+import { callText } from './value-text.ts';
 
-/** A function whose result must be awaited, or an object with such methods. */
+/**
+ * A function whose result must be awaited, or an object with such methods. A method that already
+ * returns a promise keeps its overloads and type parameters.
+ */
 export type Awaitable<T> = T extends (...args: infer P) => infer R
-  ? (...args: P) => Promise<Awaited<R>>
+  ? 0 extends 1 & R
+    ? (...args: P) => Promise<R>
+    : [R] extends [Promise<unknown>]
+      ? T
+      : (...args: P) => Promise<Awaited<R>>
   : T extends Iterable<unknown> | Date
     ? T
     : { [K in keyof T]: Awaitable<T[K]> };
 
-/** The scheduler, as a wrapper sees it. */
-interface Interceptor {
-  readonly settings: Scheduling;
-  /** Decides when to `perform` a call. `text` describes it, as in `db.set(1)`. */
-  intercept(text: () => string, perform: () => unknown): Promise<unknown>;
-  callBack(call: () => unknown): unknown;
-}
-
-/**
- * A callback always gets the same wrapper, so that a target can remove a listener that it has
- * added.
- */
-const callbacks: WeakMap<Interceptor, WeakMap<object, object>> = new WeakMap();
-
-function passed(argument: unknown, scheduler: Interceptor): unknown {
-  const { isVirtual, overlap } = scheduler.settings;
-  if (typeof argument !== 'function' || !isVirtual || overlap === undefined) return argument;
-  const own = getOrCompute(callbacks, scheduler, () => new WeakMap());
-  const apply = (_: unknown, self: unknown, args: unknown[]): unknown =>
-    scheduler.callBack(() => Reflect.apply(argument, self, args));
-  return getOrCompute(own, argument, () => new Proxy(argument, { apply }));
+export interface WrapOptions {
+  /** The names of the methods that stay synchronous, such as `['escape', 'on']`. */
+  readonly sync?: readonly string[] | undefined;
 }
 
 /** The target of each wrapper, which stands for it in a key. */
 export const wrapperTargets: WeakMap<object, object> = new WeakMap();
 
-/** Also wraps nested objects, for clients such as `db.account.get()`. */
-export function wrapped(name: string, x: unknown, scheduler: Interceptor, self?: unknown): unknown {
-  if (typeof x === 'function') {
-    const wrapper = (...args: readonly unknown[]): unknown =>
-      scheduler.intercept(
-        () => `${name}(${args.map(valueText).join(', ')})`,
-        () =>
-          Reflect.apply(
-            x,
-            self,
-            args.map((argument) => passed(argument, scheduler)),
-          ),
-      );
-    wrapperTargets.set(wrapper, x);
+type Outcome = { readonly value: unknown } | { readonly error: unknown };
+
+/** Makes the wrappers of one system. */
+export class Wrappers {
+  private readonly scheduler: Interceptor;
+  private readonly handed: Handed;
+
+  constructor(scheduler: Interceptor) {
+    this.scheduler = scheduler;
+    this.handed = new Handed(scheduler);
+  }
+
+  /** Also wraps nested objects, for clients such as `db.account.get()`. */
+  wrap(name: string, x: unknown, options: WrapOptions, self?: object): unknown {
+    const isNested = self !== undefined;
+    if (typeof x === 'function') {
+      const isSync = isNested && options.sync?.includes(name.slice(name.lastIndexOf('.') + 1));
+      const call = (...args: unknown[]): unknown =>
+        isSync
+          ? this.handed.wrap(`${name}()`, Reflect.apply(x, self, args))
+          : this.call(name, args, x, self);
+      return this.proxy(name, x, options, call);
+    }
+    if (typeof x !== 'object' || x === null) return x;
+    if (isNested && Object.prototype.toString.call(x) !== '[object Object]') return x;
+    return this.proxy(name, x, options, {});
+  }
+
+  /** Undoes the changes to objects that may outlive the system. */
+  restore(): void {
+    this.handed.restore();
+  }
+
+  /**
+   * @param base stands in for the target, whose methods a proxy could not replace if it is frozen
+   */
+  private proxy(name: string, target: object, options: WrapOptions, base: object): object {
+    const wrapper = new Proxy(base, {
+      get: (_, field) => {
+        if (typeof base === 'function' && field in base) return Reflect.get(base, field);
+        const value = Reflect.get(target, field);
+        if (field === 'constructor') return value;
+        return this.wrap(`${name}.${String(field)}`, value, options, target);
+      },
+      set: (_, field, value) => Reflect.set(target, field, value),
+      has: (_, field) => field in target,
+      getPrototypeOf: () => Object.getPrototypeOf(target),
+    });
+    wrapperTargets.set(wrapper, target);
     return wrapper;
   }
-  if (
-    typeof x !== 'object' ||
-    x === null ||
-    (self !== undefined && Object.prototype.toString.call(x) !== '[object Object]')
-  )
-    return x;
-  // A proxy of the target itself could not replace the methods of a frozen object.
-  const wrapper = new Proxy(
-    {},
-    { get: (_, field) => wrapped(`${name}.${String(field)}`, Reflect.get(x, field), scheduler, x) },
-  );
-  wrapperTargets.set(wrapper, x);
-  return wrapper;
+
+  private call(name: string, args: readonly unknown[], target: object, self: unknown): unknown {
+    const { scheduler, handed } = this;
+    const { seen } = scheduler;
+    // The call may run early, if the code uses its result at once.
+    const run = once((): Outcome => {
+      try {
+        const given = handed.callbacksIn(name, args);
+        const value: unknown = Reflect.apply(typedAs<() => unknown>(target), self, given);
+        if (!isPromise(value)) seen.synchronous.add(name);
+        return { value };
+      } catch (error) {
+        return { error };
+      }
+    });
+    const isInMove = scheduler.isInMove;
+    const perform = async (): Promise<unknown> => {
+      try {
+        const outcome = run();
+        if ('error' in outcome) throw outcome.error;
+        return handed.wrap(`${name}()`, await outcome.value);
+      } catch (error) {
+        seen.hasFailedCall ||= isInMove;
+        throw error;
+      }
+    };
+
+    const text = (): string => callText(name, args);
+    if (!scheduler.admit(text)) return new Promise(() => {});
+    const held = scheduler.hold(text, perform);
+    if (held === undefined) {
+      // Awaiting a query builder would run its query before the code has finished it.
+      const outcome = run();
+      if ('value' in outcome && isBuilder(outcome.value))
+        return handed.wrap(`${name}()`, outcome.value);
+    }
+    const promise = held?.promise ?? perform();
+    if (types.isAsyncFunction(target)) return promise;
+
+    return usableAtOnce(promise, {
+      onUse: () => seen.used.add(name),
+      result: () => {
+        const outcome = held === undefined ? run() : scheduler.inside(held, run);
+        if ('error' in outcome) throw outcome.error;
+        return types.isPromise(outcome.value) ? undefined : handed.wrap(`${name}()`, outcome.value);
+      },
+      release: (value) => {
+        if (held === undefined) return;
+        scheduler.release(held);
+        if (!isBuilder(value)) held.resolve(value);
+      },
+    });
+  }
 }
 
-export function valueText(value: unknown): string {
-  return inspect(value, { breakLength: Infinity, compact: true, depth: 6 });
+/** True for an object that begins its work only when it is awaited. */
+function isBuilder(x: unknown): boolean {
+  return isPromise(x) && !types.isPromise(x);
 }

@@ -86,9 +86,10 @@ export class Clock {
    * busy to fire any timer.
    */
   lateness: (() => number) | undefined;
+  /** The number of timers so far, which is also the id of the last one. */
+  made = 0;
   /** No timer fires before this time. Late timers keep their order, as they do in Node. */
   private busyUntil = 0;
-  private made = 0;
   private instant = 0;
   /** The calls of `advance` that have not returned. */
   private readonly goals: { readonly time: number; readonly resolve: () => void }[] = [];

@@ -206,7 +206,7 @@ test('unawaited background work is a divergence if it changes the state, but not
       1,
     );
   expect((await background((db) => db.swap(1, 2))).verdict).toBe('divergent');
-  expect((await background((db) => db.get())).verdict).toBe('identical');
+  expect((await background((db) => db.get())).claim).toMatch(/^TESTED/);
 });
 
 test('a lost-update race is found when the database calls are nested methods, such as db.account.set()', async () => {
@@ -245,9 +245,9 @@ test("a binding's `read` function that never returns is reported as an error in 
   ).rejects.toThrow('It must not wait for a lock or another call');
 });
 
-test('a race whose wrapped call has a new argument on each system names that call, and advises only what concurrency allows', async () => {
+test('a wrapped call may have a new argument on each system, such as a temporary path', async () => {
   let folders = 0;
-  const { verdict, claim } = await check(folder, {
+  const { verdict } = await check(folder, {
     spec: 'Bank.tla',
     concurrency: 2,
     key: () => '',
@@ -261,9 +261,5 @@ test('a race whose wrapped call has a new argument on each system names that cal
     act: ({ save, path }) => save(path),
     read: ({ row }) => row,
   });
-  expect(verdict).toBe('incomplete');
-  expect(claim).toMatch(
-    /They differ in the wrapped call save\('folder \d+'\)\. The arguments and results of wrapped calls/,
-  );
-  expect(claim).not.toMatch(/variants|clock/);
+  expect(verdict).toBe('identical');
 });

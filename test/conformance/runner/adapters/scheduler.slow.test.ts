@@ -123,7 +123,9 @@ test.each(Object.entries(WAITS))(
     expect((await update(false)).divergence?.message).toBe(
       'in a race, Flip and Flip leave a state that no serial order gives',
     );
-    expect((await update(true)).claim).toMatch(/^TESTED .* races, in \d/);
+    expect((await update(true)).claim).toMatch(
+      /^TESTED .* races in 2 states, with 2 of 2 conflicting pairs/,
+    );
     expect((await update(false, { concurrency: 1 })).claim).toMatch(
       /^TESTED .* Not tried: overlapping calls/,
     );
@@ -344,11 +346,13 @@ test('the verdict says if the budget has left out races, and a limit on states r
     s.x = Number(n);
   }
   const many = { ...cell, spec: 'Many.tla', handlers: { Set: set } };
-  expect((await check(folder, many)).claim).toContain(
-    'Not tried: some races after 1 or more steps',
+  expect((await check(folder, many)).claim).toMatch(
+    /with [\d,]+ of 15,600 conflicting pairs.*Not tried: some races, because/,
   );
   const { result } = await check(folder, many, { mode: 'exhaustive', maxStates: 1000 });
-  expect(result.live?.races).toEqual({ states: 25, transitions: 25 * (25 + 25 * 25) });
+  // Two calls that both set the current value do not conflict.
+  const pairs = 25 * (25 * 25 - 1);
+  expect(result.live?.races).toMatchObject({ states: 25, conflicts: { tried: pairs, all: pairs } });
   expect(result.live?.notTried).toEqual([]);
 });
 

@@ -1,0 +1,153 @@
+/**
+ * Searches all states of a live system, which can give a proof.
+ *
+ * The search cannot look inside the system. It takes two states for one if their keys are equal,
+ * and joins a path from steps that ran on different systems. A key that misses some state could
+ * therefore hide a bug, or blame correct code. So each attempt has these stages:
+ *
+ * 1. Search.
+ * 2. After a difference, confirm it: one new system must take the whole path.
+ * 3. After a pass, test the key: other paths to the same states must behave as recorded.
+ * 4. If either stage has found a path whose states were merged wrongly, try again, and keep the
+ *    states of that path apart from all others. The result is then no proof.
+ *
+ * The search is given up for tours as soon as the code turns out to be async, or to use the clock.
+ *
+ * Tests: test/conformance/runner/adapters/objects.test.ts and hidden-state.slow.test.ts.
+ */
+import type { Program } from '../../../checker/index.ts';
+import type { Binding } from '../../compare/binding.ts';
+import type { Divergence, LockstepResult } from '../../compare/result.ts';
+import type { Waiting } from '../../compare/waiting.ts';
+import { type LiveBinding, startedBinding } from '../binding/binding.ts';
+import { sampleRoutes } from '../keys/outside.ts';
+import { type Edge, type Route, UnusableKey } from '../model/graph.ts';
+import { VARIANTS } from '../model/merge.ts';
+import { LiveModel, type ModelOptions, NeedsTours } from '../model/model.ts';
+import { firstWaiting, MAY_WAIT } from '../scheduler/stuck.ts';
+import { audit } from './audit.ts';
+import { confirm, unconfirmed } from './confirm.ts';
+
+export interface ProofOptions extends Pick<ModelOptions, 'root' | 'detectsGrowth'> {
+  /** True for random walks, which see only a part of the graph. */
+  readonly isWalk: boolean;
+  search(binding: Binding<number, Edge>): Waiting<LockstepResult>;
+  /** Called between parts of the work that follows the search. It may throw to interrupt it. */
+  onProgress(): void;
+}
+
+/** The check ends as incomplete if its differences are still false after this many searches. */
+const MAX_SEARCHES = 8;
+/**
+ * An audit ends at its first surprise, which may be harmless. If the key is known to miss state, it
+ * runs up to this often.
+ */
+const MAX_AUDITS = 3;
+
+export class Proof {
+  private readonly program: Program;
+  private readonly options: ProofOptions;
+  private binding: LiveBinding;
+  /** The paths on which earlier attempts had merged states that differ. */
+  private apart: readonly Route[] = [];
+  private audits = 0;
+  private isSplit = false;
+
+  constructor(program: Program, binding: LiveBinding, options: ProofOptions) {
+    this.program = program;
+    this.binding = binding;
+    this.options = options;
+  }
+
+  /** The model for the next attempt. */
+  newModel(): LiveModel {
+    const { program, binding, apart, isSplit } = this;
+    const { root, detectsGrowth = false, isWalk } = this.options;
+    const options = { root, detectsGrowth, apart, isSplit, keepsAllKeys: isWalk };
+    return new LiveModel(program, binding.live, { ...options, yieldsToTours: true });
+  }
+
+  /**
+   * @returns undefined if another attempt is needed
+   * @throws Unfinished, NeedsTours
+   */
+  *attempt(live: LiveModel): Waiting<LockstepResult | undefined> {
+    try {
+      const result = yield* this.search(live);
+      const surprise = yield* this.surpriseIn(live, result);
+      if (surprise === undefined) return result;
+      this.apart = [...this.apart, surprise];
+    } catch (error) {
+      const { binding } = this;
+      // If the key could not have given a proof anyway, a limit on the variants does not weaken the
+      // verdict.
+      const mayLimit = !this.hasNetwork && live.graph.options.driver.isKeyPartial;
+      if (!(error instanceof UnusableKey && mayLimit)) throw error;
+      this.binding = { ...binding, live: { ...binding.live, variants: VARIANTS } };
+    }
+    return undefined;
+  }
+
+  /** Networks rely on the key alone. */
+  private get hasNetwork(): boolean {
+    return this.binding.live.network !== undefined;
+  }
+
+  private *search(live: LiveModel): Waiting<LockstepResult> {
+    const search = (): Waiting<LockstepResult> =>
+      this.options.search(startedBinding(this.binding, live));
+    const result = yield* search();
+    if (result.verdict !== 'identical') return result;
+    if (live.needsTours) throw new NeedsTours();
+    // The search reports a failure with its path. Running it again is cheap, because every step is
+    // recorded.
+    return this.failWaitingCall(live) ? yield* search() : result;
+  }
+
+  /**
+   * Marks the first action as failed whose call waits for ever.
+   * @returns false if there is none
+   */
+  private failWaitingCall({ graph, description, actionText }: LiveModel): boolean {
+    // Walks may have missed the action that ends a wait.
+    const waiting = description.handlers && !this.options.isWalk ? firstWaiting(graph) : undefined;
+    if (waiting === undefined) return false;
+    waiting.edge.failure = {
+      error: `${actionText(waiting.call)} does not return, and no later action ends its wait. ${MAY_WAIT}`,
+    };
+    return true;
+  }
+
+  private *surpriseIn(live: LiveModel, result: LockstepResult): Waiting<Route | undefined> {
+    if (result.divergence !== undefined) return yield* this.confirm(live, result.divergence);
+    return result.verdict === 'identical' ? yield* this.testKey(live) : undefined;
+  }
+
+  private *confirm(live: LiveModel, divergence: Divergence): Waiting<Route | undefined> {
+    const surprise = yield* confirm(live, divergence);
+    if (surprise !== undefined && this.apart.length + 1 >= MAX_SEARCHES)
+      throw unconfirmed(divergence);
+    this.isSplit = !this.hasNetwork;
+    return surprise;
+  }
+
+  private *testKey(live: LiveModel): Waiting<Route | undefined> {
+    const { graph } = live;
+    const { driver } = graph.options;
+    const { onProgress } = this.options;
+    const isSampled = live.variants !== undefined;
+    const earlier = this.audits++;
+    if (!isSampled && driver.watchOutside !== undefined)
+      yield* driver.watchOutside(sampleRoutes(graph));
+
+    const withKeys = !isSampled && earlier === 0;
+    const withoutKeys =
+      !this.hasNetwork && (isSampled || driver.isKeyPartial) && earlier < MAX_AUDITS;
+    const surprise =
+      (withKeys ? yield* audit(graph, false, onProgress) : undefined) ??
+      (withoutKeys ? yield* audit(graph, true, onProgress) : undefined);
+    // Only a longer history may have shown that the code is async.
+    if (live.needsTours) throw new NeedsTours();
+    return surprise;
+  }
+}

@@ -1,0 +1,149 @@
+/** Says how much the check of a live system has shown, and what it has left out. */
+import type { LiveSummary, LockstepResult } from '../../compare/result.ts';
+import { edgesFrom } from '../model/graph.ts';
+import type { LiveModel } from '../model/model.ts';
+
+const NO_KEY = 'the binding has no `key`, so states with equal variables were treated as one';
+export const KEY_IS_WRONG =
+  'two states with the same key behaved differently, so the key does not identify the whole state';
+const TOURED = 'the code was tested on tours, so a bug that needs a rare history may be missed';
+
+/** The reasons why a check is no proof. */
+export function reasonsOf(live: LiveModel): readonly string[] {
+  const { graph, description, uncompared, excused } = live;
+  const { driver } = graph.options;
+  const neverOverlaps = description.races === undefined && description.overlap === undefined;
+  const reasons = [
+    driver.pending,
+    uncompared,
+    excused.size > 0 ? excusedText(excused) : undefined,
+    description.handlers && driver.isAsync && neverOverlaps
+      ? 'its async calls never overlapped'
+      : undefined,
+    ...(live.isRecorded ? [TOURED, driver.gap] : reasonsOfSearch(live)),
+  ];
+  return reasons.filter((reason) => reason !== undefined);
+}
+
+function reasonsOfSearch(live: LiveModel): readonly (string | undefined)[] {
+  const { graph, description, variants, merger, variables } = live;
+  const { driver, apart } = graph.options;
+  const isSampled = description.variants !== undefined || merger.dropped.size > 0;
+  const sampled = `a search keeps at most ${variants} of the code's \`variants\` for each state of the specification`;
+  return [
+    isSampled ? sampled : apart.length > 0 ? KEY_IS_WRONG : undefined,
+    variables.hasKeys ? driver.gap : NO_KEY,
+  ];
+}
+
+export function excusedText(actions: ReadonlySet<string>): string {
+  return `a call of ${[...actions].join(', ')} has no effect if it starts in the same tick as another call, so it may be lost`;
+}
+
+/** A search without a difference is no pass if a listed handler was never called. */
+export function unusedHandlers({
+  description: { handlers },
+  steps,
+}: LiveModel): string | undefined {
+  const unused =
+    handlers?.isListed && !handlers.hasOtherModels
+      ? handlers.names.filter((name) => !steps.offered.has(name))
+      : [];
+  return unused.length === 0 ? undefined : `these handlers were never called: ${unused.join(', ')}`;
+}
+
+/** Makes a pass incomplete, if there is a reason. */
+export function unlessShort(result: LockstepResult, message: string | undefined): LockstepResult {
+  if (message === undefined || result.verdict !== 'identical') return result;
+  return { ...result, verdict: 'incomplete', complete: false, message };
+}
+
+export function withNotes(result: LockstepResult, notes: readonly string[]): LockstepResult {
+  const { live } = result;
+  if (live === undefined || notes.length === 0) return result;
+  return { ...result, live: { ...live, notes: [...notes, ...(live.notes ?? [])] } };
+}
+
+function notTriedBy({ graph, description, listsActions }: LiveModel): readonly string[] {
+  const hasOverlap = (description.overlap ?? description.races) !== undefined;
+  return [
+    ...(graph.options.driver.notTried?.(hasOverlap) ?? []),
+    // A list that repeats a guard of the specification hides that the code lacks the guard.
+    ...(listsActions ? ['calls that `actions` does not list'] : []),
+  ];
+}
+
+function notesOn(live: LiveModel, { divergence }: LockstepResult): readonly string[] {
+  if (divergence === undefined) return [];
+  const lost =
+    live.description.overlap !== undefined && divergence.step
+      ? live.raceNote(Number(divergence.codeState), divergence.step.label)
+      : undefined;
+  return [...(lost === undefined ? [] : [lost]), ...(live.graph.options.driver.notes ?? [])];
+}
+
+/** How often the code has taken each action of the specification. */
+function takenBy({ steps, description }: LiveModel, result: LockstepResult): Map<string, number> {
+  const isIdentical = description.relation === 'identical';
+  const taken = new Map(
+    steps.names.map((name) => [name, isIdentical ? (result.actions.get(name) ?? 0) : 0]),
+  );
+  for (const { steps: names, count } of result.sequences ?? [])
+    for (const name of names) taken.set(name, (taken.get(name) ?? 0) + count);
+  return taken;
+}
+
+/**
+ * How often an action of the code was taken.
+ * @param searched the count of the search
+ * @param ofStep the count of the specification's step with this name, if there is one
+ */
+function countOf(
+  live: LiveModel,
+  name: string,
+  searched: number,
+  ofStep: number | undefined,
+): number {
+  // An action that only ever changed hidden state has not taken its step.
+  if (!live.reported.steps && ofStep !== undefined) return ofStep;
+  if (searched > 0 || !live.isRecorded || ofStep === 0) return searched;
+  // Tours do not see hidden state, so an action that changes only that looks like a refusal.
+  return live.graph.expanded.flatMap(edgesFrom).filter(({ type }) => type === name).length;
+}
+
+/** Adds the summary of the live system to the result of its search. */
+export function summarized(live: LiveModel, result: LockstepResult): LockstepResult {
+  const { variables, steps, description } = live;
+  const { driver, apart } = live.graph.options;
+  const { pending } = driver;
+  const taken = takenBy(live, result);
+  const notes = notesOn(live, result);
+  const unproved = reasonsOf(live).join(', and ') || undefined;
+  const notTried = notTriedBy(live);
+  const isPathLonger = live.isRecorded || apart.length > 0 || live.variants !== undefined;
+
+  const summary: LiveSummary = {
+    ...variables.summary(),
+    ...(unproved === undefined ? {} : { unproved }),
+    ...(isPathLonger ? { isPathLonger } : {}),
+    ...(pending === undefined ? {} : { pending }),
+    ...(notes.length === 0 ? {} : { notes }),
+    ...(notTried.length === 0 ? {} : { notTried }),
+    limits: live.limits(),
+    neverTaken: steps.names.filter((name) => taken.get(name) === 0),
+    deviations: Object.fromEntries(
+      description.deviations.map((name) => [name, taken.get(name) ?? 0]),
+    ),
+  };
+  const actions = new Map(
+    [...result.actions].map(([name, count]) => [name, countOf(live, name, count, taken.get(name))]),
+  );
+  return {
+    ...result,
+    actions,
+    complete: result.complete && unproved === undefined,
+    live: summary,
+    ...(unproved === undefined ? {} : { unproved }),
+    ...(live.isOneWay ? { oneWay: true } : {}),
+  };
+}

@@ -1,0 +1,155 @@
+/**
+ * The wrapped calls of one system that have not returned. A call is held, then runs, and then has a
+ * result. The scheduler decides when it runs, and when the code gets that result.
+ *
+ * A call to a real database may run without an end, because it waits for a lock that another call
+ * holds. Such a call is blocked: its move ends, so that the other call can go on, and a later move
+ * waits for it again. That move is offered whether or not the reply has come, because the moves of
+ * a race must not depend on the speed of the machine.
+ */
+import type { AsyncLocalStorage } from 'node:async_hooks';
+import type { Clock } from '../time/clock.ts';
+import type { Task } from './tasks.ts';
+import { valueText } from './value-text.ts';
+
+/** Follows the code through its callbacks, to tell on whose behalf it runs. */
+export interface Context {
+  readonly task: Task | undefined;
+  /** Set inside the target of a wrapped call, whose own wrapped calls run at once. */
+  readonly inside?: Held;
+  /** Set in code that a wrapped call waits for, and whose wrapped calls are held again. */
+  readonly parent?: Held | undefined;
+}
+
+/** A wrapped call or a timer. */
+export interface Awaited {
+  readonly task: Task | undefined;
+  /** The system's key after the move that made it. */
+  madeIn?: string;
+}
+
+interface Result {
+  readonly text: string;
+  deliver(): void;
+}
+
+export class Held implements Awaited {
+  readonly text: string;
+  readonly task: Task | undefined;
+  /**
+   * True if it was made while the time moved. The time then waits for it, or every later timer of
+   * that tick would be late.
+   */
+  readonly pausesClock: boolean;
+  madeIn?: string;
+  isRunning = false;
+  isBlocked = false;
+  /** True if it waits for code that has made wrapped calls of its own, as a transaction does. */
+  hasChildren = false;
+  result: Result | undefined;
+  /** Called when it has a result, if the current move lets it return. */
+  onResult: (() => void) | undefined;
+  readonly promise: Promise<unknown>;
+  resolve: (value: unknown) => void = () => {};
+  private reject: (error: unknown) => void = () => {};
+  private readonly perform: () => unknown;
+
+  constructor(text: string, perform: () => unknown, task: Task | undefined, pausesClock: boolean) {
+    this.text = text;
+    this.perform = perform;
+    this.task = task;
+    this.pausesClock = pausesClock;
+    this.promise = new Promise((resolve, reject) => {
+      this.resolve = resolve;
+      this.reject = reject;
+    });
+  }
+
+  /** True if only a move of the scheduler lets it go on. */
+  get needsMove(): boolean {
+    return !this.isRunning || this.isBlocked;
+  }
+
+  /** True if it runs, and waits for nothing that the scheduler holds. */
+  get isInFlight(): boolean {
+    return !this.needsMove && !this.hasChildren;
+  }
+
+  async outcome(): Promise<Result> {
+    try {
+      const value = await this.perform();
+      return {
+        text: value === undefined ? 'returns' : `returns ${valueText(value)}`,
+        deliver: () => this.resolve(value),
+      };
+    } catch (error) {
+      return { text: `throws ${String(error)}`, deliver: () => this.reject(error) };
+    }
+  }
+}
+
+export class HeldCalls {
+  /** Oldest first. */
+  readonly all: Held[] = [];
+  private readonly clock: Clock;
+  private readonly context: AsyncLocalStorage<Context>;
+
+  constructor(clock: Clock, context: AsyncLocalStorage<Context>) {
+    this.clock = clock;
+    this.context = context;
+  }
+
+  /** The calls that only a move lets go on. */
+  get parked(): readonly Held[] {
+    return this.all.filter((call) => call.needsMove);
+  }
+
+  add(call: Held): void {
+    const parent = this.context.getStore()?.parent;
+    if (parent !== undefined) parent.hasChildren = true;
+    this.all.push(call);
+    this.pauseClock();
+  }
+
+  remove(call: Held): void {
+    if (this.all.includes(call)) this.all.splice(this.all.indexOf(call), 1);
+    this.pauseClock();
+  }
+
+  /**
+   * Runs a call unless it has begun.
+   * @param onReturn if given, the code gets the result as soon as there is one
+   */
+  async resume(call: Held, onReturn?: (result: string) => void): Promise<void> {
+    call.isBlocked = false;
+    call.onResult =
+      onReturn &&
+      (() => {
+        this.remove(call);
+        onReturn(call.result?.text ?? '');
+        call.result?.deliver();
+      });
+    if (call.isRunning) return;
+
+    if (call.result === undefined) {
+      call.isRunning = true;
+      this.pauseClock();
+      call.result = await this.context.run({ task: call.task, inside: call }, () => call.outcome());
+      call.isRunning = false;
+      this.pauseClock();
+    }
+    call.onResult?.();
+  }
+
+  /** Gives up waiting for the calls in flight, in favour of other moves. */
+  block(): void {
+    for (const call of this.all.filter(({ isInFlight }) => isInFlight)) {
+      call.isBlocked = true;
+      call.onResult = undefined;
+    }
+  }
+
+  private pauseClock(): void {
+    this.clock.isPaused = this.all.some((call) => call.pausesClock && !call.isRunning);
+  }
+}

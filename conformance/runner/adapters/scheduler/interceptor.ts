@@ -1,0 +1,33 @@
+/** The scheduler, as the wrappers of `world.wrap` see it. */
+import type { Scheduling } from '../contract.ts';
+import type { Held } from './held-calls.ts';
+import type { Seen } from './seen.ts';
+
+export interface Interceptor {
+  readonly settings: Scheduling;
+  readonly seen: Seen;
+  /** Outside of moves, as in `create` and `read`, wrapped calls run at once. */
+  readonly isInMove: boolean;
+  /** True if a wrapped call that is made now waits for a move. */
+  readonly holdsCalls: boolean;
+  /**
+   * Counts a wrapped call.
+   * @returns false if the move has made so many that it fails
+   */
+  admit(text: () => string): boolean;
+  /** @returns undefined if the call is to run at once */
+  hold(text: () => string, perform: () => unknown): Held | undefined;
+  /**
+   * Runs a call at once. If it returns a promise, the code gets the result only in a later move.
+   */
+  holdResult(text: () => string, perform: () => unknown): unknown;
+  /** Runs the target of a held call ahead of its move. */
+  inside<T>(call: Held, perform: () => T): T;
+  /** Forgets a call that has turned out to be synchronous. */
+  release(call: Held): void;
+  /**
+   * Returns a function that runs a callback of the current wrapped call, as in
+   * `db.transaction(work)`. The callback's own wrapped calls are held again.
+   */
+  caller(): (callback: () => unknown) => unknown;
+}

@@ -1,0 +1,30 @@
+/** Finds calls that can never return, for example code that polls a lock that nobody releases. */
+import type { Action } from '../contract.ts';
+import { type Edge, edgesFrom, type Graph } from '../model/graph.ts';
+
+export const NEVER_RETURNS =
+  'never returns. It is deadlocked, or it awaits something that the binding does not wrap';
+
+/** Ends the message about a call whose wait no later action ends. */
+export const MAY_WAIT = 'If that is right, start it with `world.calls`';
+
+/**
+ * True for the message of a finding that needs the whole graph, so that no replay of one path can
+ * confirm it.
+ */
+export function isAboutAllPaths(message: string): boolean {
+  return message.endsWith(MAY_WAIT);
+}
+
+/** Returns the first action that leaves a call waiting, of a type whose wait nothing ever ends. */
+export function firstWaiting({
+  expanded,
+}: Graph): { readonly edge: Edge; readonly call: Action } | undefined {
+  const edges = expanded.flatMap(edgesFrom);
+  const mayWait = new Set(edges.flatMap((edge) => edge.resumes?.map(({ type }) => type) ?? []));
+  for (const edge of edges) {
+    const call = edge.waits?.find(({ type }) => !mayWait.has(type));
+    if (call !== undefined) return { edge, call };
+  }
+  return undefined;
+}

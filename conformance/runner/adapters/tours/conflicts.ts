@@ -1,0 +1,103 @@
+/**
+ * Asks the specification which calls are worth racing. Two calls conflict in a state if their order
+ * matters, or if both change the same part of a variable. Two deposits are of the second kind: they
+ * commute in the specification, but the code may lose one.
+ */
+import { getOrCompute } from '../../../support/index.ts';
+import type { Action } from '../contract.ts';
+import type { LiveModel } from '../model/model.ts';
+import type { State } from '../model/steps.ts';
+import { isCompletion } from '../scheduler/moves.ts';
+import { keyOf, type Place } from './atlas.ts';
+
+/** What a call does in one state. If the specification has a choice, one result stands for all. */
+interface Effect {
+  readonly to: Known;
+  /** The changed variables, each with the position of a changed entry or with `WHOLE`. */
+  readonly changes: readonly (readonly [variable: number, entry: number])[];
+}
+
+interface Known {
+  readonly state: State;
+  readonly effects: Map<string, Effect>;
+}
+
+const WHOLE = -1;
+
+export class Conflicts {
+  private readonly live: LiveModel;
+  private readonly states: Map<string, Known> = new Map();
+  private readonly ofPlace: Map<Place, Known> = new Map();
+
+  constructor(live: LiveModel) {
+    this.live = live;
+  }
+
+  /** True if the call changes a variable, or if the specification does not say what it does. */
+  hasEffect(place: Place, call: Action): boolean {
+    return !this.isDefined(call) || this.effect(this.at(place), call).changes.length > 0;
+  }
+
+  between(place: Place, a: Action, b: Action): boolean {
+    if (!this.isDefined(a) || !this.isDefined(b))
+      return this.hasEffect(place, a) && this.hasEffect(place, b);
+    const start = this.at(place);
+    const [ofA, ofB] = [this.effect(start, a), this.effect(start, b)];
+    if (ofA.changes.length + ofB.changes.length === 0) return false;
+    const overlaps = ofA.changes.some(([variable, entry]) =>
+      ofB.changes.some(([v, e]) => v === variable && (e === entry || [e, entry].includes(WHOLE))),
+    );
+    if (overlaps) return true;
+
+    const { result } = this.live.variables;
+    const [ab, ba] = [this.effect(ofA.to, b).to.state, this.effect(ofB.to, a).to.state];
+    // With `returns`, a variable holds the result of the last call.
+    return ab.some((value, v) =>
+      v === result ? value !== ofB.to.state[v] || ba[v] !== ofA.to.state[v] : value !== ba[v],
+    );
+  }
+
+  private isDefined(call: Action): boolean {
+    return !isCompletion(call) && this.live.steps.defines(call.type);
+  }
+
+  private at(place: Place): Known {
+    return getOrCompute(this.ofPlace, place, () => {
+      const { state, open } = this.live.at(place.pair.state);
+      return this.known(open?.[0]?.state ?? state);
+    });
+  }
+
+  private known(state: State): Known {
+    return getOrCompute(this.states, state.join(), () => ({ state, effects: new Map() }));
+  }
+
+  private effect(from: Known, call: Action): Effect {
+    return getOrCompute(from.effects, keyOf(call), () => {
+      const { steps } = this.live;
+      // The specification may fail beyond its constraints, where no tour goes on.
+      const runs = steps.isWithin(from.state) ? steps.after(from.state, call) : [];
+      const effects = runs.map(({ state }) => ({
+        to: this.known(state),
+        changes: this.changes(from.state, state),
+      }));
+      return (
+        effects.find(({ changes }) => changes.length > 0) ?? effects[0] ?? { to: from, changes: [] }
+      );
+    });
+  }
+
+  private changes(before: State, after: State): Effect['changes'] {
+    const { values, variables } = this.live;
+    const { heap } = values;
+    return before.flatMap((old, v) => {
+      const now = after[v] ?? old;
+      if (now === old || v === variables.result) return [];
+      if (!heap.isFn(old) || !heap.isFn(now) || heap.domain(old) !== heap.domain(now))
+        return [[v, WHOLE] as const];
+      return Array.from({ length: heap.fnSize(old) }, (_, entry) => [v, entry] as const).filter(
+        ([, entry]) => heap.fnValue(old, entry) !== heap.fnValue(now, entry),
+      );
+    });
+  }
+}

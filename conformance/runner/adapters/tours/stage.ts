@@ -1,0 +1,241 @@
+/**
+ * Tests a system that can have no proof, by tours. A tour keeps one system for many calls, where a
+ * search would make a new one for every step. It needs no key, because it counts its coverage in
+ * the states of the specification.
+ *
+ * A stage has three parts:
+ *
+ * 1. The tours run (rounds.ts). The judge compares each step as it happens, and records it in a
+ *    graph that has one node for each state of the specification.
+ * 2. If a step is wrong, its tour is shrunk and repeated. The runner's search then goes along that
+ *    one path, which gives the same report as for any other binding.
+ * 3. Otherwise the search goes over the recorded graph, without running any code. That checks the
+ *    properties, counts the coverage, and finds a step that no call has taken.
+ *
+ * Invariant: every reported step has run on a new system, after exactly the reported path. The
+ * recorded graph joins steps of different systems, so a difference in it is confirmed first.
+ *
+ * Tests: test/conformance/runner/adapters/tours.slow.test.ts and scheduler.slow.test.ts.
+ */
+import { type Program, Random } from '../../../checker/index.ts';
+import type { Binding, BoundModel } from '../../compare/binding.ts';
+import type { LockstepResult } from '../../compare/result.ts';
+import type { Waiting } from '../../compare/waiting.ts';
+import { type LiveBinding, startedBinding } from '../binding/binding.ts';
+import { confirm, unconfirmed } from '../check/confirm.ts';
+import {
+  type Action,
+  type Driver,
+  type Failure,
+  isFailure,
+  type Observation,
+  type Tourer,
+} from '../contract.ts';
+import type { Edge } from '../model/graph.ts';
+import { LiveModel } from '../model/model.ts';
+import { MAY_WAIT } from '../scheduler/stuck.ts';
+import { type Leg, legsOf, type Way } from './atlas.ts';
+import { Judge } from './judge.ts';
+import { RACE_SHARE, type RaceCoverage, RaceRounds, tourSingleCalls } from './rounds.ts';
+import { Shrinker } from './shrink.ts';
+import { Halt, movesOf, Traveller } from './traveller.ts';
+
+export interface TourOptions {
+  readonly root: string;
+  readonly seed: number;
+  /** If set, these random tours replace all others. */
+  readonly walks: BoundModel['walks'];
+  /** The user's limit on states, which replaces the budget for races. */
+  readonly maxStates: number | undefined;
+  /** A limit on states that the user has not chosen. */
+  readonly ceiling: number | undefined;
+  /** Searches a recorded graph. */
+  search(binding: Binding<number, Edge>): Waiting<LockstepResult>;
+  onProgress(counts: { readonly states: number; readonly transitions: number }): void;
+}
+
+/** What the stage of single calls has learned for the stage of races. */
+export interface Learned {
+  readonly asyncTypes: ReadonlySet<string>;
+  /** The types of the calls that have waited for a later action, and have then returned. */
+  readonly mayWait: ReadonlySet<string>;
+}
+
+export interface Toured {
+  readonly result: LockstepResult;
+  /** The recorded graph, or after a difference only its path. */
+  readonly live: LiveModel;
+  /** The recorded graph. */
+  readonly recorded: LiveModel;
+  readonly learned: Learned;
+  /** The number of legs in which calls have overlapped. */
+  readonly races: number;
+  readonly coverage: RaceCoverage | undefined;
+  /** True if the scheduler has ever had a wrapped call or a timer to complete. */
+  readonly hasScheduled: boolean;
+  /** True if a call was left out, because its state could not be reached again. */
+  readonly hasMissed: boolean;
+}
+
+export class TourStage {
+  private readonly program: Program;
+  private readonly binding: LiveBinding;
+  private readonly options: TourOptions;
+  private readonly earlier: Learned | undefined;
+  private readonly recorded: LiveModel;
+  private readonly driver: Driver;
+  private readonly tourer: Tourer;
+  private readonly asyncTypes: Set<string>;
+  private traveller: Traveller | undefined;
+  private coverage: RaceCoverage | undefined;
+
+  /** @param recorded a model with the option `isRecorded` */
+  constructor(
+    program: Program,
+    binding: LiveBinding,
+    recorded: LiveModel,
+    options: TourOptions,
+    earlier: Learned | undefined,
+  ) {
+    const { driver } = recorded.graph.options;
+    if (driver.tourer === undefined) throw new Error('internal: this driver cannot tour');
+    this.program = program;
+    this.binding = binding;
+    this.recorded = recorded;
+    this.options = options;
+    this.earlier = earlier;
+    this.driver = driver;
+    this.tourer = driver.tourer;
+    this.asyncTypes = new Set(earlier?.asyncTypes);
+  }
+
+  /** @throws TlaError, Unfinished */
+  *run(): Waiting<Toured> {
+    const { recorded, tourer, options } = this;
+    const first = yield* tourer.open(false);
+    yield* tourer.release(isFailure(first));
+    recorded.graph.startWith(first);
+    const judge = new Judge(this.binding, recorded);
+    if (judge.start === undefined) return yield* this.searchRecorded();
+
+    const traveller = new Traveller(judge, judge.start, {
+      tourer,
+      random: Random.forRun(options.seed, Number(this.earlier !== undefined)),
+      maxStates: options.maxStates ?? options.ceiling ?? Infinity,
+      detectsGrowth: options.maxStates === undefined,
+      rare: options.walks?.rare ?? [],
+      asyncTypes: this.asyncTypes,
+      whyNoWait: this.waitTest(this.earlier?.mayWait, 'although it always does without a race'),
+      onProgress: () => options.onProgress(countsOf(judge)),
+    });
+    this.traveller = traveller;
+    const failed = yield* this.firstFailure(traveller);
+    if (failed === undefined) return yield* this.searchRecorded();
+
+    const counts = countsOf(judge);
+    const shrunk = yield* new Shrinker(traveller, legsOf(failed)).run();
+    const { result, live } = yield* this.searchPath(first, shrunk ?? legsOf(failed));
+    if (result.divergence === undefined)
+      throw new Error('internal: a failed tour has no difference');
+    if (shrunk === undefined)
+      throw unconfirmed(result.divergence, this.driver.pending ?? NOT_DETERMINISTIC);
+    return this.toured({ ...result, ...counts }, live);
+  }
+
+  /** @returns the way of the first tour that fails */
+  private *firstFailure(traveller: Traveller): Waiting<Way | undefined> {
+    try {
+      yield* this.travel(traveller);
+    } catch (error) {
+      if (!(error instanceof Halt)) throw error;
+      return error.way;
+    }
+    if (this.earlier !== undefined) return undefined;
+
+    // Only now is it known which calls may wait, because some later action has ended their wait.
+    traveller.whyNoWait = this.waitTest(traveller.resumed, 'and no later action ends its wait');
+    for (const [type, way] of traveller.waits) {
+      if (traveller.whyNoWait({ type }) === undefined) continue;
+      const again = yield* traveller.tour((tour) =>
+        traveller.repeat(tour, legsOf(way).map(movesOf)),
+      );
+      if (again.end === 'wrong') return again.way;
+    }
+    return undefined;
+  }
+
+  private *travel(traveller: Traveller): Waiting<void> {
+    const { walks, maxStates } = this.options;
+    const isOfRaces = this.binding.live.overlap !== undefined;
+    if (walks !== undefined)
+      for (let left = walks.count; left > 0; left--)
+        yield* traveller.wander(walks.depth, isOfRaces ? RACE_SHARE : 0);
+    else if (isOfRaces) {
+      const rounds = new RaceRounds(traveller, {
+        triesAllCalls: this.earlier === undefined,
+        triesAllPairs: maxStates !== undefined,
+      });
+      this.coverage = yield* rounds.run();
+    } else yield* tourSingleCalls(traveller);
+  }
+
+  /** With `act`, any call may wait. And walks may have missed the action that ends a wait. */
+  private waitTest(
+    mayWait: ReadonlySet<string> | undefined,
+    why: string,
+  ): (call: Action) => string | undefined {
+    const isTested = this.binding.live.handlers !== undefined && this.options.walks === undefined;
+    return (call) =>
+      isTested && mayWait?.has(call.type) === false
+        ? `${this.recorded.actionText(call)} does not return, ${why}. ${MAY_WAIT}`
+        : undefined;
+  }
+
+  private *searchRecorded(): Waiting<Toured> {
+    const { recorded, binding } = this;
+    const result = yield* this.options.search(startedBinding(binding, recorded));
+    const { divergence } = result;
+    if (divergence !== undefined && divergence.kind !== 'initial') {
+      const isReal = binding.live.overlap === undefined && !(yield* confirm(recorded, divergence));
+      if (!isReal) throw unconfirmed(divergence, NOT_DETERMINISTIC);
+    }
+    return this.toured(result, recorded);
+  }
+
+  private *searchPath(
+    first: Observation | Failure,
+    legs: readonly Leg[],
+  ): Waiting<Pick<Toured, 'result' | 'live'>> {
+    const { program, binding, driver, recorded } = this;
+    const live = new LiveModel(
+      program,
+      { ...binding.live, driver: () => driver },
+      { root: this.options.root, isRecorded: true },
+    );
+    for (const type of recorded.steps.offered) live.offer(type);
+    live.graph.startWith(first);
+    live.recordPath(legs.flat());
+    return { result: yield* this.options.search(startedBinding(binding, live)), live };
+  }
+
+  private toured(result: LockstepResult, live: LiveModel): Toured {
+    const { traveller, recorded, coverage, asyncTypes } = this;
+    return {
+      result,
+      live,
+      recorded,
+      coverage,
+      learned: { asyncTypes, mayWait: traveller?.resumed ?? new Set() },
+      races: traveller?.spent.races ?? 0,
+      hasScheduled: traveller?.hasScheduled ?? false,
+      hasMissed: (traveller?.missed ?? 0) > 0,
+    };
+  }
+}
+
+const NOT_DETERMINISTIC =
+  'the system is not deterministic, or keeps state from earlier systems; make all state anew in `create`';
+
+function countsOf({ atlas, steps }: Judge): Parameters<TourOptions['onProgress']>[0] {
+  return { states: atlas.places.size, transitions: steps };
+}
