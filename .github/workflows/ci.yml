@@ -50,6 +50,7 @@ jobs:
       - run: rustup toolchain install 1.95.0 --profile minimal --component clippy,rustfmt && rustup default 1.95.0
       - run: pip install pytest
       - run: sudo .ci/redis
+      - run: sudo .ci/postgres
       - run: .ci/run
       - uses: actions/upload-artifact@v6
         if: ${{ !cancelled() }}

@@ -51,6 +51,7 @@ jobs:
       - run: rustup toolchain install 1.95.0 --profile minimal --component clippy,rustfmt && rustup default 1.95.0
       - run: pip install pytest
       - run: sudo .ci/redis
+      - run: sudo .ci/postgres
       - run: .ci/run --full
 
   # Only this job runs Apalache on the models that were not written for it.

@@ -47,6 +47,7 @@ jobs:
       - run: rustup toolchain install 1.95.0 --profile minimal --component clippy,rustfmt && rustup default 1.95.0
       - run: pip install pytest
       - run: sudo .ci/redis
+      - run: sudo .ci/postgres
       - run: .ci/run --full
 
   pack:

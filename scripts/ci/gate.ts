@@ -67,7 +67,7 @@ const NODE_DEPENDENT: readonly string[] = [
 
 /** The steps that are the same in both runs. `.ci/run` lists them. */
 const SHARED_STEPS: readonly string[] = [
-  ...['install', 'redis', 'browser', 'tlc', 'node', 'select', 'build', 'page'],
+  ...['install', 'redis', 'postgres', 'browser', 'tlc', 'node', 'select', 'build', 'page'],
   ...['lint', 'types', 'layers', 'dead-code', 'codegen', 'proofs-unchanged'],
   ...['first-command', 'tests'],
 ];

@@ -38,6 +38,7 @@ export function describeTools(env: NodeJS.ProcessEnv): Readonly<Record<string, s
     redis: ['redis-server', 'redis-cli', 'redis-benchmark']
       .map((program) => output(program, '--version'))
       .join(', '),
+    postgres: output('pg_config', '--version'),
     'redis-py': pythons
       .map((python) => output(python, '-c', 'import redis; print(redis.__version__)'))
       .join(', '),

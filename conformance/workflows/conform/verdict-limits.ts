@@ -94,7 +94,8 @@ function racesText(all: readonly Races[]): string | undefined {
     'state',
   );
   const conflicts = all.flatMap((races) => races.conflicts ?? []);
-  const [tried, of] = [sumOf(conflicts, (one) => one.tried), sumOf(conflicts, (one) => one.all)];
+  const tried = sumOf(conflicts, (one) => one.tried);
+  const of = sumOf(conflicts, (one) => one.all);
   const pairs =
     of === 0 ? '' : `, with ${grouped(tried)} of ${counted(of, 'conflicting pair')} of calls`;
   return `${counted(runs, 'race')} in ${states}${pairs}`;

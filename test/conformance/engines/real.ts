@@ -4,7 +4,7 @@
  * this file, which .dependency-cruiser.cjs enforces.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { type TestContext, vi } from 'vitest';
@@ -67,6 +67,17 @@ export function realPython(ctx: TestContext): string {
 /** `redis-server` is in PATH. */
 export function realRedis(ctx: TestContext): void {
   if (!succeeds('redis-server', '--version')) lacks(ctx, 'no redis-server');
+}
+
+/** The folder with the programs of PostgreSQL's server, which Debian keeps out of PATH. */
+export function realPostgres(ctx: TestContext): string {
+  const versions = '/usr/lib/postgresql';
+  const folders = existsSync(versions)
+    ? readdirSync(versions).map((v) => `${versions}/${v}/bin`)
+    : [];
+  return (
+    folders.findLast((folder) => existsSync(`${folder}/initdb`)) ?? lacks(ctx, 'no PostgreSQL')
+  );
 }
 
 /** Finds Chromium in CHROMIUM_PATH or the usual system locations. */

@@ -47,7 +47,7 @@ const recordedCosts = () => readCosts(join(folder.path, 'clone'));
 let folder: Folder;
 beforeEach(() => {
   folder = new Folder();
-  const idle = ['redis', 'browser', 'tlc', 'node', 'as-user', 'languages'].map(
+  const idle = ['redis', 'postgres', 'browser', 'tlc', 'node', 'as-user', 'languages'].map(
     (name) => `clone/.ci/${name}`,
   );
   const programs = [

@@ -221,7 +221,8 @@ class Check {
 
 /** The names are not to blame for a difference if the code gets no further with other ones. */
 function getsNoFurther(second: Checked, first: Checked): boolean {
-  const [now, before] = [second.result, first.result];
+  const now = second.result;
+  const before = first.result;
   if (now.divergence === undefined || before.divergence === undefined) return false;
   // A tour finds its failure after any number of steps, so the shrunk path says more.
   const longer = first.tours ? now.divergence.path.length - before.divergence.path.length : 0;
@@ -277,7 +278,8 @@ function withTours(result: LockstepResult, tours: Toured, seed: number): Lockste
 
 /** The counts are those of the single calls, and the limits those of both stages. */
 function joined(first: Checked, second: Checked): LockstepResult {
-  const [single, racing] = [first.result.live, second.result.live];
+  const single = first.result.live;
+  const racing = second.result.live;
   if (single === undefined || racing === undefined) return second.result;
   const unproved = [...new Set([second.live, first.live].flatMap(reasonsOf))].join(', and ');
   const live: LiveSummary = {

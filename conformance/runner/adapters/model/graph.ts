@@ -197,6 +197,10 @@ export class Graph {
     return edge;
   }
 
+  remove(edge: Edge): void {
+    edge.from.own = edge.from.own?.filter((other) => other !== edge);
+  }
+
   private record({ local, messages }: Wanted, { state, next }: Reply): void {
     this.requireSame(local, state);
     const own: Edge[] = [];

@@ -13,6 +13,7 @@
  * it doubles the cost of every promise.
  */
 import { AsyncResource } from 'node:async_hooks';
+import { Socket } from 'node:net';
 import { EngineTask } from './engine-tasks.ts';
 
 /** Something that will call the code back. `type` is Node's name for it. */
@@ -111,7 +112,7 @@ export function socketActivity(): string {
   const owners: readonly object[] = Reflect.get(process, '_getActiveHandles')?.() ?? [];
   const handles = new Set([
     ...[...sockets].map(({ object }) => object),
-    ...owners.map((owner) => Reflect.get(owner, '_handle')).filter(isTcp),
+    ...owners.flatMap((owner) => (isConnection(owner) ? Reflect.get(owner, '_handle') : [])),
   ]);
   let bytes = 0;
   for (const handle of handles)
@@ -119,13 +120,15 @@ export function socketActivity(): string {
   return `${socketsOpened} ${bytes}`;
 }
 
-/** The other handles are those of the runner, such as its standard output. */
-function isTcp(handle: object | null | undefined): boolean {
-  return /^(TCP|TLSWrap)$/.test(handle?.constructor?.name ?? '');
+/** The runner's own standard streams and channels are sockets too, but it has not connected them. */
+function isConnection(owner: object): boolean {
+  const isPipe = Reflect.get(owner, '_handle')?.constructor?.name === 'Pipe';
+  return owner instanceof Socket && Reflect.get(owner, '_handle') && !(isPipe && 'fd' in owner);
 }
 
+/** True for a connection, and for a server that listens. */
 export function isSocket({ type }: Resource): boolean {
-  return SOCKET.test(type);
+  return SOCKET.test(type.replace('SERVER', ''));
 }
 
 export function isTimer({ type }: Resource): boolean {

@@ -42,8 +42,12 @@ export class Held implements Awaited {
    */
   readonly pausesClock: boolean;
   madeIn?: string;
+  /** True once a report would have shown its arguments. */
+  isShown = false;
   isRunning = false;
   isBlocked = false;
+  /** True if it is blocked, and nothing has happened since then that could have freed it. */
+  hasJustWaited = false;
   /** True if it waits for code that has made wrapped calls of its own, as a transaction does. */
   hasChildren = false;
   result: Result | undefined;
@@ -104,6 +108,18 @@ export class HeldCalls {
     return this.all.filter((call) => call.needsMove);
   }
 
+  /** The calls that a move may resume. Waiting for the same call again would only cost time. */
+  get resumable(): readonly Held[] {
+    const { parked } = this;
+    const hopeful = parked.filter((call) => !call.hasJustWaited);
+    return hopeful.length > 0 ? hopeful : parked;
+  }
+
+  /** Call this when code has run, which may free a blocked call. */
+  noteProgress(): void {
+    for (const call of this.all) call.hasJustWaited = false;
+  }
+
   add(call: Held): void {
     const parent = this.context.getStore()?.parent;
     if (parent !== undefined) parent.hasChildren = true;
@@ -126,6 +142,7 @@ export class HeldCalls {
       onReturn &&
       (() => {
         this.remove(call);
+        this.noteProgress();
         onReturn(call.result?.text ?? '');
         call.result?.deliver();
       });
@@ -133,6 +150,7 @@ export class HeldCalls {
 
     if (call.result === undefined) {
       call.isRunning = true;
+      this.noteProgress();
       this.pauseClock();
       call.result = await this.context.run({ task: call.task, inside: call }, () => call.outcome());
       call.isRunning = false;
@@ -145,6 +163,7 @@ export class HeldCalls {
   block(): void {
     for (const call of this.all.filter(({ isInFlight }) => isInFlight)) {
       call.isBlocked = true;
+      call.hasJustWaited = true;
       call.onResult = undefined;
     }
   }

@@ -12,7 +12,7 @@ import type { HeldCalls } from './held-calls.ts';
 import type { Tasks } from './tasks.ts';
 
 /** In milliseconds. A failure is confirmed with the patient waits. */
-const BRIEF = { usual: 20, patient: 100 } as const;
+const BRIEF = { usual: 5, patient: 100 } as const;
 const AFTER_OUTLASTING = { usual: 50, patient: 1000 } as const;
 /** A call with a pending timer may be asleep, or the timer may be the time limit of its request. */
 const BEFORE_TIMER = 1000;

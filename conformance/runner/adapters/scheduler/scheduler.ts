@@ -47,6 +47,8 @@ export interface Move {
   /** The promise of `world.advance`, if the move has called it. */
   advanced?: Promise<void>;
   isLate?: true;
+  /** The first call of a handed object that has run in it, and returns in a later move. */
+  ran?: string;
   /** Set if the move has turned out to be impossible. */
   isVoid?: true;
 }
@@ -198,8 +200,8 @@ export class Scheduler implements Interceptor, Mover {
       [PENDING]: at,
       [PHASE]: phase,
     });
-    const completions = this.held.all.flatMap((call, i) => {
-      if (!call.needsMove) return [];
+    const completions = this.held.resumable.flatMap((call) => {
+      const i = this.held.all.indexOf(call);
       const hasBegun = call.isRunning || call.result !== undefined;
       return (hasBegun ? ['return'] : ['return', 'run']).map((phase) => move(call, i, phase));
     });
@@ -398,6 +400,8 @@ export class Scheduler implements Interceptor, Mover {
 
     this.seen.hasWrappedCalls = true;
     this.held.add(call);
+    call.isShown = this.move.ran === undefined;
+    this.move.ran ??= call.text;
     void this.held.resume(call);
     return call.promise;
   }
@@ -439,11 +443,12 @@ export class Scheduler implements Interceptor, Mover {
     this.group.sinceTimer += 1;
     const task = this.ownerOf(call) ?? this.tasks.background();
     const hasBegun = call.isRunning || call.result !== undefined;
+    const subject = call.isShown ? call.text.replace(/\([^)].*/s, '(...)') : call.text;
     let returned: string | undefined;
     this.move.text = () => {
       const end = returned ?? (call.isBlocked ? 'waits' : undefined);
       const verbs = [hasBegun ? undefined : 'runs', end].filter((verb) => verb !== undefined);
-      return moveText(task, call.text, verbs.join(' and ') || 'waits');
+      return moveText(task, subject, verbs.join(' and ') || 'waits');
     };
     const onReturn = (result: string): void => {
       returned = result;
@@ -572,6 +577,12 @@ export class Scheduler implements Interceptor, Mover {
 
   /** Describes the current move, unless the action's own text does. */
   text(): string | undefined {
+    const { ran } = this.move;
+    const own = this.ownText();
+    return own && ran ? `${own}; then ${truncate(ran, 100)} runs` : own;
+  }
+
+  private ownText(): string | undefined {
     const { started, text, isLate } = this.move;
     const [first, second] = started;
     if (this.settings.overlap === undefined && !isLate) return undefined;
@@ -589,8 +600,8 @@ export class Scheduler implements Interceptor, Mover {
    */
   windDown(): (() => unknown) | undefined {
     this.isInMove = false;
-    const at = this.held.all.findIndex((call) => call.needsMove);
-    if (at >= 0) return () => this.complete(at, true);
+    const [call] = this.held.resumable;
+    if (call !== undefined) return () => this.complete(this.held.all.indexOf(call), true);
     if (this.tasks.running === undefined) return undefined;
     // The calls may still have real I/O under way, which must not reach the next system.
     const ends = [...this.ends];

@@ -36,16 +36,23 @@ const prototype: object = new Proxy(Object.create(Promise.prototype), {
     if (field in base && !(call.isReleased && isPromise(call.result()))) return inherited;
 
     const result = call.result();
-    const isPrimitive =
-      field === Symbol.toPrimitive && result !== undefined && Object(result) !== result;
-    if (!isPrimitive && !(field in Object(result ?? {}))) return undefined;
+    const value = fieldOf(result, field);
+    if (value === MISSING) return undefined;
     call.isReleased = true;
     call.release(result);
-    if (isPrimitive) return () => result;
-    const value: unknown = Reflect.get(Object(result), field);
     return typeof value === 'function' && field !== 'constructor' ? value.bind(result) : value;
   },
 });
+
+const MISSING: unique symbol = Symbol('missing');
+
+/** A number or a string has fields too, and stands for itself in arithmetic and in texts. */
+function fieldOf(result: unknown, field: string | symbol): unknown {
+  if (result === undefined || result === null) return MISSING;
+  const object: object = Object.prototype.valueOf.call(result);
+  if (field === Symbol.toPrimitive && object !== result) return () => result;
+  return field in object ? Reflect.get(object, field) : MISSING;
+}
 
 export function usableAtOnce(promise: Promise<unknown>, call: UnawaitedCall): Promise<unknown> {
   calls.set(promise, call);

@@ -6,9 +6,24 @@
 import { getOrCompute } from '../../../support/index.ts';
 import type { Pair } from '../../compare/sides.ts';
 import type { Action, Moved } from '../contract.ts';
+import { callsOf, isCompletion } from '../scheduler/moves.ts';
 
 /** The moves from one quiet state of a system to the next: a single call, or a race. */
 export type Leg = readonly Moved[];
+
+export function movesOf(leg: Leg): readonly Action[] {
+  return leg.map(({ action }) => action);
+}
+
+/** The calls that some moves start. */
+export function callsIn(moves: readonly Action[]): readonly Action[] {
+  return moves.flatMap((move) => (isCompletion(move) ? [] : callsOf(move).flatMap((x) => x ?? [])));
+}
+
+/** The moves and the calls of a leg, where calls that overlap count for more than calls in a row. */
+export function costOf(leg: Leg): number {
+  return leg.length + 3 * callsIn(movesOf(leg)).length ** 2;
+}
 
 /** The legs of a tour so far, last first. Taking them again also repeats the hidden state. */
 export interface Way {
@@ -42,7 +57,7 @@ export interface Link {
 export class Place {
   readonly pair: Pair<number>;
   readonly offers: Map<string, Offer> = new Map();
-  /** The shortest known leg to each neighbour. */
+  /** The simplest known leg to each neighbour. */
   readonly links: Map<Place, Link> = new Map();
 
   constructor(pair: Pair<number>) {
@@ -66,7 +81,7 @@ export class Atlas {
 
   link(from: Place, to: Place, leg: Leg): void {
     const known = from.links.get(to);
-    if (from !== to && leg.length < (known?.leg.length ?? Infinity))
+    if (from !== to && (known === undefined || costOf(leg) < costOf(known.leg)))
       from.links.set(to, { from, to, leg });
   }
 

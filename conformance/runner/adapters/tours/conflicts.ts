@@ -42,7 +42,8 @@ export class Conflicts {
     if (!this.isDefined(a) || !this.isDefined(b))
       return this.hasEffect(place, a) && this.hasEffect(place, b);
     const start = this.at(place);
-    const [ofA, ofB] = [this.effect(start, a), this.effect(start, b)];
+    const ofA = this.effect(start, a);
+    const ofB = this.effect(start, b);
     if (ofA.changes.length + ofB.changes.length === 0) return false;
     const overlaps = ofA.changes.some(([variable, entry]) =>
       ofB.changes.some(([v, e]) => v === variable && (e === entry || [e, entry].includes(WHOLE))),
@@ -50,7 +51,8 @@ export class Conflicts {
     if (overlaps) return true;
 
     const { result } = this.live.variables;
-    const [ab, ba] = [this.effect(ofA.to, b).to.state, this.effect(ofB.to, a).to.state];
+    const ab = this.effect(ofA.to, b).to.state;
+    const ba = this.effect(ofB.to, a).to.state;
     // With `returns`, a variable holds the result of the last call.
     return ab.some((value, v) =>
       v === result ? value !== ofB.to.state[v] || ba[v] !== ofA.to.state[v] : value !== ba[v],

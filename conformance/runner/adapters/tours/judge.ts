@@ -10,7 +10,7 @@ import { type LiveBinding, startedBinding } from '../binding/binding.ts';
 import { type Action, BACKGROUND, isFailure, type Moved } from '../contract.ts';
 import type { Edge } from '../model/graph.ts';
 import type { LiveModel } from '../model/model.ts';
-import { Atlas, keyOf, type Offer, type Place, type Way } from './atlas.ts';
+import { Atlas, keyOf, type Offer, Place, type Way } from './atlas.ts';
 
 /** `outside` means that the step was right, but that nothing after it can be compared. */
 export type Outcome = Place | 'wrong' | 'outside';
@@ -24,7 +24,8 @@ export class Judge {
   steps = 0;
   private readonly sides: Sides<number, Edge>;
   private readonly comparison: PairCheck<number, Edge>;
-  private readonly known: Map<Place, Map<string, Outcome>> = new Map();
+  /** By the place, the cause and the result of a step. */
+  private readonly known: Map<Place, Map<string, Map<string, Outcome>>> = new Map();
 
   /** @throws TlaError */
   constructor(binding: LiveBinding, live: LiveModel) {
@@ -51,14 +52,24 @@ export class Judge {
 
   /** @throws TlaError */
   after(place: Place, move: Moved): Outcome {
-    const outcomes = getOrCompute(this.known, place, () => new Map<string, Outcome>());
-    return getOrCompute(outcomes, signatureOf(move), () => this.compare(place, move));
+    const outcomes = getOrCompute(this.known, place, () => new Map<string, Map<string, Outcome>>());
+    const cause = causeOf(move);
+    const result = JSON.stringify(isFailure(move.seen) ? move.seen.error : move.seen.variables);
+    const ofCause = getOrCompute(outcomes, cause, () => new Map<string, Outcome>());
+    return getOrCompute(ofCause, result, () => {
+      const edge = this.live.record(place.pair.state, { ...move, text: this.textOf(move) });
+      const outcome = this.compare(place, edge);
+      // The same state may have other JSON, such as a set in another order.
+      if (outcome instanceof Place && [...ofCause.values()].includes(outcome))
+        this.live.graph.remove(edge);
+      else if (outcome !== 'wrong') this.steps += this.comparison.transitions;
+      return outcome;
+    });
   }
 
-  private compare(place: Place, move: Moved): Outcome {
+  private compare(place: Place, edge: Edge): Outcome {
     const { live, sides, comparison } = this;
     const { pair } = place;
-    const edge = live.record(pair.state, { ...move, text: this.textOf(move) });
     const { label } = sides.labelFor(edge, pair.state);
     const agrees = comparison.compare(pair, { actions: [edge], hasLabel: (one) => one === label });
     // Code that is not written yet fails without a difference.
@@ -66,7 +77,6 @@ export class Judge {
     const { allowed, isLost } = live.move(pair.state, edge);
     if (!agrees || allowed !== undefined) return 'wrong';
 
-    this.steps += comparison.transitions;
     const [next] = comparison.successors;
     if (next === undefined) return isLost ? 'outside' : place;
     return comparison.within.includes(next) ? this.atlas.placeOf(next) : 'outside';
@@ -80,10 +90,10 @@ export class Judge {
   }
 }
 
-/** All that the comparison depends on. The schedule of a race is no part of it. */
-function signatureOf({ action, seen }: Moved): string {
-  if (isFailure(seen)) return JSON.stringify([action, seen.error]);
-  const { variables, calls, steps, owed, waits, resumes, isBusy } = seen;
+/** All that the comparison depends on, besides the variables. The schedule of a race is not. */
+function causeOf({ action, seen }: Moved): string {
+  if (isFailure(seen)) return JSON.stringify([action]);
+  const { calls, steps, owed, waits, resumes, isBusy } = seen;
   const cause = steps === undefined ? (calls ?? action) : [action, calls];
-  return JSON.stringify([cause, variables, steps, owed, waits, resumes, isBusy]);
+  return JSON.stringify([cause, steps, owed, waits, resumes, isBusy]);
 }

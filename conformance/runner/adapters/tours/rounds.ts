@@ -1,10 +1,11 @@
 /** What the tours of a stage try, in which order, and what they may spend on it. */
-import { getOrCompute } from '../../../support/index.ts';
+import { getOrCompute, groupBy } from '../../../support/index.ts';
 import type { Waiting } from '../../compare/waiting.ts';
 import { isCompletion } from '../scheduler/moves.ts';
+import type { Round, Spent } from './agenda.ts';
 import type { Offer, Place } from './atlas.ts';
 import { Race, Single } from './jobs.ts';
-import type { Round, Spent, Traveller } from './traveller.ts';
+import type { Traveller } from './traveller.ts';
 
 const UNLIMITED: Spent = { moves: Infinity, systems: Infinity };
 
@@ -182,12 +183,12 @@ export class RaceRounds {
       .filter(([first, second]) => traveller.mayOverlap(first.action, second.action))
       // A race between different calls is easier to read, so it comes first.
       .sort(([a, b], [c, d]) => Number(a === b) - Number(c === d));
-    const races = { alone, conflicts: [] as Race[], others: [] as Race[] };
-    for (const [first, second] of pairs) {
-      const isConflict = conflicts.between(place, first.action, second.action);
-      races[isConflict ? 'conflicts' : 'others'].push(this.race(place, first, second));
-    }
-    return races;
+    const isConflict = ([first, second]: readonly [Offer, Offer]): boolean =>
+      conflicts.between(place, first.action, second.action);
+    const groups = groupBy(pairs, isConflict);
+    const racesOf = (key: boolean): readonly Race[] =>
+      groups.get(key)?.map(([first, second]) => this.race(place, first, second)) ?? [];
+    return { alone, conflicts: racesOf(true), others: racesOf(false) };
   }
 
   private race(place: Place, first: Offer, second?: Offer): Race {

@@ -6,9 +6,9 @@ import { stopwatch, sumOf } from '../../../support/index.ts';
 import type { Waiting } from '../../compare/waiting.ts';
 import { type Action, isFailure } from '../contract.ts';
 import { Stuck } from '../pending-work/waiter.ts';
-import { callsOf, inOneTick, isCompletion } from '../scheduler/moves.ts';
-import { type Leg, legsOf, type Place } from './atlas.ts';
-import { movesOf, type Traveller } from './traveller.ts';
+import { inOneTick } from '../scheduler/moves.ts';
+import { callsIn, costOf, type Leg, legsOf, movesOf, type Place } from './atlas.ts';
+import type { Traveller } from './traveller.ts';
 
 type Plan = readonly (readonly Action[])[];
 
@@ -38,8 +38,8 @@ export class Shrinker {
     if (again === undefined) return undefined;
     this.best = again;
 
-    for (let before = Infinity; costOf(this.best) < before; ) {
-      before = costOf(this.best);
+    for (let before = Infinity; totalCost(this.best) < before; ) {
+      before = totalCost(this.best);
       yield* this.takeShortcuts();
       yield* this.dropLegs();
       yield* this.simplifyRaces();
@@ -61,14 +61,12 @@ export class Shrinker {
   private *takeShortcuts(): Waiting<void> {
     const { judge, start } = this.traveller;
     for (let kept = 1; kept < this.best.length; kept += 1 + (kept >> 2)) {
-      const goal = this.places.at(-kept);
-      const route = judge.atlas.route(
-        start,
-        (place) => place === goal,
-        () => true,
-      );
-      if (route === undefined || route.length + kept >= this.best.length) continue;
-      const legs = [...route.map(({ leg }) => leg), ...this.best.slice(-kept)];
+      const isGoal = (place: Place): boolean => place === this.places.at(-kept);
+      const route =
+        judge.atlas.route(start, isGoal, ({ leg }) => callsIn(movesOf(leg)).length < 2) ??
+        judge.atlas.route(start, isGoal, () => true);
+      const legs = [...(route ?? []).map(({ leg }) => leg), ...this.best.slice(-kept)];
+      if (route === undefined || totalCost(legs) >= totalCost(this.best)) continue;
       if (yield* this.tries(legs.map(movesOf))) return;
     }
   }
@@ -98,7 +96,7 @@ export class Shrinker {
 
     this.runs += 1;
     const found = yield* this.failureOf(plan, false);
-    if (found === undefined || costOf(found.legs) >= costOf(this.best)) return false;
+    if (found === undefined || totalCost(found.legs) >= totalCost(this.best)) return false;
     this.best = found.legs;
     this.places = found.places;
     return true;
@@ -121,13 +119,8 @@ export class Shrinker {
   }
 }
 
-/** The moves and the calls, where calls that overlap count for more than calls in a row. */
-function costOf(legs: readonly Leg[]): number {
-  return sumOf(legs, (leg) => leg.length + 3 * callsIn(movesOf(leg)).length ** 2);
-}
-
-function callsIn(moves: readonly Action[]): readonly Action[] {
-  return moves.flatMap((move) => (isCompletion(move) ? [] : callsOf(move).flatMap((x) => x ?? [])));
+function totalCost(legs: readonly Leg[]): number {
+  return sumOf(legs, costOf);
 }
 
 /** The legs that may replace one leg, the simplest first. */

@@ -18,6 +18,7 @@
  * Tests: test/conformance/runner/adapters/tours.slow.test.ts and scheduler.slow.test.ts.
  */
 import { type Program, Random } from '../../../checker/index.ts';
+import { counted } from '../../../support/index.ts';
 import type { Binding, BoundModel } from '../../compare/binding.ts';
 import type { LockstepResult } from '../../compare/result.ts';
 import type { Waiting } from '../../compare/waiting.ts';
@@ -34,11 +35,11 @@ import {
 import type { Edge } from '../model/graph.ts';
 import { LiveModel } from '../model/model.ts';
 import { MAY_WAIT } from '../scheduler/stuck.ts';
-import { type Leg, legsOf, type Way } from './atlas.ts';
+import { type Leg, legsOf, movesOf, type Place, type Way } from './atlas.ts';
 import { Judge } from './judge.ts';
 import { RACE_SHARE, type RaceCoverage, RaceRounds, tourSingleCalls } from './rounds.ts';
 import { Shrinker } from './shrink.ts';
-import { Halt, movesOf, Traveller } from './traveller.ts';
+import { Halt, Traveller } from './traveller.ts';
 
 export interface TourOptions {
   readonly root: string;
@@ -51,7 +52,7 @@ export interface TourOptions {
   readonly ceiling: number | undefined;
   /** Searches a recorded graph. */
   search(binding: Binding<number, Edge>): Waiting<LockstepResult>;
-  onProgress(counts: { readonly states: number; readonly transitions: number }): void;
+  onProgress(progress: Counts & { readonly activity: string }): void;
 }
 
 /** What the stage of single calls has learned for the stage of races. */
@@ -75,6 +76,17 @@ export interface Toured {
   readonly hasScheduled: boolean;
   /** True if a call was left out, because its state could not be reached again. */
   readonly hasMissed: boolean;
+}
+
+type Counts = Pick<LockstepResult, 'states' | 'transitions'>;
+
+/** A tour that has failed. */
+interface Failed {
+  readonly legs: readonly Leg[];
+  /** True if it has failed again on a new system. */
+  readonly isConfirmed: boolean;
+  /** What the tours had compared before. */
+  readonly counts: Counts;
 }
 
 export class TourStage {
@@ -111,35 +123,56 @@ export class TourStage {
 
   /** @throws TlaError, Unfinished */
   *run(): Waiting<Toured> {
-    const { recorded, tourer, options } = this;
+    const { recorded, tourer } = this;
     const first = yield* tourer.open(false);
     yield* tourer.release(isFailure(first));
     recorded.graph.startWith(first);
     const judge = new Judge(this.binding, recorded);
     if (judge.start === undefined) return yield* this.searchRecorded();
 
-    const traveller = new Traveller(judge, judge.start, {
+    // A guess about slow I/O may have given the first failure a schedule that no run repeats.
+    const hasty = yield* this.failure(judge, judge.start, false);
+    if (hasty === undefined) return yield* this.searchRecorded();
+    const failed = hasty.isConfirmed
+      ? hasty
+      : ((yield* this.failure(judge, judge.start, true)) ?? hasty);
+
+    const { result, live } = yield* this.searchPath(first, failed.legs);
+    if (result.divergence === undefined)
+      throw new Error('internal: a failed tour has no difference');
+    if (!failed.isConfirmed)
+      throw unconfirmed(result.divergence, this.driver.pending ?? NOT_DETERMINISTIC);
+    return this.toured({ ...result, ...failed.counts }, live);
+  }
+
+  /** Runs the tours, and shrinks the first one that fails. */
+  private *failure(judge: Judge, start: Place, isPatient: boolean): Waiting<Failed | undefined> {
+    const { tourer, options } = this;
+    const traveller: Traveller = new Traveller(judge, start, {
       tourer,
+      isPatient,
       random: Random.forRun(options.seed, Number(this.earlier !== undefined)),
       maxStates: options.maxStates ?? options.ceiling ?? Infinity,
       detectsGrowth: options.maxStates === undefined,
       rare: options.walks?.rare ?? [],
       asyncTypes: this.asyncTypes,
       whyNoWait: this.waitTest(this.earlier?.mayWait, 'although it always does without a race'),
-      onProgress: () => options.onProgress(countsOf(judge)),
+      onProgress: () =>
+        options.onProgress({ ...countsOf(judge), activity: this.activity(traveller) }),
     });
     this.traveller = traveller;
-    const failed = yield* this.firstFailure(traveller);
-    if (failed === undefined) return yield* this.searchRecorded();
+    const way = yield* this.firstFailure(traveller);
+    if (way === undefined) return undefined;
 
     const counts = countsOf(judge);
-    const shrunk = yield* new Shrinker(traveller, legsOf(failed)).run();
-    const { result, live } = yield* this.searchPath(first, shrunk ?? legsOf(failed));
-    if (result.divergence === undefined)
-      throw new Error('internal: a failed tour has no difference');
-    if (shrunk === undefined)
-      throw unconfirmed(result.divergence, this.driver.pending ?? NOT_DETERMINISTIC);
-    return this.toured({ ...result, ...counts }, live);
+    const shrunk = yield* new Shrinker(traveller, legsOf(way)).run();
+    return { legs: shrunk ?? legsOf(way), isConfirmed: shrunk !== undefined, counts };
+  }
+
+  /** The number of states soon stops growing, and would look like a check that hangs. */
+  private activity({ spent, judge }: Traveller): string {
+    const done = spent.races > 0 ? counted(spent.races, 'race') : counted(spent.legs, 'call');
+    return `${done} in ${counted(judge.atlas.places.size, 'state')}`;
   }
 
   /** @returns the way of the first tour that fails */
@@ -236,6 +269,6 @@ export class TourStage {
 const NOT_DETERMINISTIC =
   'the system is not deterministic, or keeps state from earlier systems; make all state anew in `create`';
 
-function countsOf({ atlas, steps }: Judge): Parameters<TourOptions['onProgress']>[0] {
+function countsOf({ atlas, steps }: Judge): Counts {
   return { states: atlas.places.size, transitions: steps };
 }

@@ -4,33 +4,28 @@ import { getOrCompute, groupBy } from '../../../support/index.ts';
 import type { Waiting } from '../../compare/waiting.ts';
 import { type Action, isFailure } from '../contract.ts';
 import { MAX_DEPTH, tooDeep } from '../model/merge.ts';
-import { callsOf, isCompletion, PHASE } from '../scheduler/moves.ts';
-import { type Leg, type Link, legsOf, type Offer, type Place, type Way } from './atlas.ts';
+import { isCompletion, PHASE } from '../scheduler/moves.ts';
+import { Agenda, type Round, type Spent } from './agenda.ts';
+import {
+  callsIn,
+  type Leg,
+  type Link,
+  legsOf,
+  movesOf,
+  type Offer,
+  type Place,
+  type Way,
+} from './atlas.ts';
 import { Conflicts } from './conflicts.ts';
 import type { Job } from './jobs.ts';
 import type { Judge } from './judge.ts';
 import { decided, repeated, type Schedule } from './schedules.ts';
 import { type Terrain, Tour } from './tour.ts';
 
-/** Some jobs in every place, and what may be spent on them. */
-export interface Round<J extends Job> {
-  /** All jobs of a place that the round may want, in the order in which to try them. */
-  jobsAt(place: Place): readonly J[];
-  /** Once this is false for a job, it must stay false. */
-  wants(job: J): boolean;
-  /** Called before each attempt. */
-  onAttempt?(job: J): void;
-  /** The totals at which the round ends. */
-  readonly until: Spent;
-}
-
-export interface Spent {
-  readonly moves: number;
-  readonly systems: number;
-}
-
 export interface TravelOptions extends Pick<Terrain, 'tourer' | 'whyNoWait'> {
   readonly random: Random;
+  /** True to wait longer for real I/O. */
+  readonly isPatient: boolean;
   /** The tours end once they have found more states of the specification than this. */
   readonly maxStates: number;
   readonly detectsGrowth: boolean;
@@ -92,9 +87,8 @@ export class Traveller implements Terrain {
   onLeg(way: Way): void {
     const { spent, options } = this;
     const { leg } = way;
-    const calls = leg.flatMap(({ action }) => (isCompletion(action) ? [] : callsOf(action)));
     spent.moves += leg.length;
-    spent.races += Number(calls.length > 1);
+    spent.races += Number(callsIn(movesOf(leg)).length > 1);
     this.hasScheduled ||= leg.some(({ action }) => isCompletion(action));
     const [first] = leg;
     if (first !== undefined && (first.isAsync || leg.length > 1))
@@ -112,7 +106,10 @@ export class Traveller implements Terrain {
    * Runs one tour on a new system.
    * @throws Unfinished if that system starts in another state than the first one
    */
-  *tour(travel: (tour: Tour) => Waiting<void>, isPatient: boolean = false): Waiting<Tour> {
+  *tour(
+    travel: (tour: Tour) => Waiting<void>,
+    isPatient: boolean = this.options.isPatient,
+  ): Waiting<Tour> {
     const { tourer, judge } = this;
     let hasFailed = true;
     try {
@@ -274,45 +271,5 @@ export class Traveller implements Terrain {
     }, offers);
     const byType = groupBy(options, ({ action }) => action.type);
     return random.pick(random.pick([...byType.values()]) ?? [])?.action;
-  }
-}
-
-export function movesOf(leg: Leg): readonly Action[] {
-  return leg.map(({ action }) => action);
-}
-
-/** The jobs that are left in one round. */
-class Agenda<J extends Job> {
-  readonly round: Round<J>;
-  attempts = 0;
-  /** For each place, its jobs with the next one last, and the number of offers that they cover. */
-  private readonly lists: Map<Place, { readonly jobs: J[]; readonly offers: number }> = new Map();
-
-  constructor(round: Round<J>) {
-    this.round = round;
-  }
-
-  anyJob(places: Iterable<Place>): J | undefined {
-    for (const place of places) {
-      const job = this.jobAt(place);
-      if (job !== undefined) return job;
-    }
-    return undefined;
-  }
-
-  /** @param possible if given, the job must need only these offers */
-  jobAt(place: Place, possible?: readonly Offer[]): J | undefined {
-    const { round, lists } = this;
-    const offers = place.offers.size;
-    if (lists.get(place)?.offers !== offers)
-      lists.set(place, { jobs: round.jobsAt(place).toReversed(), offers });
-    const jobs = lists.get(place)?.jobs ?? [];
-    const isWanted = (job: J | undefined): boolean =>
-      job !== undefined && job.isMissed !== true && round.wants(job);
-    while (jobs.length > 0 && !isWanted(jobs.at(-1))) jobs.pop();
-
-    if (possible === undefined || possible.length === offers) return jobs.at(-1);
-    const isPossible = (offer: Offer | undefined): boolean => !offer || possible.includes(offer);
-    return jobs.findLast((job) => isWanted(job) && job.offers.every(isPossible));
   }
 }
