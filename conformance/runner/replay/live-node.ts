@@ -29,6 +29,7 @@ import {
   type ReplayResult,
   summary,
 } from './index.ts';
+import { replayRace } from './race-node.ts';
 
 /**
  * A trace does not name its hidden steps, so each one multiplies the paths to run. Races have many
@@ -66,7 +67,11 @@ export class LiveReplayer {
     if (races !== undefined && description.startsWith(IN_A_RACE))
       return this.other('races', races).run(trace);
     try {
-      return await finished(this.attempts(trace));
+      const { program, binding, root } = this;
+      const hasMoves = trace.trace.moves !== undefined && binding.live.overlap !== undefined;
+      return await finished(
+        hasMoves ? replayRace(program, binding, root, trace) : this.attempts(trace),
+      );
     } catch (error) {
       this.merged = undefined;
       if (!(error instanceof Unfinished)) throw error;

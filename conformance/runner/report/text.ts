@@ -362,14 +362,15 @@ function valueText(heap: Heap, value: number | undefined): string {
  * divergence, because a replay compares all successors in every state.
  */
 export function divergenceTrace(variables: readonly string[], divergence: Divergence): ItfTrace {
-  const { kind, path, spec, code, step, message } = divergence;
+  const { kind, path, spec, code, step, message, moves } = divergence;
   const isSingleStep = kind !== 'not-a-stutter' && kind !== 'no-sequence';
   const values = kind === 'initial' ? initialState(spec, code) : spec[0];
   const last =
     isSingleStep && values !== undefined
       ? [{ action: step?.action, label: step?.label, values }]
       : [];
-  return pathTrace(variables, [...path, ...last], message);
+  const trace = pathTrace(variables, [...path, ...last], message);
+  return moves === undefined ? trace : { ...trace, moves: JSON.stringify(moves) };
 }
 
 /** Returns an initial state that only one side has. */

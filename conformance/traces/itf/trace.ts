@@ -45,6 +45,8 @@ export interface ItfTrace {
   readonly loop: number | undefined;
   /** A description of the trace, stored in `#meta.description`. */
   readonly description: string | undefined;
+  /** For a race that `conform` has found, the scheduler's moves, stored in `#meta.moves`. */
+  readonly moves?: string | undefined;
 }
 
 export interface ReadOptions {
@@ -136,6 +138,7 @@ export function openItfTrace(
   const loop = decodeLoop(source, heads.get('loop'), found.length);
   const meta = heads.get('#meta');
   const description = member(meta, 'description');
+  const moves = member(meta, 'moves');
   const types = typesOf(meta);
   const decode: OpenItf['decode'] = (heap, { modelValues, variables, texts }) => {
     const context: StateContext = {
@@ -155,6 +158,7 @@ export function openItfTrace(
         states: found.map((state, i) => decodeState(context, state, i, wanted)),
         loop,
         description: description?.kind === 'string' ? description.value : undefined,
+        ...(moves?.kind === 'string' && { moves: moves.value }),
       };
     } catch (error) {
       heap.sp = mark;
@@ -463,8 +467,7 @@ function writtenAction(
  */
 export function writeItfTrace(trace: ItfTrace, heap: Heap): string {
   const format = { format: 'ITF', 'format-description': FORMAT_URL };
-  const meta =
-    trace.description === undefined ? format : { ...format, description: trace.description };
+  const meta = { ...format, description: trace.description, moves: trace.moves };
   const lines = [
     `  "#meta": ${JSON.stringify(meta)}`,
     `  "vars": ${JSON.stringify(trace.vars)}`,

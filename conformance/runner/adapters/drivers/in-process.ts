@@ -299,11 +299,13 @@ export class InProcess implements Driver, Tourer {
   /**
    * If an action moves the time, then the specification describes the timers, and the scheduler
    * must leave them alone. A few random walks find that out before the search. If they miss the
-   * action, `world.advance` later fails with advice, so a miss cannot cause a pass.
+   * action, `world.advance` later fails with advice, so a miss cannot cause a pass. Races must know
+   * that action too, because it does not count as one of their calls.
    */
   *probe(node?: string): Waiting<void> {
     const { scheduling, seen } = this;
-    if (this.isProbed || !scheduling.isVirtual || !scheduling.firesTimers) return;
+    const { isVirtual, firesTimers, overlap } = scheduling;
+    if (this.isProbed || !isVirtual || (!firesTimers && overlap === undefined)) return;
     this.isProbed = true;
     this.scheduling = { ...scheduling, overlap: undefined, firesTimers: false };
     // Nodes have clocks of their own, and their timeouts are actions.
@@ -317,7 +319,7 @@ export class InProcess implements Driver, Tourer {
       }
     }
     this.seen.waiting.clear();
-    this.scheduling = { ...scheduling, firesTimers: seen.ticks.size === 0 };
+    this.scheduling = { ...scheduling, firesTimers: firesTimers && seen.ticks.size === 0 };
   }
 
   private *wander(random: Random): Waiting<void> {

@@ -37,6 +37,7 @@ import { LiveModel } from '../model/model.ts';
 import { MAY_WAIT } from '../scheduler/stuck.ts';
 import { type Leg, legsOf, movesOf, type Place, type Way } from './atlas.ts';
 import { Judge } from './judge.ts';
+import { repeatRaces } from './repeat.ts';
 import { RACE_SHARE, type RaceCoverage, RaceRounds, tourSingleCalls } from './rounds.ts';
 import { Shrinker } from './shrink.ts';
 import { Halt, Traveller } from './traveller.ts';
@@ -46,6 +47,8 @@ export interface TourOptions {
   readonly seed: number;
   /** If set, these random tours replace all others. */
   readonly walks: BoundModel['walks'];
+  /** If set, only the tour with these legs runs, with all schedules of its races. */
+  readonly repeats?: readonly (readonly Action[])[];
   /** The user's limit on states, which replaces the budget for races. */
   readonly maxStates: number | undefined;
   /** A limit on states that the user has not chosen. */
@@ -142,7 +145,9 @@ export class TourStage {
       throw new Error('internal: a failed tour has no difference');
     if (!failed.isConfirmed)
       throw unconfirmed(result.divergence, this.driver.pending ?? NOT_DETERMINISTIC);
-    return this.toured({ ...result, ...failed.counts }, live);
+    const moves = this.binding.live.overlap !== undefined && { moves: failed.legs.map(movesOf) };
+    const divergence = { ...result.divergence, ...moves };
+    return this.toured({ ...result, ...failed.counts, divergence }, live);
   }
 
   /** Runs the tours, and shrinks the first one that fails. */
@@ -198,9 +203,10 @@ export class TourStage {
   }
 
   private *travel(traveller: Traveller): Waiting<void> {
-    const { walks, maxStates } = this.options;
+    const { walks, maxStates, repeats } = this.options;
     const isOfRaces = this.binding.live.overlap !== undefined;
-    if (walks !== undefined)
+    if (repeats !== undefined) yield* repeatRaces(traveller, repeats);
+    else if (walks !== undefined)
       for (let left = walks.count; left > 0; left--)
         yield* traveller.wander(walks.depth, isOfRaces ? RACE_SHARE : 0);
     else if (isOfRaces) {
@@ -212,12 +218,13 @@ export class TourStage {
     } else yield* tourSingleCalls(traveller);
   }
 
-  /** With `act`, any call may wait. And walks may have missed the action that ends a wait. */
+  /** With `act`, any call may wait. And a few tours may have missed the action that ends a wait. */
   private waitTest(
     mayWait: ReadonlySet<string> | undefined,
     why: string,
   ): (call: Action) => string | undefined {
-    const isTested = this.binding.live.handlers !== undefined && this.options.walks === undefined;
+    const { walks, repeats } = this.options;
+    const isTested = this.binding.live.handlers !== undefined && (walks ?? repeats) === undefined;
     return (call) =>
       isTested && mayWait?.has(call.type) === false
         ? `${this.recorded.actionText(call)} does not return, ${why}. ${MAY_WAIT}`

@@ -167,7 +167,8 @@ export class Traveller implements Terrain {
     return this.spent.moves >= moves;
   }
 
-  private *checked(travel: (tour: Tour) => Waiting<void>): Waiting<void> {
+  /** Runs one tour. @throws Halt if it fails */
+  *checked(travel: (tour: Tour) => Waiting<void>): Waiting<void> {
     const tour = yield* this.tour(travel);
     if (tour.end === 'wrong') throw new Halt(tour.way);
     if (this.judge.atlas.places.size > this.options.maxStates) throw new Halt();
@@ -186,7 +187,9 @@ export class Traveller implements Terrain {
       const job = agenda.jobAt(tour.place, tour.offers);
       if (job !== undefined) {
         limit = Math.min(limit, this.spent.legs + TOUR_LENGTH);
-        yield* this.attempt(tour, job, agenda);
+        agenda.attempts += 1;
+        agenda.round.onAttempt?.(job);
+        yield* this.attempt(tour, job);
         continue;
       }
 
@@ -205,9 +208,7 @@ export class Traveller implements Terrain {
     yield* this.randomLegs(tour, LAST_CALLS, 0);
   }
 
-  private *attempt<J extends Job>(tour: Tour, job: J, agenda: Agenda<J>): Waiting<void> {
-    agenda.attempts += 1;
-    agenda.round.onAttempt?.(job);
+  *attempt(tour: Tour, job: Job): Waiting<void> {
     const leg = yield* tour.take(job.schedule());
     const passesTime = (move: Action): boolean => move[PHASE] === 'fire' || tour.isTick(move);
     const hasTime = leg.some(

@@ -75,7 +75,7 @@ test.each(SEEDS)(
   async (seed) => {
     const { divergence } = await orders(false, seed);
     expect(divergence?.message).toMatch(/Refund\((.)\) and Refund\(\1\) leave a state/);
-    expect(divergence?.path.filter((step) => step.includes('starts'))).toHaveLength(4);
+    expect(divergence?.path.filter((step) => step?.includes('starts'))).toHaveLength(4);
   },
 );
 
@@ -119,7 +119,7 @@ test.each(SEEDS)('a lock may expire between two calls (seed %i)', async (seed) =
     );
   };
   expect(
-    (await seat(false)).divergence?.path.filter((step) => step.startsWith('Tick')),
+    (await seat(false)).divergence?.path.filter((step) => step?.startsWith('Tick')),
   ).toHaveLength(2);
   expect([(await seat(true)).verdict, (await seat(false, 1)).verdict]).toEqual([
     'identical',

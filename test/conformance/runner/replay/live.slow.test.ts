@@ -134,6 +134,29 @@ test('fixed code passes the trace that exposed its race', async () => {
   expect(await modelOf('replay', 'atomic.mjs', 'lost.itf.json')).toMatchObject({ code: 0 });
 });
 
+test('the trace of a race is replayed by its moves, and by a search if it has none', async () => {
+  await modelOf('conform', 'race.mjs', '--trace-out', 'moves.itf.json');
+  const written = JSON.parse(folder.read('moves.itf.json'));
+  const withMoves = (moves: string | undefined) => {
+    folder.write({
+      'edited.itf.json': JSON.stringify({ ...written, '#meta': { ...written['#meta'], moves } }),
+    });
+    return folder.run(['replay', 'race.mjs', 'edited.itf.json', '--workers', '1']);
+  };
+  const [[pair]] = JSON.parse(written['#meta'].moves);
+  const [a, b] = pair['#pair'];
+  const returns = { type: 'Deposit', '#pending': 0, '#phase': 'return' };
+
+  expect(await withMoves(undefined)).toMatchObject({ code: 20 });
+  // These moves alone do not show the race, as after a change of the code.
+  expect(await withMoves(JSON.stringify([[a, returns, returns, b]]))).toMatchObject({ code: 20 });
+  expect(await withMoves('[[{"type":"Withdraw"}]]')).toMatchObject({ code: 21 });
+  expect(await withMoves('[[1')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('damaged'),
+  });
+});
+
 test('replaying a trace of two deposits finds a lost update by also running the deposits concurrently', async () => {
   const file = trace('deposits.json', [{ balance: 0 }, { balance: 1 }, { balance: 2 }]);
   expect(await modelOf('replay', 'atomic.mjs', file)).toMatchObject({ code: 0, transitions: 2 });
