@@ -223,7 +223,8 @@ module.exports = {
   options: {
     doNotFollow: { path: 'node_modules' },
     // These are users' projects, whose packages are not installed here.
-    exclude: '^(conformance/bindings/other-rafts|scripts/bench/libraries|test/conformance/applications/shop)/',
+    exclude:
+      '^(conformance/bindings/other-rafts|scripts/bench/libraries|test/conformance/applications/shop)/',
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
     enhancedResolveOptions: {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Shop } from './support.ts';
 
 const shop = new Shop();
-beforeAll(() => shop.install('better-sqlite3', '@electric-sql/pglite'), 900_000);
+beforeAll(() => shop.install('better-sqlite3', '@electric-sql/pglite'));
 afterAll(() => shop.remove());
 
 it.each(['sqlite', 'pglite', 'http'])('the shop on %s passes, and fails with a race', (name) => {

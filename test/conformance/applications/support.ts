@@ -5,7 +5,9 @@ import { join } from 'node:path';
 import { packageRoot } from '../../../conformance/runner/project/folder.ts';
 import { Folder } from '../cli/support.ts';
 
-/** They are no dependencies of the project, because one of them is compiled when it is installed. */
+/**
+ * They are no dependencies of the project, because one of them is compiled when it is installed.
+ */
 const VERSIONS = { 'better-sqlite3': '12.11.1', '@electric-sql/pglite': '0.6.4', pg: '8.23.1' };
 
 export class Shop extends Folder {

@@ -161,6 +161,14 @@ export interface Move {
   readonly isLost?: true;
 }
 
+interface Unexplained {
+  readonly to: Local;
+  readonly sent: readonly Message[];
+  readonly allowed: readonly Run[];
+  /** True for an action of the code that the specification does not define. */
+  readonly isOwn: boolean;
+}
+
 /** The actions of this many states run at once, which saves round trips to a child process. */
 const BATCH = 128;
 
@@ -621,12 +629,19 @@ export class LiveModel implements Running<number, Edge> {
       this.noteLimits(edge, run, allowed.length);
       return this.arrive(from, edge, to, sent, run);
     }
+    return this.unexplained(from, edge, { to, sent, allowed, isOwn });
+  }
+
+  /** The move that lets the runner report an edge whose result the specification does not allow. */
+  private unexplained(from: Global, edge: Edge, { to, sent, allowed, isOwn }: Unexplained): Move {
+    const stay: Run = { steps: NO_STEPS, state: from.state };
     // The runner reports this refusal when it finds that only the specification takes the step.
     // Another choice or action could hide that.
     const isAlone =
       !(CHOICES in edge.action) &&
       edge.from.own?.every(({ action }) => this.steps.isPlain(action)) === true;
-    if (this.description.relation === 'identical' && isAlone && fits(stay))
+    const isRefusal = this.variables.describes(from.state, from.state, to, sent);
+    if (this.description.relation === 'identical' && isAlone && isRefusal)
       return { ...this.arrive(from, edge, to, sent, stay), allowed };
     const nearest = this.nearest(
       this.hasResult ? this.runsFrom(from, edge, undefined) : allowed,

@@ -120,7 +120,9 @@ export function socketActivity(): string {
   return `${socketsOpened} ${bytes}`;
 }
 
-/** The runner's own standard streams and channels are sockets too, but it has not connected them. */
+/**
+ * The runner's own standard streams and channels are sockets too, but it has not connected them.
+ */
 function isConnection(owner: object): boolean {
   const isPipe = Reflect.get(owner, '_handle')?.constructor?.name === 'Pipe';
   return owner instanceof Socket && Reflect.get(owner, '_handle') && !(isPipe && 'fd' in owner);

@@ -20,7 +20,9 @@ export function callsIn(moves: readonly Action[]): readonly Action[] {
   return moves.flatMap((move) => (isCompletion(move) ? [] : callsOf(move).flatMap((x) => x ?? [])));
 }
 
-/** The moves and the calls of a leg, where calls that overlap count for more than calls in a row. */
+/**
+ * The moves and the calls of a leg, where calls that overlap count for more than calls in a row.
+ */
 export function costOf(leg: Leg): number {
   return leg.length + 3 * callsIn(movesOf(leg)).length ** 2;
 }

@@ -1,4 +1,6 @@
-/** A shop behind a server on the loopback interface. Its store is wrapped, and its requests real. */
+/**
+ * A shop behind a server on the loopback interface. Its store is wrapped, and its requests real.
+ */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { liveBinding } from 'lockstep-consensus/live';

@@ -80,11 +80,9 @@ test.each(SEEDS)(
 );
 
 test('the same seed gives the same tours, and the verdict counts the conflicts', async () => {
-  const [first, again, other] = [
-    await orders(true, 1),
-    await orders(true, 1),
-    await orders(true, 2),
-  ];
+  const first = await orders(true, 1);
+  const again = await orders(true, 1);
+  const other = await orders(true, 2);
   expect(first.claim).toMatch(/^TESTED No difference in 216 states.* of [\d,]+ conflicting pairs/);
   expect(again.result.live).toEqual(first.result.live);
   expect(other.result.live?.races).not.toEqual(first.result.live?.races);
