@@ -3,6 +3,17 @@
  * Each log is ordered, and the only order between logs is that a message is sent before it is
  * received. An action touches only its own process's variables and the messages, so every
  * interleaving with this order allows the same steps. docs/adr/0017 has the argument.
+ *
+ * The search therefore never goes back. Each process takes its turns until one receives a message
+ * that nobody has sent yet, and then the next process goes on. If all of them wait, some turn needs
+ * a message that no log sends. A wrong turn also blocks those who wait for it, so further turns are
+ * then tried to find the process at fault.
+ *
+ * Invariant: the steps so far are a behaviour of the specification, and `network` has what they
+ * have sent. If several steps match a line, only the first is followed. That may reject a right
+ * log, but cannot accept a wrong one.
+ *
+ * Tests: test/conformance/runner/validate/planted.slow.test.ts.
  */
 
 import { TlaError, unpackValues, ValuePacker } from '../../checker/index.ts';

@@ -3,6 +3,17 @@
  * state, and not only in those that a search reaches. Far runs come first, because their
  * differences come with a run. The comparison is the same as in a search, but it mostly covers only
  * a part of a state's steps.
+ *
+ * 1. A far run takes many steps of the code alone, which is cheap. Its most unusual steps are then
+ *    compared, and so is its last state, because a fault may be why the run has ended.
+ * 2. Generated states reach what no run would. Nothing shows that they are reachable, so a
+ *    difference there is reported as one that may be unreachable.
+ *
+ * A difference is shrunk before it is reported. The specification may be undefined in a state. In a
+ * run, an earlier wrong step is the likely cause, so the whole run is compared.
+ *
+ * Invariant: a pass means that every compared step agrees, and that every chosen state could be
+ * compared, unless the caller has set `mayGoOn`. It is never a proof.
  */
 import type { Tagged } from '../../../src/core/index.ts';
 import { formatLoc, type Program, Random, usageError } from '../../checker/index.ts';

@@ -4,6 +4,15 @@
  * The new version takes the check that `conform` gives it, which yields its limits and its first
  * difference from the specification. Then the graphs of the two versions are compared. No graph is
  * needed as long as the changed functions return what they did before (calls.ts).
+ *
+ * So a review takes the first of these ways that gives an answer:
+ *
+ * 1. The new version is checked alone, while its changed functions are compared with the old ones.
+ *    This way is given up at the first call in which they differ, or at a difference.
+ * 2. Both graphs are explored and compared (graphs-node.ts). If the specification has changed, its
+ *    properties are also checked apart, because it may now have states that the code never reaches.
+ * 3. If the old version cannot run, the new one is checked alone. Only a difference is an answer
+ *    then, because a pass would say nothing about what has changed.
  */
 
 import {
