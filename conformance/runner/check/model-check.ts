@@ -195,7 +195,8 @@ class ModelCheck {
     const options = {
       walks,
       seed,
-      maxStates: maxStates ?? ceiling,
+      // Walks end by themselves, and so does the search of what they have recorded.
+      maxStates: this.walks === undefined ? (maxStates ?? ceiling) : undefined,
       isShipped,
       onProgress: this.onProgress,
       onWarning: (text: string) => this.observers.onWarning?.(text),

@@ -10,12 +10,12 @@
  * code has got the previous result.
  */
 import { EventEmitter } from 'node:events';
-import { Stream } from 'node:stream';
 import { types } from 'node:util';
 import { getOrCompute } from '../../../support/index.ts';
 import { typedAs } from '../../compare/cast.ts';
-import { isNative } from '../keys/key.ts';
+import { isHandle, isOpaque, isPlainPromise, isPublic, methodsOf } from './handles.ts';
 import type { Interceptor } from './interceptor.ts';
+import { wrapperTargets } from './targets.ts';
 import { callText } from './value-text.ts';
 
 /** Fields are followed this deep, as in `{ connection: { users: { find } } }`. */
@@ -27,8 +27,8 @@ export class Handed {
   private readonly scheduler: Interceptor;
   /** For each object that has been looked at, whether it has methods. */
   private readonly known: WeakMap<object, boolean> = new WeakMap();
-  /** A function always gets the same wrapper, so that a target can remove a listener. */
-  private readonly functions: WeakMap<object, object> = new WeakMap();
+  /** Functions and proxies cannot be changed in place. Each always gets the same wrapper. */
+  private readonly proxies: WeakMap<object, object> = new WeakMap();
   private readonly callbacks: WeakMap<object, Callback> = new WeakMap();
   private readonly restorers: (() => void)[] = [];
 
@@ -39,10 +39,13 @@ export class Handed {
   /** Returns what the code is to get in place of a value. That is mostly the value itself. */
   wrap(name: string, x: unknown): unknown {
     if (this.scheduler.settings.overlap === undefined) return x;
-    if (typeof x === 'function')
-      return types.isAsyncFunction(x)
-        ? getOrCompute(this.functions, x, () => this.method(name, x))
-        : x;
+    if (typeof x !== 'function' && (typeof x !== 'object' || x === null)) return x;
+    if (wrapperTargets.has(x)) return x;
+    if (typeof x === 'function') return getOrCompute(this.proxies, x, () => this.method(name, x));
+    if (types.isProxy(x))
+      return getOrCompute(this.proxies, x, () =>
+        this.own(new Proxy(x, { get: this.fieldsOf(name) })),
+      );
     const own = isFrozenClient(x) ? { ...x } : x;
     this.replaceMethods(name, own, 1);
     return own;
@@ -71,11 +74,10 @@ export class Handed {
     for (const restore of this.restorers.splice(0)) restore();
   }
 
-  /** @returns true if the value has methods */
-  private replaceMethods(name: string, x: unknown, depth: number): boolean {
-    if (typeof x !== 'object' || x === null || isOpaque(x)) return false;
-    const known = this.known.get(x);
-    if (known !== undefined) return known;
+  private replaceMethods(name: string, x: unknown, depth: number): void {
+    if (typeof x !== 'object' || x === null || isOpaque(x) || this.known.has(x)) return;
+    if (wrapperTargets.has(x) || this.proxies.get(x) === x) return;
+    if (types.isProxy(x)) return void this.scheduler.seen.unheld.add(shortened(name));
 
     const methods = methodsOf(x);
     this.known.set(x, methods.size > 0);
@@ -87,7 +89,6 @@ export class Handed {
         if (isPublic(field) && !isInternal)
           this.replaceMethods(`${name}.${field}`, value, depth + 1);
       }
-    return methods.size > 0;
   }
 
   private replace(x: object, field: string, name: string, method: object): void {
@@ -115,15 +116,37 @@ export class Handed {
       const perform = (): unknown => {
         const given = isOfCode ? this.callbacksIn(name, args) : args;
         const value: unknown = Reflect.apply(typedAs<() => unknown>(method), self, given);
-        if (types.isPromise(value)) return this.resultOf(name, value);
-        const hasMethods = this.replaceMethods(`${name}()`, value, 1);
+        if (isPlainPromise(value)) return this.resultOf(name, value);
+        const handed = this.wrap(`${name}()`, value);
         const hasResult = value !== undefined || args.some((x) => typeof x === 'function');
-        if (isOfCode && hasResult && !hasMethods) scheduler.seen.unheld.add(name);
-        return value;
+        if (isOfCode && hasResult && !this.isWrapped(handed)) scheduler.seen.unheld.add(name);
+        return handed;
       };
       return scheduler.holdResult(() => callText(name, args), perform);
     };
-    return new Proxy(method, { apply });
+    return this.own(new Proxy(method, { apply, get: this.fieldsOf(name) }));
+  }
+
+  /** Wraps the fields of a function or a proxy as they are read. */
+  private fieldsOf(name: string): (x: object, field: string | symbol) => unknown {
+    return (x, field) => {
+      const value: unknown = Reflect.get(x, field);
+      // A proxy must give the real value of a field that cannot change.
+      const isFixed = Object.getOwnPropertyDescriptor(x, field)?.writable === false;
+      const isOwn = typeof field === 'string' && isPublic(field) && !(field in Function.prototype);
+      if (isFixed || !isOwn || field === 'prototype') return value;
+      if (field === 'then' && typeof value === 'function') return this.then(name, value.bind(x));
+      return this.wrap(`${name}.${field}`, value);
+    };
+  }
+
+  private own(wrapper: object): object {
+    this.proxies.set(wrapper, wrapper);
+    return wrapper;
+  }
+
+  private isWrapped(x: unknown): boolean {
+    return typeof x === 'object' && x !== null ? (this.known.get(x) ?? isHandle(x)) : isHandle(x);
   }
 
   private async resultOf(name: string, promise: Promise<unknown>): Promise<unknown> {
@@ -161,37 +184,7 @@ function shortened(name: string): string {
   return name.length > MAX_NAME ? `...${name.slice(-MAX_NAME)}` : name;
 }
 
-/** By convention, other fields are private, or classes. */
-function isPublic(field: string): boolean {
-  return !/^[_A-Z]|^constructor$/.test(field);
-}
-
-function isOpaque(x: object): boolean {
-  return (
-    ArrayBuffer.isView(x) || x instanceof Stream || types.isPromise(x) || types.isNativeError(x)
-  );
-}
-
 function isFrozenClient(x: unknown): x is object {
   if (typeof x !== 'object' || x === null || !Object.isFrozen(x)) return false;
   return Object.getPrototypeOf(x) === Object.prototype && methodsOf(x).size > 0;
-}
-
-/** The public methods, except for those of built-in classes. */
-function methodsOf(x: object): ReadonlyMap<string, object> {
-  const methods = new Map<string, object>();
-  const hidden = new Set<string>();
-  for (let at = x; at !== null && !isBuiltIn(at); at = Object.getPrototypeOf(at))
-    for (const field of Object.getOwnPropertyNames(at)) {
-      const value: unknown = Object.getOwnPropertyDescriptor(at, field)?.value;
-      if (typeof value === 'function' && isPublic(field) && !hidden.has(field))
-        methods.set(field, value);
-      hidden.add(field);
-    }
-  return methods;
-}
-
-function isBuiltIn(prototype: object): boolean {
-  const maker: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
-  return maker === EventEmitter || (typeof maker === 'function' && isNative(maker));
 }

@@ -16,7 +16,6 @@
  * have returned.
  */
 import type { AsyncLocalStorage } from 'node:async_hooks';
-import { types } from 'node:util';
 import { TlaError } from '../../../checker/index.ts';
 import { grouped, messageOf, truncate } from '../../../support/index.ts';
 import { isNotWritten } from '../../compare/binding.ts';
@@ -28,6 +27,7 @@ import { isPromise } from '../pending-work/waiter.ts';
 import { Clock, type Timer } from '../time/clock.ts';
 import type { ActionText } from '../values/action-text.ts';
 import { toJson } from '../values/to-json.ts';
+import { isPlainPromise } from './handles.ts';
 import { type Awaited, type Context, Held, HeldCalls } from './held-calls.ts';
 import type { Interceptor } from './interceptor.ts';
 import { callsOf, PENDING, PHASE } from './moves.ts';
@@ -102,8 +102,10 @@ export class Scheduler implements Interceptor, Mover {
   /** With `returns`, the result of the last call that had one. */
   result: Json | undefined;
   move: Move = { started: [] };
-  private readonly context: AsyncLocalStorage<Context>;
   readonly seen: Seen;
+  /** Outside of moves, as in `create` and `read`, wrapped calls run at once. */
+  isInMove = false;
+  private readonly context: AsyncLocalStorage<Context>;
   private readonly tasks: Tasks;
   private readonly held: HeldCalls;
   private readonly ioWait: Patience;
@@ -119,7 +121,6 @@ export class Scheduler implements Interceptor, Mover {
   private isTimeRead = false;
   /** The id of the last timer that was set before the current group. */
   private lastTimerBefore = 0;
-  isInMove = false;
   private failure: { readonly error: unknown } | undefined;
 
   /**
@@ -396,7 +397,7 @@ export class Scheduler implements Interceptor, Mover {
     const task = this.context.getStore()?.task;
     const call = new Held(text(), () => made, task, this.clock.isAdvancing);
     const made: unknown = this.context.run({ task, parent: call }, perform);
-    if (!types.isPromise(made)) return made;
+    if (!isPlainPromise(made)) return made;
 
     this.seen.hasWrappedCalls = true;
     this.held.add(call);

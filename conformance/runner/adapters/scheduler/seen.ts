@@ -33,9 +33,11 @@ export class Seen {
   /** Whether the code has made a wrapped call in a move, and whether one of them has failed. */
   hasWrappedCalls = false;
   hasFailedCall = false;
-  /** The wrapped methods that have returned no promise, and those whose result was ever used. */
+  /** The wrapped methods that have returned no promise, and those whose result has ever reached the code. */
   readonly synchronous: Set<string> = new Set();
-  readonly used: Set<string> = new Set();
+  readonly awaited: Set<string> = new Set();
+  /** The wrapped methods whose result the code has used as a handle, without awaiting it. */
+  readonly usedAtOnce: Set<string> = new Set();
   /** The methods of handed objects that gave the code a result, but could not be held. */
   readonly unheld: Set<string> = new Set();
   /** See `Patience`. */
@@ -77,6 +79,8 @@ export class Seen {
         `a timer of ${longestLeft} ms, ${IDLE_TIMER}`,
       usesTimers && !isTimeFrozen && lateness === undefined && 'late timers (`lateTimers`)',
       this.hasWrappedCalls && !this.hasFailedCall && NO_FAILURES,
+      this.usedAtOnce.size > 0 &&
+        `a delay of ${someOf(this.usedAtOnce)}, whose result the code uses without \`await\``,
       this.unheld.size > 0 &&
         `other calls right before ${someOf(this.unheld)}, because only methods that return a promise are held there`,
       heldBack.size > 0 &&
@@ -95,7 +99,7 @@ export class Seen {
 
   /** Tells the reader of a difference what Lockstep has done to the code. */
   notes({ isVirtual, firesTimers }: Scheduling): readonly string[] {
-    const unused = new Set([...this.synchronous].filter((name) => !this.used.has(name)));
+    const unused = new Set([...this.synchronous].filter((name) => !this.awaited.has(name)));
     return [
       isVirtual &&
         firesTimers &&

@@ -2,7 +2,7 @@
  * The wrappers of `world.wrap`, which pass each call of a function or method to the scheduler.
  *
  * The target's own methods always become async, because fakes are usually written as synchronous
- * functions. If the code uses such a result without awaiting it, the call runs at once
+ * functions. If the code uses a handle without awaiting it, the call runs at once
  * (unawaited.ts). Whatever a call hands to the code is wrapped in turn (handed.ts).
  */
 import { types } from 'node:util';
@@ -10,8 +10,10 @@ import { once } from '../../../support/index.ts';
 import { typedAs } from '../../compare/cast.ts';
 import { isPromise } from '../pending-work/waiter.ts';
 import { Handed } from './handed.ts';
+import { isBuilder, isHandle } from './handles.ts';
 import type { Interceptor } from './interceptor.ts';
-import { usableAtOnce } from './unawaited.ts';
+import { wrapperTargets } from './targets.ts';
+import { asArgument, usableAtOnce } from './unawaited.ts';
 import { callText } from './value-text.ts';
 
 /**
@@ -33,9 +35,6 @@ export interface WrapOptions {
   readonly sync?: readonly string[] | undefined;
 }
 
-/** The target of each wrapper, which stands for it in a key. */
-export const wrapperTargets: WeakMap<object, object> = new WeakMap();
-
 type Outcome = { readonly value: unknown } | { readonly error: unknown };
 
 /** Makes the wrappers of one system. */
@@ -56,7 +55,7 @@ export class Wrappers {
       const call = (...args: unknown[]): unknown =>
         isSync
           ? this.handed.wrap(`${name}()`, Reflect.apply(x, self, args))
-          : this.call(name, args, x, self);
+          : this.call(name, args.map(asArgument), x, self);
       return this.proxy(name, x, options, call);
     }
     if (typeof x !== 'object' || x === null) return x;
@@ -127,22 +126,21 @@ export class Wrappers {
     if (types.isAsyncFunction(target)) return promise;
 
     return usableAtOnce(promise, {
-      onUse: () => seen.used.add(name),
-      result: () => {
+      onAwait: () => seen.awaited.add(name),
+      handle: () => {
         const outcome = held === undefined ? run() : scheduler.inside(held, run);
         if ('error' in outcome) throw outcome.error;
-        return types.isPromise(outcome.value) ? undefined : handed.wrap(`${name}()`, outcome.value);
+        return isHandle(outcome.value)
+          ? typedAs(handed.wrap(`${name}()`, outcome.value))
+          : undefined;
       },
       release: (value) => {
+        seen.awaited.add(name);
+        if (isInMove) seen.usedAtOnce.add(name);
         if (held === undefined) return;
         scheduler.release(held);
         if (!isBuilder(value)) held.resolve(value);
       },
     });
   }
-}
-
-/** True for an object that begins its work only when it is awaited. */
-function isBuilder(x: unknown): boolean {
-  return isPromise(x) && !types.isPromise(x);
 }

@@ -157,7 +157,7 @@ export class TourStage {
       tourer,
       isPatient,
       random: Random.forRun(options.seed, Number(this.earlier !== undefined)),
-      maxStates: options.maxStates ?? options.ceiling ?? Infinity,
+      maxStates: (options.walks ? undefined : (options.maxStates ?? options.ceiling)) ?? Infinity,
       detectsGrowth: options.maxStates === undefined,
       rare: options.walks?.rare ?? [],
       asyncTypes: this.asyncTypes,

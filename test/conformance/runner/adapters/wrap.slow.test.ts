@@ -91,6 +91,33 @@ const WAYS: Record<string, (client: Client, world: World, use: Use) => () => unk
       await use(db.table());
     };
   },
+  'a proxy'(client, { wrap }, use) {
+    const proxy = new Proxy(
+      {},
+      { get: (_, name) => Reflect.get(client, name)?.bind(client) },
+    ) as Client;
+    const pool = wrap('pool', { connect: async () => proxy });
+    return async () => use(await pool.connect());
+  },
+  'a function that returns lazy promises'(client, { wrap }, use) {
+    class Lazy<T> extends Promise<T> {
+      run = (): Promise<T> => Promise.reject(new Error('not set'));
+      override then<A, B>(...ends: Parameters<Promise<T>['then']>): Promise<A | B> {
+        return this.run().then(...ends) as Promise<A | B>;
+      }
+    }
+    const sql = <T>(run: () => Promise<T>): Promise<T> =>
+      Object.assign(new Lazy<T>(() => {}), { run });
+    const db = wrap('db', { begin: (work: (given: typeof sql) => Promise<void>) => work(sql) });
+    return () =>
+      db.begin((given) =>
+        use({
+          get: () => given(() => client.get()),
+          set: (x) => given(() => client.set(x)),
+          decrement: () => given(() => client.decrement()),
+        }),
+      );
+  },
   'a query builder'(client, { wrap }, use) {
     const query = <T>(run: () => Promise<T>) => {
       const builder = { where: () => builder, then: (end: (x: T) => void) => void run().then(end) };
@@ -143,6 +170,15 @@ test('a report points to the option for a synchronous method whose result is onl
   });
   expect(direct.details).toMatch(/never awaits db.isClosed.*option `sync`/s);
   expect((await guarded(['isClosed'])).claim).toMatch(/^TESTED/);
+});
+
+test('a synchronous fake does not hide a missing await', async () => {
+  const { verdict } = await selling((client, { wrap }) => {
+    const real = { row: () => ({ isListed: true }), decrement: () => client.decrement() };
+    const db: typeof real = wrap('db', real);
+    return async () => void (db.row().isListed && (await db.decrement()));
+  });
+  expect(verdict).toBe('divergent');
 });
 
 test('a wrapped client keeps its class, its overloads and its type parameters', () => {
