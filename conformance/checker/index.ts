@@ -240,6 +240,7 @@ export {
   K_SEQ,
   K_SET,
   K_STR,
+  NONE,
   type Permutation,
 } from './values/heap.ts';
 export { isPlainName, selectorText } from './values/paths.ts';

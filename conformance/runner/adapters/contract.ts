@@ -154,6 +154,8 @@ export interface Tourer {
   readonly ticks: ReadonlySet<string>;
   /** Makes those random calls. */
   probe(): Waiting<void>;
+  /** Repeats the first of them, and finds one that returned then, but now fails or waits. */
+  firstNewFailure(): Waiting<Action | undefined>;
   /**
    * Replaces the kept system with a new one.
    * @param isPatient true to wait longer for real I/O

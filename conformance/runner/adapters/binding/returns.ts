@@ -1,5 +1,5 @@
 /** The option `returns`, which treats the result of a call as a variable. */
-import { TlaError } from '../../../checker/index.ts';
+import { NONE, TlaError } from '../../../checker/index.ts';
 import { type Fields, isFields, type Json } from '../contract.ts';
 import type { ResultTest, State } from '../model/steps.ts';
 import type { Values } from '../values/values.ts';
@@ -54,13 +54,14 @@ export function resultTest({ variable }: Returns, position: number, values: Valu
   const fields = variable.split('.').slice(1);
   const valueIn = (state: State): number =>
     fields.reduce(
-      (whole, name) => (whole >= 0 && heap.isFn(whole) ? heap.applyOr(whole, heap.str(name)) : -1),
-      state[position] ?? -1,
+      (whole, name) =>
+        whole !== NONE && heap.isFn(whole) ? heap.applyOr(whole, heap.str(name)) : NONE,
+      state[position] ?? NONE,
     );
   return ({ result, keepsResult }, before, after) => {
     const value = valueIn(after);
     return result === undefined
       ? keepsResult !== true || value === valueIn(before)
-      : value >= 0 && values.fits(result, value);
+      : value !== NONE && values.fits(result, value);
   };
 }

@@ -99,6 +99,8 @@ export class InProcess implements Driver, Tourer {
   private readonly seen: Seen = new Seen();
   private readonly paths: Prefix = {};
   private isProbed = false;
+  /** The first calls of the probe, all of which have returned. */
+  private readonly firstCalls: Action[] = [];
   private scheduling: Scheduling;
   private readonly waiter: Waiter;
   private readonly context: AsyncLocalStorage<Context> = new AsyncLocalStorage();
@@ -307,14 +309,16 @@ export class InProcess implements Driver, Tourer {
     const { isVirtual, firesTimers, overlap } = scheduling;
     if (this.isProbed || !isVirtual || (!firesTimers && overlap === undefined)) return;
     this.isProbed = true;
-    this.scheduling = { ...scheduling, overlap: undefined, firesTimers: false };
+    this.scheduling = whileProbing(scheduling);
     // Nodes have clocks of their own, and their timeouts are actions.
     if (node !== undefined) return;
     for (let walk = 0; walk < PROBE.walks && seen.ticks.size === 0; walk++) {
       try {
-        yield* this.withTeardown(this.wander(Random.forRun(1, walk)));
+        yield* this.withTeardown(
+          this.wander(Random.forRun(1, walk), walk === 0 ? this.firstCalls : []),
+        );
       } catch (error) {
-        // The search reports an error with its shortest path.
+        // The check reports an error with its shortest path.
         if (error instanceof Stuck) break;
       }
     }
@@ -322,14 +326,39 @@ export class InProcess implements Driver, Tourer {
     this.scheduling = { ...scheduling, firesTimers: firesTimers && seen.ticks.size === 0 };
   }
 
-  private *wander(random: Random): Waiting<void> {
+  /** @param returned receives the calls, up to the first one that does not return */
+  private *wander(random: Random, returned: Action[]): Waiting<void> {
     const instance = yield* this.replay(undefined, []);
     for (let step = 0; step < PROBE.steps && this.seen.ticks.size === 0; step++) {
       // The type is drawn first, because a tick has no parameters and may be one among hundreds of
       // actions.
       const byType = groupBy(this.listed(instance) ?? this.setting.actions, ({ type }) => type);
       const action = random.pick(random.pick([...byType.values()]) ?? []);
-      if (action !== undefined) yield* this.step(instance, action);
+      if (action === undefined) return;
+      const { waits = [] } = yield* this.step(instance, action);
+      if (waits.length === 0 && returned.length === step) returned.push(action);
+    }
+  }
+
+  *firstNewFailure(): Waiting<Action | undefined> {
+    const { scheduling, firstCalls } = this;
+    if (firstCalls.length === 0) return undefined;
+    this.scheduling = whileProbing(scheduling);
+    let current: Action | undefined;
+    try {
+      const instance = yield* this.replay(undefined, [], { isPatient: true, isKeyless: true });
+      for (const call of firstCalls) {
+        current = call;
+        const { waits = [] } = yield* this.step(instance, call);
+        if (waits.length > 0) return call;
+      }
+      return undefined;
+    } catch (error) {
+      if (error instanceof TlaError) throw error;
+      return current;
+    } finally {
+      yield* this.release(true);
+      this.scheduling = scheduling;
     }
   }
 
@@ -673,6 +702,10 @@ export class InProcess implements Driver, Tourer {
  */
 function isStuck({ seen }: Tried): boolean {
   return isFailure(seen) && seen.cause instanceof Stuck;
+}
+
+function whileProbing(scheduling: Scheduling): Scheduling {
+  return { ...scheduling, overlap: undefined, firesTimers: false };
 }
 
 function choicesOf(action: Action): readonly number[] {

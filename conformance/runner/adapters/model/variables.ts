@@ -2,7 +2,7 @@
  * Relates what `read` returns to the specification's variables, for a whole system or for nodes and
  * a network.
  */
-import { constantValue, type Model, setOf, TlaError } from '../../../checker/index.ts';
+import { constantValue, type Model, NONE, setOf, TlaError } from '../../../checker/index.ts';
 import { suggestion } from '../../compare/misfit.ts';
 import { type Returns, resultVariable } from '../binding/returns.ts';
 import type { Fields, Observation } from '../contract.ts';
@@ -155,8 +155,8 @@ export class Variables {
     return this.positions.map((position) => {
       const whole = state[position] ?? -1;
       if (key === undefined) return whole;
-      const part = heap.isFn(whole) ? heap.applyOr(whole, key) : -1;
-      if (part >= 0) return part;
+      const part = heap.isFn(whole) ? heap.applyOr(whole, key) : NONE;
+      if (part !== NONE) return part;
       throw new TlaError(
         'config',
         `\`read\` returns ${this.names[position]} for one node, but that variable has no entry for ${this.nodes[node]}`,

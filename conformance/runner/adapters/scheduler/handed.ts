@@ -24,6 +24,8 @@ const MAX_DEPTH = 3;
 const MAX_NAME = 60;
 
 export class Handed {
+  /** The targets of `world.wrap`. */
+  readonly targets: WeakSet<object> = new WeakSet();
   private readonly scheduler: Interceptor;
   /** For each object that has been looked at, whether it has methods. */
   private readonly known: WeakMap<object, boolean> = new WeakMap();
@@ -84,8 +86,10 @@ export class Handed {
     for (const [field, method] of methods) this.replace(x, field, `${name}.${field}`, method);
     if (depth < MAX_DEPTH)
       for (const [field, { value }] of Object.entries(Object.getOwnPropertyDescriptors(x))) {
-        // The emitters inside a client are its own machinery.
-        const isInternal = x instanceof EventEmitter && value instanceof EventEmitter;
+        // The emitters inside a client are its own machinery, and so is a link back to the target.
+        const isInternal =
+          (x instanceof EventEmitter && value instanceof EventEmitter) ||
+          (methods.size > 0 && this.targets.has(value));
         if (isPublic(field) && !isInternal)
           this.replaceMethods(`${name}.${field}`, value, depth + 1);
       }

@@ -42,6 +42,8 @@ export class Held implements Awaited {
    */
   readonly pausesClock: boolean;
   madeIn?: string;
+  /** Calls with the same queue run and return in their order. */
+  queue: object | undefined;
   /** True once a report would have shown its arguments. */
   isShown = false;
   isRunning = false;
@@ -111,8 +113,12 @@ export class HeldCalls {
   /** The calls that a move may resume. Waiting for the same call again would only cost time. */
   get resumable(): readonly Held[] {
     const { parked } = this;
-    const hopeful = parked.filter((call) => !call.hasJustWaited);
-    return hopeful.length > 0 ? hopeful : parked;
+    const first = parked.filter(
+      (call) =>
+        call.queue === undefined || call === parked.find(({ queue }) => queue === call.queue),
+    );
+    const hopeful = first.filter((call) => !call.hasJustWaited);
+    return hopeful.length > 0 ? hopeful : first;
   }
 
   /** Call this when code has run, which may free a blocked call. */

@@ -15,8 +15,11 @@ export interface Interceptor {
    * @returns false if the move has made so many that it fails
    */
   admit(text: () => string): boolean;
-  /** @returns undefined if the call is to run at once */
-  hold(text: () => string, perform: () => unknown): Held | undefined;
+  /**
+   * @param queue calls with the same queue keep their order
+   * @returns undefined if the call is to run at once
+   */
+  hold(text: () => string, perform: () => unknown, queue?: object): Held | undefined;
   /**
    * Runs a call at once. If it returns a promise, the code gets the result only in a later move.
    */

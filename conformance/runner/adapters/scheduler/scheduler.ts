@@ -385,9 +385,10 @@ export class Scheduler implements Interceptor, Mover {
     return false;
   }
 
-  hold(text: () => string, perform: () => unknown): Held | undefined {
+  hold(text: () => string, perform: () => unknown, queue?: object): Held | undefined {
     if (!this.holdsCalls) return undefined;
     const call = new Held(text(), perform, this.context.getStore()?.task, this.clock.isAdvancing);
+    call.queue = queue;
     this.held.add(call);
     return call;
   }
@@ -614,8 +615,8 @@ export class Scheduler implements Interceptor, Mover {
 
   /** Lets code go on that polls with `setImmediate`, because the move would otherwise never end. */
   unblock(): void {
-    const at = this.held.all.findIndex((call) => !call.isRunning);
-    if (at >= 0) void this.complete(at, true);
+    const call = this.held.resumable.find(({ isRunning }) => !isRunning);
+    if (call !== undefined) void this.complete(this.held.all.indexOf(call), true);
     else if (this.awaitsTimer) this.fireTimer();
   }
 

@@ -33,7 +33,10 @@ export class Seen {
   /** Whether the code has made a wrapped call in a move, and whether one of them has failed. */
   hasWrappedCalls = false;
   hasFailedCall = false;
-  /** The wrapped methods that have returned no promise, and those whose result has ever reached the code. */
+  /**
+   * The wrapped methods that have returned no promise, and those whose result has ever reached the
+   * code.
+   */
   readonly synchronous: Set<string> = new Set();
   readonly awaited: Set<string> = new Set();
   /** The wrapped methods whose result the code has used as a handle, without awaiting it. */

@@ -123,7 +123,7 @@ export class Surroundings {
       node,
       wrap: (name, target, options = {}) => {
         requireControl('wrap');
-        return typedAs(this.wrappers.wrap(name, target, options));
+        return typedAs(this.wrappers.wrap(name, target, { ...options }));
       },
       sleep: (milliseconds) => {
         requireControl('sleep');

@@ -33,6 +33,15 @@ export type Awaitable<T> = T extends (...args: infer P) => infer R
 export interface WrapOptions {
   /** The names of the methods that stay synchronous, such as `['escape', 'on']`. */
   readonly sync?: readonly string[] | undefined;
+  /** True if calls run in the order in which they are made, as on a single connection. */
+  readonly ordered?: boolean | undefined;
+}
+
+interface Callee {
+  readonly target: object;
+  readonly self: unknown;
+  /** The same object for all methods of one `world.wrap`. */
+  readonly options: WrapOptions;
 }
 
 type Outcome = { readonly value: unknown } | { readonly error: unknown };
@@ -55,7 +64,7 @@ export class Wrappers {
       const call = (...args: unknown[]): unknown =>
         isSync
           ? this.handed.wrap(`${name}()`, Reflect.apply(x, self, args))
-          : this.call(name, args.map(asArgument), x, self);
+          : this.call(name, args.map(asArgument), { target: x, self, options });
       return this.proxy(name, x, options, call);
     }
     if (typeof x !== 'object' || x === null) return x;
@@ -84,10 +93,11 @@ export class Wrappers {
       getPrototypeOf: () => Object.getPrototypeOf(target),
     });
     wrapperTargets.set(wrapper, target);
+    this.handed.targets.add(target);
     return wrapper;
   }
 
-  private call(name: string, args: readonly unknown[], target: object, self: unknown): unknown {
+  private call(name: string, args: readonly unknown[], { target, self, options }: Callee): unknown {
     const { scheduler, handed } = this;
     const { seen } = scheduler;
     // The call may run early, if the code uses its result at once.
@@ -115,7 +125,7 @@ export class Wrappers {
 
     const text = (): string => callText(name, args);
     if (!scheduler.admit(text)) return new Promise(() => {});
-    const held = scheduler.hold(text, perform);
+    const held = scheduler.hold(text, perform, options.ordered ? options : undefined);
     if (held === undefined) {
       // Awaiting a query builder would run its query before the code has finished it.
       const outcome = run();

@@ -14,6 +14,8 @@ export interface Job {
    * @param hasTime true if time could have passed in it
    */
   learn(leg: Leg, hasTime: boolean): void;
+  /** True if an attempt must be the first thing that a tour does after entering the place. */
+  readonly needsArrival?: boolean;
   /** Set if its place could not be reached again with these calls on offer. */
   isMissed?: true;
 }
@@ -59,6 +61,7 @@ const MAX_PAUSE = 40;
  */
 export class Race implements Job {
   readonly offers: readonly [Offer, Offer?];
+  readonly needsArrival: boolean;
   isMissed?: true;
   attempts = 0;
   randomAttempts = 0;
@@ -68,8 +71,9 @@ export class Race implements Job {
   private decisions: Decisions | undefined;
   private readonly random: Random;
 
-  constructor(offers: readonly [Offer, Offer?], random: Random) {
+  constructor(offers: readonly [Offer, Offer?], random: Random, needsArrival: boolean = false) {
     this.offers = offers;
+    this.needsArrival = needsArrival;
     this.random = random;
   }
 

@@ -17,10 +17,17 @@ const RANDOM_LEGS = { perStep: 2, least: 1500, most: 20_000 } as const;
 export const RACE_SHARE = 0.4;
 
 /** The moves for each round of races. */
-const MOVES = { calls: 2000, kinds: 8000, conflicts: 8000, others: 1500, random: 3000 } as const;
+const MOVES = {
+  calls: 2000,
+  kinds: 7000,
+  arrivals: 4000,
+  conflicts: 7000,
+  others: 1500,
+  random: 3000,
+} as const;
 /** Random schedules end early if each needs a new system, which may be slow to create. */
 const SYSTEMS_FOR_RANDOM_SCHEDULES = 100;
-const RACING_LEGS = 600;
+const RACING_LEGS = 1000;
 /** The random schedules of each race, after each pass over all races. */
 const QUOTAS: readonly number[] = [2, 8, 32, 128];
 /** This many races of each kind come before all others. */
@@ -107,7 +114,8 @@ export class RaceRounds {
       wants: isNew,
       until: options.triesAllCalls ? UNLIMITED : limit(MOVES.calls),
     });
-    yield* this.coverKinds(limit(MOVES.kinds));
+    const ofKinds = yield* this.coverKinds(limit(MOVES.kinds));
+    yield* this.coverOnArrival(ofKinds, limit(MOVES.arrivals));
     const until = limit(MOVES.conflicts);
     const jobsAt = (place: Place): readonly Race[] => this.shuffled(this.likelyAt(place));
     yield* traveller.cover({ jobsAt, wants: isNew, until });
@@ -134,8 +142,11 @@ export class RaceRounds {
     };
   }
 
-  /** A kind is a pair of actions, without their arguments and their state. */
-  private *coverKinds(until: Spent): Waiting<void> {
+  /**
+   * A kind is a pair of actions, without their arguments and their state.
+   * @returns the races that it has chosen
+   */
+  private *coverKinds(until: Spent): Waiting<ReadonlySet<Race>> {
     const chosen = new Map<string | undefined, Set<Race>>();
     const alike = (race: Race): Set<Race> =>
       getOrCompute(chosen, this.kinds.get(race), () => new Set());
@@ -144,6 +155,26 @@ export class RaceRounds {
       wants: (race) =>
         !race.isInterrupted && (alike(race).has(race) || alike(race).size < OF_EACH_KIND),
       onAttempt: (race) => void alike(race).add(race),
+      until,
+    });
+    return new Set([...chosen.values()].flatMap((races) => [...races]));
+  }
+
+  /**
+   * Earlier attempts in a place leave hidden state behind, such as a warm cache, with which a call
+   * takes another path. So these races are tried again right after the place has been entered.
+   */
+  private *coverOnArrival(chosen: ReadonlySet<Race>, until: Spent): Waiting<void> {
+    const { random } = this.traveller.options;
+    const twins = new Map<Race, Race>();
+    const twinOf = (race: Race): Race =>
+      getOrCompute(twins, race, () => new Race(race.offers, random, true));
+    yield* this.traveller.cover({
+      jobsAt: (place) =>
+        this.racesAt(place)
+          .conflicts.filter((race) => chosen.has(race))
+          .map(twinOf),
+      wants: (race) => !race.isInterrupted,
       until,
     });
   }

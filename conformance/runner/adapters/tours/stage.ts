@@ -32,7 +32,7 @@ import {
   type Observation,
   type Tourer,
 } from '../contract.ts';
-import type { Edge } from '../model/graph.ts';
+import { type Edge, Unfinished } from '../model/graph.ts';
 import { LiveModel } from '../model/model.ts';
 import { MAY_WAIT } from '../scheduler/stuck.ts';
 import { type Leg, legsOf, movesOf, type Place, type Way } from './atlas.ts';
@@ -171,7 +171,22 @@ export class TourStage {
 
     const counts = countsOf(judge);
     const shrunk = yield* new Shrinker(traveller, legsOf(way)).run();
+    if (shrunk !== undefined) yield* this.requireIndependentSystems();
     return { legs: shrunk ?? legsOf(way), isConfirmed: shrunk !== undefined, counts };
+  }
+
+  /**
+   * If earlier systems have used up something that all share, any call fails, and a tour shrinks to
+   * one that is right by itself.
+   * @throws Unfinished
+   */
+  private *requireIndependentSystems(): Waiting<void> {
+    const call = yield* this.tourer.firstNewFailure();
+    if (call === undefined) return;
+    throw new Unfinished(
+      `${this.recorded.actionText(call)} returned on the first system, but no longer does after the same calls`,
+      'The systems share something that the code has changed or used up. If it does not release the connections of a pool, make that pool in `create` to see where',
+    );
   }
 
   /** The number of states soon stops growing, and would look like a check that hangs. */

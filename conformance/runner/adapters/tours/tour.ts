@@ -11,7 +11,7 @@ import {
 } from '../contract.ts';
 import { isCompletion } from '../scheduler/moves.ts';
 import { NEVER_RETURNS } from '../scheduler/stuck.ts';
-import { type Leg, type Offer, Place, type Way } from './atlas.ts';
+import { callsIn, type Leg, movesOf, type Offer, Place, type Way } from './atlas.ts';
 import type { Judge } from './judge.ts';
 import { nextTurn, type Schedule, type View } from './schedules.ts';
 
@@ -34,6 +34,8 @@ export class Tour implements View {
   /** What is possible there now. */
   offers: readonly Offer[] = [];
   way: Way | undefined;
+  /** True if the system is new, or if its last leg was a single call from another place. */
+  hasJustArrived = true;
   /** Set once the tour cannot go on. */
   end: 'wrong' | 'outside' | undefined;
   moves: readonly Action[] = [];
@@ -73,6 +75,7 @@ export class Tour implements View {
     } while (this.isBusy && this.end === undefined);
 
     if (leg.length === 0) return leg;
+    this.hasJustArrived = from !== this.place && callsIn(movesOf(leg)).length < 2;
     if (this.end === undefined) judge.atlas.link(from, this.place, leg);
     if (this.end !== 'wrong') this.terrain.onLeg(way);
     return leg;

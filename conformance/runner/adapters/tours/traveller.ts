@@ -148,7 +148,8 @@ export class Traveller implements Terrain {
       const hasWorked = agenda.attempts > attempts;
       if (isStalled && !hasWorked) {
         job.isMissed = true;
-        this.missed += 1;
+        // A place may be in reach only by a race, and its races are then tried in other rounds.
+        if (!job.needsArrival) this.missed += 1;
       }
       isStalled = !isStalled && !hasWorked;
     }
@@ -178,6 +179,8 @@ export class Traveller implements Terrain {
     yield* this.repeat(tour, way.map(movesOf));
     // The places whose jobs are not on offer in this tour, and the links that have led elsewhere.
     const avoided = new Set<Place | Link>();
+    // The links by which it has left a place since its last job. It may come back only by a race.
+    const left = new Set<Link>();
     let limit = Infinity;
     while (
       tour.end === undefined &&
@@ -185,8 +188,13 @@ export class Traveller implements Terrain {
       !this.hasSpent(agenda.round.until)
     ) {
       const job = agenda.jobAt(tour.place, tour.offers);
+      if (job?.needsArrival && !tour.hasJustArrived) {
+        if (!(yield* this.leave(tour, left))) break;
+        continue;
+      }
       if (job !== undefined) {
         limit = Math.min(limit, this.spent.legs + TOUR_LENGTH);
+        left.clear();
         agenda.attempts += 1;
         agenda.round.onAttempt?.(job);
         yield* this.attempt(tour, job);
@@ -216,6 +224,39 @@ export class Traveller implements Terrain {
     );
     job.learn(leg, hasTime);
     if (tour.end === 'outside' && job.offers[1] === undefined) job.offers[0].isExit = true;
+    if (job.offers[1] !== undefined) yield* this.lookForDamage(tour, job);
+  }
+
+  /**
+   * A race may spoil a cache, which only a read shows, and which the next write repairs. So those
+   * of its calls that now change nothing are made again, or else one other such call.
+   */
+  private *lookForDamage(tour: Tour, { offers }: Job): Waiting<void> {
+    // Without `returns`, such a call mostly shows nothing.
+    if (this.judge.live.description.returns === undefined) return;
+    const isRead = ({ action }: Offer): boolean => !this.conflicts.hasEffect(tour.place, action);
+    const reads = tour.offers.filter(isRead);
+    const own = reads.filter(({ key }) => offers.some((offer) => offer?.key === key));
+    const calls = own.length > 0 ? own : [this.options.random.pick(reads) ?? []].flat();
+    yield* this.repeat(
+      tour,
+      calls.map(({ action }) => [action]),
+    );
+  }
+
+  /**
+   * Takes a call to another place, from which the tour can come back.
+   * @returns false if there is none
+   */
+  private *leave(tour: Tour, left: Set<Link>): Waiting<boolean> {
+    const { place } = tour;
+    const link = this.options.random.pick(
+      [...place.links.values()].filter((one) => !left.has(one)),
+    );
+    if (link === undefined) return false;
+    left.add(link);
+    yield* this.follow(tour, [link]);
+    return true;
   }
 
   /** @returns the link that has led elsewhere, if any */

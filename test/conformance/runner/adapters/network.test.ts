@@ -5,7 +5,7 @@ import {
   type World,
 } from '../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
-import { check, project } from './support.ts';
+import { check, module, project } from './support.ts';
 
 const folder = project();
 
@@ -147,3 +147,25 @@ test.each<[object, string]>([
     await expect(check(folder, { ...ballot(), ...more })).rejects.toThrow(message);
   },
 );
+
+test("a node's variable may be a negative number", async () => {
+  folder.write(
+    module(
+      'Signs',
+      `CONSTANT Node
+VARIABLES x, msgs
+Init == x = [i \\in Node |-> -1] /\\ msgs = {}
+Lower(i) == x[i] = -1 /\\ x' = [x EXCEPT ![i] = -2] /\\ UNCHANGED msgs
+Next == \\E i \\in Node : Lower(i)`,
+      'Node = {n1, n2}',
+    ),
+  );
+  const { verdict } = await check(folder, {
+    spec: 'Signs.tla',
+    network: { nodes: 'Node', variable: 'msgs' },
+    create: () => ({ x: -1 }),
+    act: (s) => void Object.assign(s, { x: -2 }),
+    read: (s) => s,
+  });
+  expect(verdict).toBe('identical');
+});

@@ -23,6 +23,10 @@ Next == \\E o \\in Order : Proceed(o) \\/ Refund(o)`,
   ...module('Stock', "VARIABLE x\nInit == x = 2\nSell == x > 0 /\\ x' = x - 1\nNext == Sell"),
   ...module('Long', "VARIABLE x\nInit == x = 0\nAdd == x < 250 /\\ x' = x + 1\nNext == Add"),
   ...module('Ring', "VARIABLE x\nInit == x = 0\nAdd == x' = (x + 1) % 5\nNext == Add"),
+  ...module(
+    'Register',
+    "VARIABLES x, last\nInit == x = 0 /\\ last = 0\nGet == last' = x /\\ UNCHANGED x\nPut(v) == x' = v /\\ last' = -1\nNext == Get \\/ \\E v \\in 0..2 : Put(v)",
+  ),
   'Low.cfg': 'INIT Init NEXT Next INVARIANT Low',
   'Low.tla': '---- MODULE Low ----\nEXTENDS Ring\nLow == x < 3\n====',
 });
@@ -123,6 +127,59 @@ test.each(SEEDS)('a lock may expire between two calls (seed %i)', async (seed) =
     'identical',
     'identical',
   ]);
+});
+
+test.each(SEEDS)('a cache that a race leaves stale is found (seed %i)', async (seed) => {
+  function create(_: unknown, { wrap }: World) {
+    const row: { x: number; cached?: number | undefined } = { x: 0 };
+    const db = wrap('db', { get: () => row.x, set: (x: number) => set(row, x) });
+    const cache = wrap('cache', {
+      get: () => row.cached,
+      set: (cached?: number) => void Object.assign(row, { cached }),
+    });
+    return { row, db, cache };
+  }
+  const { divergence } = await check<ReturnType<typeof create>>(
+    folder,
+    {
+      spec: 'Register.tla',
+      returns: { variable: 'last', initial: 0 },
+      create,
+      handlers: {
+        async Get({ db, cache }) {
+          const cached = await cache.get();
+          if (cached !== undefined) return cached;
+          const x = await db.get();
+          await cache.set(x);
+          return x;
+        },
+        async Put({ db, cache }, { v }) {
+          await db.set(Number(v));
+          await cache.set(undefined);
+          return -1;
+        },
+      },
+      read: ({ row }) => cell.read(row),
+    },
+    withSeed(seed),
+  );
+  expect(divergence?.message).toMatch(/Get returns \d, which no serial order gives/);
+});
+
+test('a pool that earlier systems have drained does not blame the first call', async () => {
+  let connections = 8;
+  const { claim } = await check(folder, {
+    ...cell,
+    spec: 'Ring.tla',
+    handlers: {
+      async Add(s) {
+        if (connections === 0) throw new Error('no connection');
+        if (s.x === 3) connections -= 1;
+        set(s, (s.x + 1) % 5);
+      },
+    },
+  });
+  expect(claim).toMatch(/^INCOMPLETE .* Add returned on the first system/);
 });
 
 test('generated code fails exactly if another call can run between its read and its write', async () => {

@@ -172,6 +172,24 @@ test('a report points to the option for a synchronous method whose result is onl
   expect((await guarded(['isClosed'])).claim).toMatch(/^TESTED/);
 });
 
+test('the calls of an ordered target keep their order, and still race', async () => {
+  const pipelined = (ordered: boolean) =>
+    selling((client, { wrap }) => {
+      const db = wrap('db', { set: (x: number) => client.set(x) }, { ordered });
+      let left = 2;
+      return () => Promise.all([db.set(9), db.set(Math.max(0, --left))]);
+    });
+  expect([(await pipelined(true)).verdict, (await pipelined(false)).verdict]).toEqual([
+    'identical',
+    'divergent',
+  ]);
+  const lost = await selling((client, { wrap }) => {
+    const db = wrap('db', client, { ordered: true });
+    return () => racy(db);
+  });
+  expect(lost.verdict).toBe('divergent');
+});
+
 test('a synchronous fake does not hide a missing await', async () => {
   const { verdict } = await selling((client, { wrap }) => {
     const real = { row: () => ({ isListed: true }), decrement: () => client.decrement() };
