@@ -13,7 +13,7 @@ import { EventEmitter } from 'node:events';
 import { types } from 'node:util';
 import { getOrCompute } from '../../../support/index.ts';
 import { typedAs } from '../../compare/cast.ts';
-import { isHandle, isOpaque, isPlainPromise, isPublic, methodsOf } from './handles.ts';
+import { isBuilder, isHandle, isOpaque, isPlainPromise, isPublic, methodsOf } from './handles.ts';
 import type { Interceptor } from './interceptor.ts';
 import { wrapperTargets } from './targets.ts';
 import { callText } from './value-text.ts';
@@ -121,7 +121,7 @@ export class Handed {
         const given = isOfCode ? this.callbacksIn(name, args) : args;
         const value: unknown = Reflect.apply(typedAs<() => unknown>(method), self, given);
         if (isPlainPromise(value)) return this.resultOf(name, value);
-        const handed = this.wrap(`${name}()`, value);
+        const handed = this.wrap(isBuilder(value) ? callText(name, args) : `${name}()`, value);
         const hasResult = value !== undefined || args.some((x) => typeof x === 'function');
         if (isOfCode && hasResult && !this.isWrapped(handed)) scheduler.seen.unheld.add(name);
         return handed;
@@ -172,7 +172,9 @@ export class Handed {
           name,
           new Promise((...ends) => Reflect.apply(typedAs<() => unknown>(then), self, ends)),
         );
-      return Promise.resolve(this.scheduler.holdResult(() => name, perform)).then(...handlers);
+      return Promise.resolve(this.scheduler.holdResult(() => name, perform, true)).then(
+        ...handlers,
+      );
     };
     return new Proxy(then, { apply });
   }

@@ -22,8 +22,9 @@ export interface Interceptor {
   hold(text: () => string, perform: () => unknown, queue?: object): Held | undefined;
   /**
    * Runs a call at once. If it returns a promise, the code gets the result only in a later move.
+   * @param isWhole true if the wrapped calls that it makes are parts of it, and run at once
    */
-  holdResult(text: () => string, perform: () => unknown): unknown;
+  holdResult(text: () => string, perform: () => unknown, isWhole?: boolean): unknown;
   /** Runs the target of a held call ahead of its move. */
   inside<T>(call: Held, perform: () => T): T;
   /** Forgets a call that has turned out to be synchronous. */

@@ -393,11 +393,13 @@ export class Scheduler implements Interceptor, Mover {
     return call;
   }
 
-  holdResult(text: () => string, perform: () => unknown): unknown {
+  holdResult(text: () => string, perform: () => unknown, isWhole: boolean = false): unknown {
     if (!this.holdsCalls) return perform();
     const task = this.context.getStore()?.task;
     const call = new Held(text(), () => made, task, this.clock.isAdvancing);
-    const made: unknown = this.context.run({ task, parent: call }, perform);
+    const made: unknown = isWhole
+      ? this.inside(call, perform)
+      : this.context.run({ task, parent: call }, perform);
     if (!isPlainPromise(made)) return made;
 
     this.seen.hasWrappedCalls = true;

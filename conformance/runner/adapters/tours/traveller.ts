@@ -115,6 +115,7 @@ export class Traveller implements Terrain {
     try {
       const tour = new Tour(this, this.start, judge.live.sameStart(yield* tourer.open(isPatient)));
       this.spent.systems += 1;
+      this.options.onProgress();
       yield* travel(tour);
       hasFailed = tour.end === 'wrong';
       return tour;
