@@ -4,10 +4,11 @@
  * connection would run within one move, and hide their races.
  *
  * These objects may be a driver's connections, or the user's own entities. So they keep their
- * identity, and only their methods are replaced, until the system is torn down. A method runs at
- * once, and so a synchronous one works as before. If it returns a promise, the scheduler holds the
- * result. That allows the same orders as holding the call, because the call starts only when the
- * code has got the previous result.
+ * identity, and only their methods are replaced, until the system is torn down. A method that is
+ * declared `async` is held. Any other method runs at once, and so a synchronous one works as
+ * before. If it returns a promise, the scheduler holds the result. That allows the same orders as
+ * holding the call if the code awaits it, because it starts only when the code has got the previous
+ * result.
  */
 import { EventEmitter } from 'node:events';
 import { types } from 'node:util';
@@ -27,8 +28,8 @@ export class Handed {
   /** The targets of `world.wrap`. */
   readonly targets: WeakSet<object> = new WeakSet();
   private readonly scheduler: Interceptor;
-  /** For each object that has been looked at, whether it has methods. */
-  private readonly known: WeakMap<object, boolean> = new WeakMap();
+  /** The objects whose methods have been replaced. */
+  private readonly known: WeakSet<object> = new WeakSet();
   /** Functions and proxies cannot be changed in place. Each always gets the same wrapper. */
   private readonly proxies: WeakMap<object, object> = new WeakMap();
   private readonly callbacks: WeakMap<object, Callback> = new WeakMap();
@@ -82,17 +83,18 @@ export class Handed {
     if (types.isProxy(x)) return void this.scheduler.seen.unheld.add(shortened(name));
 
     const methods = methodsOf(x);
-    this.known.set(x, methods.size > 0);
+    // Plain data may gain clients later, so it is looked at each time.
+    if (methods.size > 0) this.known.add(x);
     for (const [field, method] of methods) this.replace(x, field, `${name}.${field}`, method);
-    if (depth < MAX_DEPTH)
-      for (const [field, { value }] of Object.entries(Object.getOwnPropertyDescriptors(x))) {
-        // The emitters inside a client are its own machinery, and so is a link back to the target.
-        const isInternal =
-          (x instanceof EventEmitter && value instanceof EventEmitter) ||
-          (methods.size > 0 && this.targets.has(value));
-        if (isPublic(field) && !isInternal)
-          this.replaceMethods(`${name}.${field}`, value, depth + 1);
-      }
+    if (depth >= MAX_DEPTH) return;
+
+    for (const [field, value] of partsOf(x)) {
+      // The emitters inside a client are its own machinery, and so is a link back to the target.
+      const isInternal =
+        (x instanceof EventEmitter && value instanceof EventEmitter) ||
+        (methods.size > 0 && this.targets.has(typedAs(value)));
+      if (!isInternal) this.replaceMethods(`${name}.${field}`, value, depth + 1);
+    }
   }
 
   private replace(x: object, field: string, name: string, method: object): void {
@@ -123,10 +125,15 @@ export class Handed {
         if (isPlainPromise(value)) return this.resultOf(name, value);
         const handed = this.wrap(isBuilder(value) ? callText(name, args) : `${name}()`, value);
         const hasResult = value !== undefined || args.some((x) => typeof x === 'function');
-        if (isOfCode && hasResult && !this.isWrapped(handed)) scheduler.seen.unheld.add(name);
+        if (isOfCode && hasResult && !isHandle(handed)) scheduler.seen.unheld.add(name);
         return handed;
       };
-      return scheduler.holdResult(() => callText(name, args), perform);
+      const text = (): string => callText(name, args);
+      if (!isOfCode || !types.isAsyncFunction(method)) return scheduler.holdResult(text, perform);
+      if (!scheduler.admit(text)) return new Promise(() => {});
+      // The object may be a connection, so its calls keep their order.
+      const queue = typeof self === 'object' && self !== null ? self : method;
+      return scheduler.hold(text, perform, { queue, isOpen: true })?.promise;
     };
     return this.own(new Proxy(method, { apply, get: this.fieldsOf(name) }));
   }
@@ -147,10 +154,6 @@ export class Handed {
   private own(wrapper: object): object {
     this.proxies.set(wrapper, wrapper);
     return wrapper;
-  }
-
-  private isWrapped(x: unknown): boolean {
-    return typeof x === 'object' && x !== null ? (this.known.get(x) ?? isHandle(x)) : isHandle(x);
   }
 
   private async resultOf(name: string, promise: Promise<unknown>): Promise<unknown> {
@@ -188,6 +191,18 @@ interface Callback {
 
 function shortened(name: string): string {
   return name.length > MAX_NAME ? `...${name.slice(-MAX_NAME)}` : name;
+}
+
+/** The public fields of an object, and the items of a collection. */
+function partsOf(x: object): readonly (readonly [string, unknown])[] {
+  if (types.isMap(x) || types.isSet(x))
+    return [...x.entries()].map(([key, value], i) => [
+      String(typeof key === 'string' ? key : i),
+      value,
+    ]);
+  return Object.entries(Object.getOwnPropertyDescriptors(x)).flatMap(([field, { value }]) =>
+    isPublic(field) ? [[field, value] as const] : [],
+  );
 }
 
 function isFrozenClient(x: unknown): x is object {

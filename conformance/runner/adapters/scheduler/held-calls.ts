@@ -7,7 +7,7 @@
  * waits for it again. That move is offered whether or not the reply has come, because the moves of
  * a race must not depend on the speed of the machine.
  */
-import type { AsyncLocalStorage } from 'node:async_hooks';
+import { type AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import type { Clock } from '../time/clock.ts';
 import type { Task } from './tasks.ts';
 import { valueText } from './value-text.ts';
@@ -44,6 +44,14 @@ export class Held implements Awaited {
   madeIn?: string;
   /** Calls with the same queue run and return in their order. */
   queue: object | undefined;
+  /**
+   * True if it may be the user's own code, so that the wrapped calls that it makes are held too.
+   */
+  isOpen = false;
+  /** True if it has run as soon as the code made it. */
+  hasRunAtOnce = false;
+  /** The caller's async context, in which the code may keep its current transaction. */
+  readonly scope: AsyncResource = new AsyncResource('HeldCall');
   /** True once a report would have shown its arguments. */
   isShown = false;
   isRunning = false;
@@ -158,7 +166,10 @@ export class HeldCalls {
       call.isRunning = true;
       this.noteProgress();
       this.pauseClock();
-      call.result = await this.context.run({ task: call.task, inside: call }, () => call.outcome());
+      const context = { task: call.task, ...(call.isOpen ? { parent: call } : { inside: call }) };
+      call.result = await call.scope.runInAsyncScope(() =>
+        this.context.run(context, () => call.outcome()),
+      );
       call.isRunning = false;
       this.pauseClock();
     }

@@ -3,6 +3,8 @@ import type { Scheduling } from '../contract.ts';
 import type { Held } from './held-calls.ts';
 import type { Seen } from './seen.ts';
 
+export type Holding = Partial<Pick<Held, 'queue' | 'isOpen'>>;
+
 export interface Interceptor {
   readonly settings: Scheduling;
   readonly seen: Seen;
@@ -15,11 +17,10 @@ export interface Interceptor {
    * @returns false if the move has made so many that it fails
    */
   admit(text: () => string): boolean;
-  /**
-   * @param queue calls with the same queue keep their order
-   * @returns undefined if the call is to run at once
-   */
-  hold(text: () => string, perform: () => unknown, queue?: object): Held | undefined;
+  /** @returns undefined if the call is to run at once */
+  hold(text: () => string, perform: () => unknown, how?: Holding): Held | undefined;
+  /** Runs a held call now. Only its result waits for a move. */
+  runNow(call: Held): void;
   /**
    * Runs a call at once. If it returns a promise, the code gets the result only in a later move.
    * @param isWhole true if the wrapped calls that it makes are parts of it, and run at once

@@ -11,6 +11,9 @@ export const PHASE = '#phase';
 /** The field with the two calls that start in one tick. */
 const PAIR = '#pair';
 
+/** The time moves at most this often during one race. */
+export const MAX_TICKS = 3;
+
 /** True for a move that starts no call, but lets a wrapped call or a timer go on. */
 export function isCompletion(move: Action): boolean {
   return PENDING in move;

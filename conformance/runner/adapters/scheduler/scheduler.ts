@@ -29,8 +29,8 @@ import type { ActionText } from '../values/action-text.ts';
 import { toJson } from '../values/to-json.ts';
 import { isPlainPromise } from './handles.ts';
 import { type Awaited, type Context, Held, HeldCalls } from './held-calls.ts';
-import type { Interceptor } from './interceptor.ts';
-import { callsOf, PENDING, PHASE } from './moves.ts';
+import type { Holding, Interceptor } from './interceptor.ts';
+import { callsOf, MAX_TICKS, PENDING, PHASE } from './moves.ts';
 import { Patience } from './patience.ts';
 import type { Seen } from './seen.ts';
 import { NEVER_RETURNS } from './stuck.ts';
@@ -47,7 +47,7 @@ export interface Move {
   /** The promise of `world.advance`, if the move has called it. */
   advanced?: Promise<void>;
   isLate?: true;
-  /** The first call of a handed object that has run in it, and returns in a later move. */
+  /** The first call that has run at once in it, and returns in a later move. */
   ran?: string;
   /** Set if the move has turned out to be impossible. */
   isVoid?: true;
@@ -84,9 +84,6 @@ const MAX_FIRED = 500;
  * could end it.
  */
 const MAX_CALLS_IN_MOVE = 10_000;
-
-/** With a virtual clock, the time moves at most this often during one group. */
-const MAX_TICKS = 3;
 
 /** What the schedulers of one driver share. */
 export interface Shared {
@@ -385,11 +382,10 @@ export class Scheduler implements Interceptor, Mover {
     return false;
   }
 
-  hold(text: () => string, perform: () => unknown, queue?: object): Held | undefined {
+  hold(text: () => string, perform: () => unknown, how: Holding = {}): Held | undefined {
     if (!this.holdsCalls) return undefined;
     const call = new Held(text(), perform, this.context.getStore()?.task, this.clock.isAdvancing);
-    call.queue = queue;
-    this.held.add(call);
+    this.held.add(Object.assign(call, how));
     return call;
   }
 
@@ -404,10 +400,15 @@ export class Scheduler implements Interceptor, Mover {
 
     this.seen.hasWrappedCalls = true;
     this.held.add(call);
+    call.hasRunAtOnce = true;
+    this.runNow(call);
+    return call.promise;
+  }
+
+  runNow(call: Held): void {
     call.isShown = this.move.ran === undefined;
     this.move.ran ??= call.text;
     void this.held.resume(call);
-    return call.promise;
   }
 
   inside<T>(call: Held, perform: () => T): T {
@@ -422,6 +423,7 @@ export class Scheduler implements Interceptor, Mover {
 
   release(call: Held): void {
     this.held.remove(call);
+    if (call.isShown) delete this.move.ran;
   }
 
   caller(): (callback: () => unknown) => unknown {
@@ -456,6 +458,8 @@ export class Scheduler implements Interceptor, Mover {
     };
     const onReturn = (result: string): void => {
       returned = result;
+      if (call.hasRunAtOnce && call.task?.isRunning === false)
+        this.seen.usedAtOnce.add(call.text.replace(/\([^)].*|\(\)$/s, ''));
       task.awaited(`${call.madeIn} ${call.text} ${result}`);
     };
     return this.held.resume(call, returns ? onReturn : undefined);

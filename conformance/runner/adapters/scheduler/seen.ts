@@ -39,7 +39,7 @@ export class Seen {
    */
   readonly synchronous: Set<string> = new Set();
   readonly awaited: Set<string> = new Set();
-  /** The wrapped methods whose result the code has used as a handle, without awaiting it. */
+  /** The wrapped methods that have run at once, and that the code has not awaited. */
   readonly usedAtOnce: Set<string> = new Set();
   /** The methods of handed objects that gave the code a result, but could not be held. */
   readonly unheld: Set<string> = new Set();
@@ -83,7 +83,7 @@ export class Seen {
       usesTimers && !isTimeFrozen && lateness === undefined && 'late timers (`lateTimers`)',
       this.hasWrappedCalls && !this.hasFailedCall && NO_FAILURES,
       this.usedAtOnce.size > 0 &&
-        `a delay of ${someOf(this.usedAtOnce)}, whose result the code uses without \`await\``,
+        `a delay of ${someOf(this.usedAtOnce)}, which the code does not await`,
       this.unheld.size > 0 &&
         `other calls right before ${someOf(this.unheld)}, because only methods that return a promise are held there`,
       heldBack.size > 0 &&

@@ -25,8 +25,9 @@ const calls: WeakMap<object, UnawaitedCall & { used?: object }> = new WeakMap();
 const prototype: object = new Proxy(Object.create(Promise.prototype), {
   get(base, field, promise) {
     const call = calls.get(promise);
-    // Node keeps its own data under symbols.
-    if (call === undefined || typeof field === 'symbol') return Reflect.get(base, field, promise);
+    // Node keeps its own data under other symbols.
+    const isOfNode = typeof field === 'symbol' && field !== Symbol.asyncIterator;
+    if (call === undefined || isOfNode) return Reflect.get(base, field, promise);
     // A handle that can be awaited, such as a query builder, takes the place of the promise.
     if (field in base && !isPromise(call.used)) {
       call.onAwait();

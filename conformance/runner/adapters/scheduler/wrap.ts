@@ -5,6 +5,7 @@
  * functions. If the code uses a handle without awaiting it, the call runs at once
  * (unawaited.ts). Whatever a call hands to the code is wrapped in turn (handed.ts).
  */
+import { EventEmitter } from 'node:events';
 import { types } from 'node:util';
 import { once } from '../../../support/index.ts';
 import { typedAs } from '../../compare/cast.ts';
@@ -33,7 +34,7 @@ export type Awaitable<T> = T extends (...args: infer P) => infer R
 export interface WrapOptions {
   /** The names of the methods that stay synchronous, such as `['escape', 'on']`. */
   readonly sync?: readonly string[] | undefined;
-  /** True if calls run in the order in which they are made, as on a single connection. */
+  /** True if calls run as they are made, as on a single connection. Only their results wait. */
   readonly ordered?: boolean | undefined;
 }
 
@@ -60,7 +61,8 @@ export class Wrappers {
   wrap(name: string, x: unknown, options: WrapOptions, self?: object): unknown {
     const isNested = self !== undefined;
     if (typeof x === 'function') {
-      const isSync = isNested && options.sync?.includes(name.slice(name.lastIndexOf('.') + 1));
+      const isNamed = isNested && options.sync?.includes(name.slice(name.lastIndexOf('.') + 1));
+      const isSync = isNamed || types.isGeneratorFunction(x);
       const call = (...args: unknown[]): unknown =>
         isSync
           ? this.handed.wrap(`${name}()`, Reflect.apply(x, self, args))
@@ -68,7 +70,9 @@ export class Wrappers {
       return this.proxy(name, x, options, call);
     }
     if (typeof x !== 'object' || x === null) return x;
-    if (isNested && Object.prototype.toString.call(x) !== '[object Object]') return x;
+    // An array or a map may have clients in it, or the fake's own data.
+    if (isNested && Object.prototype.toString.call(x) !== '[object Object]')
+      return this.handed.wrap(name, x);
     return this.proxy(name, x, options, {});
   }
 
@@ -125,12 +129,16 @@ export class Wrappers {
 
     const text = (): string => callText(name, args);
     if (!scheduler.admit(text)) return new Promise(() => {});
-    const held = scheduler.hold(text, perform, options.ordered ? options : undefined);
-    if (held === undefined) {
+    const held = scheduler.hold(text, perform, { queue: options.ordered ? options : undefined });
+    // A connection sends each command at once, and so do its handles.
+    if (held === undefined || options.ordered) {
       // Awaiting a query builder would run its query before the code has finished it.
-      const outcome = run();
-      if ('value' in outcome && isBuilder(outcome.value))
+      const outcome = held === undefined ? run() : scheduler.inside(held, run);
+      if ('value' in outcome && isBuilder(outcome.value)) {
+        if (held !== undefined) scheduler.release(held);
         return handed.wrap(`${name}()`, outcome.value);
+      }
+      if (held !== undefined) scheduler.runNow(held);
     }
     const promise = held?.promise ?? perform();
     if (types.isAsyncFunction(target)) return promise;
@@ -140,7 +148,7 @@ export class Wrappers {
       handle: () => {
         const outcome = held === undefined ? run() : scheduler.inside(held, run);
         if ('error' in outcome) throw outcome.error;
-        return isHandle(outcome.value)
+        return isHandle(outcome.value) || outcome.value instanceof EventEmitter
           ? typedAs(handed.wrap(`${name}()`, outcome.value))
           : undefined;
       },

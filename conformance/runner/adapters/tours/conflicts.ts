@@ -1,13 +1,14 @@
 /**
  * Asks the specification which calls are worth racing. Two calls conflict in a state if their order
  * matters, or if both change the same part of a variable. Two deposits are of the second kind: they
- * commute in the specification, but the code may lose one.
+ * commute in the specification, but the code may lose one. Calls also conflict if they will once
+ * some time has passed, as the renewal of a lease and its next holder do.
  */
 import { getOrCompute } from '../../../support/index.ts';
 import type { Action } from '../contract.ts';
 import type { LiveModel } from '../model/model.ts';
 import type { State } from '../model/steps.ts';
-import { isCompletion } from '../scheduler/moves.ts';
+import { isCompletion, MAX_TICKS } from '../scheduler/moves.ts';
 import { keyOf, type Place } from './atlas.ts';
 
 /** What a call does in one state. If the specification has a choice, one result stands for all. */
@@ -27,6 +28,7 @@ const WHOLE = -1;
 export class Conflicts {
   private readonly live: LiveModel;
   private readonly states: Map<string, Known> = new Map();
+  private readonly later: Map<Place, readonly Known[]> = new Map();
   private readonly ofPlace: Map<Place, Known> = new Map();
 
   constructor(live: LiveModel) {
@@ -41,7 +43,31 @@ export class Conflicts {
   between(place: Place, a: Action, b: Action): boolean {
     if (!this.isDefined(a) || !this.isDefined(b))
       return this.hasEffect(place, a) && this.hasEffect(place, b);
-    const start = this.at(place);
+    return this.moments(place).some((start) => this.inState(start, a, b));
+  }
+
+  /** Says when a call has an effect: now, and as time passes. */
+  effectsOverTime(place: Place, call: Action): string {
+    if (!this.isDefined(call)) return '';
+    return this.moments(place)
+      .map((state) => this.effect(state, call).changes.length > 0)
+      .join();
+  }
+
+  /** A place's state, and those after each tick that may pass during a race. */
+  private moments(place: Place): readonly Known[] {
+    return getOrCompute(this.later, place, () => {
+      const { ticks } = this.live.graph.options.driver.tourer ?? {};
+      const tick = [...place.offers.values()].find(({ action }) => ticks?.has(action.type))?.action;
+      const moments = [this.at(place)];
+      if (tick !== undefined && this.isDefined(tick))
+        for (let at = this.at(place); moments.length <= MAX_TICKS; moments.push(at))
+          at = this.effect(at, tick).to;
+      return moments;
+    });
+  }
+
+  private inState(start: Known, a: Action, b: Action): boolean {
     const ofA = this.effect(start, a);
     const ofB = this.effect(start, b);
     if (ofA.changes.length + ofB.changes.length === 0) return false;

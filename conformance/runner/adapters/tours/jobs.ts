@@ -1,6 +1,7 @@
 /** The things to try in one place: a single call with all of its choices, or a race. */
 import { type Random, usageError } from '../../../checker/index.ts';
 import { type Action, CHOICES, MAX_CHOICES } from '../contract.ts';
+import { MAX_TICKS } from '../scheduler/moves.ts';
 import type { Leg, Offer } from './atlas.ts';
 import { Decisions } from './decisions.ts';
 import { decided, interrupted, type Pause, type Schedule, together } from './schedules.ts';
@@ -48,7 +49,7 @@ export class Single implements Job {
 }
 
 /** The amounts of time that pass in a pause, as numbers of ticks or timers. */
-const TIMES: readonly number[] = [0, 1, 3];
+const TIMES: readonly number[] = [0, 1, MAX_TICKS];
 /** A call that polls would have pauses without end. */
 const MAX_PAUSE = 40;
 

@@ -19,7 +19,7 @@ export const RACE_SHARE = 0.4;
 /** The moves for each round of races. */
 const MOVES = {
   calls: 2000,
-  kinds: 7000,
+  kinds: 12_000,
   arrivals: 4000,
   conflicts: 7000,
   others: 1500,
@@ -143,7 +143,7 @@ export class RaceRounds {
   }
 
   /**
-   * A kind is a pair of actions, without their arguments and their state.
+   * A kind is a pair of actions, with the times at which each has an effect.
    * @returns the races that it has chosen
    */
   private *coverKinds(until: Spent): Waiting<ReadonlySet<Race>> {
@@ -229,7 +229,7 @@ export class RaceRounds {
       const offers = second === undefined ? ([first] as const) : ([first, second] as const);
       const race = new Race(offers, options.random);
       const parts = offers.map(
-        ({ action }) => `${action.type} ${conflicts.hasEffect(place, action)}`,
+        ({ action }) => `${action.type} ${conflicts.effectsOverTime(place, action)}`,
       );
       this.kinds.set(race, `${parts} ${first === second}`);
       return race;

@@ -1,4 +1,5 @@
 /** What `world.wrap` holds: the target's methods, and whatever they hand to the code. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { describe, expect, expectTypeOf, test } from 'vitest';
@@ -89,6 +90,26 @@ const WAYS: Record<string, (client: Client, world: World, use: Use) => () => unk
     return async () => {
       await db.ping();
       await use(db.table());
+    };
+  },
+  'an item of a map in the target'(client, { wrap }, use) {
+    const db = wrap('db', { ping() {}, shards: new Map([['a', client]]) });
+    return async () => {
+      await db.ping();
+      for (const shard of db.shards.values()) await use(shard);
+    };
+  },
+  'an item of a generator'(client, { wrap }, use) {
+    const real = {
+      ping() {},
+      async *scan() {
+        yield client;
+      },
+    };
+    const db: typeof real = wrap('db', real);
+    return async () => {
+      await db.ping();
+      for await (const one of db.scan()) await use(one);
     };
   },
   'a proxy'(client, { wrap }, use) {
@@ -188,6 +209,48 @@ test('the calls of an ordered target keep their order, and still race', async ()
     return () => racy(db);
   });
   expect(lost.verdict).toBe('divergent');
+});
+
+test('a handle of an ordered target does not overtake its earlier calls', async () => {
+  const { claim } = await selling((client, { wrap }) => {
+    const real = {
+      set: (x: number) => client.set(x),
+      batch: () => ({ exec: () => client.decrement() }),
+    };
+    const db: typeof real = wrap('db', real, { ordered: true });
+    let left = 2;
+    return () => Promise.all([db.set(Math.max(0, left--)), db.batch().exec()]);
+  });
+  expect(claim).toMatch(/^TESTED/);
+});
+
+test('a held call keeps the async context of its caller', async () => {
+  const current = new AsyncLocalStorage<Client>();
+  const { claim } = await selling((client, { wrap }) => {
+    const db = wrap('db', { decrement: () => current.getStore()?.decrement() });
+    return () => current.run(client, () => db.decrement());
+  });
+  expect(claim).toMatch(/^TESTED/);
+});
+
+test('a missing await for a handed object is found, or named if its method is not declared async', async () => {
+  const saving = (isDeclared: boolean) =>
+    selling((client, { wrap }) => {
+      let left = 2;
+      const entity = (x: number) => ({
+        save: isDeclared ? async () => client.set(x) : () => client.set(x),
+      });
+      const db = wrap('db', { load: async () => entity(Math.max(0, --left)) });
+      let last = Promise.resolve();
+      return () => {
+        last = last.then(async () => void (await db.load()).save());
+        return last;
+      };
+    });
+  expect((await saving(true)).verdict).toBe('divergent');
+  expect((await saving(false)).claim).toContain(
+    'a delay of db.load().save, which the code does not await',
+  );
 });
 
 test('a synchronous fake does not hide a missing await', async () => {
