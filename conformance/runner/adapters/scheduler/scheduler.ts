@@ -458,8 +458,7 @@ export class Scheduler implements Interceptor, Mover {
     };
     const onReturn = (result: string): void => {
       returned = result;
-      if (call.hasRunAtOnce && call.task?.isRunning === false)
-        this.seen.usedAtOnce.add(call.text.replace(/\([^)].*|\(\)$/s, ''));
+      if (call.task?.isRunning === false) this.seen.noteUnawaited(call);
       task.awaited(`${call.madeIn} ${call.text} ${result}`);
     };
     return this.held.resume(call, returns ? onReturn : undefined);

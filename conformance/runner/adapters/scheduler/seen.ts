@@ -4,6 +4,7 @@
  */
 import type { Scheduling } from '../contract.ts';
 import type { Clock } from '../time/clock.ts';
+import type { Held } from './held-calls.ts';
 
 const FIRED_TIMERS =
   "Lockstep fired the timers, because no action called `world.advance`. To stop the time instead, set `clock: 'virtual'`";
@@ -41,6 +42,8 @@ export class Seen {
   readonly awaited: Set<string> = new Set();
   /** The wrapped methods that have run at once, and that the code has not awaited. */
   readonly usedAtOnce: Set<string> = new Set();
+  /** The methods that were held in the order of their object, and that the code has not awaited. */
+  readonly keptInOrder: Set<string> = new Set();
   /** The methods of handed objects that gave the code a result, but could not be held. */
   readonly unheld: Set<string> = new Set();
   /** See `Patience`. */
@@ -57,6 +60,13 @@ export class Seen {
 
   noteUnfired({ timers }: Clock): void {
     for (const { delay } of timers.values()) this.longestLeft = Math.max(this.longestLeft, delay);
+  }
+
+  /** Notes a call that returns after its task has ended, if it could not be freely delayed. */
+  noteUnawaited({ text, hasRunAtOnce, isOpen }: Held): void {
+    const method = text.replace(/\([^)].*|\(\)$/s, '');
+    if (hasRunAtOnce) this.usedAtOnce.add(method);
+    else if (isOpen) this.keptInOrder.add(method);
   }
 
   /** @param hasOverlap true if this search or another one lets calls overlap */
@@ -84,6 +94,8 @@ export class Seen {
       this.hasWrappedCalls && !this.hasFailedCall && NO_FAILURES,
       this.usedAtOnce.size > 0 &&
         `a delay of ${someOf(this.usedAtOnce)}, which the code does not await`,
+      this.keptInOrder.size > 0 &&
+        `later calls of the same object overtaking ${someOf(this.keptInOrder)}, which the code does not await`,
       this.unheld.size > 0 &&
         `other calls right before ${someOf(this.unheld)}, because only methods that return a promise are held there`,
       heldBack.size > 0 &&

@@ -25,6 +25,12 @@ interface Known {
 
 const WHOLE = -1;
 
+function overlap(a: Effect, b: Effect): boolean {
+  return a.changes.some(([variable, entry]) =>
+    b.changes.some(([v, e]) => v === variable && (e === entry || [e, entry].includes(WHOLE))),
+  );
+}
+
 export class Conflicts {
   private readonly live: LiveModel;
   private readonly states: Map<string, Known> = new Map();
@@ -43,7 +49,11 @@ export class Conflicts {
   between(place: Place, a: Action, b: Action): boolean {
     if (!this.isDefined(a) || !this.isDefined(b))
       return this.hasEffect(place, a) && this.hasEffect(place, b);
-    return this.moments(place).some((start) => this.inState(start, a, b));
+    // The first call may decide now, and write only after the second one has.
+    const now = this.effect(this.at(place), a);
+    return this.moments(place).some(
+      (state) => overlap(now, this.effect(state, b)) || this.inState(state, a, b),
+    );
   }
 
   /** Says when a call has an effect: now, and as time passes. */
@@ -71,10 +81,7 @@ export class Conflicts {
     const ofA = this.effect(start, a);
     const ofB = this.effect(start, b);
     if (ofA.changes.length + ofB.changes.length === 0) return false;
-    const overlaps = ofA.changes.some(([variable, entry]) =>
-      ofB.changes.some(([v, e]) => v === variable && (e === entry || [e, entry].includes(WHOLE))),
-    );
-    if (overlaps) return true;
+    if (overlap(ofA, ofB)) return true;
 
     const { result } = this.live.variables;
     const ab = this.effect(ofA.to, b).to.state;

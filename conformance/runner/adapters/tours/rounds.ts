@@ -143,7 +143,8 @@ export class RaceRounds {
   }
 
   /**
-   * A kind is a pair of actions, with the times at which each has an effect.
+   * A kind is a pair of actions, with the times at which each has an effect, and with equal or
+   * different arguments.
    * @returns the races that it has chosen
    */
   private *coverKinds(until: Spent): Waiting<ReadonlySet<Race>> {
@@ -231,7 +232,8 @@ export class RaceRounds {
       const parts = offers.map(
         ({ action }) => `${action.type} ${conflicts.effectsOverTime(place, action)}`,
       );
-      this.kinds.set(race, `${parts} ${first === second}`);
+      const subjects = new Set(offers.map(({ action }) => JSON.stringify({ ...action, type: '' })));
+      this.kinds.set(race, `${parts} ${subjects.size}`);
       return race;
     });
   }

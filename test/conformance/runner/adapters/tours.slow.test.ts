@@ -27,6 +27,18 @@ Next == \\E o \\in Order : Proceed(o) \\/ Refund(o)`,
     'Register',
     "VARIABLES x, last\nInit == x = 0 /\\ last = 0\nGet == last' = x /\\ UNCHANGED x\nPut(v) == x' = v /\\ last' = -1\nNext == Get \\/ \\E v \\in 0..2 : Put(v)",
   ),
+  ...module(
+    'Lease',
+    `CONSTANT Client
+VARIABLES owner, left, last
+Init == owner = "none" /\\ left = 0 /\\ last = FALSE
+Grant(c, may) == last' = may /\\ IF may THEN owner' = c /\\ left' = 2 ELSE UNCHANGED <<owner, left>>
+Acquire(c) == Grant(c, owner = "none")
+Renew(c) == Grant(c, owner = c)
+Tick == left > 0 /\\ left' = left - 1 /\\ owner' = (IF left = 1 THEN "none" ELSE owner) /\\ UNCHANGED last
+Next == Tick \\/ \\E c \\in Client : Acquire(c) \\/ Renew(c)`,
+    'Client = {a, b}',
+  ),
   'Low.cfg': 'INIT Init NEXT Next INVARIANT Low',
   'Low.tla': '---- MODULE Low ----\nEXTENDS Ring\nLow == x < 3\n====',
 });
@@ -292,6 +304,42 @@ test('a step that `actions` does not list is a difference, and an action without
     });
   expect((await listing(2)).divergence?.message).toContain('the specification takes Add here');
   expect((await listing(4)).claim).toMatch(/^TESTED/);
+});
+
+test("a renewal that extends the next holder's lease is found with every seed", async () => {
+  function create(_: unknown, { wrap }: World) {
+    let row = { owner: 'none', until: 0 };
+    const lease = () => (row.until > Date.now() ? row : { owner: 'none', until: Date.now() });
+    const grant = (owner: string, may: boolean) => {
+      if (may) row = { owner, until: Date.now() + 2000 };
+      return may;
+    };
+    const db = wrap('db', {
+      owner: () => lease().owner,
+      takeFrom: (old: string, c: string) => grant(c, lease().owner === old),
+      extend: () => grant(lease().owner, lease().owner !== 'none'),
+    });
+    return { lease, db };
+  }
+  const leasing = (isAtomic: boolean, seed: number) =>
+    check<ReturnType<typeof create>>(
+      folder,
+      {
+        spec: 'Lease.tla',
+        returns: { variable: 'last', initial: false },
+        create,
+        handlers: {
+          Acquire: ({ db }, { c = '' }) => db.takeFrom('none', c),
+          Renew: async ({ db }, { c = '' }) =>
+            isAtomic ? db.takeFrom(c, c) : (await db.owner()) === c && db.extend(),
+          Tick: (_, __, world) => world.advance(1000),
+        },
+        read: ({ lease }) => ({ owner: lease().owner, left: (lease().until - Date.now()) / 1000 }),
+      },
+      withSeed(seed),
+    );
+  for (const seed of SEEDS) expect((await leasing(false, seed)).verdict).toBe('divergent');
+  expect((await leasing(true, 1)).claim).toMatch(/^TESTED/);
 });
 
 test('a failure that no other system repeats is no finding, and no pass', async () => {

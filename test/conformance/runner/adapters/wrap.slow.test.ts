@@ -253,6 +253,15 @@ test('a missing await for a handed object is found, or named if its method is no
   );
 });
 
+test('a missing await that only the order of one object makes harmless is named', async () => {
+  const { claim } = await selling((client, { wrap }) => {
+    const shard = { decrement: async () => client.decrement() };
+    const db = wrap('db', { connect: async () => shard });
+    return async () => void (await db.connect()).decrement();
+  });
+  expect(claim).toContain('later calls of the same object overtaking db.connect().decrement');
+});
+
 test('a synchronous fake does not hide a missing await', async () => {
   const { verdict } = await selling((client, { wrap }) => {
     const real = { row: () => ({ isListed: true }), decrement: () => client.decrement() };
