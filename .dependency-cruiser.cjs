@@ -223,8 +223,7 @@ module.exports = {
   options: {
     doNotFollow: { path: 'node_modules' },
     // These are users' projects, whose packages are not installed here.
-    exclude:
-      '^(conformance/bindings/other-rafts|scripts/bench/libraries|test/conformance/applications/shop)/',
+    exclude: '^(conformance/bindings/other-rafts|scripts/bench/libraries|test/applications/shop)/',
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
     enhancedResolveOptions: {

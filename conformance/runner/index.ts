@@ -8,7 +8,7 @@ export {
   isList,
   type Json,
   ownFields,
-} from './adapters/contract.ts';
+} from './adapters/contract/contract.ts';
 export { Unfinished } from './adapters/model/graph.ts';
 export { LiveModel } from './adapters/model/model.ts';
 export { isOverEmptySet, possibleLabels } from './adapters/model/names.ts';

@@ -1,12 +1,12 @@
 /** Bindings for live systems: objects with state, async code, and programs in other languages. */
 
-export type { Adapter, HandlerAdapter, Handlers } from './binding/adapter.ts';
 export { type LiveBinding, liveBinding } from './binding/binding.ts';
 export type { Command, LiveOptions } from './binding/options.ts';
-export { type Returns, UNCHANGED } from './binding/returns.ts';
 export { type TraceBinding, type TraceOptions, traceBinding } from './binding/trace-binding.ts';
 export type { Spec, SpecTypes } from './binding/typed.ts';
-export type { Action, Json } from './contract.ts';
+export type { Action, Json } from './contract/contract.ts';
+export { type Returns, UNCHANGED } from './contract/returns.ts';
+export type { Adapter, HandlerAdapter, Handlers } from './drivers/adapter.ts';
 export type { Network } from './model/variables.ts';
 export type { Calls, StatusNames } from './scheduler/calls.ts';
 export type { ReportedStep, World } from './scheduler/world.ts';

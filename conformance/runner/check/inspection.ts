@@ -10,7 +10,7 @@ import {
   usesChanceOrClock,
   Visited,
 } from '../../checker/index.ts';
-import type { Action } from '../adapters/contract.ts';
+import type { Action } from '../adapters/contract/contract.ts';
 import { Witnesses } from '../adapters/model/witnesses.ts';
 import { Values } from '../adapters/values/values.ts';
 import type { Relation } from '../compare/binding.ts';

@@ -6,20 +6,20 @@
 
 import type { Program } from '../../checker/index.ts';
 import { type LiveBinding, startedBinding } from '../adapters/binding/binding.ts';
-import { confirm, unconfirmed } from '../adapters/check/confirm.ts';
 import { uncalledActions } from '../adapters/check/uncalled.ts';
+import { confirm, unconfirmed } from '../adapters/confirm/confirm.ts';
 import {
   type Action,
   type Driver,
   isFailure,
   type Reply,
   type Request,
-} from '../adapters/contract.ts';
+} from '../adapters/contract/contract.ts';
 import { digest } from '../adapters/keys/key.ts';
 import { type Edge, Unfinished } from '../adapters/model/graph.ts';
 import { type Description, LiveModel } from '../adapters/model/model.ts';
 import { IN_A_RACE } from '../adapters/model/race-report.ts';
-import { isAboutAllPaths } from '../adapters/scheduler/stuck.ts';
+import { isAboutAllPaths } from '../adapters/model/stuck.ts';
 import { finished, type Waiting } from '../compare/waiting.ts';
 import {
   DEFAULT_OPTIONS,

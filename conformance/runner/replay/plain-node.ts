@@ -15,7 +15,7 @@ import {
   isFailure,
   type Observation,
   type Reply,
-} from '../adapters/contract.ts';
+} from '../adapters/contract/contract.ts';
 import { Stuck } from '../adapters/pending-work/waiter.ts';
 import type { LiveSummary } from '../compare/result.ts';
 import { finished } from '../compare/waiting.ts';

@@ -4,7 +4,13 @@
  */
 import { groupBy, truncate } from '../../support/index.ts';
 import type { ItfRecord, ItfValue } from '../../traces/index.ts';
-import { type Fields, isFields, isList, itemsIn, type Json } from '../adapters/contract.ts';
+import {
+  type Fields,
+  isFields,
+  isList,
+  itemsIn,
+  type Json,
+} from '../adapters/contract/contract.ts';
 import { isNilName } from '../adapters/values/matcher.ts';
 import { bigintOf, toJson } from '../adapters/values/to-json.ts';
 

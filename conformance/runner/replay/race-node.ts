@@ -7,7 +7,7 @@ import { type Program, usageError } from '../../checker/index.ts';
 import { attempt } from '../../support/index.ts';
 import type { LiveBinding } from '../adapters/binding/binding.ts';
 import { summarized } from '../adapters/check/summary.ts';
-import { type Action, isFields, isList, type Json } from '../adapters/contract.ts';
+import { type Action, isFields, isList, type Json } from '../adapters/contract/contract.ts';
 import { LiveModel } from '../adapters/model/model.ts';
 import { type TourOptions, TourStage } from '../adapters/tours/stage.ts';
 import { lockstepWaiting } from '../compare/exhaustive.ts';

@@ -21,7 +21,7 @@ import { isTraceBinding } from '../adapters/binding/trace-binding.ts';
 import { labelsFor } from '../adapters/model/model.ts';
 import { IN_A_RACE } from '../adapters/model/race-report.ts';
 import { Steps } from '../adapters/model/steps.ts';
-import { isAboutAllPaths } from '../adapters/scheduler/stuck.ts';
+import { isAboutAllPaths } from '../adapters/model/stuck.ts';
 import { Values } from '../adapters/values/values.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { withPlaces } from '../project/binding-errors.ts';

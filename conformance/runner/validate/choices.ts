@@ -17,7 +17,7 @@ import {
   writtenText,
 } from '../../checker/index.ts';
 import { scalarOf } from '../../traces/index.ts';
-import type { Fields, Json } from '../adapters/contract.ts';
+import type { Fields, Json } from '../adapters/contract/contract.ts';
 import { onEachBranch } from '../compare/called.ts';
 import { fromJson, matches } from './json.ts';
 import type { FalseGuard } from './result.ts';

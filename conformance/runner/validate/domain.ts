@@ -5,7 +5,7 @@
  */
 import type { Heap } from '../../checker/index.ts';
 import { scalarOf } from '../../traces/index.ts';
-import type { Json } from '../adapters/contract.ts';
+import type { Json } from '../adapters/contract/contract.ts';
 import { isNilName } from '../adapters/values/matcher.ts';
 
 type Kind = 'boolean' | 'number' | 'name' | 'collection';

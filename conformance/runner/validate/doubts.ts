@@ -5,7 +5,7 @@
 
 import { nearest } from '../../checker/index.ts';
 import { getOrCompute, shellWords } from '../../support/index.ts';
-import type { Fields, Json } from '../adapters/contract.ts';
+import type { Fields, Json } from '../adapters/contract/contract.ts';
 import type { Domain } from './domain.ts';
 import { sortedJson } from './json.ts';
 import { type Suspect, suspectText } from './reading.ts';

@@ -14,7 +14,7 @@ import {
   reason,
   runInPool,
 } from '../../support/index-node.ts';
-import type { Fields } from '../adapters/contract.ts';
+import type { Fields } from '../adapters/contract/contract.ts';
 import { packageRoot, typedPath } from '../project/folder.ts';
 import { findSpec } from '../project/spec-files.ts';
 import { Evaluator } from './evaluator.ts';

@@ -1,7 +1,7 @@
 /** Finds the first place where a long logged value differs from the specification's. */
 import { elementsOf, type Heap, K_REC, K_SET } from '../../checker/index.ts';
 import { functionEntries } from '../../traces/index.ts';
-import { isFields, isList, type Json } from '../adapters/contract.ts';
+import { isFields, isList, type Json } from '../adapters/contract/contract.ts';
 import { keyName, partOf } from '../adapters/values/matcher.ts';
 import type { Difference } from './result.ts';
 

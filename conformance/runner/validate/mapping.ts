@@ -4,7 +4,7 @@
  */
 import { usageError } from '../../checker/index.ts';
 import { getOrCompute, truncate } from '../../support/index.ts';
-import type { Fields, Json } from '../adapters/contract.ts';
+import type { Fields, Json } from '../adapters/contract/contract.ts';
 import { suggestion } from '../compare/misfit.ts';
 import type { Call, Signature } from './actions.ts';
 import { ACTION, Doubts, isLoggersOwn, spellingKey } from './doubts.ts';

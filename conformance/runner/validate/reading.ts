@@ -7,7 +7,7 @@
  * subset of them, in any subset of the lines. One reading is therefore enough, unless a line has
  * different values for the same argument. Each way to settle those conflicts is a further reading.
  */
-import type { Json } from '../adapters/contract.ts';
+import type { Json } from '../adapters/contract/contract.ts';
 import type { Domain } from './domain.ts';
 import { sortedJson } from './json.ts';
 

@@ -1,6 +1,6 @@
 /** The actions that follow a crash, and how many steps may be missing before each. */
 import { usageError } from '../../checker/index.ts';
-import { isFields } from '../adapters/contract.ts';
+import { isFields } from '../adapters/contract/contract.ts';
 import { suggestion } from '../compare/misfit.ts';
 import type { Actions } from './actions.ts';
 

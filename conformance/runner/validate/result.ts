@@ -1,5 +1,5 @@
 /** The results of validating logs. */
-import type { Json } from '../adapters/contract.ts';
+import type { Json } from '../adapters/contract/contract.ts';
 import type { PropertySummary, Violation } from '../compare/result.ts';
 
 /** A variable or nested field whose logged value differs from its value in the specification. */

@@ -18,7 +18,7 @@
 
 import { TlaError, unpackValues, ValuePacker } from '../../checker/index.ts';
 import { oneLine } from '../../support/index.ts';
-import type { Fields } from '../adapters/contract.ts';
+import type { Fields } from '../adapters/contract/contract.ts';
 import { propertyTitle } from '../project/properties.ts';
 import { Checks } from './checks.ts';
 import { Explainer, type Explanation, type Shown } from './explain.ts';

@@ -28,6 +28,8 @@ it('every environment variable that a test reads is an input, or is known not to
     'FORBID',
     'INPUT_TOKEN',
     'STRIDE',
+    'CONNECTIONS',
+    'VARIANT',
   ];
   const code = paths
     .filter((path) => /^test\/.*\.(ts|mjs)$/.test(path))

@@ -5,13 +5,13 @@ import { usageError } from '../../../checker/index.ts';
 import { type AnyBinding, anyBinding, type Binding } from '../../compare/binding.ts';
 import { typedAs } from '../../compare/cast.ts';
 import { BindingError, type Misfit, suggestion } from '../../compare/misfit.ts';
-import type { Action, Fields } from '../contract.ts';
+import type { Action, Fields } from '../contract/contract.ts';
+import type { Adapter, AnyAdapter, HandlerAdapter } from '../drivers/adapter.ts';
 import { ChildDriver } from '../drivers/child.ts';
 import { InProcess } from '../drivers/in-process.ts';
 import type { Edge } from '../model/graph.ts';
 import { VARIANTS } from '../model/merge.ts';
 import { type Description, LiveModel } from '../model/model.ts';
-import type { Adapter, AnyAdapter, HandlerAdapter } from './adapter.ts';
 import type { Command, LiveOptions } from './options.ts';
 import type { Spec, SpecTypes, TypedLiveOptions } from './typed.ts';
 

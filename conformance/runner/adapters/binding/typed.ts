@@ -3,9 +3,9 @@
  * imports nothing, so it describes its specification with a constant that fits `Spec`.
  */
 import type { DefaultWalks } from '../../compare/binding.ts';
-import type { Action } from '../contract.ts';
+import type { Action } from '../contract/contract.ts';
+import type { Adapter, Handlers } from '../drivers/adapter.ts';
 import type { World } from '../scheduler/world.ts';
-import type { Adapter, Handlers } from './adapter.ts';
 import type { LiveOptions } from './options.ts';
 
 export interface SpecTypes {

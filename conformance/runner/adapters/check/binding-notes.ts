@@ -1,12 +1,12 @@
 /** Looks for a misnamed parameter or constant on the path of a difference. */
 import type { Divergence } from '../../compare/result.ts';
 import type { Waiting } from '../../compare/waiting.ts';
-import { ownFields } from '../contract.ts';
+import { stepsOf } from '../confirm/confirm.ts';
+import { ownFields } from '../contract/contract.ts';
 import { edgesFrom } from '../model/graph.ts';
 import type { LiveModel } from '../model/model.ts';
 import { Stuck } from '../pending-work/waiter.ts';
 import { jsonText } from '../values/action-text.ts';
-import { stepsOf } from './confirm.ts';
 
 /** Another program cannot be watched. If it ignores a step, the note shows what it was given. */
 export function* bindingNotes(live: LiveModel, divergence: Divergence): Waiting<readonly string[]> {

@@ -17,7 +17,7 @@ import { suggestion } from '../../compare/misfit.ts';
 import type { LiveSummary, LockstepResult } from '../../compare/result.ts';
 import { finished, type Waiting } from '../../compare/waiting.ts';
 import type { LiveBinding } from '../binding/binding.ts';
-import type { Driver } from '../contract.ts';
+import type { Driver } from '../contract/contract.ts';
 import { type Edge, Unfinished } from '../model/graph.ts';
 import { type Description, LiveModel, NeedsTours } from '../model/model.ts';
 import { type Toured, type TourOptions, TourStage } from '../tours/stage.ts';

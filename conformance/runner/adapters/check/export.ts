@@ -3,7 +3,7 @@
  * docs/other-languages.md has the format.
  */
 import type { Divergence } from '../../compare/result.ts';
-import { type Fields, type Json, VERSION } from '../contract.ts';
+import { type Fields, type Json, VERSION } from '../contract/contract.ts';
 import { type Edge, edgesFrom, edgesTo, type Local, type Message, merged } from '../model/graph.ts';
 import { edgesOf, type LiveModel } from '../model/model.ts';
 

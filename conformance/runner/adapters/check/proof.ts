@@ -20,13 +20,13 @@ import type { Binding } from '../../compare/binding.ts';
 import type { Divergence, LockstepResult } from '../../compare/result.ts';
 import type { Waiting } from '../../compare/waiting.ts';
 import { type LiveBinding, startedBinding } from '../binding/binding.ts';
+import { audit } from '../confirm/audit.ts';
+import { confirm, unconfirmed } from '../confirm/confirm.ts';
 import { sampleRoutes } from '../keys/outside.ts';
 import { type Edge, type Route, UnusableKey } from '../model/graph.ts';
 import { VARIANTS } from '../model/merge.ts';
 import { LiveModel, type ModelOptions, NeedsTours } from '../model/model.ts';
-import { firstWaiting, MAY_WAIT } from '../scheduler/stuck.ts';
-import { audit } from './audit.ts';
-import { confirm, unconfirmed } from './confirm.ts';
+import { firstWaiting, MAY_WAIT } from '../model/stuck.ts';
 
 export interface ProofOptions extends Pick<ModelOptions, 'root' | 'detectsGrowth'> {
   /** True for random walks, which see only a part of the graph. */

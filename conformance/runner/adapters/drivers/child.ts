@@ -22,7 +22,7 @@ import {
   type Setting,
   type Tried,
   VERSION,
-} from '../contract.ts';
+} from '../contract/contract.ts';
 import { requireActions, requireFields } from '../values/to-json.ts';
 
 /**

@@ -4,8 +4,6 @@ import { Random, TlaError, usageError } from '../../../checker/index.ts';
 import { getOrCompute, groupBy, messageOf, truncate } from '../../../support/index.ts';
 import { messageWithLine } from '../../../support/index-node.ts';
 import type { Waiting } from '../../compare/waiting.ts';
-import { type AnyAdapter, dispatch, requireHandler, schedulingOf } from '../binding/adapter.ts';
-import { withoutResult, withResult } from '../binding/returns.ts';
 import {
   type Action,
   CHOICES,
@@ -26,7 +24,8 @@ import {
   type Setting,
   type Tourer,
   type Tried,
-} from '../contract.ts';
+} from '../contract/contract.ts';
+import { withoutResult, withResult } from '../contract/returns.ts';
 import { digest, firstDifference, type Snapshot, snapshot, structuralKey } from '../keys/key.ts';
 import { Outside } from '../keys/outside.ts';
 import { Work } from '../pending-work/deferred.ts';
@@ -40,6 +39,7 @@ import { Surroundings } from '../scheduler/world.ts';
 import { Timer } from '../time/clock.ts';
 import { plainActionText } from '../values/action-text.ts';
 import { fromJson, requireActions, requireFields, toJson } from '../values/to-json.ts';
+import { type AnyAdapter, dispatch, requireHandler, schedulingOf } from './adapter.ts';
 import { UnknownNames } from './unknown-names.ts';
 
 /**

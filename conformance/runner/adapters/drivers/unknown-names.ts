@@ -3,7 +3,7 @@
  * passes undefined to the code, which looks like a bug of the code.
  */
 import { listOf } from '../../../support/index.ts';
-import { type Action, type Fields, ownFields } from '../contract.ts';
+import { type Action, type Fields, ownFields } from '../contract/contract.ts';
 import { jsonText } from '../values/action-text.ts';
 
 /** `await` and `JSON.stringify` look for these methods in any object. */

@@ -5,7 +5,7 @@
  */
 import { createRequire } from 'node:module';
 import { types } from 'node:util';
-import type { Request } from '../contract.ts';
+import type { Request } from '../contract/contract.ts';
 import { type Edge, edgesFrom, type Graph, merged, routeTo } from '../model/graph.ts';
 import { type NamedValues, outerVariables } from './debugger.ts';
 import { isNative, objectsIn, type Snapshot, snapshot, type Unwrap } from './key.ts';

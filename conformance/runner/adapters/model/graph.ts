@@ -17,7 +17,7 @@ import {
   type Reply,
   type Sent,
   type Tried,
-} from '../contract.ts';
+} from '../contract/contract.ts';
 import { withPairs } from '../scheduler/moves.ts';
 
 /** A state of the system, or of one node. */

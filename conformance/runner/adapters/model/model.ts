@@ -27,7 +27,6 @@ import { getOrCompute } from '../../../support/index.ts';
 import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../../compare/binding.ts';
 import { tlaValue } from '../../compare/cast.ts';
 import { atOnce, begun, type Waiting } from '../../compare/waiting.ts';
-import { type Returns, resultTest } from '../binding/returns.ts';
 import {
   type Action,
   BACKGROUND,
@@ -38,8 +37,9 @@ import {
   type Observation,
   type Setting,
   type Tried,
-} from '../contract.ts';
-import { type ActionText, actionTextIn } from '../values/action-text.ts';
+} from '../contract/contract.ts';
+import type { Returns } from '../contract/returns.ts';
+import type { ActionText } from '../values/action-text.ts';
 import { toJson } from '../values/to-json.ts';
 import { Values } from '../values/values.ts';
 import {
@@ -55,6 +55,8 @@ import {
 import { Merger, VARIANTS } from './merge.ts';
 import { callerLabels, type HandlerNames, handlerLabels, isOverEmptySet } from './names.ts';
 import { groupMessage, IN_A_RACE, lostCallNote } from './race-report.ts';
+import { resultTest } from './result-test.ts';
+import { actionTextIn } from './step-text.ts';
 import {
   distinct,
   joined,

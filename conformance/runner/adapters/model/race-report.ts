@@ -3,7 +3,7 @@
  * not that all orders were tried.
  */
 
-import { BACKGROUND, type Call } from '../contract.ts';
+import { BACKGROUND, type Call } from '../contract/contract.ts';
 import type { ActionText } from '../values/action-text.ts';
 
 /**

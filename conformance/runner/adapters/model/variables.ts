@@ -4,8 +4,8 @@
  */
 import { constantValue, type Model, NONE, setOf, TlaError } from '../../../checker/index.ts';
 import { suggestion } from '../../compare/misfit.ts';
-import { type Returns, resultVariable } from '../binding/returns.ts';
-import type { Fields, Observation } from '../contract.ts';
+import type { Fields, Observation } from '../contract/contract.ts';
+import { type Returns, resultVariable } from '../contract/returns.ts';
 import type { Values } from '../values/values.ts';
 import type { Local, Message } from './graph.ts';
 import type { State } from './steps.ts';

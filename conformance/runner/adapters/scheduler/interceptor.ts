@@ -1,5 +1,5 @@
 /** The scheduler, as the wrappers of `world.wrap` see it. */
-import type { Scheduling } from '../contract.ts';
+import type { Scheduling } from '../contract/contract.ts';
 import type { Held } from './held-calls.ts';
 import type { Seen } from './seen.ts';
 

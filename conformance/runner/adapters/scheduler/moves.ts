@@ -1,6 +1,6 @@
 /** Encodes the scheduler's moves as actions. */
 import { typedAs } from '../../compare/cast.ts';
-import type { Action, Observation } from '../contract.ts';
+import type { Action, Observation } from '../contract/contract.ts';
 
 /**
  * The field that marks an action as a completion. Its value is the position of the wrapped call.
@@ -10,6 +10,9 @@ export const PENDING = '#pending';
 export const PHASE = '#phase';
 /** The field with the two calls that start in one tick. */
 const PAIR = '#pair';
+
+export const NEVER_RETURNS =
+  'never returns. It is deadlocked, or it awaits something that the binding does not wrap';
 
 /** The time moves at most this often during one race. */
 export const MAX_TICKS = 3;

@@ -19,8 +19,14 @@ import type { AsyncLocalStorage } from 'node:async_hooks';
 import { TlaError } from '../../../checker/index.ts';
 import { grouped, messageOf, truncate } from '../../../support/index.ts';
 import { isNotWritten } from '../../compare/binding.ts';
-import { UNCHANGED } from '../binding/returns.ts';
-import { type Action, BACKGROUND, type Effects, type Json, type Scheduling } from '../contract.ts';
+import {
+  type Action,
+  BACKGROUND,
+  type Effects,
+  type Json,
+  type Scheduling,
+} from '../contract/contract.ts';
+import { UNCHANGED } from '../contract/returns.ts';
 import { digest } from '../keys/key.ts';
 import type { Mover } from '../pending-work/deferred.ts';
 import { isPromise } from '../pending-work/waiter.ts';
@@ -30,10 +36,9 @@ import { toJson } from '../values/to-json.ts';
 import { isPlainPromise } from './handles.ts';
 import { type Awaited, type Context, Held, HeldCalls } from './held-calls.ts';
 import type { Holding, Interceptor } from './interceptor.ts';
-import { callsOf, MAX_TICKS, PENDING, PHASE } from './moves.ts';
+import { callsOf, MAX_TICKS, NEVER_RETURNS, PENDING, PHASE } from './moves.ts';
 import { Patience } from './patience.ts';
 import type { Seen } from './seen.ts';
-import { NEVER_RETURNS } from './stuck.ts';
 import { type Task, Tasks } from './tasks.ts';
 
 /** What the current move has done. */

@@ -3,7 +3,13 @@
  * tasks that overlap.
  */
 
-import { type Action, BACKGROUND, type Call, type Effects, type Json } from '../contract.ts';
+import {
+  type Action,
+  BACKGROUND,
+  type Call,
+  type Effects,
+  type Json,
+} from '../contract/contract.ts';
 import type { ActionText } from '../values/action-text.ts';
 
 /**

@@ -4,8 +4,8 @@
  */
 import { TlaError } from '../../../checker/index.ts';
 import { typedAs } from '../../compare/cast.ts';
-import { UNCHANGED } from '../binding/returns.ts';
-import type { Chooser, Effects, Sent } from '../contract.ts';
+import type { Chooser, Effects, Sent } from '../contract/contract.ts';
+import { UNCHANGED } from '../contract/returns.ts';
 import { requireActions, toJson } from '../values/to-json.ts';
 import { type Calls, type StatusNames, TrackedCalls } from './calls.ts';
 import type { Scheduler } from './scheduler.ts';

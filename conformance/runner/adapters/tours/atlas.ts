@@ -5,7 +5,7 @@
  */
 import { getOrCompute } from '../../../support/index.ts';
 import type { Pair } from '../../compare/sides.ts';
-import type { Action, Moved } from '../contract.ts';
+import type { Action, Moved } from '../contract/contract.ts';
 import { callsOf, isCompletion } from '../scheduler/moves.ts';
 
 /** The moves from one quiet state of a system to the next: a single call, or a race. */

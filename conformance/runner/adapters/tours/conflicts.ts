@@ -5,7 +5,7 @@
  * some time has passed, as the renewal of a lease and its next holder do.
  */
 import { getOrCompute } from '../../../support/index.ts';
-import type { Action } from '../contract.ts';
+import type { Action } from '../contract/contract.ts';
 import type { LiveModel } from '../model/model.ts';
 import type { State } from '../model/steps.ts';
 import { isCompletion, MAX_TICKS } from '../scheduler/moves.ts';

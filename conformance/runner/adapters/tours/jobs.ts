@@ -1,6 +1,6 @@
 /** The things to try in one place: a single call with all of its choices, or a race. */
 import { type Random, usageError } from '../../../checker/index.ts';
-import { type Action, CHOICES, MAX_CHOICES } from '../contract.ts';
+import { type Action, CHOICES, MAX_CHOICES } from '../contract/contract.ts';
 import { MAX_TICKS } from '../scheduler/moves.ts';
 import type { Leg, Offer } from './atlas.ts';
 import { Decisions } from './decisions.ts';

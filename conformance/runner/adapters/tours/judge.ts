@@ -7,7 +7,7 @@ import { initialPairs } from '../../compare/initial.ts';
 import { type PairCheck, pairCheck } from '../../compare/pair.ts';
 import { Sides } from '../../compare/sides.ts';
 import { type LiveBinding, startedBinding } from '../binding/binding.ts';
-import { type Action, BACKGROUND, isFailure, type Moved } from '../contract.ts';
+import { type Action, BACKGROUND, isFailure, type Moved } from '../contract/contract.ts';
 import type { Edge } from '../model/graph.ts';
 import type { LiveModel } from '../model/model.ts';
 import { Atlas, keyOf, type Offer, Place, type Way } from './atlas.ts';

@@ -3,7 +3,7 @@
  * moves may miss a race that is still there. Each race therefore also gets its other schedules.
  */
 import type { Waiting } from '../../compare/waiting.ts';
-import { type Action, CHOICES } from '../contract.ts';
+import { type Action, CHOICES } from '../contract/contract.ts';
 import { Unfinished } from '../model/graph.ts';
 import { callsIn, keyOf } from './atlas.ts';
 import { Race } from './jobs.ts';

@@ -3,7 +3,7 @@
  * the schedule ends first, the tour lets the remaining calls take turns.
  */
 import type { Random } from '../../../checker/index.ts';
-import { type Action, CHOICES, type Chooser, isList } from '../contract.ts';
+import { type Action, CHOICES, type Chooser, isList } from '../contract/contract.ts';
 import { callsOf, inOneTick, isCompletion, PENDING, PHASE } from '../scheduler/moves.ts';
 import { keyOf } from './atlas.ts';
 

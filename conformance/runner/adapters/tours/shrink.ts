@@ -4,7 +4,7 @@
  */
 import { stopwatch, sumOf } from '../../../support/index.ts';
 import type { Waiting } from '../../compare/waiting.ts';
-import { type Action, isFailure } from '../contract.ts';
+import { type Action, isFailure } from '../contract/contract.ts';
 import { Stuck } from '../pending-work/waiter.ts';
 import { inOneTick } from '../scheduler/moves.ts';
 import { callsIn, costOf, type Leg, legsOf, movesOf, type Place } from './atlas.ts';

@@ -23,7 +23,7 @@ import type { Binding, BoundModel } from '../../compare/binding.ts';
 import type { LockstepResult } from '../../compare/result.ts';
 import type { Waiting } from '../../compare/waiting.ts';
 import { type LiveBinding, startedBinding } from '../binding/binding.ts';
-import { confirm, unconfirmed } from '../check/confirm.ts';
+import { confirm, unconfirmed } from '../confirm/confirm.ts';
 import {
   type Action,
   type Driver,
@@ -31,10 +31,10 @@ import {
   isFailure,
   type Observation,
   type Tourer,
-} from '../contract.ts';
+} from '../contract/contract.ts';
 import { type Edge, Unfinished } from '../model/graph.ts';
 import { LiveModel } from '../model/model.ts';
-import { MAY_WAIT } from '../scheduler/stuck.ts';
+import { MAY_WAIT } from '../model/stuck.ts';
 import { type Leg, legsOf, movesOf, type Place, type Way } from './atlas.ts';
 import { Judge } from './judge.ts';
 import { repeatRaces } from './repeat.ts';

@@ -8,9 +8,8 @@ import {
   type Moved,
   type Observation,
   type Tourer,
-} from '../contract.ts';
-import { isCompletion } from '../scheduler/moves.ts';
-import { NEVER_RETURNS } from '../scheduler/stuck.ts';
+} from '../contract/contract.ts';
+import { isCompletion, NEVER_RETURNS } from '../scheduler/moves.ts';
 import { callsIn, type Leg, movesOf, type Offer, Place, type Way } from './atlas.ts';
 import type { Judge } from './judge.ts';
 import { nextTurn, type Schedule, type View } from './schedules.ts';

@@ -2,7 +2,7 @@
 import type { Random } from '../../../checker/index.ts';
 import { getOrCompute, groupBy } from '../../../support/index.ts';
 import type { Waiting } from '../../compare/waiting.ts';
-import { type Action, isFailure } from '../contract.ts';
+import { type Action, isFailure } from '../contract/contract.ts';
 import { MAX_DEPTH, tooDeep } from '../model/merge.ts';
 import { isCompletion, PHASE } from '../scheduler/moves.ts';
 import { Agenda, type Round, type Spent } from './agenda.ts';

@@ -6,7 +6,7 @@
 import { elementsOf, type Heap, K_FN, K_REC, K_SET, TlaError } from '../../../checker/index.ts';
 import { pairUp } from '../../../support/index.ts';
 import { functionEntries, scalarOf } from '../../../traces/index.ts';
-import { type Fields, isFields, isList, itemsIn, type Json } from '../contract.ts';
+import { type Fields, isFields, isList, itemsIn, type Json } from '../contract/contract.ts';
 
 export interface MatchOptions {
   /** An object may omit fields of a record, at any depth. */

@@ -6,7 +6,7 @@ import { TlaError } from '../../../checker/index.ts';
 import { isAnyMap, isAnyPromise } from '../../../support/index.ts';
 import { exactInteger } from '../../../traces/index.ts';
 import { typedAs } from '../../compare/cast.ts';
-import { type Action, type Fields, isFields, isList, type Json } from '../contract.ts';
+import { type Action, type Fields, isFields, isList, type Json } from '../contract/contract.ts';
 
 /** Deeper values are almost certainly cyclic. */
 const MAX_DEPTH = 200;

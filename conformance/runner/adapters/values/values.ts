@@ -15,7 +15,7 @@ import {
 import { getOrCompute } from '../../../support/index.ts';
 import { scalarOf } from '../../../traces/index.ts';
 import { withDuplicate } from '../../compare/duplicates.ts';
-import { type Fields, isFields, isList, type Json } from '../contract.ts';
+import { type Fields, isFields, isList, type Json } from '../contract/contract.ts';
 import { finiteElements, fits, isNilName, keyName, type MatchOptions, partOf } from './matcher.ts';
 
 type Entry = readonly [key: number, value: number];

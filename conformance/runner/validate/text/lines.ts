@@ -5,7 +5,7 @@
 
 import { type TlaError, usageError } from '../../../checker/index.ts';
 import { attempt, GZIP, hasInvalidBytes, NOT_UTF8 } from '../../../support/index.ts';
-import { type Fields, isFields, type Json } from '../../adapters/contract.ts';
+import { type Fields, isFields, type Json } from '../../adapters/contract/contract.ts';
 
 export interface LogSource {
   /** The log's name in reports, usually the path of the file. */

@@ -3,7 +3,7 @@
  * hide an event is refused.
  */
 import { hasInvalidBytes, NOT_UTF8 } from '../../../support/index.ts';
-import type { Fields } from '../../adapters/contract.ts';
+import type { Fields } from '../../adapters/contract/contract.ts';
 import { printedLines } from './containers.ts';
 import { endOfObject, type LogSource, noteTorn, parsed, refusal } from './lines.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { functionOf, Heap, sequenceOf, setOf } from '../../../../conformance/checker/index.ts';
-import type { Json } from '../../../../conformance/runner/adapters/contract.ts';
+import type { Json } from '../../../../conformance/runner/adapters/contract/contract.ts';
 import {
   equals,
   fromJson,

@@ -5,7 +5,7 @@
 import { typedAs } from '../../compare/cast.ts';
 import type { Divergence } from '../../compare/result.ts';
 import type { Waiting } from '../../compare/waiting.ts';
-import { isFailure } from '../contract.ts';
+import { isFailure } from '../contract/contract.ts';
 import {
   type Edge,
   edgesTo,

@@ -12,7 +12,7 @@ import {
   type Json,
   type Observation,
   type Reply,
-} from '../contract.ts';
+} from '../contract/contract.ts';
 import {
   type Edge,
   edgesFrom,

@@ -2,10 +2,10 @@
  * The contract between the runner and a live system, which is the same for JavaScript objects and
  * for child processes.
  */
-import type { Json } from '../../traces/index.ts';
-import type { Waiting } from '../compare/waiting.ts';
+import type { Json } from '../../../traces/index.ts';
+import type { Waiting } from '../../compare/waiting.ts';
 
-export type { Json } from '../../traces/index.ts';
+export type { Json } from '../../../traces/index.ts';
 
 /** The version of the protocol for child processes, and of the files that `--export` writes. */
 export const VERSION = 1;

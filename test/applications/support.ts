@@ -2,8 +2,8 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { packageRoot } from '../../../conformance/runner/project/folder.ts';
-import { Folder } from '../cli/support.ts';
+import { packageRoot } from '../../conformance/runner/project/folder.ts';
+import { Folder } from '../conformance/cli/support.ts';
 
 /**
  * They are no dependencies of the project, because one of them is compiled when it is installed.

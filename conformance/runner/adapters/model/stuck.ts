@@ -1,9 +1,6 @@
 /** Finds calls that can never return, for example code that polls a lock that nobody releases. */
-import type { Action } from '../contract.ts';
-import { type Edge, edgesFrom, type Graph } from '../model/graph.ts';
-
-export const NEVER_RETURNS =
-  'never returns. It is deadlocked, or it awaits something that the binding does not wrap';
+import type { Action } from '../contract/contract.ts';
+import { type Edge, edgesFrom, type Graph } from './graph.ts';
 
 /** Ends the message about a call whose wait no later action ends. */
 export const MAY_WAIT = 'If that is right, start it with `world.calls`';

@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, type TestContext } from 'vitest';
-import { once } from '../../../conformance/support/index.ts';
-import { Folder } from '../cli/support.ts';
-import { realPostgres } from '../engines/real.ts';
+import { once } from '../../conformance/support/index.ts';
+import { Folder } from '../conformance/cli/support.ts';
+import { realPostgres } from '../conformance/engines/real.ts';
 import { Shop } from './support.ts';
 
 const shop = new Shop();

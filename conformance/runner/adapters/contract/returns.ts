@@ -1,8 +1,6 @@
 /** The option `returns`, which treats the result of a call as a variable. */
-import { NONE, TlaError } from '../../../checker/index.ts';
-import { type Fields, isFields, type Json } from '../contract.ts';
-import type { ResultTest, State } from '../model/steps.ts';
-import type { Values } from '../values/values.ts';
+import { TlaError } from '../../../checker/index.ts';
+import { type Fields, isFields, type Json } from './contract.ts';
 
 export interface Returns {
   /**
@@ -46,22 +44,4 @@ export function withoutResult(variables: Fields, returns: Returns): Fields {
 
 export function resultVariable({ variable }: Returns): string {
   return variable.replace(/\..*/, '');
-}
-
-/** @param position the position of the variable in a state */
-export function resultTest({ variable }: Returns, position: number, values: Values): ResultTest {
-  const { heap } = values;
-  const fields = variable.split('.').slice(1);
-  const valueIn = (state: State): number =>
-    fields.reduce(
-      (whole, name) =>
-        whole !== NONE && heap.isFn(whole) ? heap.applyOr(whole, heap.str(name)) : NONE,
-      state[position] ?? NONE,
-    );
-  return ({ result, keepsResult }, before, after) => {
-    const value = valueIn(after);
-    return result === undefined
-      ? keepsResult !== true || value === valueIn(before)
-      : value !== NONE && values.fits(result, value);
-  };
 }
