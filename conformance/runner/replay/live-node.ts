@@ -68,7 +68,7 @@ export class LiveReplayer {
       return this.other('races', races).run(trace);
     try {
       const { program, binding, root } = this;
-      const hasMoves = trace.trace.moves !== undefined && binding.live.overlap !== undefined;
+      const hasMoves = trace.trace.moves !== undefined && binding.live.concurrency !== undefined;
       return await finished(
         hasMoves ? replayRace(program, binding, root, trace) : this.attempts(trace),
       );
@@ -91,7 +91,7 @@ export class LiveReplayer {
   }
 
   private *attempts(trace: NamedTrace): Waiting<ReplayResult> {
-    const hasRaces = this.binding.live.overlap !== undefined;
+    const hasRaces = this.binding.live.concurrency !== undefined;
     const alone = this.start(false);
     const result = yield* replayed(alone, trace, {
       isExact: true,
@@ -187,7 +187,7 @@ function* replayed(
     (doubt) => doubt !== undefined,
   );
   const notTried =
-    model.graph.options.driver.notTried?.(model.description.overlap !== undefined) ?? [];
+    model.graph.options.driver.notTried?.(model.description.concurrency !== undefined) ?? [];
   const live = {
     ...model.variables.summary(),
     notTried,

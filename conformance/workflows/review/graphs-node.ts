@@ -356,7 +356,7 @@ export class GraphComparison {
   private code(version: Bound, isHeld: boolean): Promise<Graph> {
     const { binding, model } = version;
     const isCompared = isHeld || isLive(binding);
-    const hasRaces = isLive(binding) && binding.live.overlap !== undefined;
+    const hasRaces = isLive(binding) && binding.live.concurrency !== undefined;
     return this.withSides(version, (sides) =>
       explore(
         model.heap,

@@ -59,7 +59,7 @@ export class SampledChanges {
     const bindings = [this.options.old.binding, this.options.now.binding];
     const hasChoice = this.hasChoice();
     const hasRaces = bindings.some(
-      (binding) => isLive(binding) && binding.live.overlap !== undefined,
+      (binding) => isLive(binding) && binding.live.concurrency !== undefined,
     );
     const initialOf = ({ initial }: Trails): readonly number[] =>
       initial.map((stop) => stop.state());

@@ -179,7 +179,7 @@ class ModelTest {
     const record: Observers['record'] = <S, A extends Tagged>() => {
       const recorder = new Recorder<S, A>(
         this.labels,
-        isLive(binding) && binding.live.overlap !== undefined,
+        isLive(binding) && binding.live.concurrency !== undefined,
       );
       trails = (identity) => recorder.trails(identity);
       return {

@@ -103,6 +103,7 @@ function describe({
   return {
     relation: network === undefined ? (relation ?? 'identical') : 'refines',
     network,
+    hasRaces: false,
     timeout: timeout ?? TIMEOUT_SECONDS,
     deviations: deviations ?? [],
     replay,
@@ -156,7 +157,8 @@ function describeAdapter(options: LiveOptions & AnyAdapter, title: string): Desc
   const races: Description = {
     ...single,
     relation: 'refines',
-    overlap: concurrency,
+    concurrency,
+    hasRaces: true,
     driver: (setting) => new InProcess(options, concurrency, setting),
   };
   if (handlers === undefined) return options.concurrency === undefined ? single : races;

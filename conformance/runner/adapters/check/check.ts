@@ -67,7 +67,7 @@ export async function checkLive(
 ): Promise<LiveResult> {
   // The test of the key may take longer than the search.
   const seconds = stopwatch();
-  if (options.exportAs !== undefined && binding.live.overlap !== undefined)
+  if (options.exportAs !== undefined && binding.live.concurrency !== undefined)
     throw usageError(
       '--export cannot be combined with `concurrency`, because only Lockstep can replay the order of the awaits',
     );
@@ -203,7 +203,7 @@ class Check {
     if (
       exportAs === undefined ||
       verdict === 'incomplete' ||
-      live.description.overlap !== undefined
+      live.description.concurrency !== undefined
     )
       return { live, result, paths: undefined };
     const paths = divergence
@@ -248,7 +248,7 @@ function withLeftOut(checked: Checked, { actions, ignoredHelper }: LeftOut): Che
 /** A binding with `act` asks for races with `concurrency`, so it gets no pass without any. */
 function noRace({ recorded, hasScheduled, races }: Toured): string | undefined {
   const { description, excused } = recorded;
-  if (description.overlap === undefined || hasScheduled) return undefined;
+  if (description.concurrency === undefined || hasScheduled) return undefined;
   if (excused.size > 0)
     return `${excusedText(excused)}. If the binding holds it back on purpose, return \`world.skip()\``;
   return races === 0 ? 'no race was tried, because the code never awaits anything' : undefined;
@@ -264,7 +264,7 @@ function withTours(result: LockstepResult, tours: Toured, seed: number): Lockste
     ...(live.notTried ?? []),
   ];
   const conflicts = coverage && { conflicts: { tried: coverage.tried, all: coverage.all } };
-  const hasRaces = tours.recorded.description.overlap !== undefined;
+  const hasRaces = tours.recorded.description.concurrency !== undefined;
   const summary: LiveSummary = {
     ...live,
     seed,

@@ -12,7 +12,7 @@ const TOURED = 'the code was tested on tours, so a bug that needs a rare history
 export function reasonsOf(live: LiveModel): readonly string[] {
   const { graph, description, uncompared, excused } = live;
   const { driver } = graph.options;
-  const neverOverlaps = description.races === undefined && description.overlap === undefined;
+  const neverOverlaps = description.races === undefined && description.concurrency === undefined;
   const reasons = [
     driver.pending,
     uncompared,
@@ -65,7 +65,7 @@ export function withNotes(result: LockstepResult, notes: readonly string[]): Loc
 }
 
 function notTriedBy({ graph, description, listsActions }: LiveModel): readonly string[] {
-  const hasOverlap = (description.overlap ?? description.races) !== undefined;
+  const hasOverlap = (description.concurrency ?? description.races) !== undefined;
   return [
     ...(graph.options.driver.notTried?.(hasOverlap) ?? []),
     // A list that repeats a guard of the specification hides that the code lacks the guard.
@@ -76,10 +76,13 @@ function notTriedBy({ graph, description, listsActions }: LiveModel): readonly s
 function notesOn(live: LiveModel, { divergence }: LockstepResult): readonly string[] {
   if (divergence === undefined) return [];
   const lost =
-    live.description.overlap !== undefined && divergence.step
+    live.description.concurrency !== undefined && divergence.step
       ? live.raceNote(Number(divergence.codeState), divergence.step.label)
       : undefined;
-  return [...(lost === undefined ? [] : [lost]), ...(live.graph.options.driver.notes ?? [])];
+  return [
+    ...(lost === undefined ? [] : [lost]),
+    ...(live.graph.options.driver.note?.split('\n') ?? []),
+  ];
 }
 
 /** How often the code has taken each action of the specification. */

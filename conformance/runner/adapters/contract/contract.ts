@@ -180,8 +180,8 @@ export interface Driver {
    * possible then.
    */
   readonly isUnprovable?: boolean;
-  /** They help to read a difference. */
-  readonly notes?: readonly string[];
+  /** Helps to read a difference. Each line is a remark of its own. */
+  readonly note?: string | undefined;
   /** Set if the system runs in this process. */
   readonly tourer?: Tourer;
   /**

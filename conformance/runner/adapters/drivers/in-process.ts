@@ -156,8 +156,8 @@ export class InProcess implements Driver, Tourer {
     return this.seen.ticks;
   }
 
-  get notes(): readonly string[] {
-    return this.seen.notes(this.scheduling);
+  get note(): string | undefined {
+    return this.seen.notes(this.scheduling).join('\n') || undefined;
   }
 
   notTried(hasRaces: boolean): readonly string[] {

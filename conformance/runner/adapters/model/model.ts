@@ -79,7 +79,9 @@ export interface Description {
    * The number of calls that may overlap. If it is set, the runner chooses the order in which
    * awaited calls complete.
    */
-  readonly overlap?: number | undefined;
+  readonly concurrency?: number | undefined;
+  /** Whether `concurrency` is set. Only users' programs read it. */
+  readonly hasRaces: boolean;
   /** True if tours may replace the search. */
   readonly mayTour?: boolean;
   /** Whether the binding has `actions`. For another program, only its replies show that. */
@@ -229,8 +231,8 @@ export class LiveModel implements Running<number, Edge> {
   /** @throws TlaError */
   constructor(program: Program, description: Description, options: ModelOptions) {
     const { root, detectsGrowth = false, apart = [], isRecorded = false } = options;
-    const { handlers, overlap, network } = description;
-    const returns = overlap === undefined ? undefined : description.returns;
+    const { handlers, concurrency, network } = description;
+    const returns = concurrency === undefined ? undefined : description.returns;
     const isSplit =
       isRecorded ||
       options.isSplit === true ||
@@ -334,8 +336,8 @@ export class LiveModel implements Running<number, Edge> {
     const { description, variables, wildcards } = this;
     return [
       ...wildcards,
-      ...(description.overlap ? ['the variables are not compared while calls overlap'] : []),
-      ...(description.overlap && description.handlers && this.reported.owed
+      ...(description.concurrency ? ['the variables are not compared while calls overlap'] : []),
+      ...(description.concurrency && description.handlers && this.reported.owed
         ? ['a race owes only the steps that all of its calls owe']
         : []),
       ...(variables.hasNetwork
@@ -482,7 +484,7 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   reworded(message: string, s: number, edge: Edge): string {
-    const { overlap, handlers } = this.description;
+    const { concurrency, handlers } = this.description;
     const { failure, calls = [] } = edge;
     const isOfGroup =
       failure === undefined && calls.length > 0 && this.move(s, edge).allowed !== undefined;
@@ -490,7 +492,7 @@ export class LiveModel implements Running<number, Edge> {
       (isOfGroup
         ? groupMessage(calls, this.wouldExplain(s, edge, calls), this.actionText)
         : undefined) ?? message;
-    return overlap !== undefined && handlers !== undefined ? IN_A_RACE + text : text;
+    return concurrency !== undefined && handlers !== undefined ? IN_A_RACE + text : text;
   }
 
   /**
@@ -848,8 +850,8 @@ export function labelsFor(
 }
 
 /** Names only the options that suit the binding. */
-function adviceFor({ overlap, network, handlers }: Description): Advice {
-  const hasRaces = overlap !== undefined;
+function adviceFor({ concurrency, network, handlers }: Description): Advice {
+  const hasRaces = concurrency !== undefined;
   const orVariants =
     hasRaces || network !== undefined ? '' : ', or set `variants: 8` to test only some of the keys';
   const time = hasRaces

@@ -26,11 +26,11 @@ export interface World {
    * returns. What its calls hand to the code is wrapped too. The result can be passed wherever the
    * target can.
    */
-  readonly wrap: <T extends object>(
-    name: string,
-    target: T,
-    options?: WrapOptions,
-  ) => Awaitable<T> & T;
+  readonly wrap: {
+    <T extends object>(name: string, target: T, options?: WrapOptions): Awaitable<T> & T;
+    // A test's own `World` may implement only this older signature.
+    <T extends object>(name: string, target: T): Awaitable<T>;
+  };
   /**
    * Virtual timers, for code that is given its timers. With `handlers` or `clock`, the global
    * timers are virtual too.
@@ -121,7 +121,7 @@ export class Surroundings {
     };
     this.world = {
       node,
-      wrap: (name, target, options = {}) => {
+      wrap: (name: string, target: object, options: WrapOptions = {}) => {
         requireControl('wrap');
         return typedAs(this.wrappers.wrap(name, target, { ...options }));
       },

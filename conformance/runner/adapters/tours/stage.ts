@@ -145,7 +145,9 @@ export class TourStage {
       throw new Error('internal: a failed tour has no difference');
     if (!failed.isConfirmed)
       throw unconfirmed(result.divergence, this.driver.pending ?? NOT_DETERMINISTIC);
-    const moves = this.binding.live.overlap !== undefined && { moves: failed.legs.map(movesOf) };
+    const moves = this.binding.live.concurrency !== undefined && {
+      moves: failed.legs.map(movesOf),
+    };
     const divergence = { ...result.divergence, ...moves };
     return this.toured({ ...result, ...failed.counts, divergence }, live);
   }
@@ -219,7 +221,7 @@ export class TourStage {
 
   private *travel(traveller: Traveller): Waiting<void> {
     const { walks, maxStates, repeats } = this.options;
-    const isOfRaces = this.binding.live.overlap !== undefined;
+    const isOfRaces = this.binding.live.concurrency !== undefined;
     if (repeats !== undefined) yield* repeatRaces(traveller, repeats);
     else if (walks !== undefined)
       for (let left = walks.count; left > 0; left--)
@@ -251,7 +253,8 @@ export class TourStage {
     const result = yield* this.options.search(startedBinding(binding, recorded));
     const { divergence } = result;
     if (divergence !== undefined && divergence.kind !== 'initial') {
-      const isReal = binding.live.overlap === undefined && !(yield* confirm(recorded, divergence));
+      const isReal =
+        binding.live.concurrency === undefined && !(yield* confirm(recorded, divergence));
       if (!isReal) throw unconfirmed(divergence, NOT_DETERMINISTIC);
     }
     return this.toured(result, recorded);

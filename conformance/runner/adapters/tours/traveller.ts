@@ -289,10 +289,10 @@ export class Traveller implements Terrain {
   }
 
   mayOverlap(first: Action, second: Action): boolean {
-    const { overlap = 1, neverOverlap = [] } = this.judge.live.description;
+    const { concurrency = 1, neverOverlap = [] } = this.judge.live.description;
     const isRuledOut = ([a, b]: readonly string[]): boolean =>
       (a === first.type && b === second.type) || (a === second.type && b === first.type);
-    return overlap > 1 && !neverOverlap.some(isRuledOut);
+    return concurrency > 1 && !neverOverlap.some(isRuledOut);
   }
 
   /** The type is drawn first, because one action may have hundreds of arguments. */
