@@ -5,7 +5,7 @@ export { type Cluster, type ClusterOptions, startCluster } from './local/start.t
 export { isReady, isServing, look, type Row } from './local/watch.ts';
 export { isRaftBinding, type Kit, raftBinding, withSchedule } from './raft-kit/binding.ts';
 export type { Nodes as RaftNodes } from './raft-kit/nodes.ts';
-export { findingOf, findingText, type RaftFinding } from './raft-kit/report.ts';
+export { findingOf, findingText, type Ingredient, type RaftFinding } from './raft-kit/report.ts';
 export { isLiveness, isStepRule } from './raft-kit/rules.ts';
 export { explorerLink } from './raft-kit/run-module.ts';
 export { Search as RaftSearch } from './raft-kit/search.ts';

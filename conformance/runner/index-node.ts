@@ -12,7 +12,7 @@ export {
 export type { Command } from './adapters/binding/options.ts';
 export type { LiveResult } from './adapters/check/check.ts';
 export { KEY_IS_WRONG } from './adapters/check/summary.ts';
-export { ChildDriver, transportError, wrapIntegers } from './adapters/drivers/child.ts';
+export { adapterError, ChildDriver, wrapIntegers } from './adapters/drivers/child.ts';
 export { Tracker, Work } from './adapters/pending-work/deferred.ts';
 export { Clock } from './adapters/time/clock.ts';
 export { type Budget, checkBinding, type Observers } from './check/model-check.ts';

@@ -1,6 +1,6 @@
 /**
- * `lockstep lab` tests a solution of MIT's Raft lab. It writes a binding for the Raft kit, and runs
- * `conform` on it.
+ * `lockstep lab` tests a solution of MIT's Raft lab. It writes bindings for the Raft kit, and runs
+ * them as `conform` does.
  */
 
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,25 +11,36 @@ import { usageError } from '../../checker/index.ts';
 import { raftBinding } from '../../clusters/index.ts';
 import { DEFAULT_SEED } from '../../runner/index.ts';
 import { checkOutput, readText, shellLine, writeWhole } from '../../support/index-node.ts';
-import { buildLab, findLayout, type Lab, serviceFor, sourcesIn } from '../../workflows/index.ts';
+import {
+  buildLab,
+  commonScope,
+  findLayout,
+  type Lab,
+  labReport,
+  nextScope,
+  type Scope,
+  type Stage,
+  serviceFor,
+  sourcesIn,
+  writtenParts,
+} from '../../workflows/index.ts';
 import type { Host, Io } from '../shared/host.ts';
 import { jsonOption, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
-import { conform } from './conform.ts';
-import type { ConformFlags } from './conform-result.ts';
+import { type Compared, compare } from './conform.ts';
+import { type ConformFlags, printResult } from './conform-result.ts';
 
 type Binding = Parameters<typeof raftBinding>[0];
 
 interface LabFlags
   extends Pick<ConformFlags, 'seed' | 'verbose' | 'json' | 'report'>,
-    Pick<Binding, 'level' | 'accept'> {
+    Pick<Binding, 'level' | 'accept'>,
+    Scope {
   readonly runs?: number;
   readonly schedule?: string;
   readonly prints?: string;
   readonly reader?: string;
-  readonly snapshots: boolean;
-  readonly restarts: boolean;
 }
 
 /** A correct solution takes about a minute of processor time. */
@@ -39,7 +50,7 @@ export function registerLab(program: Command, host: Host): void {
   program
     .command('lab')
     .description(
-      "Tests a solution of the Raft lab of MIT's 6.5840 or 6.824 with lost and late messages, restarts, snapshots and a slow service. It needs Go 1.25 or later, and changes none of your files.",
+      "Tests a solution of the Raft lab of MIT's 6.5840 or 6.824 with lost and late messages, restarts, snapshots and a slow service. Each part of the lab gets its own verdict. It needs Go 1.25 or later, and changes none of your files.",
     )
     .argument('[folder]', "the Raft's folder, or a folder above it", '.')
     .option(
@@ -59,8 +70,9 @@ export function registerLab(program: Command, host: Host): void {
       ]),
     )
     .option('--prints <file>', 'with --schedule: write what the solution prints to this file')
-    .option('--no-snapshots', 'never call Snapshot, for a solution without part D')
-    .option('--no-restarts', 'never restart a server, for a solution without part C')
+    .option('--no-snapshots', 'leave out part D: never call Snapshot')
+    .option('--no-restarts', 'leave out part C: never restart a server')
+    .option('--no-commands', 'leave out parts B and D: never call Start')
     .option(
       '--reader <file>',
       'a Go file with the method LockstepLog, which adds the rules about logs',
@@ -88,38 +100,75 @@ export function registerLab(program: Command, host: Host): void {
 /** @returns the exit code @throws TlaError */
 async function testLab(host: Host, folder: string, flags: LabFlags): Promise<number> {
   const { io } = host;
-  const binding = bindingOf(folder, flags);
   // This reports a wrong rule or schedule before the build.
-  raftBinding(binding);
-  const lab = labOf(io, folder, flags);
-  io.err(introduction(io, lab, flags));
+  raftBinding(bindingOf(folder, flags));
+  const { layout, sources } = labOf(io, folder, flags);
+  io.err(
+    `Testing the Raft in ${relative(io.cwd, layout.raft) || 'this folder'}. The first build can take a minute or two.\n`,
+  );
+
   const copy = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-lab-')));
+  const search = (scope: Scope): Promise<Compared> =>
+    searchLab(host, folder, { ...flags, ...scope }, copy);
   try {
-    const built = await buildLab(lab, copy, {
-      note: (text) => io.err(`${text}\n`),
-      interrupted: () => io.interrupted(),
-    });
-    const file = join(built.folder, 'lockstep-binding.json');
-    writeFileSync(file, JSON.stringify({ ...binding, kit: 'raft', command: [built.program] }));
-    return await conform(
-      host,
-      file,
-      flags.seed === undefined ? flags : { ...flags, mode: 'simulate', walks: flags.runs ?? RUNS },
-    );
+    // A saved schedule names its own options, and keeps its meaning while the solution grows.
+    if (flags.schedule !== undefined) {
+      const { found, command } = await search(commonScope(flags, flags));
+      return printResult(host, found, command);
+    }
+    const written = writtenParts(sources);
+    const scope = commonScope(flags, written);
+    const { found, command } = await search(scope);
+    const [report] = found.models;
+    if (report === undefined) return printResult(host, found, command);
+
+    const stages: [Stage, ...Stage[]] = [{ scope, report }];
+    for (let next = nextScope(stages[0]); next !== undefined && !io.interrupted(); ) {
+      io.err(`Testing ${next.commands ? 'the earlier parts' : 'part A'} without the later ones.\n`);
+      const [earlier] = (await search(next)).found.models;
+      const stage = earlier && { scope: next, report: earlier };
+      if (stage !== undefined) stages.push(stage);
+      next = stage && nextScope(stage);
+    }
+    const models = [labReport(stages, commonScope(flags, flags), written)];
+    return printResult(host, { ...found, models }, command);
   } finally {
     rmSync(copy, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 
+/** @param copy the folder in which the solution is built @throws TlaError */
+async function searchLab(
+  host: Host,
+  folder: string,
+  flags: LabFlags,
+  copy: string,
+): Promise<Compared> {
+  const { io } = host;
+  const built = await buildLab(labOf(io, folder, flags), copy, {
+    note: (text) => io.err(`${text}\n`),
+    interrupted: () => io.interrupted(),
+  });
+  const file = join(built.folder, 'lockstep-binding.json');
+  const binding = { ...bindingOf(folder, flags), kit: 'raft', command: [built.program] };
+  writeFileSync(file, JSON.stringify(binding));
+  return compare(
+    host,
+    file,
+    flags.seed === undefined ? flags : { ...flags, mode: 'simulate', walks: flags.runs ?? RUNS },
+  );
+}
+
 /** The course's fault model. The build supplies the real `command`. */
 function bindingOf(
   folder: string,
-  { level, accept, restarts, snapshots, reader, schedule, runs = RUNS }: LabFlags,
+  { level, accept, commands, restarts, snapshots, reader, schedule, runs = RUNS }: LabFlags,
 ): Binding {
   const commandLine = shellLine([
     'lab',
     ...(folder === '.' ? [] : [folder]),
-    ...(snapshots ? [] : ['--no-snapshots']),
+    ...(commands ? [] : ['--no-commands']),
+    ...(snapshots || !commands ? [] : ['--no-snapshots']),
     ...(restarts ? [] : ['--no-restarts']),
     ...(reader === undefined ? [] : ['--reader', reader]),
     ...(level === undefined ? [] : ['--level', level]),
@@ -127,7 +176,16 @@ function bindingOf(
   ]);
   const search = schedule === undefined ? { runs } : { runs: 0, schedules: [schedule] };
   const faults = { duplicates: false, overlaps: true, sharedClock: true, restarts };
-  return { protocol: 'lab', command: ['go'], commandLine, level, accept, ...faults, ...search };
+  return {
+    protocol: 'lab',
+    command: ['go'],
+    commandLine,
+    level,
+    accept,
+    commands,
+    ...faults,
+    ...search,
+  };
 }
 
 /** @throws TlaError `usage` */
@@ -153,16 +211,4 @@ function labOf(
     );
   if (prints !== undefined) writeWhole(cwd, prints, '');
   return { layout, sources, service, prints: prints && resolve(cwd, prints) };
-}
-
-function introduction({ cwd }: Io, { layout, service }: Lab, flags: LabFlags): string {
-  const lines = [
-    `Testing the Raft in ${relative(cwd, layout.raft) || 'this folder'}. The first build can take a minute or two.`,
-    ...(flags.snapshots && !service.snapshots
-      ? [
-          'Warning: snapshots are not tested, because Snapshot is missing or empty, or the lab is older than 2021.',
-        ]
-      : []),
-  ];
-  return `${lines.join('\n')}\n`;
 }

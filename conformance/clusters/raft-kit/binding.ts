@@ -69,6 +69,8 @@ export interface RaftOptions {
    * options, and no edits of the binding.
    */
   readonly commandLine?: string | undefined;
+  /** Set it to false to test only elections. The nodes then get no commands. */
+  readonly commands?: boolean | undefined;
 }
 
 /** The options, with their defaults filled in. */
@@ -78,6 +80,7 @@ export interface Kit {
   readonly faults: Faults;
   /** Set if the binding does not say whether its handlers can overlap. */
   readonly warnsOfOverlaps?: boolean;
+  readonly electsOnly?: boolean;
   readonly sharedClock?: boolean | undefined;
   readonly longRatio?: number | undefined;
   readonly sizes: readonly number[];
@@ -148,6 +151,7 @@ export function raftBinding<N, M = unknown>(
       overlaps: options.overlaps ?? true,
     },
     warnsOfOverlaps,
+    electsOnly: options.commands === false,
     sharedClock: options.sharedClock,
     longRatio: options.longRatio,
     sizes: options.nodes ?? SIZES,
@@ -221,6 +225,7 @@ const COMMON: Readonly<Record<keyof RaftOptions, FieldRule>> = {
   network: oneOf('lossy', 'ordered'),
   duplicates: oneOf(true, false),
   restarts: oneOf(true, false),
+  commands: oneOf(true, false),
   overlaps: oneOf(true, false),
   sharedClock: oneOf(true, false),
   nodes: [

@@ -57,6 +57,7 @@ function jsonProtocol(driver: ChildDriver): Protocol {
 export function childNodes(driver: ChildDriver, stallsHandlers = false): Nodes {
   const due = new Map<string, boolean>();
   let protocol = jsonProtocol(driver);
+  let isTracing = false;
   function noted(name: string | undefined, result: Output | Failure | undefined): Output | Failure {
     if (name === undefined || result === undefined)
       throw new Error('internal: the results do not match the steps');
@@ -67,10 +68,14 @@ export function childNodes(driver: ChildDriver, stallsHandlers = false): Nodes {
     get pending() {
       return driver.pending;
     },
+    setTracing(isOn) {
+      isTracing = isOn;
+    },
     *create(name, names) {
       const version = yield* driver.packedVersion();
       if (version !== undefined && !(protocol instanceof PackedProtocol))
         protocol = new PackedProtocol(driver, version, stallsHandlers);
+      if (protocol instanceof PackedProtocol) protocol.isTracing = isTracing;
       return noted(name, yield* protocol.create(name, names));
     },
     *step(name, input) {

@@ -36,6 +36,8 @@ export interface Setup {
   readonly excusesOverlaps: boolean;
   /** Whether a wait becomes one step for each timer that it fires. */
   readonly splitsWaits?: boolean;
+  /** Whether the nodes get no commands, so that a leader is all the progress that they owe. */
+  readonly electsOnly?: boolean;
   /** Whether the run ends when this rule is broken. */
   endsAt(rule: RaftRule): boolean;
   onStep(): void;
@@ -71,6 +73,8 @@ export class Cluster {
   hasUncheckedReads = false;
   /** The number of steps after which the faults ended. */
   healedAt: number | undefined;
+  /** The number of steps that show best how the cluster is stuck, if later ones show less. */
+  stuckAt: number | undefined;
   /** The nodes that stayed down after that. */
   down: readonly string[] = [];
   /** The number of commands before the faults ended. */
@@ -360,6 +364,7 @@ export class Cluster {
       before,
       after,
       replicated,
+      trace: isFailure ? undefined : output.status.trace,
     };
     this.events.push(event);
     this.hasRace ||= isHeld;

@@ -1,6 +1,6 @@
 /** The records that a run leaves. */
 import type { Observation } from './monitor.ts';
-import type { Answer } from './nodes.ts';
+import type { Answer, StepTrace } from './nodes.ts';
 import type { Step } from './schedule.ts';
 import type { View } from './view.ts';
 
@@ -31,6 +31,7 @@ export interface Event {
   /** The same object as `before` if nothing has changed. */
   readonly after: View;
   readonly replicated: number;
+  readonly trace?: StepTrace | undefined;
 }
 
 /**

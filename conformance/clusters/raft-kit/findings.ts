@@ -199,7 +199,7 @@ export class Findings {
     this.harness.confirm(run, !isLiveness(rule));
     let again = run;
     for (let n = 0; n < (isLiveness(rule) ? 1 : CONFIRMATIONS); n++) {
-      again = yield* this.harness.replay(scheduleOf(run, rule), rule);
+      again = yield* this.harness.replay(scheduleOf(run, rule), rule, true);
       if (!again.broken.has(rule)) return { run, isRepeatable: false };
     }
     return { run: again, isRepeatable: true };

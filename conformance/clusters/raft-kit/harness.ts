@@ -61,8 +61,13 @@ export class Harness {
   /**
    * @param goal the rule at which the run ends. By default, it ends at any reported rule of the
    *   first level
+   * @param isTraced whether the run is for a report, which names the user's functions
    */
-  *replay({ size, steps, down, isOnClock }: Schedule, goal?: RaftRule): Waiting<Cluster> {
+  *replay(
+    { size, steps, down, isOnClock }: Schedule,
+    goal?: RaftRule,
+    isTraced: boolean = false,
+  ): Waiting<Cluster> {
     const { nodes, onStep, features, timeout = USUAL_TIMEOUT } = this;
     const endsAt = (rule: RaftRule): boolean =>
       goal === undefined ? this.isReported(rule) && !isStepRule(rule) : rule === goal;
@@ -78,9 +83,11 @@ export class Harness {
       timeout,
       excusesOverlaps,
       splitsWaits,
+      electsOnly: this.kit.electsOnly === true,
       endsAt,
       onStep,
     });
+    nodes.setTracing?.(isTraced);
     yield* run.start();
     if ((this.kit.sharedClock || isOnClock) && !run.supports('time'))
       throw usageError(

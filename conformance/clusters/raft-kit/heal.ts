@@ -64,9 +64,17 @@ function reaches(cluster: Cluster, name: Goal['name'], nodes: readonly string[])
   return holds;
 }
 
-/** Whether every running voter has a command from after the faults. */
+/** Whether one of these nodes leads, and all of them have its term. */
+function followOneLeader(cluster: Cluster, names: readonly string[]): boolean {
+  const views = names.map((name) => cluster.view(name));
+  const leader = views.find(({ state }) => state === 'Leader');
+  return leader !== undefined && views.every(({ term }) => term === leader.term);
+}
+
+/** Whether every running voter has a command from after the faults, if the run has commands. */
 export function hasRecovered(cluster: Cluster): boolean {
   const names = cluster.setup.names.filter((name) => !cluster.down.includes(name));
+  if (cluster.setup.electsOnly) return !cluster.isOver && followOneLeader(cluster, names);
   // A node that has been removed gets no entries.
   const newest = names
     .map((name) => cluster.view(name))
@@ -142,6 +150,7 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
 
   for (let timeouts = TIMEOUTS * names.length; timeouts > 0 && leaders < LEADERS; timeouts--) {
     mayWait = 2 * timeouts > TIMEOUTS * names.length && leaders < LEADERS - 2;
+    cluster.stuckAt = undefined;
     const leader = cluster.leaders().find((name) => names.includes(name));
     let beat = 0;
     for (
@@ -153,7 +162,11 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
       yield* round('timer', leader);
       if (isDone()) return;
     }
-    if (beat === heartbeats) leaders += 1;
+    if (beat === heartbeats) {
+      leaders += 1;
+      // The timeouts that follow would hide what this leader has failed to do.
+      cluster.stuckAt = cluster.events.length;
+    }
     if (leader !== undefined && hasHandedOver(cluster, leader)) yield* awaitHandover(leader);
     // A follower may need its own timer to apply entries, or to tell the leader of a newer term.
     const first = random.below(names.length);

@@ -88,7 +88,7 @@ export class InProcessNodes<N, M> implements Nodes {
    */
   private readonly excused: WeakSet<Life<N>> = new WeakSet();
   private calls = 0;
-  private transportError: TlaError | undefined;
+  private adapterError: TlaError | undefined;
   /** The pauses of the current step so far, and the number of the pause to hold. */
   private readonly pauses = { reached: 0, held: 0 };
 
@@ -265,18 +265,18 @@ export class InProcessNodes<N, M> implements Nodes {
     try {
       return copyOf(message);
     } catch (error) {
-      this.transportError = new TlaError(
+      this.adapterError = new TlaError(
         'config',
         `A message must be data, without functions or promises: ${messageOf(error)}`,
       );
-      throw this.transportError;
+      throw this.adapterError;
     }
   }
 
   private throwTransportError(): void {
-    const { transportError } = this;
-    this.transportError = undefined;
-    if (transportError !== undefined) throw transportError;
+    const { adapterError } = this;
+    this.adapterError = undefined;
+    if (adapterError !== undefined) throw adapterError;
   }
 
   /**

@@ -9,6 +9,7 @@ import type { Tracked } from './tracked.ts';
 interface Run {
   readonly setup: {
     readonly names: readonly string[];
+    readonly electsOnly?: boolean;
     readonly faults: { readonly isOrdered: boolean; readonly restarts: boolean };
   };
   readonly events: readonly Event[];
@@ -46,7 +47,7 @@ export function prepare(run: Run, tracked: Tracked, step: Step): Input | undefin
     case 'resume':
       return paused > 0 ? { type: 'Resume' } : undefined;
     case 'submit':
-      return leads || run.supports('acknowledges')
+      return (leads || run.supports('acknowledges')) && !run.setup.electsOnly
         ? { type: 'Submit', command: run.clients.ask(type, run.events.length) }
         : undefined;
     case 'query':

@@ -69,6 +69,15 @@ export interface Answer {
   readonly value: string;
 }
 
+/** Where the user's code was during a step. Each place reads like `Vote (raft.go:12)`. */
+export interface StepTrace {
+  readonly functions?: readonly string[];
+  /** The place at which a thread was stalled. */
+  readonly delayed?: string;
+  /** If a thread has long been blocked, a line for each held lock and each waiting thread. */
+  readonly blocked?: readonly string[];
+}
+
 /** What the adapter knows about a node after a step. */
 export interface Status {
   readonly supports: readonly BasicFeature[];
@@ -95,6 +104,7 @@ export interface Status {
    * index.
    */
   readonly misapplied?: string | undefined;
+  readonly trace?: StepTrace | undefined;
 }
 
 export interface Output {
@@ -122,6 +132,8 @@ export interface Nodes {
   readonly suspectRefusals?: ReadonlyMap<Input['type'], Error>;
   /** The refusal of `Submit`, under its name in release 0.2.1. */
   readonly refusal?: string | undefined;
+  /** Says whether the steps of the next clusters should have a trace, which is slow. */
+  setTracing?(isOn: boolean): void;
   /** Replaces the node of this name with a new one. */
   create(name: string, names: readonly string[]): Waiting<Output | Failure>;
   step(name: string, input: Input): Waiting<Output | Failure>;

@@ -13,14 +13,15 @@ import {
   typedAs,
   type Waiting,
 } from '../../runner/index.ts';
-import { type ChildDriver, transportError, wrapIntegers } from '../../runner/index-node.ts';
+import { adapterError, type ChildDriver, wrapIntegers } from '../../runner/index-node.ts';
+import { ofCode } from './go-failures.ts';
 import { answerOf, type Input, type Output, type Status, statusOf } from './nodes.ts';
 
 /** Projects keep their copy of the library, so a new version must be added beside this one. */
 const VERSION = 1;
 
 /** Fields that are zero or empty are left out, and only the reply to `Create` has `supports`. */
-interface Head extends Partial<Pick<Status, 'supports' | 'answers' | 'misapplied'>> {
+interface Head extends Partial<Pick<Status, 'supports' | 'answers' | 'misapplied' | 'trace'>> {
   readonly error?: string;
   readonly bindingError?: string;
   /**
@@ -67,6 +68,7 @@ class FieldReader {
 }
 
 export class PackedProtocol {
+  isTracing = false;
   private readonly driver: ChildDriver;
   private readonly stallsHandlers: boolean;
   private readonly states: Map<string, Fields> = new Map();
@@ -86,11 +88,12 @@ export class PackedProtocol {
   }
 
   *create(name: string, names: readonly string[]): Waiting<Output | Failure> {
-    const request = `${name}\tCreate\t${this.stallsHandlers ? 1 : 0}\t${names.join()}`;
+    // An older library ignores the last field.
+    const request = `${name}\tCreate\t${this.stallsHandlers ? 1 : 0}\t${names.join()}${this.isTracing ? '\ttrace' : ''}`;
     if (name === names[0]) this.history = [];
     this.history.push(request);
     const { lines, failure } = yield* this.driver.exchange([request]);
-    return failure ?? this.decode(name, lines[0] ?? '');
+    return failure === undefined ? this.decode(name, lines[0] ?? '') : ofCode(failure);
   }
 
   *stepAll(
@@ -109,7 +112,7 @@ export class PackedProtocol {
       results.push(result);
       if ('error' in result) return results;
     }
-    return failure === undefined ? results : [...results, failure];
+    return failure === undefined ? results : [...results, ofCode(failure)];
   }
 
   content(message: unknown): unknown {
@@ -139,14 +142,15 @@ export class PackedProtocol {
     const fields = new FieldReader(line);
     const text = fields.next();
     const head: Head = text === '{"lockstep":1}' ? EMPTY_HEAD : JSON.parse(text);
-    if (head.bindingError !== undefined) throw transportError(head.bindingError);
-    if (head.error !== undefined) return { error: head.error };
+    if (head.bindingError !== undefined) throw adapterError(head.bindingError);
+    if (head.error !== undefined) return ofCode({ error: head.error });
     if (head.supports !== undefined) this.features = statusOf({ supports: head.supports });
     const status: Status = {
       supports: this.features.supports,
       extensions: this.features.extensions,
       answers: head.answers?.map(({ id, value }) => answerOf(id, value)) ?? [],
       misapplied: head.misapplied,
+      trace: head.trace,
       pauses: fields.nextNumber(),
       paused: fields.nextNumber(),
       stalls: fields.nextNumber(),

@@ -1,15 +1,14 @@
 /** Explains a broken rule. */
-import { inspect } from 'node:util';
-import { alignColumns, counted, isAnyError, oneLine, truncate } from '../../support/index.ts';
-import { isRead } from './clients.ts';
+import { counted, isAnyError, oneLine } from '../../support/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { Event } from './events.ts';
 import { type Found, scheduleOf } from './findings.ts';
 import { definitionOf } from './judge.ts';
 import { isLiveness, type RaftRule } from './rules.ts';
-import { scheduleText, stepText } from './schedule.ts';
+import { scheduleText } from './schedule.ts';
 import { eventsUpTo } from './shrink.ts';
-import type { View } from './view.ts';
+import { eventText, functionsText, type Logs, logsOf, statesTable } from './step-text.ts';
+import { suspectsOf, suspectsOfLostLeader } from './suspects.ts';
 
 /** A broken rule, as `--json` prints it. */
 export interface RaftFinding {
@@ -21,14 +20,25 @@ export interface RaftFinding {
   readonly isRepeatable: boolean;
   /** A URL or a command that opens the run in the explorer. */
   readonly explorer: string | undefined;
+  /** What the run has besides elections, including its steps after the faults. */
+  readonly involves?: readonly Ingredient[];
 }
 
-/** A log shows this many of its newest entries. */
-const SHOWN_ENTRIES = 12;
+const INGREDIENTS = ['commands', 'restarts', 'snapshots'] as const;
+export type Ingredient = (typeof INGREDIENTS)[number];
+
 /** A run that could not be shrunk shows this many of its last steps. */
 const SHOWN_STEPS = 80;
-/** The report of a cluster that makes no progress shows this many steps after the faults. */
+/** The report of a cluster that makes no progress shows this many of its last steps. */
 const SHOWN_AFTER_FAULTS = 16;
+const GAP = '     ...';
+
+const UNREPEATABLE =
+  'These steps did not break the rule every time. The code may use a real clock, threads or unseeded random numbers.';
+const NO_MESSAGES =
+  'No node sent a message. Check that the binding starts the node, drives its timers, and passes on what it sends.';
+const ELECTIONS =
+  'Elections (section 5.2): once faults end and a majority is up, these servers elect a leader, and all learn its term.';
 
 /** The rules that are not written in TLA+. */
 const STATEMENTS: Partial<Record<RaftRule, string>> = {
@@ -48,7 +58,8 @@ export function findingOf(
   const { place, comment } = definitionOf(
     rule === 'Progress' ? 'AllHaveCommitted' : rule in STATEMENTS ? 'Observe' : rule,
   );
-  const statement = STATEMENTS[rule] ?? comment;
+  const isOfElections = run.setup.electsOnly && (rule === 'Progress' || rule === 'RecoversInTime');
+  const statement = isOfElections ? ELECTIONS : (STATEMENTS[rule] ?? comment);
   return {
     rule,
     statement,
@@ -56,7 +67,17 @@ export function findingOf(
     schedule: scheduleText(scheduleOf(run, rule)),
     isRepeatable,
     explorer,
+    involves: involvedIn(run.events.slice(0, run.broken.get(rule))),
   };
+}
+
+function involvedIn(events: readonly Event[]): readonly Ingredient[] {
+  const has: Record<Ingredient, (event: Event) => boolean> = {
+    commands: ({ step }) => step.type === 'submit',
+    restarts: ({ step }) => step.type === 'restart',
+    snapshots: ({ step, after }) => step.type === 'compact' || after.snapshotIndex > 0,
+  };
+  return INGREDIENTS.filter((name) => events.some(has[name]));
 }
 
 export function findingText(
@@ -65,41 +86,84 @@ export function findingText(
   isChild: boolean,
   commandLine?: string,
 ): string {
+  const logs = logsOf(run);
   const events = eventsUpTo(run, rule);
-  const healing = isLiveness(rule) ? run.events.slice(events.length) : [];
-  const lines = [...events, ...healing.slice(0, SHOWN_AFTER_FAULTS)].map((event, i) =>
-    eventText(event, i + 1, run),
-  );
+  const shown = isLiveness(rule) ? run.events.slice(0, run.stuckAt) : run.events;
+  const steps = [...events.entries()].slice(-SHOWN_STEPS);
   const explanation = run.explanations.get(rule);
   const cause = rule === 'NoExceptions' ? failureText(run) : explanation && oneLine(explanation);
-  const stuck = [
-    `     The faults end${run.down.length === 0 ? '' : `, with ${run.down.join(' and ')} down`}. Messages still in flight are lost, and later ones arrive in order.`,
-    ...lines.slice(events.length),
-    `     ${explanation ?? `There is no progress after ${counted(healing.length, 'such step')}.`}`,
-    ...(run.messages.length === 0 && commandLine === undefined
-      ? [
-          '     No node sent a message. Check that the binding starts the node, drives its timers, and passes on what it sends.',
-        ]
-      : []),
+
+  const paragraphs = [
+    [
+      `${rule} is violated after ${counted(events.length, 'step')}${isLiveness(rule) ? ' with faults' : ''}.`,
+      statement,
+    ],
+    [
+      ...(events.length > SHOWN_STEPS ? [GAP] : []),
+      ...steps.map(([position, event]) => eventText(event, position, run, logs)),
+      ...(isLiveness(rule) ? afterFaults(run, rule, logs, commandLine !== undefined) : []),
+    ],
+    isLiveness(rule) ? blockedLines(run) : cause === undefined ? [] : [cause],
+    suspectLines(run, rule, logs),
+    statesTable(run, shown, logs),
+    [
+      ...(isRepeatable ? [] : [UNREPEATABLE]),
+      repeatText(schedule, isChild, commandLine),
+      ...(explorer === undefined ? [] : [`See it: ${explorer}`]),
+    ],
   ];
+  return paragraphs
+    .filter(({ length }) => length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n');
+}
+
+/** The end of a stuck run shows what keeps happening. Its start is usually idle. */
+function afterFaults(run: Cluster, rule: RaftRule, logs: Logs, isLab: boolean): readonly string[] {
+  const { events, down, healedAt = 0, stuckAt } = run;
+  const busy = [...events.entries()].slice(healedAt, stuckAt).filter(([, event]) => !isIdle(event));
+  const count = counted(events.length - healedAt, 'such step');
   return [
-    `${rule} is violated after ${counted(events.length, 'step')}${isLiveness(rule) ? ' with faults' : ''}.`,
-    statement,
-    '',
-    ...(events.length > SHOWN_STEPS ? ['     ...'] : []),
-    ...lines.slice(0, events.length).slice(-SHOWN_STEPS),
-    ...(isLiveness(rule) ? stuck : cause === undefined ? [] : ['', cause]),
-    '',
-    ...alignColumns(tableOf(run), () => false),
-    '',
-    ...(isRepeatable
+    `     The faults end${down.length === 0 ? '' : `, with ${down.join(' and ')} down`}. Messages still in flight are lost, and later ones arrive in order.`,
+    ...(busy.length > SHOWN_AFTER_FAULTS ? [GAP] : []),
+    ...busy.slice(-SHOWN_AFTER_FAULTS).map(([at, event]) => eventText(event, at, run, logs)),
+    `     ${run.explanations.get(rule) ?? `There is no progress after ${count}.`}`,
+    ...(run.messages.length === 0 && !isLab ? [`     ${NO_MESSAGES}`] : []),
+  ];
+}
+
+function isIdle({ step, sent, before, after }: Event): boolean {
+  return (step.type === 'wait' || step.type === 'timer') && sent.length === 0 && before === after;
+}
+
+/** The goroutines of the nodes that are still blocked when a run ends. */
+function blockedLines({ events, down }: Cluster): readonly string[] {
+  const latest = new Map(events.map(({ step, trace }) => [step.node, trace?.blocked ?? []]));
+  return [...latest].flatMap(([node, lines]) =>
+    lines.length === 0 || down.includes(node)
       ? []
-      : [
-          'These steps did not break the rule every time. The code may use a real clock, threads or unseeded random numbers.',
-        ]),
-    repeatText(schedule, isChild, commandLine),
-    ...(explorer === undefined ? [] : [`See it: ${explorer}`]),
-  ].join('\n');
+      : [`${node} is blocked:`, ...lines.map((line) => `  ${oneLine(line)}`)],
+  );
+}
+
+/** Only a traced run can name functions. A failed step has its own stack. */
+function suspectLines(run: Cluster, rule: RaftRule, logs: Logs): readonly string[] {
+  const { events } = run;
+  if (rule === 'NoExceptions' || events.every(({ trace }) => trace === undefined)) return [];
+  const ofLeader = rule === 'LeaderStays' ? suspectsOfLostLeader(events) : [];
+  const suspects = isLiveness(rule) ? ofLeader : suspectsOf(run, eventsUpTo(run, rule), logs);
+  if (suspects.length === 0) return [];
+
+  const lines = suspects
+    .map((suspect) => ({ ...suspect, number: events.indexOf(suspect.event) + 1 }))
+    .sort((a, b) => a.number - b.number)
+    .flatMap(({ event, reason, number }) => {
+      const { delayed } = event.trace ?? {};
+      const place = delayed === undefined ? functionsText(event) : `in ${oneLine(delayed)}`;
+      return [`  step ${number}: ${event.step.node} ${reason}`, ...(place ? [`    ${place}`] : [])];
+    });
+  const basis = logs === 'guessed' ? ', judged by guessed logs' : '';
+  return [`The likely cause${basis}:`, ...lines];
 }
 
 function repeatText(schedule: string, isChild: boolean, commandLine: string | undefined): string {
@@ -107,88 +171,6 @@ function repeatText(schedule: string, isChild: boolean, commandLine: string | un
   if (isChild)
     return `To repeat it in every run, add to the binding:\n  "schedules": ["${schedule}"]`;
   return `To repeat it in a test:\n  await expectLockstep(binding, { schedule: '${schedule}' });`;
-}
-
-function tableOf(run: Cluster): readonly (readonly string[])[] {
-  const isHidden = run.supports('hiddenLog');
-  const rows = run.setup.names.map((name) => {
-    const view = run.view(name);
-    const rest = isHidden
-      ? [listText(view.applied ?? [])]
-      : [String(view.commitIndex), logText(view)];
-    return [name, view.state.toLowerCase(), String(view.term), ...rest];
-  });
-  if (isHidden) return [['node', 'role', 'term', 'applied'], ...rows];
-  const committed = ['committed', '', '', '', logText({ log: run.committed, snapshotIndex: 0 })];
-  return [['node', 'role', 'term', 'commitIndex', 'log (command@term)'], ...rows, committed];
-}
-
-function eventText(
-  { step, received, sent, request, answers, before, after }: Event,
-  number: number,
-  run: Cluster,
-): string {
-  const { nodes } = run.setup;
-  const isHidden = run.supports('hiddenLog');
-  const was = factsOf(before, isHidden);
-  const is = factsOf(after, isHidden);
-  const isRequestShown =
-    request === undefined || (!isHidden && after.log.at(-1)?.value === request);
-  const changes = [
-    ...(isRequestShown ? [] : [`gets ${request}`]),
-    ...is.filter((fact, i) => fact !== was[i]),
-    ...answers.map(({ id, value }) =>
-      isRead(id) ? `answers ${id} with ${value || 'no command'}` : `acknowledges ${id}`,
-    ),
-  ];
-  if ((step.type === 'timer' || step.type === 'wait' || step.hold) && sent.length > 0)
-    changes.push(`sends to ${[...new Set(sent.map(({ node }) => node))].join(' ')}`);
-  if (step.hold === 'overlap') changes.push('handles this together with its next step');
-  else if (step.hold)
-    changes.push(
-      typeof step.hold === 'number'
-        ? 'waits for its storage or state machine'
-        : 'one goroutine is delayed',
-    );
-  const head = `${String(number).padStart(3)}. ${stepText(step).padEnd(16)} ${changes.length === 0 ? '' : `${step.node}: ${changes.join(', ')}`}`;
-  return [
-    head.trimEnd(),
-    ...(received === undefined ? [] : [`       ${messageText(nodes.content(received.body))}`]),
-  ].join('\n');
-}
-
-function factsOf(view: View, isHidden: boolean): readonly string[] {
-  const { state, term, commitIndex, members, applied = [] } = view;
-  const voters = `members ${members.map(listText).join(' and ')}`;
-  return [
-    state.toLowerCase(),
-    `term ${term}`,
-    ...(isHidden
-      ? [`snapshot to index ${view.snapshotIndex}`]
-      : [`log ${logText(view)}`, `commitIndex ${commitIndex}`]),
-    `applied ${listText(applied)}`,
-    voters,
-  ];
-}
-
-export function messageText(content: unknown): string {
-  const text =
-    typeof content === 'string'
-      ? content
-      : inspect(content, { depth: 4, breakLength: Number.POSITIVE_INFINITY, compact: true });
-  return oneLine(truncate(text, 240));
-}
-
-function logText({ log, snapshotIndex }: Pick<View, 'log' | 'snapshotIndex'>): string {
-  const entries = listText(
-    log.slice(snapshotIndex).map(({ term, value }) => `${truncate(value, 24)}@${term}`),
-  );
-  return snapshotIndex === 0 ? entries : `snapshot to index ${snapshotIndex} + ${entries}`;
-}
-
-function listText(items: readonly string[]): string {
-  const earlier = items.length > SHOWN_ENTRIES ? `${items.length - SHOWN_ENTRIES} earlier, ` : '';
-  return oneLine(`[${earlier}${items.slice(-SHOWN_ENTRIES).join(' ')}]`);
 }
 
 function failureText({ failure }: Cluster): string {

@@ -12,10 +12,10 @@ import type { Cluster } from './cluster.ts';
 import type { Event, Message } from './events.ts';
 import { configText } from './judge.ts';
 import type { Observation } from './monitor.ts';
-import { messageText } from './report.ts';
 import { isLiveness, PROPERTIES, type RaftRule } from './rules.ts';
 import { OF_ONE_NODE, OF_TWO_NODES } from './schedule.ts';
 import { eventsUpTo } from './shrink.ts';
+import { messageText } from './step-text.ts';
 import type { View } from './view.ts';
 
 /** A run without progress is shown for this many steps after the faults. */

@@ -125,6 +125,7 @@ class HealthyRun {
 
   *recover(): Waiting<void> {
     const { cluster, up, timeline } = this;
+    const { electsOnly = false } = cluster.setup;
     const entries = Math.max(
       cluster.clients.commands.length,
       ...up.map((name) => cluster.view(name).log.length),
@@ -140,15 +141,16 @@ class HealthyRun {
       if (this.mustStop()) return;
       yield* this.submit();
       const events = yield* timeline.advance(Math.min(deadline, timeline.now + this.timeout));
-      cluster.hasRecovered =
-        events.some(({ observation }) => observation !== undefined) && hasRecovered(cluster);
+      const mayHaveRecovered =
+        electsOnly || events.some(({ observation }) => observation !== undefined);
+      cluster.hasRecovered = mayHaveRecovered && hasRecovered(cluster);
       if (cluster.hasRecovered) return;
     }
     if (cluster.isOver || hasRecovered(cluster)) return;
-    cluster.breaks(
-      'RecoversInTime',
-      `After ${secondsText(timeline.now)} on one clock, some node has still not applied a new command.`,
-    );
+    const lack = electsOnly
+      ? 'the nodes still have no common leader'
+      : 'some node has still not applied a new command';
+    cluster.breaks('RecoversInTime', `After ${secondsText(timeline.now)} on one clock, ${lack}.`);
   }
 
   *keepLeader(): Waiting<void> {

@@ -189,6 +189,18 @@ export interface KitReport {
   readonly warnings: readonly RaftWarning[];
   /** Set if the code violates a rule without this assumption. */
   readonly assumption?: string | undefined;
+  /** Set if the nodes got no commands. */
+  readonly electsOnly?: boolean | undefined;
+  /** Set by `lockstep lab`. */
+  readonly parts?: readonly PartReport[];
+}
+
+/** The verdict on one part of MIT's lab. */
+export interface PartReport {
+  readonly part: 'A' | 'B' | 'C' | 'D';
+  readonly subject: string;
+  readonly verdict: 'passed' | 'failed' | 'missing' | 'skipped' | 'undecided';
+  readonly message: string;
 }
 
 /** The warning about a difference beyond the constraints. */

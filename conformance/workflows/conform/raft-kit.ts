@@ -111,6 +111,7 @@ export async function runKit(
     kit: {
       ...base.kit,
       findings,
+      electsOnly: kit.electsOnly || undefined,
       hasHiddenLogs: search.harness.features.has('hiddenLog') || undefined,
       limits,
       warnings: [
@@ -154,7 +155,7 @@ const EFFECTS = [
 
 /** The reason why a run without a finding shows nothing, or less than the binding asks for. */
 function gapOf(
-  { tally: { counts, steps, showsCommands }, found, harness: { features } }: RaftSearch,
+  { tally: { counts, steps, showsCommands }, found, harness: { features, kit } }: RaftSearch,
   { refusals }: RaftNodes,
   { walks }: Walking,
 ): string | undefined {
@@ -162,6 +163,7 @@ function gapOf(
     refusals?.has(type) ? ` (the last one was rejected: ${oneLine(refusals.get(type) ?? '')})` : '';
   if (steps === 0) return 'no step was taken';
   if (walks === 0 && found.size === 0) return undefined;
+  if (kit.electsOnly) return counts.has('elections won') ? undefined : 'no leader was ever elected';
   if (counts.has('commands committed')) {
     const [hook, type, effect] =
       EFFECTS.find(([name, , count]) => features.has(name) && !counts.has(count)) ?? [];
@@ -189,14 +191,15 @@ function timingGapOf(
 }
 
 function limitsOf(
-  { skipped, harness: { isDeterministic, features }, tally: { counts } }: RaftSearch,
+  { skipped, harness: { isDeterministic, features, kit }, tally: { counts } }: RaftSearch,
   { pending }: RaftNodes,
 ): readonly string[] {
   const unchecked = counts.get('schedules with unchecked reads');
+  const remedy = kit.commandLine === undefined ? '' : ' (--reader adds them)';
   const undecided = counts.get('schedules with undecided timing');
   return [
-    ...(features.has('hiddenLog')
-      ? ['the logs are hidden, so the rules about logs were not checked']
+    ...(features.has('hiddenLog') && !kit.electsOnly
+      ? [`the logs are hidden, so the rules about logs were not checked${remedy}`]
       : []),
     ...(undecided === undefined
       ? []
@@ -219,7 +222,12 @@ function limitsOf(
 }
 
 function boundsOf(
-  { sizes, sharedClock, faults: { isOrdered, duplicates, restarts, overlaps: mayOverlap } }: Kit,
+  {
+    sizes,
+    sharedClock,
+    electsOnly,
+    faults: { isOrdered, duplicates, restarts, overlaps: mayOverlap },
+  }: Kit,
   features: RaftSearch['harness']['features'],
   overlaps: boolean,
 ): string {
@@ -234,6 +242,7 @@ function boundsOf(
     restarts
       ? `restarts between steps${features.has('pause') ? ' and in pauses' : ''}`
       : 'no restarts',
+    ...(electsOnly ? ['no commands'] : []),
     ...(overlaps ? ['overlapping handlers'] : []),
     ...(mayOverlap ? [] : ['one handler at a time (`overlaps: false`)']),
     ...(features.has('stall') ? ['delayed goroutines'] : []),

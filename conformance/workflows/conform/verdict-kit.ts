@@ -2,7 +2,7 @@
 
 import { type Fact, fact } from '../../runner/index.ts';
 import { counted, grouped, sumOf } from '../../support/index.ts';
-import type { KitReport, ModelReport } from './model-report.ts';
+import type { KitReport, ModelReport, PartReport } from './model-report.ts';
 import { namedFacts } from './verdict-models.ts';
 
 /** The events that a verdict counts, each with its noun. */
@@ -16,15 +16,37 @@ const EVENTS: Readonly<Record<string, string>> = {
   'changes of members': 'membership change',
 };
 
+export function schedulesOf(models: readonly ModelReport[]): number {
+  const counts = models.flatMap(({ result }) => [...result.actions]);
+  return sumOf(counts, ([key, count]) => (/^(long )?schedules$/.test(key) ? count : 0));
+}
+
 export function kitSummary(models: readonly ModelReport[]): string {
   const counts = models.flatMap(({ result }) => [...result.actions]);
-  const schedules = sumOf(counts, ([key, count]) => (/^(long )?schedules$/.test(key) ? count : 0));
+  const schedules = schedulesOf(models);
   const accepted = counts.filter(([key]) => key.startsWith('accepted ')).length;
   const warnings = sumOf(models, ({ kit }) => kit?.warnings.length ?? 0);
 
   const except = accepted === 0 ? '' : ` except for ${counted(accepted, 'rule')}`;
   const despite = warnings === 0 ? '' : `, with ${counted(warnings, 'warning')}`;
+  const parts = models.flatMap(({ kit }) => kit?.parts ?? []);
+  const passed = parts.filter(({ verdict }) => verdict === 'passed');
+  if (passed.length < parts.length)
+    return `Only ${partsText(passed)} passed ${counted(schedules, 'schedule')}${except}. The other parts were not tested.`;
   return `The Raft passed ${counted(schedules, 'schedule')}${except}${despite}. This is not a proof.`;
+}
+
+/** For example, `parts A and B`. */
+export function partsText(parts: readonly Pick<PartReport, 'part'>[]): string {
+  const names = parts.map(({ part }) => part);
+  const last = names.pop();
+  return names.length === 0 ? `part ${last}` : `parts ${names.join(', ')} and ${last}`;
+}
+
+export function partFacts({ kit }: ModelReport): readonly Fact[] {
+  return (kit?.parts ?? []).map(({ part, subject, message }) =>
+    fact(`Part ${part}`, `${subject}: ${message}`),
+  );
 }
 
 /** @param hasSeveral whether the run has several models, so that each line must name its own */
@@ -80,7 +102,8 @@ export function kitFacts({ name, kit, result }: ModelReport, hasSeveral: boolean
   return hasSeveral ? namedFacts(name, facts) : facts;
 }
 
-function rulesOf({ hasHiddenLogs, level }: KitReport): string {
+function rulesOf({ hasHiddenLogs, electsOnly, level }: KitReport): string {
+  if (electsOnly) return 'the rules for elections';
   if (hasHiddenLogs) return 'the rules for leaders and applied commands';
   const figure = "the safety properties of the Raft paper's Figure 3";
   return level === 'steps' ? `${figure}, or of the rules for steps` : figure;

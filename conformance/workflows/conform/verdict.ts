@@ -14,7 +14,7 @@ import {
   worstOf,
 } from './model-report.ts';
 import { comparedFacts } from './verdict-compared.ts';
-import { kitFacts, kitSummary } from './verdict-kit.ts';
+import { kitFacts, kitSummary, partFacts } from './verdict-kit.ts';
 import { leftOutFacts } from './verdict-limits.ts';
 import {
   extentOf,
@@ -53,6 +53,7 @@ export function conformVerdict(report: ConformReport): Verdict {
 
   return withFacts(
     failure(report) ?? incomplete(report) ?? pass(report),
+    ...models.flatMap(partFacts),
     fact('Not run', notRun.length > 0 && notRunText(notRun)),
     cachedFact(models, 'model'),
     commandFact('Repeat', command),

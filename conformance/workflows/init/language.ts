@@ -35,6 +35,8 @@ const LIBRARIES: Readonly<Record<Language, Library>> = {
       'lockstep/raft_node.go',
       'lockstep/raft_runtime.go',
       'lockstep/raft_stall.go',
+      'lockstep/raft_trace.go',
+      'lockstep/raft_waits.go',
       'lockstep/raft_wire.go',
       'lockstep/raft_world.go',
     ],

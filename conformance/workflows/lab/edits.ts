@@ -18,7 +18,7 @@ export function edited(source: string, folder: string, layout: Layout, goRoot: s
 }
 
 function forPackage(text: string, folder: string, layout: Layout): string {
-  if (folder === layout.raft) return withTimeInLoops(text);
+  if (folder === layout.raft) return withLateUnixTime(withTimeInLoops(text));
   if (folder === layout.labrpc) return withKitTransport(text);
   // These checks only print. They remember types between schedules, so a schedule would not repeat
   // exactly.
@@ -58,6 +58,18 @@ function withSeededSources(source: string): string {
     source,
     /(?<![\w.])\w*rand\.NewSource\b/gi,
     (name) => `lockstepLibrary.LabSource(${name})`,
+  );
+}
+
+/**
+ * The patched runtime shows that timers are late only on the monotonic clock. Unix time shows it
+ * too, except where it is a source of random numbers, on which saved schedules depend.
+ */
+function withLateUnixTime(source: string): string {
+  return replaceCode(
+    source,
+    /(?<![\w.])(?<!(?:[Ss]eed|Source).*)time\.Now\(\)(?=\.Unix(?:Nano|Micro)\(\)(?!.*%))/g,
+    (now) => `lockstepLibrary.LabLate(${now})`,
   );
 }
 

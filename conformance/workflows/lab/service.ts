@@ -3,6 +3,7 @@
  * which are in the same package.
  */
 import { codeOf } from './go-source.ts';
+import type { Scope } from './parts.ts';
 
 /** The fields of `Lab` in lab.go, which explains them. */
 export interface Service {
@@ -32,4 +33,24 @@ export function serviceFor(sources: ReadonlyMap<string, string>, wantsSnapshots:
   // Only the tests with snapshots reject a repeated index, and only since 2022.
   const isLenient = !snapshots || (asksToInstall && !/\bingestSnap\b/.test(code));
   return { snapshots, asksToInstall, isLenient, readsLog: hasMethod('LockstepLog') };
+}
+
+/** The course's own files, which use the persister too. */
+const OF_COURSE = /^(config|persister|server|proxy|test)\.go$/;
+
+/**
+ * The parts that the student has begun. Only the state of the course's skeleton counts as not
+ * begun, so in doubt a part is tested.
+ */
+export function writtenParts(sources: ReadonlyMap<string, string>): Scope {
+  const own = [...sources].filter(([name]) => !OF_COURSE.test(name));
+  const code = own.map(([, text]) => codeOf(text)).join('\n');
+  const [, command, body = ''] =
+    /^func\s*\([^)]*\bRaft\s*\)\s*Start\s*\(\s*(\w+)\s.*\{\s*$([\s\S]*?)^\}/m.exec(code) ?? [];
+  const isPersistEmpty = /\bRaft\s*\)\s*persist\s*\(\s*\)\s*\{\s*\}/.test(code);
+  return {
+    commands: command === undefined || (command !== '_' && body.split(/\W+/).includes(command)),
+    restarts: !isPersistEmpty || /\.Save\w*\b/.test(code),
+    snapshots: serviceFor(sources, true).snapshots,
+  };
 }

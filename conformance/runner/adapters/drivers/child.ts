@@ -132,7 +132,7 @@ export class ChildDriver implements Driver {
   private keptOf(line: string): Observation | Failure {
     const { kept } = this.reply(line);
     if (isFields(kept) && typeof kept.bindingError === 'string')
-      throw transportError(kept.bindingError);
+      throw adapterError(kept.bindingError);
     if (kept !== undefined) return observationOf(kept);
     throw new TlaError(
       'config',
@@ -238,11 +238,11 @@ export class ChildDriver implements Driver {
   }
 }
 
-/** For a message or a stored value that an adapter's library could not carry. */
-export function transportError(cause: string): TlaError {
+/** For a failure of an adapter itself, such as a message that its library could not carry. */
+export function adapterError(cause: string): TlaError {
   return new TlaError(
     'config',
-    `The Raft kit's transport or disk has failed, so the Raft was not judged: ${cause}`,
+    `The Raft kit's adapter has failed, so the Raft was not judged: ${cause}`,
   );
 }
 

@@ -5,7 +5,6 @@
 package lockstep
 
 import (
-	"fmt"
 	"io"
 	"log"
 	"os"
@@ -56,9 +55,6 @@ type LabLogReader interface {
 	LockstepLog(entry func(term int, command any)) (snapshotIndex, commitIndex int, isCandidate bool)
 }
 
-// labDeadlockTime is longer than four calls that fail one after the other, because a solution may make them under its lock.
-const labDeadlockTime = 30 * time.Second
-
 // labNode is one life of a server.
 type labNode struct {
 	Lab
@@ -69,9 +65,9 @@ type labNode struct {
 	service   *labService
 	logField  labLogField
 
-	state       RaftState
-	reading     chan struct{} // not nil while GetState runs, and closed when it returns
-	readingFrom time.Time
+	state      RaftState
+	reading    *wait     // not nil while GetState runs
+	lastActive time.Time // when the server last made or answered a call
 }
 
 // Serve is like Raft.Serve.
@@ -122,7 +118,8 @@ func (lab Lab) redirectPrints() *os.File {
 	if err != nil {
 		panic(usageError(err.Error()))
 	}
-	os.Stdout, os.Stderr = file, file
+	// A global logger may have kept these pointers.
+	*os.Stdout, *os.Stderr = *file, *file
 	log.SetOutput(file)
 	if lab.Prints == "" {
 		log.SetOutput(io.Discard) // saves the formatting too
@@ -183,31 +180,17 @@ func labCommand(number int) string {
 // read returns the previous state while GetState is blocked, because a solution may hold its lock while it sleeps or calls.
 func (n *labNode) read() RaftState {
 	if n.reading == nil {
-		n.reading, n.readingFrom = make(chan struct{}), time.Now()
+		n.reading = n.world.waits.begin()
 		go func() {
 			n.state = n.currentState()
-			close(n.reading)
+			n.world.waits.end(n.reading)
 			n.reading = nil
 		}()
 		// In the patched runtime, this returns when all other goroutines are blocked.
 		runtime.Gosched()
 	}
-	if n.reading != nil && (n.service.calling != "" || time.Since(n.readingFrom) > labDeadlockTime) {
-		select {
-		case <-n.reading:
-		case <-time.After(labDeadlockTime):
-			panic(usageError(n.deadlockText()))
-		}
-	}
+	n.checkDeadlock()
 	return n.state
-}
-
-func (n *labNode) deadlockText() string {
-	if n.service.calling == "" {
-		return "deadlock: GetState does not return, so a goroutine probably never releases the lock"
-	}
-	return fmt.Sprintf("deadlock: %s and GetState do not return. The service does not read applyCh during that call, "+
-		"so a Raft must not hold its lock while it sends on applyCh", n.service.calling)
 }
 
 func (n *labNode) currentState() RaftState {

@@ -30,6 +30,10 @@ type labNetwork struct {
 
 // call replaces labrpc's Call.
 func (network *labNetwork) call(n *labNode, to, method string, args, reply any) bool {
+	if args == nil {
+		panic(usageError("gob cannot carry nil as the arguments of " + method + callStack()))
+	}
+	n.lastActive = time.Now()
 	request := network.store(reflect.ValueOf(args))
 	var response string
 	if to == n.world.Node {
@@ -73,6 +77,7 @@ func (network *labNetwork) handle(n *labNode, method, request string) string {
 	}
 	reply := reflect.New(handler.Type().In(1).Elem())
 	handler.Call([]reflect.Value{args, reply})
+	n.lastActive = time.Now()
 	return network.store(reply)
 }
 
@@ -103,7 +108,7 @@ func (network *labNetwork) copy(value, pointer reflect.Value) {
 	}
 	if err != nil {
 		// This is a bug of the solution and not of the adapter, because labrpc fails on the same value.
-		panic(fmt.Sprintf("gob cannot carry %s: %v", value.Type(), err))
+		panic(usageError(fmt.Sprintf("gob cannot carry %s: %v%s", value.Type(), err, callStack())))
 	}
 	network.encoder, network.decoder = encoder, decoder
 }

@@ -22,7 +22,8 @@ type labService struct {
 	requests      chan struct{}
 	wantsSnapshot bool
 	hasApplied    bool   // whether this life has got a command
-	calling       string // the method of the Raft for which the goroutine waits
+	calling       *wait  // not nil while the goroutine calls the Raft
+	method        string // the method of that call
 }
 
 func startLabService(n *labNode, applyCh reflect.Value, earlier []int) *labService {
@@ -109,7 +110,7 @@ func (s *labService) apply(index, number int) {
 	case index == last+1:
 		s.add(number)
 		s.wantsSnapshot = s.wantsSnapshot || (index+1)%labSnapshotInterval == 0
-	case index > last && isFirst:
+	case index > last && isFirst && len(s.earlier) > 0:
 		s.complain("got index %d after index %d. A server that starts must apply all entries after its snapshot", index, last)
 	case index > last || !s.node.IsLenient:
 		s.complain("got index %d after index %d", index, last)
@@ -160,9 +161,10 @@ func (s *labService) takeSnapshot() {
 
 func (s *labService) call(method string, call func()) {
 	<-s.node.made
-	s.calling = method
+	s.calling, s.method = s.node.world.waits.begin(), method
 	call()
-	s.calling = ""
+	s.node.world.waits.end(s.calling)
+	s.calling = nil
 }
 
 func (s *labService) complain(format string, values ...any) {

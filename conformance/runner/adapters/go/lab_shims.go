@@ -38,6 +38,11 @@ func LabSource(newSource func(int64) rand.Source) func(int64) rand.Source {
 	return func(int64) rand.Source { return labRandom{} }
 }
 
+// LabLate adds the timers' lateness to a time whose Unix value is used. It counts in microseconds, so that UnixMicro shows it too.
+func LabLate(t time.Time) time.Time {
+	return t.Add(time.Duration(bubbles.lateness) * time.Microsecond)
+}
+
 // LabLoop lets time pass in a loop that waits without blocking. Such a loop would otherwise stop the virtual clock for ever.
 type LabLoop struct {
 	now    time.Time

@@ -110,11 +110,12 @@ func (r Raft[N]) serve() error {
 	debug.SetMemoryLimit(16 * maxMemory)
 	hasBubbles = true
 	r.CallTimeout = cmp.Or(r.CallTimeout, time.Second)
-	replies := os.Stdout
-	os.Stdout = os.Stderr
-	bubbles.onStall = stalls.reach
+	// A global logger may have kept the pointer, so the file behind it is replaced.
+	replies := *os.Stdout
+	*os.Stdout = *os.Stderr
+	bubbles.onStall, bubbles.onLockWait, bubbles.isUserCode = stalls.reach, onLockWait, isUserCode
 	requests := io.MultiReader(strings.NewReader(os.Getenv(requestVariable)), os.Stdin)
-	server := raftServer[N]{raft: r, in: bufio.NewReader(requests), out: bufio.NewWriterSize(replies, 1<<16), nodes: map[string]*raftNode[N]{}}
+	server := raftServer[N]{raft: r, in: bufio.NewReader(requests), out: bufio.NewWriterSize(&replies, 1<<16), nodes: map[string]*raftNode[N]{}}
 	return server.run()
 }
 

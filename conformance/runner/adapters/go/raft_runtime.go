@@ -26,13 +26,18 @@ import (
 var bubbles struct {
 	run        func(main func())
 	wait       func()       // returns when all other goroutines of the bubble are blocked
+	now        func() int64 // the bubble's Unix time in nanoseconds
 	nextTimer  func() int64 // no timer fires before this Unix time in nanoseconds; 0 if there is no timer
 	liveTimer  func() int64 // like nextTimer, but exact: it ignores timers that were stopped or postponed
 	skipStall  func()       // this goroutine's next stall point does not count
 	neverStall func()       // this goroutine has no stall points
 	onStall    func(pc uintptr, isSkipped bool) (isUserCode bool)
 	onPanic    func(cause any)
+	onLockWait func() (onEnd func())
+	onLock     func(mutex uintptr, isTaken bool)
+	isUserCode func(pc uintptr) bool
 	seed       *uint64
+	lateness   int64 // the nanoseconds by which the monotonic clock is ahead of the timers
 }
 
 const runtimeAdditions = `
@@ -40,17 +45,23 @@ const runtimeAdditions = `
 var lockstep struct {
 	run        func(func())
 	wait       func()
+	now        func() int64
 	nextTimer  func() int64
 	liveTimer  func() int64
 	skipStall  func()
 	neverStall func()
 	onStall    func(uintptr, bool) bool
 	onPanic    func(any)
+	onLockWait func() func()
+	onLock     func(uintptr, bool)
+	isUserCode func(uintptr) bool
 	seed       *uint64
+	lateness   int64
 }
 
 func init() {
 	lockstep.run, lockstep.wait = synctestRun, synctestWait
+	lockstep.now = func() int64 { return getg().bubble.now }
 	lockstep.nextTimer = func() int64 { return getg().bubble.timers.wakeTime() }
 	lockstep.liveTimer = lockstepLiveTimer
 	lockstep.skipStall = func() { getg().lockstepSkips = true }
@@ -83,6 +94,18 @@ func lockstepStall(pc uintptr) {
 func lockstepCount(change int32) {
 	gp := getg()
 	gp.lockstepLocks = max(0, gp.lockstepLocks+change) // one goroutine may unlock for another
+}
+
+//go:linkname lockstepOwn sync.lockstepOwn
+func lockstepOwn(mutex uintptr, isTaken bool) {
+	if lockstep.onLock != nil && getg().bubble != nil {
+		lockstep.onLock(mutex, isTaken)
+	}
+}
+
+//go:linkname lockstepIsUserCode sync.lockstepIsUserCode
+func lockstepIsUserCode(pc uintptr) bool {
+	return lockstep.isUserCode != nil && lockstep.isUserCode(pc)
 }
 
 //go:linkname lockstepRand
@@ -125,6 +148,21 @@ var patches = []struct{ file, original, replacement string }{
 	{"runtime/rand.go", "globalRand.state.Init(*seed)", "clear(seed[:]); @"},
 	// A panic in any goroutine fails the step, and not the process.
 	{"runtime/panic.go", "preprintpanics(&p)", "if gp.bubble != nil { lockstep.onPanic(e) }; @"},
+	{"runtime/panic.go", "func sync_fatal(s string) {", "@ if getg().bubble != nil { lockstep.onPanic(s) };"},
+	{"runtime/panic.go", "func internal_sync_fatal(s string) {", "@ if getg().bubble != nil { lockstep.onPanic(s) };"},
+	// After a real sleep, more than its duration has passed, and code may rely on that. So the monotonic clock gains a nanosecond
+	// whenever time passes. The timers and Unix time, from which code seeds its timeouts, stay exact, so saved schedules still fit.
+	{"runtime/synctest.go", "bubble.now = next", "@; lockstep.lateness++"},
+	{"runtime/time.go", "return sec, nsec, 0", "return sec, nsec, bubble.now + lockstep.lateness"},
+	// A pool would move timers and channels between bubbles. It may drop any item, so it drops those of the user's code.
+	{"sync/pool.go", "import (", `@ "internal/runtime/sys";`},
+	{"sync/pool.go", "func (p *Pool) Put(x any) {", "@ if lockstepIsUserCode(sys.GetCallerPC()) { return };"},
+	// See raft_waits.go.
+	{"runtime/sema.go", "skipframes int, reason waitReason) {", "@ if reason.isMutexWait() && getg().bubble != nil { defer lockstep.onLockWait()() };"},
+	{"sync/mutex.go", "import (", `@ "unsafe";`},
+	{"sync/mutex.go", "m.mu.Lock()", "@; lockstepOwn(uintptr(unsafe.Pointer(m)), true)"},
+	{"sync/mutex.go", "m.mu.Unlock()", "@; lockstepOwn(uintptr(unsafe.Pointer(m)), false)"},
+	{"sync/runtime.go", "func fatal(string)", "@; func lockstepOwn(uintptr, bool); func lockstepIsUserCode(uintptr) bool"},
 	// Each goroutine counts its locks, because a stall under a lock could block other nodes, or show Restart a half-updated node.
 	{"runtime/runtime2.go", " *synctestBubble\n", " *synctestBubble; lockstepLocks int32; lockstepSkips bool\n"},
 	{"runtime/proc.go", "func gdestroy(gp *g) {", "@ gp.lockstepLocks, gp.lockstepSkips = 0, false;"},

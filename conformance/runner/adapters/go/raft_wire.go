@@ -31,6 +31,14 @@ type raftReply struct {
 	State       *RaftState `json:"state,omitempty"`
 	KeptLog     int        `json:"keptLog,omitempty"`
 	KeptApplied int        `json:"keptApplied,omitempty"`
+	// Trace is set if the kit has asked for it.
+	Trace *replyTrace `json:"trace,omitempty"`
+}
+
+type replyTrace struct {
+	Functions []string `json:"functions,omitempty"`
+	Delayed   string   `json:"delayed,omitempty"`
+	Blocked   []string `json:"blocked,omitempty"`
 }
 
 // raftServer answers the kit's requests for one cluster at a time.
@@ -75,7 +83,11 @@ func (s *raftServer[N]) answer(line string) error {
 	s.reply, bindingError = raftReply{Lockstep: version}, ""
 	if kind == "Create" {
 		stalls.inHandlers = rest.number() == 1
-		s.create(name, rest.list(), line)
+		names := rest.list()
+		if trace.isOn, bubbles.onLock = rest.text() == "trace", nil; trace.isOn {
+			bubbles.onLock = onLock
+		}
+		s.create(name, names, line)
 	} else {
 		s.nodes[name].step(s.decodeStep(kind, rest))
 	}
@@ -89,7 +101,7 @@ func (s *raftServer[N]) create(name string, names []string, request string) {
 		if len(s.nodes) > 0 && s.in.Buffered() == 0 {
 			renewProcess(request)
 		}
-		s.packets = s.packets[:0]
+		s.packets, bubbles.lateness = s.packets[:0], 0
 	}
 	s.nodes[name] = newRaftNode(s.raft, name, slices.DeleteFunc(names, func(other string) bool { return other == name }))
 	s.reply.Supports = s.raft.supports()
@@ -116,6 +128,9 @@ func (s *raftServer[N]) report(n *raftNode[N]) {
 		r.setChanges(n.reported, *n.state)
 		n.reported = n.state
 	}
+	if trace.isOn {
+		r.Trace = &replyTrace{trace.places(), trace.delayed, n.blocked}
+	}
 	// The first newline ends any line that a logger left unfinished on the original stdout.
 	line := r.appendJSON(append(s.out.AvailableBuffer(), '\n'))
 	for _, number := range []int{w.pauses, len(w.held), stalls.reached, n.next} {
@@ -134,7 +149,7 @@ func (s *raftServer[N]) report(n *raftNode[N]) {
 }
 
 func (r *raftReply) appendJSON(text []byte) []byte {
-	if r.State == nil && r.Supports == nil && r.Answers == nil && r.Error == "" && r.BindingError == "" && r.Misapplied == "" {
+	if r.State == nil && r.Trace == nil && r.Supports == nil && r.Answers == nil && r.Error == "" && r.BindingError == "" && r.Misapplied == "" {
 		return append(text, `{"lockstep":1}`...)
 	}
 	return append(text, encode(r)...)

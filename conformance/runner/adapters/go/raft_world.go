@@ -36,6 +36,7 @@ type RaftWorld struct {
 	held     []chan struct{}
 
 	misapplied string
+	waits      nodeWaits
 }
 
 // Message is what a node gave to Send or Call.
@@ -134,6 +135,7 @@ func (w *RaftWorld) CallWithin(timeout time.Duration, to, method string, args, r
 	defer bubbles.skipStall()
 	select {
 	case p := <-replies:
+		trace.noteCall()
 		if p.message.Error != nil {
 			return errors.New(*p.message.Error)
 		}
@@ -189,6 +191,7 @@ func (w *RaftWorld) post(p packet) {
 		failBinding("cannot send the message %q to %q, because the nodes are %s", p.message.Method, p.to, strings.Join(w.receivers, ", "))
 	}
 	p.message.From = w.Node
+	trace.noteCall()
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	w.sent = append(w.sent, p)

@@ -86,7 +86,7 @@ it.for([
   [
     'locks',
     `${ELECTION}; submit n1; submit n1; compact n1; heal`,
-    'deadlock: Snapshot and GetState do not return',
+    'deadlock: Snapshot does not return',
   ],
   ['replays', `${FIRST_COMMAND}; compact n1; restart n1; heal`, 'got index 1 after index 1'],
   ['old-snapshot', `${FIRST_COMMAND}; compact n1; heal`, 'moves the service backwards'],

@@ -2,7 +2,7 @@
 import { afterAll, expect, it } from 'vitest';
 import { edited } from '../../../../conformance/workflows/lab/edits.ts';
 import { findLayout } from '../../../../conformance/workflows/lab/layout.ts';
-import { serviceFor } from '../../../../conformance/workflows/lab/service.ts';
+import { serviceFor, writtenParts } from '../../../../conformance/workflows/lab/service.ts';
 import { Folder } from '../../cli/support.ts';
 
 const RAFT =
@@ -76,4 +76,35 @@ it.for([
   const layout = findLayout(folder.path, 'one');
   const source = `package raft\nimport "log"\n${line}\n`;
   expect(edited(source, layout.raft, layout, '')).toBe(source);
+});
+
+const start = (body: string) =>
+  `func (rf *Raft) Start(command interface{}) (int, int, bool) {\n${body}\n}\n`;
+const EMPTY_PERSIST = 'func (rf *Raft) persist() {\n\t// rf.persister.Save(state, nil)\n}\n';
+
+it.for([
+  ['the skeleton', start('\t// the command\n\treturn -1, -1, true') + EMPTY_PERSIST, false],
+  ['a solution', `${start('\tadd(command)')}func (rf *Raft) persist() { store() }`, true],
+  ['other helpers', `${start('\tadd(command)')}${EMPTY_PERSIST}func f() { p.Save(a, b) }`, true],
+  ['code of an unknown shape', 'func (n *Node) Start(c any) (int, int, bool) { return n.x }', true],
+] as const)('the written parts of %s are recognized', ([, text, isWritten]) => {
+  for (const saved of [text, text.replaceAll('\n', '\r\n')])
+    expect(
+      writtenParts(
+        new Map([
+          ['raft.go', saved],
+          ['config.go', 'func f() { p.Save(a, b) }'],
+        ]),
+      ),
+    ).toMatchObject({ commands: isWritten, restarts: isWritten });
+});
+
+it.for([
+  ['last := time.Now().UnixNano()', true],
+  ['rand.NewSource(time.Now().UnixNano() + int64(me))', false],
+  ['seed := time.Now().UnixNano()', false],
+  ['timeout := 300 + time.Now().UnixMicro()%300', false],
+] as const)('Unix time is made late, but not for random numbers: %s', ([line, isLate]) => {
+  const layout = findLayout(folder.path, 'one');
+  expect(edited(`package raft\n${line}`, layout.raft, layout, '').includes('LabLate')).toBe(isLate);
 });

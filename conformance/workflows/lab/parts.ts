@@ -1,0 +1,177 @@
+/**
+ * Gives each part of the lab its own verdict.
+ *
+ * The first search tests all parts that are written. A violation belongs to the last part that its
+ * run involves. It says nothing about the earlier parts, because it ends runs early, and may hide
+ * another violation of its rule. So those parts get a further search. Part A gets one even after a
+ * pass, because commands can hide that a leader sends no heartbeats.
+ */
+import type { Ingredient, RaftFinding } from '../../clusters/index.ts';
+import { counted } from '../../support/index.ts';
+import type { ModelReport, PartReport } from '../conform/model-report.ts';
+import { partsText, schedulesOf } from '../conform/verdict-kit.ts';
+
+/** Which of the parts after A a search tests. */
+export type Scope = Readonly<Record<Ingredient, boolean>>;
+
+/** A search that has run. */
+export interface Stage {
+  readonly scope: Scope;
+  readonly report: ModelReport;
+}
+
+interface Part extends Pick<PartReport, 'part' | 'subject'> {
+  readonly needs?: Ingredient;
+  /** How Lockstep knows that the part is not written. */
+  readonly absence?: string;
+}
+
+const ELECTIONS: Part = { part: 'A', subject: 'elections' };
+
+const PARTS: readonly Part[] = [
+  ELECTIONS,
+  { part: 'B', subject: 'the log', needs: 'commands', absence: 'Start ignores its command' },
+  { part: 'C', subject: 'persistence', needs: 'restarts', absence: 'persist is empty' },
+  {
+    part: 'D',
+    subject: 'snapshots',
+    needs: 'snapshots',
+    absence: 'Snapshot is missing or empty, or the lab is older than 2021',
+  },
+];
+
+export function commonScope(a: Scope, b: Scope): Scope {
+  const commands = a.commands && b.commands;
+  return {
+    commands,
+    restarts: a.restarts && b.restarts,
+    snapshots: commands && a.snapshots && b.snapshots,
+  };
+}
+
+function includes(scope: Scope, { needs }: Part): boolean {
+  return needs === undefined || scope[needs];
+}
+
+function partOf({ involves = [] }: RaftFinding): Part {
+  return PARTS.findLast(({ needs }) => needs && involves.includes(needs)) ?? ELECTIONS;
+}
+
+function findingsOf({ report }: Stage): readonly RaftFinding[] {
+  return report.kit?.findings ?? [];
+}
+
+/** The parts that a search has left without a verdict, if a further search can give them one. */
+export function nextScope(stage: Stage): Scope | undefined {
+  const { scope } = stage;
+  const failed = findingsOf(stage).map((finding) => PARTS.indexOf(partOf(finding)));
+  const last = PARTS.findLastIndex((part) => includes(scope, part));
+  const afterPass = scope.commands ? 1 : 0;
+  const count = failed.length === 0 ? afterPass : Math.min(last, ...failed);
+  return count === 0
+    ? undefined
+    : commonScope(scope, { commands: count > 1, restarts: count > 2, snapshots: false });
+}
+
+/**
+ * Joins the searches into one report.
+ * @param stages in the order in which they ran
+ * @param asked the parts that the options include
+ */
+export function labReport(
+  stages: readonly [Stage, ...Stage[]],
+  asked: Scope,
+  written: Scope,
+): ModelReport {
+  // A rule that an earlier part breaks too is shown there, where its schedule is simpler.
+  const shown = stages
+    .filter((stage, at) => {
+      const known = new Set(
+        stages
+          .slice(at + 1)
+          .flatMap(findingsOf)
+          .map(({ rule }) => rule),
+      );
+      return findingsOf(stage).some(({ rule }) => !known.has(rule));
+    })
+    .toReversed();
+  const findings = shown.flatMap(findingsOf);
+  const parts = PARTS.map((part) => ({
+    part: part.part,
+    subject: part.subject,
+    ...judge(part, { stages, findings, asked, written }),
+  }));
+
+  const { report } = shown[0] ?? stages[0];
+  const merged = {
+    ...report,
+    ...(report.kit && { kit: { ...report.kit, findings, parts } }),
+    details:
+      shown.length === 0 ? report.details : shown.map((one) => one.report.details).join('\n\n'),
+  };
+  const message = findings.length > 0 ? violationText(findings) : gapText(parts, stages);
+  return message === undefined
+    ? merged
+    : { ...merged, result: { ...report.result, verdict: 'incomplete', message } };
+}
+
+interface Evidence {
+  readonly stages: readonly Stage[];
+  readonly findings: readonly RaftFinding[];
+  readonly asked: Scope;
+  readonly written: Scope;
+}
+
+function judge(
+  part: Part,
+  { stages, findings, asked, written }: Evidence,
+): Pick<PartReport, 'verdict' | 'message'> {
+  if (!includes(asked, part))
+    return { verdict: 'skipped', message: 'not tested, because an option turns it off' };
+  if (!includes(written, part))
+    return { verdict: 'missing', message: `not written (${part.absence})` };
+
+  const earlier = PARTS.slice(0, PARTS.indexOf(part)).find((other) =>
+    findings.some((finding) => partOf(finding) === other),
+  );
+  const own = findings.filter((finding) => partOf(finding) === part);
+  const doubt = earlier === undefined ? '' : `, perhaps because of part ${earlier.part}`;
+  if (own.length > 0) return { verdict: 'failed', message: `violates ${rulesText(own)}${doubt}` };
+
+  const isEvidence = (scope: Scope): boolean =>
+    part === ELECTIONS ? !scope.commands : includes(scope, part);
+  const pass = stages.find(
+    ({ scope, report }) => isEvidence(scope) && report.result.verdict === 'identical',
+  );
+  if (pass === undefined)
+    return { verdict: 'undecided', message: 'no verdict until the other parts work' };
+  const { scope, report } = pass;
+  const accepts = [...report.result.actions.keys()].some((key) => key.startsWith('accepted '));
+  const count = counted(schedulesOf([report]), 'schedule');
+  if (part !== ELECTIONS && !scope.commands)
+    return { verdict: 'undecided', message: `no violation in ${count}, but these had no log` };
+  return { verdict: 'passed', message: `passed ${count}${accepts ? ', except as accepted' : ''}` };
+}
+
+function rulesText(findings: readonly RaftFinding[]): string {
+  return [...new Set(findings.map(({ rule }) => rule))].join(', ');
+}
+
+function violationText(findings: readonly RaftFinding[]): string {
+  return `the code violates ${rulesText(findings)}`;
+}
+
+/**
+ * A solution without part D does not fail, because older labs have none, and its verdict says that
+ * only the other parts passed.
+ */
+function gapText(parts: readonly PartReport[], stages: readonly Stage[]): string | undefined {
+  const unfinished = stages.find(({ report }) => report.result.verdict !== 'identical');
+  if (unfinished !== undefined) return unfinished.report.result.message;
+
+  const missing = parts.filter(({ verdict }) => verdict === 'missing');
+  if (missing.every(({ part }) => part === 'D')) return undefined;
+  const passed = parts.filter(({ verdict }) => verdict === 'passed');
+  const verb = missing.length === 1 ? 'is' : 'are';
+  return `${partsText(passed)} passed, but ${partsText(missing)} ${verb} not written`;
+}
