@@ -2,7 +2,7 @@
 import { type Failure, type Fields, typedAs } from '../../runner/index.ts';
 import type { ChildDriver } from '../../runner/index-node.ts';
 import { type Input, type Nodes, type Output, statusOf } from './nodes.ts';
-import { PackedProtocol } from './packed.ts';
+import { type Mode, PackedProtocol } from './packed.ts';
 
 type Protocol = Required<Pick<Nodes, 'create' | 'stepAll' | 'content'>>;
 type Request = Parameters<ChildDriver['keep']>[0];
@@ -57,7 +57,7 @@ function jsonProtocol(driver: ChildDriver): Protocol {
 export function childNodes(driver: ChildDriver, stallsHandlers = false): Nodes {
   const due = new Map<string, boolean>();
   let protocol = jsonProtocol(driver);
-  let isTracing = false;
+  const mode: Mode = { isTracing: false, isLate: false };
   function noted(name: string | undefined, result: Output | Failure | undefined): Output | Failure {
     if (name === undefined || result === undefined)
       throw new Error('internal: the results do not match the steps');
@@ -69,13 +69,18 @@ export function childNodes(driver: ChildDriver, stallsHandlers = false): Nodes {
       return driver.pending;
     },
     setTracing(isOn) {
-      isTracing = isOn;
+      mode.isTracing = isOn;
+    },
+    get hasLateTimers() {
+      return protocol instanceof PackedProtocol;
+    },
+    setLateTimers(isOn) {
+      mode.isLate = isOn;
     },
     *create(name, names) {
       const version = yield* driver.packedVersion();
       if (version !== undefined && !(protocol instanceof PackedProtocol))
-        protocol = new PackedProtocol(driver, version, stallsHandlers);
-      if (protocol instanceof PackedProtocol) protocol.isTracing = isTracing;
+        protocol = new PackedProtocol(driver, version, stallsHandlers, mode);
       return noted(name, yield* protocol.create(name, names));
     },
     *step(name, input) {

@@ -38,6 +38,8 @@ export interface Setup {
   readonly splitsWaits?: boolean;
   /** Whether the nodes get no commands, so that a leader is all the progress that they owe. */
   readonly electsOnly?: boolean;
+  /** See `Schedule`. */
+  readonly lateTimers?: boolean;
   /** Whether the run ends when this rule is broken. */
   endsAt(rule: RaftRule): boolean;
   onStep(): void;

@@ -35,6 +35,7 @@ export function scheduleOf(run: Cluster, rule: RaftRule): Schedule {
     steps: eventsUpTo(run, rule).map(({ step }) => step),
     down: isLiveness(rule) ? run.down : undefined,
     isOnClock: isTimed(rule),
+    lateTimers: run.setup.lateTimers === true && run.setup.nodes.hasLateTimers === true,
   };
 }
 
@@ -124,14 +125,14 @@ export class Findings {
    * differently this time, which says nothing about the first time.
    */
   private *lookCloser(whole: Cluster, rule: RaftRule): Waiting<Cluster> {
-    const { names } = whole.setup;
+    const { names, lateTimers } = whole.setup;
     const race = whole.events.findIndex(({ step }) => step.hold !== undefined);
     const events = race < 0 ? whole.events : whole.events.slice(0, race);
     const violation = eventsUpTo(whole, rule).length;
     const steps = events.map(({ step }) => step);
 
     const split = yield* this.harness.replay(
-      { size: names.length, steps: steps.slice(0, violation) },
+      { size: names.length, steps: steps.slice(0, violation), lateTimers },
       rule,
     );
     if (split.broken.has(rule)) return split;
@@ -187,14 +188,24 @@ export class Findings {
     return short;
   }
 
+  /** A schedule mentions late timers only if it needs them. */
+  private *withExactTimers(run: Cluster, rule: RaftRule): Waiting<Cluster> {
+    const schedule = scheduleOf(run, rule);
+    if (!schedule.lateTimers) return run;
+    const exact = yield* this.harness.replay({ ...schedule, lateTimers: false }, rule);
+    return exact.broken.has(rule) ? exact : run;
+  }
+
   private *shortened(failed: Cluster, rule: RaftRule): Waiting<Found> {
-    const empty = { size: failed.setup.names.length, steps: [] };
-    const run = yield* shrink(
+    const { names, lateTimers } = failed.setup;
+    const empty = { size: names.length, steps: [], lateTimers };
+    const shrunk = yield* shrink(
       failed,
       rule,
       () => this.harness.replay(empty, rule),
       SHRINK_STEPS * Math.ceil(this.harness.pace / 2),
     );
+    const run = yield* this.withExactTimers(shrunk, rule);
     this.fullLengths.set(rule, eventsUpTo(failed, rule).length);
     this.harness.confirm(run, !isLiveness(rule));
     let again = run;

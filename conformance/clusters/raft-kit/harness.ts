@@ -64,7 +64,7 @@ export class Harness {
    * @param isTraced whether the run is for a report, which names the user's functions
    */
   *replay(
-    { size, steps, down, isOnClock }: Schedule,
+    { size, steps, down, isOnClock, lateTimers = true }: Schedule,
     goal?: RaftRule,
     isTraced: boolean = false,
   ): Waiting<Cluster> {
@@ -83,11 +83,13 @@ export class Harness {
       timeout,
       excusesOverlaps,
       splitsWaits,
+      lateTimers,
       electsOnly: this.kit.electsOnly === true,
       endsAt,
       onStep,
     });
     nodes.setTracing?.(isTraced);
+    nodes.setLateTimers?.(lateTimers);
     yield* run.start();
     if ((this.kit.sharedClock || isOnClock) && !run.supports('time'))
       throw usageError(

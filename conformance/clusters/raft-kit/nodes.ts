@@ -134,6 +134,10 @@ export interface Nodes {
   readonly refusal?: string | undefined;
   /** Says whether the steps of the next clusters should have a trace, which is slow. */
   setTracing?(isOn: boolean): void;
+  /** Whether `setLateTimers` has an effect. */
+  readonly hasLateTimers?: boolean;
+  /** Says whether timers should end slightly late from now on, as real ones do. */
+  setLateTimers?(isOn: boolean): void;
   /** Replaces the node of this name with a new one. */
   create(name: string, names: readonly string[]): Waiting<Output | Failure>;
   step(name: string, input: Input): Waiting<Output | Failure>;

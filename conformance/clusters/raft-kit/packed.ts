@@ -67,8 +67,14 @@ class FieldReader {
   }
 }
 
+/** It is sent in the last fields of a request, which an older library ignores. */
+export interface Mode {
+  isTracing: boolean;
+  isLate: boolean;
+}
+
 export class PackedProtocol {
-  isTracing = false;
+  private readonly mode: Mode;
   private readonly driver: ChildDriver;
   private readonly stallsHandlers: boolean;
   private readonly states: Map<string, Fields> = new Map();
@@ -77,19 +83,20 @@ export class PackedProtocol {
   private history: string[] = [];
 
   /** @throws TlaError */
-  constructor(driver: ChildDriver, version: Json, stallsHandlers: boolean) {
+  constructor(driver: ChildDriver, version: Json, stallsHandlers: boolean, mode: Mode) {
     if (version !== VERSION)
       throw new TlaError(
         'config',
         "The adapter's library is newer than this Lockstep. Update Lockstep",
       );
     this.driver = driver;
+    this.mode = mode;
     this.stallsHandlers = stallsHandlers;
   }
 
   *create(name: string, names: readonly string[]): Waiting<Output | Failure> {
-    // An older library ignores the last field.
-    const request = `${name}\tCreate\t${this.stallsHandlers ? 1 : 0}\t${names.join()}${this.isTracing ? '\ttrace' : ''}`;
+    const mode = `${this.mode.isTracing ? '\ttrace' : ''}${this.lateField}`;
+    const request = `${name}\tCreate\t${this.stallsHandlers ? 1 : 0}\t${names.join()}${mode}`;
     if (name === names[0]) this.history = [];
     this.history.push(request);
     const { lines, failure } = yield* this.driver.exchange([request]);
@@ -99,7 +106,7 @@ export class PackedProtocol {
   *stepAll(
     steps: readonly { readonly name: string; readonly input: Input }[],
   ): Waiting<readonly (Output | Failure)[]> {
-    const requests = steps.map(({ name, input }) => requestOf(name, input));
+    const requests = steps.map(({ name, input }) => requestOf(name, input) + this.lateField);
     const first = yield* this.driver.exchange(requests);
     const { lines, failure } =
       first.failure !== undefined && steps.length > 1
@@ -113,6 +120,10 @@ export class PackedProtocol {
       if ('error' in result) return results;
     }
     return failure === undefined ? results : [...results, ofCode(failure)];
+  }
+
+  private get lateField(): string {
+    return this.mode.isLate ? '\tlate' : '';
   }
 
   content(message: unknown): unknown {

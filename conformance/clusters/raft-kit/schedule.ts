@@ -41,7 +41,14 @@ export interface Schedule {
   readonly down?: readonly string[] | undefined;
   /** Whether the nodes then run on the shared clock. */
   readonly isOnClock?: boolean | undefined;
+  /**
+   * Whether timers end slightly late during the faults, as they do on the shared clock. They do by
+   * default, but not in a text that lacks `late timers`, because that would change saved schedules.
+   */
+  readonly lateTimers?: boolean | undefined;
 }
+
+const LATE_TIMERS = 'late timers';
 
 /** Many implementations need numbers as ids, and these names are easy to convert. */
 const NAMES: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7'];
@@ -94,18 +101,25 @@ function holdText(hold: Step['hold']): string {
   return typeof hold === 'number' ? ` pause ${hold}` : ` stall ${hold.stall}`;
 }
 
-export function scheduleText({ size, steps, down, isOnClock }: Schedule): string {
+export function scheduleText({ size, steps, down, isOnClock, lateTimers }: Schedule): string {
   const heal = isOnClock ? 'heal on one clock' : 'heal';
   const end =
     down === undefined ? [] : [down.length === 0 ? heal : `${heal} without ${down.join(' ')}`];
-  return [`nodes ${size}`, ...steps.map(stepText), ...end].join('; ');
+  return [
+    `nodes ${size}`,
+    ...(lateTimers ? [LATE_TIMERS] : []),
+    ...steps.map(stepText),
+    ...end,
+  ].join('; ');
 }
 
 /** @throws TlaError `usage` */
 export function parseSchedule(text: string): Schedule {
-  const [first = '', ...rest] = text
+  const [first = '', ...parts] = text
     .split(/[;\n]/)
     .flatMap((part) => part.trim().replace(/\s+/g, ' ') || []);
+  const lateTimers = parts[0] === LATE_TIMERS;
+  const rest = parts.slice(Number(lateTimers));
   const size = Number(/^nodes (\d)$/.exec(first)?.[1]);
   if (!(size >= 2 && size <= MAX_NODES))
     throw usageError(
@@ -122,6 +136,7 @@ export function parseSchedule(text: string): Schedule {
     size,
     down,
     isOnClock: end?.[1] !== undefined,
+    lateTimers,
     steps: (down ? rest.slice(0, -1) : rest).map((part) => parseStep(part, namesOf(size))),
   };
 }

@@ -101,6 +101,7 @@ export function* healOnClock(
 ): Waiting<void> {
   if (cluster.isOver) return;
   const up = yield* endFaults(cluster, down);
+  cluster.setup.nodes.setLateTimers?.(true);
   const run = new HealthyRun(cluster, up);
   yield* run.recover();
   if (cluster.hasRecovered) cluster.timely.push('RecoversInTime');

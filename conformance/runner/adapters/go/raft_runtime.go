@@ -37,6 +37,7 @@ var bubbles struct {
 	onLock     func(mutex uintptr, isTaken bool)
 	isUserCode func(pc uintptr) bool
 	seed       *uint64
+	isLate     bool  // whether timers end late
 	lateness   int64 // the nanoseconds by which the monotonic clock is ahead of the timers
 }
 
@@ -56,6 +57,7 @@ var lockstep struct {
 	onLock     func(uintptr, bool)
 	isUserCode func(uintptr) bool
 	seed       *uint64
+	isLate     bool
 	lateness   int64
 }
 
@@ -151,8 +153,8 @@ var patches = []struct{ file, original, replacement string }{
 	{"runtime/panic.go", "func sync_fatal(s string) {", "@ if getg().bubble != nil { lockstep.onPanic(s) };"},
 	{"runtime/panic.go", "func internal_sync_fatal(s string) {", "@ if getg().bubble != nil { lockstep.onPanic(s) };"},
 	// After a real sleep, more than its duration has passed, and code may rely on that. So the monotonic clock gains a nanosecond
-	// whenever time passes. The timers and Unix time, from which code seeds its timeouts, stay exact, so saved schedules still fit.
-	{"runtime/synctest.go", "bubble.now = next", "@; lockstep.lateness++"},
+	// whenever time passes. The timers and Unix time, from which code seeds its timeouts, stay exact.
+	{"runtime/synctest.go", "bubble.now = next", "@; if lockstep.isLate { lockstep.lateness++ }"},
 	{"runtime/time.go", "return sec, nsec, 0", "return sec, nsec, bubble.now + lockstep.lateness"},
 	// A pool would move timers and channels between bubbles. It may drop any item, so it drops those of the user's code.
 	{"sync/pool.go", "import (", `@ "internal/runtime/sys";`},

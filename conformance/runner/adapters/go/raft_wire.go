@@ -78,7 +78,9 @@ func (s *raftServer[N]) answer(line string) error {
 	if strings.HasPrefix(line, "{") {
 		return errors.New(`this library needs "kit": "raft" in the binding, and a Lockstep that is as new as the library`)
 	}
-	rest := fields(strings.TrimSuffix(line, "\n"))
+	request, isLate := strings.CutSuffix(strings.TrimSuffix(line, "\n"), "\tlate")
+	bubbles.isLate = isLate
+	rest := fields(request)
 	name, kind := rest.text(), rest.text()
 	s.reply, bindingError = raftReply{Lockstep: version}, ""
 	if kind == "Create" {

@@ -123,7 +123,7 @@ function announcing(features: readonly Extension[], binding: RaftBinding): RaftB
 describe.each<Extension[]>([['hiddenLog'], ['hiddenLog', 'guessedLog']])(
   'with hidden logs (%#)',
   (...features) => {
-    it('a lost entry shows in the applied commands, and the report shows no log', async () => {
+    it('a lost entry shows in the applied commands, and the report shows a log only as a guess', async () => {
       const binding = bindingOf(BUGS['loses its last entry in a restart'], {
         nodes: [3],
         runs: 10,
@@ -131,7 +131,8 @@ describe.each<Extension[]>([['hiddenLog'], ['hiddenLog', 'guessedLog']])(
       const { rules, details } = await reportOf(announcing(features, binding));
       expect(rules).toContain('StateMachineSafety');
       expect(rules).not.toContain('LeaderCompleteness');
-      expect(details).not.toMatch(/c\d@\d/);
+      for (const shown of [/c\d@\d/, /drops c\d/, /guessed log/])
+        expect(shown.test(details)).toBe(features.includes('guessedLog'));
     });
 
     it('a wrong log causes no report', async () => {

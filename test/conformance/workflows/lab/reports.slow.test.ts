@@ -120,6 +120,16 @@ it('a server that only its applier has left is shown as blocked', async () => {
   expect(out).toMatch(/is blocked:.*waiting for a lock in applyForEver \(raft.go:HERE\)/s);
 });
 
+it('a saved schedule has exact timers, unless it needs late ones and says so', async () => {
+  const more = `import "time"
+    func nap() { start := time.Now(); time.Sleep(1); if time.Since(start) > 1 { panic("late") } }`;
+  const run = (words: readonly string[]) => lab([inHandler('nap()')], words, more);
+  const [, found = ''] = /--schedule "(.*)"/.exec((await run(['--runs', '1'])).out) ?? [];
+  expect(found).toMatch(/^nodes \d; late timers; /);
+  expect(await run(['--schedule', found])).toMatchObject({ code: 12 });
+  expect(await run(['--schedule', found.replace('late timers; ', '')])).toMatchObject({ code: 0 });
+});
+
 it('a second Unlock is reported with its line', async () => {
   const { code, out } = await lab([inHandler('rf.mu.Unlock()')], schedule('heal'));
   expect(out).toMatch(/unlock of unlocked mutex\n +at raft\.go:\d+ .*Append/);
