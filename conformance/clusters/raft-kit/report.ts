@@ -20,7 +20,7 @@ export interface RaftFinding {
   readonly isRepeatable: boolean;
   /** A URL or a command that opens the run in the explorer. */
   readonly explorer: string | undefined;
-  /** What the run has besides elections, including its steps after the faults. */
+  /** What the run may need besides elections, including its steps after the faults. */
   readonly involves?: readonly Ingredient[];
 }
 
@@ -31,6 +31,8 @@ export type Ingredient = (typeof INGREDIENTS)[number];
 const SHOWN_STEPS = 80;
 /** The report of a cluster that makes no progress shows this many of its last steps. */
 const SHOWN_AFTER_FAULTS = 16;
+/** The index at which the lab's service takes a snapshot, without a step that asks for it. */
+const FIRST_SNAPSHOT = 9;
 const GAP = '     ...';
 
 const UNREPEATABLE =
@@ -75,7 +77,8 @@ function involvedIn(events: readonly Event[]): readonly Ingredient[] {
   const has: Record<Ingredient, (event: Event) => boolean> = {
     commands: ({ step }) => step.type === 'submit',
     restarts: ({ step }) => step.type === 'restart',
-    snapshots: ({ step, after }) => step.type === 'compact' || after.snapshotIndex > 0,
+    snapshots: ({ step, after }) =>
+      step.type === 'compact' || after.snapshotIndex > 0 || after.log.length >= FIRST_SNAPSHOT,
   };
   return INGREDIENTS.filter((name) => events.some(has[name]));
 }

@@ -64,7 +64,9 @@ export function suspectsOf(run: Cluster, events: readonly Event[], logs: Logs): 
     const found = (event && EXPLANATIONS[rule]?.(event, events.slice(0, steps), run)) ?? [];
     if (found.length > 0) return [...delays, ...found];
   }
-  const last = events.slice(-1).map((event) => ({ event, reason: 'breaks the rule' }));
+  const last = events
+    .slice(-1)
+    .map((event) => ({ event, reason: 'is the first to show the violation' }));
   return [...delays, ...last];
 }
 
@@ -144,6 +146,8 @@ function explainSecondLeader(second: Event, events: readonly Event[]): readonly 
   const { term } = second.after;
   const first = events.find(({ after }) => after.state === 'Leader' && after.term === term);
   const wins = { event: second, reason: `becomes the second leader of term ${term}` };
+  if (second.before.state === 'Leader')
+    return [{ event: second, reason: `stays leader, although it adopts term ${term}` }];
   if (first === undefined) return [wins];
 
   // A candidate has voted for itself.

@@ -18,7 +18,7 @@ export function edited(source: string, folder: string, layout: Layout, goRoot: s
 }
 
 function forPackage(text: string, folder: string, layout: Layout): string {
-  if (folder === layout.raft) return withLateUnixTime(withTimeInLoops(text));
+  if (folder === layout.raft) return withRealUnixTime(withTimeInLoops(text));
   if (folder === layout.labrpc) return withKitTransport(text);
   // These checks only print. They remember types between schedules, so a schedule would not repeat
   // exactly.
@@ -62,15 +62,19 @@ function withSeededSources(source: string): string {
 }
 
 /**
- * The patched runtime shows that timers are late only on the monotonic clock. Unix time shows it
- * too, except where it is a source of random numbers, on which saved schedules depend.
+ * The patched runtime keeps Unix time exact. That would be too exact for a remainder, which serves
+ * as a random number, and for a difference. A seed is left as it is.
  */
-function withLateUnixTime(source: string): string {
-  return replaceCode(
-    source,
-    /(?<![\w.])(?<!(?:[Ss]eed|Source).*)time\.Now\(\)(?=\.Unix(?:Nano|Micro)\(\)(?!.*%))/g,
-    (now) => `lockstepLibrary.LabLate(${now})`,
-  );
+function withRealUnixTime(source: string): string {
+  const now = String.raw`(?<![\w.])(?<!(?:[Ss]eed|Source).*)time\.Now\(\)`;
+  const wrapped = (text: string, following: string, shim: string): string =>
+    replaceCode(
+      text,
+      new RegExp(`${now}(?=${following})`, 'g'),
+      (call) => `lockstepLibrary.${shim}(${call})`,
+    );
+  const noisy = wrapped(source, String.raw`\.(?:UnixNano|UnixMicro|Nanosecond)\(\).*%`, 'LabNoisy');
+  return wrapped(noisy, String.raw`\.UnixNano\(\)`, 'LabLate');
 }
 
 /** Adds a `LabLoop` to each loop that has at most a condition. */

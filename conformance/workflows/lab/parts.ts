@@ -36,7 +36,7 @@ const PARTS: readonly Part[] = [
     part: 'D',
     subject: 'snapshots',
     needs: 'snapshots',
-    absence: 'Snapshot is missing or empty, or the lab is older than 2021',
+    absence: 'Snapshot ignores its data, or the lab is older than 2021',
   },
 ];
 
@@ -57,17 +57,19 @@ function partOf({ involves = [] }: RaftFinding): Part {
   return PARTS.findLast(({ needs }) => needs && involves.includes(needs)) ?? ELECTIONS;
 }
 
-function findingsOf({ report }: Stage): readonly RaftFinding[] {
-  return report.kit?.findings ?? [];
+function findingsOf({ scope, report }: Stage): readonly RaftFinding[] {
+  return (report.kit?.findings ?? []).map((finding) => ({
+    ...finding,
+    involves: (finding.involves ?? []).filter((name) => scope[name]),
+  }));
 }
 
 /** The parts that a search has left without a verdict, if a further search can give them one. */
 export function nextScope(stage: Stage): Scope | undefined {
   const { scope } = stage;
   const failed = findingsOf(stage).map((finding) => PARTS.indexOf(partOf(finding)));
-  const last = PARTS.findLastIndex((part) => includes(scope, part));
   const afterPass = scope.commands ? 1 : 0;
-  const count = failed.length === 0 ? afterPass : Math.min(last, ...failed);
+  const count = failed.length === 0 ? afterPass : Math.min(...failed);
   return count === 0
     ? undefined
     : commonScope(scope, { commands: count > 1, restarts: count > 2, snapshots: false });
@@ -143,8 +145,12 @@ function judge(
   const pass = stages.find(
     ({ scope, report }) => isEvidence(scope) && report.result.verdict === 'identical',
   );
-  if (pass === undefined)
-    return { verdict: 'undecided', message: 'no verdict until the other parts work' };
+  if (pass === undefined) {
+    const gap = stages.findLast(({ scope }) => isEvidence(scope))?.report.result.message;
+    const isOwnGap = findings.length === 0 && gap !== undefined;
+    const reason = isOwnGap ? `, because ${gap}` : ' until the other parts work';
+    return { verdict: 'undecided', message: `no verdict${reason}` };
+  }
   const { scope, report } = pass;
   const accepts = [...report.result.actions.keys()].some((key) => key.startsWith('accepted '));
   const count = counted(schedulesOf([report]), 'schedule');

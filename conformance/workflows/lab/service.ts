@@ -45,12 +45,18 @@ const OF_COURSE = /^(config|persister|server|proxy|test)\.go$/;
 export function writtenParts(sources: ReadonlyMap<string, string>): Scope {
   const own = [...sources].filter(([name]) => !OF_COURSE.test(name));
   const code = own.map(([, text]) => codeOf(text)).join('\n');
-  const [, command, body = ''] =
-    /^func\s*\([^)]*\bRaft\s*\)\s*Start\s*\(\s*(\w+)\s.*\{\s*$([\s\S]*?)^\}/m.exec(code) ?? [];
   const isPersistEmpty = /\bRaft\s*\)\s*persist\s*\(\s*\)\s*\{\s*\}/.test(code);
   return {
-    commands: command === undefined || (command !== '_' && body.split(/\W+/).includes(command)),
+    commands: !ignoresLastParameter(code, 'Start'),
     restarts: !isPersistEmpty || /\.Save\w*\b/.test(code),
-    snapshots: serviceFor(sources, true).snapshots,
+    snapshots: serviceFor(sources, true).snapshots && !ignoresLastParameter(code, 'Snapshot'),
   };
+}
+
+/** Whether a method of the Raft at most prints its last parameter. */
+function ignoresLastParameter(code: string, method: string): boolean {
+  const head = `^func\\s*\\([^)]*\\bRaft\\s*\\)\\s*${method}\\s*\\((?:[^(),]*,)*\\s*(\\w+)\\s[^(),]*\\)`;
+  const [, name, body = ''] = new RegExp(`${head}.*\\{\\s*$([^]*?)^\\}`, 'm').exec(code) ?? [];
+  const uses = body.replace(/^\s*(?:_ = \w+|[\w.]*(?:print|debug)\w*\(.*)\s*$/gim, '');
+  return name === '_' || (name !== undefined && !uses.split(/\W+/).includes(name));
 }

@@ -76,6 +76,8 @@ func (lab Lab) Serve() {
 	lab.places = map[int]labPlace{}
 	var prints *os.File
 	seedLabRandom()
+	// A dependency's last words are discarded with all other output. Only println still reaches the kit.
+	bubbles.onExit = func() { println("os.Exit was called. --prints shows the output before it" + callStack()) }
 	adapter := Raft[*labNode]{
 		Create: func(world *RaftWorld) *labNode {
 			// The kit runs one cluster at a time, and creates its nodes in order.

@@ -38,9 +38,15 @@ func LabSource(newSource func(int64) rand.Source) func(int64) rand.Source {
 	return func(int64) rand.Source { return labRandom{} }
 }
 
-// LabLate adds the timers' lateness to a time whose Unix value is used. It counts in microseconds, so that UnixMicro shows it too.
+// LabLate adds the timers' lateness to a time whose Unix value is used.
 func LabLate(t time.Time) time.Time {
-	return t.Add(time.Duration(bubbles.lateness) * time.Microsecond)
+	return t.Add(time.Duration(bubbles.lateness))
+}
+
+// LabNoisy varies the digits below a millisecond, which a virtual clock would keep the same.
+func LabNoisy(t time.Time) time.Time {
+	const prime = 104_729
+	return t.Add(time.Duration(bubbles.lateness*prime) % time.Millisecond)
 }
 
 // LabLoop lets time pass in a loop that waits without blocking. Such a loop would otherwise stop the virtual clock for ever.

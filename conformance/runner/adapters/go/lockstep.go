@@ -537,7 +537,7 @@ func callStack() (text string) {
 	counters := make([]uintptr, 20)
 	frames := runtime.CallersFrames(counters[:runtime.Callers(3, counters)])
 	for frame, more := frames.Next(); more && frame.File != library; frame, more = frames.Next() {
-		isSystem := slices.Contains([]string{"runtime", "sync", "internal/sync"}, strings.Split(frame.Function, ".")[0])
+		isSystem := slices.Contains([]string{"runtime", "os", "sync", "internal/sync"}, strings.Split(frame.Function, ".")[0])
 		if isSystem || hasBubbles && filepath.Dir(frame.File) == filepath.Dir(library) {
 			continue
 		}

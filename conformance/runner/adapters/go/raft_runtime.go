@@ -37,8 +37,9 @@ var bubbles struct {
 	onLock     func(mutex uintptr, isTaken bool)
 	isUserCode func(pc uintptr) bool
 	seed       *uint64
-	isLate     bool  // whether timers end late
-	lateness   int64 // the nanoseconds by which the monotonic clock is ahead of the timers
+	onExit     func() // is called if a node calls os.Exit
+	isLate     bool   // whether timers end late
+	lateness   int64  // the nanoseconds by which the monotonic clock is ahead of the timers
 }
 
 const runtimeAdditions = `
@@ -57,6 +58,7 @@ var lockstep struct {
 	onLock     func(uintptr, bool)
 	isUserCode func(uintptr) bool
 	seed       *uint64
+	onExit     func()
 	isLate     bool
 	lateness   int64
 }
@@ -152,6 +154,7 @@ var patches = []struct{ file, original, replacement string }{
 	{"runtime/panic.go", "preprintpanics(&p)", "if gp.bubble != nil { lockstep.onPanic(e) }; @"},
 	{"runtime/panic.go", "func sync_fatal(s string) {", "@ if getg().bubble != nil { lockstep.onPanic(s) };"},
 	{"runtime/panic.go", "func internal_sync_fatal(s string) {", "@ if getg().bubble != nil { lockstep.onPanic(s) };"},
+	{"runtime/proc.go", "func os_beforeExit(exitCode int) {", "@ if lockstep.onExit != nil && getg().bubble != nil { lockstep.onExit() };"},
 	// After a real sleep, more than its duration has passed, and code may rely on that. So the monotonic clock gains a nanosecond
 	// whenever time passes. The timers and Unix time, from which code seeds its timeouts, stay exact.
 	{"runtime/synctest.go", "bubble.now = next", "@; if lockstep.isLate { lockstep.lateness++ }"},

@@ -84,6 +84,7 @@ const EMPTY_PERSIST = 'func (rf *Raft) persist() {\n\t// rf.persister.Save(state
 
 it.for([
   ['the skeleton', start('\t// the command\n\treturn -1, -1, true') + EMPTY_PERSIST, false],
+  ['a stub', start('\tDPrintf("%v", command)\n\t_ = command') + EMPTY_PERSIST, false],
   ['a solution', `${start('\tadd(command)')}func (rf *Raft) persist() { store() }`, true],
   ['other helpers', `${start('\tadd(command)')}${EMPTY_PERSIST}func f() { p.Save(a, b) }`, true],
   ['code of an unknown shape', 'func (n *Node) Start(c any) (int, int, bool) { return n.x }', true],
@@ -100,11 +101,20 @@ it.for([
 });
 
 it.for([
-  ['last := time.Now().UnixNano()', true],
-  ['rand.NewSource(time.Now().UnixNano() + int64(me))', false],
-  ['seed := time.Now().UnixNano()', false],
-  ['timeout := 300 + time.Now().UnixMicro()%300', false],
-] as const)('Unix time is made late, but not for random numbers: %s', ([line, isLate]) => {
+  ['rf.mu.Lock()\n\tdefer rf.mu.Unlock()', false],
+  ['rf.save(index, data)', true],
+] as const)('part D is written only if Snapshot uses its data: %j', ([body, snapshots]) => {
+  const text = `SnapshotValid bool\nfunc (rf *Raft) Snapshot(index int, data []byte) {\n\t${body}\n}`;
+  expect(writtenParts(new Map([['raft.go', text]]))).toMatchObject({ snapshots });
+});
+
+it.for([
+  ['last := time.Now().UnixNano()', 'LabLate'],
+  ['rand.NewSource(time.Now().UnixNano() + int64(me))', undefined],
+  ['seed := time.Now().UnixNano()', undefined],
+  ['timeout := 300 + time.Now().UnixNano()%300', 'LabNoisy'],
+] as const)('Unix time is made less exact, except for a seed: %s', ([line, shim]) => {
   const layout = findLayout(folder.path, 'one');
-  expect(edited(`package raft\n${line}`, layout.raft, layout, '').includes('LabLate')).toBe(isLate);
+  const text = edited(`package raft\n${line}`, layout.raft, layout, '');
+  expect(text.match(/Lab(Late|Noisy)/g)?.join()).toBe(shim);
 });

@@ -68,6 +68,12 @@ describe('the report names the function of the wrong step', () => {
       /n2 must refuse n3, whose log is older\n +in Vote \(/,
     ],
     [
+      'a leader does not step down',
+      [['rf.term, rf.vote, rf.leads = term, 0, false', 'rf.term, rf.vote = term, 0']],
+      `${ELECTION}; ${SECOND_LEADER}; deliver n2>n1 2`,
+      /n1 stays leader, although it adopts term 2\n +in Vote \(/,
+    ],
+    [
       'a heartbeat does not postpone the election',
       [NO_POSTPONING],
       'heal on one clock',
@@ -128,6 +134,12 @@ it('a saved schedule has exact timers, unless it needs late ones and says so', a
   expect(found).toMatch(/^nodes \d; late timers; /);
   expect(await run(['--schedule', found])).toMatchObject({ code: 12 });
   expect(await run(['--schedule', found.replace('late timers; ', '')])).toMatchObject({ code: 0 });
+});
+
+it('an exit that the copy does not replace is reported with its line', async () => {
+  const edits = [inHandler('quit(2)')];
+  const { out } = await lab(edits, schedule('heal'), 'import system "os"\nvar quit = system.Exit');
+  expect(out).toMatch(/os.Exit was called.*\n +at raft\.go:\d+ .*Append/);
 });
 
 it('a second Unlock is reported with its line', async () => {
@@ -233,6 +245,15 @@ describe('each part gets a verdict', () => {
     const { parts } = JSON.parse(out).models[0].kit;
     expect(parts.map(({ verdict }: { verdict: string }) => verdict).join(' ')).toBe(verdicts);
     expect(code).toBe(expected);
+  });
+
+  it('a bug in a snapshot that no step asks for belongs to part D', async () => {
+    const more = `var SnapshotValid bool
+func (rf *Raft) Snapshot(index int, data []byte) {
+if index%10 == 9 { panic(len(data)) }
+}`;
+    const { out } = await lab([], ['--runs', '12'], more);
+    expect(out).toMatch(/Part B .*: passed.*\nPart C .*: passed.*\nPart D .*: violates NoExc/);
   });
 
   it('a pass names its parts, and the options leave parts out', async () => {
