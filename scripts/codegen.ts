@@ -86,10 +86,12 @@ function generate(protocol: string, spec: string, config: string): boolean {
   return isCurrent;
 }
 
-/** The example of `init` that has generated types. */
-function generateExample(): boolean {
-  const cwd = join(root, 'conformance/workflows/init/templates/bounded-queue');
-  const words = ['codegen', 'spec/BoundedQueue.tla', '--live', '--out', 'types.ts'];
+/** The examples of `init` that have generated types, with their modules. */
+const EXAMPLES = { 'bounded-queue': 'BoundedQueue', pool: 'Pool' };
+
+function generateExample([example, module]: readonly [string, string]): boolean {
+  const cwd = join(root, 'conformance/workflows/init/templates', example);
+  const words = ['codegen', `spec/${module}.tla`, '--live', '--out', 'types.ts'];
   const command = [join(root, 'dist/conformance/cli/main.js'), ...words];
   const check = args.includes('--check') ? ['--check'] : [];
   return (
@@ -113,5 +115,5 @@ if (unknown.length > 0) {
     ([protocol]) => named.length === 0 || named.includes(protocol),
   );
   const failed = chosen.filter(([protocol, { spec, config }]) => !generate(protocol, spec, config));
-  if (failed.length > 0 || (named.length === 0 && !generateExample())) process.exitCode = 1;
+  if (failed.length > 0 || (named.length === 0 && !Object.entries(EXAMPLES).every(generateExample))) process.exitCode = 1;
 }

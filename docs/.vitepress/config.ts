@@ -12,7 +12,7 @@ const explorer = process.env.LOCKSTEP_EXPLORER || '/explorer/index.html';
 const parts = [
   { text: 'Explorer', link: explorer, target: '_self' },
   { text: 'Check a specification', link: `${explorer}#check`, target: '_self' },
-  { text: 'All exports', link: '/reference/index.html', target: '_self' },
+  { text: 'All exports', link: '/exports/index.html', target: '_self' },
 ];
 
 const tla = JSON.parse(

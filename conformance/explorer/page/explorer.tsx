@@ -23,6 +23,7 @@ import { Steps } from './steps.tsx';
 import { Toolbar } from './toolbar.tsx';
 import { isOnTour, TourBanner } from './tour.tsx';
 import { type Beginning, carried, START, type Travel, useTravel } from './trail.ts';
+import { usualRun } from './usual-run.ts';
 import { Variables } from './variables.tsx';
 import { Why } from './why.tsx';
 
@@ -254,7 +255,12 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
   const share = useShare(() => sharedFragment(link, about.subject));
   const chapter = isCure ? story?.cure : story;
   const isTold = chapter === undefined ? bug !== undefined : isOnTour(chapter, trail);
-  const playing = usePlaying(travel, isTold ? chapter : undefined);
+  const findRun = (): Promise<void> =>
+    usualRun(session, trail.path).then(
+      (path) => travel.extend(path),
+      (error: unknown) => travel.say(String(error)),
+    );
+  const playing = usePlaying(travel, isTold ? chapter : undefined, findRun);
   const control = useControl(session, travel, playing, share);
   useKeys(control.run);
   const [all, setAll] = useState(false);

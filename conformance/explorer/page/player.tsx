@@ -29,11 +29,13 @@ export interface Playing {
 
 /**
  * Plays the path. At the end of the path, it starts again.
+ * @param findRun fills an empty path
  * @param chapter the story's chapter, if the user is following one
  */
 export function usePlaying(
   { trail, seek }: Pick<Travel, 'trail' | 'seek'>,
   chapter: Chapter | undefined,
+  findRun: () => Promise<void>,
 ): Playing {
   const [playing, setPlaying] = useState(false);
   const [level, setLevel] = useState(0);
@@ -52,8 +54,9 @@ export function usePlaying(
     return () => clearTimeout(timer);
   }, [playing, isAtEnd, delay, trail, seek]);
   const toggle = (): void => {
-    if (isAtEnd && first >= trail.at) return;
-    if (!playing && isAtEnd) seek(first);
+    if (trail.path.steps.length === 0 && !playing) void findRun();
+    else if (isAtEnd && first >= trail.at) return;
+    else if (!playing && isAtEnd) seek(first);
     setPlaying(!playing);
   };
   return {
@@ -145,6 +148,10 @@ function Marks({
   );
 }
 
+function emptyText(isPlaying: boolean): string {
+  return isPlaying ? 'looking for a run ...' : 'initial state; press Play, or choose a step';
+}
+
 interface Props {
   readonly travel: Pick<Travel, 'trail' | 'views' | 'samples' | 'seek'>;
   readonly recording: Recording | undefined;
@@ -209,7 +216,7 @@ export function Player({
           class="primary"
           aria-label={playing.playing ? 'Pause' : 'Play'}
           title="Play or pause (Space)"
-          disabled={last === 0}
+          disabled={views[0]?.steps.length === 0}
           onClick={playing.toggle}
         >
           <Icon name={playing.playing ? 'pause' : 'play'} />
@@ -249,7 +256,7 @@ export function Player({
         </span>{' '}
         <code>
           {step === undefined
-            ? at === 0 && 'initial state'
+            ? at === 0 && (last === 0 ? emptyText(playing.playing) : 'initial state')
             : `${step.action}(${step.parameters.join(', ')})`}
         </code>
       </output>

@@ -3,11 +3,20 @@
 export interface Question {
   readonly title: string;
   readonly expression: string;
+  /** Whether a usual run reaches such a state, after the milestones that are listed before it. */
+  readonly isMilestone?: true;
 }
 
+const BASIC: readonly Question[] = [
+  { title: 'A leader', expression: '\\E i \\in Server : state[i] = "Leader"', isMilestone: true },
+  { title: 'A committed entry', expression: '\\E i \\in Server : commitIndex[i] > 0', isMilestone: true },
+];
+
 const QUESTIONS: Readonly<Record<string, readonly Question[]>> = {
+  'basic-raft': BASIC,
+  'basic-pull-raft': BASIC,
   raft: [
-    { title: 'A leader', expression: '\\E i \\in Server : state[i] = "Leader"' },
+    { title: 'A leader', expression: '\\E i \\in Server : state[i] = "Leader"', isMilestone: true },
     {
       title: 'Two leaders at the same time',
       expression: '\\E i, j \\in Server : i # j /\\ state[i] = "Leader" /\\ state[j] = "Leader"',
@@ -17,7 +26,7 @@ const QUESTIONS: Readonly<Record<string, readonly Question[]>> = {
       expression:
         '\\E i \\in Server : state[i] = "Leader" /\\ \\E n \\in LogIndexes(i) : n > commitIndex[i] /\\ TermAt(i, n) < currentTerm[i]',
     },
-    { title: 'A committed entry', expression: '\\E i \\in Server : commitIndex[i] > 0' },
+    { title: 'A committed entry', expression: '\\E i \\in Server : commitIndex[i] > 0', isMilestone: true },
     {
       title: 'Logs that conflict',
       expression:
@@ -25,7 +34,7 @@ const QUESTIONS: Readonly<Record<string, readonly Question[]>> = {
     },
   ],
   'pull-raft': [
-    { title: 'A primary', expression: '\\E i \\in Server : state[i] = "Primary"' },
+    { title: 'A primary', expression: '\\E i \\in Server : state[i] = "Primary"', isMilestone: true },
     {
       title: 'Two primaries at the same time',
       expression: '\\E i, j \\in Server : i # j /\\ state[i] = "Primary" /\\ state[j] = "Primary"',
@@ -36,10 +45,10 @@ const QUESTIONS: Readonly<Record<string, readonly Question[]>> = {
         '\\E i \\in Server : state[i] = "Primary" /\\ \\E n \\in DOMAIN log[i] : n > commitPoint[i].index /\\ log[i][n].term < currentTerm[i]',
     },
     { title: 'A member that has rolled back', expression: '\\E i \\in Server : rollbackId[i] > 0' },
-    { title: 'A committed entry', expression: 'Len(committed) > 0' },
+    { title: 'A committed entry', expression: 'Len(committed) > 0', isMilestone: true },
   ],
   paxos: [
-    { title: 'A chosen value', expression: 'chosen # {}' },
+    { title: 'A chosen value', expression: 'chosen # {}', isMilestone: true },
     {
       title: 'A chosen value that no learner knows',
       expression: 'chosen # {} /\\ \\A l \\in Learner : learned[l] = None',
@@ -54,19 +63,19 @@ const QUESTIONS: Readonly<Record<string, readonly Question[]>> = {
     },
   ],
   'multi-paxos': [
-    { title: 'A leader', expression: '\\E i \\in Replica : phase[i] = "lead"' },
+    { title: 'A leader', expression: '\\E i \\in Replica : phase[i] = "lead"', isMilestone: true },
     {
       title: 'Two leaders at the same time',
       expression: '\\E i, j \\in Replica : i # j /\\ phase[i] = "lead" /\\ phase[j] = "lead"',
     },
-    { title: 'A decided slot', expression: 'Len(committed) > 0' },
+    { title: 'A decided slot', expression: 'Len(committed) > 0', isMilestone: true },
     {
       title: 'A replica that is behind',
       expression: '\\E i, j \\in Replica : commit[i] < commit[j]',
     },
   ],
   client: [
-    { title: 'A committed entry', expression: 'Len(log) > 0' },
+    { title: 'A committed entry', expression: 'Len(log) > 0', isMilestone: true },
     {
       title: 'A client that waits for two answers',
       expression: '\\E c \\in Client : Cardinality(outstanding[c]) > 1',

@@ -1,6 +1,7 @@
 /** The start page, which lists the stories, the guided tours, the real bugs and the models. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useId, useRef } from 'preact/hooks';
+import { counted } from '../../support/index.ts';
 import { pageFileOf } from '../api/bug-page.ts';
 import { joinNames } from '../api/link.ts';
 import type { StoryLibrary } from '../api/story.ts';
@@ -20,8 +21,10 @@ type Protocol = Library['protocols'][number];
 
 const link = (...names: readonly string[]): string => `#${joinNames(...names)}`;
 
-/** So many models are listed before one asks for more. */
-const FIRST = 4;
+/** This many reported bugs are listed before one asks for more. */
+const FIRST_REPORTS = 4;
+
+const isPart = (protocol: string): boolean => protocol.includes('/');
 
 function Models({
   protocol,
@@ -49,11 +52,11 @@ function ProtocolSection({ protocol }: { readonly protocol: Protocol }): JSX.Ele
   return (
     <section class="protocol">
       <h3>{title}</h3>
-      <Models protocol={name} models={models.slice(0, FIRST)} />
-      {models.length > FIRST && (
+      <Models protocol={name} models={models.slice(0, 1)} />
+      {models.length > 1 && (
         <details>
-          <summary>{models.length - FIRST} more models</summary>
-          <Models protocol={name} models={models.slice(FIRST)} />
+          <summary>{counted(models.length - 1, 'more model')}</summary>
+          <Models protocol={name} models={models.slice(1)} />
         </details>
       )}
     </section>
@@ -79,6 +82,29 @@ function Bugs({ bugs }: { readonly bugs: readonly Bug[] }): JSX.Element {
   );
 }
 
+function Reports({ reports }: Pick<Bug, 'reports'>): JSX.Element {
+  return (
+    <ul class="stories reports">
+      {reports.map((report) => (
+        <li key={report.id}>
+          <a href={pageFileOf(report)}>{report.title}</a>
+          <p>{report.summary}</p>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function Protocols({ protocols }: Pick<Library, 'protocols'>): JSX.Element {
+  return (
+    <div class="protocols">
+      {protocols.map((protocol) => (
+        <ProtocolSection key={protocol.name} protocol={protocol} />
+      ))}
+    </div>
+  );
+}
+
 /** Each report has its own page. The mutants without a report are collapsed. */
 function BugCatalogue({ library }: Pick<Props, 'library'>): JSX.Element {
   const bugs = library.protocols.flatMap((protocol) =>
@@ -93,14 +119,11 @@ function BugCatalogue({ library }: Pick<Props, 'library'>): JSX.Element {
         Each page plants the mistake in Lockstep's code, opens at the broken state, and links to the
         original report.
       </p>
-      <ul class="stories reports">
-        {reports.map((report) => (
-          <li key={report.id}>
-            <a href={pageFileOf(report)}>{report.title}</a>
-            <p>{report.summary}</p>
-          </li>
-        ))}
-      </ul>
+      <Reports reports={reports.slice(0, FIRST_REPORTS)} />
+      <details>
+        <summary>{reports.length - FIRST_REPORTS} more real bugs</summary>
+        <Reports reports={reports.slice(FIRST_REPORTS)} />
+      </details>
       <details>
         <summary>{others.length} more possible bugs</summary>
         <Bugs bugs={others} />
@@ -207,11 +230,11 @@ export function Start({ library, problem, onFiles }: Props): JSX.Element {
       <BugCatalogue library={library} />
       <section aria-labelledby="protocols-title">
         <h2 id="protocols-title">Protocols and their models</h2>
-        <div class="protocols">
-          {library.protocols.map((protocol) => (
-            <ProtocolSection key={protocol.name} protocol={protocol} />
-          ))}
-        </div>
+        <Protocols protocols={library.protocols.filter(({ name }) => !isPart(name))} />
+        <details>
+          <summary>Their variants, and storage</summary>
+          <Protocols protocols={library.protocols.filter(({ name }) => isPart(name))} />
+        </details>
       </section>
       <OwnFiles problem={problem} onFiles={onFiles} />
     </Frame>

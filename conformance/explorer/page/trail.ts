@@ -7,7 +7,7 @@ import { useCallback, useRef, useState } from 'preact/hooks';
 import { messageOf } from '../../support/index.ts';
 import type { Mark, Trail } from '../api/link.ts';
 import { keyOf, pathTo } from '../api/path.ts';
-import type { MessageScene, Session, View } from '../api/types.ts';
+import type { MessageScene, Path, Session, View } from '../api/types.ts';
 import { useViews, type Views } from './views.ts';
 
 export const START: Trail = { path: { initial: 0, steps: [] }, at: 0, marks: [] };
@@ -82,6 +82,8 @@ export interface Travel extends Omit<Views, 'load'> {
   readonly problem: string | undefined;
   take(step: number): void;
   go(to: Trail): void;
+  /** Gives an empty path its steps, unless the user has taken one meanwhile. */
+  extend(path: Path): void;
   seek(at: number): void;
   /**
    * Moves relative to the last requested state, so that no key press is lost while a state is being
@@ -147,10 +149,14 @@ export function useTravel(session: Session, start: Beginning): Travel {
     },
     [go],
   );
+  const extend = (path: Path): void => {
+    const from = latest.current;
+    if (keyOf(from.path) === keyOf(pathTo(path, 0))) go({ ...from, path });
+  };
   const move = (steps: number): void => seek(latest.current.at + steps);
   const mark = useCallback(
     (kind: Mark['kind'], message: number): void => go(marked(latest.current, kind, message)),
     [go],
   );
-  return { ...place, ...loaded, left, problem, take, go, seek, move, mark, say };
+  return { ...place, ...loaded, left, problem, take, go, extend, seek, move, mark, say };
 }

@@ -27,6 +27,7 @@ export const EXAMPLES = {
   counter: 'a counter with a limit: the smallest example',
   'two-phase-commit': 'two-phase commit: several processes and a network',
   'bounded-queue': 'a ring buffer with a live binding: a class that changes its own state',
+  pool: "the manual's example: a class with a typed live binding, a planted bug and TLC's traces",
   replay: "an election whose tests replay TLC's traces and a counterexample",
   'replicated-list': 'a replicated to-do list built on the library, tested on an in-memory cluster',
 } as const;

@@ -192,7 +192,7 @@ describe('in a browser', () => {
     const errors: string[] = [];
     tab.on('pageerror', (error) => errors.push(error.message));
     await tab.goto(urlOf('index.html'));
-    await tab.locator('.start').waitFor();
+    await tab.getByText('more real bugs').click();
     const links = await Promise.all(
       (await tab.locator('.reports a:visible').all()).map((link) => link.getAttribute('href')),
     );

@@ -22,6 +22,23 @@ afterAll(async () => {
 const position = (page: Page) => expect.poll(() => page.locator('.player .count').textContent());
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 
+it.for(['basic-raft/small', 'basic-pull-raft/small', 'raft/replication', 'multi-paxos/small'])(
+  'Play on the first state of %s starts a run that elects and commits',
+  async (model, ctx) => {
+    const page = await explorer.open(ctx, `#${model}`);
+    await button(page, 'Play').click();
+    await position(page).toMatch(/^([1-9]\d*) of \1$/);
+    for (const sign of ['leader', 'commit'])
+      await expect.poll(() => page.locator(`.marks [data-sign=${sign}]`).count()).toBe(1);
+  },
+);
+
+it('Play takes random steps in a specification that it does not know', async (ctx) => {
+  const page = await explorer.open(ctx, '');
+  await button(page, 'Play').click();
+  await position(page).toMatch(/^[1-9]\d* of 20$/);
+});
+
 it('on a phone screen, the server diagram stays visible after tapping the Walk and Play buttons', async (ctx) => {
   const page = await explorer.open(ctx, '#raft/replication', {
     viewport: { width: 390, height: 480 },
