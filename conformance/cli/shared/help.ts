@@ -73,7 +73,7 @@ const GROUPS: Readonly<Record<string, Groups>> = {
     'Several logs of one run': 'merge skew time server zone',
   },
   lab: {
-    Schedules: 'runs seed schedule no-snapshots no-restarts',
+    Schedules: 'runs seed schedule no-snapshots no-restarts no-commands',
     Rules: 'reader level accept',
   },
   cluster: {
