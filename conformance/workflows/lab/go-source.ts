@@ -60,3 +60,33 @@ export function sourcesIn(folder: string): ReadonlyMap<string, string> {
   );
   return new Map(names.map((name) => [name, readTextFile(join(folder, name))]));
 }
+
+export interface Method {
+  readonly parameters: readonly string[];
+  readonly body: string;
+}
+
+/**
+ * The declarations of a method of `Raft`. There may be several, in files with build constraints.
+ * @param code as `codeOf` returns it
+ */
+export function raftMethods(code: string, name: string): readonly Method[] {
+  const head = new RegExp(
+    `\\bfunc\\s*\\([^)]*\\bRaft\\s*\\)\\s*${name}\\s*\\(([^()]*)\\)[^{]*\\{`,
+    'g',
+  );
+  return [...code.matchAll(head)].map(({ index, 0: text, 1: list = '' }) => ({
+    parameters: list.split(',').flatMap((parameter) => parameter.trim().match(/^\S+/) ?? []),
+    body: blockAt(code, index + text.length),
+  }));
+}
+
+/** The text from just after an opening brace to the brace that closes it. */
+function blockAt(code: string, start: number): string {
+  let depth = 1;
+  for (let at = start; at < code.length; at++) {
+    if (code[at] === '{') depth += 1;
+    else if (code[at] === '}' && --depth === 0) return code.slice(start, at);
+  }
+  return code.slice(start);
+}

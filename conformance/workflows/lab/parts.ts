@@ -130,8 +130,6 @@ function judge(
 ): Pick<PartReport, 'verdict' | 'message'> {
   if (!includes(asked, part))
     return { verdict: 'skipped', message: 'not tested, because an option turns it off' };
-  if (!includes(written, part))
-    return { verdict: 'missing', message: `not written (${part.absence})` };
 
   const earlier = PARTS.slice(0, PARTS.indexOf(part)).find((other) =>
     findings.some((finding) => partOf(finding) === other),
@@ -139,6 +137,8 @@ function judge(
   const own = findings.filter((finding) => partOf(finding) === part);
   const doubt = earlier === undefined ? '' : `, perhaps because of part ${earlier.part}`;
   if (own.length > 0) return { verdict: 'failed', message: `violates ${rulesText(own)}${doubt}` };
+  if (!includes(written, part))
+    return { verdict: 'missing', message: `not written (${part.absence})` };
 
   const isEvidence = (scope: Scope): boolean =>
     part === ELECTIONS ? !scope.commands : includes(scope, part);

@@ -2,7 +2,7 @@
  * Decides how the service above a solution behaves. It follows the tests of the solution's year,
  * which are in the same package.
  */
-import { codeOf } from './go-source.ts';
+import { codeOf, type Method, raftMethods } from './go-source.ts';
 import type { Scope } from './parts.ts';
 
 /** The fields of `Lab` in lab.go, which explains them. */
@@ -22,7 +22,7 @@ export function serviceFor(sources: ReadonlyMap<string, string>, wantsSnapshots:
   // Before 2021, each solution had its own interface for snapshots. In the course's skeleton, the
   // method is empty.
   const hasSnapshots = /\bSnapshotValid\b/.test(code) || /\braftapi\./.test(code);
-  const isEmpty = /\bRaft\s*\)\s*Snapshot\s*\([^)]*\)\s*\{\s*\}/.test(code);
+  const isEmpty = isStub(code, 'Snapshot', hasEmptyBody);
   const hasOlderTests = /\bmake_config\b/.test(tests) && !/\.Snapshot\(/.test(tests);
   const snapshots =
     wantsSnapshots && hasSnapshots && hasMethod('Snapshot') && !isEmpty && !hasOlderTests;
@@ -38,25 +38,43 @@ export function serviceFor(sources: ReadonlyMap<string, string>, wantsSnapshots:
 /** The course's own files, which use the persister too. */
 const OF_COURSE = /^(config|persister|server|proxy|test)\.go$/;
 
-/**
- * The parts that the student has begun. Only the state of the course's skeleton counts as not
- * begun, so in doubt a part is tested.
- */
-export function writtenParts(sources: ReadonlyMap<string, string>): Scope {
-  const own = [...sources].filter(([name]) => !OF_COURSE.test(name));
-  const code = own.map(([, text]) => codeOf(text)).join('\n');
-  const isPersistEmpty = /\bRaft\s*\)\s*persist\s*\(\s*\)\s*\{\s*\}/.test(code);
-  return {
-    commands: !ignoresLastParameter(code, 'Start'),
-    restarts: !isPersistEmpty || /\.Save\w*\b/.test(code),
-    snapshots: serviceFor(sources, true).snapshots && !ignoresLastParameter(code, 'Snapshot'),
-  };
+export interface Progress {
+  /** The parts that are tested. In doubt, a part counts as begun. */
+  readonly begun: Scope;
+  /** The parts that can pass. Snapshots that are never stored can only fail. */
+  readonly written: Scope;
 }
 
-/** Whether a method of the Raft at most prints its last parameter. */
-function ignoresLastParameter(code: string, method: string): boolean {
-  const head = `^func\\s*\\([^)]*\\bRaft\\s*\\)\\s*${method}\\s*\\((?:[^(),]*,)*\\s*(\\w+)\\s[^(),]*\\)`;
-  const [, name, body = ''] = new RegExp(`${head}.*\\{\\s*$([^]*?)^\\}`, 'm').exec(code) ?? [];
-  const uses = body.replace(/^\s*(?:_ = \w+|[\w.]*(?:print|debug)\w*\(.*)\s*$/gim, '');
-  return name === '_' || (name !== undefined && !uses.split(/\W+/).includes(name));
+/** How far the student has got. */
+export function progressOf(sources: ReadonlyMap<string, string>): Progress {
+  const own = [...sources].filter(([name]) => !OF_COURSE.test(name));
+  const code = own.map(([, text]) => codeOf(text)).join('\n');
+  const ignoresAll = ({ parameters, body }: Method): boolean => ignores(body, parameters);
+  const ignoresLast = ({ parameters, body }: Method): boolean =>
+    ignores(body, parameters.slice(-1));
+
+  const begun = {
+    commands: !isStub(code, 'Start', ignoresAll),
+    restarts: !isStub(code, 'persist', hasEmptyBody) || /\.Save\w*\b/.test(code),
+    snapshots: serviceFor(sources, true).snapshots && !isStub(code, 'Snapshot', ignoresAll),
+  };
+  const snapshots = begun.snapshots && !isStub(code, 'Snapshot', ignoresLast);
+  return { begun, written: { ...begun, snapshots } };
+}
+
+/** Go may build only one of several declarations, so all of them must look like a stub. */
+function isStub(code: string, name: string, test: (method: Method) => boolean): boolean {
+  const methods = raftMethods(code, name);
+  return methods.length > 0 && methods.every(test);
+}
+
+function hasEmptyBody({ body }: Method): boolean {
+  return body.trim() === '';
+}
+
+/** Whether a function's body at most prints these parameters. */
+function ignores(body: string, parameters: readonly string[]): boolean {
+  const uses = body.replace(/^\s*(?:_ = \w+|[\w.]*(?:print|debug)\w*\([^;\n]*)\s*$/gim, '');
+  const words = uses.split(/[^\p{L}\p{N}_]+/u);
+  return parameters.every((name) => name === '_' || !words.includes(name));
 }

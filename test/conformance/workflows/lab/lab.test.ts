@@ -2,7 +2,7 @@
 import { afterAll, expect, it } from 'vitest';
 import { edited } from '../../../../conformance/workflows/lab/edits.ts';
 import { findLayout } from '../../../../conformance/workflows/lab/layout.ts';
-import { serviceFor, writtenParts } from '../../../../conformance/workflows/lab/service.ts';
+import { progressOf, serviceFor } from '../../../../conformance/workflows/lab/service.ts';
 import { Folder } from '../../cli/support.ts';
 
 const RAFT =
@@ -86,26 +86,53 @@ it.for([
   ['the skeleton', start('\t// the command\n\treturn -1, -1, true') + EMPTY_PERSIST, false],
   ['a stub', start('\tDPrintf("%v", command)\n\t_ = command') + EMPTY_PERSIST, false],
   ['a solution', `${start('\tadd(command)')}func (rf *Raft) persist() { store() }`, true],
+  [
+    'unformatted code',
+    `${start('if dead {\nreturn\n}\nadd(command)')}func f() { p.Save(a) }`,
+    true,
+  ],
   ['other helpers', `${start('\tadd(command)')}${EMPTY_PERSIST}func f() { p.Save(a, b) }`, true],
   ['code of an unknown shape', 'func (n *Node) Start(c any) (int, int, bool) { return n.x }', true],
 ] as const)('the written parts of %s are recognized', ([, text, isWritten]) => {
   for (const saved of [text, text.replaceAll('\n', '\r\n')])
     expect(
-      writtenParts(
+      progressOf(
         new Map([
           ['raft.go', saved],
           ['config.go', 'func f() { p.Save(a, b) }'],
         ]),
-      ),
+      ).written,
     ).toMatchObject({ commands: isWritten, restarts: isWritten });
 });
 
+const snapshot = (body: string) =>
+  `SnapshotValid bool\nfunc (rf *Raft) Snapshot(index int, data []byte) {\n${body}\n}`;
+
 it.for([
-  ['rf.mu.Lock()\n\tdefer rf.mu.Unlock()', false],
-  ['rf.save(index, data)', true],
-] as const)('part D is written only if Snapshot uses its data: %j', ([body, snapshots]) => {
-  const text = `SnapshotValid bool\nfunc (rf *Raft) Snapshot(index int, data []byte) {\n\t${body}\n}`;
-  expect(writtenParts(new Map([['raft.go', text]]))).toMatchObject({ snapshots });
+  ['rf.mu.Lock()\n\tdefer rf.mu.Unlock()', false, false],
+  ['rf.trim(index)', true, false],
+  ['rf.save(index, data)', true, true],
+  ['if index < 0 {\n\treturn\n}\nrf.save(data)', true, true],
+  ['DPrintf("x"); rf.save(index, data)', true, true],
+] as const)(
+  'part D is tested if Snapshot uses a parameter, and can pass if it uses its data: %j',
+  ([body, isBegun, isWritten]) => {
+    expect(progressOf(new Map([['raft.go', snapshot(body)]]))).toMatchObject({
+      begun: { snapshots: isBegun },
+      written: { snapshots: isWritten },
+    });
+  },
+);
+
+it('a stub in a file that Go does not build hides no part', () => {
+  const sources = new Map([
+    ['old.go', `//go:build ignore\n${snapshot('')}\n${start('')}${EMPTY_PERSIST}`],
+    [
+      'raft.go',
+      `${snapshot('save(data)')}\n${start('add(command)')}func (rf *Raft) persist() { f() }`,
+    ],
+  ]);
+  expect(progressOf(sources).written).toEqual({ commands: true, restarts: true, snapshots: true });
 });
 
 it.for([
