@@ -9,6 +9,7 @@
 import { asGiven } from '../../../src/core/assert.ts';
 import { framesOf } from '../../../src/node/server/tcp/sender.ts';
 import { Traffic } from '../../../src/node/server/traffic.ts';
+import { toMessage } from '../../../src/node/server/world/messages.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { Sizes } from '../../../src/replica/links/signals.ts';
 import { isMember } from '../../../src/replica/outsiders.ts';
@@ -88,7 +89,7 @@ export class SlowLinks {
   start(world: World, start: (world: World) => Node): Node {
     const send: World['send'] = (to, envelopes) => {
       this.noteChallenger(settings.self);
-      if (envelopes.some((envelope) => envelope.kind === 'refusal' && envelope.deaf === true))
+      if (envelopes.some((envelope) => toMessage(envelope).kind === 'deaf'))
         this.hasLeaderResigned = true;
       traffic.send(to, envelopes);
     };

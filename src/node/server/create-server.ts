@@ -28,7 +28,8 @@ import { type Components, Router } from './router.ts';
 import { condenser, Replicated } from './state/state-machine.ts';
 import { Turns } from './turns.ts';
 import { isFormatRecord, Versions } from './upgrades/versions.ts';
-import type { Envelope, Send } from './world/envelope.ts';
+import type { Envelope } from './world/envelope.ts';
+import type { Send } from './world/messages.ts';
 import type { World } from './world/world.ts';
 
 /** Access to the whole state of a server's groups. */
@@ -134,7 +135,7 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
       app,
       admit: (kind, op, leader) => this.versions?.admit(kind, op, leader) ?? 'send',
       guard: (f) => (turns.state === 'stopped' ? undefined : turns.guard(f)),
-      sendAtOnce: (to, envelope) => this.router.transmit(to, [envelope]),
+      sendAtOnce: (to, message) => this.router.transmit(to, [message]),
       transfers: new Set(),
       knowsChunks: (server) => this.reports.of(server) !== undefined,
     };

@@ -8,7 +8,8 @@ import type { Rollbacks } from './recovery/rollbacks.ts';
 import type { Cuts } from './requests/consistent-cuts.ts';
 import type { Group } from './requests/group.ts';
 import type { Versions } from './upgrades/versions.ts';
-import type { Envelope } from './world/envelope.ts';
+import type { Envelope, ReplyEnvelope, RequestEnvelope } from './world/envelope.ts';
+import { type PeerMessage, toEnvelope, toMessage } from './world/messages.ts';
 import type { World } from './world/world.ts';
 
 /** The components of one server. */
@@ -28,12 +29,12 @@ export interface Components<V, O, R> {
 }
 
 /**
- * Passes each envelope that arrives to its component, and collects the envelopes for other servers.
+ * Passes each message that arrives to its component, and collects the messages for other servers.
  */
 export class Router<V, O, R> {
   readonly counts = { sent: 0, received: 0, dropped: 0 };
   private readonly server: Components<V, O, R>;
-  private outbox: Map<string, Envelope[]> = new Map();
+  private outbox: Map<string, PeerMessage[]> = new Map();
 
   constructor(server: Components<V, O, R>) {
     this.server = server;
@@ -41,15 +42,15 @@ export class Router<V, O, R> {
 
   receive(from: string, envelopes: readonly Envelope[]): void {
     this.counts.received += envelopes.length;
-    for (const envelope of envelopes) this.take(from, envelope);
+    for (const envelope of envelopes) this.take(from, toMessage(envelope));
   }
 
-  /** Keeps an envelope until the next `post`. */
-  queue(to: string, envelope: Envelope): void {
-    this.server.control.sent(to, envelope);
+  /** Keeps a message until the next `post`. */
+  queue(to: string, message: PeerMessage): void {
+    if ('group' in message) this.server.control.sent(to, message);
     const waiting = this.outbox.get(to);
-    if (waiting === undefined) this.outbox.set(to, [envelope]);
-    else waiting.push(envelope);
+    if (waiting === undefined) this.outbox.set(to, [message]);
+    else waiting.push(message);
   }
 
   post(): void {
@@ -59,13 +60,13 @@ export class Router<V, O, R> {
     for (const [to, all] of mail) this.transmit(to, all);
   }
 
-  transmit(to: string, all: readonly Envelope[]): void {
-    const envelopes = this.server.versions?.outgoing(to, all) ?? all;
-    if (envelopes.length === 0) return;
-    this.counts.sent += envelopes.length;
+  transmit(to: string, all: readonly PeerMessage[]): void {
+    const messages = this.server.versions?.outgoing(to, all) ?? all;
+    if (messages.length === 0) return;
+    this.counts.sent += messages.length;
     const { stamp } = this.server.rollbacks;
     const announcement = this.server.versions?.announcement;
-    const marked = envelopes.map((envelope) => ({ stamp, ...announcement, ...envelope }));
+    const marked = messages.map((message) => ({ stamp, ...announcement, ...toEnvelope(message) }));
     this.server.world.send(to, marked);
   }
 
@@ -80,54 +81,65 @@ export class Router<V, O, R> {
     return admission === 'send' ? undefined : admission.refusal;
   }
 
-  /** Routes an envelope to its handler. The application decodes operations and responses. */
-  private take(from: string, envelope: Envelope): void {
-    const { app, groups, firstGroup, versions, reports, rollbacks, cuts, membership, control } =
-      this.server;
-    const group = groups[envelope.group];
-    const drop = (): void => {
-      this.counts.dropped += 1;
-    };
-    const isProbe = versions?.heard(from, envelope) === true;
-    const isDigests = firstGroup.digests?.disputes.heard(from, envelope) === true;
-    if (rollbacks.heard(from, envelope) || isProbe || isDigests || reports.heard(from, envelope))
+  /** Routes a message to its handler. */
+  private take(from: string, message: PeerMessage): void {
+    const { groups, firstGroup, versions, reports, rollbacks, control } = this.server;
+    const isProbe = versions?.heard(from, message) === true;
+    const isDigests = firstGroup.digests?.disputes.heard(from, message) === true;
+    if (rollbacks.heard(from, message) || isProbe || isDigests || reports.heard(from, message))
       return;
-    if (group === undefined) return drop();
-    if (control.heard(from, envelope)) return;
-    switch (envelope.kind) {
+    if (!('group' in message)) return this.drop();
+    const group = groups[message.group];
+    if (group === undefined) return this.drop();
+    if (control.heard(from, message)) return;
+    switch (message.kind) {
       case 'protocol':
-        return group.receive(from, envelope);
+        return group.receive(from, message);
       case 'offer':
       case 'fetch':
       case 'chunk':
-        return group.snapshots.receive(from, envelope) ? undefined : drop();
-      case 'request': {
-        if (cuts.surveys.request(from, envelope) || membership.request(from, envelope)) return;
-        const { request } = envelope;
-        if (request.type === 'RegisterRequest') return group.request(from, request);
-        const op = app.decode(request.op);
-        // Older releases send commands unchecked. The sender gets no refusal, because another
-        // leader may have accepted the same command.
-        if (
-          op === undefined ||
-          (request.type === 'CommandRequest' && this.whyNotAppend(op) !== undefined)
-        )
-          return drop();
-        return group.request(from, { ...request, op });
-      }
-      case 'reply': {
-        if (cuts.surveys.reply(envelope) || membership.reply(envelope)) return;
-        const { reply } = envelope;
-        if (reply.type !== 'Answer') return group.reply(reply);
-        if (envelope.failure !== undefined)
-          return group.gateway.failed(reply.client, reply.serial, envelope.failure);
-        if (envelope.isVoid === true)
-          return group.reply({ ...reply, response: asGiven(undefined) });
-        const response = app.decodeResponse(reply.response);
-        return response === undefined ? drop() : group.reply({ ...reply, response });
-      }
+        return group.snapshots.receive(from, message) ? undefined : this.drop();
+      case 'request':
+        return this.takeRequest(from, group, message);
+      case 'reply':
+        return this.takeReply(group, message);
       case 'refusal':
-        return group.refusal(from, envelope);
+        return group.refusal(from, message.leader);
+      case 'removed':
+      case 'deaf':
+        return group.notice(from, message.kind);
     }
+  }
+
+  private takeRequest(from: string, group: Group<V, O, R>, message: RequestEnvelope): void {
+    const { app, cuts, membership } = this.server;
+    if (cuts.surveys.request(from, message) || membership.request(from, message)) return;
+    const { request } = message;
+    if (request.type === 'RegisterRequest') return group.request(from, request);
+    const op = app.decode(request.op);
+    // Older releases send commands unchecked. The sender gets no refusal, because another
+    // leader may have accepted the same command.
+    if (
+      op === undefined ||
+      (request.type === 'CommandRequest' && this.whyNotAppend(op) !== undefined)
+    )
+      return this.drop();
+    return group.request(from, { ...request, op });
+  }
+
+  private takeReply(group: Group<V, O, R>, message: ReplyEnvelope): void {
+    const { app, cuts, membership } = this.server;
+    if (cuts.surveys.reply(message) || membership.reply(message)) return;
+    const { reply } = message;
+    if (reply.type !== 'Answer') return group.reply(reply);
+    if (message.failure !== undefined)
+      return group.gateway.failed(reply.client, reply.serial, message.failure);
+    if (message.isVoid === true) return group.reply({ ...reply, response: asGiven(undefined) });
+    const response = app.decodeResponse(reply.response);
+    return response === undefined ? this.drop() : group.reply({ ...reply, response });
+  }
+
+  private drop(): void {
+    this.counts.dropped += 1;
   }
 }

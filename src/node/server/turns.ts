@@ -36,7 +36,7 @@ import { ApplyError, UnreadableError } from './contract/application.ts';
 import { DivergenceError } from './digests/digester.ts';
 import type { Components, Router } from './router.ts';
 import { ChunkError, DiskError } from './snapshots/chunks.ts';
-import type { Envelope } from './world/envelope.ts';
+import type { PeerMessage } from './world/messages.ts';
 import type { Cancel, Change } from './world/world.ts';
 
 /** Drives a server from its start until it stops or fails. */
@@ -77,9 +77,9 @@ export class Turns<V, O, R> {
     this.server.versions?.beat();
   }
 
-  send(to: string, envelope: Envelope): void {
+  send(to: string, message: PeerMessage): void {
     if (this.server.control.disk.isStalled) return;
-    this.router.queue(to, envelope);
+    this.router.queue(to, message);
     if (!this.isReleasing) this.wake();
   }
 

@@ -1,4 +1,4 @@
-import { type Envelope, NO_GROUP, type Send } from '../world/envelope.ts';
+import type { PeerMessage, Send } from '../world/messages.ts';
 import { DivergenceError } from './digester.ts';
 import { describe, type Journal } from './journal.ts';
 import type { Kind } from './track.ts';
@@ -80,16 +80,16 @@ export class Disputes<V, R> {
     );
   }
 
-  /** Call it for every envelope. Returns true if it is a statement. */
-  heard(from: string, envelope: Envelope): boolean {
-    const statement = envelope.kind === 'refusal' ? readStatement(envelope.digests) : undefined;
+  /** Call it for every message. Returns true if it is a statement. */
+  heard(from: string, message: PeerMessage): boolean {
+    const statement = message.kind === 'digests' ? readStatement(message.digests) : undefined;
     const known = this.witnesses.get(from);
-    const run = envelope.stamp?.[0] ?? 0;
+    const run = message.stamp?.[0] ?? 0;
     const witness = known?.run === run ? known : new Witness(from, run);
     this.witnesses.set(from, witness);
     this.present.add(witness);
     if (statement !== undefined) {
-      witness.hear(statement, envelope.kind === 'refusal' && envelope.knowsQuick === true);
+      witness.hear(statement, message.kind === 'digests' && message.knowsQuick);
       this.p.journal.wanted = [...this.witnesses.values()].map(
         (one) => one.statement?.state.samples.at(-1)?.[0] ?? 0,
       );
@@ -199,6 +199,6 @@ export class Disputes<V, R> {
       support: this.support,
       wantsAnswer,
     };
-    send(name, { kind: 'refusal', group: NO_GROUP, client: '', digests, knowsQuick: true });
+    send(name, { kind: 'digests', digests, knowsQuick: true });
   }
 }

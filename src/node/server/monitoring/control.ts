@@ -2,7 +2,7 @@ import { membersOf } from '../../../replica/elections.ts';
 import type { Settings } from '../contract/server.ts';
 import type { Rollbacks } from '../recovery/rollbacks.ts';
 import type { Group } from '../requests/group.ts';
-import type { Envelope, Send } from '../world/envelope.ts';
+import type { GroupMessage, Send } from '../world/messages.ts';
 import type { Clock } from '../world/waiting.ts';
 import type { World } from '../world/world.ts';
 import { DiskWatch } from './disk-watch.ts';
@@ -125,16 +125,16 @@ export class Control {
   }
 
   /**
-   * Call it for each envelope that arrives. Returns true if the envelope needs no further handling.
+   * Call it for each message that arrives. Returns true if the message needs no further handling.
    */
-  heard(from: string, envelope: Envelope): boolean {
-    this.groups[envelope.group]?.history.message(from, this.settings.self, envelope);
-    return this.inquiries.heard(from, envelope);
+  heard(from: string, message: GroupMessage): boolean {
+    this.groups[message.group]?.history.message(from, this.settings.self, message);
+    return this.inquiries.heard(from, message);
   }
 
-  /** Call it for each envelope that is sent. */
-  sent(to: string, envelope: Envelope): void {
-    this.groups[envelope.group]?.history.message(this.settings.self, to, envelope);
+  /** Call it for each message that is sent. */
+  sent(to: string, message: GroupMessage): void {
+    this.groups[message.group]?.history.message(this.settings.self, to, message);
   }
 
   /** Call it at the end of each turn. */

@@ -1,6 +1,6 @@
 import { read } from '../../../core/index.ts';
 import type { View } from '../../../replica/contract/runnable.ts';
-import type { Envelope } from '../world/envelope.ts';
+import type { GroupMessage } from '../world/messages.ts';
 import type { World } from '../world/world.ts';
 import type { ServerEvent } from './events.ts';
 
@@ -104,11 +104,11 @@ export class History {
   }
 
   /** Looks for a clue in a message that this server sends or receives. */
-  message(from: string, to: string, envelope: Envelope): void {
-    if (envelope.kind === 'protocol' && HANDOVERS.has(read.peek(envelope.m, 'type'))) {
+  message(from: string, to: string, message: GroupMessage): void {
+    if (message.kind === 'protocol' && HANDOVERS.has(read.peek(message.m, 'type'))) {
       // The message may be a duplicate that arrives after the election has begun.
       const term =
-        read.index(read.peek(envelope.m, 'term') ?? read.peek(envelope.m, 'bal')) ?? this.view.term;
+        read.index(read.peek(message.m, 'term') ?? read.peek(message.m, 'bal')) ?? this.view.term;
       this.clue = {
         cause: 'handover',
         reason: `${from} handed over to ${to}`,
@@ -116,7 +116,7 @@ export class History {
         term,
         until: this.world.now() + this.election,
       };
-    } else if (envelope.kind === 'refusal' && envelope.deaf === true) {
+    } else if (message.kind === 'deaf') {
       const reason = `${from} stepped down because it heard no quorum, or because its links were too slow`;
       this.clue = {
         cause: 'lost-quorum',

@@ -1,6 +1,6 @@
 import { answer, readRequest } from '../../../client/index.ts';
 import { read } from '../../../core/index.ts';
-import type { Envelope, Send } from '../world/envelope.ts';
+import type { GroupMessage, Send } from '../world/messages.ts';
 import type { Cancel } from '../world/world.ts';
 import { CAUSES, type Leadership } from './history.ts';
 
@@ -109,11 +109,11 @@ export class Inquiries {
     for (const told of this.asked.values()) told();
   }
 
-  /** Handles the envelope if it is an inquiry or its answer, and returns whether it was. */
-  heard(from: string, envelope: Envelope): boolean {
-    const { group } = envelope;
-    if (envelope.kind === 'request') {
-      const { request } = envelope;
+  /** Handles the message if it is an inquiry or its answer, and returns whether it was. */
+  heard(from: string, message: GroupMessage): boolean {
+    const { group } = message;
+    if (message.kind === 'request') {
+      const { request } = message;
       if (
         request.type !== 'ReadRequest' ||
         request.serial !== SERIAL ||
@@ -129,13 +129,13 @@ export class Inquiries {
         });
       return true;
     }
-    if (envelope.kind === 'refusal')
+    if (message.kind === 'refusal')
       return (
-        envelope.client.startsWith(this.prefix) &&
-        this.tell(envelope.client, { leader: envelope.leader })
+        message.client.startsWith(this.prefix) &&
+        this.tell(message.client, { leader: message.leader })
       );
-    if (envelope.kind !== 'reply') return false;
-    const { reply } = envelope;
+    if (message.kind !== 'reply') return false;
+    const { reply } = message;
     if (reply.type !== 'Answer' || reply.serial !== SERIAL || !reply.client.startsWith(this.prefix))
       return false;
     const standing = standingIn(reply.response);

@@ -1,7 +1,7 @@
 import { read } from '../../../core/index.ts';
 import type { GroupStatus, Settings } from '../contract/server.ts';
-import { type Envelope, NO_GROUP, type Send } from '../world/envelope.ts';
 import { withFields } from '../world/fields.ts';
+import type { PeerMessage, Send } from '../world/messages.ts';
 import type { World } from '../world/world.ts';
 
 /**
@@ -73,18 +73,18 @@ export class Reports {
     const others = this.p.others();
     for (const to of new Set([...others, ...this.callers])) {
       const report = { groups, ...(!others.includes(to) && { isAnswer: true }) };
-      this.p.send(to, { kind: 'refusal', group: NO_GROUP, client: '', report });
+      this.p.send(to, { kind: 'report', report });
     }
     this.callers.clear();
   }
 
-  /** Returns true if the envelope is a report. */
-  heard(from: string, envelope: Envelope): boolean {
-    if (envelope.kind !== 'refusal') return false;
-    const groups = readPositions(read.peek(envelope.report, 'groups'));
+  /** Returns true if the message is a report. */
+  heard(from: string, message: PeerMessage): boolean {
+    if (message.kind !== 'report') return false;
+    const groups = readPositions(read.peek(message.report, 'groups'));
     if (groups === undefined) return false;
     this.latest.set(from, { at: this.p.world.now(), groups });
-    if (read.peek(envelope.report, 'isAnswer') !== true) this.callers.add(from);
+    if (read.peek(message.report, 'isAnswer') !== true) this.callers.add(from);
     return true;
   }
 }

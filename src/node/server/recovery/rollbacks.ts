@@ -6,7 +6,7 @@
  * entry, and could elect a leader that overwrites it. The old folder is valid in itself, so only
  * another server can notice the rollback:
  *
- * 1. Every envelope is stamped with its sender's run (one start of the server) and its number of
+ * 1. Every message is stamped with its sender's run (one start of the server) and its number of
  *    durable writes. The receiver remembers the highest number (ledger.ts).
  * 2. A starting server shows its folder's history to the others, and takes no part until they have
  *    compared it with their memory (history.ts), or a timeout has passed. If s1 remembers write 90
@@ -39,7 +39,7 @@ import type { Loop } from '../../../replica/loop.ts';
 import type { Records } from '../../../replica/records.ts';
 import type { Replica } from '../../../replica/replica.ts';
 import type { GroupStatus, Settings } from '../contract/server.ts';
-import { type Envelope, NO_GROUP, type Send } from '../world/envelope.ts';
+import type { PeerMessage, Send } from '../world/messages.ts';
 import type { Change, World } from '../world/world.ts';
 import { type Greeting, readGreeting, type Verdict } from './greeting.ts';
 import { examine, type Finding } from './history.ts';
@@ -132,19 +132,19 @@ export class Rollbacks {
     return this.ledger.own.noticedBy !== undefined;
   }
 
-  /** This server's run and its number of durable writes. Every envelope carries them. */
+  /** This server's run and its number of durable writes. Every message carries them. */
   get stamp(): readonly [run: number, writes: number] {
     return [this.ledger.run, this.ledger.durable.writes];
   }
 
   /**
-   * Returns true if the envelope needs no further handling, because it is a greeting, or must be
+   * Returns true if the message needs no further handling, because it is a greeting, or must be
    * ignored until its sender is linked.
    * @throws DivergedError if either server has committed entries on top of an old folder
    */
-  heard(from: string, envelope: Envelope): boolean {
+  heard(from: string, message: PeerMessage): boolean {
     const peer = this.peer(from);
-    const { stamp, kind } = envelope;
+    const { stamp, kind } = message;
     peer.isEarlierRelease = stamp === undefined;
     if (stamp === undefined) {
       this.limitCheck('warm');
@@ -152,10 +152,7 @@ export class Rollbacks {
     }
 
     const [run, writes] = stamp;
-    const greeting =
-      kind === 'refusal' && envelope.greeting !== undefined
-        ? readGreeting(envelope.greeting)
-        : undefined;
+    const greeting = kind === 'greeting' ? readGreeting(message.greeting) : undefined;
     if (greeting !== undefined) this.greeted(from, peer, run, greeting);
 
     const isLinked = peer.isLinked && peer.verdict?.run === run;
@@ -424,7 +421,7 @@ export class Rollbacks {
       : [];
     for (const name of new Set([...pending, ...listed])) {
       this.greet(name, true);
-      // The peer's next envelope sets this again, so a peer that is gone is not greeted for ever.
+      // The peer's next message sets this again, so a peer that is gone is not greeted for ever.
       this.peer(name).needsGreeting = false;
     }
   }
@@ -447,6 +444,6 @@ export class Rollbacks {
       verdict,
       standings,
     };
-    this.p.send(to, { kind: 'refusal', group: NO_GROUP, client: '', greeting });
+    this.p.send(to, { kind: 'greeting', greeting });
   }
 }

@@ -24,7 +24,7 @@ import { ChangeQueue } from '../membership/change-queue.ts';
 import { type SnapshotParts, Snapshots } from '../snapshots/snapshots.ts';
 import { encodeBatch, encodeEntry } from '../state/batch.ts';
 import type { Replicated } from '../state/state-machine.ts';
-import type { RefusalEnvelope, Send } from '../world/envelope.ts';
+import type { Send } from '../world/messages.ts';
 import { runSlice, type Steps } from '../world/steps.ts';
 import type { Change } from '../world/world.ts';
 import { type Admit, Gateway, type Request, type Withdraw } from './gateway.ts';
@@ -225,16 +225,16 @@ export class Group<V, O, R> {
     this.forward();
   }
 
-  /** Handles a refusal, or a leader's notice that travels in the same envelope. */
-  refusal(from: string, { removed = false, deaf = false, leader }: RefusalEnvelope): void {
-    if (removed) this.loop.receive(from, { kind: 'removed' });
-    else
-      this.gateway.refused(
-        from,
-        leader === this.p.settings.self ? undefined : leader,
-        this.p.world.now(),
-      );
-    if (deaf) this.loop.receive(from, { kind: 'deaf' });
+  /** Handles a server's refusal of a request. It may name the leader that it knows of. */
+  refusal(from: string, leader: string | undefined): void {
+    const other = leader === this.p.settings.self ? undefined : leader;
+    this.gateway.refused(from, other, this.p.world.now());
+  }
+
+  /** Handles a leader's notice. A deaf leader has stepped down, so it takes no more requests. */
+  notice(from: string, kind: 'removed' | 'deaf'): void {
+    if (kind === 'deaf') this.refusal(from, undefined);
+    this.loop.receive(from, { kind });
   }
 
   /**
@@ -368,8 +368,7 @@ export class Group<V, O, R> {
   private post(messages: readonly Message[]): void {
     const { group, send } = this.p;
     for (const { to, body } of messages) {
-      if (body.kind !== 'protocol')
-        send(to, { kind: 'refusal', group, client: '', [body.kind]: true });
+      if (body.kind !== 'protocol') send(to, { kind: body.kind, group });
       else {
         const kind = this.snapshots.kindFor(to, body.m);
         if (kind !== undefined)

@@ -3,8 +3,8 @@ import type { View } from '../../../replica/contract/runnable.ts';
 import { membersOf } from '../../../replica/elections.ts';
 import type { Replica } from '../../../replica/replica.ts';
 import type { Settings } from '../contract/server.ts';
-import { type Envelope, NO_GROUP, type Send } from '../world/envelope.ts';
 import { withFields } from '../world/fields.ts';
+import type { PeerMessage, Send } from '../world/messages.ts';
 import type { World } from '../world/world.ts';
 
 /**
@@ -61,11 +61,11 @@ export class Census {
     for (const to of servers) this.send(to, 'question');
   }
 
-  /** Returns true if the envelope is a question or an answer. */
-  heard(from: string, envelope: Envelope): boolean {
-    if (envelope.kind !== 'refusal' || envelope.census === undefined) return false;
+  /** Returns true if the message is a question or an answer. */
+  heard(from: string, message: PeerMessage): boolean {
+    if (message.kind !== 'census') return false;
     const { groups, world, settings } = this.p;
-    const answer = readAnswer(envelope.census);
+    const answer = readAnswer(message.census);
     if (answer === undefined)
       for (const [n, group] of groups().entries()) this.confirm(from, n, group);
     else
@@ -90,8 +90,8 @@ export class Census {
   }
 
   private send(to: string, census: 'question' | ReturnType<typeof readAnswer>): void {
-    const envelope: Envelope = { kind: 'refusal', group: NO_GROUP, client: '', census };
-    if (to === this.p.settings.self) this.heard(to, envelope);
-    else this.p.send(to, envelope);
+    const message: PeerMessage = { kind: 'census', census };
+    if (to === this.p.settings.self) this.heard(to, message);
+    else this.p.send(to, message);
   }
 }

@@ -5,7 +5,7 @@ import { membersOf } from '../../../replica/elections.ts';
 import { type LogFormats, UnreadableError } from '../contract/application.ts';
 import type { FormatStatus, Settings } from '../contract/server.ts';
 import type { Admission } from '../requests/gateway.ts';
-import type { Envelope, Send } from '../world/envelope.ts';
+import type { PeerMessage, Send } from '../world/messages.ts';
 import type { Change, Key, World } from '../world/world.ts';
 import { Census, type CensusGroup } from './census.ts';
 
@@ -85,19 +85,19 @@ export class Versions<V, O> {
   }
 
   /**
-   * Updates the sender's known version. Returns true if the envelope only answers a probe, or
+   * Updates the sender's known version. Returns true if the message only answers a probe, or
    * belongs to a census.
    * @throws UnreadableError if the sender has enabled a format that this version does not support
    */
-  heard(from: string, envelope: Envelope): boolean {
-    const { formats } = envelope;
+  heard(from: string, message: PeerMessage): boolean {
+    const { formats } = message;
     const isProbed =
-      (envelope.kind === 'reply' && envelope.reply.client === this.client) ||
-      (envelope.kind === 'refusal' && envelope.client === this.client);
+      (message.kind === 'reply' && message.reply.client === this.client) ||
+      (message.kind === 'refusal' && message.client === this.client);
     const known = this.peers.get(from);
     if (formats !== undefined) {
       this.enable(formats[1]);
-      const supports = read.index(envelope.supports) ?? this.beforeBreak(formats[0]);
+      const supports = read.index(message.supports) ?? this.beforeBreak(formats[0]);
       if (known?.announces !== true || known.supports !== supports)
         this.peers.set(from, { supports, announces: true });
     } else if (isProbed)
@@ -105,14 +105,14 @@ export class Versions<V, O> {
     // A server that has stopped announcing was downgraded.
     else if (known?.announces !== false) this.peers.set(from, SILENT);
     this.unheard.delete(from);
-    return isProbed || this.census.heard(from, envelope);
+    return isProbed || this.census.heard(from, message);
   }
 
   /**
-   * The latest format that this server knows and the one that it has enabled. Every envelope
+   * The latest format that this server knows and the one that it has enabled. Every message
    * carries them.
    */
-  get announcement(): Pick<Envelope, 'formats' | 'supports'> {
+  get announcement(): Pick<PeerMessage, 'formats' | 'supports'> {
     const { latest } = this.p.formats;
     return {
       formats: [this.beforeBreak(latest), this.enabled],
@@ -133,16 +133,17 @@ export class Versions<V, O> {
   }
 
   /**
-   * Filters the envelopes for a server. Every protocol tolerates the loss of the filtered messages.
+   * Filters the messages for a server. Every protocol tolerates the loss of the filtered messages.
    */
-  outgoing(to: string, envelopes: readonly Envelope[]): readonly Envelope[] {
+  outgoing(to: string, messages: readonly PeerMessage[]): readonly PeerMessage[] {
     // The leader has the entries already, and may need this server's answers before it can answer a
     // probe.
-    const isWithheld = ({ kind, group }: Envelope): boolean =>
-      (kind === 'protocol' || kind === 'offer') && this.p.groups()[group]?.loop.view.leader !== to;
+    const isWithheld = (message: PeerMessage): boolean =>
+      (message.kind === 'protocol' || message.kind === 'offer') &&
+      this.p.groups()[message.group]?.loop.view.leader !== to;
     return this.supportOf(to) >= this.enabled
-      ? envelopes
-      : envelopes.filter((envelope) => !isWithheld(envelope));
+      ? messages
+      : messages.filter((message) => !isWithheld(message));
   }
 
   /**

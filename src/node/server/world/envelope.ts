@@ -60,35 +60,20 @@ export interface ReplyEnvelope {
 }
 
 /**
- * The sender ignored a request because it is not the group's leader. `leader` is the leader that it
- * knows of.
+ * A refusal, or one of six other messages that travel in this shape for the sake of earlier
+ * releases. messages.ts describes them, and tells them apart.
  */
 export interface RefusalEnvelope {
   readonly kind: 'refusal';
   readonly group: number;
   readonly client: string;
   readonly leader?: string;
-  /**
-   * A leader's notice that the receiver is no longer a member. Older servers treat it as an
-   * ordinary refusal.
-   */
   readonly removed?: boolean;
-  /**
-   * A leader's notice that it hears no majority, so the others should elect a new leader. Older
-   * servers treat it as an ordinary refusal.
-   */
   readonly deaf?: boolean;
-  /** The sender's progress (see `Reports`). The envelope's group is `NO_GROUP`. */
   readonly report?: unknown;
-  /** The history of the sender's folder (see `Greeting`). The envelope's group is `NO_GROUP`. */
   readonly greeting?: unknown;
-  /** The sender's digests (../digests/witness.ts). The envelope's group is `NO_GROUP`. */
   readonly digests?: unknown;
-  /**
-   * See `Witness.knowsQuick`. It is outside `digests`, where earlier releases accept no new field.
-   */
   readonly knowsQuick?: unknown;
-  /** See `Census`. */
   readonly census?: unknown;
 }
 
@@ -99,7 +84,7 @@ export const NO_GROUP = 1_000_000;
  * Facts about the sender, attached to envelopes of every kind. Releases before 0.2.0 neither send
  * nor read them.
  */
-interface Announcement {
+export interface Announcement {
   /** The sender's run, and the number of durable writes in its folder. */
   readonly stamp?: readonly [run: number, writes: number];
   /** The sender's log formats. */
@@ -124,8 +109,6 @@ export type Envelope = (
 
 /** What a connection carries. */
 export type WireItem = Envelope | Signal<unknown>;
-
-export type Send = (to: string, envelope: Envelope) => void;
 
 const isPairOrAbsent = (x: unknown): boolean =>
   x === undefined || (Array.isArray(x) && isIndex(x[0]) && isIndex(x[1]));

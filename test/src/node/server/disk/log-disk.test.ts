@@ -202,6 +202,7 @@ describe('the disk of a server', () => {
         fc.constantFrom(...names),
         fc.constantFrom(...names),
         place,
+        // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: a scenario reads best in one piece
         async (how, name, other, where) => {
           const copy = mkdtempSync(join(scratch, 'r'));
           cpSync(folder, copy, { recursive: true });

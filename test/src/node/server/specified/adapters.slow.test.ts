@@ -126,6 +126,7 @@ it.each(CASES)(
     expect(new Set(samples.flatMap((sample) => ('m' in sample ? [sample.m.type] : []))).size).toBe(
       types,
     );
+    // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: a scenario reads best in one piece
     withProtocol(protocol, (runnable) => {
       const recovery = runnable.recovery ?? expect.fail('the protocol cannot recover');
       const c = { ...runnable.config(SERVERS, (machine) => machine, SERVERS), alpha: 3 };

@@ -4,7 +4,7 @@
  */
 import { expect } from 'vitest';
 import { Rollbacks } from '../../../../../src/node/server/recovery/rollbacks.ts';
-import type { Envelope } from '../../../../../src/node/server/world/envelope.ts';
+import type { PeerMessage } from '../../../../../src/node/server/world/messages.ts';
 import type { Key } from '../../../../../src/node/server/world/world.ts';
 import { type Limits, NO_LIMITS } from '../../../../../src/replica/limits.ts';
 import type { Random } from '../../../../../src/replica/random.ts';
@@ -38,7 +38,7 @@ export class Member {
   readonly views: readonly Member['view'][];
   isSettled = false;
   disk: Map<number, readonly [Key, string]> = new Map();
-  outbox: (readonly [to: string, envelope: Envelope])[] = [];
+  outbox: (readonly [to: string, envelope: PeerMessage])[] = [];
   limits: Limits = NO_LIMITS;
   forgotten: string[] = [];
   /** The stamp of the previous run. */

@@ -7,6 +7,7 @@ import { UnreadableError } from '../../../../../src/node/server/contract/applica
 import { createServer } from '../../../../../src/node/server/create-server.ts';
 import { isFormatRecord, type Versions } from '../../../../../src/node/server/upgrades/versions.ts';
 import type { Envelope } from '../../../../../src/node/server/world/envelope.ts';
+import type { PeerMessage } from '../../../../../src/node/server/world/messages.ts';
 import type { ChunkStore, World } from '../../../../../src/node/server/world/world.ts';
 import { membersOf } from '../../../../../src/replica/elections.ts';
 import { type ProtocolName, withProtocol } from '../../../../../src/replica/protocols/index.ts';
@@ -189,7 +190,7 @@ export class UpgradeCluster {
       this.log(host, { action: 'AppendEntry', format: formatIn(value) }),
     );
     if (versions === undefined)
-      observe('before', Reflect.get(server, 'router'), 'take', (_: string, envelope: Envelope) =>
+      observe('before', Reflect.get(server, 'router'), 'take', (_: string, envelope: PeerMessage) =>
         this.received(host, envelope),
       );
     else this.follow(host, versions, group);
@@ -296,7 +297,7 @@ export class UpgradeCluster {
     return group === undefined ? [] : membersOf(group.loop.view);
   }
 
-  private received(host: Host, envelope: Envelope, seen: Partial<Seen> = {}): void {
+  private received(host: Host, envelope: PeerMessage, seen: Partial<Seen> = {}): void {
     this.log(host, { action: 'Receive', message: Reflect.get(envelope, 'message') }, seen);
   }
 

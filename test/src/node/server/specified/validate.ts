@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { LOCKSTEP } from '../../../../processes.ts';
 
-/** A line of a trace log (docs/trace-log.md). */
+/** A line of a trace log (docs/reference/trace-logs.md). */
 export interface Line {
   readonly action: string;
   readonly [field: string]: unknown;

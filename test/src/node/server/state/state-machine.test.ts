@@ -112,6 +112,7 @@ describe('a replicated state machine', () => {
       { maxLength: 12 },
     );
     fc.assert(
+      // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: a scenario reads best in one piece
       fc.property(deeds, (all) => {
         const reference = new Replicated(counters, TIMEOUT);
         let one = withTexts();
