@@ -109,7 +109,7 @@ async function createProgram(host: Host, begin: () => void): Promise<Command> {
   const program = new Command('lockstep');
   program
     .description(
-      'Checks TLA+ specifications, compares code with them on every transition, and runs that code as a cluster. The manual is in the package lockstep-consensus, and begins with docs/getting-started.md.',
+      'Checks TLA+ specifications, compares code with them on every transition, and runs that code as a cluster. The manual is in the package lockstep-consensus, and begins with docs/tutorial.md.',
     )
     .usage('COMMAND [options]')
     .version(packageOf().version)

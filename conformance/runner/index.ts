@@ -42,6 +42,7 @@ export { calledDefinitions } from './compare/called.ts';
 export { exportsOf, type TlaValue, tlaValue, typedAs } from './compare/cast.ts';
 export { CodeHash, mix } from './compare/code-hash.ts';
 export { evaluate, type SpecState, StateCollector } from './compare/collector.ts';
+export { type Coroutine, finished } from './compare/coroutine.ts';
 export { divergenceOf } from './compare/divergence.ts';
 export { type LockstepOptions, lockstep, type OnPair } from './compare/exhaustive.ts';
 export { requireParts, unreadParts } from './compare/fit.ts';
@@ -84,7 +85,6 @@ export {
   type Plain,
   type Tla,
 } from './compare/tla.ts';
-export { finished, type Waiting } from './compare/waiting.ts';
 export { type WalkOptions, walks } from './compare/walk.ts';
 export {
   type Draw,

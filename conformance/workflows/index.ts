@@ -108,7 +108,7 @@ export type { Lab } from './lab/copy.ts';
 export { sourcesIn } from './lab/go-source.ts';
 export { findLayout } from './lab/layout.ts';
 export { commonScope, labReport, nextScope, type Scope, type Stage } from './lab/parts.ts';
-export { serviceFor, writtenParts } from './lab/service.ts';
+export { progressOf, serviceFor } from './lab/service.ts';
 export { firstModels, MANY_MODELS } from './long-runs.ts';
 export { chooseModels, notSelected } from './names/choose.ts';
 export { chooseForReplay } from './names/choose-replay.ts';

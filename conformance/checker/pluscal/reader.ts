@@ -100,6 +100,7 @@ export class Reader {
   }
 
   /** An expression, which may be empty. */
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one loop over the tokens, with shared state
   expression(): Expression {
     const tokens: Token[] = [];
     let depth = 0;

@@ -124,6 +124,7 @@ function endOfComment(lines: readonly string[], line: number, column: number): n
 }
 
 /** Replaces the algorithm's comments with spaces, and drops the rest of its last line. */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one loop over the characters, with shared state
 function withoutComments(
   lines: readonly string[],
   first: number,

@@ -467,6 +467,7 @@ export function isLocal(op: Callee): boolean {
  * The parameters, bound variables and LET definitions of its surroundings that an expression
  * mentions.
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one case for each kind of expression
 export function freeIn(x: Expr): ReadonlySet<ParamSym | OpSym> {
   const free = new Set<ParamSym | OpSym>();
   const add = (part: Expr | undefined, bound: readonly Callee[] = []): void => {

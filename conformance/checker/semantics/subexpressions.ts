@@ -93,6 +93,7 @@ export function unsupportedName(name: string, loc: Expr['loc']): TlaError {
 
 const SIDES: ReadonlyMap<string, number> = new Map(Object.entries({ '<<': 1, '>>': 2 }));
 
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one case for each kind of selector
 function select(part: Part, step: PathStep, resolve: Resolve): Part | undefined {
   const { x } = part;
   const { via: _, isArm: __, ...rest } = part;

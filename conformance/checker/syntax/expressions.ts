@@ -269,6 +269,7 @@ const openings: ReadonlyMap<string, Opening> = new Map<string, Opening>([
   ['STRING', (r, first) => ({ k: 'builtinSet', name: 'STRING', loc: placeFrom(r, first) })],
 ]);
 
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one case for each kind of token
 function readOperand(r: Reader, chain: Chain): AstExpr {
   const token = tokenAt(r);
   if (token.column > r.bullet) {

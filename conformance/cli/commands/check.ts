@@ -295,7 +295,27 @@ export function registerCheck(program: Command, host: Host): void {
   refuseTlcOptions(host, command.options);
 }
 
+/** With `--json`, an error before the search is a document too. */
+function printErrorDocument(
+  host: Host,
+  error: TlaError,
+  flags: CheckFlags,
+  task: Task | undefined,
+): void {
+  const command =
+    task?.command ?? seededCommand(host.argv, flags.seed ?? 0, flags.simulate !== undefined);
+  const nothing = stoppedAnswer('', error.message, undefined);
+  const document = answerDocument(
+    { ...nothing, verdict: 'error', error },
+    stoppedVerdict('ERROR', error.message),
+    undefined,
+    command,
+  );
+  host.io.out(`${JSON.stringify(document)}\n`);
+}
+
 /** All engines take the same path: build the task, run the engine, and print its answer. */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: the steps of the command, in their order
 async function check(
   host: Host,
   spec: string,
@@ -354,18 +374,8 @@ async function check(
       host.report(failureReport(error, basename(spec, '.tla'), shellLine(host.argv)));
       return engineFailed(host, error, flags.json === true);
     }
-    if (error instanceof TlaError && own && flags.json === true) {
-      const command =
-        task?.command ?? seededCommand(host.argv, flags.seed ?? 0, flags.simulate !== undefined);
-      const nothing = stoppedAnswer('', error.message, undefined);
-      const document = answerDocument(
-        { ...nothing, verdict: 'error', error },
-        stoppedVerdict('ERROR', error.message),
-        undefined,
-        command,
-      );
-      io.out(`${JSON.stringify(document)}\n`);
-    }
+    if (error instanceof TlaError && own && flags.json === true)
+      printErrorDocument(host, error, flags, task);
     throw error;
   } finally {
     task?.close?.();

@@ -69,7 +69,7 @@ export function registerExplore(program: Command, host: Host): void {
   program
     .command('explore')
     .description(
-      'Serves a local web page that shows the servers, the messages and the enabled steps, with specification and code side by side. The page can also show a specification without code, or the trace logs of a cluster. See docs/explorer.md.',
+      'Serves a local web page that shows the servers, the messages and the enabled steps, with specification and code side by side. The page can also show a specification without code, or the trace logs of a cluster. See docs/reference/explorer.md.',
     )
     .argument(
       '[subject...]',

@@ -18,11 +18,11 @@ import {
   type Lab,
   labReport,
   nextScope,
+  progressOf,
   type Scope,
   type Stage,
   serviceFor,
   sourcesIn,
-  writtenParts,
 } from '../../workflows/index.ts';
 import type { Host, Io } from '../shared/host.ts';
 import { jsonOption, positiveInteger } from '../shared/options.ts';
@@ -116,8 +116,8 @@ async function testLab(host: Host, folder: string, flags: LabFlags): Promise<num
       const { found, command } = await search(commonScope(flags, flags));
       return printResult(host, found, command);
     }
-    const written = writtenParts(sources);
-    const scope = commonScope(flags, written);
+    const { begun, written } = progressOf(sources);
+    const scope = commonScope(flags, begun);
     const { found, command } = await search(scope);
     const [report] = found.models;
     if (report === undefined) return printResult(host, found, command);

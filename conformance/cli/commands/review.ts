@@ -190,7 +190,7 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
     model,
     maxStates,
     seconds,
-    mutantSeconds: slipSeconds = flags.slips,
+    mutantSeconds = flags.slips,
     workers = availableParallelism(),
   } = flags;
   if (flags.markdown !== undefined) checkOutput(io.cwd, flags.markdown);
@@ -213,7 +213,7 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
     quick: flags.quick === true,
     maxStates,
     seconds,
-    slipSeconds,
+    mutantSeconds,
     workers,
     ...own,
   };
@@ -255,14 +255,14 @@ function progressOf(io: Io): { readonly watcher: ReviewWatcher; end(): void } {
   let done = 0;
   let total = 0;
   let activity = '';
-  let slipModel: string | undefined;
+  let mutantModel: string | undefined;
   let line: SteadyLine | undefined;
   const text = (): string =>
-    slipModel === undefined
+    mutantModel === undefined
       ? [`${done} of ${counted(total, 'model')}`, activity, duration(seconds())]
           .filter((part) => part !== '')
           .join(' · ')
-      : `mutants of the changed lines · ${slipModel}`;
+      : `mutants of the changed lines · ${mutantModel}`;
   // Each finding is announced at once, because the other models may take a while.
   const announce = (model: string, finding: string): void => {
     if (announced.has(finding)) return;
@@ -289,8 +289,8 @@ function progressOf(io: Io): { readonly watcher: ReviewWatcher; end(): void } {
       else for (const { action, kind } of changes) announce(name, `${action} ${KINDS[kind]}`);
       line?.update();
     },
-    onSlipProgress(model) {
-      slipModel = model;
+    onMutantProgress(model) {
+      mutantModel = model;
       line?.update();
     },
     interrupted: () => io.interrupted(),

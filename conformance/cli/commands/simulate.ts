@@ -98,7 +98,7 @@ export function registerSimulate(program: Command, host: Host): void {
   program
     .command('simulate')
     .description(
-      "Runs the real server code on simulated machines, disks, clocks and networks, and injects faults chosen by a random seed. Checks the specification's properties at every step, and checks that the cluster recovers after the faults stop. See docs/simulation.md.",
+      "Runs the real server code on simulated machines, disks, clocks and networks, and injects faults chosen by a random seed. Checks the specification's properties at every step, and checks that the cluster recovers after the faults stop. See docs/reference/simulation.md.",
     )
     .argument('[protocol]', `${PROTOCOLS.join(', ')}, or all`, 'all')
     .addOption(

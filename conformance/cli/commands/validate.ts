@@ -81,7 +81,7 @@ export function registerValidate(program: Command, host: Host): void {
   program
     .command('validate')
     .description(
-      'Checks that the specification allows the steps recorded in a log. That is either an ordinary JSON log together with --spec (see docs/validate.md), or the trace logs that servers write when started with --trace (see docs/trace-log.md). If the check fails, the command prints the first line that the specification does not allow, and the reason.',
+      'Checks that the specification allows the steps recorded in a log. That is either an ordinary JSON log together with --spec (see docs/validate.md), or the trace logs that servers write when started with --trace (see docs/reference/trace-logs.md). If the check fails, the command prints the first line that the specification does not allow, and the reason.',
     )
     .argument(
       '<logs...>',
@@ -89,7 +89,7 @@ export function registerValidate(program: Command, host: Host): void {
     )
     .option(
       '--from <format>',
-      `read another implementation's log format: ${Object.keys(foreignFormats).join(', ')}, or the path of your own reader module (see docs/other-logs.md)`,
+      `read another implementation's log format: ${Object.keys(foreignFormats).join(', ')}, or the path of your own reader module (see docs/reference/trace-logs.md)`,
     )
     .option(
       '--spec <file>',

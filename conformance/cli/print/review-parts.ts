@@ -127,24 +127,27 @@ export function checkText({ subject, change, before, after, models }: CheckChang
 export const LISTED = 12;
 
 /** Lists each surviving mutant, and counts the killed ones by model. */
-export function slipLines({ slips, moreSlips }: Review, most: number = LISTED): readonly string[] {
-  if (slips.length === 0) return [];
-  const shown = slips.filter((slip) => slip.model !== undefined);
-  const known = slips.filter((slip) => slip.model === undefined && slip.by !== undefined);
-  const open = slips.filter((slip) => slip.isOpen);
-  const silent = slips.filter(
-    (slip) =>
-      slip.model === undefined &&
-      slip.by === undefined &&
-      !slip.isOpen &&
-      slip.untried === undefined,
+export function mutantLines(
+  { mutants, moreMutants }: Review,
+  most: number = LISTED,
+): readonly string[] {
+  if (mutants.length === 0) return [];
+  const shown = mutants.filter((mutant) => mutant.model !== undefined);
+  const known = mutants.filter((mutant) => mutant.model === undefined && mutant.by !== undefined);
+  const open = mutants.filter((mutant) => mutant.isOpen);
+  const silent = mutants.filter(
+    (mutant) =>
+      mutant.model === undefined &&
+      mutant.by === undefined &&
+      !mutant.isOpen &&
+      mutant.untried === undefined,
   );
-  const untried = slips.filter((slip) => slip.untried !== undefined);
-  const models = [...groupBy(shown, (slip) => slip.model)].map(
+  const untried = mutants.filter((mutant) => mutant.untried !== undefined);
+  const models = [...groupBy(shown, (mutant) => mutant.model)].map(
     ([name, own]) => `${name} ${own.length}`,
   );
   return [
-    `${shown.length} of ${counted(slips.length, 'mutant')} killed${models.length === 0 ? '' : `: ${models.join(', ')}`}`,
+    `${shown.length} of ${counted(mutants.length, 'mutant')} killed${models.length === 0 ? '' : `: ${models.join(', ')}`}`,
     ...silent
       .slice(0, most)
       .map(
@@ -152,12 +155,12 @@ export function slipLines({ slips, moreSlips }: Review, most: number = LISTED): 
           `no model ${isMet ? 'kills' : 'reaches'} this mutant: ${title} (${file}:${line})`,
       ),
     ...more(silent.length - most),
-    ...[...groupBy(untried, (slip) => slip.untried)].map(
+    ...[...groupBy(untried, (mutant) => mutant.untried)].map(
       ([why, own]) => `${own.length} could not be tried, because ${why}`,
     ),
     ...(known.length === 0 ? [] : [`${known.length} listed as equivalent or as known survivors`]),
     ...(open.length === 0 ? [] : [`${open.length} undecided at the time limit (--mutant-seconds)`]),
-    ...(moreSlips === 0 ? [] : [`${moreSlips} more were not tried`]),
+    ...(moreMutants === 0 ? [] : [`${moreMutants} more were not tried`]),
   ];
 }
 

@@ -30,8 +30,8 @@ import {
   headline,
   LISTED,
   linkOf,
+  mutantLines,
   outcomeLines,
-  slipLines,
   unread,
 } from './review-parts.ts';
 import { excerptsText, ruleMarkdown, rulesOf, ruleText } from './review-rules.ts';
@@ -61,7 +61,7 @@ export function reviewText(review: Review, { colors, reading }: PageStyle): stri
   return joinBlocks([
     ...told,
     titled('Changed checks', review.checks.map(checkText), colors),
-    titled('Mutants of the changed lines', slipLines(review, FEW), colors),
+    titled('Mutants of the changed lines', mutantLines(review, FEW), colors),
     remarks.filter((line) => line !== '').join('\n'),
     verdictText(reviewVerdict(review), { colors, reading }),
   ]);
@@ -88,7 +88,7 @@ export function verboseReviewText(review: Review, { colors, reading }: PageStyle
       [...lines(others.slice(0, LISTED)), ...more(others.length - LISTED)],
       colors,
     ),
-    titled('Mutants of the changed lines', slipLines(review), colors),
+    titled('Mutants of the changed lines', mutantLines(review), colors),
     titled('Features that no model combines', apartLines(review), colors),
     besidesText(review),
     ...review.notes,
@@ -206,9 +206,9 @@ export function reviewMarkdown(review: Review): string {
       return details(`In full: ${failure.title}`, body.join('\n\n'), false);
     }),
     ...(others.length === 0 ? [] : [details('Changed definitions', definitions, false)]),
-    ...(review.slips.length === 0
+    ...(review.mutants.length === 0
       ? []
-      : [details('Mutants of the changed lines', list(slipLines(review)), false)]),
+      : [details('Mutants of the changed lines', list(mutantLines(review)), false)]),
     ...(review.apart.length === 0
       ? []
       : [details('Features that no model combines', list(apartLines(review)), false)]),

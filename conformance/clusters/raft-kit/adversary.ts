@@ -4,7 +4,7 @@
  * its first entries". Plans read only the nodes' views, and never a message.
  */
 import type { Random } from '../../checker/index.ts';
-import type { Waiting } from '../../runner/index.ts';
+import type { Coroutine } from '../../runner/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { Event, Message } from './events.ts';
 import { Dice, FaultInjector } from './faults.ts';
@@ -72,7 +72,7 @@ export class Adversary extends Dice {
   }
 
   /** Takes about this many more steps. */
-  *play(steps: number): Waiting<void> {
+  *play(steps: number): Coroutine<void> {
     const { cluster } = this;
     const end = cluster.events.length + steps;
     // At the start, all nodes have the same term and can win.
@@ -89,7 +89,7 @@ export class Adversary extends Dice {
    * A node that has just gone wrong may no longer keep the promises that it has sent, or refuse old
    * requests. So both arrive now.
    */
-  *exploit(): Waiting<void> {
+  *exploit(): Coroutine<void> {
     const { cluster } = this;
     const node = cluster.suspect ?? cluster.events.at(-1)?.step.node;
     const promises = cluster.messages.filter(
@@ -102,7 +102,7 @@ export class Adversary extends Dice {
   }
 
   /** Stops as soon as the node leads, so that nobody has its entries yet. */
-  private *elect(): Waiting<void> {
+  private *elect(): Coroutine<void> {
     const { cluster } = this;
     const [newest] = cluster.leaders();
     const others = this.names.filter((name) => name !== newest || this.chance(20));
@@ -125,7 +125,7 @@ export class Adversary extends Dice {
    * Turns a warning into harm: elects a node that lacks a committed entry, with the nodes that may
    * vote for it.
    */
-  private *electIncomplete(): Waiting<void> {
+  private *electIncomplete(): Coroutine<void> {
     const { cluster } = this;
     for (const node of this.names) {
       const view = cluster.view(node);
@@ -144,7 +144,7 @@ export class Adversary extends Dice {
     }
   }
 
-  private *campaign(node: string, voters: readonly string[]): Waiting<void> {
+  private *campaign(node: string, voters: readonly string[]): Coroutine<void> {
     const { cluster } = this;
     for (let attempt = 0; attempt < 3; attempt++) {
       const since = cluster.messages.length;
@@ -162,7 +162,7 @@ export class Adversary extends Dice {
    * A majority elects another leader and commits entries, while the old leader goes on serving
    * clients.
    */
-  private *depose(): Waiting<void> {
+  private *depose(): Coroutine<void> {
     const { cluster } = this;
     const [old] = cluster.leaders();
     if (old === undefined) return yield* this.elect();
@@ -189,7 +189,7 @@ export class Adversary extends Dice {
    * A follower's write outlasts its leader. It ends while the next leader's entries are being
    * written, and then the follower crashes.
    */
-  private *pause(): Waiting<void> {
+  private *pause(): Coroutine<void> {
     const { cluster } = this;
     const [old] = cluster.leaders();
     // The next leader needs a majority without the two nodes that have the entry.
@@ -217,7 +217,7 @@ export class Adversary extends Dice {
    * Submits a command, and gives a follower the leader's messages from a position on. Each of the
    * follower's writes stays unfinished.
    */
-  private *holdWrite(leader: string, follower: string, since: number): Waiting<void> {
+  private *holdWrite(leader: string, follower: string, since: number): Coroutine<void> {
     const { cluster } = this;
     yield* cluster.takeAndWait({ type: 'submit', node: leader });
     for (const message of cluster.messages.slice(since))
@@ -226,7 +226,7 @@ export class Adversary extends Dice {
   }
 
   /** Lets a leader become ready for reads. The replies to its next requests stay in flight. */
-  private *delayReplies(node: string): Waiting<void> {
+  private *delayReplies(node: string): Coroutine<void> {
     const { cluster } = this;
     yield* this.round({ type: 'query', node }, this.names);
     const since = cluster.messages.length;
@@ -235,7 +235,7 @@ export class Adversary extends Dice {
   }
 
   /** Cuts a leader off until it steps down, and then gives it the messages that it has missed. */
-  private *isolate(node: string | undefined = this.leader()): Waiting<void> {
+  private *isolate(node: string | undefined = this.leader()): Coroutine<void> {
     const { cluster } = this;
     if (node === undefined || cluster.view(node).state !== 'Leader') return;
     for (
@@ -251,7 +251,7 @@ export class Adversary extends Dice {
   private *query(
     node: string = this.anyNode(),
     group: readonly string[] = this.group(node),
-  ): Waiting<void> {
+  ): Coroutine<void> {
     const since = this.cluster.messages.length;
     yield* this.faults.take({ type: 'query', node });
     if (this.chance(60))
@@ -262,7 +262,7 @@ export class Adversary extends Dice {
   /**
    * Hands over, and sometimes elects the old leader again, which must have forgotten the handover.
    */
-  private *transfer(): Waiting<void> {
+  private *transfer(): Coroutine<void> {
     const node = this.leader();
     if (node === undefined) return;
     const [, other = node, ...rest] = this.group(node);
@@ -277,7 +277,7 @@ export class Adversary extends Dice {
     if (this.cluster.view(node).state !== 'Leader') yield* this.campaign(node, this.names);
   }
 
-  private *compact(node: string = this.anyNode()): Waiting<void> {
+  private *compact(node: string = this.anyNode()): Coroutine<void> {
     yield* this.faults.take({ type: 'compact', node });
     if (this.chance(20)) yield* this.faults.restart(node);
   }
@@ -285,7 +285,7 @@ export class Adversary extends Dice {
   /**
    * Asks for a change or two, which reach nobody, a bare majority of the new voters, or everybody.
    */
-  private *reconfigure(node: string | undefined = this.leader()): Waiting<void> {
+  private *reconfigure(node: string | undefined = this.leader()): Coroutine<void> {
     const { cluster } = this;
     if (node === undefined) return;
     const since = cluster.messages.length;
@@ -294,7 +294,7 @@ export class Adversary extends Dice {
       yield* this.spread(node, this.chance(70) ? this.majority(node) : this.names, since);
   }
 
-  private *change(node: string): Waiting<void> {
+  private *change(node: string): Coroutine<void> {
     const removed = this.names.filter((name) => !this.cluster.view(node).members[0].includes(name));
     const other = this.pick(removed.length > 0 && this.chance(30) ? removed : this.names);
     yield* this.faults.take({ type: removed.includes(other) ? 'add' : 'remove', node, other });
@@ -304,7 +304,7 @@ export class Adversary extends Dice {
     step: Step,
     group: readonly string[],
     isEnd?: (event: Event) => boolean,
-  ): Waiting<void> {
+  ): Coroutine<void> {
     const since = this.cluster.messages.length;
     yield* this.faults.take(step);
     yield* this.spread(step.node, group, since, isEnd);
@@ -319,7 +319,7 @@ export class Adversary extends Dice {
     group: readonly string[],
     since: number,
     isEnd?: (event: Event) => boolean,
-  ): Waiting<void> {
+  ): Coroutine<void> {
     const { cluster } = this;
     if (cluster.messages.length === since && cluster.view(node).state === 'Leader')
       yield* cluster.takeAndWait({ type: 'timer', node });
@@ -327,7 +327,7 @@ export class Adversary extends Dice {
   }
 
   /** Two nodes time out together, and ask for votes one after the other. */
-  private *duel(): Waiting<void> {
+  private *duel(): Coroutine<void> {
     const { cluster } = this;
     // Only two nodes that reach the same term compete for the same votes.
     const termOf = (name: string): number =>
@@ -364,7 +364,7 @@ export class Adversary extends Dice {
   }
 
   /** Each voter gets the second rival's request before it has finished with the first. */
-  private *askAtOnce(rivals: readonly string[]): Waiting<void> {
+  private *askAtOnce(rivals: readonly string[]): Coroutine<void> {
     const { cluster } = this;
     const since = cluster.messages.length;
     for (const voter of this.names) {
@@ -377,7 +377,7 @@ export class Adversary extends Dice {
   }
 
   /** Lets a leader, which may be a deposed one, reach some of the nodes. */
-  private *replicate(): Waiting<void> {
+  private *replicate(): Coroutine<void> {
     const { cluster } = this;
     const node = this.leader();
     if (node === undefined) return yield* this.elect();
@@ -406,7 +406,7 @@ export class Adversary extends Dice {
   }
 
   /** Gives all nodes many entries, because batches and snapshots need long logs. */
-  private *steady(): Waiting<void> {
+  private *steady(): Coroutine<void> {
     const { cluster } = this;
     const [node] = cluster.leaders();
     if (node === undefined) return;
@@ -418,25 +418,25 @@ export class Adversary extends Dice {
     yield* this.submit(node);
   }
 
-  private *submit(node: string | undefined = this.leader()): Waiting<void> {
+  private *submit(node: string | undefined = this.leader()): Coroutine<void> {
     for (let left = this.pick([1, 1, 1, 2, 4]); node !== undefined && left > 0; left--)
       yield* this.cluster.take({ type: 'submit', node });
   }
 
-  private *timer(): Waiting<void> {
+  private *timer(): Coroutine<void> {
     yield* this.cluster.take({ type: 'timer', node: this.pick(this.names) });
   }
 
-  private *restart(): Waiting<void> {
+  private *restart(): Coroutine<void> {
     yield* this.faults.restart(this.recentNode());
   }
 
-  private *late(): Waiting<void> {
+  private *late(): Coroutine<void> {
     yield* this.faults.late(this.recentNode());
   }
 
   /** Delivers recent messages in any order. */
-  private *shuffle(): Waiting<void> {
+  private *shuffle(): Coroutine<void> {
     for (let left = 1 + this.random.below(8); left > 0; left--) {
       const message = this.random.pick(
         this.cluster.messages.slice(-12).filter(({ status }) => status === 'sent'),

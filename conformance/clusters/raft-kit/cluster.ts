@@ -4,7 +4,7 @@
  */
 
 import { TlaError } from '../../checker/index.ts';
-import type { Failure, Fields, Waiting } from '../../runner/index.ts';
+import type { Coroutine, Failure, Fields } from '../../runner/index.ts';
 import { Clients, isRead } from './clients.ts';
 import type { Event, Goal, Message } from './events.ts';
 import { deliveredBy, prepare } from './inputs.ts';
@@ -115,7 +115,7 @@ export class Cluster {
   }
 
   /** @throws TlaError if a node cannot be created */
-  *start(): Waiting<void> {
+  *start(): Coroutine<void> {
     const { names, nodes } = this.setup;
     for (const name of names) {
       const output = yield* nodes.create(name, names);
@@ -178,7 +178,7 @@ export class Cluster {
   }
 
   /** Takes a step, if it is possible now. */
-  *take(step: Step): Waiting<Event | undefined> {
+  *take(step: Step): Coroutine<Event | undefined> {
     const { node, type } = step;
     // The rules must see the effects of a timer and of a message apart. Only a schedule that was
     // edited or shrunk could mix them.
@@ -208,7 +208,7 @@ export class Cluster {
   }
 
   /** Like `take` for each step, in as few round trips to an adapter as possible. */
-  *takeAll(steps: readonly Step[]): Waiting<readonly Event[]> {
+  *takeAll(steps: readonly Step[]): Coroutine<readonly Event[]> {
     const first = this.events.length;
     const mayBatch =
       this.setup.nodes.stepAll !== undefined &&
@@ -225,7 +225,7 @@ export class Cluster {
   }
 
   /** Lets a node finish the steps in which it is held. */
-  *finish(node: string): Waiting<void> {
+  *finish(node: string): Coroutine<void> {
     if (this.node(node).isOverlapping) yield* this.take({ type: 'wait', node });
     for (let left = this.node(node).paused; left > 0; left--)
       yield* this.take({ type: 'resume', node });
@@ -235,7 +235,7 @@ export class Cluster {
    * Takes a step. If the node stays silent, it gets a little time, because it may send only after a
    * short timer.
    */
-  *takeAndWait(step: Step): Waiting<Event | undefined> {
+  *takeAndWait(step: Step): Coroutine<Event | undefined> {
     const event = yield* this.take(step);
     const later =
       event?.sent.length === 0 ? yield* this.take({ type: 'wait', node: step.node }) : undefined;
@@ -268,7 +268,7 @@ export class Cluster {
     );
   }
 
-  private *takeBatch(steps: readonly Step[]): Waiting<void> {
+  private *takeBatch(steps: readonly Step[]): Coroutine<void> {
     const { nodes } = this.setup;
     if (this.isOver || nodes.stepAll === undefined) return;
     const batch = [];
@@ -287,7 +287,7 @@ export class Cluster {
   }
 
   /** @returns the last part, with the messages of all */
-  private *takeInParts(wait: Step): Waiting<Event | undefined> {
+  private *takeInParts(wait: Step): Coroutine<Event | undefined> {
     const count = this.messages.length;
     let last: Event | undefined;
     for (let left = wait.after ?? 0; left > 0 && !this.isOver; ) {

@@ -3,7 +3,7 @@
  * races inside a step.
  */
 import type { Random } from '../../checker/index.ts';
-import type { Waiting } from '../../runner/index.ts';
+import type { Coroutine } from '../../runner/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { Event, Message } from './events.ts';
 import type { Step } from './schedule.ts';
@@ -74,7 +74,7 @@ export class FaultInjector extends Dice {
     group: readonly string[],
     since: number,
     isEnd: (event: Event) => boolean = () => false,
-  ): Waiting<boolean> {
+  ): Coroutine<boolean> {
     const { cluster, odds } = this;
     for (let at = since, left = EXCHANGE; at < cluster.messages.length && left > 0; at++) {
       const message = cluster.messages[at];
@@ -98,7 +98,7 @@ export class FaultInjector extends Dice {
     return false;
   }
 
-  take(step: Step): Waiting<Event | undefined> {
+  take(step: Step): Coroutine<Event | undefined> {
     if (this.chance(this.odds.race)) return this.race(step);
     return this.chance(95) ? this.cluster.takeAndWait(step) : this.cluster.take(step);
   }
@@ -107,7 +107,7 @@ export class FaultInjector extends Dice {
    * Lets something else happen to a node before it has finished a step: perhaps a crash, and then
    * `rival` or any other step.
    */
-  *race(step: Step, rival?: Step): Waiting<Event | undefined> {
+  *race(step: Step, rival?: Step): Coroutine<Event | undefined> {
     const { cluster } = this;
     const { node } = step;
     const overlaps =
@@ -139,7 +139,7 @@ export class FaultInjector extends Dice {
   }
 
   /** Ends the pause that a plan has left, with or without the write. */
-  *endPauses(): Waiting<void> {
+  *endPauses(): Coroutine<void> {
     const { cluster } = this;
     for (const node of cluster.setup.names) {
       if (cluster.isHeld(node) && this.chance(60)) yield* this.restart(node);
@@ -148,13 +148,13 @@ export class FaultInjector extends Dice {
   }
 
   /** A node that has just restarted may have forgotten why it must refuse an old request. */
-  *restart(node: string): Waiting<void> {
+  *restart(node: string): Coroutine<void> {
     const event = yield* this.cluster.take({ type: 'restart', node });
     if (event !== undefined && this.chance(35)) yield* this.backlog(node, event.before.term);
   }
 
   /** Delivers the last messages that a node has missed, and its replies. */
-  *backlog(node: string, term: number = this.cluster.view(node).term): Waiting<void> {
+  *backlog(node: string, term: number = this.cluster.view(node).term): Coroutine<void> {
     const { cluster } = this;
     // A newer term would reset the state in which the mistake lies.
     const missed = this.inbox(node).filter(
@@ -169,14 +169,14 @@ export class FaultInjector extends Dice {
   }
 
   /** Delivers some delayed or duplicated messages to one node. */
-  *late(node: string): Waiting<void> {
+  *late(node: string): Coroutine<void> {
     const some = this.inbox(node).slice(this.chance(40) ? -4 : 0);
     for (let left = Math.min(some.length, this.pick([1, 1, 3, 6])); left > 0; left--)
       yield* this.cluster.take(this.pick(some));
   }
 
   /** Delivers old requests that would harm the node's log if it accepted them. */
-  *stale(node: string): Waiting<void> {
+  *stale(node: string): Coroutine<void> {
     const view = this.cluster.view(node);
     const harmful = this.inbox(node).filter(
       ({ sender }) => sender.state === 'Leader' && !isUpToDate(sender, view),
@@ -188,7 +188,7 @@ export class FaultInjector extends Dice {
   }
 
   /** Delivers the messages of earlier terms to one node. */
-  *flood(node: string): Waiting<void> {
+  *flood(node: string): Coroutine<void> {
     const old = this.inbox(node).filter(({ sender }) => sender.term < this.cluster.view(node).term);
     yield* this.cluster.takeAll(old.slice(-EXCHANGE));
   }
@@ -197,13 +197,13 @@ export class FaultInjector extends Dice {
    * A client or an operator asks something of a node. Nothing happens if the binding lacks that
    * hook.
    */
-  private *request(node: string): Waiting<void> {
+  private *request(node: string): Coroutine<void> {
     const type = this.pick(['submit', 'query', 'query', 'compact'] as const);
     if (type !== 'submit' || this.cluster.supports('acknowledges'))
       yield* this.cluster.take({ type, node });
   }
 
-  private *interfere(node: string): Waiting<void> {
+  private *interfere(node: string): Coroutine<void> {
     const { cluster } = this;
     const inbox = this.inbox(node);
     const fresh = inbox.filter(

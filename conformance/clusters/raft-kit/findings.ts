@@ -2,7 +2,7 @@
  * Keeps one short run for each broken rule, and decides whether it fails the check or only warns.
  */
 
-import type { Waiting } from '../../runner/index.ts';
+import type { Coroutine } from '../../runner/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { Event } from './events.ts';
 import type { Harness } from './harness.ts';
@@ -87,7 +87,7 @@ export class Findings {
     return !isFound && !this.tally.counts.has(`accepted ${rule}`);
   }
 
-  *record(whole: Cluster, kind: 'saved' | 'planned' | 'long'): Waiting<void> {
+  *record(whole: Cluster, kind: 'saved' | 'planned' | 'long'): Coroutine<void> {
     const { tally } = this;
     const { kit } = this.harness;
     tally.add(whole, kind === 'long');
@@ -124,7 +124,7 @@ export class Findings {
    * repetition clears the code only if it reaches the same states. Otherwise the code has behaved
    * differently this time, which says nothing about the first time.
    */
-  private *lookCloser(whole: Cluster, rule: RaftRule): Waiting<Cluster> {
+  private *lookCloser(whole: Cluster, rule: RaftRule): Coroutine<Cluster> {
     const { names, lateTimers } = whole.setup;
     const race = whole.events.findIndex(({ step }) => step.hold !== undefined);
     const events = race < 0 ? whole.events : whole.events.slice(0, race);
@@ -144,7 +144,7 @@ export class Findings {
   }
 
   /** Long runs shrink badly, so a later run may give a much shorter report. */
-  private *improve(run: Cluster, rule: RaftRule): Waiting<void> {
+  private *improve(run: Cluster, rule: RaftRule): Coroutine<void> {
     const known = eventsUpTo(this.found.get(rule)?.run ?? run, rule).length;
     const { length } = eventsUpTo(run, rule);
     const isPromising = known > READABLE_STEPS && 1.5 * length < (this.fullLengths.get(rule) ?? 0);
@@ -158,7 +158,7 @@ export class Findings {
    * Keeps a violation as a warning, unless it also occurs without the overlaps. Every run is tried,
    * because two bugs may break one rule.
    */
-  private *excuse(run: Cluster, rule: RaftRule): Waiting<void> {
+  private *excuse(run: Cluster, rule: RaftRule): Coroutine<void> {
     const { found, foundWithOverlaps } = this;
     yield* this.recordWithoutOverlaps(run, rule);
     if (!found.has(rule) && !foundWithOverlaps.has(rule)) {
@@ -168,14 +168,14 @@ export class Findings {
     }
   }
 
-  private *recordWithoutOverlaps(run: Cluster, rule: RaftRule): Waiting<void> {
+  private *recordWithoutOverlaps(run: Cluster, rule: RaftRule): Coroutine<void> {
     yield* this.record(
       yield* this.harness.replay(withoutOverlaps(scheduleOf(run, rule))),
       'planned',
     );
   }
 
-  private *keep(findings: Map<RaftRule, Found>, run: Cluster, rule: RaftRule): Waiting<Found> {
+  private *keep(findings: Map<RaftRule, Found>, run: Cluster, rule: RaftRule): Coroutine<Found> {
     const whole = { run, isRepeatable: true };
     this.harness.confirm(run, false);
     // An interruption while shrinking must not lose the finding.
@@ -189,14 +189,14 @@ export class Findings {
   }
 
   /** A schedule mentions late timers only if it needs them. */
-  private *withExactTimers(run: Cluster, rule: RaftRule): Waiting<Cluster> {
+  private *withExactTimers(run: Cluster, rule: RaftRule): Coroutine<Cluster> {
     const schedule = scheduleOf(run, rule);
     if (!schedule.lateTimers) return run;
     const exact = yield* this.harness.replay({ ...schedule, lateTimers: false }, rule);
     return exact.broken.has(rule) ? exact : run;
   }
 
-  private *shortened(failed: Cluster, rule: RaftRule): Waiting<Found> {
+  private *shortened(failed: Cluster, rule: RaftRule): Coroutine<Found> {
     const { names, lateTimers } = failed.setup;
     const empty = { size: names.length, steps: [], lateTimers };
     const shrunk = yield* shrink(

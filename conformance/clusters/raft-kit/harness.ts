@@ -1,6 +1,6 @@
 /** Starts the clusters of one check, and gets second opinions on their runs. */
 import { type AuditMode, usageError } from '../../checker/index.ts';
-import type { Waiting } from '../../runner/index.ts';
+import type { Coroutine } from '../../runner/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import type { Kit } from './binding.ts';
 import { Cluster } from './cluster.ts';
@@ -67,7 +67,7 @@ export class Harness {
     { size, steps, down, isOnClock, lateTimers = true }: Schedule,
     goal?: RaftRule,
     isTraced: boolean = false,
-  ): Waiting<Cluster> {
+  ): Coroutine<Cluster> {
     const { nodes, onStep, features, timeout = USUAL_TIMEOUT } = this;
     const endsAt = (rule: RaftRule): boolean =>
       goal === undefined ? this.isReported(rule) && !isStepRule(rule) : rule === goal;
@@ -111,7 +111,7 @@ export class Harness {
   }
 
   /** Notices code that is not deterministic. */
-  *checkDeterminism({ events, setup, failure }: Cluster): Waiting<void> {
+  *checkDeterminism({ events, setup, failure }: Cluster): Coroutine<void> {
     if (failure !== undefined || !this.isDeterministic) return;
     const again = yield* this.replay({
       size: setup.names.length,

@@ -4,7 +4,7 @@
  * timer fires at a time, and a leader has many rounds before another node may time out.
  */
 import { Random } from '../../checker/index.ts';
-import type { Waiting } from '../../runner/index.ts';
+import type { Coroutine } from '../../runner/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { Goal } from './events.ts';
 
@@ -37,7 +37,10 @@ export function hasHandedOver({ events }: Cluster, node: string | undefined): bo
 }
 
 /** @returns the nodes that are up */
-export function* endFaults(cluster: Cluster, down: readonly string[]): Waiting<readonly string[]> {
+export function* endFaults(
+  cluster: Cluster,
+  down: readonly string[],
+): Coroutine<readonly string[]> {
   cluster.healedAt = cluster.events.length;
   cluster.oldCommands = cluster.clients.commands.length;
   cluster.down = down;
@@ -88,7 +91,8 @@ export function hasRecovered(cluster: Cluster): boolean {
   );
 }
 
-export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> {
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: its steps are named inner functions with shared state
+export function* heal(cluster: Cluster, down: readonly string[]): Coroutine<void> {
   if (cluster.isOver) return;
   let next = cluster.messages.length;
   let leaders = 0;
@@ -99,7 +103,7 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
   const heartbeats =
     HEARTBEATS + 2 * Math.max(unseen, ...names.map((name) => cluster.view(name).log.length));
 
-  function* round(type: 'timer' | 'submit', node: string): Waiting<void> {
+  function* round(type: 'timer' | 'submit', node: string): Coroutine<void> {
     // Nodes may send faster than a round delivers. A real network drops messages then, and does not
     // delay them ever longer.
     if (cluster.messages.length - next > DELIVERIES * names.length)
@@ -120,7 +124,7 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
    * A node's next timer may only repeat a request. So in a cluster without a leader, its timers
    * fire until it changes or stays silent.
    */
-  function* timeOut(node: string, needsLeader: boolean): Waiting<void> {
+  function* timeOut(node: string, needsLeader: boolean): Coroutine<void> {
     const view = cluster.view(node);
     for (let left = needsLeader && cluster.supports('time') ? RETRIES : 1; left > 0; left--) {
       const count = cluster.messages.length;
@@ -138,7 +142,7 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
    * On a real clock, the heartbeats of a leader that refuses all commands would prevent the
    * election that cures it.
    */
-  function* awaitHandover(leader: string): Waiting<void> {
+  function* awaitHandover(leader: string): Coroutine<void> {
     for (let beat = 0; beat < HANDOVER_ROUNDS; beat++) {
       if (cluster.isOver || reaches(cluster, 'HandoverEnds', [leader])) return;
       yield* round(beat % HEARTBEATS_PER_COMMAND === 0 ? 'submit' : 'timer', leader);

@@ -1,6 +1,6 @@
 /** Runs JavaScript nodes in this thread, each with a virtual clock of its own. */
 import { Random, TlaError } from '../../checker/index.ts';
-import { type Failure, type Fields, typedAs, type Waiting } from '../../runner/index.ts';
+import { type Coroutine, type Failure, type Fields, typedAs } from '../../runner/index.ts';
 import { Clock, Tracker, Work } from '../../runner/index-node.ts';
 import { isAnyError, isAnyPromise, messageOf } from '../../support/index.ts';
 import type { RaftAdapter, RaftWorld } from './adapter.ts';
@@ -109,7 +109,7 @@ export class InProcessNodes<N, M> implements Nodes {
     return this.tracker.pending;
   }
 
-  *create(name: string, names: readonly string[]): Waiting<Output | Failure> {
+  *create(name: string, names: readonly string[]): Coroutine<Output | Failure> {
     yield* this.remove(name);
     const clock = new Clock(Random.forRun(1, names.indexOf(name)));
     try {
@@ -121,7 +121,7 @@ export class InProcessNodes<N, M> implements Nodes {
     }
   }
 
-  *step(name: string, input: Input): Waiting<Output | Failure> {
+  *step(name: string, input: Input): Coroutine<Output | Failure> {
     const life = this.lives.get(name);
     if (life === undefined) throw new Error(`internal: there is no node ${name}`);
     const { work, clock, overlapping } = life;
@@ -158,7 +158,7 @@ export class InProcessNodes<N, M> implements Nodes {
     return typedAs<Envelope>(message).body;
   }
 
-  *close(): Waiting<void> {
+  *close(): Coroutine<void> {
     try {
       for (const name of this.lives.keys()) yield* this.remove(name);
     } finally {
@@ -166,7 +166,7 @@ export class InProcessNodes<N, M> implements Nodes {
     }
   }
 
-  private *remove(name: string): Waiting<void> {
+  private *remove(name: string): Coroutine<void> {
     const life = this.lives.get(name);
     this.lives.delete(name);
     try {
@@ -184,7 +184,7 @@ export class InProcessNodes<N, M> implements Nodes {
     clock: Clock,
     durable: Map<string, unknown>,
     make: (world: RaftWorld<M>) => N | Promise<N>,
-  ): Waiting<Life<N>> {
+  ): Coroutine<Life<N>> {
     const life: Life<N> = {
       // It is set below, because the node needs its world first.
       node: typedAs(undefined),
@@ -228,7 +228,7 @@ export class InProcessNodes<N, M> implements Nodes {
     return life;
   }
 
-  private restart(name: string, { node, names, clock: old, durable }: Life<N>): Waiting<Life<N>> {
+  private restart(name: string, { node, names, clock: old, durable }: Life<N>): Coroutine<Life<N>> {
     const { adapter } = this;
     const clock = new Clock(old.random);
     clock.now = old.now + 1;
@@ -238,7 +238,7 @@ export class InProcessNodes<N, M> implements Nodes {
   }
 
   /** Lets time pass, and fires the timers that become due. */
-  private *pass({ work, clock }: Life<N>, milliseconds: number): Waiting<void> {
+  private *pass({ work, clock }: Life<N>, milliseconds: number): Coroutine<void> {
     const end = clock.now + milliseconds;
     for (;;) {
       if (!this.isIdle(work)) yield* this.settle(work);
@@ -366,7 +366,7 @@ export class InProcessNodes<N, M> implements Nodes {
     }
   }
 
-  private *observe(life: Life<N>): Waiting<Output> {
+  private *observe(life: Life<N>): Coroutine<Output> {
     const { node, work, outbox, answers, paused } = life;
     const pauses = this.pauses.reached;
     // `read` may use the storage, and must not be held.
@@ -403,7 +403,7 @@ export class InProcessNodes<N, M> implements Nodes {
   }
 
   /** During a pause, `read` may wait for a lock, or fail on a half-updated state. */
-  private *readInPause({ node, work }: Life<N>): Waiting<Fields> {
+  private *readInPause({ node, work }: Life<N>): Coroutine<Fields> {
     let fields: Fields = {};
     const attempt = async (): Promise<void> => {
       fields = variablesOf(await this.adapter.read(node));
@@ -414,7 +414,7 @@ export class InProcessNodes<N, M> implements Nodes {
   }
 
   /** Calls a function that must return without the help of timers or other nodes. */
-  private *finish<T>(work: Work, what: string, code: () => T | Promise<T>): Waiting<T> {
+  private *finish<T>(work: Work, what: string, code: () => T | Promise<T>): Coroutine<T> {
     const made = this.tracker.run(work, code);
     let result = isAnyPromise(made) ? undefined : { value: made };
     if (isAnyPromise(made)) {
@@ -449,7 +449,7 @@ export class InProcessNodes<N, M> implements Nodes {
    * Lets promises, file operations and timers without delay finish.
    * @throws the error of a promise that nothing handles
    */
-  private *settle(work: Work): Waiting<void> {
+  private *settle(work: Work): Coroutine<void> {
     const { tracker, seconds } = this;
     this.isSlow ||= work.hasTasks;
     const isBusy = work.hasTasks || tracker.run(work, () => work.clock?.step());

@@ -30,6 +30,7 @@ const MIN_VOTERS = 2;
  * Updates the network and the clients for a step.
  * @returns undefined if the step is not possible
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one case for each kind of step
 export function prepare(run: Run, tracked: Tracked, step: Step): Input | undefined {
   const { faults, names } = run.setup;
   const { type, node, after } = step;

@@ -9,7 +9,7 @@
  * much of one fault and none of another.
  */
 import type { Random } from '../../checker/index.ts';
-import type { Waiting } from '../../runner/index.ts';
+import type { Coroutine } from '../../runner/index.ts';
 import { Adversary } from './adversary.ts';
 import type { Cluster } from './cluster.ts';
 import type { Event, Message } from './events.ts';
@@ -127,7 +127,7 @@ export class LongRun extends Dice implements Conditions {
     this.timeline = new Timeline(cluster, this, random);
   }
 
-  *play(steps: number): Waiting<void> {
+  *play(steps: number): Coroutine<void> {
     const { cluster, timeline } = this;
     // Nodes that do nothing would never reach the number of steps.
     for (
@@ -181,7 +181,7 @@ export class LongRun extends Dice implements Conditions {
    * A node with a slow disk or slow threads often has slow links too, and the others move on
    * without it.
    */
-  private *fallBehind(node: string): Waiting<void> {
+  private *fallBehind(node: string): Coroutine<void> {
     this.slow = node;
     this.nextResume = this.within(this.spans.hold);
     if (this.chance(40)) return;
@@ -208,7 +208,7 @@ export class LongRun extends Dice implements Conditions {
       this.links[i]?.splice(0, names.length, ...names.map((to) => linkOf(from, to)));
   }
 
-  private *startEpisode(kind: keyof typeof EPISODES, node: string): Waiting<void> {
+  private *startEpisode(kind: keyof typeof EPISODES, node: string): Coroutine<void> {
     const { cluster, names, timeline } = this;
     this.nextEpisode = this.within(this.spans.episode);
     for (const name of names) timeline.setDown(name, false);
@@ -249,7 +249,7 @@ export class LongRun extends Dice implements Conditions {
   }
 
   /** Several nodes time out at once, and their requests arrive in any order. */
-  private *compete(): Waiting<void> {
+  private *compete(): Coroutine<void> {
     const { cluster } = this;
     if (this.chance(60)) this.setLinks(() => this.pick([FAST, FAST, UNEVEN]));
     for (const node of this.names)
@@ -261,7 +261,7 @@ export class LongRun extends Dice implements Conditions {
    * Moves to a bare majority that shares only this node with the last one. Raft's safety then rests
    * on what this node remembers.
    */
-  private *pivot(node: string): Waiting<void> {
+  private *pivot(node: string): Coroutine<void> {
     const { names, outside: returning } = this;
     const leaving = names.filter((name) => name !== node && !returning.includes(name));
     while (2 * leaving.length >= names.length) leaving.splice(this.random.below(leaving.length), 1);
@@ -275,7 +275,7 @@ export class LongRun extends Dice implements Conditions {
    * Lets one node's clock jump to its next timer. Safety must not depend on clocks, and the run
    * gets more elections for its steps.
    */
-  private *hurry(names: readonly string[]): Waiting<void> {
+  private *hurry(names: readonly string[]): Coroutine<void> {
     yield* this.cluster.take({ type: 'timer', node: this.pick(names) });
   }
 
@@ -283,7 +283,7 @@ export class LongRun extends Dice implements Conditions {
    * Most bugs need a fault just after a change, such as a crash after a vote, or a partition before
    * a commit is announced.
    */
-  private *react({ step: { node }, before, after }: Event): Waiting<void> {
+  private *react({ step: { node }, before, after }: Event): Coroutine<void> {
     const { cluster, odds } = this;
     if (after.commitIndex > before.commitIndex && this.chance(odds.compact))
       yield* cluster.take({ type: 'compact', node });
@@ -304,7 +304,7 @@ export class LongRun extends Dice implements Conditions {
     else yield* this.startEpisode(this.pick(this.episodes), node);
   }
 
-  private *request(): Waiting<void> {
+  private *request(): Coroutine<void> {
     const { cluster } = this;
     this.nextRequest = this.within(this.spans.request);
     const type = this.pick(this.requests);
@@ -322,7 +322,7 @@ export class LongRun extends Dice implements Conditions {
       yield* cluster.take({ type, node: this.chance(50) ? node : other });
   }
 
-  private *submit(node: string): Waiting<void> {
+  private *submit(node: string): Coroutine<void> {
     const { cluster } = this;
     for (
       let left = this.pick([1, 1, 1, 2, 3]);
@@ -332,7 +332,7 @@ export class LongRun extends Dice implements Conditions {
       yield* cluster.take({ type: 'submit', node });
   }
 
-  private *resume(): Waiting<void> {
+  private *resume(): Coroutine<void> {
     this.nextResume = Number.POSITIVE_INFINITY;
     if (this.chance(20)) yield* this.faults.endPauses();
     else if (this.slow !== undefined) yield* this.cluster.finish(this.slow);

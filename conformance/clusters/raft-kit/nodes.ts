@@ -2,12 +2,12 @@
 import { inspect } from 'node:util';
 import { TlaError } from '../../checker/index.ts';
 import {
+  type Coroutine,
   type Failure,
   type Fields,
   isFields,
   isList,
   type Json,
-  type Waiting,
 } from '../../runner/index.ts';
 import { truncate } from '../../support/index.ts';
 
@@ -139,17 +139,17 @@ export interface Nodes {
   /** Says whether timers should end slightly late from now on, as real ones do. */
   setLateTimers?(isOn: boolean): void;
   /** Replaces the node of this name with a new one. */
-  create(name: string, names: readonly string[]): Waiting<Output | Failure>;
-  step(name: string, input: Input): Waiting<Output | Failure>;
+  create(name: string, names: readonly string[]): Coroutine<Output | Failure>;
+  step(name: string, input: Input): Coroutine<Output | Failure>;
   /** Takes several steps in one round trip. The results may end at the first failure. */
   stepAll?(
     steps: readonly { readonly name: string; readonly input: Input }[],
-  ): Waiting<readonly (Output | Failure)[]>;
+  ): Coroutine<readonly (Output | Failure)[]>;
   /** The `due` of the node's last status. */
   isDue(name: string): boolean;
   /** The content of a message, for reports. */
   content(message: unknown): unknown;
-  close(): Waiting<void>;
+  close(): Coroutine<void>;
 }
 
 /** No schedule comes near this term or index. */

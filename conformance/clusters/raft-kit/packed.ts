@@ -6,12 +6,12 @@
  */
 import { TlaError } from '../../checker/index.ts';
 import {
+  type Coroutine,
   type Failure,
   type Fields,
   isList,
   type Json,
   typedAs,
-  type Waiting,
 } from '../../runner/index.ts';
 import { adapterError, type ChildDriver, wrapIntegers } from '../../runner/index-node.ts';
 import { ofCode } from './go-failures.ts';
@@ -94,7 +94,7 @@ export class PackedProtocol {
     this.stallsHandlers = stallsHandlers;
   }
 
-  *create(name: string, names: readonly string[]): Waiting<Output | Failure> {
+  *create(name: string, names: readonly string[]): Coroutine<Output | Failure> {
     const mode = `${this.mode.isTracing ? '\ttrace' : ''}${this.lateField}`;
     const request = `${name}\tCreate\t${this.stallsHandlers ? 1 : 0}\t${names.join()}${mode}`;
     if (name === names[0]) this.history = [];
@@ -105,7 +105,7 @@ export class PackedProtocol {
 
   *stepAll(
     steps: readonly { readonly name: string; readonly input: Input }[],
-  ): Waiting<readonly (Output | Failure)[]> {
+  ): Coroutine<readonly (Output | Failure)[]> {
     const requests = steps.map(({ name, input }) => requestOf(name, input) + this.lateField);
     const first = yield* this.driver.exchange(requests);
     const { lines, failure } =

@@ -9,7 +9,7 @@
  * others. Deadlines, exceptions and reads are judged only by TypeScript code.
  */
 import { type AuditMode, Random } from '../../checker/index.ts';
-import type { Waiting } from '../../runner/index.ts';
+import type { Coroutine } from '../../runner/index.ts';
 import { Adversary } from './adversary.ts';
 import type { Kit } from './binding.ts';
 import type { Cluster } from './cluster.ts';
@@ -87,7 +87,7 @@ export class Search {
     return this.findings.found;
   }
 
-  *run(): Waiting<void> {
+  *run(): Coroutine<void> {
     const { kit } = this;
     // An overlap in a saved schedule is never excused, because the user has asked for it.
     for (const schedule of kit.schedules) {
@@ -120,7 +120,7 @@ export class Search {
     yield* this.generate();
   }
 
-  private *generate(): Waiting<void> {
+  private *generate(): Coroutine<void> {
     const { budget, tally, findings } = this;
     const leads = new Leads(2 * budget.depth);
     let longRuns = 0;
@@ -138,7 +138,7 @@ export class Search {
   }
 
   /** Nodes that start together are the likeliest to time out together. */
-  private *coldStarts(): Waiting<void> {
+  private *coldStarts(): Coroutine<void> {
     for (const size of new Set(this.kit.sizes)) {
       if (this.findings.areEnough) return;
       yield* this.measure();
@@ -150,7 +150,7 @@ export class Search {
     }
   }
 
-  private *plannedRun(n: number, leads: Leads): Waiting<void> {
+  private *plannedRun(n: number, leads: Leads): Coroutine<void> {
     const { kit, budget } = this;
     const random = Random.forRun(budget.seed, n);
     const lead = leads.choose(random);
@@ -175,7 +175,7 @@ export class Search {
     yield* this.followUp(run, random);
   }
 
-  private *longRun(n: number, leads: Leads): Waiting<void> {
+  private *longRun(n: number, leads: Leads): Coroutine<void> {
     const { kit, budget } = this;
     const random = Random.forRun(~budget.seed, n);
     const run = yield* this.harness.replay({ size: random.pick(kit.sizes) ?? 3, steps: [] });
@@ -195,7 +195,7 @@ export class Search {
     yield* this.followUp(run, random);
   }
 
-  private *followUp(missed: Cluster, random: Random): Waiting<void> {
+  private *followUp(missed: Cluster, random: Random): Coroutine<void> {
     if (missed.isOver || (missed.supports('hiddenLog') && !missed.supports('guessedLog'))) return;
     // A correct node may lose entries in every run, if it shows them before they are stored.
     if (this.followUps * FOLLOW_UP_EVERY > this.tally.runs) return;
@@ -230,7 +230,7 @@ export class Search {
   }
 
   /** Learns the nodes' election timeout, which is the unit of all delays and deadlines. */
-  private *measure(): Waiting<void> {
+  private *measure(): Coroutine<void> {
     if (this.harness.timeout !== undefined) return;
     const { sizes } = this.kit;
     const run = yield* this.harness.replay({

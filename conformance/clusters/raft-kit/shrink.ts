@@ -1,5 +1,5 @@
 /** Removes the steps that a failure does not need. */
-import type { Waiting } from '../../runner/index.ts';
+import type { Coroutine } from '../../runner/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { Event, Message } from './events.ts';
 import { heal } from './heal.ts';
@@ -26,25 +26,26 @@ export function eventsUpTo(run: Cluster, rule: RaftRule): readonly Event[] {
  * @param fresh starts a new cluster of the same size
  * @param budget the number of steps after which the shortest run so far is returned
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: its steps are named inner functions with shared state
 export function* shrink(
   failed: Cluster,
   rule: RaftRule,
-  fresh: () => Waiting<Cluster>,
+  fresh: () => Coroutine<Cluster>,
   budget: number,
-): Waiting<Cluster> {
+): Coroutine<Cluster> {
   let best = failed;
   let left = budget;
 
   function* attempt(
     isRemoved: (event: Event, position: number) => boolean,
     isLoose: boolean,
-  ): Waiting<void> {
+  ): Coroutine<void> {
     const events = eventsUpTo(best, rule);
     const kept = events.filter((event, position) => !isRemoved(event, position));
     if (kept.length < events.length) yield* attemptWith(kept, isLoose);
   }
 
-  function* attemptWith(events: readonly Event[], isLoose: boolean): Waiting<void> {
+  function* attemptWith(events: readonly Event[], isLoose: boolean): Coroutine<void> {
     if (left <= 0) return;
     const run = yield* fresh();
     yield* repeat(run, events, isLoose);
@@ -63,7 +64,7 @@ export function* shrink(
     start: number,
     end: number,
     size: number,
-  ): Waiting<void> {
+  ): Coroutine<void> {
     const before = best;
     const events = eventsUpTo(best, rule);
     const part = edit(events).slice(start, end);
@@ -163,7 +164,7 @@ function hasEffect({ step: { type, hold }, before, after, answers }: Event): boo
  * @param isLoose if that step is gone, the newest message between the two nodes is delivered
  *   instead
  */
-export function* repeat(run: Cluster, events: readonly Event[], isLoose: boolean): Waiting<void> {
+export function* repeat(run: Cluster, events: readonly Event[], isLoose: boolean): Coroutine<void> {
   const twins = new Map<Message, Message | undefined>();
   for (const event of events) {
     const { received, sent } = event;

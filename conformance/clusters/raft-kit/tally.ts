@@ -14,6 +14,7 @@ export class Tally {
   showsCommands = false;
   hasOverlapped = false;
 
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one line for each count
   add(run: Cluster, isLong: boolean): void {
     const { events } = run;
     const commands = new Set(run.clients.commands);

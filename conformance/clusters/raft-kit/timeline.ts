@@ -12,7 +12,7 @@
  * steps.
  */
 import type { Random } from '../../checker/index.ts';
-import type { Waiting } from '../../runner/index.ts';
+import type { Coroutine } from '../../runner/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { Event, Message } from './events.ts';
 import type { Step } from './schedule.ts';
@@ -83,7 +83,7 @@ export class Timeline {
   }
 
   /** Brings a node's clock up to date, for a step that does not come from the timeline. */
-  *catchUp(name: string): Waiting<void> {
+  *catchUp(name: string): Coroutine<void> {
     const after = this.elapse(this.host(name));
     if (after !== undefined) yield* this.cluster.take({ type: 'wait', node: name, after });
   }
@@ -91,7 +91,7 @@ export class Timeline {
   /**
    * Moves to the next instant at which something happens, or else to `limit`, and takes its steps.
    */
-  *advance(limit: number): Waiting<readonly Event[]> {
+  *advance(limit: number): Coroutine<readonly Event[]> {
     const { cluster, hosts } = this;
     for (; this.posted < cluster.messages.length; this.posted++)
       this.post(cluster.messages[this.posted]);

@@ -2,7 +2,7 @@
  * The rules about time. They hold a cluster without faults to its own timers, on one shared clock.
  */
 import { Random } from '../../checker/index.ts';
-import type { Waiting } from '../../runner/index.ts';
+import type { Coroutine } from '../../runner/index.ts';
 import type { Cluster } from './cluster.ts';
 import { endFaults, hasRecovered } from './heal.ts';
 import { type Conditions, Timeline } from './timeline.ts';
@@ -51,11 +51,11 @@ function healthy(timeout: number, random: Random): Conditions {
  * Lets a new cluster elect a leader, stops that leader, and returns the milliseconds until another
  * node starts a term.
  */
-export function* measureTimeout(cluster: Cluster): Waiting<number> {
+export function* measureTimeout(cluster: Cluster): Coroutine<number> {
   const random = new Random(1);
   const timeline = new Timeline(cluster, healthy(MIN_TIMEOUT, random), random);
 
-  function* timeUntil(isDone: () => boolean): Waiting<number | undefined> {
+  function* timeUntil(isDone: () => boolean): Coroutine<number | undefined> {
     const start = timeline.now;
     while (!isDone()) {
       if (cluster.isOver || cluster.events.length > MAX_MEASURING_STEPS || timeline.now >= HOUR)
@@ -98,7 +98,7 @@ export function* healOnClock(
   cluster: Cluster,
   down: readonly string[],
   watches: boolean,
-): Waiting<void> {
+): Coroutine<void> {
   if (cluster.isOver) return;
   const up = yield* endFaults(cluster, down);
   cluster.setup.nodes.setLateTimers?.(true);
@@ -124,7 +124,7 @@ class HealthyRun {
     for (const name of cluster.down) this.timeline.setDown(name, true);
   }
 
-  *recover(): Waiting<void> {
+  *recover(): Coroutine<void> {
     const { cluster, up, timeline } = this;
     const { electsOnly = false } = cluster.setup;
     const entries = Math.max(
@@ -154,7 +154,7 @@ class HealthyRun {
     cluster.breaks('RecoversInTime', `After ${secondsText(timeline.now)} on one clock, ${lack}.`);
   }
 
-  *keepLeader(): Waiting<void> {
+  *keepLeader(): Coroutine<void> {
     const { cluster, timeline } = this;
     const firstTerm = newestTerm(cluster);
     const start = timeline.now;
@@ -172,7 +172,7 @@ class HealthyRun {
   }
 
   /** Waits for a leader, and then until it has led for long enough or has lost its term. */
-  private *leaderLasts(): Waiting<boolean> {
+  private *leaderLasts(): Coroutine<boolean> {
     const { cluster, timeline } = this;
     const span = Math.max(MIN_STABLE_TIME, STABLE_TIMEOUTS * this.timeout);
     for (
@@ -204,7 +204,7 @@ class HealthyRun {
    * A leader gets a command now and then, because it may drop one, or announce a commit only with
    * the next.
    */
-  private *submit(): Waiting<void> {
+  private *submit(): Coroutine<void> {
     const { cluster, timeline } = this;
     const node =
       timeline.now < this.nextCommand

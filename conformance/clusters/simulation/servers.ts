@@ -39,7 +39,10 @@ export interface Plant {
 const CLOCK_DRIFT = 15;
 
 export interface ServerHooks {
-  /** Receives each server's trace log, in whole lines. docs/trace-log.md describes the format. */
+  /**
+   * Receives each server's trace log, in whole lines. docs/reference/trace-logs.md describes the
+   * format.
+   */
   readonly trace?: (server: string, text: string) => void;
   /** A bug to inject into the servers. */
   readonly plant?: Plant;

@@ -9,7 +9,11 @@ export interface Question {
 
 const BASIC: readonly Question[] = [
   { title: 'A leader', expression: '\\E i \\in Server : state[i] = "Leader"', isMilestone: true },
-  { title: 'A committed entry', expression: '\\E i \\in Server : commitIndex[i] > 0', isMilestone: true },
+  {
+    title: 'A committed entry',
+    expression: '\\E i \\in Server : commitIndex[i] > 0',
+    isMilestone: true,
+  },
 ];
 
 const QUESTIONS: Readonly<Record<string, readonly Question[]>> = {
@@ -26,7 +30,11 @@ const QUESTIONS: Readonly<Record<string, readonly Question[]>> = {
       expression:
         '\\E i \\in Server : state[i] = "Leader" /\\ \\E n \\in LogIndexes(i) : n > commitIndex[i] /\\ TermAt(i, n) < currentTerm[i]',
     },
-    { title: 'A committed entry', expression: '\\E i \\in Server : commitIndex[i] > 0', isMilestone: true },
+    {
+      title: 'A committed entry',
+      expression: '\\E i \\in Server : commitIndex[i] > 0',
+      isMilestone: true,
+    },
     {
       title: 'Logs that conflict',
       expression:
@@ -34,7 +42,11 @@ const QUESTIONS: Readonly<Record<string, readonly Question[]>> = {
     },
   ],
   'pull-raft': [
-    { title: 'A primary', expression: '\\E i \\in Server : state[i] = "Primary"', isMilestone: true },
+    {
+      title: 'A primary',
+      expression: '\\E i \\in Server : state[i] = "Primary"',
+      isMilestone: true,
+    },
     {
       title: 'Two primaries at the same time',
       expression: '\\E i, j \\in Server : i # j /\\ state[i] = "Primary" /\\ state[j] = "Primary"',

@@ -3,7 +3,7 @@
  * bound that is left out.
  */
 
-import type { CallExpression, Expression, Node } from 'typescript';
+import type { BinaryExpression, CallExpression, Expression, Node } from 'typescript';
 import { type Change, type Context, type Operator, replaced, replacedValue } from './operator.ts';
 import { isNamedNumber } from './operator-syntax.ts';
 import { alternativesTo, calledName, calleeOf } from './typed-nodes.ts';
@@ -36,10 +36,20 @@ export function indexOperator(context: Context): Operator {
       INDEX_TYPE.test(calleeOf(context, node)?.returns ?? ''));
   const hasIndex = (node: Node): boolean => termsOf(node).some(returnsIndex);
 
+  const offsetsOfOperand = (node: Expression, parent: BinaryExpression): readonly number[] => {
+    // A comparison needs only one such mutant. It moves the boundary in the direction that `<` for
+    // `<=` does not.
+    const operator = parent.operatorToken.getText();
+    if (!['<', '<=', '>', '>=', '===', '!=='].includes(operator)) return [1];
+    if (node === parent.left && hasIndex(parent.right)) return [];
+    return ['<', '>='].includes(operator) === (node === parent.right) ? [-1] : [1];
+  };
+
   /**
    * Returns the numbers to add to an expression. It leaves out the results that the operators of
    * operator-syntax.ts produce.
    */
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one case for each kind of parent node
   const offsetsOf = (node: Expression): readonly number[] => {
     const { parent } = node;
     const [, ...added] = termsOf(node);
@@ -64,12 +74,7 @@ export function indexOperator(context: Context): Operator {
     }
     if (!hasIndex(node)) return [];
     if (!ts.isBinaryExpression(parent)) return [1];
-    // A comparison needs only one such mutant. It moves the boundary in the direction that `<` for
-    // `<=` does not.
-    const operator = parent.operatorToken.getText();
-    if (!['<', '<=', '>', '>=', '===', '!=='].includes(operator)) return [1];
-    if (node === parent.left && hasIndex(parent.right)) return [];
-    return ['<', '>='].includes(operator) === (node === parent.right) ? [-1] : [1];
+    return offsetsOfOperand(node, parent);
   };
 
   const offByOne = (node: Expression): readonly Change[] =>

@@ -72,6 +72,7 @@ export function escapeIn(
     ts.isPropertyAccessExpression(node) &&
     ts.isIdentifier(node.expression) &&
     node.expression.text in globalThis;
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one case for each kind of node
   const find = (node: Node): Node | undefined => {
     if (
       ts.isInterfaceDeclaration(node) ||

@@ -65,7 +65,7 @@ function comparedAsSets(sharedSteps: readonly string[]): readonly Limit[] {
   if (sharedSteps.length === 0) return [];
   const names =
     sharedSteps.length > MAX_NAMES ? `${sharedSteps.length} actions` : listOf(sharedSteps);
-  const text = `the results of ${names} were compared as a set, not per choice`;
+  const text = `for ${names}, all results were compared together, and not each choice with its own result`;
   return [{ kind: 'weakness', text, endsProof: false, sharedSteps }];
 }
 

@@ -25,11 +25,11 @@ import { stopwatch } from '../../support/index.ts';
 import { isLive, type LiveBinding } from '../adapters/binding/binding.ts';
 import { checkLive, type LiveResult } from '../adapters/check/check.ts';
 import type { Binding, BoundModel } from '../compare/binding.ts';
+import { atOnce, type Coroutine } from '../compare/coroutine.ts';
 import type { OnPair } from '../compare/exhaustive.ts';
 import { type LockstepProgress, type LockstepResult, stoppedResult } from '../compare/result.ts';
 import { DEFAULT_SEED, searchWaiting } from '../compare/search.ts';
 import { UnfitValue } from '../compare/sides.ts';
-import { atOnce, type Waiting } from '../compare/waiting.ts';
 import type { Selected } from '../project/catalogue.ts';
 import { testWide, type WideOptions } from '../wide/test-node.ts';
 import { Inspection } from './inspection.ts';
@@ -172,7 +172,7 @@ class ModelCheck {
     program: Program,
     binding: Binding<S, A>,
     { isRecorded, walks }: Pick<Budget, 'walks'> & { readonly isRecorded: boolean },
-  ): Waiting<LockstepResult> {
+  ): Coroutine<LockstepResult> {
     const { model, isShipped } = this.loaded;
     const { seed, maxStates, ceiling, skips = [], audit } = this.budget;
     this.program = program;

@@ -6,8 +6,8 @@
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { ActionLabel, Program } from '../../checker/index.ts';
 import type { ActionOf } from './cast.ts';
+import type { Coroutine } from './coroutine.ts';
 import type { Plain, Tla, TlaValue } from './tla.ts';
-import type { Waiting } from './waiting.ts';
 import type { Wide } from './wide.ts';
 
 export type { Plain } from './tla.ts';
@@ -182,7 +182,7 @@ export interface Running<S, A extends Tagged> {
    * Creates the system, and runs every action in each of these states. It may stop early, but never
    * before the first state is done.
    */
-  prepare(states: readonly S[]): Waiting<void>;
+  prepare(states: readonly S[]): Coroutine<void>;
   isPrepared(state: S): boolean;
   /**
    * True while a call of the code has not returned. The specification's variables stay as they were

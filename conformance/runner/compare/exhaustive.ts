@@ -5,6 +5,7 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import { type Program, usageError } from '../../checker/index.ts';
 import type { Binding } from './binding.ts';
+import { atOnce, type Coroutine } from './coroutine.ts';
 import { divergenceAfter } from './divergence.ts';
 import { Growth } from './growth.ts';
 import { initialPairsUpTo } from './initial.ts';
@@ -12,7 +13,6 @@ import { type PairCheck, pairCheck } from './pair.ts';
 import { assumedBy, type Entry, invalidBy, Reached, stepHash, unprovedBy } from './reached.ts';
 import { type Divergence, type LockstepProgress, type LockstepResult, Tally } from './result.ts';
 import { type CodeSuccessor, type Pair, type PairPath, Sides } from './sides.ts';
-import { atOnce, type Waiting } from './waiting.ts';
 
 export interface LockstepOptions {
   /**
@@ -63,7 +63,7 @@ export function* lockstepWaiting<S, A extends Tagged>(
   binding: Binding<S, A>,
   options: LockstepOptions,
   onPair?: OnPair<S, A>,
-): Waiting<LockstepResult> {
+): Coroutine<LockstepResult> {
   const search = new Exhaustive(program, binding, options, onPair);
   const result = yield* search.run();
   if (options.onWarning !== undefined)
@@ -121,7 +121,7 @@ class Exhaustive<S, A extends Tagged> {
     else reached.meet(pair, known, from, choice);
   }
 
-  *run(): Waiting<LockstepResult> {
+  *run(): Coroutine<LockstepResult> {
     if (this.sides.running !== undefined) yield* this.sides.running.prepare([]);
     const limit = this.options.maxStates ?? Infinity;
     const initial = initialPairsUpTo(this.sides, limit);
@@ -156,7 +156,7 @@ class Exhaustive<S, A extends Tagged> {
   }
 
   /** Expands one level of the search, and returns a result if the check ends there. */
-  private *level(): Waiting<LockstepResult | undefined> {
+  private *level(): Coroutine<LockstepResult | undefined> {
     const { options, reached } = this;
     const { running } = this.sides;
     const limit = options.maxStates ?? Infinity;

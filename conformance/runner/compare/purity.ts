@@ -23,7 +23,7 @@ const SAMPLE = 128;
 /** Each type of action is checked the first times that the code takes it, however late that is. */
 const FIRST_STEPS = 16;
 
-const LIVE = 'use liveBinding from lockstep-consensus/live (see docs/bindings.md)';
+const LIVE = 'use liveBinding from lockstep-consensus/live (see docs/reference/bindings.md)';
 
 export class Purity<S, A extends Tagged> {
   private readonly title: string;

@@ -5,9 +5,9 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import type { Program } from '../../checker/index.ts';
 import type { Binding, BoundModel } from './binding.ts';
+import { atOnce, type Coroutine } from './coroutine.ts';
 import { type LockstepOptions, lockstepWaiting, type OnPair } from './exhaustive.ts';
 import type { LockstepResult } from './result.ts';
-import { atOnce, type Waiting } from './waiting.ts';
 import { walksWaiting } from './walk.ts';
 
 /**
@@ -36,7 +36,7 @@ export function searchWaiting<S, A extends Tagged>(
   binding: Binding<S, A>,
   options: SearchOptions,
   onPair?: OnPair<S, A>,
-): Waiting<LockstepResult> {
+): Coroutine<LockstepResult> {
   if (options.walks === undefined) return lockstepWaiting(program, binding, options, onPair);
   const { count, depth, rare } = options.walks;
   return walksWaiting(

@@ -5,6 +5,7 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import { type Program, Random, Visited } from '../../checker/index.ts';
 import type { Binding } from './binding.ts';
+import { atOnce, type Coroutine } from './coroutine.ts';
 import { divergenceAfter } from './divergence.ts';
 import type { LockstepOptions, OnPair } from './exhaustive.ts';
 import { initialPairs } from './initial.ts';
@@ -14,7 +15,6 @@ import { pairA, pairB } from './reached.ts';
 import { type Divergence, type LockstepResult, Tally } from './result.ts';
 import { type CodeSuccessor, type Pair, Sides } from './sides.ts';
 import { Swarm } from './swarm.ts';
-import { atOnce, type Waiting } from './waiting.ts';
 
 /** Progress is reported after this many steps. */
 const PROGRESS_EVERY = 64;
@@ -48,7 +48,7 @@ export function* walksWaiting<S, A extends Tagged>(
   binding: Binding<S, A>,
   options: WalkOptions,
   onPair?: OnPair<S, A>,
-): Waiting<LockstepResult> {
+): Coroutine<LockstepResult> {
   const { rare = [], onProgress, onWarning } = options;
   const sides = new Sides(program, binding);
   const tally = new Tally(sides);
@@ -76,7 +76,7 @@ export function* walksWaiting<S, A extends Tagged>(
     message,
   });
 
-  function* walkAll(): Waiting<Divergence | undefined> {
+  function* walkAll(): Coroutine<Divergence | undefined> {
     if (sides.running !== undefined) yield* sides.running.prepare([]);
     const initial = initialPairs(sides);
     if ('divergence' in initial) return initial.divergence;
@@ -89,7 +89,7 @@ export function* walksWaiting<S, A extends Tagged>(
   }
 
   /** Runs one walk, and returns the divergence that ends it, if any. */
-  function* walk(start: Pair<S> | undefined, swarm: Swarm): Waiting<Divergence | undefined> {
+  function* walk(start: Pair<S> | undefined, swarm: Swarm): Coroutine<Divergence | undefined> {
     const path: Pair<S>[] = [];
     for (
       let at = start;

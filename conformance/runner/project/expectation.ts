@@ -235,6 +235,7 @@ interface CommentLine {
 function commentLines(source: Source): readonly CommentLine[] {
   const found: CommentLine[] = [];
   let depth = 0;
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one loop over the characters, with shared state
   source.text.split('\n').forEach((whole, index) => {
     const add = (from: number, to: number): void => {
       const part = whole.slice(from, to);

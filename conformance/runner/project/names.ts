@@ -1,6 +1,6 @@
 /**
  * Tells the kinds of names apart. `check` asks this for every run, so it loads no binding.
- * docs/model-names.md describes the names for users.
+ * docs/reference/models.md describes the names for users.
  */
 import { isFile, isFolder } from '../../support/index-node.ts';
 

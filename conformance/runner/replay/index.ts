@@ -18,6 +18,7 @@ import { stopwatch, sumOf, uniqueBy } from '../../support/index.ts';
 import type { ItfAction, Notation, RecordedTrace } from '../../traces/index.ts';
 import { callText } from '../compare/action-text.ts';
 import type { Binding } from '../compare/binding.ts';
+import { atOnce, type Coroutine } from '../compare/coroutine.ts';
 import { divergenceOf, pathStep } from '../compare/divergence.ts';
 import { type Initial, initialPairs } from '../compare/initial.ts';
 import { STUTTER } from '../compare/labels.ts';
@@ -25,7 +26,6 @@ import { type PairCheck, pairCheck } from '../compare/pair.ts';
 import { pairKey } from '../compare/reached.ts';
 import type { Divergence, LockstepResult, PathStep } from '../compare/result.ts';
 import { type CodeSuccessor, type Pair, Sides } from '../compare/sides.ts';
-import { atOnce, type Waiting } from '../compare/waiting.ts';
 import { stateDifferences } from '../report/diff.ts';
 
 /**
@@ -150,7 +150,7 @@ export class Replayer<S, A extends Tagged> {
   *run(
     traces: Iterable<NamedTrace>,
     following: ReplayOptions = DEFAULT_OPTIONS,
-  ): Waiting<ReplayResult> {
+  ): Coroutine<ReplayResult> {
     const { sides } = this;
     const seconds = stopwatch();
     if (sides.running !== undefined) yield* sides.running.prepare([]);
@@ -313,7 +313,7 @@ class Replay<S, A extends Tagged> {
     this.notation = named.trace.notation ?? exactNotation(this.sides.program.model.heap);
   }
 
-  *run(initial: readonly Pair<S>[]): Waiting<TraceOutcome> {
+  *run(initial: readonly Pair<S>[]): Coroutine<TraceOutcome> {
     const { trace } = this.named;
     const shapeError = this.shapeError(trace);
     if (shapeError !== undefined) return this.outcome('divergent', shapeError);
@@ -382,7 +382,7 @@ class Replay<S, A extends Tagged> {
     return { outcome: this.failed(`${this.stateText(0)} is not an initial state`, failure) };
   }
 
-  private *step(from: readonly Reached<S, A>[], target: Target): Waiting<Progress<S, A>> {
+  private *step(from: readonly Reached<S, A>[], target: Target): Coroutine<Progress<S, A>> {
     const closure = yield* this.closure(from);
     if ('outcome' in closure) return closure;
     const { reached, successors } = closure;
@@ -412,7 +412,7 @@ class Replay<S, A extends Tagged> {
    */
   private *closure(
     from: readonly Reached<S, A>[],
-  ): Waiting<Closure<S, A> | { readonly outcome: TraceOutcome }> {
+  ): Coroutine<Closure<S, A> | { readonly outcome: TraceOutcome }> {
     const { replayer, sides, position } = this;
     const reached = [...distinct(from)];
     const known = new Set(reached.map(({ pair }) => pairKey(pair)));

@@ -20,7 +20,7 @@ import { type Edge, Unfinished } from '../adapters/model/graph.ts';
 import { type Description, LiveModel } from '../adapters/model/model.ts';
 import { IN_A_RACE } from '../adapters/model/race-report.ts';
 import { isAboutAllPaths } from '../adapters/model/stuck.ts';
-import { finished, type Waiting } from '../compare/waiting.ts';
+import { type Coroutine, finished } from '../compare/coroutine.ts';
 import {
   DEFAULT_OPTIONS,
   type NamedTrace,
@@ -90,7 +90,7 @@ export class LiveReplayer {
     return this.others[kind];
   }
 
-  private *attempts(trace: NamedTrace): Waiting<ReplayResult> {
+  private *attempts(trace: NamedTrace): Coroutine<ReplayResult> {
     const hasRaces = this.binding.live.concurrency !== undefined;
     const alone = this.start(false);
     const result = yield* replayed(alone, trace, {
@@ -181,7 +181,7 @@ function* replayed(
   { model, replayer }: Started,
   trace: NamedTrace,
   following: ReplayOptions,
-): Waiting<ReplayResult> {
+): Coroutine<ReplayResult> {
   const result = yield* replayer.run([trace], following);
   const doubts = [model.graph.options.driver.pending, model.uncompared].filter(
     (doubt) => doubt !== undefined,

@@ -28,7 +28,7 @@ import {
 } from '../../traces/index.ts';
 import { isLive } from '../adapters/binding/binding.ts';
 import { labelsFor } from '../adapters/model/model.ts';
-import { finished } from '../compare/waiting.ts';
+import { finished } from '../compare/coroutine.ts';
 import type { Selected } from '../project/catalogue.ts';
 import { type Fit, follow } from './follow.ts';
 import { type NamedTrace, Replayer, type ReplayResult } from './index.ts';

@@ -17,8 +17,8 @@ import {
   type Reply,
 } from '../adapters/contract/contract.ts';
 import { Stuck } from '../adapters/pending-work/waiter.ts';
+import { finished } from '../compare/coroutine.ts';
 import type { LiveSummary } from '../compare/result.ts';
-import { finished } from '../compare/waiting.ts';
 import type { TraceOutcome } from './index.ts';
 import { Omissions } from './omissions.ts';
 import { differences, jsonText, type PlainDifference } from './plain-values.ts';
@@ -215,13 +215,18 @@ export class PlainReplay {
       const action = matches[0]?.step.action;
       if (action !== undefined && unmoved.length === 0) this.taken.push(action.type);
     }
+    return this.finish(matches[0]?.step ?? CREATE, hasChanged);
+  }
+
+  /** Ends a trace whose states have all matched. It passes only if something was compared. */
+  private async finish(last: Step, hasChanged: boolean): Promise<Ending> {
     if (this.taken.length === 0 || (!hasChanged && this.omissions.omittedFields.length > 0))
       return {
         verdict: 'incomplete',
         message: 'the trace has no step that changes what `read` returns, so nothing was compared',
       };
     if (!hasChanged) this.limits.add('in some traces, no step changes what `read` returns');
-    const last = matches[0]?.step ?? CREATE;
+
     return (
       (await this.repeat(last)) ??
       (await this.repeatUnread(last)) ?? { verdict: 'identical', message: undefined }
@@ -243,7 +248,7 @@ export class PlainReplay {
     if (i > LONG_PATH && searched.length > 0 && !this.hasWarned) {
       this.hasWarned = true;
       this.setting.warn(
-        `${this.file.name}: the step to state ${i + 1} needs a search, which is slow. See "Replay time" in docs/replay.md`,
+        `${this.file.name}: the step to state ${i + 1} needs a search, which is slow. See "Replay time" in docs/reference/replay.md`,
       );
     }
     for (const branch of searched) {

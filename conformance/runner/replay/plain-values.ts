@@ -52,40 +52,73 @@ export function differences(
   // A number never equals a bigint, because it may have been rounded to that value.
   if (typeof expected !== 'object') return expected === json || expected === big ? [] : whole();
   if (typeof json !== 'object' || big !== undefined) return whole();
+
   const items = itemsIn(json);
+  const place = { path, leniency };
   if (expected instanceof Set)
     return items === undefined ? whole() : ofSets([...expected], items, path, leniency);
-  if (isSequence(expected)) {
-    if (items !== undefined) return ofParts([...expected.entries()], items, path, leniency);
-    // TLA+ cannot tell a sequence from a map with the keys 1 to n.
-    const isMap = Object.keys(json ?? {}).every((key) => /^[1-9]\d*$/.test(key));
-    const entries = expected.map((item, i) => [i + 1, item] as const);
-    return isMap ? ofParts(entries, json ?? {}, path, leniency) : whole();
-  }
-  if (!(expected instanceof Map)) {
-    const isEmpty = items?.length === 0;
-    if (isEmpty && leniency.mayOmitAll?.() !== true)
-      return ofParts(Object.entries(expected), {}, path, leniency);
-    const fields = isEmpty ? {} : fieldsOf(json);
-    if (fields === undefined) return whole();
-    const shown = Object.entries(expected).filter(
-      ([field]) => leniency.omits?.(expected, field, fields) !== true,
-    );
-    return ofParts(shown, fields, path, leniency);
-  }
+  if (isSequence(expected)) return ofSequence(expected, json, place) ?? whole();
+  if (expected instanceof Map) return ofMap(expected, json, place) ?? whole();
+  return ofRecord(expected, json, place) ?? whole();
+}
+
+// The next three functions return `undefined` if the JSON has another shape, so that no parts can
+// be compared.
+
+interface Place {
+  readonly path: string;
+  readonly leniency: Leniency;
+}
+
+type Collection = Extract<Json, object | null>;
+
+function ofSequence(
+  expected: readonly ItfValue[],
+  json: Collection,
+  { path, leniency }: Place,
+): Differences | undefined {
+  const items = itemsIn(json);
+  if (items !== undefined) return ofParts([...expected.entries()], items, path, leniency);
+
+  // TLA+ cannot tell a sequence from a map with the keys 1 to n.
+  const isMap = Object.keys(json ?? {}).every((key) => /^[1-9]\d*$/.test(key));
+  const entries = expected.map((item, i) => [i + 1, item] as const);
+  return isMap ? ofParts(entries, json ?? {}, path, leniency) : undefined;
+}
+
+function ofRecord(
+  expected: ItfRecord,
+  json: Collection,
+  { path, leniency }: Place,
+): Differences | undefined {
+  const isEmpty = itemsIn(json)?.length === 0;
+  if (isEmpty && leniency.mayOmitAll?.() !== true)
+    return ofParts(Object.entries(expected), {}, path, leniency);
+
+  const fields = isEmpty ? {} : fieldsOf(json);
+  if (fields === undefined) return undefined;
+  const shown = Object.entries(expected).filter(
+    ([field]) => leniency.omits?.(expected, field, fields) !== true,
+  );
+  return ofParts(shown, fields, path, leniency);
+}
+
+function ofMap(
+  expected: ReadonlyMap<ItfValue, ItfValue>,
+  json: Collection,
+  { path, leniency }: Place,
+): Differences | undefined {
+  const items = itemsIn(json);
   const entries = [...expected];
   if (items === undefined)
     return entries.some(([key]) => typeof key === 'object')
-      ? whole()
+      ? undefined
       : ofParts(entries, json ?? {}, path, leniency);
+
   const first = [0, 1].find((start) => entries.every((_, i) => expected.has(start + i)));
   if (first === undefined) return ofSets(entries, items, path, leniency);
-  return ofParts(
-    entries,
-    Object.fromEntries(items.map((item, i) => [first + i, item])),
-    path,
-    leniency,
-  );
+  const byKey = Object.fromEntries(items.map((item, i) => [first + i, item]));
+  return ofParts(entries, byKey, path, leniency);
 }
 
 /** A record may also be a list of pairs, each with a name of its own. */

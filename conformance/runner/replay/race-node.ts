@@ -10,9 +10,9 @@ import { summarized } from '../adapters/check/summary.ts';
 import { type Action, isFields, isList, type Json } from '../adapters/contract/contract.ts';
 import { LiveModel } from '../adapters/model/model.ts';
 import { type TourOptions, TourStage } from '../adapters/tours/stage.ts';
+import type { Coroutine } from '../compare/coroutine.ts';
 import { lockstepWaiting } from '../compare/exhaustive.ts';
 import { DEFAULT_SEED } from '../compare/search.ts';
-import type { Waiting } from '../compare/waiting.ts';
 import { type NamedTrace, type ReplayResult, summary } from './index.ts';
 
 /**
@@ -24,7 +24,7 @@ export function* replayRace(
   binding: LiveBinding,
   root: string,
   { name, trace }: NamedTrace,
-): Waiting<ReplayResult> {
+): Coroutine<ReplayResult> {
   const recorded = new LiveModel(program, binding.live, { root, isRecorded: true });
   const options: TourOptions = {
     root,

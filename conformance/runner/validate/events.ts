@@ -1,18 +1,15 @@
 /** Reads the lines of a file that have something to compare, and counts the others. */
 import { usageError } from '../../checker/index.ts';
-import { counted } from '../../support/index.ts';
 import { suggestion } from '../compare/misfit.ts';
 import { unknownAt } from './entry.ts';
 import type { Evaluator } from './evaluator.ts';
 import type { Observation } from './mapping.ts';
 import { FIRST_WORD, firstWord } from './prefixes.ts';
 import { isCollection } from './shown.ts';
-import { type LogSource, noteTorn, refusal } from './text/lines.ts';
+import type { LogSource } from './text/lines.ts';
 import { type LoggerLine, loggerLines } from './text/logger-lines.ts';
 import { valueAt } from './text/times.ts';
-
-/** The most torn lines of one server, or of unknown ones, that may wait for a restart. */
-const MAX_TORN = 100;
+import { TornLines } from './torn-lines.ts';
 
 export interface LogEvent {
   readonly line: LoggerLine;
@@ -21,12 +18,6 @@ export interface LogEvent {
   readonly server: string;
   /** True if the line shows the initial state. */
   readonly isStart: boolean;
-}
-
-/** A line that was cut off. Its server is unknown if only its fields would tell. */
-interface Torn {
-  readonly line: number;
-  readonly server: string | undefined;
 }
 
 export class EventReader {
@@ -66,59 +57,23 @@ export class EventReader {
     }
   }
 
-  /**
-   * A crash may cut a line off. It is skipped if its server's next event is a restart, before which
-   * a step may be missing anyway. Any other damaged line could hide a wrong step.
-   */
+  /** Leaves out the lines that a crash has cut off (see `TornLines`). */
   private *wholeLines(log: LogSource): Generator<LoggerLine, void, void> {
     const { mapping, restarts, signatures } = this.evaluator;
-    const advice =
-      this.serverPath === undefined
-        ? "; if several servers write to this file, name each line's server with --server"
-        : '';
-    const refuse = ({ line }: Torn): Error =>
-      refusal(log, line, `is not a JSON object, and no restart of its server comes next${advice}`);
-    /** Each torn line of a known server may hide one of its missing steps. */
-    const requireAtMost = (
-      limit: number,
-      all: readonly Torn[],
-      server: string | undefined,
-    ): void => {
-      const own = all.filter((torn) => server !== undefined && torn.server === server);
-      if (own[0] === undefined || own.length <= limit) return;
-      const text = `is not a JSON object, and is the first of ${own.length} torn lines of its server, but --unlogged allows ${counted(limit, 'missing step')} here`;
-      throw refusal(log, own[0].line, text);
-    };
-    let pending: readonly Torn[] = [];
+    const torn = new TornLines(log, this.serverPath !== undefined);
     for (const line of loggerLines(log, mapping.mayBeEvent, restarts.limits.size > 0)) {
-      if (line.isTorn === true) {
-        const server = this.serverOf({ ...line, data: {} });
-        const own = pending.filter((torn) => torn.server === server);
-        if (own[0] !== undefined && own.length >= MAX_TORN) throw refuse(own[0]);
-        pending = [...pending, { line: line.line, server }];
-      }
-      const action = pending.length === 0 ? undefined : mapping.actionIn(line);
+      if (line.isTorn === true) torn.add(line.line, this.serverOf({ ...line, data: {} }));
+
+      const action = torn.isEmpty ? undefined : mapping.actionIn(line);
       const isEvent = action !== undefined && signatures.has(action);
       // A line with only variables is a step too.
-      if (isEvent || (pending.length > 0 && !line.isTorn && mapping.showsVariable(line))) {
-        const server = this.serverOf(line);
-        const isRestart = restarts.limitBefore(action) > 0;
-        const own = pending.filter(
-          (torn) => torn.server === server || (isRestart && torn.server === undefined),
-        );
-        if (!isRestart && own[0] !== undefined) throw refuse(own[0]);
-        requireAtMost(restarts.limitBefore(action), own, server);
-        for (const torn of own) noteTorn(log, torn.line);
-        pending = pending.filter((torn) => !own.includes(torn));
-      }
+      if (isEvent || (!torn.isEmpty && !line.isTorn && mapping.showsVariable(line)))
+        torn.stepOf(this.serverOf(line), restarts.limitBefore(action));
+
       // The object at the end of a torn line is an inner one, unless it is an event.
       if (line.isTorn !== true || isEvent) yield line;
     }
-    for (const torn of pending) {
-      if (torn.server === undefined) throw refuse(torn);
-      requireAtMost(1, pending, torn.server);
-      noteTorn(log, torn.line);
-    }
+    torn.end();
   }
 
   private serverOf({ data, prefix }: LoggerLine): string | undefined {

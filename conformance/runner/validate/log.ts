@@ -1,4 +1,4 @@
-/** Reads trace logs turn by turn. docs/trace-log.md describes the format. */
+/** Reads trace logs turn by turn. docs/reference/trace-logs.md describes the format. */
 
 import { type TlaError, usageError } from '../../checker/index.ts';
 import { type Fields, isFields } from '../adapters/contract/contract.ts';

@@ -188,6 +188,18 @@ export class Mapping {
     return fields;
   }
 
+  /** Keeps a message that names no action, so that the verdict can list it. */
+  private skipMessage(action: string): void {
+    // A message that mentions an action is the likeliest to be a lost event.
+    const room = action.split(/\W+/).some((one) => this.doubts.isAction(one))
+      ? 2 * MAX_MESSAGES
+      : MAX_MESSAGES;
+    this.messages.add(
+      this.messages.size < room || this.messages.has(action) ? truncate(action, 40) : '...',
+    );
+    this.doubts.skipped(action);
+  }
+
   read(line: LoggerLine): Observation {
     const fields = this.fieldsOf(line);
     if (fields === undefined) {
@@ -214,14 +226,7 @@ export class Mapping {
       this.options.skipOtherMessages &&
       !this.isHidden(action)
     ) {
-      // A message that mentions an action is the likeliest to be a lost event.
-      const room = action.split(/\W+/).some((one) => this.doubts.isAction(one))
-        ? 2 * MAX_MESSAGES
-        : MAX_MESSAGES;
-      this.messages.add(
-        this.messages.size < room || this.messages.has(action) ? truncate(action, 40) : '...',
-      );
-      this.doubts.skipped(action);
+      this.skipMessage(action);
       this.doubts.withoutAction(left, this.pathOf(ACTION));
       return NOTHING;
     }

@@ -61,7 +61,7 @@ export function numberProblem(message: string): string | undefined {
   if (!Number.isInteger(n))
     return `the specification needs an integer, but the log's number ${text} is not a whole number`;
   const advice = Number.isSafeInteger(n)
-    ? '; with --from, list the fields that contain times in TraceTimes to count them from the start of the log (see docs/other-logs.md)'
+    ? '; with --from, list the fields that contain times in TraceTimes to count them from the start of the log (see docs/reference/trace-logs.md)'
     : '';
   return `the specification needs an integer, but the log's number ${text} does not fit in 32 bits${advice}`;
 }

@@ -248,6 +248,7 @@ function livenessOf({ verdict, property }: Answer, { question }: CheckTask): Pic
   return { liveness: { violated: property, all: [...new Set(names)] } };
 }
 
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: most branches are optional fields
 function rowOf(
   job: FolderJob,
   task: CheckTask,

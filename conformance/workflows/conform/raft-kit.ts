@@ -12,10 +12,10 @@ import {
   refusalWarnings,
 } from '../../clusters/index.ts';
 import {
+  type Coroutine,
   finished,
   type LockstepProgress,
   stoppedResult,
-  type Waiting,
 } from '../../runner/index.ts';
 import type { Selected } from '../../runner/index-node.ts';
 import { limitOf } from '../../runner/index-node.ts';
@@ -60,7 +60,7 @@ export async function runKit(
         result: stoppedResult(cutShort(search), progress()),
       }));
   });
-  function* run(): Waiting<void> {
+  function* run(): Coroutine<void> {
     if (kit.isChild)
       watcher.progress(
         { ...progress(), activity: 'starts its adapter (a first build can take minutes)' },

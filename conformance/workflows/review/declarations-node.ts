@@ -9,6 +9,8 @@ import type {
   ImportDeclaration,
   Node,
   SourceFile,
+  Statement,
+  VariableStatement,
 } from 'typescript';
 import { armOf, type Compiler, memberName } from '../../mutation/index-node.ts';
 import { definitionsIn } from '../../runner/index.ts';
@@ -270,33 +272,8 @@ class Reader {
   }
 
   read(): Module {
-    const { ts, file } = this;
-    for (const statement of file.statements) {
-      if (ts.isImportDeclaration(statement) || ts.isExportDeclaration(statement))
-        this.addImportOrExport(statement);
-      else if (ts.isInterfaceDeclaration(statement) || ts.isTypeAliasDeclaration(statement))
-        continue;
-      else if (ts.isExportAssignment(statement)) this.declare('default', statement, statement);
-      else if (ts.isVariableStatement(statement)) {
-        for (const declared of statement.declarationList.declarations) {
-          for (const name of this.namesIn(declared.name)) this.declare(name, declared, statement);
-          const { initializer } = declared;
-          if (initializer !== undefined && ts.isArrayLiteralExpression(initializer))
-            initializer.elements.forEach((element, i) =>
-              this.nodes.set(`${declared.name.getText(file)}[${i}]`, [element]),
-            );
-        }
-      } else if (
-        ts.isFunctionDeclaration(statement) ||
-        ts.isClassDeclaration(statement) ||
-        ts.isEnumDeclaration(statement)
-      ) {
-        const name = statement.name?.text ?? 'default';
-        this.declare(name, statement, statement);
-        if (ts.getCombinedModifierFlags(statement) & ts.ModifierFlags.Default)
-          this.reexports.set('default', { file: this.path, name });
-      } else this.nodes.set('', [...(this.nodes.get('') ?? []), statement]);
-    }
+    for (const statement of this.file.statements) this.addStatement(statement);
+
     const loading = (this.nodes.get('') ?? []).map((statement) =>
       this.described(this.path, statement, statement),
     );
@@ -351,26 +328,58 @@ class Reader {
     );
   }
 
-  private addImportOrExport(statement: ImportDeclaration | ExportDeclaration): void {
+  private addStatement(statement: Statement): void {
     const { ts } = this;
-    const { moduleSpecifier: module } = statement;
-    const from = module !== undefined && ts.isStringLiteral(module) ? module.text : undefined;
-    const file =
-      from === undefined
-        ? this.path
-        : (this.files.get(from) ?? posix.join(posix.dirname(this.path), from));
-    if (ts.isExportDeclaration(statement)) {
-      const { exportClause: clause, isTypeOnly } = statement;
-      if (isTypeOnly) return;
-      if (clause === undefined) this.whole.push(file);
-      else if (ts.isNamespaceExport(clause))
-        this.reexports.set(clause.name.text, { file, name: ALL });
-      else
-        for (const one of clause.elements)
-          if (!one.isTypeOnly)
-            this.reexports.set(one.name.text, { file, name: (one.propertyName ?? one.name).text });
-      return;
+    if (ts.isInterfaceDeclaration(statement) || ts.isTypeAliasDeclaration(statement)) return;
+    if (ts.isImportDeclaration(statement)) this.addImport(statement);
+    else if (ts.isExportDeclaration(statement)) this.addExport(statement);
+    else if (ts.isExportAssignment(statement)) this.declare('default', statement, statement);
+    else if (ts.isVariableStatement(statement)) this.addVariables(statement);
+    else if (
+      ts.isFunctionDeclaration(statement) ||
+      ts.isClassDeclaration(statement) ||
+      ts.isEnumDeclaration(statement)
+    ) {
+      const name = statement.name?.text ?? 'default';
+      this.declare(name, statement, statement);
+      if (ts.getCombinedModifierFlags(statement) & ts.ModifierFlags.Default)
+        this.reexports.set('default', { file: this.path, name });
+    } else this.nodes.set('', [...(this.nodes.get('') ?? []), statement]);
+  }
+
+  private addVariables(statement: VariableStatement): void {
+    for (const declared of statement.declarationList.declarations) {
+      for (const name of this.namesIn(declared.name)) this.declare(name, declared, statement);
+      const { initializer } = declared;
+      if (initializer !== undefined && this.ts.isArrayLiteralExpression(initializer))
+        initializer.elements.forEach((element, i) =>
+          this.nodes.set(`${declared.name.getText(this.file)}[${i}]`, [element]),
+        );
     }
+  }
+
+  /** The file that a statement names, or this file if it names none. */
+  private sourceOf({ moduleSpecifier: module }: ImportDeclaration | ExportDeclaration): string {
+    if (module === undefined || !this.ts.isStringLiteral(module)) return this.path;
+    return this.files.get(module.text) ?? posix.join(posix.dirname(this.path), module.text);
+  }
+
+  private addExport(statement: ExportDeclaration): void {
+    const { exportClause: clause, isTypeOnly } = statement;
+    if (isTypeOnly) return;
+    const file = this.sourceOf(statement);
+    if (clause === undefined) this.whole.push(file);
+    else if (this.ts.isNamespaceExport(clause))
+      this.reexports.set(clause.name.text, { file, name: ALL });
+    else
+      for (const one of clause.elements)
+        if (!one.isTypeOnly)
+          this.reexports.set(one.name.text, { file, name: (one.propertyName ?? one.name).text });
+  }
+
+  private addImport(statement: ImportDeclaration): void {
+    const { ts } = this;
+    const file = this.sourceOf(statement);
     const clause = statement.importClause;
     if (clause?.name !== undefined) this.imported.set(clause.name.text, { file, name: 'default' });
     const named = clause?.namedBindings;

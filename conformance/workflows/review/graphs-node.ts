@@ -106,6 +106,7 @@ export class GraphComparison {
     this.variables = namesOf(after.model).filter((name) => namesOf(before.model).includes(name));
   }
 
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: the steps of the comparison, in their order
   async compare(): Promise<Partial<ModelReview> & Pick<ModelReview, 'states' | 'changes'>> {
     const { job, after } = this;
     if (isChild(after.binding) && job.checkedOut === undefined) return this.withoutCode();

@@ -1,6 +1,6 @@
 /**
- * Tests whether the models would catch a mistake in the changed lines. It generates mutants there
- * (called slips in the output), and finds a model that kills each.
+ * Tests whether the models would catch a mistake in the changed lines. It generates mutants there,
+ * and finds a model that kills each.
  */
 import { join, posix } from 'node:path';
 import { type MutantReport, MutationSetupError } from '../../mutation/index.ts';
@@ -21,7 +21,7 @@ import type { ReviewRequest, ReviewWatcher } from './request.ts';
 import { isCode, loadable } from './versions-node.ts';
 
 /** The result for one mutant. */
-export interface Slip {
+export interface JudgedMutant {
   readonly id: string;
   readonly title: string;
   readonly file: string;
@@ -39,19 +39,19 @@ export interface Slip {
 }
 
 /** The maximum number of mutants. A longer list would not be read. */
-const MAX_SLIPS = 60;
+const MAX_MUTANTS = 60;
 /** A new process starts in about the time in which a running one judges this many mutants. */
 const MUTANTS_PER_PROCESS = 8;
 
 export interface ReviewMutants {
-  readonly slips: readonly Slip[];
+  readonly mutants: readonly JudgedMutant[];
   /** The number of mutants beyond the maximum. */
-  readonly moreSlips: number;
+  readonly moreMutants: number;
   /** Notes about the changed code that has no mutants. */
   readonly notes: readonly string[];
 }
 
-const NO_SLIPS: ReviewMutants = { slips: [], moreSlips: 0, notes: [] };
+const NO_MUTANTS: ReviewMutants = { mutants: [], moreMutants: 0, notes: [] };
 
 /** Generates mutants in the changed lines, and tries them. */
 export async function reviewMutants(
@@ -60,20 +60,20 @@ export async function reviewMutants(
   plan: Plan,
   models: readonly ModelReview[],
 ): Promise<ReviewMutants> {
-  const { slipSeconds, workers, known } = request;
+  const { mutantSeconds, workers, known } = request;
   const { after: version, isChanged, changed } = plan;
-  if (slipSeconds === 0 || request.quick) return NO_SLIPS;
+  if (mutantSeconds === 0 || request.quick) return NO_MUTANTS;
   // If the code already differs from the specification, every mutant would seem caught.
   if (models.some((model) => model.refuted > 0))
     return {
-      ...NO_SLIPS,
+      ...NO_MUTANTS,
       notes:
         changed.length === 0
           ? []
           : ['No mutants were tried, because code and specification already differ.'],
     };
   const stages = stagesOf(plan, models);
-  if (stages.length === 0) return NO_SLIPS;
+  if (stages.length === 0) return NO_MUTANTS;
   const { home, entry } = version;
   const root = join(loadable(version).folder, home);
   const inRepository = (file: string): string => posix.join(home, file);
@@ -82,7 +82,7 @@ export async function reviewMutants(
   const isMutated = (file: string): boolean =>
     isCode(version, inRepository(file)) && isChanged(inRepository(file), 1, Infinity);
   if (![...version.texts.keys()].some((file) => isMutated(posix.relative(home, file))))
-    return { ...NO_SLIPS, notes: withoutMutants(plan, []) };
+    return { ...NO_MUTANTS, notes: withoutMutants(plan, []) };
   try {
     const generated = await generateAll({
       root,
@@ -95,14 +95,14 @@ export async function reviewMutants(
     const all = generated.mutants.filter(({ file, line, lastLine }) =>
       isChanged(inRepository(file), line, lastLine),
     );
-    const mutants = spreadOut(all, MAX_SLIPS);
+    const mutants = spreadOut(all, MAX_MUTANTS);
     const located = (mutant: GeneratedMutant): GeneratedMutant => ({
       ...mutant,
       file: inRepository(mutant.file),
     });
     const notes = withoutMutants(plan, all.map(located));
-    if (mutants.length === 0) return { ...NO_SLIPS, notes };
-    const end = performance.now() + slipSeconds * 1000;
+    if (mutants.length === 0) return { ...NO_MUTANTS, notes };
+    const end = performance.now() + mutantSeconds * 1000;
     const isStopped = (): boolean => performance.now() > end || watcher.interrupted();
     const program = new URL('./mutant-process.ts', import.meta.url);
     const { judged } = await withAbortSignal(isStopped, (signal) => {
@@ -116,15 +116,17 @@ export async function reviewMutants(
         pool,
         signal,
         endsEarly: true,
-        onProgress: (_, { model }) => watcher.onSlipProgress(model),
+        onProgress: (_, { model }) => watcher.onMutantProgress(model),
       }).finally(() => pool?.close());
     });
     const reports = new Map(judged.map((report) => [report.id, report]));
-    const slips = mutants.map((mutant) => slipOf(located(mutant), reports.get(mutant.id), known));
-    return { slips, moreSlips: all.length - mutants.length, notes };
+    const results = mutants.map((mutant) =>
+      judgedMutant(located(mutant), reports.get(mutant.id), known),
+    );
+    return { mutants: results, moreMutants: all.length - mutants.length, notes };
   } catch (error) {
     if (!(error instanceof MutationSetupError)) throw error;
-    return { ...NO_SLIPS, notes: [`The mutants could not be judged. ${error.message}`] };
+    return { ...NO_MUTANTS, notes: [`The mutants could not be judged. ${error.message}`] };
   }
 }
 
@@ -179,11 +181,11 @@ function spreadOut<T>(all: readonly T[], most: number): readonly T[] {
 }
 
 /** @param report is undefined if no model reaches the mutant */
-function slipOf(
+function judgedMutant(
   { id, title, file, line }: GeneratedMutant,
   report: MutantReport | undefined,
   reasons: ReviewRequest['known'],
-): Slip {
+): JudgedMutant {
   const alive = {
     id,
     title,

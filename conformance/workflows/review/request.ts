@@ -13,9 +13,9 @@ export interface ReviewRequest {
   /** Ends the review after a look at the changed actions. */
   readonly quick: boolean;
   readonly maxStates: number;
-  /** The time limit for the models. `slipSeconds` is the limit for the mutants. */
+  /** The time limit for the models. `mutantSeconds` is the limit for the mutants. */
   readonly seconds: number;
-  readonly slipSeconds: number;
+  readonly mutantSeconds: number;
   readonly workers: number;
   /** The titles of the bindings that are built into the explorer. */
   readonly explored: readonly string[];
@@ -30,6 +30,6 @@ export interface ReviewWatcher {
   /** A test has found a difference between code and specification, and is shrinking it. */
   onDifference(name: string, action: string | undefined): void;
   onModel(review: ModelReview): void;
-  onSlipProgress(model: string): void;
+  onMutantProgress(model: string): void;
   interrupted(): boolean;
 }

@@ -127,7 +127,7 @@ export async function runReview(
       code: here(one.code),
       specification: here(one.specification),
     });
-    const { slips, moreSlips, notes } = await reviewMutants(request, watcher, plan, models);
+    const { mutants, moreMutants, notes } = await reviewMutants(request, watcher, plan, models);
     return {
       names: range.names,
       isQuick: request.quick,
@@ -146,8 +146,8 @@ export async function runReview(
           .counterpartsFor(models.find((one) => one.name === name)?.binding ?? '', action)
           .map(fromHere),
       besides: plan.besides.map((file) => repository.fromHere(file)),
-      slips: slips.map((slip) => ({ ...slip, file: repository.fromHere(slip.file) })),
-      moreSlips,
+      mutants: mutants.map((mutant) => ({ ...mutant, file: repository.fromHere(mutant.file) })),
+      moreMutants,
       apart: plan.apart(models),
       notes,
       placeOf: (name, subject = '') => placeIn(repository, plan.after, name, subject),

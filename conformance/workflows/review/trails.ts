@@ -190,6 +190,7 @@ export interface TwinOptions {
  * Follows the new version's trails in the old version. Both tests have the same seed, so their runs
  * are the same until a step differs.
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one loop over the steps, with shared state
 export function* twinsOf(
   old: Trails,
   now: Trails,

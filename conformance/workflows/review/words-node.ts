@@ -14,6 +14,7 @@ export function wordsOf(
   const file = node.getSourceFile();
   const words: string[] = [];
 
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one case for each kind of node
   const visit = (at: Node): void => {
     const other = substitute(at);
     if (other !== at) return visit(other);

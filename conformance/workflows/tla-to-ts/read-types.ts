@@ -1,6 +1,6 @@
 /**
  * The types that `read` may return for a variable. They are wider than those of `State`, because
- * the code keeps its data in its own way: see "Values" in docs/bindings.md.
+ * the code keeps its data in its own way: see "Values" in docs/reference/bindings.md.
  */
 import { isNilName } from '../../runner/index.ts';
 import type { FunctionShape, SequenceShape, Shape, Variant } from './learn.ts';

@@ -218,10 +218,25 @@ function tellTrace(trace: Trace, { messages, behaviours }: TlcRun): void {
   behaviours.tell(trace);
 }
 
+/** Prints an error in the initial predicate, or in a formula about the given initial state. */
+function tellInitialFailure(
+  error: TlaError,
+  values: readonly number[] | undefined,
+  { messages, behaviours }: TlcRun,
+): Ending {
+  const shown =
+    values === undefined ? '' : `\nWhile working on the initial state:\n${behaviours.text(values)}`;
+  const isAboutState = values !== undefined && evaluationCode(error) === CODE.general;
+  messages.error(isAboutState ? CODE.initialState : CODE.general, nested(error, messages) + shown);
+  tellLocation(error, messages);
+  return ending(CODE.nestedExpression);
+}
+
 /**
  * Prints an evaluation error. The message code and the exit code depend on the kind of formula that
  * failed.
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one case for each of TLC's endings
 function tellFailure({ trace, otherError }: CheckResult, error: TlaError, run: TlcRun): Ending {
   const { model, messages, behaviours } = run;
   const tell = (code: number, text: string): void => {
@@ -258,18 +273,7 @@ function tellFailure({ trace, otherError }: CheckResult, error: TlaError, run: T
     tell(CODE.general, located(error));
     return ending(CODE.general, 'none');
   }
-  if (isInitial) {
-    const shown =
-      state === undefined
-        ? ''
-        : `\nWhile working on the initial state:\n${behaviours.text(state.values)}`;
-    messages.error(
-      state !== undefined && code === CODE.general ? CODE.initialState : CODE.general,
-      nested(error, messages) + shown,
-    );
-    tellLocation(error, messages);
-    return ending(CODE.nestedExpression);
-  }
+  if (isInitial) return tellInitialFailure(error, state?.values, run);
   // No step fails, so the error is in a temporal formula.
   if (kind === undefined && model.liveness.length > 0) {
     tellLocation(error, messages);

@@ -47,6 +47,7 @@ export const PROGRESS_PERIOD = 60;
 const MINUTE = 60_000;
 
 /** @returns the exit code */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: it prints TLC's messages in TLC's order
 export function searchAsTlc(run: TlcRun): number {
   const { model, messages, command } = run;
   const began = performance.now();

@@ -1,6 +1,7 @@
 /**
- * Writes a server's trace log, with one line of JSON per specification action (docs/trace-log.md).
- * `lockstep validate` searches for a behaviour of the specification that explains all lines.
+ * Writes a server's trace log, with one line of JSON per specification action
+ * (docs/reference/trace-logs.md). `lockstep validate` searches for a behaviour of the specification
+ * that explains all lines.
  *
  * A turn is logged before its disk write starts and before its messages are sent. So after a kill,
  * the last logged turn may not have happened. But the log contains everything that another process

@@ -47,6 +47,7 @@ export function toJavaBytes(
     int(text.length);
     for (let i = 0; i < text.length; i++) bytes.push(text.charCodeAt(i) & 255);
   };
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one case for each kind of value
   const write = (v: number): void => {
     const kind = heap.kind(v);
     if (heap.isBool(v)) bytes.push(KIND.bool, v === TRUE ? 1 : 0);

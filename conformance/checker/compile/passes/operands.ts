@@ -106,6 +106,7 @@ export function readsMany({ shape, hasWideRead }: Operand): boolean {
 export function operandOf(g: Gen, whole: At): Operand | undefined {
   let nodes = 0;
 
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one flat list of reasons to give up
   const describe = (at: At): Operand | undefined => {
     const { x, ctx } = at;
     const binding = bindingOf(at);

@@ -46,9 +46,13 @@ export function liveBinding<
  * const binding = liveBinding({
  *   spec: 'spec/Counter.tla',
  *   create: () => ({ count: 0 }),
- *   act(counter, action) {
- *     const count = counter.count + (action.type === 'Add' ? Number(action.k) : -1);
- *     if (count >= 0 && count <= 10) counter.count = count;
+ *   handlers: {
+ *     Add(counter, { k }) {
+ *       if (counter.count + Number(k) <= 10) counter.count += Number(k);
+ *     },
+ *     Remove(counter) {
+ *       if (counter.count > 0) counter.count -= 1;
+ *     },
  *   },
  *   read: ({ count }) => ({ count }),
  * });

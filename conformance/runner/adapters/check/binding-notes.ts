@@ -1,6 +1,7 @@
 /** Looks for a misnamed parameter or constant on the path of a difference. */
+
+import type { Coroutine } from '../../compare/coroutine.ts';
 import type { Divergence } from '../../compare/result.ts';
-import type { Waiting } from '../../compare/waiting.ts';
 import { stepsOf } from '../confirm/confirm.ts';
 import { ownFields } from '../contract/contract.ts';
 import { edgesFrom } from '../model/graph.ts';
@@ -9,7 +10,10 @@ import { Stuck } from '../pending-work/waiter.ts';
 import { jsonText } from '../values/action-text.ts';
 
 /** Another program cannot be watched. If it ignores a step, the note shows what it was given. */
-export function* bindingNotes(live: LiveModel, divergence: Divergence): Waiting<readonly string[]> {
+export function* bindingNotes(
+  live: LiveModel,
+  divergence: Divergence,
+): Coroutine<readonly string[]> {
   const { expanded, options } = live.graph;
   const { driver, nodes } = options;
   const { kind, code, step, error } = divergence;

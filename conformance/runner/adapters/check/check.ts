@@ -13,9 +13,9 @@
 import { type Program, TlaError, usageError } from '../../../checker/index.ts';
 import { stopwatch } from '../../../support/index.ts';
 import type { Binding } from '../../compare/binding.ts';
+import { type Coroutine, finished } from '../../compare/coroutine.ts';
 import { suggestion } from '../../compare/misfit.ts';
 import type { LiveSummary, LockstepResult } from '../../compare/result.ts';
-import { finished, type Waiting } from '../../compare/waiting.ts';
 import type { LiveBinding } from '../binding/binding.ts';
 import type { Driver } from '../contract/contract.ts';
 import { type Edge, Unfinished } from '../model/graph.ts';
@@ -38,7 +38,7 @@ import { isChoiceOfCode, type LeftOut, leftOutActions, uncalledActions } from '.
 export type Searched = 'system' | 'first stage' | 'second stage';
 
 export interface LiveCheck extends Omit<TourOptions, 'search' | 'onProgress'> {
-  search(binding: Binding<number, Edge>, over: Searched): Waiting<LockstepResult>;
+  search(binding: Binding<number, Edge>, over: Searched): Coroutine<LockstepResult>;
   /** The result of a check that had to stop. */
   stopped(why: string): LockstepResult;
   /** Called regularly outside of the search. It may throw to interrupt the check. */
@@ -89,7 +89,7 @@ class Check {
     this.options = options;
   }
 
-  *run(): Waiting<LiveResult> {
+  *run(): Coroutine<LiveResult> {
     const first = yield* this.withKnownNames();
     const { races } = this.binding.live;
     const isAsync = first.live.graph.options.driver.isAsync === true;
@@ -105,7 +105,7 @@ class Check {
    * names, on which released bindings rely. If it then never takes an action that has a helper's
    * name, the check starts again with the action's own name.
    */
-  private *withKnownNames(): Waiting<Checked> {
+  private *withKnownNames(): Coroutine<Checked> {
     const { program, binding } = this;
     const first = yield* this.firstStage(binding.live);
     const hasPassed = first.result.verdict === 'identical';
@@ -122,7 +122,7 @@ class Check {
     return { ...second, result: withNotes(second.result, [note]) };
   }
 
-  private *firstStage(description: Description): Waiting<Checked> {
+  private *firstStage(description: Description): Coroutine<Checked> {
     const { program, options } = this;
     const isWalk = options.walks !== undefined;
     const proof = new Proof(
@@ -165,7 +165,7 @@ class Check {
     description: Description,
     driver: Driver | undefined,
     earlier?: Toured,
-  ): Waiting<Checked> {
+  ): Coroutine<Checked> {
     const { program, options } = this;
     const recorded = new LiveModel(
       program,
@@ -195,7 +195,7 @@ class Check {
     }
   }
 
-  private *concluded(live: LiveModel, found: LockstepResult): Waiting<Checked> {
+  private *concluded(live: LiveModel, found: LockstepResult): Coroutine<Checked> {
     const { exportAs } = this.options;
     const { divergence, verdict } = found;
     const summary = summarized(live, found);
@@ -213,7 +213,7 @@ class Check {
   }
 
   /** @throws the error, unless it only says that the check cannot go on */
-  private *stoppedBy(error: unknown, live: LiveModel): Waiting<Checked> {
+  private *stoppedBy(error: unknown, live: LiveModel): Coroutine<Checked> {
     if (!(error instanceof Unfinished)) throw error;
     return { live, result: this.options.stopped(yield* reasonOf(live, error)), paths: undefined };
   }
@@ -304,7 +304,7 @@ function requireDeviations({ description, steps }: LiveModel): void {
 function* reasonOf(
   { graph }: LiveModel,
   { message, advice, between }: Unfinished,
-): Waiting<string> {
+): Coroutine<string> {
   const { driver, nodes } = graph.options;
   let field: string | undefined;
   try {

@@ -1,10 +1,17 @@
 /**
  * Writes paths with their expected variables, which the libraries replay without Lockstep.
- * docs/other-languages.md has the format.
+ * docs/reference/adapters.md has the format.
  */
 import type { Divergence } from '../../compare/result.ts';
 import { type Fields, type Json, VERSION } from '../contract/contract.ts';
-import { type Edge, edgesFrom, edgesTo, type Local, type Message, merged } from '../model/graph.ts';
+import {
+  type Edge,
+  edgesFrom,
+  edgesTo,
+  type Message,
+  merged,
+  type NodeState,
+} from '../model/graph.ts';
 import { edgesOf, type LiveModel } from '../model/model.ts';
 
 /** A path goes on to further transitions until it has this many steps. */
@@ -55,7 +62,7 @@ export function counterexamplePaths(
 ): readonly string[] {
   if (kind === 'initial') {
     const [state] = live.steps.initialStates();
-    const expected = (root: Local): Fields =>
+    const expected = (root: NodeState): Fields =>
       patterns(live, root, state && live.variables.partOf(state, root.node), undefined);
     return live.graph.roots.map((root) => line(live, model, root.node, [], expected(root)));
   }
@@ -91,7 +98,7 @@ function recordedSteps(live: LiveModel, path: readonly Edge[]): readonly Json[] 
   return path.flatMap((edge) => (edge.to === undefined ? [] : [stepOf(live, edge, edge.to)]));
 }
 
-function stepOf(live: LiveModel, { action, from, sent }: Edge, to: Local): Fields {
+function stepOf(live: LiveModel, { action, from, sent }: Edge, to: NodeState): Fields {
   const changes = patterns(live, to, to.values, from.values);
   return live.variables.hasNetwork
     ? { action, changes, sent: { '#set': sent.flatMap((m) => messagePattern(live, m)) } }
@@ -106,7 +113,7 @@ function messagePattern(live: LiveModel, { message, value }: Message): readonly 
 /** The patterns of the variables whose values are not those in `before`. */
 function patterns(
   live: LiveModel,
-  { seen }: Local,
+  { seen }: NodeState,
   now: readonly number[] | undefined,
   before: readonly number[] | undefined,
 ): Fields {

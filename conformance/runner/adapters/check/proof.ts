@@ -17,8 +17,8 @@
  */
 import type { Program } from '../../../checker/index.ts';
 import type { Binding } from '../../compare/binding.ts';
+import type { Coroutine } from '../../compare/coroutine.ts';
 import type { Divergence, LockstepResult } from '../../compare/result.ts';
-import type { Waiting } from '../../compare/waiting.ts';
 import { type LiveBinding, startedBinding } from '../binding/binding.ts';
 import { audit } from '../confirm/audit.ts';
 import { confirm, unconfirmed } from '../confirm/confirm.ts';
@@ -31,7 +31,7 @@ import { firstWaiting, MAY_WAIT } from '../model/stuck.ts';
 export interface ProofOptions extends Pick<ModelOptions, 'root' | 'detectsGrowth'> {
   /** True for random walks, which see only a part of the graph. */
   readonly isWalk: boolean;
-  search(binding: Binding<number, Edge>): Waiting<LockstepResult>;
+  search(binding: Binding<number, Edge>): Coroutine<LockstepResult>;
   /** Called between parts of the work that follows the search. It may throw to interrupt it. */
   onProgress(): void;
 }
@@ -71,7 +71,7 @@ export class Proof {
    * @returns undefined if another attempt is needed
    * @throws Unfinished, NeedsTours
    */
-  *attempt(live: LiveModel): Waiting<LockstepResult | undefined> {
+  *attempt(live: LiveModel): Coroutine<LockstepResult | undefined> {
     try {
       const result = yield* this.search(live);
       const surprise = yield* this.surpriseIn(live, result);
@@ -93,8 +93,8 @@ export class Proof {
     return this.binding.live.network !== undefined;
   }
 
-  private *search(live: LiveModel): Waiting<LockstepResult> {
-    const search = (): Waiting<LockstepResult> =>
+  private *search(live: LiveModel): Coroutine<LockstepResult> {
+    const search = (): Coroutine<LockstepResult> =>
       this.options.search(startedBinding(this.binding, live));
     const result = yield* search();
     if (result.verdict !== 'identical') return result;
@@ -118,12 +118,12 @@ export class Proof {
     return true;
   }
 
-  private *surpriseIn(live: LiveModel, result: LockstepResult): Waiting<Route | undefined> {
+  private *surpriseIn(live: LiveModel, result: LockstepResult): Coroutine<Route | undefined> {
     if (result.divergence !== undefined) return yield* this.confirm(live, result.divergence);
     return result.verdict === 'identical' ? yield* this.testKey(live) : undefined;
   }
 
-  private *confirm(live: LiveModel, divergence: Divergence): Waiting<Route | undefined> {
+  private *confirm(live: LiveModel, divergence: Divergence): Coroutine<Route | undefined> {
     const surprise = yield* confirm(live, divergence);
     if (surprise !== undefined && this.apart.length + 1 >= MAX_SEARCHES)
       throw unconfirmed(divergence);
@@ -131,7 +131,7 @@ export class Proof {
     return surprise;
   }
 
-  private *testKey(live: LiveModel): Waiting<Route | undefined> {
+  private *testKey(live: LiveModel): Coroutine<Route | undefined> {
     const { graph } = live;
     const { driver } = graph.options;
     const { onProgress } = this.options;

@@ -4,7 +4,7 @@
  */
 import { type ActionInstance, type Program, successorsOf } from '../../../checker/index.ts';
 import { groupBy } from '../../../support/index.ts';
-import { type Edge, edgesFrom, type Local } from '../model/graph.ts';
+import { type Edge, edgesFrom, type NodeState } from '../model/graph.ts';
 import type { LiveModel } from '../model/model.ts';
 import { callerLabels } from '../model/names.ts';
 import type { State } from '../model/steps.ts';
@@ -106,7 +106,7 @@ function callerOf({ callers }: ActionInstance): string {
   return callers?.at(-1)?.name ?? '';
 }
 
-function outcome(local: Local | undefined): string {
+function outcome(local: NodeState | undefined): string {
   return JSON.stringify(local?.seen.variables ?? null);
 }
 
@@ -133,7 +133,7 @@ export function isChoiceOfCode(
   const hidden = program.instances.filter(isHidden);
   const own = hidden.filter((one) => uncalled.includes(callerOf(one)));
   const isCaller = ({ type }: Edge): boolean => hidden.some((one) => callerOf(one) === type);
-  const tellsApart = (local: Local): boolean =>
+  const tellsApart = (local: NodeState): boolean =>
     new Set(
       edgesFrom(local)
         .filter(isCaller)

@@ -4,7 +4,7 @@
  * the search has recorded.
  */
 import { Random } from '../../../checker/index.ts';
-import type { Waiting } from '../../compare/waiting.ts';
+import type { Coroutine } from '../../compare/coroutine.ts';
 import {
   isFailure,
   isFields,
@@ -18,8 +18,8 @@ import {
   edgesFrom,
   edgesTo,
   type Graph,
-  type Local,
   merged,
+  type NodeState,
   type Route,
 } from '../model/graph.ts';
 
@@ -40,7 +40,7 @@ export function* audit(
   graph: Graph,
   isKeyless: boolean,
   onProgress: () => void,
-): Waiting<Route | undefined> {
+): Coroutine<Route | undefined> {
   const random = Random.forRun(1, 0);
   const others = graph.expanded
     .flatMap(edgesFrom)
@@ -81,7 +81,7 @@ function* firstSurprise(
   graph: Graph,
   paths: readonly Path[],
   isKeyless: boolean,
-): Waiting<Path | undefined> {
+): Coroutine<Path | undefined> {
   const { driver, nodes } = graph.options;
   const requests = paths.map((path) => {
     const actions = path.map((edge) => edge.action);
@@ -128,7 +128,7 @@ export function reportsSame(graph: Graph, seen: Observation, edge: Edge): boolea
   );
 }
 
-export function listsSameActions({ actions }: Observation, { seen }: Local): boolean {
+export function listsSameActions({ actions }: Observation, { seen }: NodeState): boolean {
   return unordered(actions) === unordered(seen.actions);
 }
 
@@ -143,7 +143,7 @@ function unordered(json: Json | undefined): string {
 /**
  * Cuts the path after its first surprise, and then drops steps for as long as a surprise remains.
  */
-function* shrink(graph: Graph, found: Path, isKeyless: boolean): Waiting<Path> {
+function* shrink(graph: Graph, found: Path, isKeyless: boolean): Coroutine<Path> {
   for (let path = found; ; ) {
     const prefixes = path.slice(1).map((_, i) => path.slice(0, i + 1));
     const without = [8, 4, 2, 1].flatMap((n) =>

@@ -3,15 +3,15 @@
  * on different systems, so a key that misses some state could otherwise blame correct code.
  */
 import { typedAs } from '../../compare/cast.ts';
+import type { Coroutine } from '../../compare/coroutine.ts';
 import type { Divergence } from '../../compare/result.ts';
-import type { Waiting } from '../../compare/waiting.ts';
 import { isFailure } from '../contract/contract.ts';
 import {
   type Edge,
   edgesTo,
   type Graph,
-  type Local,
   merged,
+  type NodeState,
   type Route,
   Unfinished,
 } from '../model/graph.ts';
@@ -22,7 +22,7 @@ import { listsSameActions, reportsSame } from './audit.ts';
  * @returns a path whose states the key has merged wrongly, or undefined if the difference is real
  * @throws Unfinished
  */
-export function* confirm(live: LiveModel, divergence: Divergence): Waiting<Route | undefined> {
+export function* confirm(live: LiveModel, divergence: Divergence): Coroutine<Route | undefined> {
   const { graph } = live;
   // A child process may still be working on a batch.
   yield* live.prepare([]);
@@ -78,11 +78,11 @@ export function stepsOf(
 /** True if one system takes the whole path, and its last action has the recorded result. */
 function* repeats(
   graph: Graph,
-  root: Local,
+  root: NodeState,
   edges: readonly Edge[],
   isPatient: boolean,
   withActions: boolean = true,
-): Waiting<boolean> {
+): Coroutine<boolean> {
   const { driver, nodes, fits } = graph.options;
   const node = nodes[root.node];
   const path = edges.map(({ action }) => action);

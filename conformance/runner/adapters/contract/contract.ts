@@ -3,7 +3,7 @@
  * for child processes.
  */
 import type { Json } from '../../../traces/index.ts';
-import type { Waiting } from '../../compare/waiting.ts';
+import type { Coroutine } from '../../compare/coroutine.ts';
 
 export type { Json } from '../../../traces/index.ts';
 
@@ -153,16 +153,16 @@ export interface Tourer {
   /** The types of the actions that move the time. */
   readonly ticks: ReadonlySet<string>;
   /** Makes those random calls. */
-  probe(): Waiting<void>;
+  probe(): Coroutine<void>;
   /** Repeats the first of them, and finds one that returned then, but now fails or waits. */
-  firstNewFailure(): Waiting<Action | undefined>;
+  firstNewFailure(): Coroutine<Action | undefined>;
   /**
    * Replaces the kept system with a new one.
    * @param isPatient true to wait longer for real I/O
    */
-  open(isPatient: boolean): Waiting<Observation | Failure>;
-  take(move: Action, choose: Chooser): Waiting<Moved>;
-  release(hasFailed: boolean): Waiting<void>;
+  open(isPatient: boolean): Coroutine<Observation | Failure>;
+  take(move: Action, choose: Chooser): Coroutine<Moved>;
+  release(hasFailed: boolean): Coroutine<void>;
 }
 
 /** Runs a system. */
@@ -190,19 +190,19 @@ export interface Driver {
    */
   notTried?(hasRaces: boolean): readonly string[];
   /** Answers the requests in order. After a crash it answers fewer, but always the first. */
-  run(requests: readonly Request[]): Waiting<readonly Reply[]>;
+  run(requests: readonly Request[]): Coroutine<readonly Reply[]>;
   /**
    * Takes an action on the one system that the driver keeps. Without an action, it replaces that
    * system with a new one.
    * @returns undefined if only `run` can tell the result, because the action makes choices or the
    *   driver keeps no system
    */
-  advance?(action: Action | undefined): Waiting<Observation | Failure | undefined>;
+  advance?(action: Action | undefined): Coroutine<Observation | Failure | undefined>;
   /**
    * Tears down the kept system.
    * @param hasFailed true if there is an earlier error, which an error of `teardown` must not hide
    */
-  release?(hasFailed: boolean): Waiting<void>;
+  release?(hasFailed: boolean): Coroutine<void>;
   /**
    * Names a field in which the systems differ after the two paths, if the driver can look inside
    * them.
@@ -211,7 +211,7 @@ export interface Driver {
     node: string | undefined,
     a: readonly Action[],
     b: readonly Action[],
-  ): Waiting<string | undefined>;
+  ): Coroutine<string | undefined>;
   /**
    * Runs the paths again, and returns a note for each function of the binding that reads a name
    * that it was not given.
@@ -220,9 +220,9 @@ export interface Driver {
   unknownNames?(
     routes: readonly Pick<Request, 'node' | 'path'>[],
     known: readonly Action[],
-  ): Waiting<readonly string[]>;
+  ): Coroutine<readonly string[]>;
   /** Sets `gap` if one of these paths changes state outside the system. */
-  watchOutside?(routes: readonly Pick<Request, 'node' | 'path'>[]): Waiting<void>;
+  watchOutside?(routes: readonly Pick<Request, 'node' | 'path'>[]): Coroutine<void>;
   close(): void;
 }
 

@@ -1,11 +1,11 @@
 /**
  * Runs a system in a child process, which speaks JSON lines on stdin and stdout.
- * docs/other-languages.md describes the protocol.
+ * docs/reference/adapters.md describes the protocol.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { TlaError } from '../../../checker/index.ts';
 import { getOrCompute, oneLine, truncate } from '../../../support/index.ts';
-import { awaited, type Waiting } from '../../compare/waiting.ts';
+import { awaited, type Coroutine } from '../../compare/coroutine.ts';
 import {
   type Action,
   type Driver,
@@ -74,11 +74,11 @@ export class ChildDriver implements Driver {
     return oneLine(this.command.join(' '));
   }
 
-  *run(requests: readonly Request[]): Waiting<readonly Reply[]> {
+  *run(requests: readonly Request[]): Coroutine<readonly Reply[]> {
     return yield* awaited(this.answer(requests));
   }
 
-  *advance(step: Action | undefined): Waiting<Observation | Failure | undefined> {
+  *advance(step: Action | undefined): Coroutine<Observation | Failure | undefined> {
     if (this.child === undefined) yield* awaited(this.start());
     return this.keeps
       ? yield* this.keep({
@@ -92,14 +92,14 @@ export class ChildDriver implements Driver {
    * Creates a system that the child keeps, or takes one step on it. A long run then needs no
    * replays.
    */
-  *keep(request: KeepRequest): Waiting<Observation | Failure> {
+  *keep(request: KeepRequest): Coroutine<Observation | Failure> {
     const [result] = yield* this.keepAll([request]);
     if (result === undefined) throw new Error('internal: a request has no result');
     return result;
   }
 
   /** Like `keep`, in one round trip. If the child ends, the last result says why. */
-  *keepAll(requests: readonly KeepRequest[]): Waiting<readonly (Observation | Failure)[]> {
+  *keepAll(requests: readonly KeepRequest[]): Coroutine<readonly (Observation | Failure)[]> {
     // The empty lists let an older library answer, so that it can be named as the cause.
     const encoded = requests.map((request) =>
       unwrapIntegers(JSON.stringify({ ...request, path: [], next: [] })),
@@ -113,7 +113,7 @@ export class ChildDriver implements Driver {
   }
 
   /** The version of the Raft kit's packed protocol, if the adapter has announced one. */
-  *packedVersion(): Waiting<Json | undefined> {
+  *packedVersion(): Coroutine<Json | undefined> {
     if (this.child === undefined) yield* awaited(this.start());
     return this.packed;
   }
@@ -121,7 +121,7 @@ export class ChildDriver implements Driver {
   /**
    * Sends lines, and returns the reply to each. After a failure, the next call starts a new child.
    */
-  *exchange(requests: readonly string[]): Waiting<Replies> {
+  *exchange(requests: readonly string[]): Coroutine<Replies> {
     const child = this.child ?? (yield* awaited(this.start()));
     yield child.send(requests, this.setting.timeout);
     const replies = child.collect();

@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { Random, TlaError, usageError } from '../../../checker/index.ts';
 import { getOrCompute, groupBy, messageOf, truncate } from '../../../support/index.ts';
 import { messageWithLine } from '../../../support/index-node.ts';
-import type { Waiting } from '../../compare/waiting.ts';
+import type { Coroutine } from '../../compare/coroutine.ts';
 import {
   type Action,
   CHOICES,
@@ -168,7 +168,7 @@ export class InProcess implements Driver, Tourer {
     ];
   }
 
-  *run(requests: readonly Request[]): Waiting<readonly Reply[]> {
+  *run(requests: readonly Request[]): Coroutine<readonly Reply[]> {
     yield* this.probe(requests[0]?.node);
     const replies: Reply[] = [];
     for (const request of requests) {
@@ -179,7 +179,7 @@ export class InProcess implements Driver, Tourer {
     return replies;
   }
 
-  *advance(action: Action | undefined): Waiting<Observation | Failure | undefined> {
+  *advance(action: Action | undefined): Coroutine<Observation | Failure | undefined> {
     if (action === undefined) return yield* this.open(false);
     let hasChoice = false;
     const { seen } = yield* this.take(action, (count, position) => {
@@ -190,7 +190,7 @@ export class InProcess implements Driver, Tourer {
     return hasChoice && !isFailure(seen) ? undefined : seen;
   }
 
-  *open(isPatient: boolean): Waiting<Observation | Failure> {
+  *open(isPatient: boolean): Coroutine<Observation | Failure> {
     yield* this.probe();
     yield* this.release(false);
     try {
@@ -201,7 +201,7 @@ export class InProcess implements Driver, Tourer {
     }
   }
 
-  *take(move: Action, choose: Chooser): Waiting<Moved> {
+  *take(move: Action, choose: Chooser): Coroutine<Moved> {
     const [instance] = this.alive;
     if (instance === undefined) throw new Error('internal: the driver keeps no system');
     const { scheduler, around } = instance;
@@ -224,7 +224,7 @@ export class InProcess implements Driver, Tourer {
     };
   }
 
-  release(hasFailed: boolean): Waiting<void> {
+  release(hasFailed: boolean): Coroutine<void> {
     return this.tearDown(0, hasFailed);
   }
 
@@ -232,7 +232,7 @@ export class InProcess implements Driver, Tourer {
     node: string | undefined,
     a: readonly Action[],
     b: readonly Action[],
-  ): Waiting<string | undefined> {
+  ): Coroutine<string | undefined> {
     if (this.adapter.key !== undefined && this.scheduling.overlap === undefined) return undefined;
     const left = yield* this.withTeardown(this.snapshotAfter(node, a));
     const right = yield* this.withTeardown(this.snapshotAfter(node, b));
@@ -246,7 +246,7 @@ export class InProcess implements Driver, Tourer {
   *unknownNames(
     routes: readonly Pick<Request, 'node' | 'path'>[],
     known: readonly Action[],
-  ): Waiting<readonly string[]> {
+  ): Coroutine<readonly string[]> {
     const shared = this.adapter.handlers === undefined ? [...this.setting.actions, ...known] : [];
     const names = new UnknownNames(shared);
     this.names = names;
@@ -261,7 +261,7 @@ export class InProcess implements Driver, Tourer {
     return names.notes();
   }
 
-  *watchOutside(routes: readonly Pick<Request, 'node' | 'path'>[]): Waiting<void> {
+  *watchOutside(routes: readonly Pick<Request, 'node' | 'path'>[]): Coroutine<void> {
     if (this.adapter.key !== undefined || this.gap !== undefined) return;
     const outside = new Outside();
     try {
@@ -277,7 +277,7 @@ export class InProcess implements Driver, Tourer {
     outside: Outside,
     node: string | undefined,
     path: readonly Action[],
-  ): Waiting<void> {
+  ): Coroutine<void> {
     const instance = yield* this.replay(node, []);
     const look = outside.around(
       instance.system,
@@ -304,7 +304,7 @@ export class InProcess implements Driver, Tourer {
    * action, `world.advance` later fails with advice, so a miss cannot cause a pass. Races must know
    * that action too, because it does not count as one of their calls.
    */
-  *probe(node?: string): Waiting<void> {
+  *probe(node?: string): Coroutine<void> {
     const { scheduling, seen } = this;
     const { isVirtual, firesTimers, overlap } = scheduling;
     if (this.isProbed || !isVirtual || (!firesTimers && overlap === undefined)) return;
@@ -327,7 +327,7 @@ export class InProcess implements Driver, Tourer {
   }
 
   /** @param returned receives the calls, up to the first one that does not return */
-  private *wander(random: Random, returned: Action[]): Waiting<void> {
+  private *wander(random: Random, returned: Action[]): Coroutine<void> {
     const instance = yield* this.replay(undefined, []);
     for (let step = 0; step < PROBE.steps && this.seen.ticks.size === 0; step++) {
       // The type is drawn first, because a tick has no parameters and may be one among hundreds of
@@ -340,7 +340,7 @@ export class InProcess implements Driver, Tourer {
     }
   }
 
-  *firstNewFailure(): Waiting<Action | undefined> {
+  *firstNewFailure(): Coroutine<Action | undefined> {
     const { scheduling, firstCalls } = this;
     if (firstCalls.length === 0) return undefined;
     this.scheduling = whileProbing(scheduling);
@@ -363,7 +363,10 @@ export class InProcess implements Driver, Tourer {
   }
 
   /** Tears down the systems that a computation creates. */
-  private *withTeardown<T>(computation: Waiting<T>, isFailed?: (result: T) => boolean): Waiting<T> {
+  private *withTeardown<T>(
+    computation: Coroutine<T>,
+    isFailed?: (result: T) => boolean,
+  ): Coroutine<T> {
     const kept = this.alive.length;
     let hasFailed = true;
     try {
@@ -378,7 +381,7 @@ export class InProcess implements Driver, Tourer {
   /**
    * @param hasFailed true if there is an earlier error, which an error of `teardown` must not hide
    */
-  private *tearDown(kept: number, hasFailed: boolean): Waiting<void> {
+  private *tearDown(kept: number, hasFailed: boolean): Coroutine<void> {
     for (const instance of this.alive.splice(kept)) {
       const { system, work, around } = instance;
       if (this.adapter.handlers !== undefined || this.scheduling.overlap !== undefined)
@@ -398,7 +401,7 @@ export class InProcess implements Driver, Tourer {
     }
   }
 
-  private *windDown({ scheduler, around, work }: Instance): Waiting<void> {
+  private *windDown({ scheduler, around, work }: Instance): Coroutine<void> {
     // The code may still report steps or make choices.
     around.begin(() => 0);
     for (
@@ -415,7 +418,7 @@ export class InProcess implements Driver, Tourer {
     }
   }
 
-  private *snapshotAfter(node: string | undefined, path: readonly Action[]): Waiting<KeyParts> {
+  private *snapshotAfter(node: string | undefined, path: readonly Action[]): Coroutine<KeyParts> {
     const instance = yield* this.replay(node, path);
     return {
       fields: this.adapter.key === undefined ? this.snapshotOf(instance) : undefined,
@@ -427,7 +430,7 @@ export class InProcess implements Driver, Tourer {
     return snapshot(instance.system, this.unwrap);
   }
 
-  private *answer(request: Request): Waiting<Reply> {
+  private *answer(request: Request): Coroutine<Reply> {
     let base: Instance;
     let state: Observation;
     try {
@@ -479,7 +482,7 @@ export class InProcess implements Driver, Tourer {
     base: Instance,
     action: Action,
     variants: Action[],
-  ): Waiting<Attempt> {
+  ): Coroutine<Attempt> {
     let scheduler: Scheduler | undefined;
     try {
       const instance =
@@ -506,7 +509,7 @@ export class InProcess implements Driver, Tourer {
     }
   }
 
-  private *copied(base: Instance): Waiting<Instance> {
+  private *copied(base: Instance): Coroutine<Instance> {
     const copy = {
       ...base,
       scheduler: this.schedulerFor(() => base.around),
@@ -529,7 +532,7 @@ export class InProcess implements Driver, Tourer {
     node: string | undefined,
     path: readonly Action[],
     { isPatient = false, isKeyless = false } = {},
-  ): Waiting<Instance> {
+  ): Coroutine<Instance> {
     const scheduler = this.schedulerFor(() => around, isPatient);
     const around: Surroundings = new Surroundings(node ?? '', scheduler);
     this.worlds.add(around.world);
@@ -571,7 +574,7 @@ export class InProcess implements Driver, Tourer {
   }
 
   /** Makes one move of the scheduler. */
-  private *step(instance: Instance, action: Action, choose?: Chooser): Waiting<Effects> {
+  private *step(instance: Instance, action: Action, choose?: Chooser): Coroutine<Effects> {
     const { adapter, waiter } = this;
     const { system, around, scheduler, work } = instance;
     const { overlap, isVirtual } = this.scheduling;
@@ -637,7 +640,7 @@ export class InProcess implements Driver, Tourer {
     instance: Instance,
     effects: Effects,
     isKeyless: boolean = false,
-  ): Waiting<Observation> {
+  ): Coroutine<Observation> {
     const { adapter, setting } = this;
     const { system, around, scheduler, work } = instance;
     const { returns } = adapter;

@@ -5,7 +5,7 @@
  */
 import { TlaError } from '../../../checker/index.ts';
 import { getOrCompute, truncate } from '../../../support/index.ts';
-import type { Waiting } from '../../compare/waiting.ts';
+import type { Coroutine } from '../../compare/coroutine.ts';
 import {
   type Action,
   type Driver,
@@ -21,7 +21,7 @@ import {
 import { withPairs } from '../scheduler/moves.ts';
 
 /** A state of the system, or of one node. */
-export interface Local {
+export interface NodeState {
   readonly id: number;
   /** The node's position in `Graph.nodes`. */
   readonly node: number;
@@ -40,7 +40,7 @@ export interface Local {
    * An earlier state with the same key and values. Its JSON differs, for example in the order of a
    * set.
    */
-  same: Local | undefined;
+  same: NodeState | undefined;
   /** The results of the system's own actions. */
   own: readonly Edge[] | undefined;
   received: Map<Message, readonly Edge[]> | undefined;
@@ -59,9 +59,9 @@ export interface Edge extends Pick<Effects, 'steps' | 'owed' | 'calls' | 'waits'
   readonly type: string;
   readonly action: Action;
   readonly text: string | undefined;
-  readonly from: Local;
+  readonly from: NodeState;
   /** Undefined if the code failed. */
-  to: Local | undefined;
+  to: NodeState | undefined;
   failure: Failure | undefined;
   readonly received: Message | undefined;
   readonly sent: readonly Message[];
@@ -69,7 +69,7 @@ export interface Edge extends Pick<Effects, 'steps' | 'owed' | 'calls' | 'waits'
 
 /** A state whose own actions are to be run, and the messages to deliver in it. */
 export interface Wanted {
-  readonly local: Local;
+  readonly local: NodeState;
   readonly messages: readonly Message[];
 }
 
@@ -110,7 +110,7 @@ export interface GraphOptions {
   /** Validates a new state. @throws TlaError */
   validate(seen: Observation): void;
   /** True if these variables are those of a recorded state. */
-  fits(variables: Fields, local: Local): boolean;
+  fits(variables: Fields, local: NodeState): boolean;
   /**
    * The paths whose states must not be merged with others, because a test has shown that they
    * differ.
@@ -128,12 +128,12 @@ const NO_MESSAGES: readonly Message[] = [];
 export class Graph {
   readonly options: GraphOptions;
   /** The initial state of each node. */
-  readonly roots: Local[] = [];
+  readonly roots: NodeState[] = [];
   /** The states whose actions have been run, in that order. */
-  readonly expanded: Local[] = [];
+  readonly expanded: NodeState[] = [];
   /** The error that `create` raised. */
   failure: Failure | undefined;
-  private readonly locals: Map<string, Local> = new Map();
+  private readonly locals: Map<string, NodeState> = new Map();
   private readonly messages: Map<string, Message> = new Map();
   /**
    * The states that are kept apart, by their predecessor and action. An initial state has the
@@ -152,7 +152,7 @@ export class Graph {
     }
   }
 
-  *start(): Waiting<void> {
+  *start(): Coroutine<void> {
     const { driver, nodes } = this.options;
     while (this.roots.length < nodes.length && this.failure === undefined) {
       const node = this.roots.length;
@@ -170,7 +170,7 @@ export class Graph {
   }
 
   /** Runs what is missing. After a crash it may run less, but always the first entry. */
-  *expand(wanted: readonly Wanted[]): Waiting<void> {
+  *expand(wanted: readonly Wanted[]): Coroutine<void> {
     const { driver, nodes, actions } = this.options;
     const requests = wanted.map(({ local, messages }) => ({
       node: nodes[local.node],
@@ -190,7 +190,7 @@ export class Graph {
   }
 
   /** Records one action that the caller has run. */
-  add(local: Local, tried: Tried): Edge {
+  add(local: NodeState, tried: Tried): Edge {
     const edge = this.edgeFor(local, tried, undefined);
     if (local.own === undefined) this.expanded.push(local);
     local.own = [...(local.own ?? []), edge];
@@ -219,7 +219,7 @@ export class Graph {
   }
 
   /** True if an observation is that of a recorded state. */
-  matches(seen: Reply['state'], local: Local, isKeyless: boolean = false): boolean {
+  matches(seen: Reply['state'], local: NodeState, isKeyless: boolean = false): boolean {
     const { keysRepeat, fits } = this.options;
     return (
       !isFailure(seen) &&
@@ -229,7 +229,7 @@ export class Graph {
   }
 
   /** @throws Unfinished */
-  requireSame(local: Local, seen: Reply['state']): void {
+  requireSame(local: NodeState, seen: Reply['state']): void {
     if (this.matches(seen, local)) return;
     const route = routeTo(local);
     const path = ['create', ...edgesTo(local).map((edge) => this.text(edge))].join(', ');
@@ -252,7 +252,11 @@ export class Graph {
     ]);
   }
 
-  private edgeFor(from: Local, { action, seen, text }: Tried, received: Message | undefined): Edge {
+  private edgeFor(
+    from: NodeState,
+    { action, seen, text }: Tried,
+    received: Message | undefined,
+  ): Edge {
     const { steps, owed, calls, waits, resumes, sent } = isFailure(seen) ? NO_EFFECTS : seen;
     const edge: Edge = {
       type: action.type,
@@ -277,7 +281,12 @@ export class Graph {
     return edge;
   }
 
-  private localFor(node: number, seen: Observation, via: Edge | undefined, apart: number): Local {
+  private localFor(
+    node: number,
+    seen: Observation,
+    via: Edge | undefined,
+    apart: number,
+  ): NodeState {
     const identity = this.options.isSplit
       ? String(this.locals.size)
       : `${node} ${apart} ${JSON.stringify(seen.variables)}${seen.key ?? ''}`;
@@ -358,22 +367,22 @@ function isDelivery(action: Action, { message, payload }: Message): boolean {
 }
 
 /** The state that stands for all states with the same key and values. */
-export function merged(local: Local): Local {
+export function merged(local: NodeState): NodeState {
   return local.same ?? local;
 }
 
-export function edgesFrom(local: Local): readonly Edge[] {
+export function edgesFrom(local: NodeState): readonly Edge[] {
   return local.received === undefined
     ? (local.own ?? [])
     : [...(local.own ?? []), ...[...local.received.values()].flat()];
 }
 
-export function edgesTo(local: Local): readonly Edge[] {
+export function edgesTo(local: NodeState): readonly Edge[] {
   const edges: Edge[] = [];
   for (let edge = local.via; edge !== undefined; edge = edge.from.via) edges.push(edge);
   return edges.reverse();
 }
 
-export function routeTo(local: Local): Route {
+export function routeTo(local: NodeState): Route {
   return { node: local.node, path: edgesTo(local).map((edge) => edge.action) };
 }

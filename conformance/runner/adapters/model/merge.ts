@@ -7,8 +7,8 @@ import { getOrCompute } from '../../../support/index.ts';
 import {
   type Advice,
   edgesTo,
-  type Local,
   merged,
+  type NodeState,
   routeTo,
   Unfinished,
   UnusableKey,
@@ -37,12 +37,12 @@ interface MergeOptions {
 
 export class Merger {
   /** The states that the limit on variants has merged with a state of another key. */
-  readonly dropped: Set<Local> = new Set();
-  private readonly busy: Map<string, Local> = new Map();
+  readonly dropped: Set<NodeState> = new Set();
+  private readonly busy: Map<string, NodeState> = new Map();
   private readonly variables: Variables;
   private readonly options: MergeOptions;
   /** The states with the same node and values, by their keys. */
-  private readonly groups: Map<string, Map<string, Local>> = new Map();
+  private readonly groups: Map<string, Map<string, NodeState>> = new Map();
 
   constructor(variables: Variables, options: MergeOptions) {
     this.variables = variables;
@@ -54,7 +54,7 @@ export class Merger {
    * @param states one state, or several after a race
    * @throws Unfinished
    */
-  merge(local: Local, states: readonly State[]): Local {
+  merge(local: NodeState, states: readonly State[]): NodeState {
     const { detectsGrowth, isSplit, advice } = this.options;
     const variants = this.options.variants();
     const [state = []] = states;
@@ -92,7 +92,11 @@ export function tooDeep(): Unfinished {
   );
 }
 
-function requireBound(local: Local, group: ReadonlyMap<string, Local>, advice: Advice): void {
+function requireBound(
+  local: NodeState,
+  group: ReadonlyMap<string, NodeState>,
+  advice: Advice,
+): void {
   const earlier = edgesTo(local).filter(({ from }) =>
     from.values?.every((value, i) => value === local.values?.[i]),
   );

@@ -26,7 +26,7 @@ import {
 import { getOrCompute } from '../../../support/index.ts';
 import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../../compare/binding.ts';
 import { tlaValue } from '../../compare/cast.ts';
-import { atOnce, begun, type Waiting } from '../../compare/waiting.ts';
+import { atOnce, begun, type Coroutine } from '../../compare/coroutine.ts';
 import {
   type Action,
   BACKGROUND,
@@ -46,9 +46,9 @@ import {
   type Advice,
   type Edge,
   Graph,
-  type Local,
   type Message,
   merged,
+  type NodeState,
   type Route,
   type Wanted,
 } from './graph.ts';
@@ -136,7 +136,7 @@ export class NeedsTours extends Error {}
 
 /** A state of the whole system. */
 export interface Global {
-  readonly locals: readonly Local[];
+  readonly locals: readonly NodeState[];
   /** Sorted by id. */
   readonly messages: readonly Message[];
   readonly state: State;
@@ -166,7 +166,7 @@ export interface Move {
 }
 
 interface Unexplained {
-  readonly to: Local;
+  readonly to: NodeState;
   readonly sent: readonly Message[];
   readonly allowed: readonly Run[];
   /** True for an action of the code that the specification does not define. */
@@ -222,7 +222,7 @@ export class LiveModel implements Running<number, Edge> {
     moves: new Map(),
   };
   /** A batch that has been sent, and whose results are not recorded yet. */
-  private ahead: Waiting<void> | undefined;
+  private ahead: Coroutine<void> | undefined;
   private readonly owedTested: Set<Edge> = new Set();
   /** The table of actions. It grows, because a system may name new actions at any time. */
   private readonly table: Record<string, (edge: Edge, from: number) => readonly SpecStep[]> =
@@ -363,7 +363,7 @@ export class LiveModel implements Running<number, Edge> {
     return found;
   }
 
-  *prepare(states: readonly number[]): Waiting<void> {
+  *prepare(states: readonly number[]): Coroutine<void> {
     const { graph, ahead } = this;
     yield* graph.start();
     this.ahead = undefined;
@@ -436,7 +436,7 @@ export class LiveModel implements Running<number, Edge> {
     return this.actions(s).some(isRefusal);
   }
 
-  private onlyLocal(s: number): Local {
+  private onlyLocal(s: number): NodeState {
     const [local] = this.at(s).locals;
     if (local === undefined) throw new Error('internal: a toured system is a single node');
     return local;
@@ -462,7 +462,7 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   private missing(states: readonly number[]): readonly Wanted[] {
-    const found = new Map<Local, Set<Message>>();
+    const found = new Map<NodeState, Set<Message>>();
     for (const { locals, messages } of states.map((s) => this.at(s))) {
       for (const local of locals)
         if (local.own === undefined && !found.has(local)) found.set(local, new Set());
@@ -674,7 +674,7 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   /** Keeps all explanations of a race; see `Global.open`. */
-  private leaveOpen(from: Global, edge: Edge, to: Local, runs: readonly Run[]): Move {
+  private leaveOpen(from: Global, edge: Edge, to: NodeState, runs: readonly Run[]): Move {
     for (const run of runs) this.noteLimits(edge, run, runs.length);
     // The code may be beyond the constraints, where the runner stops.
     const beyond = runs.find(({ state }) => !this.steps.isWithin(state));
@@ -749,7 +749,7 @@ export class LiveModel implements Running<number, Edge> {
   private nearest(
     runs: readonly Run[],
     from: State,
-    to: Local,
+    to: NodeState,
     sent: readonly Message[],
   ): Run | undefined {
     const distance = ({ state }: Run): number =>
@@ -780,7 +780,7 @@ export class LiveModel implements Running<number, Edge> {
   private arrive(
     from: Global,
     edge: Edge,
-    to: Local,
+    to: NodeState,
     sent: readonly Message[],
     { steps, state }: Run,
     open?: readonly Run[],

@@ -7,7 +7,7 @@ import { suggestion } from '../../compare/misfit.ts';
 import type { Fields, Observation } from '../contract/contract.ts';
 import { type Returns, resultVariable } from '../contract/returns.ts';
 import type { Values } from '../values/values.ts';
-import type { Local, Message } from './graph.ts';
+import type { Message, NodeState } from './graph.ts';
 import type { State } from './steps.ts';
 
 /** Describes a system as nodes that exchange messages. */
@@ -175,7 +175,7 @@ export class Variables {
    * True if `state` is what `from` becomes when one node is in the state `local` and has sent these
    * messages.
    */
-  describes(state: State, from: State, local: Local, sent: readonly Message[]): boolean {
+  describes(state: State, from: State, local: NodeState, sent: readonly Message[]): boolean {
     const part = this.partOf(state, local.node);
     if (!this.fit(local.seen.variables, part, local.values)) return false;
     if (!this.hasNetwork) return true;
@@ -203,7 +203,7 @@ export class Variables {
    * Like `describes`, but builds the state, for a report. It takes the variables that are not
    * compared from `like`.
    */
-  converted(like: State, from: State, local: Local, sent: readonly Message[]): State {
+  converted(like: State, from: State, local: NodeState, sent: readonly Message[]): State {
     const { values } = this;
     const state = [...like];
     const part = this.partOf(like, local.node);

@@ -11,7 +11,7 @@ import {
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { TlaError } from '../../../checker/index.ts';
 import { messageWithLine, nodeGlobal } from '../../../support/index-node.ts';
-import { awaited, type Waiting } from '../../compare/waiting.ts';
+import { awaited, type Coroutine } from '../../compare/coroutine.ts';
 import type { Clock } from '../time/clock.ts';
 import { releaseGlobals, withClock } from '../time/clock-globals.ts';
 import { engineTasks } from './engine-tasks.ts';
@@ -188,7 +188,7 @@ export class Tracker {
    * @param waits says whether to go on waiting, given whether real I/O is open
    * @returns false if `seconds` did not suffice
    */
-  *drain(work: Work, seconds: number, waits: (hasOpen: boolean) => boolean): Waiting<boolean> {
+  *drain(work: Work, seconds: number, waits: (hasOpen: boolean) => boolean): Coroutine<boolean> {
     const deadline = performance.now() + seconds * 1000;
     for (let turn = 0, polls = 0; ; turn++) {
       yield* nextTurn(turn);
@@ -217,7 +217,7 @@ export class Tracker {
    * Waits for the work that ends by itself, for up to `seconds`.
    * @throws the error of a promise that nothing handles
    */
-  *settle(work: Work, seconds: number): Waiting<void> {
+  *settle(work: Work, seconds: number): Coroutine<void> {
     if (this.stray !== undefined) throw this.stray;
     if (!work.hasTasks) return;
     const late: Resource[] = [];
@@ -260,7 +260,7 @@ export class Tracker {
 }
 
 /** @throws TlaError if a probe of the self-test has failed meanwhile */
-function* nextTurn(turn: number): Waiting<void> {
+function* nextTurn(turn: number): Coroutine<void> {
   yield* awaited(turn < BUSY_TURNS ? setImmediate() : setTimeout(1));
   requireTracking();
 }

@@ -5,7 +5,7 @@
 import { TlaError } from '../../../checker/index.ts';
 import { messageOf } from '../../../support/index.ts';
 import { typedAs } from '../../compare/cast.ts';
-import { awaited, type Waiting } from '../../compare/waiting.ts';
+import { awaited, type Coroutine } from '../../compare/coroutine.ts';
 import { Tracker, type Work } from './deferred.ts';
 
 /** What the runner waits for. */
@@ -49,7 +49,7 @@ export class Waiter {
   }
 
   /** Calls the code, and waits for its result and for the work that it has started. */
-  *perform<T>(work: Work, code: () => T | PromiseLike<T>, what: Caller): Waiting<T> {
+  *perform<T>(work: Work, code: () => T | PromiseLike<T>, what: Caller): Coroutine<T> {
     const { tracker, seconds } = this;
     const made = tracker.run(work, code);
     // Node calls no hook if a promise is resolved with another promise. That shows only in the next
@@ -65,7 +65,7 @@ export class Waiter {
     return result;
   }
 
-  resultOf<T>(work: Work, made: T | PromiseLike<T>, what: Caller): Waiting<T> {
+  resultOf<T>(work: Work, made: T | PromiseLike<T>, what: Caller): Coroutine<T> {
     return work.clock === undefined
       ? this.inTime(work, made, what)
       : this.untilIdle(work, made, what);
@@ -75,7 +75,7 @@ export class Waiter {
    * With a virtual clock, a call that only a later action can end stays pending. If it fails then,
    * that action fails.
    */
-  private *untilIdle<T>(work: Work, made: T | PromiseLike<T>, what: Caller): Waiting<T> {
+  private *untilIdle<T>(work: Work, made: T | PromiseLike<T>, what: Caller): Coroutine<T> {
     const call: { isOver?: true; value?: T; failure?: Work['failure'] } = isPromise(made)
       ? {}
       : { isOver: true, value: made };
@@ -127,7 +127,7 @@ export class Waiter {
     };
   }
 
-  private *inTime<T>(work: Work, promise: T | PromiseLike<T>, what: Caller): Waiting<T> {
+  private *inTime<T>(work: Work, promise: T | PromiseLike<T>, what: Caller): Coroutine<T> {
     let timer: NodeJS.Timeout | undefined;
     const limit = new Promise<never>((_, reject) => {
       timer = setTimeout(() => reject(this.late(work, what, IF_LATE[what])), this.seconds * 1000);

@@ -2,7 +2,7 @@
  * Repeats a tour that once failed. A change of the code shifts its awaits, so that the recorded
  * moves may miss a race that is still there. Each race therefore also gets its other schedules.
  */
-import type { Waiting } from '../../compare/waiting.ts';
+import type { Coroutine } from '../../compare/coroutine.ts';
 import { type Action, CHOICES } from '../contract/contract.ts';
 import { Unfinished } from '../model/graph.ts';
 import { callsIn, keyOf } from './atlas.ts';
@@ -16,7 +16,7 @@ type Legs = readonly (readonly Action[])[];
 const RANDOM_SCHEDULES = 32;
 
 /** @throws Halt, Unfinished */
-export function* repeatRaces(traveller: Traveller, legs: Legs): Waiting<void> {
+export function* repeatRaces(traveller: Traveller, legs: Legs): Coroutine<void> {
   yield* traveller.checked(function* (tour) {
     for (const leg of legs) {
       if (tour.end !== undefined) return;
@@ -33,7 +33,7 @@ export function* repeatRaces(traveller: Traveller, legs: Legs): Waiting<void> {
   for (const at of legs.keys()) yield* vary(traveller, legs, at);
 }
 
-function* vary(traveller: Traveller, legs: Legs, at: number): Waiting<void> {
+function* vary(traveller: Traveller, legs: Legs, at: number): Coroutine<void> {
   const calls = callsIn(legs[at] ?? []).filter(({ type }) => !traveller.tourer.ticks.has(type));
   const [first, second] = calls.map(({ [CHOICES]: _, ...call }) => {
     const action = { ...call, type: call.type };
@@ -42,7 +42,7 @@ function* vary(traveller: Traveller, legs: Legs, at: number): Waiting<void> {
   if (first === undefined || (second === undefined && at < legs.length - 1)) return;
 
   const race = new Race(second ? [first, second] : [first], traveller.options.random);
-  const travel = function* (tour: Tour): Waiting<void> {
+  const travel = function* (tour: Tour): Coroutine<void> {
     yield* traveller.repeat(tour, legs.slice(0, at));
     const isPossible = tour.end === undefined && tour.offers.some(({ key }) => key === first.key);
     if (isPossible) yield* traveller.attempt(tour, race);

@@ -1,6 +1,6 @@
 /** What the tours of a stage try, in which order, and what they may spend on it. */
 import { getOrCompute, groupBy } from '../../../support/index.ts';
-import type { Waiting } from '../../compare/waiting.ts';
+import type { Coroutine } from '../../compare/coroutine.ts';
 import { isCompletion } from '../scheduler/moves.ts';
 import type { Round, Spent } from './agenda.ts';
 import type { Offer, Place } from './atlas.ts';
@@ -34,7 +34,7 @@ const QUOTAS: readonly number[] = [2, 8, 32, 128];
 const OF_EACH_KIND = 2;
 
 /** Tries every call in every state, with all of its choices, and then random histories. */
-export function* tourSingleCalls(traveller: Traveller): Waiting<void> {
+export function* tourSingleCalls(traveller: Traveller): Coroutine<void> {
   const singles = new Map<Offer, Single>();
   const { conflicts, judge } = traveller;
   const round: Round<Single> = {
@@ -58,7 +58,7 @@ export function* tourSingleCalls(traveller: Traveller): Waiting<void> {
       judge.live.noteAllTried(place.pair.state);
 }
 
-function* wander(traveller: Traveller, legs: number, raceShare: number): Waiting<void> {
+function* wander(traveller: Traveller, legs: number, raceShare: number): Coroutine<void> {
   for (let tours = 0, left = legs; left > 0; tours++) {
     const length = Math.min(left, LENGTHS[tours % LENGTHS.length] ?? left);
     yield* traveller.wander(length, raceShare);
@@ -102,7 +102,7 @@ export class RaceRounds {
     this.options = options;
   }
 
-  *run(): Waiting<RaceCoverage> {
+  *run(): Coroutine<RaceCoverage> {
     const { traveller, options } = this;
     const isNew = (race: Race): boolean => race.attempts === 0;
     const isUninterrupted = (race: Race): boolean => !race.isInterrupted;
@@ -147,7 +147,7 @@ export class RaceRounds {
    * different arguments.
    * @returns the races that it has chosen
    */
-  private *coverKinds(until: Spent): Waiting<ReadonlySet<Race>> {
+  private *coverKinds(until: Spent): Coroutine<ReadonlySet<Race>> {
     const chosen = new Map<string | undefined, Set<Race>>();
     const alike = (race: Race): Set<Race> =>
       getOrCompute(chosen, this.kinds.get(race), () => new Set());
@@ -165,7 +165,7 @@ export class RaceRounds {
    * Earlier attempts in a place leave hidden state behind, such as a warm cache, with which a call
    * takes another path. So these races are tried again right after the place has been entered.
    */
-  private *coverOnArrival(chosen: ReadonlySet<Race>, until: Spent): Waiting<void> {
+  private *coverOnArrival(chosen: ReadonlySet<Race>, until: Spent): Coroutine<void> {
     const { random } = this.traveller.options;
     const twins = new Map<Race, Race>();
     const twinOf = (race: Race): Race =>

@@ -3,7 +3,7 @@
  * fails in fewer moves.
  */
 import { stopwatch, sumOf } from '../../../support/index.ts';
-import type { Waiting } from '../../compare/waiting.ts';
+import type { Coroutine } from '../../compare/coroutine.ts';
 import { type Action, isFailure } from '../contract/contract.ts';
 import { Stuck } from '../pending-work/waiter.ts';
 import { inOneTick } from '../scheduler/moves.ts';
@@ -33,7 +33,7 @@ export class Shrinker {
   }
 
   /** @returns undefined if the failure does not recur */
-  *run(): Waiting<readonly Leg[] | undefined> {
+  *run(): Coroutine<readonly Leg[] | undefined> {
     const again = yield* this.confirmed(this.original);
     if (again === undefined) return undefined;
     this.best = again;
@@ -47,7 +47,7 @@ export class Shrinker {
     return this.best === again ? again : ((yield* this.confirmed(this.best)) ?? again);
   }
 
-  private *confirmed(legs: readonly Leg[]): Waiting<readonly Leg[] | undefined> {
+  private *confirmed(legs: readonly Leg[]): Coroutine<readonly Leg[] | undefined> {
     for (let left = CONFIRMATIONS; left > 0; left--) {
       const found = yield* this.failureOf(legs.map(movesOf), true);
       if (found === undefined) continue;
@@ -58,7 +58,7 @@ export class Shrinker {
   }
 
   /** Most failures need only their last legs, and the shortest way to the state before them. */
-  private *takeShortcuts(): Waiting<void> {
+  private *takeShortcuts(): Coroutine<void> {
     const { judge, start } = this.traveller;
     for (let kept = 1; kept < this.best.length; kept += 1 + (kept >> 2)) {
       const isGoal = (place: Place): boolean => place === this.places.at(-kept);
@@ -71,13 +71,13 @@ export class Shrinker {
     }
   }
 
-  private *dropLegs(): Waiting<void> {
+  private *dropLegs(): Coroutine<void> {
     for (let size = this.best.length >> 1; size >= 1; size = size > 4 ? size >> 1 : size - 1)
       for (let at = 0; at + size < this.best.length; )
         if (!(yield* this.tries(this.plan.toSpliced(at, size)))) at += size > 2 ? size : 1;
   }
 
-  private *simplifyRaces(): Waiting<void> {
+  private *simplifyRaces(): Coroutine<void> {
     for (let at = 0; at < this.best.length; at++)
       for (const simpler of simplerLegs(this.plan[at] ?? []))
         if (yield* this.tries(this.plan.toSpliced(at, 1, ...simpler))) break;
@@ -87,7 +87,7 @@ export class Shrinker {
     return this.best.map(movesOf);
   }
 
-  private *tries(plan: Plan): Waiting<boolean> {
+  private *tries(plan: Plan): Coroutine<boolean> {
     // Each run of a call that is stuck costs the whole time limit.
     const last = this.best.at(-1)?.at(-1)?.seen;
     const isStuck = last !== undefined && isFailure(last) && last.cause instanceof Stuck;
@@ -105,7 +105,7 @@ export class Shrinker {
   private *failureOf(
     plan: Plan,
     isPatient: boolean,
-  ): Waiting<{ readonly legs: readonly Leg[]; readonly places: readonly Place[] } | undefined> {
+  ): Coroutine<{ readonly legs: readonly Leg[]; readonly places: readonly Place[] } | undefined> {
     const { traveller } = this;
     const places: Place[] = [];
     const { end, way } = yield* traveller.tour(function* (tour) {

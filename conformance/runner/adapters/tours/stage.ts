@@ -20,8 +20,8 @@
 import { type Program, Random } from '../../../checker/index.ts';
 import { counted } from '../../../support/index.ts';
 import type { Binding, BoundModel } from '../../compare/binding.ts';
+import type { Coroutine } from '../../compare/coroutine.ts';
 import type { LockstepResult } from '../../compare/result.ts';
-import type { Waiting } from '../../compare/waiting.ts';
 import { type LiveBinding, startedBinding } from '../binding/binding.ts';
 import { confirm, unconfirmed } from '../confirm/confirm.ts';
 import {
@@ -54,7 +54,7 @@ export interface TourOptions {
   /** A limit on states that the user has not chosen. */
   readonly ceiling: number | undefined;
   /** Searches a recorded graph. */
-  search(binding: Binding<number, Edge>): Waiting<LockstepResult>;
+  search(binding: Binding<number, Edge>): Coroutine<LockstepResult>;
   onProgress(progress: Counts & { readonly activity: string }): void;
 }
 
@@ -125,7 +125,7 @@ export class TourStage {
   }
 
   /** @throws TlaError, Unfinished */
-  *run(): Waiting<Toured> {
+  *run(): Coroutine<Toured> {
     const { recorded, tourer } = this;
     const first = yield* tourer.open(false);
     yield* tourer.release(isFailure(first));
@@ -153,7 +153,7 @@ export class TourStage {
   }
 
   /** Runs the tours, and shrinks the first one that fails. */
-  private *failure(judge: Judge, start: Place, isPatient: boolean): Waiting<Failed | undefined> {
+  private *failure(judge: Judge, start: Place, isPatient: boolean): Coroutine<Failed | undefined> {
     const { tourer, options } = this;
     const traveller: Traveller = new Traveller(judge, start, {
       tourer,
@@ -182,7 +182,7 @@ export class TourStage {
    * one that is right by itself.
    * @throws Unfinished
    */
-  private *requireIndependentSystems(): Waiting<void> {
+  private *requireIndependentSystems(): Coroutine<void> {
     const call = yield* this.tourer.firstNewFailure();
     if (call === undefined) return;
     throw new Unfinished(
@@ -198,7 +198,7 @@ export class TourStage {
   }
 
   /** @returns the way of the first tour that fails */
-  private *firstFailure(traveller: Traveller): Waiting<Way | undefined> {
+  private *firstFailure(traveller: Traveller): Coroutine<Way | undefined> {
     try {
       yield* this.travel(traveller);
     } catch (error) {
@@ -219,7 +219,7 @@ export class TourStage {
     return undefined;
   }
 
-  private *travel(traveller: Traveller): Waiting<void> {
+  private *travel(traveller: Traveller): Coroutine<void> {
     const { walks, maxStates, repeats } = this.options;
     const isOfRaces = this.binding.live.concurrency !== undefined;
     if (repeats !== undefined) yield* repeatRaces(traveller, repeats);
@@ -248,7 +248,7 @@ export class TourStage {
         : undefined;
   }
 
-  private *searchRecorded(): Waiting<Toured> {
+  private *searchRecorded(): Coroutine<Toured> {
     const { recorded, binding } = this;
     const result = yield* this.options.search(startedBinding(binding, recorded));
     const { divergence } = result;
@@ -263,7 +263,7 @@ export class TourStage {
   private *searchPath(
     first: Observation | Failure,
     legs: readonly Leg[],
-  ): Waiting<Pick<Toured, 'result' | 'live'>> {
+  ): Coroutine<Pick<Toured, 'result' | 'live'>> {
     const { program, binding, driver, recorded } = this;
     const live = new LiveModel(
       program,

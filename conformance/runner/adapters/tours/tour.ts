@@ -1,6 +1,6 @@
 /** One system on its way through the specification's states. Each leg is compared as it ends. */
 import { Random } from '../../../checker/index.ts';
-import type { Waiting } from '../../compare/waiting.ts';
+import type { Coroutine } from '../../compare/coroutine.ts';
 import {
   type Action,
   type Failure,
@@ -56,7 +56,7 @@ export class Tour implements View {
    * Takes one leg. It is empty if the schedule has no possible move.
    * @throws TlaError
    */
-  *take(schedule: Schedule): Waiting<Leg> {
+  *take(schedule: Schedule): Coroutine<Leg> {
     const { tourer, judge } = this.terrain;
     const from = this.place;
     const planned = schedule.moves(this)[Symbol.iterator]();

@@ -1,7 +1,7 @@
 /** Runs tours: to the places where jobs are left, or at random. */
 import type { Random } from '../../../checker/index.ts';
 import { getOrCompute, groupBy } from '../../../support/index.ts';
-import type { Waiting } from '../../compare/waiting.ts';
+import type { Coroutine } from '../../compare/coroutine.ts';
 import { type Action, isFailure } from '../contract/contract.ts';
 import { MAX_DEPTH, tooDeep } from '../model/merge.ts';
 import { isCompletion, PHASE } from '../scheduler/moves.ts';
@@ -107,9 +107,9 @@ export class Traveller implements Terrain {
    * @throws Unfinished if that system starts in another state than the first one
    */
   *tour(
-    travel: (tour: Tour) => Waiting<void>,
+    travel: (tour: Tour) => Coroutine<void>,
     isPatient: boolean = this.options.isPatient,
-  ): Waiting<Tour> {
+  ): Coroutine<Tour> {
     const { tourer, judge } = this;
     let hasFailed = true;
     try {
@@ -125,7 +125,7 @@ export class Traveller implements Terrain {
   }
 
   /** Takes these legs again, as far as that is possible. */
-  *repeat(tour: Tour, legs: readonly (readonly Action[])[]): Waiting<void> {
+  *repeat(tour: Tour, legs: readonly (readonly Action[])[]): Coroutine<void> {
     for (const leg of legs) if (tour.end === undefined) yield* tour.take(repeated(leg));
   }
 
@@ -134,7 +134,7 @@ export class Traveller implements Terrain {
    * @returns false if it has reached its limit first
    * @throws Halt
    */
-  *cover<J extends Job>(round: Round<J>): Waiting<boolean> {
+  *cover<J extends Job>(round: Round<J>): Coroutine<boolean> {
     const agenda = new Agenda(round);
     let isStalled = false;
     for (;;) {
@@ -161,7 +161,7 @@ export class Traveller implements Terrain {
    * @param raceShare the share of the legs that are races
    * @throws Halt
    */
-  *wander(length: number, raceShare: number): Waiting<void> {
+  *wander(length: number, raceShare: number): Coroutine<void> {
     yield* this.checked((tour) => this.randomLegs(tour, length, raceShare));
   }
 
@@ -170,13 +170,17 @@ export class Traveller implements Terrain {
   }
 
   /** Runs one tour. @throws Halt if it fails */
-  *checked(travel: (tour: Tour) => Waiting<void>): Waiting<void> {
+  *checked(travel: (tour: Tour) => Coroutine<void>): Coroutine<void> {
     const tour = yield* this.tour(travel);
     if (tour.end === 'wrong') throw new Halt(tour.way);
     if (this.judge.atlas.places.size > this.options.maxStates) throw new Halt();
   }
 
-  private *work<J extends Job>(tour: Tour, way: readonly Leg[], agenda: Agenda<J>): Waiting<void> {
+  private *work<J extends Job>(
+    tour: Tour,
+    way: readonly Leg[],
+    agenda: Agenda<J>,
+  ): Coroutine<void> {
     yield* this.repeat(tour, way.map(movesOf));
     // The places whose jobs are not on offer in this tour, and the links that have led elsewhere.
     const avoided = new Set<Place | Link>();
@@ -217,7 +221,7 @@ export class Traveller implements Terrain {
     yield* this.randomLegs(tour, LAST_CALLS, 0);
   }
 
-  *attempt(tour: Tour, job: Job): Waiting<void> {
+  *attempt(tour: Tour, job: Job): Coroutine<void> {
     const leg = yield* tour.take(job.schedule());
     const passesTime = (move: Action): boolean => move[PHASE] === 'fire' || tour.isTick(move);
     const hasTime = leg.some(
@@ -232,7 +236,7 @@ export class Traveller implements Terrain {
    * A race may spoil a cache, which only a read shows, and which the next write repairs. So those
    * of its calls that now change nothing are made again, or else one other such call.
    */
-  private *lookForDamage(tour: Tour, { offers }: Job): Waiting<void> {
+  private *lookForDamage(tour: Tour, { offers }: Job): Coroutine<void> {
     // Without `returns`, such a call mostly shows nothing.
     if (this.judge.live.description.returns === undefined) return;
     const isRead = ({ action }: Offer): boolean => !this.conflicts.hasEffect(tour.place, action);
@@ -249,7 +253,7 @@ export class Traveller implements Terrain {
    * Takes a call to another place, from which the tour can come back.
    * @returns false if there is none
    */
-  private *leave(tour: Tour, left: Set<Link>): Waiting<boolean> {
+  private *leave(tour: Tour, left: Set<Link>): Coroutine<boolean> {
     const { place } = tour;
     const link = this.options.random.pick(
       [...place.links.values()].filter((one) => !left.has(one)),
@@ -261,7 +265,7 @@ export class Traveller implements Terrain {
   }
 
   /** @returns the link that has led elsewhere, if any */
-  private *follow(tour: Tour, route: readonly Link[]): Waiting<Link | undefined> {
+  private *follow(tour: Tour, route: readonly Link[]): Coroutine<Link | undefined> {
     for (const link of route) {
       yield* tour.take(repeated(movesOf(link.leg)));
       if (tour.end !== undefined || tour.place !== link.to) return link;
@@ -269,7 +273,7 @@ export class Traveller implements Terrain {
     return undefined;
   }
 
-  private *randomLegs(tour: Tour, length: number, raceShare: number): Waiting<void> {
+  private *randomLegs(tour: Tour, length: number, raceShare: number): Coroutine<void> {
     const { random } = this.options;
     // Tours differ in how often they make calls that should do nothing.
     const refusals = random.pick([1, 3, 6]) ?? 1;

@@ -51,6 +51,7 @@ const COLOUR = new RegExp(`${ESCAPE}\\[[0-9;]*[mK]`, 'g');
  * @param yieldsTorn whether the caller judges damaged lines, because it knows of restarts
  * @throws TlaError `usage` for a line that may be an event but cannot be read
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one case for each kind of line
 export function* loggerLines(
   source: LogSource,
   mayBeEvent: (text: string) => boolean,

@@ -401,8 +401,46 @@ function decodeCall(
   };
 }
 
+function decodeExpire(key: string, x: unknown): StoreKeyOp | undefined {
+  const { due, when, old } = propertiesOf(x);
+  const found = due === null ? due : decodeDue(due);
+  const conditions = when === undefined ? [] : several(when, decodeCondition);
+  if (found === undefined || conditions === undefined || (old !== undefined && old !== true))
+    return undefined;
+  return {
+    type: 'expire',
+    key,
+    due: found,
+    ...(when !== undefined && { when: conditions }),
+    ...(old && { old }),
+  };
+}
+
+function decodeWrite(key: string, x: unknown): StoreKeyOp | undefined {
+  const { value, at } = propertiesOf(x);
+  if (typeof value !== 'string') return undefined;
+  if (at === undefined) return { type: 'write', key, value };
+  return typeof at === 'number' && Number.isSafeInteger(at) && at >= 0 && at <= MAX_VALUE
+    ? { type: 'write', key, value, at }
+    : undefined;
+}
+
+function decodeKeyScan(key: string, x: unknown): StoreKeyOp | undefined {
+  const { from, count, match, kind } = propertiesOf(x);
+  if (typeof from !== 'number' || typeof count !== 'number') return undefined;
+  if (!isTextOrNothing(match) || !isTextOrNothing(kind)) return undefined;
+  return {
+    type: 'scan',
+    key,
+    from,
+    count,
+    ...(match !== undefined && { match }),
+    ...(kind !== undefined && { kind }),
+  };
+}
+
 function decodeStoreKeyOp(x: unknown): StoreKeyOp | undefined {
-  const { type, key, due, when, as, old } = propertiesOf(x);
+  const { type, key, due, as } = propertiesOf(x);
   if (typeof key !== 'string') return undefined;
   switch (type) {
     case 'put': {
@@ -410,27 +448,10 @@ function decodeStoreKeyOp(x: unknown): StoreKeyOp | undefined {
       const found = due === 'kept' ? due : decodeDue(due);
       return set?.type === 'set' && found !== undefined ? { ...set, type, due: found } : undefined;
     }
-    case 'expire': {
-      const found = due === null ? due : decodeDue(due);
-      const conditions = when === undefined ? [] : several(when, decodeCondition);
-      if (found === undefined || conditions === undefined || (old !== undefined && old !== true))
-        return undefined;
-      return {
-        type,
-        key,
-        due: found,
-        ...(when !== undefined && { when: conditions }),
-        ...(old && { old }),
-      };
-    }
-    case 'write': {
-      const { value, at } = propertiesOf(x);
-      if (typeof value !== 'string') return undefined;
-      if (at === undefined) return { type, key, value };
-      return typeof at === 'number' && Number.isSafeInteger(at) && at >= 0 && at <= MAX_VALUE
-        ? { type, key, value, at }
-        : undefined;
-    }
+    case 'expire':
+      return decodeExpire(key, x);
+    case 'write':
+      return decodeWrite(key, x);
     case 'due':
       return as === 'at' || as === 'left' ? { type, key, as } : undefined;
     case 'mark':
@@ -438,19 +459,8 @@ function decodeStoreKeyOp(x: unknown): StoreKeyOp | undefined {
     case 'clear':
     case 'time':
       return { type, key };
-    case 'scan': {
-      const { from, count, match, kind } = propertiesOf(x);
-      if (typeof from !== 'number' || typeof count !== 'number') return undefined;
-      if (!isTextOrNothing(match) || !isTextOrNothing(kind)) return undefined;
-      return {
-        type,
-        key,
-        from,
-        count,
-        ...(match !== undefined && { match }),
-        ...(kind !== undefined && { kind }),
-      };
-    }
+    case 'scan':
+      return decodeKeyScan(key, x);
     case 'ask':
     case 'call':
       return decodeCall(type, key, propertiesOf(x));

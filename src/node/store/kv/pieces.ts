@@ -83,6 +83,7 @@ class Saver {
  * Takes the pages instead of the store, because the store would keep all saved pages in memory
  * until the end.
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one loop over the entries, with shared state
 function* piecesOf(
   pages: Iterable<Page<Boxed>>,
   revisions: number,

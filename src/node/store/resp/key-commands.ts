@@ -140,6 +140,7 @@ interface Options {
 }
 
 /** @param known the options that the command accepts in addition to times */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one case for each option
 function optionsOf(
   command: string,
   words: readonly string[],

@@ -132,6 +132,7 @@ interface Options {
   readonly limit: number;
 }
 
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one case for each option
 function optionsOf(words: readonly string[], own: Ranging): Options {
   let { by, isBackwards } = own;
   let hasScores = false;

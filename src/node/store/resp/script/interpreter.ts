@@ -94,6 +94,7 @@ export class Interpreter {
     this.lua = new Lua(
       PROGRAM,
       chunks.map((url): Chunk => ['@redis', readFileSync(url, 'latin1')]),
+      // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one case for each request from Lua
       ([what, first = '', ...words]) => {
         if (what === 'call') {
           if (hasBudget) this.spend(EFFORT.call);

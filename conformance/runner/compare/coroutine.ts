@@ -5,10 +5,10 @@
 import { usageError } from '../../checker/index.ts';
 
 /** A computation that may have to wait. The promises that it yields never reject. */
-export type Waiting<T> = Generator<Promise<void>, T, void>;
+export type Coroutine<T> = Generator<Promise<void>, T, void>;
 
-/** Like `await`, inside a `Waiting` generator. */
-export function* awaited<T>(promise: PromiseLike<T>): Waiting<T> {
+/** Like `await`, inside a coroutine. */
+export function* awaited<T>(promise: PromiseLike<T>): Coroutine<T> {
   let outcome = (): T => {
     throw new Error('internal: a computation was resumed too early');
   };
@@ -26,9 +26,9 @@ export function* awaited<T>(promise: PromiseLike<T>): Waiting<T> {
 }
 
 /** Runs a computation until it first waits, and returns the rest of it. */
-export function begun<T>(work: Waiting<T>): Waiting<T> {
+export function begun<T>(work: Coroutine<T>): Coroutine<T> {
   const step = work.next();
-  return (function* rest(): Waiting<T> {
+  return (function* rest(): Coroutine<T> {
     if (step.done === true) return step.value;
     yield step.value;
     return yield* work;
@@ -36,7 +36,7 @@ export function begun<T>(work: Waiting<T>): Waiting<T> {
 }
 
 /** Runs a computation to its end. */
-export async function finished<T>(work: Waiting<T>): Promise<T> {
+export async function finished<T>(work: Coroutine<T>): Promise<T> {
   for (;;) {
     const step = work.next();
     if (step.done === true) return step.value;
@@ -45,7 +45,7 @@ export async function finished<T>(work: Waiting<T>): Promise<T> {
 }
 
 /** Runs a computation that must not wait. @throws TlaError `usage` if it does */
-export function atOnce<T>(work: Waiting<T>): T {
+export function atOnce<T>(work: Coroutine<T>): T {
   const step = work.next();
   if (step.done === true) return step.value;
   throw usageError(
