@@ -1,9 +1,9 @@
 /**
- * Times the model checker against TLC, as whole processes. docs/benchmarks.md lists the options and
- * the method, and `--write` writes its tables. With `--adapters`, it measures `conform` with a
- * child process instead. With `--conform-beside`, it times `conform` against another clone. With
- * `--fast-check`, it times Lockstep against fast-check's model tests. With `--kit-beside`, it times
- * the Raft kit against another clone.
+ * Times the model checker against TLC, as whole processes. docs/reference/benchmarks.md lists the
+ * options and the method, and `--write` writes its tables. With `--adapters`, it measures `conform`
+ * with a child process instead. With `--conform-beside`, it times `conform` against another clone.
+ * With `--fast-check`, it times Lockstep against fast-check's model tests. With `--kit`, it times
+ * the Raft kit, and with `--kit-beside` that of another clone too.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,7 @@ import { measure, readMeasured } from './bench/runs.ts';
 import { figuresText, replaceFigures } from './bench/tables.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const PAGE = join(root, 'docs/benchmarks.md');
+const PAGE = join(root, 'docs/reference/benchmarks.md');
 
 /**
  * Selects models by name or group, or all if no name is given.
@@ -76,6 +76,7 @@ async function main(scratch: string): Promise<void> {
       adapters: { type: 'boolean', default: false },
       'fast-check': { type: 'boolean', default: false },
       'conform-beside': { type: 'string' },
+      kit: { type: 'boolean' },
       'kit-beside': { type: 'string' },
       every: { type: 'string', default: '1' },
       'no-runs': { type: 'boolean', default: false },
@@ -96,15 +97,15 @@ async function main(scratch: string): Promise<void> {
     const text = await fastCheckFigures(root, scratch, rounds, machine(` (${commitText()})`));
     return publish(text, values.write, 'bench -- --fast-check');
   }
-  if (values['kit-beside'] !== undefined) {
+  if (values.kit || values['kit-beside'] !== undefined) {
     const text = await kitFigures(
       root,
-      resolve(values['kit-beside']),
+      values['kit-beside'] && resolve(values['kit-beside']),
       scratch,
       rounds,
       machine(` (${commitText()})`),
     );
-    return publish(text, values.write, 'bench -- --kit-beside CLONE');
+    return publish(text, values.write, 'bench -- --kit');
   }
   if (values['conform-beside'] !== undefined) {
     if (values.write)

@@ -1,6 +1,6 @@
 /**
  * `npm run bench cluster` compares a local three-node cluster with etcd, using the same clients.
- * docs/benchmarks.md describes the method, and `--write` updates its table.
+ * docs/reference/benchmarks.md describes the method, and `--write` updates its table.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,7 @@ import {
 } from './cluster-bench/systems.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const PAGE = join(root, 'docs/benchmarks.md');
+const PAGE = join(root, 'docs/reference/benchmarks.md');
 const OPERATIONS: readonly Operation[] = ['put', 'get'];
 
 /** Every cluster runs this load first, so that JIT compilation is not measured. */

@@ -1,6 +1,6 @@
 /**
  * `npm run bench library` compares `replicate` with SET on the store, with the same keys and load.
- * `--write` updates the table in docs/benchmarks.md. It needs Linux.
+ * `--write` updates the table in docs/reference/benchmarks.md. It needs Linux.
  */
 import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
@@ -19,7 +19,7 @@ import { SERVERS, Servers } from './cluster-bench/nodes.ts';
 import { askMember, freePorts, stopped } from './cluster-bench/systems.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const PAGE = join(root, 'docs/benchmarks.md');
+const PAGE = join(root, 'docs/reference/benchmarks.md');
 const NAMES = ['a', 'b', 'c'];
 /** Multiples of three, so that every node has the same number. */
 const CLIENTS = [3, 51];

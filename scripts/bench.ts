@@ -1,6 +1,6 @@
 /**
  * `npm run bench NAME -- [options]` builds the package, and runs scripts/bench-NAME.ts. Without a
- * name, it times the checker. docs/benchmarks.md describes the methods.
+ * name, it times the checker. docs/reference/benchmarks.md describes the methods.
  */
 import { runScript } from './run-script.ts';
 

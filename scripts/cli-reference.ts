@@ -1,7 +1,7 @@
 /**
- * Writes docs/cli.md from the definitions that the command itself parses its arguments with:
- * `npm run generate cli-reference`. With `--check` it writes nothing, and fails if the page is out
- * of date. A test makes the same check.
+ * Writes docs/reference/cli.md from the definitions that the command itself parses its arguments
+ * with: `npm run generate cli-reference`. With `--check` it writes nothing, and fails if the page
+ * is out of date. A test makes the same check.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -15,7 +15,7 @@ import { EXIT, type Host } from '../conformance/cli/shared/host.ts';
 // The page explains once how to start the command, so its examples use the short form.
 process.env.LOCKSTEP_COMMAND = 'lockstep';
 
-const PAGE = fileURLToPath(new URL('../docs/cli.md', import.meta.url));
+const PAGE = fileURLToPath(new URL('../docs/reference/cli.md', import.meta.url));
 
 const HEAD = `# The \`lockstep\` command
 
@@ -28,7 +28,7 @@ project that depends on the package, use \`npx lockstep COMMAND ...\`. Every com
 An option that cannot take effect is refused or gets a warning. If an option is given twice and is
 not repeatable, its last value is used, with a warning.
 
-Six commands take [the same names for a model](model-names.md).
+Six commands take [the same names for a model](models.md#naming-a-model).
 
 A command replaces a file only if you named it, or if it is earlier output of the same kind. If
 another file is in the way, or the place cannot be written, the command exits with 1.
@@ -203,7 +203,7 @@ async function main(check: boolean): Promise<number> {
   const same = readFileSync(PAGE, 'utf8') === page;
   if (!same && !check) writeFileSync(PAGE, page);
   console.log(
-    `docs/cli.md: ${same ? 'up to date' : check ? 'out of date: run npm run generate cli-reference' : 'rewritten'}`,
+    `docs/reference/cli.md: ${same ? 'up to date' : check ? 'out of date: run npm run generate cli-reference' : 'rewritten'}`,
   );
   return same || !check ? 0 : 1;
 }

@@ -115,5 +115,6 @@ if (unknown.length > 0) {
     ([protocol]) => named.length === 0 || named.includes(protocol),
   );
   const failed = chosen.filter(([protocol, { spec, config }]) => !generate(protocol, spec, config));
-  if (failed.length > 0 || (named.length === 0 && !Object.entries(EXAMPLES).every(generateExample))) process.exitCode = 1;
+  if (failed.length > 0 || (named.length === 0 && !Object.entries(EXAMPLES).every(generateExample)))
+    process.exitCode = 1;
 }

@@ -75,6 +75,7 @@ async function runLine(place: string, line: string): Promise<Ran> {
   return { code, seconds: (user + system) / 1e6, said };
 }
 
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one loop over the commands, with shared counts
 async function main(chosen: readonly string[]): Promise<number> {
   const place = workshop();
   const ran = new Map<string, Ran>();

@@ -1,10 +1,11 @@
 /**
- * Writes spec/FOLDER/MODELS.md and the README's table of default models.
+ * Writes spec/FOLDER/MODELS.md, spec/basic/actions.md and the README's table of default models.
  * test/spec/features.slow.test.ts checks that they are up to date.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { actionsPage } from './models/actions-page.ts';
 import type { Coverage } from './models/features/coverage.ts';
 import { allCoverage } from './models/features/index.ts';
 import { folders, root } from './models/manifest.ts';
@@ -21,6 +22,7 @@ export function modelPages(coverage: readonly Coverage[]): ReadonlyMap<string, s
     throw new Error('README.md lacks the markers of the generated table');
   return new Map([
     [path, readme.replace(README_TABLE, `\n${defaultModelsTable()}\n`)],
+    [join(root, 'basic/actions.md'), actionsPage()],
     ...folders.map(
       (folder) => [join(root, folder, 'MODELS.md'), modelsPage(folder, coverage)] as const,
     ),

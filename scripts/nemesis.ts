@@ -1,4 +1,6 @@
-/** `npm run nemesis` injects faults into real servers under load. See docs/nemesis.md. */
+/**
+ * `npm run nemesis` injects faults into real servers under load. See docs/reference/simulation.md.
+ */
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-const PAGE = 'docs/from-code.md';
+const PAGE = 'docs/tutorial.md';
 
 /** A skill must have the name of its folder, which is the installed package. */
 const HEAD = `---
@@ -21,7 +21,7 @@ Links are relative to the package, which is usually in \`node_modules/lockstep-c
 
 export function skill(): string {
   const page = readFileSync(new URL(`../${PAGE}`, import.meta.url), 'utf8');
-  return HEAD + page.replace(/^<!-- .* -->\n/gm, '').replace(/\]\((?=[\w-]+\.md)/g, '](docs/');
+  return HEAD + page.replace(/^<!-- .* -->\n/gm, '').replace(/\]\((?=[\w/-]+\.md)/g, '](docs/');
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url))

@@ -1,4 +1,4 @@
-# A distributed check with TLC (see docs/tlc-and-apalache.md). This manifest has not been run on a cluster.
+# A distributed check with TLC (see docs/reference/tlc-and-apalache.md). This manifest has not been run on a cluster.
 # Set the image and the name of the specification. The ConfigMap tlc-model must hold the modules and the configuration.
 # The network policy helps only if your cluster enforces it.
 #

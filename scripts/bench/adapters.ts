@@ -1,6 +1,6 @@
 /**
- * Measures how fast `lockstep conform` drives an adapter in a child process. docs/benchmarks.md
- * describes the method.
+ * Measures how fast `lockstep conform` drives an adapter in a child process.
+ * docs/reference/benchmarks.md describes the method.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Times Lockstep and fast-check's model tests on bugs in published libraries. docs/benchmarks.md
- * describes the method.
+ * Times Lockstep and fast-check's model tests on bugs in published libraries.
+ * docs/reference/benchmarks.md describes the method.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Measures the steps per second of the Raft kit, beside another build. docs/benchmarks.md describes
- * the method.
+ * Measures the steps per second of the Raft kit, possibly beside another build.
+ * docs/reference/benchmarks.md describes the method.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
@@ -48,38 +48,33 @@ const whole = (n: number): string => Math.round(n).toLocaleString('en-US');
 /** Runs the benchmark in an empty folder, and returns its conditions and table as Markdown. */
 export async function kitFigures(
   root: string,
-  clone: string,
+  clone: string | undefined,
   scratch: string,
   rounds: number,
   conditions: readonly string[],
 ): Promise<string> {
-  const commit = execFileSync('git', ['rev-parse', '--short', 'HEAD'], {
-    cwd: clone,
-    encoding: 'utf8',
-  }).trim();
+  const builds = clone === undefined ? [root] : [clone, root];
   const rows: string[] = [];
   for (const [language, options] of Object.entries(LANGUAGES)) {
-    const theirs = starter(clone, join(scratch, `theirs-${language}`), options);
-    const ours = starter(root, join(scratch, `ours-${language}`), options);
+    const projects = builds.map((build, n) => starter(build, join(scratch, language + n), options));
     for (let round = 1; round <= rounds; round += 1)
-      for (const project of [theirs, ours]) await conform(project);
-    for (const project of [theirs, ours]) {
-      const speed = `${(rateOf(project) / rateOf(theirs)).toFixed(1)}x`;
+      for (const project of projects) await conform(project);
+    for (const [n, project] of projects.entries()) {
+      const name = builds[n] === root ? language : `${language}, in the clone`;
       const figures = [
         whole(project.steps),
         median(project.seconds).toFixed(1),
         whole(rateOf(project)),
-        speed,
       ];
-      rows.push(`| ${language} | ${project === ours ? 'this' : commit} | ${figures.join(' | ')} |`);
+      rows.push(`| ${name} | ${figures.join(' | ')} |`);
     }
   }
-  const method = `Times are medians of ${rounds} interleaved ${rounds === 1 ? 'round' : 'rounds'}.`;
+  const method = `Times are medians of ${rounds} ${rounds === 1 ? 'round' : 'rounds'}.`;
   return [
     ...[...conditions, method].map((line) => `- ${line}`),
     '',
-    '| language | build | steps | seconds | steps per second | speed |',
-    '|---|---|---:|---:|---:|---:|',
+    '| language | steps | seconds | steps per second |',
+    '|---|---:|---:|---:|',
     ...rows,
   ].join('\n');
 }

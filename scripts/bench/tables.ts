@@ -1,4 +1,4 @@
-/** The tables of docs/benchmarks.md, made from the runs. */
+/** The tables of docs/reference/benchmarks.md, made from the runs. */
 import { enginesOf, OURS, PEER, THEIRS, TWO_WORKERS } from './engines.ts';
 import type { Group, Task } from './models.ts';
 import { type Figures, figuresOf, type Measured, median, type Run } from './runs.ts';

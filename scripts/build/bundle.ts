@@ -145,7 +145,7 @@ const EXPORTED_VALUE =
 
 /**
  * Gives each value without a category the category "Low-level", which editors show with its
- * comment. The sources therefore mark only the main API (docs/api.md).
+ * comment. The sources therefore mark only the main API (docs/reference/api.md).
  */
 function labelLowLevel(declarations: string): string {
   return declarations.replace(EXPORTED_VALUE, (whole, comment: string = '', start: string) =>

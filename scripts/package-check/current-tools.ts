@@ -10,7 +10,7 @@ import { assertEqual, type User } from './user.ts';
 
 const TOOLS: readonly string[] = ['vitest', 'fast-check', 'typescript', '@types/node'];
 
-/** The folder that the commands of docs/api.md create. */
+/** The folder that the commands of docs/reference/api.md create. */
 const PROJECT = 'api-tour';
 
 /** Lockstep's bundled fast-check must accept an arbitrary of the user's version. */
@@ -26,16 +26,20 @@ function inProject({ run }: User, command: string): string {
 /** Makes the project with the commands of the installed page, and runs its property tests there. */
 function followApiPage(user: User): void {
   const { commands, files } = pageCommands(
-    readFileSync(join(user.folder, 'node_modules/lockstep-consensus/docs/api.md'), 'utf8'),
+    readFileSync(
+      join(user.folder, 'node_modules/lockstep-consensus/docs/reference/api.md'),
+      'utf8',
+    ),
   );
   for (const { line } of commands) if (line.includes(PROJECT)) user.run('sh', '-c', line);
 
   const examples = Object.entries(files).filter(([, text]) => text.includes("'fast-check'"));
-  if (examples.length === 0) throw new Error('docs/api.md has no example that uses fast-check');
+  if (examples.length === 0)
+    throw new Error('docs/reference/api.md has no example that uses fast-check');
   for (const [name, text] of examples) {
     writeFileSync(join(user.folder, PROJECT, name), text);
     const printed = inProject(user, `node --import tsx ${name}`);
-    assertEqual(`docs/api.md: ${name}`, printed.trimEnd(), statedOutput(text).join('\n'));
+    assertEqual(`docs/reference/api.md: ${name}`, printed.trimEnd(), statedOutput(text).join('\n'));
   }
 }
 

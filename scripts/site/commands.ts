@@ -8,6 +8,10 @@
  *
  * A command must exit with 0, or with the code in its comment (`# exit 12: ...`). A block below
  * `<!-- file: NAME -->` is saved as a file for the page's commands.
+ *
+ * Everything below `EXAMPLE` happens in the project of the tutorial. A test runs those commands,
+ * and compares their output. `<!-- with the bug -->` above a block plants the tutorial's bug for
+ * it.
  */
 
 export interface Command {
@@ -28,6 +32,9 @@ export interface Page {
   /** Markers that match no command, and unrunnable commands without a marker. */
   readonly wrong: readonly string[];
 }
+
+export const EXAMPLE = '<!-- example: pool -->';
+const EXAMPLE_TEST = 'test/docs/guides.slow.test.ts';
 
 const BLOCK = /((?:^<!-- .*? -->\n+)*)^```(\w*)\n([\s\S]*?)^```/gm;
 const MARK = /^<!-- not run((?: ?,? ?"[^"]+")*): (.*?) -->$/gm;
@@ -61,6 +68,8 @@ export interface Block {
   readonly text: string;
   /** The name in the marker above the block. */
   readonly file: string | undefined;
+  /** All comments above the block. */
+  readonly markers?: string;
 }
 
 const fileIn = (markers: string): string | undefined =>
@@ -77,6 +86,7 @@ export function blocksOf(document: string): readonly Block[] {
     language,
     text,
     file: fileIn(above),
+    markers: above,
   }));
 }
 
@@ -103,10 +113,13 @@ export function pageCommands(document: string): Page {
       why,
     }));
     const first = document.slice(0, index + whole.indexOf('```')).split('\n').length + 1;
-    const [, test] = /^<!-- run by (.*?) -->$/m.exec(above) ?? [];
-    const found = commandsOf(block, first, marks).map((one) =>
-      test === undefined ? one : { ...one, why: `${test} runs them`, test },
-    );
+    const isInExample = document.slice(0, index + above.length).includes(`\n${EXAMPLE}\n`);
+    const [, named] = /^<!-- run by (.*?) -->$/m.exec(above) ?? [];
+    const found = commandsOf(block, first, marks).map((one) => {
+      const isRunnable = one.why === undefined && RUNNABLE.test(one.line);
+      const test = named ?? (isInExample && isRunnable ? EXAMPLE_TEST : undefined);
+      return test === undefined ? one : { ...one, why: `${test} runs them`, test };
+    });
     for (const text of marks.flatMap(({ texts }) => texts))
       if (!found.some(({ line }) => line.includes(text)))
         wrong.push(`${first}: no command has "${text}"`);

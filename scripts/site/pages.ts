@@ -133,7 +133,7 @@ export function deadLinksOf(file: string): readonly string[] {
   return deadLinks(readFileSync(file, 'utf8'), dirname(file));
 }
 
-/** The table of contents, in reading order. A test checks that it lists every page once. */
+/** The table of contents, in reading order. */
 
 export interface Entry {
   readonly text: string;
@@ -147,80 +147,48 @@ export interface Section {
   readonly collapsed?: boolean;
 }
 
-/** Documents by their path in the repository, with a shorter title where the heading is long. */
+const reference = (...names: readonly string[]): readonly (readonly [string])[] =>
+  names.map((name) => [`docs/reference/${name}.md`]);
+
+/**
+ * Documents by their path in the repository, with a shorter title where the heading is long. The
+ * other pages are reached through links, such as the decisions from CONTRIBUTING.md.
+ */
 const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?: string])[]>> = {
-  Start: [
-    ['README.md', 'Overview'],
-    ['docs/getting-started.md'],
-    ['docs/results.md', 'Reading a result'],
-    ['docs/model-names.md'],
-    ['docs/glossary.md'],
-    ['docs/cli.md', 'Command reference'],
-    ['docs/api.md', 'The API'],
-  ],
-  'Learn the protocols': [
+  Start: [['README.md', 'Overview'], ['docs/tutorial.md'], ['docs/results.md']],
+  'The protocols': [
     ['docs/stories.md'],
-    ['spec/README.md'],
-    ['spec/basic/README.md'],
-    ['spec/consensus/README.md', 'What the protocols share'],
-    ['docs/explorer.md'],
-    ['docs/features.md', 'Features'],
+    ['spec/basic/README.md', 'Raft'],
+    ['docs/raft-and-pull-raft.md', 'Pull-based Raft'],
     ['spec/paxos/README.md', 'Paxos'],
-    ['spec/multi-paxos/README.md', 'MultiPaxos'],
-    ['spec/raft/README.md', 'Raft'],
-    ['spec/pull-raft/README.md', 'Pull-based Raft'],
-    ['spec/client/README.md', 'Client sessions'],
-    ['spec/storage/README.md', 'Storage'],
-    ['docs/raft-and-pull-raft.md', 'Raft and pull-based Raft'],
-    ['spec/bridge/README.md', 'Raft is Paxos'],
-    ['spec/progress/README.md'],
-    ['spec/recovery/README.md', 'Recovery'],
-    ['spec/store/README.md'],
-    ['spec/safeguards/README.md', 'Identity and divergence'],
-    ['spec/raft-kit/README.md', 'Any Raft, observed'],
-    ['docs/proofs.md'],
-    ['docs/authors.md'],
+    ['spec/README.md', 'All specifications'],
+    ['docs/questions.md'],
+    ['docs/proofs.md', 'What is proved'],
   ],
-  'Check my code': [
-    ['docs/from-code.md', 'Tutorial'],
-    ['docs/bindings.md'],
-    ['docs/typescript.md'],
-    ['docs/test-runners.md'],
-    ['docs/four-checks.md'],
-    ['docs/raft-kit.md'],
-    ['docs/raft-kit-languages.md'],
-    ['docs/raft-lab.md'],
-    ['docs/pure-bindings.md'],
-    ['docs/wide-models.md'],
-    ['docs/races.md'],
-    ['docs/other-languages.md', 'Go, Rust and Python'],
-    ['docs/replay.md'],
-    ['docs/validate.md'],
-    ['docs/raft-logs.md'],
-    ['docs/other-logs.md', 'Logs of other implementations'],
-    ['docs/model-checker.md'],
-    ['docs/tlc-and-apalache.md'],
-    ['docs/expected-verdicts.md'],
-    ['docs/vacuity.md'],
-    ['docs/mutation.md'],
-    ['docs/mutating-code.md'],
+  'Check your code': [
     ['docs/ci.md'],
+    ['docs/replay.md'],
     ['docs/review.md'],
-    ['docs/related-tools.md'],
+    ['docs/typescript.md'],
+    ['docs/races.md'],
+    ['docs/validate.md'],
+    ['docs/mutation.md'],
+    ['docs/other-languages.md', 'Other languages'],
+    ['docs/raft-kit.md', 'Your own Raft'],
+    ['docs/raft-lab.md', "MIT's Raft lab"],
   ],
-  'Embed a protocol': [
-    ['docs/library.md'],
-    ['docs/running.md'],
-    ['docs/operating.md'],
+  'Embed a protocol': [['docs/library.md'], ['docs/running.md'], ['docs/operating.md']],
+  Reference: [
+    ...reference('install', 'cli', 'api', 'bindings', 'pure-bindings', 'test-runners'),
+    ...reference('models', 'model-checker', 'tlc-and-apalache', 'ci', 'replay', 'review'),
+    ...reference('logs', 'trace-logs', 'mutation', 'adapters', 'raft-kit', 'explorer'),
+    ...reference('simulation', 'glossary', 'benchmarks'),
     ['docs/upgrading.md'],
-    ['docs/trace-log.md', 'Trace logs'],
-    ['docs/simulation.md', 'Simulation'],
-    ['docs/nemesis.md'],
   ],
+  'The project': [['CHANGELOG.md'], ['CONTRIBUTING.md'], ['SECURITY.md']],
 };
 
-/** Folders whose pages are all listed, under their own headings. */
-const LISTED = { 'Questions and answers': 'docs/notes', Decisions: 'docs/adr' };
+const OPEN: readonly string[] = ['Start', 'The protocols', 'Check your code'];
 
 /** The heading of a document, without its markup. */
 function heading(root: string, path: string): string {
@@ -237,52 +205,22 @@ function entry(root: string, path: string, title?: string): Entry {
   };
 }
 
-/** The other pages in a protocol's folder: its models and its features. */
-function featurePages(root: string, readme: string): readonly string[] {
-  if (!readme.startsWith('spec/')) return [];
-  const folder = posix.dirname(readme);
-  const names = readdirSync(join(root, folder)).filter(
-    (name) => name.endsWith('.md') && name !== 'README.md',
-  );
-  return names.sort().map((name) => `${folder}/${name}`);
-}
-
 /** The sidebar. */
 export function contents(root: string): readonly Section[] {
-  const named = Object.entries(SECTIONS).map(([text, items]) => ({
+  return Object.entries(SECTIONS).map(([text, items]) => ({
     text,
-    // All three paths then fit on the screen. The current page's section opens by itself.
-    collapsed: text !== 'Start',
-    items: items.flatMap(([path, title]) => [
-      entry(root, path, title),
-      ...featurePages(root, path).map((page) => entry(root, page)),
-    ]),
+    collapsed: !OPEN.includes(text),
+    items: items.map(([path, title]) => entry(root, path, title)),
   }));
-  const listed = Object.entries(LISTED).map(([text, folder]) => {
-    const pages = readdirSync(join(root, folder)).filter(
-      (name) => name.endsWith('.md') && name !== 'README.md',
-    );
-    const items = [
-      entry(root, `${folder}/README.md`),
-      ...pages.sort().map((name) => entry(root, `${folder}/${name}`)),
-    ];
-    return { text, collapsed: true, items };
-  });
-  return [
-    ...named,
-    ...listed,
-    {
-      text: 'The project',
-      collapsed: true,
-      items: [
-        'docs/benchmarks.md',
-        'docs/architecture.md',
-        'docs/checker-internals.md',
-        'docs/development.md',
-        'CHANGELOG.md',
-        'CONTRIBUTING.md',
-        'SECURITY.md',
-      ].map((path) => entry(root, path)),
-    },
-  ];
+}
+
+/** The documents that a reader can reach from the sidebar, through any number of links. */
+export function reachableDocuments(root: string): ReadonlySet<string> {
+  const reached = new Set(Object.values(SECTIONS).flatMap((items) => items.map(([path]) => path)));
+  for (const path of reached)
+    for (const [link] of prose(readFileSync(join(root, path), 'utf8')).matchAll(TARGET)) {
+      const target = posix.join(posix.dirname(path), link.replace(/#.*/, ''));
+      if (pageOf(target) !== undefined) reached.add(target);
+    }
+  return reached;
 }

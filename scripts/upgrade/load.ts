@@ -90,6 +90,7 @@ export class Load {
     }
   }
 
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one loop over the commands, with shared state
   private async pass(redis: Redis): Promise<void> {
     const pass: Pass = { prefix: `${this.passes.length}:`, acknowledged: [] };
     this.passes.push(pass);

@@ -1,7 +1,7 @@
 ------------------------------- MODULE TraceCCF -------------------------------
 (***************************************************************************)
 (* Translates the logs of CCF's raft_driver into steps of Raft. CCFSteps   *)
-(* lists the steps of each event. docs/other-logs.md explains how to write *)
+(* lists the steps of each event. docs/reference/trace-logs.md explains how to write *)
 (* such a module, and which errors this module misses.                     *)
 (***************************************************************************)
 EXTENDS TraceRaft

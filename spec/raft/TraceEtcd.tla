@@ -1,7 +1,7 @@
 ------------------------------ MODULE TraceEtcd ------------------------------
 (***************************************************************************)
 (* Translates the logs of etcd-io/raft into steps of RaftApplyTime.        *)
-(* EtcdSteps lists the steps of each event.  docs/other-logs.md explains   *)
+(* EtcdSteps lists the steps of each event.  docs/reference/trace-logs.md explains   *)
 (* how to write such a module, and what this one does not notice.          *)
 (***************************************************************************)
 EXTENDS TraceRaft, RaftApplyTime

@@ -3,7 +3,7 @@
 (* Translates the trace log of a server into steps of Raft, for `lockstep  *)
 (* validate`. Each line names an action, which TraceStep takes. The line   *)
 (* also lists the changed variables, which must match TraceSeen.           *)
-(* docs/trace-log.md describes the format.                                 *)
+(* docs/reference/trace-logs.md describes the format.                                 *)
 (***************************************************************************)
 EXTENDS RaftRejoin, TLC
 

@@ -1,6 +1,7 @@
 /**
- * Runs the examples of docs/api.md and of the exports' comments in a reader's project. To add an
- * export to the main API, give it `@category Main API`, an `@example` and a place in the table.
+ * Runs the examples of docs/reference/api.md and of the exports' comments in a reader's project. To
+ * add an export to the main API, give it `@category Main API`, an `@example` and a place in the
+ * table.
  */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -14,7 +15,7 @@ import { realApalache } from '../conformance/engines/real.ts';
 import { ENTRY_POINTS, type Export, exportedValues } from './exports.ts';
 import { Project } from './project.ts';
 
-const text = readFileSync(new URL('../../docs/api.md', import.meta.url), 'utf8');
+const text = readFileSync(new URL('../../docs/reference/api.md', import.meta.url), 'utf8');
 const page = pageCommands(text);
 const values = exportedValues();
 const main = values.filter(({ categories }) => categories.includes('Main API'));

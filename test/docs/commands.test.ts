@@ -81,8 +81,8 @@ describe('SKILL.md', () => {
   });
 });
 
-describe('docs/cli.md', () => {
-  it('docs/cli.md matches the output of npm run generate cli-reference', async () => {
-    expect(read('docs/cli.md')).toBe(await reference());
+describe('docs/reference/cli.md', () => {
+  it('docs/reference/cli.md matches the output of npm run generate cli-reference', async () => {
+    expect(read('docs/reference/cli.md')).toBe(await reference());
   });
 });

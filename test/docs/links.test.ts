@@ -33,7 +33,7 @@ describe('links in the documents', () => {
         'README.md',
         'CHANGELOG.md',
         'docs/adr/README.md',
-        'docs/cli.md',
+        'docs/reference/cli.md',
         'spec/raft/README.md',
       ]),
     );
@@ -44,9 +44,9 @@ describe('links in the documents', () => {
 describe('the link checker', () => {
   it('the link check reports links to missing files and headings', () => {
     const links =
-      '[a](no.md) [b](README.md#no) [c](README.md#questions-and-answers) [d](https://example.org/x) [e](#here)';
-    expect(deadLinks(links, `${root}/docs/notes`)).toEqual(['no.md', 'README.md#no', '#here']);
-    expect(deadLinks(`${links}\n## Here`, `${root}/docs/notes`)).toEqual(['no.md', 'README.md#no']);
+      '[a](no.md) [b](questions.md#no) [c](questions.md#why-majorities) [d](https://example.org/x) [e](#here)';
+    expect(deadLinks(links, `${root}/docs`)).toEqual(['no.md', 'questions.md#no', '#here']);
+    expect(deadLinks(`${links}\n## Here`, `${root}/docs`)).toEqual(['no.md', 'questions.md#no']);
   });
 
   it('the check of an installed package reports dead links and pictures in any folder, and missing pages that messages name', (ctx) => {

@@ -1,18 +1,29 @@
 /** Tests the pages and links of the documentation site without rendering it. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { contents, markdownFiles, pageOf, siteLink } from '../../scripts/site/pages.ts';
+import {
+  contents,
+  markdownFiles,
+  pageOf,
+  reachableDocuments,
+  siteLink,
+} from '../../scripts/site/pages.ts';
 import { sourcePage } from '../../scripts/site/source.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
 describe('the contents', () => {
-  it('the table of contents of the docs site lists every page exactly once', () => {
-    const pages = markdownFiles(root).flatMap((path) => pageOf(path) ?? []);
+  it('the sidebar lists every page of the reference once', () => {
     const links = contents(root).flatMap(({ items }) => items.map(({ link }) => link));
-    expect([...links].sort()).toEqual(
-      pages.map((page) => `/${page.replace(/(?:^|(?<=\/))index\.md$|\.md$/, '')}`).sort(),
+    const pages = markdownFiles(root).filter((path) => path.startsWith('docs/reference/'));
+    expect(links.filter((link) => link.startsWith('/reference/')).sort()).toEqual(
+      pages.map((path) => path.slice('docs'.length, -'.md'.length)).sort(),
     );
+  });
+
+  it('every page of the site can be reached from the sidebar', () => {
+    const pages = markdownFiles(root).filter((path) => pageOf(path) !== undefined);
+    expect([...reachableDocuments(root)].sort()).toEqual(pages);
   });
 });
 
@@ -20,16 +31,16 @@ describe('siteLink', () => {
   it.each([
     ['README.md', 'docs/adr/README.md', '/adr/index.md'],
     [
-      'docs/notes/flp.md',
-      '../../spec/paxos/README.md#duelling-proposers',
+      'docs/questions.md',
+      '../spec/paxos/README.md#duelling-proposers',
       '/spec/paxos/index.md#duelling-proposers',
     ],
     ['spec/raft/README.md', '../../README.md', '/index.md'],
     ['spec/raft/README.md', '../README.md', '/spec/index.md'],
     ['spec/raft/README.md', 'Raft.tla#L12', '/source/spec/raft/Raft.tla.html#L12'],
     ['README.md', 'src/raft', '/source/src/raft/index.html'],
-    ['docs/cli.md', '#exit-codes', '#exit-codes'],
-    ['docs/cli.md', 'https://example.org/a.md', 'https://example.org/a.md'],
+    ['docs/reference/cli.md', '#exit-codes', '#exit-codes'],
+    ['docs/reference/cli.md', 'https://example.org/a.md', 'https://example.org/a.md'],
   ])(
     'the docs site turns links to repository files into links to its own pages, and keeps other links (in %s, %s gives %s)',
     (document, href, expected) => {

@@ -1,6 +1,6 @@
 /**
- * Follows docs/test-runners.md with the built package. Each runner must give each binding the same
- * verdict.
+ * Follows docs/reference/test-runners.md with the built package. Each runner must give each binding
+ * the same verdict.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Folder, spec } from '../conformance/cli/support.ts';
 
 const own = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
-const page = readFileSync(own('docs/test-runners.md'), 'utf8');
+const page = readFileSync(own('docs/reference/test-runners.md'), 'utf8');
 const quoted = (pattern: RegExp): string =>
   pattern.exec(page)?.[0] ?? expect.fail(`The page lacks ${pattern}`);
 

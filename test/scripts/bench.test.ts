@@ -320,8 +320,11 @@ describe('the tables', () => {
     expect(() => replaceFigures('# Title\n', 'new')).toThrow('no place for figures');
   });
 
-  it('docs/benchmarks.md contains the markers for generated figures', () => {
-    const page = readFileSync(new URL('../../docs/benchmarks.md', import.meta.url), 'utf8');
+  it('docs/reference/benchmarks.md contains the markers for generated figures', () => {
+    const page = readFileSync(
+      new URL('../../docs/reference/benchmarks.md', import.meta.url),
+      'utf8',
+    );
     expect(replaceFigures(page, 'new')).toContain('new');
   });
 });

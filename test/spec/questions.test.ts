@@ -1,17 +1,16 @@
 /**
- * Checks that the commands in docs/notes name existing models, and that their documented exit codes
- * match the expected verdicts. `lockstep check spec/` confirms the verdicts of the small models.
+ * Checks that the commands in docs/questions.md name existing models, and that their documented
+ * exit codes match the expected verdicts. `lockstep check spec/` confirms the verdicts of the small
+ * models.
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { folders, type ModelEntry, modelsOf } from '../../scripts/models/manifest.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const notes = join(root, 'docs/notes');
-const pages = readdirSync(notes).filter((name) => name.endsWith('.md'));
-const text = (name: string): string => readFileSync(join(notes, name), 'utf8');
+const [, ...sections] = readFileSync(join(root, 'docs/questions.md'), 'utf8').split(/^## /m);
 
 const EXIT: Readonly<Record<ModelEntry['result'], number>> = {
   ok: 0,
@@ -52,29 +51,27 @@ function entryOf({ argv }: Command): ModelEntry | string {
     : `${config} is a model of ${entry.module}`;
 }
 
-const all = pages.flatMap((name) =>
-  commands(text(name)).map((command) => [command.argv.join(' '), command] as const),
-);
+const all = sections.flatMap(commands).map((command) => [command.argv.join(' '), command] as const);
 const checks = all.filter(([, { argv }]) => argv[0] === 'check');
 
-describe.each(pages.filter((name) => name !== 'README.md'))('docs/notes/%s', (name) => {
-  it('each page in docs/notes is linked from its index, and has an example command and a Sources section', () => {
-    expect(text('README.md')).toContain(`](${name})`);
-    expect(commands(text(name)).length).toBeGreaterThan(0);
-    expect(text(name)).toMatch(/^## Sources\n\n- /m);
-  });
+it('each answer in docs/questions.md has an example command and its sources', () => {
+  expect(sections.length).toBeGreaterThan(0);
+  for (const section of sections) {
+    expect(commands(section).length, section).toBeGreaterThan(0);
+    expect(section).toMatch(/^Sources:\n\n- /m);
+  }
 });
 
-describe('the commands of docs/notes', () => {
+describe('the commands of docs/questions.md', () => {
   it.each(checks)(
-    'the exit code that a page in docs/notes gives for the command `%s` matches the manifest',
+    'the exit code that the page gives for the command `%s` matches the manifest',
     (_, command) => {
       const entry = entryOf(command);
       expect(typeof entry === 'string' ? entry : EXIT[entry.result]).toBe(command.exit);
     },
   );
 
-  it('the commands on the pages in docs/notes are check, conform or mutate, and name only existing protocols', () => {
+  it('the commands are check, conform or mutate, and name only existing protocols', () => {
     for (const [, { argv }] of all) {
       const [kind = '', protocol = ''] = argv;
       expect(['check', 'conform', 'mutate']).toContain(kind);
@@ -89,7 +86,7 @@ describe('the helpers of this file', () => {
   const page =
     'npx lockstep check spec/a/A.tla --config spec/a/A.cfg  # exit 12: no\nnpx lockstep conform a # yes';
 
-  it('the parser for pages in docs/notes extracts each lockstep command with the exit code that the page gives for it', () => {
+  it('the parser extracts each lockstep command with the exit code that the page gives for it', () => {
     expect(commands(page)).toEqual([
       { argv: ['check', 'spec/a/A.tla', '--config', 'spec/a/A.cfg'], exit: 12 },
       { argv: ['conform', 'a'], exit: undefined },

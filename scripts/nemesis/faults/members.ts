@@ -62,6 +62,7 @@ const wish = (change: string, more: object): Wish => ({
  * leader may refuse changes for a while.
  * @param next returns the next request, or undefined when done @throws Problem
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one loop that polls, with shared state
 async function settle(
   cluster: Cluster,
   what: string,

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { AnyBinding } from '../../../conformance/runner/compare/binding.ts';
 import { expectLockstep } from '../../../conformance/workflows/vitest/index.ts';
-import { blocksOf, pageCommands } from '../../../scripts/site/commands.ts';
+import { blocksOf } from '../../../scripts/site/commands.ts';
 import { compiled } from './compile.ts';
 import { Folder } from './support.ts';
 
@@ -23,12 +23,11 @@ function pageOf(name: string) {
   return { text, block };
 }
 
-const tutorial = pageOf('from-code.md');
-const runners = pageOf('test-runners.md');
-const live = pageOf('bindings.md');
+const runners = pageOf('reference/test-runners.md');
+const live = pageOf('reference/bindings.md');
 const races = pageOf('races.md');
-const pure = pageOf('pure-bindings.md');
-const wide = pageOf('wide-models.md');
+const pure = pageOf('reference/pure-bindings.md');
+const wide = { ...pure, text: pure.text.slice(pure.text.indexOf('## Wide models')) };
 
 type Edit = readonly [file: string, from: string | RegExp, to: string];
 
@@ -115,28 +114,6 @@ ${races.block('// a binding of a mutex, whose acquire() resolves to a function t
     files: expect.arrayContaining(['bank.ts', 'call.ts', 'mutex.ts']),
     complaints: [],
   });
-});
-
-test("the tutorial's pool passes, and its planted bug gives the report that the tutorial shows", async () => {
-  const { files } = pageCommands(tutorial.text);
-  const [, section = ''] = tutorial.text.split('### See it catch a bug');
-  const [, condition = ''] = /Delete `(.*?)`/.exec(section) ?? [];
-  const correct = project(live);
-  const buggy = project(live);
-  correct.write(files);
-  buggy.write({ ...files, 'pool.ts': tutorial.block('// pool.ts').replace(` ${condition}`, '') });
-  const [, codegen = ''] = /^npx lockstep (codegen .*)$/m.exec(tutorial.text) ?? [];
-  for (const folder of [correct, buggy])
-    expect(await folder.run(codegen.split(' '))).toMatchObject({ code: 0 });
-
-  await expect(compare(correct, 'guards', 'pool.binding.ts')).resolves.toMatchObject({
-    states: 10,
-    proved: true,
-  });
-
-  const { code, out } = await buggy.run(['conform', 'pool.binding.ts']);
-  expect(code).toBe(20);
-  expectShown(out, section);
 });
 
 test("the manual's lock with growing tickets is proved with its key, and only tested with variants", async () => {

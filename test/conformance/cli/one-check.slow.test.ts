@@ -102,7 +102,7 @@ describe.each([
   ['pure code on walks', pure(WALKED), undefined],
   ['pure code with a wide model', pure(SEARCHED, WIDE), undefined],
   ['pure code that only refines', pure(SEARCHED, "relation: 'refines',"), 'one-way'],
-  ['pure code with two actions for one step', twice(pure(SEARCHED)), 'compared as a set'],
+  ['pure code with two actions for one step', twice(pure(SEARCHED)), 'were compared together'],
   ['pure code of a specification with chance', pure(SEARCHED), 'random', WITH_CHANCE],
   ['a live system', live(SEARCHED), 'alarm, which `read` leaves out'],
   ['a live system with endless states, on walks', live(WALKED, 'door.visits++;'), 'alarm'],

@@ -2,7 +2,6 @@
  * Replay in a user's project, as a command and in tests. The project is the one that
  * `lockstep init --example replay` writes.
  */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { AnyBinding } from '../../../conformance/index.ts';
@@ -80,15 +79,6 @@ async function behaviourWith(servers: string, config: string): Promise<string> {
   ]);
   return 'made';
 }
-
-test.each(['test/replay.test.ts', 'test/counterexample.test.ts'])(
-  "docs/replay.md quotes the project template's file %s exactly",
-  (path) => {
-    expect(readFileSync(new URL('../../../docs/replay.md', import.meta.url), 'utf8')).toContain(
-      `\`\`\`ts\n${folder.read(path)}\`\`\``,
-    );
-  },
-);
 
 describe('replayTests', () => {
   test('the Vitest helper `replayTests` defines one test for each trace file in a folder', async () => {

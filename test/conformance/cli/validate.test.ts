@@ -1,10 +1,15 @@
-/** `lockstep validate`, on the specification and the logs that docs/trace-log.md shows. */
+/**
+ * `lockstep validate`, on the specification and the logs that docs/reference/trace-logs.md shows.
+ */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Folder } from './support.ts';
 
-const blocks = (language: string, page = 'trace-log'): readonly string[] => {
-  const text = readFileSync(new URL(`../../../docs/${page}.md`, import.meta.url), 'utf8');
+const blocks = (language: string): readonly string[] => {
+  const text = readFileSync(
+    new URL('../../../docs/reference/trace-logs.md', import.meta.url),
+    'utf8',
+  );
   return [...text.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'gms'))].map(
     (match) => match[1] ?? '',
   );
@@ -25,10 +30,10 @@ beforeAll(() => {
     'TraceRing.tla': trace,
     'TraceRing.cfg': blocks('cfg')[0] ?? '',
   });
-  const [talk = ''] = blocks('json', 'other-logs');
+  const [, , talk = ''] = blocks('json');
   folder.write({
-    'TraceTalk.tla': blocks('tla', 'other-logs')[0] ?? '',
-    'TraceTalk.cfg': blocks('cfg', 'other-logs')[0] ?? '',
+    'TraceTalk.tla': blocks('tla')[2] ?? '',
+    'TraceTalk.cfg': blocks('cfg')[1] ?? '',
   });
   folder.write({
     'talk/good.ndjson': talk,
@@ -70,7 +75,7 @@ const validate = (...args: readonly string[]): ReturnType<Folder['run']> =>
   folder.run(['validate', ...args, '--spec', 'TraceRing.tla', '--workers', '1']);
 
 describe('lockstep validate', () => {
-  it('validate accepts the example logs of docs/trace-log.md', async () => {
+  it('validate accepts the example logs of docs/reference/trace-logs.md', async () => {
     const { code, out } = await validate('good');
     expect({ code, out }).toMatchObject({ code: 0 });
     expect(out).toMatch(/TraceRing\.tla\nCompared +6 actions of a, b\n.*\nEXPLAINED/s);

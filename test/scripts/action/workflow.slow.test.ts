@@ -123,6 +123,7 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
   }
 
   /** Opens a pull request, and returns the result of the action in each job. */
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: a scenario reads best in one piece
   async function pullRequest(
     ctx: TestContext,
     { change, jobs, isFork, isShallow, base = 'main', isDownloaded }: Pull,

@@ -75,7 +75,7 @@ it('another version of a tool repeats every check', () => {
 });
 
 it('a change to the manual repeats every test, but no model or simulation', () => {
-  expect(repeated(edited('docs/cli.md'))).toEqual(['package', 'documents', ...TESTS]);
+  expect(repeated(edited('docs/reference/cli.md'))).toEqual(['package', 'documents', ...TESTS]);
 });
 
 it("a change to a test repeats only that test and the manual's tests", () => {

@@ -124,8 +124,8 @@ it("a change to a protocol selects its models, and a change to its specification
 });
 
 it("a change to a page selects the page's commands and the manual's tests, and nothing else", () => {
-  const gate = after('docs/getting-started.md');
-  expect(commandOf(gate, 'documents').slice(-2)).toEqual(['--', 'docs/getting-started.md']);
+  const gate = after('docs/library.md');
+  expect(commandOf(gate, 'documents').slice(-2)).toEqual(['--', 'docs/library.md']);
   expect(new Set(addedTests(gate).map((path) => path.split('/')[1]))).toEqual(new Set(['docs']));
   expect(modelsOf(gate)).toEqual(modelsOf(unchanged));
 });

@@ -3,7 +3,7 @@
  * too.
  */
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import * as conformance from '../../../conformance/index.ts';
 import * as core from '../../../src/core/index.ts';
 
@@ -48,21 +48,10 @@ it.each([SPECS, CODE])(
   },
 );
 
-describe.each([
-  [SPECS[0], CODE[0], raft],
-  [SPECS[1], CODE[1], pull.filter((name) => !raft.includes(name))],
-])('the table of %s', (spec, code, actions) => {
-  // test/spec/readme-links.test.ts checks each quotation.
-  const cited = (path: string) =>
-    [...read('spec/basic/README.md').matchAll(/`(\w+)` \[`[^`]+`\]\((?:\S*\/)?([\w.-]+)#L\d+\)/g)]
-      .filter(([, , file]) => path.endsWith(`/${file}`))
-      .map(([, name]) => name);
-
-  it('quotes each of its own actions in the specification and in the code', () => {
-    expect(actions.length).toBeGreaterThan(5);
-    expect(cited(spec)).toEqual(expect.arrayContaining(actions));
-    expect(cited(code)).toEqual(expect.arrayContaining(actions));
-  });
+it('the tables of rules link to every action', () => {
+  const linked = read('spec/basic/README.md').match(/(?<=\[`)\w+(?=`\]\(actions\.md#)/g);
+  expect(raft.length).toBeGreaterThan(5);
+  expect(linked).toEqual(expect.arrayContaining([...raft, ...pull]));
 });
 
 it.each(['cluster', 'raft', 'pull-raft'])(

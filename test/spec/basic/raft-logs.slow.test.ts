@@ -1,6 +1,6 @@
 /**
- * Continues the example of docs/raft-logs.md with each variation of RelaxedRaft, and with mistakes
- * that resemble them.
+ * Continues the example of docs/reference/logs.md with each variation of RelaxedRaft, and with
+ * mistakes that resemble them.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import { Folder, type Ran } from '../../conformance/cli/support.ts';
 
 type Step = readonly [action: string, server: number, fields?: object];
 
-const page = readFileSync(join(root, '../docs/raft-logs.md'), 'utf8');
+const page = readFileSync(join(root, '../docs/reference/logs.md'), 'utf8');
 const SPEC = join(root, 'basic/RelaxedRaft.tla');
 const OPTIONS = [
   '--config',

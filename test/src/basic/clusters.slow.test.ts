@@ -22,6 +22,7 @@ type Cluster = { size: number; seed: number };
  * Takes random steps, and throws if a guarantee fails. Returns the number of terms that have a
  * committed entry.
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: a scenario reads best in one piece
 function run<S extends pull.State, M extends { from: string; to: string }, I extends Tagged>(
   code: Code<S, M, I>,
   inputs: Inputs<M, I>,

@@ -110,6 +110,7 @@ export interface Case {
 }
 
 /** Each group of cases varies the fields that the handlers of its messages read. */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: a scenario reads best in one piece
 export function* cases({ batches, reports }: Replication): Generator<Case> {
   for (const log of LOGS) {
     const indexes = range(0, log.length);

@@ -30,7 +30,7 @@ it.each([
 
 it('every "unsupported construct" error that the fuzz tests tolerate is documented in the manual', () => {
   const manual = readFileSync(
-    new URL('../../../../docs/model-checker.md', import.meta.url),
+    new URL('../../../../docs/reference/model-checker.md', import.meta.url),
     'utf8',
   );
   const [section = ''] = /## What is refused[^#]*/.exec(manual) ?? [];

@@ -16,7 +16,7 @@ it('definitions, modules, instances and overrides do not change the answer of a 
 
 it('the manual lists every difference that the generated projects tolerate', () => {
   const manual = readFileSync(
-    new URL('../../../../docs/model-checker.md', import.meta.url),
+    new URL('../../../../docs/reference/model-checker.md', import.meta.url),
     'utf8',
   ).replace(/\s+/g, ' ');
   const section = (title: string): string =>

@@ -112,6 +112,7 @@ describe.each([
   const check = (modules: Modules, some: string[]) =>
     checkModel(loadSetup(setupOf(modules, config(some))), { maxStates: MAX_STATES });
 
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: a scenario reads best in one piece
   it('a specification mutant is killed exactly if model checking a copy of the source with that edit fails', () => {
     const reports = judged([setupOf(QUEUE, config(properties))], {
       maxStates: MAX_STATES,

@@ -104,7 +104,7 @@ test.each([
     const next: Next = (s, a) =>
       a.type === 'Reset' && s.x === 50 ? Object.assign(promise(), s) : pure(s, a);
     expect(() => verdictOf(next)).toThrow(
-      /next returned a promise for Reset.*liveBinding.*docs\/bindings\.md/,
+      /next returned a promise for Reset.*liveBinding.*docs\/reference\/bindings\.md/,
     );
   },
 );

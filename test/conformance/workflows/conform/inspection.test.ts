@@ -91,7 +91,7 @@ test('the verdict is "tested", not "proved", if the code reaches the right next 
     { root },
   );
   expect(claim).toMatch(
-    /^TESTED .* Add\(1\) has the result that Add gives for another n.* Add were compared as a set/,
+    /^TESTED .* Add\(1\) has the result that Add gives for another n.* Add, all results were compared together/,
   );
 });
 

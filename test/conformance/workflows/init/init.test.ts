@@ -60,7 +60,9 @@ async function compare(project: string, options: ExpectOptions): ReturnType<type
 }
 
 test('every example project that init offers is covered by a test', () => {
-  expect(Object.keys(EXAMPLES).sort()).toEqual([...examples, 'pool', 'replay', 'replicated-list'].sort());
+  expect(Object.keys(EXAMPLES).sort()).toEqual(
+    [...examples, 'pool', 'replay', 'replicated-list'].sort(),
+  );
 });
 
 describe.each(examples)('%s', (example) => {

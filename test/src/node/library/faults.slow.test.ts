@@ -30,6 +30,7 @@ const numRuns = Number(process.env.RUNS ?? 8);
 it.each(PROTOCOLS)(
   'under random faults, a %s cluster answers every call and applies each acknowledged command exactly once',
   async (protocol) => {
+    // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: a scenario reads best in one piece
     const property = fc.asyncProperty(fc.nat(), steps, async (seed, plan) => {
       const cluster = createTestCluster({
         protocol,

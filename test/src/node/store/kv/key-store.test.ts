@@ -72,6 +72,7 @@ class Model {
     this.pass(0);
   }
 
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: a scenario reads best in one piece
   execute(o: StoreKeyOp): unknown {
     const before = this.map.get(o.key);
     const was = before?.due ?? NEVER;

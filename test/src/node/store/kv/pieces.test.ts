@@ -74,6 +74,7 @@ describe('pages in a snapshot', () => {
     (_, others) => {
       const check = (seed: number): void => {
         const below = seeded(seed);
+        // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: a scenario reads best in one piece
         const changed = (before: Store, count: number, pick: typeof below): Store => {
           let store = before;
           for (let n = 0; n < count; n++) {

@@ -97,6 +97,7 @@ const idsIn = (said: unknown): unknown =>
 describe('streams', () => {
   it('random stream commands such as XADD and XCLAIM give the same replies as a simple array-based implementation', () => {
     fc.assert(
+      // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: a scenario reads best in one piece
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const told = new Told();
         const model = new Model();

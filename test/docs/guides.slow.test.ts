@@ -1,0 +1,82 @@
+/**
+ * Follows the README and the guides in the project that `init --example pool` writes. Each quoted
+ * file must be part of that project's file, and each quoted output part of the real one.
+ */
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import { argumentsOf, blocksOf, EXAMPLE, pageCommands } from '../../scripts/site/commands.ts';
+import { markdownFiles } from '../../scripts/site/pages.ts';
+import { compiled } from '../conformance/cli/compile.ts';
+import { Folder } from '../conformance/cli/support.ts';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+const pages = markdownFiles(root).filter((path) => read(path).includes(`\n${EXAMPLE}\n`));
+const BUG = '|| this.borrowers.has(worker)';
+
+async function committedPool(): Promise<Folder> {
+  const folder = new Folder();
+  expect(await folder.run(['init', '--example', 'pool'])).toMatchObject({ code: 0 });
+  const identity = ['-c', 'user.name=test', '-c', 'user.email=test@example.org'];
+  for (const words of [['init'], ['add', '.'], ['commit', '-m', 'pool']])
+    execFileSync('git', [...identity, ...words], { cwd: folder.path, stdio: 'ignore' });
+  return folder;
+}
+
+function expectExcerpt(output: string, excerpt: string): void {
+  let from = 0;
+  for (const part of excerpt.split(/^ *\.\.\.\n/m).map((one) => one.trim())) {
+    expect(output.slice(from)).toContain(part);
+    from = output.indexOf(part, from);
+  }
+}
+
+it('the README, the tutorial and the guides to the main uses share the example', () => {
+  const guides = ['tutorial', 'ci', 'replay', 'review', 'typescript'];
+  expect(pages).toEqual(
+    expect.arrayContaining(['README.md', ...guides.map((x) => `docs/${x}.md`)]),
+  );
+});
+
+it.for(pages)('%s quotes real files and real outputs', async (path, ctx) => {
+  const folder = await committedPool();
+  ctx.onTestFinished(() => folder.remove());
+  const [, page = ''] = read(path).split(`\n${EXAMPLE}\n`);
+  const correct = folder.read('src/pool.ts');
+  let output: string | undefined;
+  let commands = 0;
+
+  for (const { language, text, file, markers = '' } of blocksOf(page)) {
+    if (file !== undefined && existsSync(join(folder.path, file)))
+      expect(folder.read(file)).toContain(text);
+    else if (file !== undefined) folder.write({ [file]: text });
+    if (language === 'text') expectExcerpt(output ?? 'no command has run', text);
+    if (language !== 'sh') continue;
+
+    const hasBug = markers.includes('<!-- with the bug -->');
+    if (hasBug) expect(page.replaceAll('\n', ' ')).toContain(`elete \`${BUG}\` from`);
+    folder.write({ 'src/pool.ts': hasBug ? correct.replace(` ${BUG}`, '') : correct });
+    output = '';
+    for (const { line, exit, why } of pageCommands(`${markers}\`\`\`sh\n${text}\`\`\``).commands) {
+      if (why !== undefined) continue;
+      const { code, out, err } = await folder.run(argumentsOf(line).split(/ +/));
+      expect(code, `${line}\n${out}${err}`).toBe(exit);
+      output += err + out;
+      commands += 1;
+    }
+  }
+  expect(commands).toBeGreaterThan(0);
+});
+
+it("the example compiles, and a renamed action is a compile error in the binding's handler", async (ctx) => {
+  const folder = await committedPool();
+  ctx.onTestFinished(() => folder.remove());
+  expect(compiled(folder.path).complaints).toEqual([]);
+
+  folder.write({ 'spec/Pool.tla': folder.read('spec/Pool.tla').replaceAll('GiveBack', 'Return') });
+  await folder.run(['codegen', 'spec/Pool.tla', '--live', '--out', 'types.ts']);
+  expect(compiled(folder.path).complaints.join()).toMatch(/binding\.ts.*GiveBack/);
+});
