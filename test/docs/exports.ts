@@ -49,7 +49,8 @@ export function exportedValues(): readonly Export[] {
         entry,
         name: exported.name,
         description: ts.displayPartsToString(symbol.getDocumentationComment(checker)),
-        categories: tags('category'),
+        // An overloaded function repeats its tags.
+        categories: [...new Set(tags('category'))],
         examples: tags('example'),
       };
     });

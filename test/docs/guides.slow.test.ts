@@ -2,7 +2,7 @@
  * Follows the README and the guides in the project that `init --example pool` writes. Each quoted
  * file must be part of that project's file, and each quoted output part of the real one.
  */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -24,6 +24,14 @@ async function committedPool(): Promise<Folder> {
   for (const words of [['init'], ['add', '.'], ['commit', '-m', 'pool']])
     execFileSync('git', [...identity, ...words], { cwd: folder.path, stdio: 'ignore' });
   return folder;
+}
+
+/** Each command needs its own process, because Node would keep the first version of the pool. */
+function lockstep(folder: Folder, words: readonly string[]) {
+  return spawnSync(process.execPath, [join(root, 'bin/lockstep.mjs'), ...words], {
+    cwd: folder.path,
+    encoding: 'utf8',
+  });
 }
 
 function expectExcerpt(output: string, excerpt: string): void {
@@ -57,14 +65,14 @@ it.for(pages)('%s quotes real files and real outputs', async (path, ctx) => {
     if (language !== 'sh') continue;
 
     const hasBug = markers.includes('<!-- with the bug -->');
-    if (hasBug) expect(page.replaceAll('\n', ' ')).toContain(`elete \`${BUG}\` from`);
+    if (hasBug) expect(read(path).replaceAll('\n', ' ')).toContain(`elete \`${BUG}\` from`);
     folder.write({ 'src/pool.ts': hasBug ? correct.replace(` ${BUG}`, '') : correct });
     output = '';
     for (const { line, exit, why } of pageCommands(`${markers}\`\`\`sh\n${text}\`\`\``).commands) {
       if (why !== undefined) continue;
-      const { code, out, err } = await folder.run(argumentsOf(line).split(/ +/));
-      expect(code, `${line}\n${out}${err}`).toBe(exit);
-      output += err + out;
+      const { status, stdout, stderr } = lockstep(folder, argumentsOf(line).split(/ +/));
+      expect(status, `${line}\n${stdout}${stderr}`).toBe(exit);
+      output += stderr + stdout;
       commands += 1;
     }
   }

@@ -34,7 +34,7 @@ it.for(['basic-raft/small', 'basic-pull-raft/small', 'raft/replication', 'multi-
 );
 
 it('Play takes random steps in a specification that it does not know', async (ctx) => {
-  const page = await explorer.open(ctx, '');
+  const page = await explorer.open(ctx);
   await button(page, 'Play').click();
   await position(page).toMatch(/^[1-9]\d* of 20$/);
 });

@@ -28,6 +28,7 @@ const CONCURRENCY = 2;
  * `read` must return every variable that `omit` does not list.
  * @param types the generated `SPEC`
  * @throws BindingError if a field is missing or misspelled
+ * @category Main API
  */
 export function liveBinding<
   T extends SpecTypes,

@@ -57,6 +57,7 @@ const NEED_SPEC: readonly string[] = [
  * must return everything that `omit` does not list.
  * @param types the generated `SPEC`
  * @throws BindingError if a field is missing or misspelled
+ * @category Main API
  */
 export function traceBinding<
   T extends SpecTypes,
