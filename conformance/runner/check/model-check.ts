@@ -163,6 +163,7 @@ class ModelCheck {
           walks: over === 'system' ? walks : undefined,
         }),
       stopped: (why) => stoppedResult(why, this.last),
+      onWarning: (text) => this.observers.onWarning?.(text),
       onProgress: (counts) =>
         this.onProgress({ ...this.last, ...(counts && { ...counts, seconds: seconds() }) }),
     });

@@ -43,6 +43,7 @@ export interface LiveCheck extends Omit<TourOptions, 'search' | 'onProgress'> {
   stopped(why: string): LockstepResult;
   /** Called regularly outside of the search. It may throw to interrupt the check. */
   onProgress(counts?: Parameters<TourOptions['onProgress']>[0]): void;
+  onWarning(text: string): void;
   /** The name of the model, if its paths are to be exported. */
   readonly exportAs: string | undefined;
 }
@@ -133,6 +134,7 @@ class Check {
         isWalk,
         // Walks and the user's limit end the check, even if the system has endless states.
         detectsGrowth: !isWalk && options.maxStates === undefined,
+        onWarning: isWalk ? undefined : options.onWarning,
         search: (started) => options.search(started, 'system'),
         onProgress: () => options.onProgress(),
       },

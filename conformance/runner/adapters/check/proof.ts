@@ -28,7 +28,7 @@ import { VARIANTS } from '../model/merge.ts';
 import { LiveModel, type ModelOptions, NeedsTours } from '../model/model.ts';
 import { firstWaiting, MAY_WAIT } from '../model/stuck.ts';
 
-export interface ProofOptions extends Pick<ModelOptions, 'root' | 'detectsGrowth'> {
+export interface ProofOptions extends Pick<ModelOptions, 'root' | 'detectsGrowth' | 'onWarning'> {
   /** True for random walks, which see only a part of the graph. */
   readonly isWalk: boolean;
   search(binding: Binding<number, Edge>): Coroutine<LockstepResult>;
@@ -62,8 +62,8 @@ export class Proof {
   /** The model for the next attempt. */
   newModel(): LiveModel {
     const { program, binding, apart, isSplit } = this;
-    const { root, detectsGrowth = false, isWalk } = this.options;
-    const options = { root, detectsGrowth, apart, isSplit, keepsAllKeys: isWalk };
+    const { root, detectsGrowth = false, isWalk, onWarning } = this.options;
+    const options = { root, detectsGrowth, onWarning, apart, isSplit, keepsAllKeys: isWalk };
     return new LiveModel(program, binding.live, { ...options, yieldsToTours: true });
   }
 

@@ -6,6 +6,7 @@
 import { getOrCompute } from '../../../support/index.ts';
 import {
   type Advice,
+  type Edge,
   edgesTo,
   merged,
   type NodeState,
@@ -22,6 +23,12 @@ import type { Variables } from './variables.ts';
  */
 const MAX_KEYS_ON_PATH = 64;
 const MAX_KEYS = 5000;
+/**
+ * In a large model, those limits are many minutes away. So a search of this many states warns once
+ * the same variables have this many keys, and a cycle of actions leads from one key to another. It
+ * goes on, because the keys may be finite, as with the position in a ring buffer.
+ */
+const WARNING = { states: 5000, keys: 8 };
 /** Replays make longer paths slow, and an unbounded specification is their usual cause. */
 export const MAX_DEPTH = 1000;
 
@@ -33,6 +40,7 @@ interface MergeOptions {
   readonly isSplit: boolean;
   variants(): number | undefined;
   readonly advice: Advice;
+  readonly onWarning: ((text: string) => void) | undefined;
 }
 
 export class Merger {
@@ -43,6 +51,8 @@ export class Merger {
   private readonly options: MergeOptions;
   /** The states with the same node and values, by their keys. */
   private readonly groups: Map<string, Map<string, NodeState>> = new Map();
+  private kept = 0;
+  private hasWarned = false;
 
   constructor(variables: Variables, options: MergeOptions) {
     this.variables = variables;
@@ -81,7 +91,19 @@ export class Merger {
     group.set(key, local);
     if (detectsGrowth && variants === undefined && group.size >= MAX_KEYS_ON_PATH)
       requireBound(local, group, advice);
+    this.kept += 1;
+    if (variants === undefined && group.size >= WARNING.keys) this.warnOfGrowth(local);
     return local;
+  }
+
+  private warnOfGrowth(local: NodeState): void {
+    const { onWarning } = this.options;
+    if (onWarning === undefined || this.hasWarned || this.kept < WARNING.states) return;
+    if (repeatsBefore(local).length === 0) return;
+    this.hasWarned = true;
+    onWarning(
+      'the search may never end, because the variables repeat and the state of the code does not. If a field only counts or records, give the binding a `key` that leaves it out',
+    );
   }
 }
 
@@ -92,14 +114,19 @@ export function tooDeep(): Unfinished {
   );
 }
 
+/** The edges on the path to a state that leave a state with the same variables. */
+function repeatsBefore(local: NodeState): readonly Edge[] {
+  return edgesTo(local).filter(({ from }) =>
+    from.values?.every((value, i) => value === local.values?.[i]),
+  );
+}
+
 function requireBound(
   local: NodeState,
   group: ReadonlyMap<string, NodeState>,
   advice: Advice,
 ): void {
-  const earlier = edgesTo(local).filter(({ from }) =>
-    from.values?.every((value, i) => value === local.values?.[i]),
-  );
+  const earlier = repeatsBefore(local);
   if (earlier.length < MAX_KEYS_ON_PATH && group.size < MAX_KEYS) return;
   const [first = local] = group.values();
   throw new UnusableKey(

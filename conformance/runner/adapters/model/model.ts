@@ -118,6 +118,7 @@ export interface ModelOptions {
   readonly root: string;
   /** Stops the check if the system seems to have infinitely many states. */
   readonly detectsGrowth?: boolean;
+  readonly onWarning?: ((text: string) => void) | undefined;
   readonly apart?: readonly Route[];
   /**
    * Also tells states apart by the variables that `read` leaves out, which often stand for what the
@@ -261,6 +262,7 @@ export class LiveModel implements Running<number, Edge> {
       isSplit,
       variants: () => (options.keepsAllKeys || isRecorded ? undefined : this.variants),
       advice,
+      onWarning: options.onWarning,
     });
     this.constants = this.values.constants();
     const offered = this.steps.all.filter(

@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
-import { Counter, check, counter, project } from './support.ts';
+import { Counter, check, counter, module, project } from './support.ts';
 
 const folder = project();
 
@@ -213,6 +213,34 @@ describe('hidden state', () => {
     expect(claim).toMatch(
       /infinitely many states.*They differ in the field calls. Give the binding a `key`/,
     );
+  });
+
+  test('a long search warns once of a field that counts, but not if the key leaves it out', async () => {
+    folder.write(
+      module(
+        'Dials',
+        `VARIABLE d
+Init == d = [i \\in 1 .. 9 |-> 0]
+Flip(i) == d' = [d EXCEPT ![i] = 1 - @]
+Next == \\E i \\in 1 .. 9 : Flip(i)`,
+      ),
+    );
+    type Dials = { d: number[]; flips: number };
+    const dials = {
+      spec: 'Dials.tla',
+      create: () => ({ d: Array(9).fill(0), flips: 0 }),
+      act(system: Dials, { i }: Record<string, string>) {
+        system.d[Number(i) - 1] = system.d[Number(i) - 1] === 0 ? 1 : 0;
+        system.flips += 1;
+      },
+      copy: (system: Dials) => structuredClone(system),
+      read: ({ d }: Dials) => ({ d }),
+    };
+    const counting = await check(folder, dials, { mode: 'exhaustive', maxStates: 6000 });
+    expect(counting.warnings).toEqual([expect.stringMatching(/may never end.*`key`/)]);
+
+    const keyed = await check(folder, { ...dials, key: ({ d }: Dials) => d });
+    expect(keyed).toMatchObject({ verdict: 'identical', warnings: [] });
   });
 
   test('if the specification counts up for ever, the check stops as inconclusive and suggests a CONSTRAINT', async () => {

@@ -128,8 +128,9 @@ export async function check<S>(
     exports: !('concurrency' in options),
     task,
   };
+  const warnings: string[] = [];
   const { reports: models, paths } = await compare(catalogue, selected, job, {
-    warn() {},
+    warn: (text) => void warnings.push(text),
     progress() {},
   });
   const [report] = models;
@@ -143,6 +144,7 @@ export async function check<S>(
     ...report,
     verdict: overall.verdict,
     claim: text,
+    warnings,
     paths: paths?.map((line) => JSON.parse(line)),
   };
 }
