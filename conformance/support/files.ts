@@ -169,8 +169,6 @@ export function checkFolder(cwd: string, path: string): void {
       `The behaviours cannot be written to ${path}: it is a file; --runs writes a folder`,
     );
   checkWritable(cwd, path);
-  if (!isFolder(cwd, dirname(path)))
-    throw usageError(`The folder ${path} cannot be made: there is no folder ${dirname(path)}`);
 }
 
 /** Returns the path from a folder to a file, or undefined if the file is outside the folder. */

@@ -492,8 +492,8 @@ describe('wrong usage', () => {
       '--workers needs a positive whole number',
     );
     expect(await err('--simulate', '1', '--trace-out', 'file')).toMatch('it is a file');
-    expect(await err('--simulate', '1', '--trace-out', 'no/such/folder')).toMatch(
-      'there is no folder no/such',
+    expect(await err('--simulate', '1', '--trace-out', 'file/folder')).toMatch(
+      'a part of the path is not a folder',
     );
   });
 });
