@@ -4,7 +4,7 @@ import { type Digester, DivergenceError } from '../../../../../src/node/server/d
 import { Digests } from '../../../../../src/node/server/digests/digests.ts';
 import { Disputes } from '../../../../../src/node/server/digests/disputes.ts';
 import { Journal } from '../../../../../src/node/server/digests/journal.ts';
-import { type Envelope, NO_GROUP } from '../../../../../src/node/server/world/envelope.ts';
+import type { PeerMessage } from '../../../../../src/node/server/world/messages.ts';
 import { type Random, randomOf } from '../../../../../src/replica/random.ts';
 import type { Records } from '../../../../../src/replica/records.ts';
 import { SEED } from '../../../../seed.ts';
@@ -14,7 +14,7 @@ import { expectValid, type Line } from './validate.ts';
 const ELECTION = 6;
 const NOTHING = { samples: [], compared: 0 };
 const digests = { outcome: NOTHING, state: NOTHING, since: 0, support: 0, wantsAnswer: true };
-const QUESTION: Envelope = { kind: 'refusal', group: NO_GROUP, client: '', digests };
+const QUESTION: PeerMessage = { kind: 'digests', digests, knowsQuick: false };
 
 /** A command's outcome and the state after it are one number, which is its own digest. */
 const digester: Digester<number, number> = {
@@ -37,8 +37,8 @@ class Member {
   stopped = 'no';
   readonly digests: Digests<number, number>;
   /** The latest statement of each other member. */
-  private readonly heard: Map<Member, Envelope> = new Map();
-  private said: Envelope = QUESTION;
+  private readonly heard: Map<Member, PeerMessage> = new Map();
+  private said: PeerMessage = QUESTION;
   private disk: Records = [];
 
   constructor(i: number, voters: readonly number[]) {
