@@ -27,6 +27,7 @@ export interface Command {
 }
 
 export interface Page {
+  /** The page's own files, without those of the tutorial's project. */
   readonly files: Readonly<Record<string, string>>;
   readonly commands: readonly Command[];
   /** Markers that match no command, and unrunnable commands without a marker. */
@@ -106,14 +107,14 @@ export function pageCommands(document: string): Page {
     index,
   } of document.matchAll(BLOCK)) {
     const file = fileIn(above);
-    if (file !== undefined) files[file] = block;
+    const isInExample = document.slice(0, index + above.length).includes(`\n${EXAMPLE}\n`);
+    if (file !== undefined && !isInExample) files[file] = block;
     if (!/^(?:sh|bash|shell|console)$/.test(language)) continue;
     const marks = [...above.matchAll(MARK)].map(([, texts = '', why = '']) => ({
       texts: [...texts.matchAll(/"([^"]+)"/g)].map(([, text = '']) => text),
       why,
     }));
     const first = document.slice(0, index + whole.indexOf('```')).split('\n').length + 1;
-    const isInExample = document.slice(0, index + above.length).includes(`\n${EXAMPLE}\n`);
     const [, named] = /^<!-- run by (.*?) -->$/m.exec(above) ?? [];
     const found = commandsOf(block, first, marks).map((one) => {
       const isRunnable = one.why === undefined && RUNNABLE.test(one.line);
