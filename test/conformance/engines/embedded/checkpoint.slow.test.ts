@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ATOM, layoutOf } from '../../../../conformance/checker/compile/runtime/layout.ts';
 import { checkModel } from '../../../../conformance/checker/published.ts';
 import type { ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
@@ -20,6 +20,19 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 class Enough extends Error {}
 
+/**
+ * The search reports progress by the clock, so a fast host could finish between two reports. With
+ * this clock, a report is due after every block of states.
+ */
+function reportEveryBlock(): void {
+  let now = performance.now();
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => {
+    now += 1000;
+    return now;
+  });
+  onTestFinished(() => clock.mockRestore());
+}
+
 /** Interrupts the search once it has found this many states. */
 function interrupted(states: number, options: ParallelOptions): void {
   const onProgress: ParallelOptions['onProgress'] = (p) => {
@@ -37,6 +50,7 @@ describe('checkpoints', () => {
     (way) => {
       const expected = counts(checkModel(loaded(VALUES, CFG).model));
       const checkpoint = join(folder, 'saved');
+      reportEveryBlock();
       interrupted(1, { ...way, checkpoint });
       interrupted(30_000, { ...way, checkpoint, resume: true });
       expect(existsSync(join(checkpoint, 'checkpoint.json'))).toBe(true);
@@ -74,6 +88,7 @@ describe('checkpoints', () => {
   it('a resumed search builds a full trace through states found before the checkpoint', () => {
     const cfg = CFG.replace('INVARIANT Short', 'INVARIANT Few');
     const checkpoint = join(folder, 'saved');
+    reportEveryBlock();
     let n = 0;
     const onProgress = (): void => {
       n += 1;
