@@ -110,14 +110,16 @@ async function testLab(host: Host, folder: string, flags: LabFlags): Promise<num
   const copy = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-lab-')));
   const search = (scope: Scope): Promise<Compared> =>
     searchLab(host, folder, { ...flags, ...scope }, copy);
+  // Without commands there are no snapshots either.
+  const asked = commonScope(flags, flags);
   try {
     // A saved schedule names its own options, and keeps its meaning while the solution grows.
     if (flags.schedule !== undefined) {
-      const { found, command } = await search(commonScope(flags, flags));
+      const { found, command } = await search(asked);
       return printResult(host, found, command);
     }
     const { begun, written } = progressOf(sources);
-    const scope = commonScope(flags, begun);
+    const scope = commonScope(asked, begun);
     const { found, command } = await search(scope);
     const [report] = found.models;
     if (report === undefined) return printResult(host, found, command);
@@ -130,7 +132,7 @@ async function testLab(host: Host, folder: string, flags: LabFlags): Promise<num
       if (stage !== undefined) stages.push(stage);
       next = stage && nextScope(stage);
     }
-    const models = [labReport(stages, commonScope(flags, flags), written)];
+    const models = [labReport(stages, asked, written)];
     return printResult(host, { ...found, models }, command);
   } finally {
     rmSync(copy, { recursive: true, force: true, maxRetries: 5 });

@@ -141,6 +141,8 @@ class ModelCheck {
     return { result, paths: undefined };
   }
 
+  private readonly onWarning = (text: string): void => this.observers.onWarning?.(text);
+
   private readonly onProgress = (p: LockstepProgress): void => {
     this.last = p;
     this.observers.onProgress(p);
@@ -163,7 +165,7 @@ class ModelCheck {
           walks: over === 'system' ? walks : undefined,
         }),
       stopped: (why) => stoppedResult(why, this.last),
-      onWarning: (text) => this.observers.onWarning?.(text),
+      onWarning: this.onWarning,
       onProgress: (counts) =>
         this.onProgress({ ...this.last, ...(counts && { ...counts, seconds: seconds() }) }),
     });
@@ -200,7 +202,7 @@ class ModelCheck {
       maxStates: this.walks === undefined ? (maxStates ?? ceiling) : undefined,
       isShipped,
       onProgress: this.onProgress,
-      onWarning: (text: string) => this.observers.onWarning?.(text),
+      onWarning: this.onWarning,
     };
     try {
       const found = yield* searchWaiting(program, binding, options, onPair);
@@ -248,7 +250,7 @@ class ModelCheck {
       inFull,
       isShipped,
       onProgress: this.onProgress,
-      onWarning: (text: string) => this.observers.onWarning?.(text),
+      onWarning: this.onWarning,
       onDifference: this.observers.onDifference,
       onRun: recorder?.onRun,
     };

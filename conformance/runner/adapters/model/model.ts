@@ -404,7 +404,7 @@ export class LiveModel implements Running<number, Edge> {
   /** Adds an action that a tour has taken in a state. */
   record(s: number, tried: Tried): Edge {
     this.register(tried.action.type);
-    return this.graph.add(this.onlyLocal(s), tried);
+    return this.graph.add(this.onlyNodeState(s), tried);
   }
 
   /** Adds the moves of one system. Each gets a key of its own, so that no states are merged. */
@@ -438,7 +438,7 @@ export class LiveModel implements Running<number, Edge> {
     return this.actions(s).some(isRefusal);
   }
 
-  private onlyLocal(s: number): NodeState {
+  private onlyNodeState(s: number): NodeState {
     const [local] = this.at(s).locals;
     if (local === undefined) throw new Error('internal: a toured system is a single node');
     return local;
