@@ -5,7 +5,6 @@
  */
 export const GATE_TESTS: readonly string[] = [
   'test/ci-summary.test.ts',
-  'test/compat/programs.test.ts',
   'test/compat/stored.test.ts',
   'test/conformance/checker/compile/constants.test.ts',
   'test/conformance/checker/compile/possible.test.ts',

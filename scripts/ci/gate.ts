@@ -52,8 +52,6 @@ export const ALWAYS: readonly string[] = [
   'test/conformance/checker/projects/tlc.slow.test.ts',
   'test/compat/stored.slow.test.ts',
   'test/compat/stored-library.slow.test.ts',
-  'test/compat/templates-oldest.slow.test.ts',
-  'test/compat/surface.slow.test.ts',
   'test/src/node/library/replicate.slow.test.ts',
   ...GATE_TESTS,
 ];

@@ -23,10 +23,10 @@ const isPure = (path: string): boolean =>
 /** The loop of a replica has no I/O, but keeps its state in objects. */
 const isFunctional = (path: string): boolean => isPure(path) && !path.startsWith('src/replica/');
 const isTest = (path: string): boolean => path.startsWith('test/') && isCode(path);
-/** The formatter skips the recorded programs of earlier releases, and generated types. */
+/** The formatter skips generated types. */
 const GENERATED = /^conformance\/(bindings\/[^/]+\/generated|.+\/templates\/[^/]+\/types\.ts$)/;
 const isFormatted = (path: string): boolean =>
-  isCode(path) && !path.startsWith('test/compat/programs/') && !GENERATED.test(path);
+  isCode(path) && !GENERATED.test(path);
 
 /** The only files that may cast. They explain each cast, and other code calls their helpers. */
 export const CAST_HELPERS: readonly string[] = [

@@ -1,13 +1,22 @@
 /** The files in docs/deploy must agree with the command line and with each other. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { workerCommand } from '../../conformance/engines/tlc/server.ts';
-import { commandLine } from '../compat/cli/program.ts';
+import { addAllCommands } from '../../conformance/cli/run.ts';
+import type { Host } from '../../conformance/cli/shared/host.ts';
 
 const folder = fileURLToPath(new URL('../../docs/deploy/', import.meta.url));
 const read = (file: string): string => readFileSync(folder + file, 'utf8');
+
+async function optionsOf(name: string): Promise<readonly (string | undefined)[]> {
+  const program = new Command('lockstep');
+  await addAllCommands(program, { argv: [], io: {} } as unknown as Host);
+  const command = program.commands.find((one) => one.name() === name);
+  return command?.options.map(({ long }) => long) ?? [];
+}
 
 interface Service {
   readonly command: readonly string[];
@@ -15,7 +24,7 @@ interface Service {
 }
 
 it('the deployment files use only CLI options that exist, and publish ports only on localhost', async () => {
-  const known = Object.keys((await commandLine()).node?.options ?? {});
+  const known = await optionsOf('node');
   const { services } = parse(read('compose.yaml'), { merge: true }) as {
     readonly services: Readonly<Record<string, Service>>;
   };
@@ -49,7 +58,7 @@ it('the Kubernetes manifest for distributed TLC passes only options that `lockst
     parseAllDocuments(read('tlc.yaml'))
       .map((document) => document.toJS())
       .find((resource) => resource.kind === kind).spec.template.spec.containers[0].command;
-  const known = Object.keys((await commandLine()).check?.options ?? {});
+  const known = await optionsOf('check');
   const options = commandOf('Job').filter((word) => word.startsWith('--'));
   expect(options).toContain('--distributed');
   expect(options.filter((option) => !known.includes(option))).toEqual([]);

@@ -2,16 +2,15 @@
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
-import { moduleAt, partsOf } from '../compat/surface/program.ts';
+import manifest from '../../package.json' with { type: 'json' };
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** The declaration file of each entry point, by the name that users import. */
 export const ENTRY_POINTS: ReadonlyMap<string, string> = new Map(
-  [...partsOf(root)].map(([path, types]) => [
-    posix.join('lockstep-consensus', path),
-    join(root, types),
-  ]),
+  Object.entries(manifest.exports).flatMap(([path, target]) =>
+    typeof target === 'string' ? [] : [[posix.join(manifest.name, path), join(root, target.types)]],
+  ),
 );
 
 export interface Export {
@@ -34,7 +33,9 @@ export function exportedValues(): readonly Export[] {
   const checker = program.getTypeChecker();
 
   return [...ENTRY_POINTS].flatMap(([entry, path]) => {
-    const module = moduleAt(program, path);
+    const file = program.getSourceFile(path);
+    const module = file && checker.getSymbolAtLocation(file);
+    if (module === undefined) throw new Error(`${path} exports nothing`);
     return checker.getExportsOfModule(module).flatMap((exported) => {
       const isAlias = (exported.flags & ts.SymbolFlags.Alias) !== 0;
       const symbol = isAlias ? checker.getAliasedSymbol(exported) : exported;
