@@ -8,7 +8,6 @@ import { fileURLToPath } from 'node:url';
 import { Command, Help } from 'commander';
 import { type ErrorClass, exitCodeOf } from '../conformance/checker/common/errors.ts';
 import { addAllCommands } from '../conformance/cli/run.ts';
-import { RenamedOption } from '../conformance/cli/shared/former-names.ts';
 import { groupedOptions } from '../conformance/cli/shared/help.ts';
 import { EXIT, type Host } from '../conformance/cli/shared/host.ts';
 
@@ -162,22 +161,6 @@ function exitCodes(): string {
   );
 }
 
-function formerNames(commands: readonly Command[]): string {
-  const renamed = commands.flatMap((command) =>
-    command.options
-      .filter((option) => option instanceof RenamedOption)
-      .map(({ former, long }) => [command.name(), former.long, long]),
-  );
-  const rows = [...renamed, ['review', '--slips', '--mutant-seconds']].map((row) =>
-    row.map((word) => `\`${word}\``),
-  );
-  return [
-    '## Former names\n',
-    'These names still work, but the help does not list them.\n',
-    table(['command', 'former name', 'name'], rows),
-  ].join('\n');
-}
-
 /** The whole page. */
 export async function reference(): Promise<string> {
   const { commands } = await definitions();
@@ -194,7 +177,6 @@ export async function reference(): Promise<string> {
     overview,
     codes,
     ...commands.flatMap((command) => section(command, 'lockstep', 2)),
-    formerNames(commands),
   ].join('\n');
 }
 

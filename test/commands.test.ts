@@ -154,7 +154,7 @@ commandTest(['codegen'], 'the types of the variables are written', () => {
 commandTest(['merge'], 'the shards of a run are reported together', () => {
   writeClock();
   for (const shard of ['1/2', '2/2'])
-    lockstep(`check Clock.tla --simulate 3 --depth 5 --seed 1 --shard ${shard}`);
+    lockstep(`check Clock.tla --runs 3 --depth 5 --seed 1 --shard ${shard}`);
   expect(lockstep('merge')).toMatch(/2 random behaviours.*1 random behaviour/s);
 });
 
@@ -169,7 +169,7 @@ commandTest(['init', 'conform'], 'a new project conforms until a bug is planted'
 
 commandTest(['replay'], "the code follows the checker's traces until a bug is planted", () => {
   createProject();
-  lockstep('check spec/Counter.tla --simulate 3 --depth 50 --seed 1 --trace-out traces');
+  lockstep('check spec/Counter.tla --runs 3 --depth 50 --seed 1 --trace-out traces');
   expect(lockstep('replay traces')).toContain('3 traces');
   plantBug();
   expect(lockstep('replay traces', 20)).toContain('>= limit');
@@ -187,7 +187,7 @@ commandTest(['review'], 'a changed guard is reported with its action', () => {
   git('commit', '--message', 'Begin');
   plantBug();
   expect(
-    lockstep('review HEAD --workers 1 --seconds 600 --mutant-seconds 0 --exit-code', 20),
+    lockstep('review HEAD --workers 1 --time-limit 600 --mutant-seconds 0 --exit-code', 20),
   ).toMatch(/^Add.* no longer possible/m);
 });
 
@@ -210,7 +210,7 @@ commandTest(
   ['simulate', 'validate'],
   'the logs of a simulated cluster are valid until a term is changed',
   () => {
-    lockstep('simulate raft --seed 1 --seeds 1 --steps 100 --validate 0 --trace logs');
+    lockstep('simulate raft --seed 1 --runs 1 --steps 100 --validate 0 --trace logs');
     const logs = folder.list().filter((name) => name.endsWith('.ndjson'));
     const [first = ''] = logs;
     expect(JSON.parse(lockstep(`validate ${logs.join(' ')} --json`))).toMatchObject({
@@ -239,7 +239,7 @@ commandTest(
     const { firstLine, stop } = serve('cluster --resp-port 0 --json');
     const [{ httpPort: one }, { httpPort: other }] = JSON.parse(await firstLine()).nodes;
     await put(one, 'old');
-    lockstep(`backup 127.0.0.1:${other} --output backup.gz`);
+    lockstep(`backup 127.0.0.1:${other} --out backup.gz`);
     await put(one, 'new');
     await expectValue(other, 'new');
     lockstep(`restore backup.gz 127.0.0.1:${one} --overwrite`);

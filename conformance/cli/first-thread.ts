@@ -23,7 +23,7 @@ const RESTARTABLE_OPTIONS: ReadonlySet<string> = new Set(
     'seed',
     'init',
     'next',
-    'spec',
+    'formula',
     'invariant',
     'inv',
     'property',

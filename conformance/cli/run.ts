@@ -19,7 +19,6 @@ import {
   shellLine,
 } from '../support/index-node.ts';
 import { escaping } from './print/terminal.ts';
-import { addFormerNames } from './shared/former-names.ts';
 import { completeHelp } from './shared/help.ts';
 import { EXIT, errorDocument, type Host, type Io } from './shared/host.ts';
 import { warnOfUnusedOptions } from './shared/no-effect.ts';
@@ -375,7 +374,6 @@ async function add(program: Command, host: Host, { name, summary, load }: Entry)
   const command = program.commands.find((added) => added.name() === name);
   if (command === undefined) return;
 
-  addFormerNames(command);
   addVerbosity(command, host.io);
   completeHelp(command);
   warnOfUnusedOptions(command, (text) => host.io.err(`Warning: ${text}\n`));

@@ -25,7 +25,7 @@ function starter(clone: string, folder: string, options: readonly string[]): Pro
   symlinkSync(clone, join(folder, 'node_modules/lockstep-consensus'));
   execFileSync(
     process.execPath,
-    [bin, 'conform', '--mode', 'simulate', '--walks', '1', '--seed', '1'],
+    [bin, 'conform', '--mode', 'simulate', '--runs', '1', '--seed', '1'],
     { cwd: folder },
   );
   return { bin, folder, seconds: [], steps: 0 };

@@ -35,7 +35,7 @@ export function selectFull(
     cached('mutate', ['mutate', '--workers', '1', '--verdicts-only']),
     checkStep('simulate', [
       ...LOCKSTEP,
-      ...'simulate --seeds 100 --nodes mixed --workers 1 --require-coverage --require-pairs'.split(
+      ...'simulate --runs 100 --nodes mixed --workers 1 --require-coverage --require-pairs'.split(
         ' ',
       ),
     ]),

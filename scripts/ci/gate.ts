@@ -184,7 +184,7 @@ function samples(shard: string): readonly (readonly [step: Step, share: number])
     [
       checkStep('simulate', [
         ...LOCKSTEP,
-        ...'simulate --seeds 10 --nodes mixed --workers 1'.split(' '),
+        ...'simulate --runs 10 --nodes mixed --workers 1'.split(' '),
       ]),
       0.14,
     ],

@@ -76,7 +76,7 @@ export function simulationArguments(
     spec,
     '--config',
     config,
-    '--simulate',
+    '--runs',
     String(runs),
     '--depth',
     String(depth),

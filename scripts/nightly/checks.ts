@@ -112,7 +112,7 @@ function conformChecks({ seed, walks }: Settings): readonly Check[] {
       const args = ['conform', binding.protocol, '--model', name];
       const check = { part: 'conform', name, args, judge: byExitCode } as const;
       if (model.size !== 'walks') return model.size === 'large' ? [check] : [];
-      const sizes = ['--walks', String(walks), '--depth', String(model.walks?.depth ?? DEPTH)];
+      const sizes = ['--runs', String(walks), '--depth', String(model.walks?.depth ?? DEPTH)];
       return [
         { ...check, seed, args: [...args, '--mode', 'simulate', ...sizes, '--seed', String(seed)] },
       ];
@@ -137,7 +137,7 @@ function etcdWalks({ seed, walks }: Settings): readonly Check[] {
   return models.flatMap(({ name, walks: own }): readonly Check[] => {
     if (own === undefined) return [];
     const sizes = [
-      '--walks',
+      '--runs',
       String(Math.ceil(walks / 10)),
       '--depth',
       String(own.depth),
@@ -159,7 +159,7 @@ function otherRafts({ seed, walks }: Settings): readonly Check[] {
         binding,
         '--mode',
         'simulate',
-        '--walks',
+        '--runs',
         String(walks),
         '--seed',
         String(seed),
@@ -175,7 +175,7 @@ function simulation(protocol: string, { seed, seeds }: Settings): Check {
     protocol,
     '--seed',
     String(seed),
-    '--seeds',
+    '--runs',
     String(seeds),
     '--nodes',
     'mixed',

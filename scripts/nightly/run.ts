@@ -120,9 +120,8 @@ function extraArguments(
   { workers }: RunOptions,
 ): readonly string[] {
   const [command] = args;
-  // `check --simulate` would write every behaviour. Its output contains the one that fails.
-  const writesTrace =
-    command === 'conform' || (command === 'check' && !args.includes('--simulate'));
+  // `check --runs` would write every behaviour. Its output contains the one that fails.
+  const writesTrace = command === 'conform' || (command === 'check' && !args.includes('--runs'));
   return [
     ...(judge.json ? ['--json'] : []),
     ...(writesTrace ? ['--trace-out', join(folder, 'trace.itf.json')] : []),

@@ -96,7 +96,7 @@ describe('the list of checks', () => {
       'raft',
       '--seed',
       '7000',
-      '--seeds',
+      '--runs',
       '1000',
       '--nodes',
       'mixed',

@@ -25,13 +25,12 @@ import {
 import { bytes, counted, duration, grouped, stopwatch } from '../../support/index.ts';
 import { checkOutput, Interrupted, lockstepCommand, reason } from '../../support/index-node.ts';
 import { liveLine, steadyLine, timeLeft } from '../print/progress.ts';
-import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { jsonOption } from '../shared/options.ts';
 
 interface Flags {
   readonly overwrite?: boolean;
-  readonly output?: string;
+  readonly out?: string;
   readonly passwordFile?: string;
   readonly json?: boolean;
 }
@@ -54,12 +53,9 @@ export function registerBackup(program: Command, host: Host): void {
       'Writes a consistent snapshot of all keys and values to one file. You can connect to any node, and the cluster keeps serving clients.',
     )
     .argument('<url>', 'the HTTP URL of any node')
-    .addOption(
-      new RenamedOption(
-        '--out <file>',
-        '--output',
-        'the file to write (default: lockstep-TIME.ndjson.gz in the current folder)',
-      ),
+    .option(
+      '--out <file>',
+      'the file to write (default: lockstep-TIME.ndjson.gz in the current folder)',
     )
     .option('--password-file <file>', PASSWORD_HELP)
     .addOption(jsonOption())
@@ -76,15 +72,15 @@ function stamp(): string {
 
 async function backup(host: Host, url: URL, flags: Flags): Promise<number> {
   const { io } = host;
-  const { output = `lockstep-${stamp()}.ndjson.gz`, json = false } = flags;
-  checkOutput(io.cwd, output);
+  const { out = `lockstep-${stamp()}.ndjson.gz`, json = false } = flags;
+  checkOutput(io.cwd, out);
   const size = { bytes: 0 };
   const line = keyLine(io, () => [bytes(size.bytes)]);
   const head = await withNode(url, io.interrupted, (client) =>
-    replaceBackup(resolve(io.cwd, output), async (draft) => {
+    replaceBackup(resolve(io.cwd, out), async (draft) => {
       size.bytes = 0;
       const response = await client.ask('GET', '/backup');
-      return writeThrough(draft, output.endsWith('.gz'), counting(response, size), (source) =>
+      return writeThrough(draft, out.endsWith('.gz'), counting(response, size), (source) =>
         readBackup(source, (rows, { keys }) => line.add(rows.filter(isFirst).length, keys)),
       );
     }),
@@ -92,12 +88,10 @@ async function backup(host: Host, url: URL, flags: Flags): Promise<number> {
   const seconds = line.seconds();
   if (json)
     io.out(
-      `${JSON.stringify({ verdict: 'ok', file: output, ...head, bytes: size.bytes, seconds, command: commandLine(host.argv) })}\n`,
+      `${JSON.stringify({ verdict: 'ok', file: out, ...head, bytes: size.bytes, seconds, command: commandLine(host.argv) })}\n`,
     );
   else
-    io.out(
-      `${counted(head.keys, 'key')}, ${bytes(size.bytes)} in ${duration(seconds)}: ${output}\n`,
-    );
+    io.out(`${counted(head.keys, 'key')}, ${bytes(size.bytes)} in ${duration(seconds)}: ${out}\n`);
   return EXIT.ok;
 }
 

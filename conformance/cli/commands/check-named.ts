@@ -48,7 +48,7 @@ function walkFlags(
     return {};
   const { count, depth, rare } = walks;
   return {
-    simulate: count,
+    runs: count,
     depth,
     ...(rare && guided !== true && engine === 'embedded' && { rare }),
   };

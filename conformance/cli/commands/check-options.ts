@@ -19,7 +19,7 @@ const EMBEDDED_ONLY: readonly string[] = [
 
 /** @param given the long names of the options on the command line @throws TlaError `usage` */
 export function refuseOptions(
-  { engine, distributed, checkpoint, simulate, guided }: CheckFlags,
+  { engine, distributed, checkpoint, runs, guided }: CheckFlags,
   given: readonly string[],
 ): void {
   const refuse = (option: string, why: string): void => {
@@ -29,7 +29,7 @@ export function refuseOptions(
   if (engine !== 'tlc') refuse('--distributed', 'needs --engine tlc');
   if (distributed !== true)
     for (const option of ['--host', '--port']) refuse(option, 'needs --distributed');
-  else if (simulate !== undefined)
+  else if (runs !== undefined)
     throw usageError("--runs: TLC's distributed mode does not support random behaviours");
   else if (given.includes('--coverage'))
     throw usageError(
@@ -38,7 +38,7 @@ export function refuseOptions(
   if (engine === 'embedded') {
     refuse('--length', 'is for --engine apalache; use --max-depth to bound a search');
     refuse('--time-limit', 'needs another engine (--engine tlc, apalache)');
-    if (simulate !== undefined && (given.includes('--max-states') || given.includes('--max-depth')))
+    if (runs !== undefined && (given.includes('--max-states') || given.includes('--max-depth')))
       throw usageError(
         '--max-states and --max-depth bound a search; use --runs and --depth to bound random behaviours',
       );
@@ -49,7 +49,7 @@ export function refuseOptions(
     for (const option of ['--cinit', '--features']) refuse(option, 'needs --engine apalache');
   if (checkpoint === undefined)
     refuse('--resume', 'needs --checkpoint, the folder with the saved search');
-  if (simulate === undefined) {
+  if (runs === undefined) {
     refuse('--shard', 'needs --runs: a search cannot be split');
     refuse('--depth', 'needs --runs');
     refuse('--rare', 'needs --runs');

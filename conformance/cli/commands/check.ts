@@ -55,7 +55,6 @@ import { checkReport, failureReport } from '../print/check-findings.ts';
 import { expectedNote, workersNote } from '../print/check-notes.ts';
 import { progressLine } from '../print/progress.ts';
 import { cacheOption, RANDOM_SEED, withCache } from '../shared/cache.ts';
-import { isTyped, RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host, type OutputOnAbort } from '../shared/host.ts';
 import { configOption, constantOption, MODEL_NAMES, modelOption } from '../shared/model-options.ts';
 import {
@@ -126,13 +125,10 @@ export function registerCheck(program: Command, host: Host): void {
     )
     .option('--resume', 'with --checkpoint: continue the saved search')
     .option('--no-deadlock', 'do not report deadlocks (states with no successor)')
-    .addOption(
-      new RenamedOption(
-        '--runs <n>',
-        '--simulate',
-        'check this many random behaviours instead of all reachable states',
-        positiveInteger,
-      ),
+    .option(
+      '--runs <n>',
+      'check this many random behaviours instead of all reachable states',
+      positiveInteger('--runs'),
     )
     .option(
       '--depth <n>',
@@ -194,13 +190,10 @@ export function registerCheck(program: Command, host: Host): void {
       'the next-state relation; overrides the configuration (default if there is no configuration: Next)',
       operatorName('--next'),
     )
-    .addOption(
-      new RenamedOption(
-        '--formula <name>',
-        '--spec',
-        'a temporal formula, such as Spec, that defines the initial states, the steps and fairness',
-        operatorName,
-      ),
+    .option(
+      '--formula <name>',
+      'a temporal formula, such as Spec, that defines the initial states, the steps and fairness',
+      operatorName('--formula'),
     )
     .option(
       '--invariant <name>',
@@ -272,9 +265,7 @@ export function registerCheck(program: Command, host: Host): void {
     .option('--quiet', 'print only the verdict and the cause of a failure')
     .action(async (name: string, flags: CheckFlags & ModelOptions) => {
       const given = command.options.filter(
-        (option) =>
-          command.getOptionValueSource(option.attributeName()) === 'cli' &&
-          isTyped(option, host.argv),
+        (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
       );
       const { cwd } = host.io;
       const isAll = fileKindOf(cwd, name) === 'folder' && flags.model === undefined;
@@ -303,7 +294,7 @@ function printErrorDocument(
   task: Task | undefined,
 ): void {
   const command =
-    task?.command ?? seededCommand(host.argv, flags.seed ?? 0, flags.simulate !== undefined);
+    task?.command ?? seededCommand(host.argv, flags.seed ?? 0, flags.runs !== undefined);
   const nothing = stoppedAnswer('', error.message, undefined);
   const document = answerDocument(
     { ...nothing, verdict: 'error', error },
@@ -333,7 +324,7 @@ async function check(
   let task: Task | undefined;
   try {
     if (flags.traceOut !== undefined) {
-      if (flags.simulate === undefined) checkOutput(io.cwd, flags.traceOut);
+      if (flags.runs === undefined) checkOutput(io.cwd, flags.traceOut);
       else checkFolder(io.cwd, flags.traceOut);
     }
     task = await checkTask({ cwd: io.cwd, argv: host.argv }, spec, flags);
@@ -383,10 +374,10 @@ async function check(
 }
 
 /** The reasons why the options rule out a stored result. */
-function whyNotCached({ simulate, seed, traceOut, checkpoint }: CheckFlags): readonly string[] {
-  if (checkpoint !== undefined || (simulate !== undefined && traceOut !== undefined))
+function whyNotCached({ runs, seed, traceOut, checkpoint }: CheckFlags): readonly string[] {
+  if (checkpoint !== undefined || (runs !== undefined && traceOut !== undefined))
     return ['the run writes a checkpoint or behaviours'];
-  return simulate !== undefined && seed === undefined ? [RANDOM_SEED] : [];
+  return runs !== undefined && seed === undefined ? [RANDOM_SEED] : [];
 }
 
 async function ask(
@@ -561,7 +552,7 @@ function outputOf(
 ): string {
   const { subject, files, command } = task;
   // The comment is about the model as the configuration has it.
-  const isConfigured = !hasOverrides(flags) && flags.deadlock && flags.simulate === undefined;
+  const isConfigured = !hasOverrides(flags) && flags.deadlock && flags.runs === undefined;
   const expected = isConfigured ? expectedNote(files.config, subject, answer) : undefined;
   const options = { ...flags, coverageRequired: demandOf(flags), command, explorer };
   if (flags.json === true) {
@@ -594,11 +585,11 @@ function withoutCoverage(answer: Answer): Answer {
 function writeTrace(
   cwd: string,
   { trace, kept, search }: Answer,
-  { traceOut, simulate }: CheckFlags,
+  { traceOut, runs }: CheckFlags,
 ): readonly string[] {
   if (traceOut === undefined) return [];
   // An interrupted embedded engine saves no behaviours, and leaves `kept` undefined.
-  if (simulate !== undefined && (kept !== undefined || search === undefined)) {
+  if (runs !== undefined && (kept !== undefined || search === undefined)) {
     if (kept === 0)
       return [
         `Nothing was written to ${traceOut}: there is no behaviour${search === undefined ? ' of that length' : ''}`,

@@ -40,7 +40,7 @@ export interface ConformFlags
   readonly generated?: Replaying['generated'];
   readonly mode?: Task['mode'];
   readonly traces?: readonly string[];
-  readonly walks?: number;
+  readonly runs?: number;
   readonly export?: string;
   readonly workers?: number;
   readonly verbose?: boolean;

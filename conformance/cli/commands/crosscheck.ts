@@ -40,7 +40,6 @@ import {
   type Subject,
 } from '../../workflows/index.ts';
 import { progressText, statusLine } from '../print/progress.ts';
-import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, libraryOption, positiveInteger, threadCount } from '../shared/options.ts';
 import { type PageStyle, pageStyle } from '../shared/page-style.ts';
@@ -52,14 +51,14 @@ interface CrosscheckFlags {
   readonly config?: string;
   readonly library: readonly string[];
   readonly workers: number;
-  readonly bound: number;
+  readonly length: number;
   readonly timeLimit?: number;
   readonly graphs?: boolean;
   readonly shard?: Shard;
   readonly json?: boolean;
 }
 
-const BOUND = 8;
+const LENGTH = 8;
 
 export function registerCrosscheck(program: Command, host: Host): void {
   program
@@ -99,13 +98,11 @@ export function registerCrosscheck(program: Command, host: Host): void {
       threadCount('--workers'),
       1,
     )
-    .addOption(
-      new RenamedOption(
-        '--length <n>',
-        '--bound',
-        'longest behaviour that Apalache checks, in steps',
-        positiveInteger,
-      ).default(BOUND),
+    .option(
+      '--length <n>',
+      'longest behaviour that Apalache checks, in steps',
+      positiveInteger('--length'),
+      LENGTH,
     )
     .option(
       '--graphs',
@@ -166,7 +163,7 @@ async function run(host: Host, names: readonly string[], flags: CrosscheckFlags)
     absent,
     planned: subjects.length,
     workers: flags.workers,
-    bound: flags.bound,
+    length: flags.length,
     shard: flags.shard,
     seconds: seconds(),
     command: shellLine(host.argv),
@@ -239,11 +236,11 @@ function repeatCommand(
   engine: EngineName,
   flags: CrosscheckFlags,
 ): string {
-  const { library, workers, bound } = flags;
+  const { library, workers, length } = flags;
   const options = [
     ...library.flatMap((folder) => ['--library', folder]),
     ...(workers === 1 ? [] : ['--workers', String(workers)]),
-    ...(bound === BOUND ? [] : ['--length', String(bound)]),
+    ...(length === LENGTH ? [] : ['--length', String(length)]),
   ];
   return shellLine(repeatArguments(cwd, subject, engine, options));
 }
@@ -254,7 +251,7 @@ function partDone(subjects: readonly Subject[], done: number): number {
   return sumOf(states.slice(0, done), Number) / sumOf(states, Number) || 0;
 }
 
-interface Summary extends Pick<CrosscheckFlags, 'workers' | 'bound'> {
+interface Summary extends Pick<CrosscheckFlags, 'workers' | 'length'> {
   readonly verdict: CrosscheckVerdict;
   readonly reports: readonly Report[];
   readonly engines: readonly Engine[];
@@ -268,7 +265,7 @@ interface Summary extends Pick<CrosscheckFlags, 'workers' | 'bound'> {
 }
 
 function crosscheckDocument(summary: Summary): unknown {
-  const { verdict, reports, engines, absent, planned, workers, bound, seconds, command, repeat } =
+  const { verdict, reports, engines, absent, planned, workers, length, seconds, command, repeat } =
     summary;
   return {
     verdict,
@@ -301,7 +298,7 @@ function crosscheckDocument(summary: Summary): unknown {
     })),
     planned,
     workers,
-    bound,
+    bound: length,
     seconds: roundSeconds(seconds),
     command,
   };
@@ -475,10 +472,10 @@ function furtherAgreements(reports: readonly Report[]): readonly string[] {
 }
 
 function crosscheckVerdict(summary: Summary): Verdict {
-  const { verdict, reports, engines, absent, planned, workers, bound } = summary;
+  const { verdict, reports, engines, absent, planned, workers, length } = summary;
   const told = engines.map(({ name, version, unsound, capabilities }) => {
     const answered = reports.filter((r) => r.compared.includes(name)).length;
-    const within = capabilities.check === 'bounded' ? ` within ${counted(bound, 'step')}` : '';
+    const within = capabilities.check === 'bounded' ? ` within ${counted(length, 'step')}` : '';
     return `${name} ${version} (${answered} of ${counted(planned, 'model')}${within}${unsound === undefined ? '' : '; this version can miss violations'})`;
   });
   const headline = crosscheckHeadline(summary);

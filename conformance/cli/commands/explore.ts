@@ -42,7 +42,6 @@ import {
 } from '../../runner/index-node.ts';
 import { isFolder, lockstepCommand } from '../../support/index-node.ts';
 import { findModels, isProtocol, noteChoice } from '../../workflows/index.ts';
-import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { configOption, constantOption, MODEL_NAMES, modelOption } from '../shared/model-options.ts';
 import { libraryOption, nameList, naturalNumber, repeated } from '../shared/options.ts';
@@ -97,12 +96,9 @@ export function registerExplore(program: Command, host: Host): void {
     .addOption(libraryOption('folder'))
     .option('--init <name>', 'the initial predicate; overrides the configuration')
     .option('--next <name>', 'the next-state relation; overrides the configuration')
-    .addOption(
-      new RenamedOption(
-        '--formula <name>',
-        '--spec',
-        'a temporal formula, such as Spec, that defines the initial states and the steps',
-      ),
+    .option(
+      '--formula <name>',
+      'a temporal formula, such as Spec, that defines the initial states and the steps',
     )
     .option(
       '--invariant <name>',
@@ -193,7 +189,7 @@ function withSubjectFile(make: () => string, at = ''): Wanted {
 const FILE_OPTIONS: readonly (keyof Flags)[] = [
   'init',
   'next',
-  'spec',
+  'formula',
   'invariant',
   'inv',
   'property',
@@ -207,7 +203,7 @@ function refuseOptions(flags: Flags, options: readonly (keyof Flags)[], needed: 
   const given = options.find((option) => flags[option] !== undefined);
   if (given !== undefined)
     throw usageError(
-      `--${given === 'spec' ? 'formula' : given} needs ${needed}; the protocols are: ${protocolNames().join(', ')}`,
+      `--${given} needs ${needed}; the protocols are: ${protocolNames().join(', ')}`,
     );
 }
 

@@ -154,11 +154,9 @@ async function searchLab(
   const file = join(built.folder, 'lockstep-binding.json');
   const binding = { ...bindingOf(folder, flags), kit: 'raft', command: [built.program] };
   writeFileSync(file, JSON.stringify(binding));
-  return compare(
-    host,
-    file,
-    flags.seed === undefined ? flags : { ...flags, mode: 'simulate', walks: flags.runs ?? RUNS },
-  );
+  // The binding has the runs already. As an option, they ask for random runs alone.
+  const { runs = RUNS, ...others } = flags;
+  return compare(host, file, flags.seed === undefined ? others : { ...others, runs });
 }
 
 /** The course's fault model. The build supplies the real `command`. */

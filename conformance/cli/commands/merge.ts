@@ -15,7 +15,7 @@ type Merger = (host: Host, shares: Shares, flags: JsonFlag) => number;
 /** The commands that have `--shard`. */
 const MERGERS: Readonly<Record<string, (argv: readonly string[]) => Promise<Merger>>> = {
   check: async (argv) =>
-    argv.some((word) => /^--(runs|simulate)(=|$)/.test(word))
+    argv.some((word) => /^--runs(=|$)/.test(word))
       ? (await import('./check.ts')).mergeBehaviours
       : (await import('./check-folder.ts')).mergeFolder,
   conform: async () => (await import('./conform-result.ts')).mergeConform,

@@ -36,7 +36,6 @@ import {
   namesSpecification,
 } from '../../workflows/index.ts';
 import { statusLine } from '../print/progress.ts';
-import { RenamedOption } from '../shared/former-names.ts';
 import type { Host, Io } from '../shared/host.ts';
 import {
   libraryOption,
@@ -79,8 +78,7 @@ export function specificationOptions(): readonly Option[] {
       'stop after this time (default: eight times the time of the check, plus 8 s)',
     ).argParser(positiveInteger('--time-limit')),
     new Option('--whole-states', "print every state of a survivor's path in full"),
-    ...['init', 'next'].map(operator),
-    new RenamedOption('--formula <name>', '--spec', 'as for check', operatorName),
+    ...['init', 'next', 'formula'].map(operator),
     ...['invariant', 'property'].map(operators),
     new Option('--no-deadlock', 'a deadlock kills no mutant'),
     libraryOption(),

@@ -28,7 +28,6 @@ import {
 } from '../../workflows/index.ts';
 import { engineFailed } from '../print/check.ts';
 import { statusLine } from '../print/progress.ts';
-import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { configOption, constantOption, MODEL_NAMES, modelOption } from '../shared/model-options.ts';
 import { jsonOption, positiveInteger } from '../shared/options.ts';
@@ -72,13 +71,10 @@ export function registerReplay(program: Command, host: Host): void {
         'when generating traces: the model checker to use (default: embedded)',
       ).choices(ENGINE_NAMES),
     )
-    .addOption(
-      new RenamedOption(
-        '--runs <n>',
-        '--walks',
-        `when generating traces: number of traces (default: ${RUNS.embedded}; with Apalache, ${RUNS.apalache})`,
-        positiveInteger,
-      ),
+    .option(
+      '--runs <n>',
+      `when generating traces: number of traces (default: ${RUNS.embedded}; with Apalache, ${RUNS.apalache})`,
+      positiveInteger('--runs'),
     )
     .option(
       '--depth <n>',
@@ -114,12 +110,12 @@ async function replay(host: Host, args: readonly string[], typed: ReplayFlags): 
   const { io } = host;
   const { argument: binding, ...named } = await codeIn(io, args, typed);
   const flags = { ...typed, ...named };
-  const { engine, walks, depth, seed, traceOut, ...common } = flags;
+  const { engine, runs, depth, seed, traceOut, ...common } = flags;
   const traces = args.slice(binding === undefined ? 0 : 1);
   if (traces.length > 0) {
     const options = {
       '--engine': engine,
-      '--runs': walks,
+      '--runs': runs,
       '--depth': depth,
       '--seed': seed,
       '--trace-out': traceOut,

@@ -2,7 +2,7 @@
 
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { known } from '../../bindings/index.ts';
 import { protocolNames } from '../../explorer/index.ts';
 import {
@@ -29,7 +29,6 @@ import { reviewMarkdown, reviewText, verboseReviewText } from '../print/review.t
 import { KINDS } from '../print/review-parts.ts';
 import { reviewDocument, reviewReport } from '../print/review-report.ts';
 import { forEachBinding } from '../shared/each-binding.ts';
-import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
 import { pageStyle } from '../shared/page-style.ts';
@@ -42,9 +41,8 @@ interface ReviewFlags {
   readonly workers?: number;
   readonly exitCode?: boolean;
   readonly explorer?: string;
-  readonly seconds: number;
-  readonly mutantSeconds?: number;
-  readonly slips: number;
+  readonly timeLimit: number;
+  readonly mutantSeconds: number;
   readonly markdown?: string;
   readonly json?: boolean;
   readonly quick?: boolean;
@@ -60,7 +58,7 @@ const MAX_STATES = 250_000;
  * Two cores need about two minutes for all models of Raft, so this limit leaves room for a slower
  * host.
  */
-const SECONDS = 80;
+const TIME_LIMIT = 80;
 const MUTANT_SECONDS = 30;
 
 export function registerReview(program: Command, host: Host): void {
@@ -96,24 +94,17 @@ export function registerReview(program: Command, host: Host): void {
       'number of models to explore in parallel (default: one per CPU core)',
       positiveInteger('--workers'),
     )
-    .addOption(
-      new RenamedOption(
-        '--time-limit <seconds>',
-        '--seconds',
-        'time limit for the searches, and again for the wide models and for the walks; the review lists the models that it skipped',
-        positiveInteger,
-      ).default(SECONDS),
+    .option(
+      '--time-limit <seconds>',
+      'time limit for the searches, and again for the wide models and for the walks; the review lists the models that it skipped',
+      positiveInteger('--time-limit'),
+      TIME_LIMIT,
     )
     .option(
       '--mutant-seconds <n>',
-      `time limit for checking whether the models kill mutants of the changed lines; 0 skips the mutants (default: ${MUTANT_SECONDS})`,
+      'time limit for checking whether the models kill mutants of the changed lines; 0 skips the mutants',
       naturalNumber('--mutant-seconds'),
-    )
-    .addOption(
-      new Option('--slips <seconds>', 'the former name of --mutant-seconds')
-        .argParser(naturalNumber('--slips'))
-        .default(MUTANT_SECONDS)
-        .hideHelp(),
+      MUTANT_SECONDS,
     )
     .addOption(jsonOption())
     .option('--verbose', 'also print the paths, whole definitions and all changed steps')
@@ -189,8 +180,8 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
     binding,
     model,
     maxStates,
-    seconds,
-    mutantSeconds = flags.slips,
+    timeLimit,
+    mutantSeconds,
     workers = availableParallelism(),
   } = flags;
   if (flags.markdown !== undefined) checkOutput(io.cwd, flags.markdown);
@@ -212,7 +203,7 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
     isOfProject: flags.isOfProject === true,
     quick: flags.quick === true,
     maxStates,
-    seconds,
+    timeLimit,
     mutantSeconds,
     workers,
     ...own,

@@ -53,7 +53,6 @@ import {
 } from '../../support/index.ts';
 import { foundIn, type Shard, type Shares, shellLine } from '../../support/index-node.ts';
 import { statusLine } from '../print/progress.ts';
-import { RenamedOption } from '../shared/former-names.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { type JsonFlag, jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
 import { type PageStyle, pageStyle } from '../shared/page-style.ts';
@@ -62,7 +61,7 @@ import { seedOption } from '../shared/seed.ts';
 import { beginShare, otherSharesFact, reportEmptyShare, shardOption } from '../shared/shards.ts';
 
 interface Flags extends Pick<RunOptions, 'steps' | 'nodes' | 'groups' | 'machine'> {
-  readonly seeds?: number;
+  readonly runs?: number;
   readonly seed?: number;
   readonly requireCoverage?: boolean;
   readonly requirePairs?: boolean;
@@ -101,13 +100,10 @@ export function registerSimulate(program: Command, host: Host): void {
       "Runs the real server code on simulated machines, disks, clocks and networks, and injects faults chosen by a random seed. Checks the specification's properties at every step, and checks that the cluster recovers after the faults stop. See docs/reference/simulation.md.",
     )
     .argument('[protocol]', `${PROTOCOLS.join(', ')}, or all`, 'all')
-    .addOption(
-      new RenamedOption(
-        '--runs <n>',
-        '--seeds',
-        `number of runs, each with its own seed (default: ${SEEDS}, or 1 with --seed)`,
-        positiveInteger,
-      ),
+    .option(
+      '--runs <n>',
+      `number of runs, each with its own seed (default: ${SEEDS}, or 1 with --seed)`,
+      positiveInteger('--runs'),
     )
     .option(
       '--seed <n>',
@@ -230,7 +226,7 @@ async function run(host: Host, argument: string, flags: Flags): Promise<number> 
     validate: flags.validate,
     ...(flags.trace === undefined ? {} : { folder: resolve(io.cwd, flags.trace) }),
   };
-  const seeds = flags.seeds ?? (flags.seed === undefined ? SEEDS : 1);
+  const seeds = flags.runs ?? (flags.seed === undefined ? SEEDS : 1);
   const jobs = jobsOf(firsts, seeds, logs, flags.shard);
   if (flags.trace !== undefined) checkLogFolder(io.cwd, flags.trace, jobs);
   const keepShare = await beginShare(host, flags.shard, async (find) =>

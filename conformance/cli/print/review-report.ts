@@ -76,9 +76,8 @@ export function reviewDocument(review: Review): unknown {
     notRun,
     neverTaken: review.neverTaken.map(({ binding, action }) => `${binding}: ${action}`),
     counterparts,
-    // Released reports call the mutants slips.
-    slips: mutants,
-    moreSlips: moreMutants,
+    mutants,
+    moreMutants,
     apart,
     besides,
     notes,

@@ -39,16 +39,12 @@ export const RULES: Readonly<Record<string, readonly Rule[]>> = {
       (f) => f.quiet && !f.json && !f.requireCoverage && !f.requireDecisive,
     ],
     ['--seed --workers', 'with --engine apalache', (f) => f.engine === 'apalache'],
-    [
-      '--length --max-depth',
-      'with --runs; use --depth',
-      (f) => f.engine === 'apalache' && f.simulate,
-    ],
-    ['--length', 'with --max-depth', (f) => f.engine === 'apalache' && f.maxDepth && !f.simulate],
+    ['--length --max-depth', 'with --runs; use --depth', (f) => f.engine === 'apalache' && f.runs],
+    ['--length', 'with --max-depth', (f) => f.engine === 'apalache' && f.maxDepth && !f.runs],
     ['--seed', 'with --distributed', (f) => f.distributed],
   ],
   crosscheck: [
-    ['--length --bound', 'unless --engines has apalache', (f) => lacks(f, 'apalache')],
+    ['--length', 'unless --engines has apalache', (f) => lacks(f, 'apalache')],
     [
       '--size',
       'for a specification that has no manifest',
@@ -78,10 +74,7 @@ export const RULES: Readonly<Record<string, readonly Rule[]>> = {
       (_, args) => args.some(isCode),
     ],
   ],
-  review: [
-    ['--slips', 'with --mutant-seconds', (f) => f.mutantSeconds !== undefined],
-    ['--mutant-seconds --slips', 'with --quick', (f) => f.quick],
-  ],
+  review: [['--mutant-seconds', 'with --quick', (f) => f.quick]],
   node: [
     ['--clock-drift', 'without --lease-reads', (f) => !f.leaseReads && !f.config],
     ['--groups', 'with --boundaries', (f) => f.boundaries],

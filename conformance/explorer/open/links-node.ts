@@ -214,7 +214,7 @@ export function wordsFor(
     spec.path,
     ...option('config', [config]),
     ...option('library', library),
-    ...(['init', 'next', 'spec'] as const).flatMap((name) => option(name, [asked[name]])),
+    ...(['init', 'next', 'formula'] as const).flatMap((name) => option(name, [asked[name]])),
     ...option('inv', [inv?.join(',')]),
     ...option('invariant', invariant),
     ...option('property', property),

@@ -20,7 +20,7 @@ import { suggestion } from '../compare/misfit.ts';
 export interface Overrides {
   readonly init?: string;
   readonly next?: string;
-  readonly spec?: string | undefined;
+  readonly formula?: string | undefined;
   readonly inv?: readonly string[];
   readonly invariant?: readonly string[];
   readonly property?: readonly string[] | undefined;
@@ -31,13 +31,15 @@ export interface Overrides {
 export function hasOverrides({
   init,
   next,
-  spec,
+  formula,
   inv,
   invariant,
   property,
   constant,
 }: Overrides): boolean {
-  return [init, next, spec, inv, invariant, property, constant].some((part) => part !== undefined);
+  return [init, next, formula, inv, invariant, property, constant].some(
+    (part) => part !== undefined,
+  );
 }
 
 /**
@@ -83,15 +85,15 @@ type Line = readonly [keyword: string, text: string];
  */
 function behaviourOf(
   said: Config,
-  { init, next, spec }: Overrides,
+  { init, next, formula }: Overrides,
   isThere: boolean,
 ): readonly Line[] {
-  if (spec !== undefined) {
+  if (formula !== undefined) {
     if (init !== undefined || next !== undefined)
       throw usageError(
         '--formula names a whole specification, and --init and --next name its parts; use one or the other',
       );
-    return [['SPECIFICATION', spec]];
+    return [['SPECIFICATION', formula]];
   }
   if (init === undefined && next === undefined && isThere) return [];
   if (said.specification !== undefined && (init === undefined || next === undefined))

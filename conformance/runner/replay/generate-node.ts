@@ -24,7 +24,7 @@ export interface Generating {
   readonly engine?: EngineName;
   readonly model?: string | undefined;
   readonly config?: string | undefined;
-  readonly walks?: number;
+  readonly runs?: number;
   readonly depth?: number;
   readonly seed?: number;
   readonly traceOut?: string;
@@ -80,13 +80,7 @@ export async function generateTraces(
   flags: Generating & { readonly seed: number },
   listener: Listener,
 ): Promise<Generated> {
-  const {
-    engine = 'embedded',
-    walks: runs = RUNS[engine],
-    depth = STEPS[engine],
-    seed,
-    traceOut,
-  } = flags;
+  const { engine = 'embedded', runs = RUNS[engine], depth = STEPS[engine], seed, traceOut } = flags;
   const sources = await sourcesOf(catalogue, cwd, flags);
   if (traceOut !== undefined) refuseUsed(cwd, traceOut);
   const top =

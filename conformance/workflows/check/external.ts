@@ -49,9 +49,9 @@ export async function externalTask(
   const flags =
     inv === undefined ? given : { ...given, inv: [...new Set([...inv, ...(invariant ?? [])])] };
   // Overrides go into a configuration file, except for those that Apalache takes as options.
-  const { spec: specification, property, constant, config, library } = flags;
+  const { formula, property, constant, config, library } = flags;
   const byName = pickFlags(flags, BY_NAME);
-  const parts: Overrides = { ...(symbolic ? {} : byName), spec: specification, property, constant };
+  const parts: Overrides = { ...(symbolic ? {} : byName), formula, property, constant };
   const configOptional = BY_NAME.some((option) => flags[option] !== undefined);
   const options = { ...parts, config, library, configOptional };
   const { files, remove } = configurationFile(cwd, findModel(cwd, argv, spec, options), parts);
@@ -61,7 +61,7 @@ export async function externalTask(
       throw usageError(`${ENGINE_TITLES[flags.engine]} is not available: ${opened.why}`);
     refuseBeyond(opened.engine, flags);
     const { engine } = opened;
-    const random = randomShare(flags.simulate ?? 0, flags.seed, undefined);
+    const random = randomShare(flags.runs ?? 0, flags.seed, undefined);
     const question = questionOf(cwd, files, flags, random);
     const { simulate } = question;
     const parsed = orUndefined(() => amended(parseConfig(files.config), flags));
@@ -127,7 +127,7 @@ function refuseBeyond({ name, capabilities }: Engine, flags: CheckFlags): void {
     throw usageError(
       `--max-depth: ${title} cannot stop at a depth; bound the model with a CONSTRAINT, or the time with --time-limit`,
     );
-  if (flags.simulate !== undefined && !capabilities.simulate)
+  if (flags.runs !== undefined && !capabilities.simulate)
     throw usageError(`--runs: ${title} does not support random behaviours`);
   if (flags.coverage === true && !capabilities.coverage)
     throw usageError(`--coverage: ${title} does not count how often actions are taken`);

@@ -10,8 +10,12 @@ import type { CheckFlags } from './question.ts';
  * For any other, see `Deadline`.
  */
 export function limitFlags({ limits, expectation }: ConfigModel): Partial<CheckFlags> {
-  const { timeLimit: _, ...simulation } = limits;
-  return expectation.verdict === 'holds' ? simulation : limits;
+  const { simulate: runs, depth, timeLimit } = limits;
+  return {
+    ...(runs !== undefined && { runs }),
+    ...(depth !== undefined && { depth }),
+    ...(timeLimit !== undefined && expectation.verdict !== 'holds' && { timeLimit }),
+  };
 }
 
 /** The options that repeat the simulation in a check of a single model. */

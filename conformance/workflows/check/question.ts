@@ -33,7 +33,7 @@ export interface CheckFlags
   readonly resume?: boolean;
   /** False with `--no-deadlock`. Otherwise the configuration decides. */
   readonly deadlock: boolean;
-  readonly simulate?: number;
+  readonly runs?: number;
   readonly shard?: Shard;
   readonly depth?: number;
   readonly rare?: readonly string[];
@@ -119,7 +119,7 @@ export function questionOf(
     ...(flags.distributed === true
       ? { distributed: { host: flags.host ?? hostname(), port: flags.port ?? TLC_PORT } }
       : {}),
-    ...(flags.simulate === undefined
+    ...(flags.runs === undefined
       ? {}
       : { simulate: { runs, depth, seed, rare, guided, ...folder } }),
   };

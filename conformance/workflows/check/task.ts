@@ -36,7 +36,7 @@ export async function checkTask(
   flags: CheckFlags,
   load?: ModelLoader,
 ): Promise<CheckTask> {
-  if (flags.simulate !== undefined && flags.traceOut !== undefined)
+  if (flags.runs !== undefined && flags.traceOut !== undefined)
     checkSeries(
       cwd,
       flags.traceOut,
@@ -45,7 +45,7 @@ export async function checkTask(
   // The code for TLC and Apalache is only loaded when it is needed.
   if (flags.engine !== 'embedded')
     return (await import('./external.ts')).externalTask({ cwd, argv }, spec, flags);
-  const random = randomShare(flags.simulate ?? 0, flags.seed, flags.shard);
+  const random = randomShare(flags.runs ?? 0, flags.seed, flags.shard);
   if (flags.checkpoint !== undefined) checkWritable(cwd, flags.checkpoint);
   const files = findModel(cwd, argv, spec, flags);
   const read = await makeModel(
@@ -61,7 +61,7 @@ export async function checkTask(
   refuseMisspelledOverrides(model, files.config);
   if (flags.allowIo === true) allowEffects(model, cwd);
   const question = questionOf(cwd, files, flags, random);
-  const isSearch = flags.simulate === undefined;
+  const isSearch = flags.runs === undefined;
   return {
     engine: embeddedEngine(),
     question: {
@@ -98,9 +98,9 @@ export function taskInputs(cwd: string, { question }: CheckTask): readonly Input
 /** Warnings about options that have no effect on this model. */
 function withoutEffect(
   model: Model,
-  { workers, memory, checkpoint, simulate, guided, rare = [] }: CheckFlags,
+  { workers, memory, checkpoint, runs, guided, rare = [] }: CheckFlags,
 ): readonly string[] {
-  if (simulate !== undefined) {
+  if (runs !== undefined) {
     const inOrder =
       guided === true
         ? 'a guided behaviour builds on all earlier ones; use --shard instead'

@@ -59,7 +59,7 @@ const MAX_GRAPH_STATES = 20_000;
 export interface CrosscheckOptions extends Pick<Question, 'timeLimit' | 'interrupted'> {
   readonly workers: number;
   /** The maximum number of steps for a bounded engine. */
-  readonly bound: number;
+  readonly length: number;
   /**
    * Also compare the state graphs of TLC and the embedded engine, for models that are small enough.
    */
@@ -151,7 +151,7 @@ async function ask(
   graph: boolean,
 ): Promise<Outcome> {
   const { spec, config, libraries, features = [], run, tooSlowForApalache } = subject;
-  const { workers, bound, timeLimit, onProgress, interrupted } = options;
+  const { workers, length, timeLimit, onProgress, interrupted } = options;
   if (engine.name === 'apalache' && tooSlowForApalache === true)
     return { kind: 'not run', why: 'it is too slow for this model' };
   try {
@@ -161,7 +161,7 @@ async function ask(
       libraries,
       workers,
       ...(graph ? { graph } : {}),
-      ...(engine.capabilities.check === 'bounded' ? { maxDepth: run?.length ?? bound } : {}),
+      ...(engine.capabilities.check === 'bounded' ? { maxDepth: run?.length ?? length } : {}),
       ...(features.length === 0 ? {} : { byName: { features } }),
       ...(run && { byName: run.byName }),
       ...(run === undefined || run.deadlock ? {} : { checkDeadlock: false }),

@@ -14,7 +14,7 @@ export interface ReviewRequest {
   readonly quick: boolean;
   readonly maxStates: number;
   /** The time limit for the models. `mutantSeconds` is the limit for the mutants. */
-  readonly seconds: number;
+  readonly timeLimit: number;
   readonly mutantSeconds: number;
   readonly workers: number;
   /** The titles of the bindings that are built into the explorer. */

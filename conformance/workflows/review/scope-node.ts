@@ -52,7 +52,7 @@ export class Scope {
     ts: Compiler,
     options: ScopeOptions,
   ) {
-    const { cwd, range, maxStates, seconds } = options;
+    const { cwd, range, maxStates, timeLimit } = options;
     const { root: working } = repository;
     const both = [before, after];
     this.before = before;
@@ -111,7 +111,7 @@ export class Scope {
       doubt: after.isOwn ? dependencies.map(ranWithInstalled)[0] : undefined,
       cwd,
       maxStates,
-      milliseconds: seconds * 1000,
+      milliseconds: timeLimit * 1000,
     };
   }
 

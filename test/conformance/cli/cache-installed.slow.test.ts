@@ -33,7 +33,7 @@ it('shares the folder between processes and installations, and notices a patch o
       cpSync(join(root, part), join(folder, part), { recursive: true, dereference: true });
     return folder;
   };
-  const walk = ['--mode', 'simulate', '--walks', '1', '--depth', '2', '--seed', '1'];
+  const walk = ['--mode', 'simulate', '--runs', '1', '--depth', '2', '--seed', '1'];
   const isCached = async (folder: string) => {
     const argv = [
       'dist/conformance/cli/main.js',

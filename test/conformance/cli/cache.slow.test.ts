@@ -98,7 +98,7 @@ describe('a cached run gives the result of an uncached run after an edit to', ()
 });
 
 describe.for(
-  [CHECK, FOLDER, CONFORM, MUTATE, MUTATE_SPEC, [...CHECK, '--simulate', '5', '--seed', '1']].map(
+  [CHECK, FOLDER, CONFORM, MUTATE, MUTATE_SPEC, [...CHECK, '--runs', '5', '--seed', '1']].map(
     (argv) => ({ argv }),
   ),
 )('$argv', ({ argv }) => {
@@ -132,10 +132,10 @@ it.for([
   { argv: [...CHECK, '--max-states', '2'], note: '' },
   { argv: [...FOLDER, '--max-states', '2'], note: '' },
   { argv: [...CONFORM, '--max-states', '2'], note: '' },
-  { argv: [...CHECK, '--simulate', '5'], note: 'the seed is random' },
-  { argv: [...CONFORM, '--mode', 'simulate', '--walks', '5'], note: 'the seed is random' },
+  { argv: [...CHECK, '--runs', '5'], note: 'the seed is random' },
+  { argv: [...CONFORM, '--mode', 'simulate', '--runs', '5'], note: 'the seed is random' },
   {
-    argv: [...CHECK, '--simulate', '5', '--seed', '1', '--trace-out', 'out'],
+    argv: [...CHECK, '--runs', '5', '--seed', '1', '--trace-out', 'out'],
     note: 'writes a checkpoint or behaviours',
   },
   { argv: CHECK, rule: 'PrintT("released")', note: 'prints values' },

@@ -167,7 +167,7 @@ describe('random behaviours', () => {
       'apalache',
       '--cinit',
       'ConstInit',
-      '--simulate',
+      '--runs',
       '2',
       '--depth',
       '3',

@@ -98,7 +98,7 @@ describe('a verdict of TLC', () => {
     async (name, code, out) => {
       const flags =
         name === 'simulate'
-          ? ['--simulate', '5', '--depth', '6', '--seed', '1']
+          ? ['--runs', '5', '--depth', '6', '--seed', '1']
           : name === 'coverage'
             ? ['--coverage']
             : [];
@@ -136,7 +136,7 @@ describe('a verdict of TLC', () => {
       depth: null,
     });
     expect(
-      JSON.parse((await check('simulate', '--json', '--simulate', '5', '--seed', '1')).out),
+      JSON.parse((await check('simulate', '--json', '--runs', '5', '--seed', '1')).out),
     ).toMatchObject({
       generated: expect.any(Number),
       distinct: null,
@@ -191,7 +191,7 @@ describe('a TLC whose version is recent, but whose help is that of an older sour
   const warning = 'TLC 2.20 of Day Month 2026 -noGenerateSpecTE can give a wrong verdict';
   const doubt = 'this version of TLC can miss violations';
 
-  it.each([['live'], ['live', '--quiet'], ['Constant'], ['simulate', '--simulate', '5']])(
+  it.each([['live'], ['live', '--quiet'], ['Constant'], ['simulate', '--runs', '5']])(
     'its pass is never called a proof (%s %s)',
     async (name, ...flags) => {
       const { code, out, err } = await checkOld(name, ...flags);

@@ -320,9 +320,9 @@ describe('lockstep check FOLDER', () => {
       code: 0,
       out: matching(/Proved within these bounds/),
     });
-    expect(await folder.run(['check', '.', '--simulate', '5'])).toMatchObject({
+    expect(await folder.run(['check', '.', '--runs', '5'])).toMatchObject({
       code: 1,
-      err: matching(/--simulate needs a single/),
+      err: matching(/--runs needs a single/),
     });
     expect(await folder.run(['check', 'M', '--include', 'all'])).toMatchObject({
       code: 1,

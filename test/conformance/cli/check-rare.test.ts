@@ -1,4 +1,4 @@
-/** `lockstep check --simulate --rare` */
+/** `lockstep check --runs --rare` */
 import { afterAll, expect, it } from 'vitest';
 import { Folder, spec } from './support.ts';
 
@@ -17,7 +17,7 @@ Low == x[1] < 30`;
 folder.write(spec('Climb', CLIMB));
 
 const simulate = (...more: readonly string[]) =>
-  folder.run(['check', 'Climb.tla', '--simulate', '5', '--seed', '1', ...more]);
+  folder.run(['check', 'Climb.tla', '--runs', '5', '--seed', '1', ...more]);
 
 it('`--rare Crash` makes a simulation take the Crash action less often, so it finds a violation that it otherwise misses', async () => {
   expect((await simulate('--invariant', 'Low')).code).toBe(0);
@@ -32,7 +32,7 @@ it('a simulation still sometimes takes an action whose probability is lowered wi
   expect(walks.some((name) => folder.read(name).includes('Crash'))).toBe(true);
 });
 
-it('`check` explains a misuse of --rare, such as a misspelled action name or a missing --simulate', async () => {
+it('`check` explains a misuse of --rare, such as a misspelled action name or a missing --runs', async () => {
   expect((await simulate('--rare', 'Crash,Crush')).err).toContain(
     '--rare names Crush, which module Climb does not define',
   );

@@ -86,10 +86,10 @@ describe('check', () => {
     },
   );
 
-  it('`check --simulate` warns about a trivially true invariant such as x = x', async () => {
-    const { out } = await check('--simulate', '2', '--inv', 'Never,Same', '--json');
+  it('`check --runs` warns about a trivially true invariant such as x = x', async () => {
+    const { out } = await check('--runs', '2', '--inv', 'Never,Same', '--json');
     expect(JSON.parse(out).vacuity).toMatchObject([{ kind: 'constant', property: 'Same' }]);
-    const refused = await check('--simulate', '2', '--fail-on-vacuity');
+    const refused = await check('--runs', '2', '--fail-on-vacuity');
     expect([refused.code, refused.err]).toEqual([
       1,
       expect.stringContaining('--fail-on-vacuity needs a search'),

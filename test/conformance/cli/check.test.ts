@@ -335,15 +335,15 @@ describe('models that need a single thread', () => {
     ],
     [
       'RandomElement(0..1)',
-      ['--simulate', '3'],
+      ['--runs', '3'],
       'one thread runs the behaviours, because the specification makes random choices',
     ],
     [
       'TLCGet("distinct")',
-      ['--simulate', '3'],
+      ['--runs', '3'],
       'one thread runs the behaviours, because the specification uses registers',
     ],
-    ['TLCGet("level")', ['--simulate', '3'], undefined],
+    ['TLCGet("level")', ['--runs', '3'], undefined],
   ])(
     '`check` warns that --workers has no effect exactly when the specification needs a single thread (it uses %s, options %j)',
     async (value, argv, why) => {
@@ -590,7 +590,7 @@ it('`check --audit all` double-checks every state with a second evaluator, while
     states: 500,
     unevaluated: [],
   });
-  expect(await out('--simulate', '2', '--depth', '100', '--audit', 'all')).toMatch(
+  expect(await out('--runs', '2', '--depth', '100', '--audit', 'all')).toMatch(
     /\nAudited +200 states,/,
   );
   expect(await out('--audit', 'off')).toMatch(/\nAudited +nothing\n/);

@@ -1,9 +1,6 @@
 /** `lockstep --help`: the list of commands and their examples. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { basicRaftBinding } from '../../../conformance/bindings/basic/raft.ts';
-import { anyBinding } from '../../../conformance/runner/index.ts';
-import { selectModels } from '../../../conformance/runner/index-node.ts';
-import { Folder, spec } from './support.ts';
+import { Folder } from './support.ts';
 
 let folder: Folder;
 beforeAll(() => {
@@ -40,27 +37,4 @@ describe('lockstep --help', () => {
       /missing required argument 'spec'\n\(lockstep check --help /,
     );
   });
-});
-
-describe('former names', () => {
-  it('an option does the same under both names, and the help lists only the new one', async () => {
-    folder.write(spec('M', "Spec == x = 0 /\\ [][x' = x + 1]_x", ''));
-    const check = (options: string) =>
-      folder.run(`check M.tla --depth 2 --seed 1 ${options}`.split(' '));
-    for (const options of ['--runs 3 --formula Spec', '--simulate=3 --spec Spec'])
-      expect((await check(options)).out).toMatch(/\b3 random/);
-
-    expect((await check('--formula Spec --runs 2 --simulate 3')).err).toContain('2 has no effect');
-    expect((await check('--help')).out).not.toMatch(/--simulate|--spec\b/);
-  });
-
-  it.each(['again', 'basic-raft/again', 'again,two-terms'])(
-    '--model %s selects one model',
-    (name) => {
-      const catalogue = { bindings: [anyBinding(basicRaftBinding())], root: '' };
-      expect(selectModels(catalogue, name, false).map((one) => one.name)).toEqual([
-        'basic-raft/two-terms',
-      ]);
-    },
-  );
 });

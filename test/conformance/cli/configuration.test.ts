@@ -43,11 +43,11 @@ describe('without a configuration', () => {
     );
   });
 
-  it('a liveness property that needs fairness holds once `check --spec` names the formula with that fairness', async () => {
+  it('a liveness property that needs fairness holds once `check --formula` names the formula with that fairness', async () => {
     expect(await claim(...constants, '--property', 'Live')).toMatch(
       /^VIOLATED Live does not hold in an infinite behaviour/,
     );
-    expect(await claim(...constants, '--property', 'Live', '--spec', 'Spec')).toMatch(
+    expect(await claim(...constants, '--property', 'Live', '--formula', 'Spec')).toMatch(
       /^OK Proved.*: property Live; no deadlock/,
     );
   });
@@ -119,7 +119,7 @@ INVARIANT TypeOK
       /: invariants TypeOK, Small; no deadlock; all 2 reachable states/,
     );
     expect(await claim('--constant', 'N=1', '--init', 'Other')).toMatch(/all 2 reachable states/);
-    expect(await claim('--constant', 'N=1', '--spec', 'Spec', '--property', 'Live')).toMatch(
+    expect(await claim('--constant', 'N=1', '--formula', 'Spec', '--property', 'Live')).toMatch(
       /: invariants TypeOK, Small; property Live;/,
     );
   });
@@ -150,7 +150,7 @@ INVARIANT TypeOK
   });
 
   const refused: readonly (readonly [flags: readonly string[], message: RegExp])[] = [
-    [['--spec', 'Spec', '--init', 'Init'], /^error: --formula names a whole specification/],
+    [['--formula', 'Spec', '--init', 'Init'], /^error: --formula names a whole specification/],
     [['--constant', 'N'], /^error: --constant needs NAME=VALUE/],
     [['--constant', 'N=1 INVARIANT Small'], /^error: --constant needs NAME=VALUE/],
     [['--constant', 'N=1 S=2'], /^error: --constant needs NAME=VALUE/],

@@ -268,7 +268,7 @@ describe('incomplete runs', () => {
     let asked = 0;
     const interrupted = (): boolean => ++asked > 1;
     const { code, out, setOutputOnAbort } = await folder.run(
-      ['conform', write(), '--mode', 'simulate', '--walks', '100', '--json'],
+      ['conform', write(), '--mode', 'simulate', '--runs', '100', '--json'],
       {
         interrupted,
       },
@@ -286,7 +286,7 @@ describe('incomplete runs', () => {
 describe('simulate', () => {
   test('`conform --mode simulate` gives the same result when it is rerun with the seed that it printed', async () => {
     const file = write();
-    const argv = [file, '--model', 'large', '--mode', 'simulate', '--walks', '5', '--depth', '8'];
+    const argv = [file, '--model', 'large', '--mode', 'simulate', '--runs', '5', '--depth', '8'];
     const first = await json(argv);
     expect(first.code).toBe(0);
     expect(first.document.models[0]).toMatchObject({ verdict: 'identical', complete: false });
@@ -309,7 +309,7 @@ describe('replay', () => {
     const made = await folder.run([
       'check',
       'Count.tla',
-      '--simulate',
+      '--runs',
       '4',
       '--depth',
       '9',
@@ -325,7 +325,7 @@ describe('replay', () => {
     );
   };
 
-  test('`conform --traces` replays the trace files that `check --simulate` wrote', async () => {
+  test('`conform --traces` replays the trace files that `check --runs` wrote', async () => {
     const file = write();
     await check();
     expect(folder.list().filter((f) => f.endsWith('.itf.json'))).toHaveLength(4);
@@ -437,7 +437,7 @@ describe('wrong usage', () => {
     [['BINDING', '--mode', 'simulate', '--traces', 'x'], /--traces needs --mode replay/],
     [['BINDING', '--mode', 'simulate', '--seed', '-1'], /--seed needs a whole number/],
     [['BINDING', '--mode', 'simulate', '--seed', '4294967296'], /--seed needs a whole number/],
-    [['BINDING', '--walks', '0'], /--walks needs a positive whole number/],
+    [['BINDING', '--runs', '0'], /--runs needs a positive whole number/],
     [['BINDING', '--mode', 'everything'], /Allowed choices are exhaustive, simulate, replay/],
     [['BINDING', '--trace-out', 'no/such/folder.json'], /cannot be written: there is no folder/],
   ])('conform rejects the invalid arguments %s as a usage error', async (argv, message) => {
@@ -478,21 +478,21 @@ describe('wrong usage', () => {
     expect([code, document.verdict]).toEqual([1, 'error']);
   });
 
-  test('`check` explains invalid simulation options, such as --depth without --simulate', async () => {
+  test('`check` explains invalid simulation options, such as --depth without --runs', async () => {
     write();
     folder.write({ file: '' });
     const err = async (...argv: readonly string[]): Promise<string> =>
       (await folder.run(['check', 'Count.tla', ...argv])).err;
     expect(await err('--depth', '1')).toMatch('--depth needs --runs');
-    expect(await err('--simulate', '1', '--max-states', '5')).toMatch(
+    expect(await err('--runs', '1', '--max-states', '5')).toMatch(
       'use --runs and --depth to bound random behaviours',
     );
-    expect(await err('--simulate', '1', '--memory', '1GB')).toMatch('--memory bounds a search');
-    expect(await err('--simulate', '1', '--workers', '0')).toMatch(
+    expect(await err('--runs', '1', '--memory', '1GB')).toMatch('--memory bounds a search');
+    expect(await err('--runs', '1', '--workers', '0')).toMatch(
       '--workers needs a positive whole number',
     );
-    expect(await err('--simulate', '1', '--trace-out', 'file')).toMatch('it is a file');
-    expect(await err('--simulate', '1', '--trace-out', 'file/folder')).toMatch(
+    expect(await err('--runs', '1', '--trace-out', 'file')).toMatch('it is a file');
+    expect(await err('--runs', '1', '--trace-out', 'file/folder')).toMatch(
       'a part of the path is not a folder',
     );
   });

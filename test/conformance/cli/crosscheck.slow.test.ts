@@ -92,7 +92,7 @@ describe('lockstep crosscheck', () => {
 
   it("crosscheck fails if the engines' state counts differ, and prints both counts with commands to reproduce them", async () => {
     there({ embedded: {}, tlc: { distinct: 41 } });
-    const { code, out } = await folder.run(['crosscheck', 'S.tla', '--bound', '3']);
+    const { code, out } = await folder.run(['crosscheck', 'S.tla', '--length', '3']);
     expect(code).toBe(20);
     expect(out).toContain(
       'S.tla: the number of distinct states differs: embedded says 40, tlc says 41\n',
@@ -160,7 +160,7 @@ describe('lockstep crosscheck', () => {
       tlc: {},
       apalache: { bound: 4, generated: undefined, distinct: undefined },
     });
-    const { out } = await folder.run(['crosscheck', 'S.tla', '--bound', '4']);
+    const { out } = await folder.run(['crosscheck', 'S.tla', '--length', '4']);
     expect(out).toContain('<= 4');
     there({ embedded: violation, apalache: { ...violation, distinct: undefined, depth: 3 } });
     expect((await folder.run(['crosscheck', 'S.tla'])).out).toMatch(

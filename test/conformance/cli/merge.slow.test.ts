@@ -41,13 +41,13 @@ function merge(...machines: readonly Folder[]): Promise<Ran> {
 
 const SPEC = ['Count.tla', 'Steps.tla', 'Count.cfg'] as const;
 const CODE = [...SPEC, 'binding.mjs', 'code.mjs'] as const;
-const SIMULATION = 'check Count.tla --simulate 4 --seed 1';
+const SIMULATION = 'check Count.tla --runs 4 --seed 1';
 
 describe.each([
   ['check .', [...SPEC, 'Other.cfg']],
   [SIMULATION, SPEC],
   ['conform $PWD/binding.mjs', [...CODE, 'Other.cfg']],
-  ['conform --mode simulate --walks 4 --seed 1 --model one', CODE],
+  ['conform --mode simulate --runs 4 --seed 1 --model one', CODE],
   ['conform --traces trace.itf.json --model one', [...CODE, 'trace.itf.json']],
   ['mutate Count.tla --kinds guard --min-score 0', SPEC],
 ] as const)('the shards of `lockstep %s`', (command, inputs) => {

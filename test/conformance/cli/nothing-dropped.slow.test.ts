@@ -42,6 +42,6 @@ it('`lockstep review` names every check that is planted in the configuration, if
     });
   };
   expect(
-    await silentIn('review --model one --workers 1 --seconds 600 --mutant-seconds 0', change),
+    await silentIn('review --model one --workers 1 --time-limit 600 --mutant-seconds 0', change),
   ).toEqual([]);
 });

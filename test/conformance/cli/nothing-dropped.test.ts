@@ -13,9 +13,9 @@ afterAll(() => folder.remove());
 
 it.each([
   'check Count.tla',
-  'check Count.tla --simulate 2 --seed 1',
+  'check Count.tla --runs 2 --seed 1',
   'conform --model one --workers 1',
-  'conform --model one --mode simulate --walks 2 --seed 1 --workers 1',
+  'conform --model one --mode simulate --runs 2 --seed 1 --workers 1',
   'replay trace.itf.json --model one --workers 1',
   'replay trace.itf.json --config Copy.cfg --workers 1',
   'validate a.ndjson --spec Logged.tla --config Count.cfg --workers 1',
@@ -47,7 +47,7 @@ describe('options', () => {
       '--config Other.cfg has no effect: only the last --config is used',
     ],
     ['check Count.tla --audit all --audit off', '--audit all has no effect'],
-    ['check Count.tla --simulate 1 --rare Up --rare Next', '--rare Up has no effect'],
+    ['check Count.tla --runs 1 --rare Up --rare Next', '--rare Up has no effect'],
     ['check Count.tla --quiet --coverage', '--coverage has no effect with --quiet'],
     ['conform --model two --model one --workers 1', '--model two has no effect'],
     ['conform --verbose --json --workers 1', '--verbose has no effect with --json'],

@@ -70,7 +70,7 @@ async function behaviourWith(servers: string, config: string): Promise<string> {
     'spec/Election.tla',
     '--config',
     config,
-    '--simulate',
+    '--runs',
     '1',
     '--seed',
     '1',
@@ -330,10 +330,10 @@ describe('the command', () => {
   });
 
   test('given no trace files, `replay` generates random traces and prints the seed that repeats them', async () => {
-    const { code, out } = await folder.run(['replay', '--walks', '5', '--trace-out', 'new']);
+    const { code, out } = await folder.run(['replay', '--runs', '5', '--trace-out', 'new']);
     expect(code).toBe(0);
     expect(out).toMatch(
-      /5 traces from embedded \S+ \(seed (\d+)\).*\nRepeat +lockstep replay --walks 5 --trace-out new --seed \1\n/s,
+      /5 traces from embedded \S+ \(seed (\d+)\).*\nRepeat +lockstep replay --runs 5 --trace-out new --seed \1\n/s,
     );
     expect((await expectReplay(await binding(), 'new')).traces).toHaveLength(5);
     expect((await folder.run(['replay', '--trace-out', 'new'])).err).toContain('new is not empty');

@@ -171,7 +171,7 @@ describe('many traces', () => {
       `${SPEC}MCPaxos.tla`,
       '--config',
       `${SPEC}models/MCPaxos_small.cfg`,
-      '--simulate',
+      '--runs',
       '120',
       '--depth',
       '12',

@@ -126,7 +126,7 @@ describe('a check', () => {
     folder.write(spec('M', counter, OK));
     for (const more of [
       ['--max-states', '2'],
-      ['--simulate', '1', '--depth', '1', '--require-coverage'],
+      ['--runs', '1', '--depth', '1', '--require-coverage'],
     ]) {
       for (const name of NAMES) {
         const ran = await folder.run(['check', 'M.tla', '--reporter', name, ...more]);

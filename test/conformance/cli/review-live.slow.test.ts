@@ -74,7 +74,7 @@ function edit(edits: readonly Edit[]): void {
 /** @param args the binding's file, and further options */
 async function reviewed(args: string, ...edits: readonly Edit[]): Promise<string> {
   edit(edits);
-  const limits = ['--seconds', '600', '--mutant-seconds', '600'];
+  const limits = ['--time-limit', '600', '--mutant-seconds', '600'];
   const { out, err } = await folder
     .run(['review', ...limits, '--binding', ...args.split(' '), '--workers', '1', '--verbose'])
     .finally(() => git('checkout', '.'));

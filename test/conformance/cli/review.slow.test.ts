@@ -35,13 +35,13 @@ async function reviewed(
   const before = project.read(file);
   expect(before).toContain(right);
   project.write({ [file]: before.replace(right, wrong) });
-  const mutantLimit = more.includes('--slips') ? [] : ['--mutant-seconds', '600'];
+  const mutantLimit = more.includes('--mutant-seconds') ? [] : ['--mutant-seconds', '600'];
   try {
     return await project.run([
       'review',
       '--workers',
       '1',
-      '--seconds',
+      '--time-limit',
       '600',
       ...mutantLimit,
       ...more,
@@ -101,26 +101,23 @@ describe('a change of the code', () => {
     expect(withoutTime(out).trimEnd().split('\n').at(-1)).toBe(shown[1]?.trimEnd());
   });
 
-  test.each(['--mutant-seconds', '--slips'])(
-    '`review` skips mutation testing if its time budget is 0 seconds (option %s)',
-    async (option) => {
-      const mutants = async (seconds: string): Promise<readonly unknown[]> =>
-        JSON.parse(
-          (
-            await reviewed(
-              'src/counter.ts',
-              's.count + k > limit',
-              'limit < k + s.count',
-              '--json',
-              option,
-              seconds,
-            )
-          ).out,
-        ).slips;
-      expect(await mutants('0')).toEqual([]);
-      expect(await mutants('600')).not.toEqual([]);
-    },
-  );
+  test('`review` skips mutation testing if its time budget is 0 seconds', async () => {
+    const mutants = async (seconds: string): Promise<readonly unknown[]> =>
+      JSON.parse(
+        (
+          await reviewed(
+            'src/counter.ts',
+            's.count + k > limit',
+            'limit < k + s.count',
+            '--json',
+            '--mutant-seconds',
+            seconds,
+          )
+        ).out,
+      ).mutants;
+    expect(await mutants('0')).toEqual([]);
+    expect(await mutants('600')).not.toEqual([]);
+  });
 
   test('`review --exit-code` exits with code 21 instead of passing if --max-states cuts the search short', async () => {
     const { out, code } = await reviewed(

@@ -10,7 +10,7 @@ it('simulate --workers 1 runs all the requested seeds', async () => {
   const { code, out } = await folder.run([
     'simulate',
     'raft',
-    '--seeds',
+    '--runs',
     '11',
     '--steps',
     '100',

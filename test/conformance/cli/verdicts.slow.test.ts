@@ -53,7 +53,7 @@ type Row = readonly [
 ];
 
 const VALIDATE = 'validate LONG.jsonl --spec Count.tla';
-const SIMULATE = 'simulate raft --seeds 1 --steps 300 --validate 0';
+const SIMULATE = 'simulate raft --runs 1 --steps 300 --validate 0';
 const REVIEW = 'review HEAD --mutant-seconds 0';
 
 function sharded(command: string): string {
@@ -66,7 +66,7 @@ const ROWS: readonly Row[] = [
   ['check Count', 'random choice', 'OK', 'tested', 0],
   ['check Count', 'violation', 'VIOLATED', 'failed', 12],
   ['check Count', 'deadlock', 'VIOLATED', 'failed', 11],
-  ['check Count --simulate 3 --seed 1', 'none', 'OK', 'tested', 0],
+  ['check Count --runs 3 --seed 1', 'none', 'OK', 'tested', 0],
   ['check Count --max-states 2', 'none', 'INCOMPLETE', 'incomplete', 21],
   ['check Count --fail-on-vacuity', 'weak property', 'INCOMPLETE', 'incomplete', 21],
   ['check Count --require-coverage --constant Max=0', 'none', 'INCOMPLETE', 'incomplete', 21],
@@ -84,7 +84,7 @@ const ROWS: readonly Row[] = [
   ['check . --shard 1/2', 'none', 'OK', 'tested', 0],
   ['check . --shard 3/3', 'none', 'EMPTY', 'incomplete', 0],
   [`${sharded('check .')}; merge`, 'none', 'OK', 'exhaustive', 0],
-  [`${sharded('check Count --simulate 4 --seed 1')}; merge`, 'none', 'OK', 'tested', 0],
+  [`${sharded('check Count --runs 4 --seed 1')}; merge`, 'none', 'OK', 'tested', 0],
   ['conform', 'none', 'IDENTICAL', 'exhaustive', 0],
   ['conform', 'random choice', 'TESTED', 'tested', 0],
   ['conform', 'wrong code', 'DIVERGENT', 'failed', 20],

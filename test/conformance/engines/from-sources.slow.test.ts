@@ -15,7 +15,7 @@ it('the CLI can run a Raft simulation directly from its TypeScript sources, with
     'raft',
     '--seed',
     '1',
-    '--seeds',
+    '--runs',
     '1',
     '--steps',
     '200',

@@ -41,7 +41,7 @@ describe('merged shards', () => {
 
   it('`lockstep simulate` gives the same report whether it runs whole or as two shards that are then merged', async () => {
     const [alone, merged] = await both(
-      ['simulate', 'raft', '--seeds', '11', '--steps', '100', '--validate', '0'],
+      ['simulate', 'raft', '--runs', '11', '--steps', '100', '--validate', '0'],
       2,
     );
     expect(merged).toEqual(alone);
@@ -56,7 +56,7 @@ it('when 41 random walks are split over two shards, the merged report counts exa
     'small',
     '--mode',
     'simulate',
-    '--walks',
+    '--runs',
     '41',
     '--depth',
     '60',
@@ -97,13 +97,13 @@ it('splitting a list into shards and merging the shards gives back the original 
   fc.assert(property, { numRuns: 50 });
 });
 
-it('`lockstep merge` combines two passing shards of `lockstep check --simulate` into one JUnit report without failures', async () => {
+it('`lockstep merge` combines two passing shards of `lockstep check --runs` into one JUnit report without failures', async () => {
   folder.write({
     'Up.tla':
       "---- MODULE Up ----\nEXTENDS Naturals\nVARIABLE n\nInit == n = 0\nNext == n' = n + 1\nInv == n < 9\n====\n",
   });
   folder.write({ 'Up.cfg': 'INIT Init\nNEXT Next\nINVARIANT Inv\n' });
-  const command = ['check', 'Up.tla', '--simulate', '3', '--depth', '5', '--seed', '1'];
+  const command = ['check', 'Up.tla', '--runs', '3', '--depth', '5', '--seed', '1'];
   for (const share of ['1/2', '2/2'])
     expect((await folder.run([...command, '--shard', share])).code).toBe(0);
   const { code, out } = await folder.run(['merge', '--reporter', 'junit']);

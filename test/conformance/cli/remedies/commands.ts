@@ -132,10 +132,10 @@ export const OF_COMMANDS: readonly Remedy[] = [
     finds: 'Not proved:',
   },
   {
-    name: '--simulate and --depth',
-    before: run('check M.tla --simulate 5 --max-depth 2', SMALL),
+    name: '--runs and --depth',
+    before: run('check M.tla --runs 5 --max-depth 2', SMALL),
     advice: 'use --runs and --depth',
-    after: run('check M.tla --simulate 5 --depth 2', SMALL),
+    after: run('check M.tla --runs 5 --depth 2', SMALL),
     loses: 'the states that these behaviours did not reach',
   },
   {

@@ -46,7 +46,7 @@ it('a backup is restored into another cluster', async () => {
   expect(await folder.run(['backup', url])).toMatchObject({ code: 0, err: '' });
   const [file = ''] = folder.list();
   expect(file).toMatch(/^lockstep-\d{8}-\d{6}\.ndjson\.gz$/);
-  const plain = await folder.run(['backup', `http://${url}/`, '--output', 'b.ndjson', '--json']);
+  const plain = await folder.run(['backup', `http://${url}/`, '--out', 'b.ndjson', '--json']);
   const { command, ...document } = JSON.parse(plain.out);
   expect(document).toMatchObject({
     verdict: 'ok',
@@ -68,7 +68,7 @@ it('a backup is restored into another cluster', async () => {
 });
 
 it('restoring into a cluster that has keys requires --overwrite', async () => {
-  await folder.run(['backup', url, '--output', 'b']);
+  await folder.run(['backup', url, '--out', 'b']);
   node.store = Store.EMPTY.set('key1', 'other').set('more', '1');
   const refused = await folder.run(['restore', 'b', url, '--json']);
   expect(refused.code).toBe(1);
@@ -83,8 +83,8 @@ it('restoring into a cluster that has keys requires --overwrite', async () => {
 });
 
 it('restore refuses a damaged backup file before it writes any key', async () => {
-  await folder.run(['backup', url, '--output', 'b']);
-  await folder.run(['backup', url, '--output', 'b.gz']);
+  await folder.run(['backup', url, '--out', 'b']);
+  await folder.run(['backup', url, '--out', 'b.gz']);
   const text = folder.read('b');
   const zipped = readFileSync(join(folder.path, 'b.gz'));
   node.store = Store.EMPTY;
@@ -117,7 +117,7 @@ it('restore refuses a damaged backup file before it writes any key', async () =>
 });
 
 it('restore retries while the cluster is briefly unavailable', async () => {
-  await folder.run(['backup', url, '--output', 'b']);
+  await folder.run(['backup', url, '--out', 'b']);
   const { store } = node;
   node.store = Store.EMPTY;
   const restored = folder.run(['restore', 'b', url]);
@@ -131,11 +131,11 @@ it('restore retries while the cluster is briefly unavailable', async () => {
 });
 
 it('an interrupted backup or restore exits with 21 and leaves no partial file', async () => {
-  await folder.run(['backup', url, '--output', 'b']);
+  await folder.run(['backup', url, '--out', 'b']);
   const cut = node.cut.bind(node);
   node.cut = () => {};
   expect(
-    await folder.run(['backup', url, '--output', 'c'], { interrupted: () => true }),
+    await folder.run(['backup', url, '--out', 'c'], { interrupted: () => true }),
   ).toMatchObject({ code: 21 });
   node.cut = cut;
   node.store = Store.EMPTY;
@@ -162,7 +162,7 @@ it('`lockstep backup` and `lockstep restore` log in to a password-protected serv
   const at = `127.0.0.1:${guarded.port}`;
   folder.write({ secret: 'p@ss:w/ö\n', carol: 'c1', dave: 'd1' });
   const backup = (...argv: readonly string[]): ReturnType<Folder['run']> =>
-    folder.run(['backup', ...argv, '--output', 'b', '--json']);
+    folder.run(['backup', ...argv, '--out', 'b', '--json']);
   expect((await backup(at)).err).toContain(
     `${at} refuses: it needs a name and a password (--password-file)`,
   );
@@ -177,7 +177,7 @@ it('`lockstep backup` and `lockstep restore` log in to a password-protected serv
   const { code, out } = await backup(`http://carol:c1@${at}`);
   expect([code, JSON.parse(out).command]).toEqual([
     0,
-    `lockstep backup http://carol@${at} --output b --json`,
+    `lockstep backup http://carol@${at} --out b --json`,
   ]);
   expect(
     (await folder.run(['restore', 'b', at, '--overwrite', '--password-file', 'secret'])).code,
@@ -187,7 +187,7 @@ it('`lockstep backup` and `lockstep restore` log in to a password-protected serv
 
 it('`lockstep backup` explains the failure if the server is unreachable or does not send a valid backup', async () => {
   const failure = async (to: string): Promise<string> => {
-    const { code, err } = await folder.run(['backup', to, '--output', 'b']);
+    const { code, err } = await folder.run(['backup', to, '--out', 'b']);
     expect(code).toBe(1);
     expect(folder.list()).toEqual([]);
     return err;

@@ -84,7 +84,7 @@ function contentsOf({ stores }: StubServer): readonly unknown[] {
 }
 
 async function copy(from: StubServer, to: StubServer): ReturnType<Folder['run']> {
-  expect(await folder.run(['backup', await urlOf(from), '--output', 'b'])).toMatchObject({
+  expect(await folder.run(['backup', await urlOf(from), '--out', 'b'])).toMatchObject({
     code: 0,
   });
   return folder.run(['restore', 'b', await urlOf(to)]);

@@ -127,7 +127,7 @@ describe.each(PROTOCOLS)('a cluster of processes with %s', (protocol) => {
     const { err, out } = await folder.run([
       'backup',
       `http://127.0.0.1:${second?.httpPort}`,
-      '--output',
+      '--out',
       'b.gz',
       '--json',
     ]);

@@ -69,7 +69,7 @@ describe('a name that does not exist', () => {
       ['check', 'Door.tla', '--constant', 'Key=2', '--json'],
       'has no constant Key; did you mean Keys?',
     ],
-    [['check', 'Door.tla', '--constant', 'Retires=2', '--simulate', '1'], 'did you mean Retries?'],
+    [['check', 'Door.tla', '--constant', 'Retires=2', '--runs', '1'], 'did you mean Retries?'],
     [['check', 'Door.tla', '--constant', 'door=2'], 'door is a variable'],
     [
       ['check', 'Door.tla', '--constant', 'Floors(1)=2', '--engine', 'tlc'],

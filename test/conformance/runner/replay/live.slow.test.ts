@@ -167,7 +167,7 @@ test('code that runs as a child process can replay generated traces, and the pro
   const { code, out } = await folder.run([
     'replay',
     'right.json',
-    '--walks',
+    '--runs',
     '2',
     '--depth',
     '6',

@@ -312,7 +312,7 @@ export const m = anyBinding({
         folder.write({ 'code.mjs': code(wrong) });
         await expectQuiet(
           folder,
-          ['review', 'HEAD', '--workers', '1', '--slips', '0', '--markdown', 'review.md'],
+          ['review', 'HEAD', '--workers', '1', '--mutant-seconds', '0', '--markdown', 'review.md'],
           0,
         );
         expectQuietMarkdown(folder.read('review.md'));

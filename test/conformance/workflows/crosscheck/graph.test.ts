@@ -96,7 +96,7 @@ describe('crosscheck with graphs', () => {
     const subject = { name: 'live', ...question };
     const [report] = await crosscheck([subject], [embeddedEngine(), tlc], {
       workers: 1,
-      bound: 8,
+      length: 8,
       graphs,
     });
     return report ?? expect.fail('no report');

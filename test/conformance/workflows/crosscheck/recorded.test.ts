@@ -33,7 +33,7 @@ async function ask(result: 'ok' | 'safety', says: Words, asked: Question[] = [])
   });
   const [report] = await crosscheck([subject(result)], [embedded, apalache], {
     workers: 1,
-    bound: 8,
+    length: 8,
   });
   return report ?? expect.fail('no report');
 }

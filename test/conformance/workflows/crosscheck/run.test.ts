@@ -14,7 +14,7 @@ const subjects: readonly Subject[] = ['a', 'b'].map((name) => ({
   config: `/${name}.cfg`,
   libraries: ['/lib'],
 }));
-const options: CrosscheckOptions = { workers: 1, bound: 6, timeLimit: 9 };
+const options: CrosscheckOptions = { workers: 1, length: 6, timeLimit: 9 };
 
 describe('crosscheck', () => {
   it('crosscheck runs every engine on every model with the given options', async () => {

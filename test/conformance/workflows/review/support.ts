@@ -86,7 +86,7 @@ export const REVIEW: readonly string[] = [
   'review',
   '--workers',
   '1',
-  '--seconds',
+  '--time-limit',
   '600',
   '--mutant-seconds',
   '0',
