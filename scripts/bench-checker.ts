@@ -116,7 +116,6 @@ async function main(scratch: string): Promise<void> {
     const plan = {
       root,
       clone: resolve(values['conform-beside']),
-      scratch,
       rounds,
       every,
       only: list(values.models),

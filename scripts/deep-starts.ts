@@ -13,7 +13,7 @@ import {
   type Program,
   withoutProperties,
 } from '../conformance/checker/index.ts';
-import { loadModule } from '../conformance/checker/published.ts';
+import { loadModule } from '../conformance/checker/semantics/modules.ts';
 import type { AnyBinding, Binding, BoundModel } from '../conformance/runner/compare/binding.ts';
 import { pairCheck } from '../conformance/runner/compare/pair.ts';
 import { Sides } from '../conformance/runner/compare/sides.ts';

@@ -4,7 +4,6 @@ import {
   cpSync,
   existsSync,
   lstatSync,
-  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -21,7 +20,7 @@ import { parseArgs } from 'node:util';
 import { LANGUAGES } from '../conformance/workflows/init/language.ts';
 import { NOTICE_FILE } from './build/notices.ts';
 import { useCurrentTools } from './package-check/current-tools.ts';
-import { compileEntryPoints } from './package-check/declarations.ts';
+import { compileEntryPoints, loadEntryPoints } from './package-check/entry-points.ts';
 import { assertEqual, newUser, type User } from './package-check/user.ts';
 import { useYarn } from './package-check/yarn.ts';
 import { deadReferences } from './site/shipped.ts';
@@ -101,24 +100,6 @@ async function firstLine(stream: NodeJS.ReadableStream): Promise<string> {
   throw new Error('lockstep explore ended before it had a page');
 }
 
-/**
- * Runs programs that use every entry point of the package.
- * @param programs the folder of the compiled programs
- */
-export function usePackage({ folder, run }: User, programs: string): void {
-  cpSync(programs, join(folder, 'compiled'), { recursive: true });
-  const names = readdirSync(join(folder, 'compiled/programs')).filter((name) =>
-    name.endsWith('.js'),
-  );
-  if (names.length === 0) throw new Error('There is no program that uses the package');
-  run(
-    'node',
-    '--input-type=module',
-    '-e',
-    names.map((name) => `await import('./compiled/programs/${name}');`).join('\n'),
-  );
-}
-
 /** Checks that a project from `lockstep init` installs and passes its tests. */
 export function beginProject({ run }: User): void {
   run('npx', 'lockstep', 'init', 'project');
@@ -188,62 +169,6 @@ function lint(packed: string): void {
   here('npx', 'attw', packed, '--profile', 'esm-only');
 }
 
-/**
- * Compiles the programs of test/compat with the strictest settings, both module resolution modes
- * and both compilers.
- * @returns the folder of the compiled programs
- */
-function compile({ folder }: User): string {
-  const sources = join(folder, 'sources');
-  const out = join(folder, 'out');
-  cpSync(join(root, 'test/compat'), sources, {
-    recursive: true,
-    filter: (path) => !path.endsWith('.test.ts'),
-  });
-  for (const place of [sources, out]) {
-    mkdirSync(place, { recursive: true });
-    writeFileSync(join(place, 'package.json'), JSON.stringify({ type: 'module' }));
-  }
-  const strict = {
-    strict: true,
-    exactOptionalPropertyTypes: true,
-    noUncheckedIndexedAccess: true,
-  };
-  const node = {
-    target: 'es2023',
-    lib: ['es2023'],
-    types: ['node'],
-    typeRoots: [join(root, 'node_modules/@types')],
-  };
-  const ways = {
-    nodenext: [
-      'typescript',
-      { module: 'nodenext', rewriteRelativeImportExtensions: true, rootDir: '.', outDir: out },
-    ],
-    bundler: [
-      'typescript-7',
-      {
-        module: 'esnext',
-        moduleResolution: 'bundler',
-        allowImportingTsExtensions: true,
-        noEmit: true,
-      },
-    ],
-  } as const;
-  for (const [way, [compiler, options]] of Object.entries(ways)) {
-    const project = join(sources, `tsconfig.${way}.json`);
-    writeFileSync(
-      project,
-      JSON.stringify({
-        compilerOptions: { ...strict, ...node, ...options },
-        include: ['programs'],
-      }),
-    );
-    here('node', `node_modules/${compiler}/bin/tsc`, '--project', project);
-  }
-  return out;
-}
-
 /** A hash of the installed package, or undefined if it is a symlink. */
 function installedFiles({ folder }: User): string | undefined {
   const installed = join(folder, 'node_modules', manifest.name);
@@ -303,7 +228,6 @@ async function main(place: string, allSources: boolean, isBuilt: boolean): Promi
     console.log(`${((Date.now() - began) / 1000).toFixed(0).padStart(4)} s  ${text}`);
   const clone = join(place, 'clone');
   here('git', 'clone', '--quiet', root, clone);
-  let programs: string | undefined;
   const used = new Set<string>();
   const use = async (way: string, ...source: readonly string[]): Promise<User> => {
     const user = newUser(root, join(place, way), join(place, 'cache'));
@@ -320,9 +244,10 @@ async function main(place: string, allSources: boolean, isBuilt: boolean): Promi
       checkManual(user);
       checkNotices(user);
     }
-    programs ??= compile(user);
-    usePackage(user, programs);
-    say(`${way}: every part used in a program`);
+    for (const compiler of ['typescript', 'typescript-7'])
+      compileEntryPoints(user, join(root, 'node_modules', compiler));
+    loadEntryPoints(user);
+    say(`${way}: every entry point compiled and loaded`);
     const files = installedFiles(user);
     if (files !== undefined && used.has(files)) {
       say(`${way}: the same files as before, whose command was used`);
@@ -342,7 +267,7 @@ async function main(place: string, allSources: boolean, isBuilt: boolean): Promi
   parseCode(user);
   beginProject(user);
   say('tarball: a project begun');
-  const versions = useCurrentTools(
+  const versions = await useCurrentTools(
     newUser(root, join(place, 'current tools'), join(place, 'cache'), node),
     packed,
   );

@@ -44,12 +44,12 @@ import {
   pullRaftSyncWide,
   pullRaftWide,
 } from './pull-raft/wide.ts';
-import { jointRaftBinding, raftBinding } from './raft/binding.ts';
+import { raftBinding } from './raft/binding.ts';
 import { raftExtendedBinding } from './raft/extended.ts';
 import { raftExtendedStepBinding } from './raft/extended-step.ts';
 import { raftLeaseBinding } from './raft/leases.ts';
 import { raftOnServers as raft } from './raft/server.ts';
-import { jointRaftStepBinding, raftStepBinding } from './raft/step.ts';
+import { raftStepBinding } from './raft/step.ts';
 import {
   raftExtendedStepWide,
   raftExtendedWide,
@@ -60,43 +60,6 @@ import {
 import { logFileBinding, pageStoreBinding, raftOnDiskBinding } from './storage/binding.ts';
 import { logFileWide, pageStoreWide, raftOnDiskWide } from './storage/wide.ts';
 
-export {
-  basicPullRaftBinding,
-  basicRaftBinding,
-  clientBinding,
-  jointRaftBinding,
-  jointRaftStepBinding,
-  logFileBinding,
-  membersBinding,
-  membersStepBinding,
-  multiPaxosBinding,
-  multiPaxosExtendedBinding,
-  multiPaxosExtendedStepBinding,
-  multiPaxosStepBinding,
-  pageStoreBinding,
-  paxosBinding,
-  pullRaftArbitersBinding,
-  pullRaftBinding,
-  pullRaftMembersBinding,
-  pullRaftMembersStepBinding,
-  pullRaftReconfigBinding,
-  pullRaftStepBinding,
-  pullRaftSyncBinding,
-  pullRaftSyncStepBinding,
-  raftBinding,
-  raftExtendedBinding,
-  raftExtendedStepBinding,
-  raftLeaseBinding,
-  raftOnDiskBinding,
-  raftStepBinding,
-  snapshotsBinding,
-  snapshotsStepBinding,
-};
-
-/**
- * Only our own code is also run as a server. Code that users pass to a binding may rely on
- * `bounds`, or keep data that our decoders refuse.
- */
 export const bindings: readonly AnyBinding[] = [
   anyBinding({ ...paxosBinding(paxosOnServers), wide: paxosWide }),
   anyBinding({ ...multiPaxosBinding(multiPaxos.multiPaxos), wide: multiPaxosWide }),

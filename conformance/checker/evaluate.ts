@@ -35,7 +35,6 @@ const MODULE = 'Expression';
 /**
  * Evaluates a constant expression.
  * @throws TlaError
- * @category Main API
  * @example
  * const squares = evaluateExpression('{x * x : x \\in 1..3}', { extends: ['Naturals'] });
  * console.log(squares.text); // => {1, 4, 9}

@@ -174,6 +174,7 @@ export {
   Walker,
   type WalkOptions,
 } from './explore/walker.ts';
+export { loadModel } from './load-model.ts';
 export { STANDARD_SOURCES } from './modules/index.ts';
 // PlusCal.
 export { algorithmPlaces } from './pluscal/places.ts';
@@ -184,7 +185,6 @@ export {
   translationState,
 } from './pluscal/translate.ts';
 export { type AlgorithmWarning, algorithmWarnings, warningText } from './pluscal/warnings.ts';
-export { loadModel, loadModule } from './published.ts';
 // Parsed and resolved specifications and configurations.
 export {
   type Arg,
@@ -208,7 +208,7 @@ export {
   onlyDefinitions,
   withoutProperties,
 } from './semantics/model.ts';
-export { LIBRARY_ADVICE, type ModuleReader } from './semantics/modules.ts';
+export { LIBRARY_ADVICE, loadModule, type ModuleReader } from './semantics/modules.ts';
 export { anyDefinition, type DefinitionOf, type Edit, Rewriter } from './semantics/rewrite.ts';
 export type { RunOptions } from './semantics/run.ts';
 export type { CfgName, CfgValue, Config } from './syntax/ast.ts';

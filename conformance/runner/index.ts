@@ -29,7 +29,6 @@ export {
   isNamed,
   isNotWritten,
   notWritten,
-  type OfPart,
   type OwedStep,
   ofPart,
   type Refinement,
@@ -44,7 +43,7 @@ export { CodeHash, mix } from './compare/code-hash.ts';
 export { evaluate, type SpecState, StateCollector } from './compare/collector.ts';
 export { type Coroutine, finished } from './compare/coroutine.ts';
 export { divergenceOf } from './compare/divergence.ts';
-export { type LockstepOptions, lockstep, type OnPair } from './compare/exhaustive.ts';
+export type { OnPair } from './compare/exhaustive.ts';
 export { requireParts, unreadParts } from './compare/fit.ts';
 export { initialPairs, NOTHING } from './compare/initial.ts';
 export { STUTTER } from './compare/labels.ts';
@@ -61,12 +60,10 @@ export {
   stepHash,
 } from './compare/reached.ts';
 export type {
-  ClaimedSequence,
   Divergence,
   LockstepProgress,
   LockstepResult,
   PathStep,
-  Sequence,
 } from './compare/result.ts';
 export { NO_STEP, stoppedResult } from './compare/result.ts';
 export { DEFAULT_SEED, type SearchOptions, search } from './compare/search.ts';
@@ -85,7 +82,7 @@ export {
   type Plain,
   type Tla,
 } from './compare/tla.ts';
-export { type WalkOptions, walks } from './compare/walk.ts';
+
 export {
   type Draw,
   FAR_RUNS,
@@ -132,16 +129,12 @@ export {
   subjectOf,
 } from './project/subject.ts';
 export { constantsIn, type Guard, guardText } from './replay/guards.ts';
-export {
-  type NamedTrace,
-  type ReplayFailure,
-  type ReplayResult,
-  replay,
-  type TraceOutcome,
-  type TraceResult,
+export type {
+  ReplayFailure,
+  TraceResult,
 } from './replay/index.ts';
 export { failureText, stepsBefore } from './replay/text.ts';
-export { codePlace, type SourceReader, sourceProblem } from './report/code-place.ts';
+export { codePlace, sourceProblem } from './report/code-place.ts';
 export { definitionsIn } from './report/definitions.ts';
 export {
   type Difference,
@@ -166,10 +159,8 @@ export {
   type SourceExcerpt,
 } from './report/excerpt.ts';
 export {
-  type Arrow,
   type Moment,
   type SpaceTime,
-  type SpaceTimeStep,
   spaceTime,
 } from './report/space-time.ts';
 export { isKeyedByProcess } from './report/state-text.ts';
@@ -179,10 +170,7 @@ export {
   differenceText,
   divergenceText,
   divergenceTrace,
-  PLAIN,
-  pathTrace,
   type ReportModel,
-  type ReportPlaces,
   type ReportStyle,
   reportModel,
 } from './report/text.ts';

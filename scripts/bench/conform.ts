@@ -1,17 +1,11 @@
-/**
- * Times whole `conform` processes of this build and of another clone, on the default models that
- * both have.
- */
+/** Times whole `conform` processes of this build and of another clone, on the same models. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { type AnyBinding, isDefault, titleOf } from '../../conformance/runner/index.ts';
+import { join } from 'node:path';
+import { bindings } from '../../conformance/bindings/index.ts';
+import { isDefault, titleOf } from '../../conformance/runner/index.ts';
 import { runProcess } from './process.ts';
 import { median } from './runs.ts';
 import { megabytes } from './tables.ts';
-
-const LIBRARY = 'dist/conformance/index.js';
 
 /** A model in the output of `conform --json`. */
 interface Compared {
@@ -33,39 +27,13 @@ interface Runs {
   readonly ours: Run[];
 }
 
-async function defaultModels(root: string): Promise<readonly string[]> {
-  if (!existsSync(join(root, LIBRARY)))
-    throw new Error(`${root} is not built. Run there: npm ci && npm run build`);
-  const { bindings }: { readonly bindings: readonly AnyBinding[] } = await import(
-    pathToFileURL(join(root, LIBRARY)).href
-  );
-  return bindings.flatMap((binding) =>
-    binding.models.filter(isDefault).map(({ name }) => `${titleOf(binding)}/${name}`),
-  );
-}
-
-/**
- * A module that exports a build's bindings with only these models, because `--model` takes a single
- * name.
- */
-function selection(root: string, folder: string, names: readonly string[]): string {
-  return `import { anyBinding, bindings } from ${JSON.stringify(pathToFileURL(join(root, LIBRARY)).href)};
-const names = ${JSON.stringify(names)};
-const moved = (x) => (x.spec === undefined ? x : { ...x, spec: ${JSON.stringify(relative(folder, root))} + '/' + x.spec });
-export default bindings.flatMap((any) => any.open((binding) => {
-  const models = binding.models.filter(({ name }) => names.includes([binding.protocol, binding.part, name].filter(Boolean).join('/')));
-  return models.length === 0 ? [] : [anyBinding({ ...moved(binding), models: models.map(moved) })];
-}));
-`;
-}
-
-async function conform(root: string, folder: string, names: readonly string[]): Promise<Run> {
-  const file = join(folder, 'binding.mjs');
-  writeFileSync(file, selection(root, folder, names));
+async function conform(root: string, names: readonly string[]): Promise<Run> {
   const args = [
     join(root, 'dist/conformance/cli/main.js'),
     'conform',
-    file,
+    'all',
+    '--model',
+    names.join(),
     '--workers',
     '1',
     '--json',
@@ -121,10 +89,8 @@ function row(root: string, runs: readonly Run[], reference: readonly Run[]): str
 interface Plan {
   readonly root: string;
   readonly clone: string;
-  /** An empty folder. */
-  readonly scratch: string;
   readonly rounds: number;
-  /** The models to run, or none for all that both builds have. */
+  /** The models to run, or none for all default models of this build. */
   readonly only: readonly string[];
   /** Runs only the first of every so many of these models. */
   readonly every: number;
@@ -132,22 +98,20 @@ interface Plan {
 
 /** Runs the benchmark, and returns its conditions and table as Markdown. */
 export async function conformFigures(
-  { root, clone, scratch, rounds, only, every }: Plan,
+  { root, clone, rounds, only, every }: Plan,
   conditions: readonly string[],
 ): Promise<string> {
-  const theirs = await defaultModels(clone);
-  const ours = await defaultModels(root);
-  const common = ours.filter((name) => theirs.includes(name));
-  const unknown = only.find((name) => !common.includes(name));
-  if (unknown !== undefined) throw new Error(`${unknown} is not a default model of both builds`);
-  const names = (only.length > 0 ? only : common).filter((_, i) => i % every === 0);
+  const defaults = bindings.flatMap((binding) =>
+    binding.models.filter(isDefault).map(({ name }) => `${titleOf(binding)}/${name}`),
+  );
+  const names = (only.length > 0 ? only : defaults).filter((_, i) => i % every === 0);
   const runs: Runs = { theirs: [], ours: [] };
   for (let round = 1; round <= rounds; round += 1) {
-    runs.theirs.push(await conform(clone, scratch, names));
-    runs.ours.push(await conform(root, scratch, names));
+    runs.theirs.push(await conform(clone, names));
+    runs.ours.push(await conform(root, names));
   }
   const notes = [
-    `The builds have ${common.length} default models in common. Each build checks the same ${names.length}, with its own specifications and code.`,
+    `Each build checks the same ${names.length} models, with its own specifications and code.`,
     countsText(runs),
     `Figures are medians of ${rounds} interleaved ${rounds === 1 ? 'round' : 'rounds'}, with one worker and the default options.`,
   ];

@@ -128,7 +128,7 @@ export function declarations({ modules, exported }: Sources): ReadonlyMap<string
     const name = path.replace(/\.ts$/, '.d.ts');
     if (files.has(name)) return;
     const text = bypassEntryPoints(modules, path, declarationOf(path, modules.get(path)));
-    files.set(name, labelLowLevel(text));
+    files.set(name, text);
 
     // An example in a comment may import a file of the user's project.
     const code = text.replace(/^\s*\* .*$/gm, '');
@@ -137,22 +137,6 @@ export function declarations({ modules, exported }: Sources): ReadonlyMap<string
   };
   exported.forEach(visit);
   return files;
-}
-
-/** Matches the start of an exported value other than an error class, with its doc comment. */
-const EXPORTED_VALUE =
-  /^(?:\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\n)?(export declare (?!class \w*(?:Error|Failure)\b))/gm;
-
-/**
- * Gives each value without a category the category "Low-level", which editors show with its
- * comment. The sources therefore mark only the main API (docs/reference/api.md).
- */
-function labelLowLevel(declarations: string): string {
-  return declarations.replace(EXPORTED_VALUE, (whole, comment: string = '', start: string) =>
-    comment.includes('@category')
-      ? whole
-      : `/**${comment.trimEnd()}\n* @category Low-level\n*/\n${start}`,
-  );
 }
 
 /**

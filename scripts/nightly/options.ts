@@ -1,7 +1,7 @@
 /** The command line of `npm run nightly`. */
 import { resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { MAX_SEED } from '../../conformance/checker/published.ts';
+import { MAX_SEED } from '../../conformance/checker/values/chance.ts';
 import { shardFrom } from '../../conformance/cli/shared/shards.ts';
 import type { Shard } from '../../conformance/support/shards.ts';
 import { messageOf } from '../../conformance/support/text/message.ts';

@@ -4,8 +4,9 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Ports } from '../../conformance/clusters/local/nodes.ts';
 import { pageCommands, statedOutput } from '../site/commands.ts';
-import { compileEntryPoints } from './declarations.ts';
+import { compileEntryPoints } from './entry-points.ts';
 import { assertEqual, type User } from './user.ts';
 
 const TOOLS: readonly string[] = ['vitest', 'fast-check', 'typescript', '@types/node'];
@@ -23,8 +24,11 @@ function inProject({ run }: User, command: string): string {
   return run('sh', '-c', `cd ${PROJECT} && ${command}`);
 }
 
-/** Makes the project with the commands of the installed page, and runs its property tests there. */
-function followApiPage(user: User): void {
+/**
+ * Makes the project with the commands of the installed page, and runs the page's examples there,
+ * except for the one that needs Apalache.
+ */
+async function followApiPage(user: User): Promise<void> {
   const { commands, files } = pageCommands(
     readFileSync(
       join(user.folder, 'node_modules/lockstep-consensus/docs/reference/api.md'),
@@ -33,11 +37,14 @@ function followApiPage(user: User): void {
   );
   for (const { line } of commands) if (line.includes(PROJECT)) user.run('sh', '-c', line);
 
-  const examples = Object.entries(files).filter(([, text]) => text.includes("'fast-check'"));
-  if (examples.length === 0)
-    throw new Error('docs/reference/api.md has no example that uses fast-check');
+  const [port] = await new Ports().any(1);
+  const saved = Object.entries(files).filter(([, text]) => !text.includes('APALACHE_HOME'));
+  for (const [name, text] of saved)
+    writeFileSync(join(user.folder, PROJECT, name), text.replaceAll(':7001', `:${port}`));
+
+  const examples = saved.filter(([name]) => name.endsWith('.ts'));
+  if (examples.length === 0) throw new Error('docs/reference/api.md has no example');
   for (const [name, text] of examples) {
-    writeFileSync(join(user.folder, PROJECT, name), text);
     const printed = inProject(user, `node --import tsx ${name}`);
     assertEqual(`docs/reference/api.md: ${name}`, printed.trimEnd(), statedOutput(text).join('\n'));
   }
@@ -52,9 +59,9 @@ function generateStates(user: User): void {
 }
 
 /** @returns the versions that were used */
-export function useCurrentTools(user: User, tarball: string): string {
+export async function useCurrentTools(user: User, tarball: string): Promise<string> {
   user.run('npm', 'install', tarball);
-  followApiPage(user);
+  await followApiPage(user);
 
   inProject(user, `npm install --save-dev ${TOOLS.map((name) => `${name}@latest`).join(' ')}`);
   generateStates(user);

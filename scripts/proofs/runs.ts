@@ -1,7 +1,7 @@
 /** The runs of tlapm that check a proof, and the verdict on each run. */
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { loadModule } from '../../conformance/checker/published.ts';
+import { loadModule } from '../../conformance/checker/semantics/modules.ts';
 import { findModule } from '../../conformance/runner/index-node.ts';
 import { folders, root } from '../models/manifest.ts';
 import { REMOVALS } from './removals.ts';

@@ -25,8 +25,7 @@ const isFunctional = (path: string): boolean => isPure(path) && !path.startsWith
 const isTest = (path: string): boolean => path.startsWith('test/') && isCode(path);
 /** The formatter skips generated types. */
 const GENERATED = /^conformance\/(bindings\/[^/]+\/generated|.+\/templates\/[^/]+\/types\.ts$)/;
-const isFormatted = (path: string): boolean =>
-  isCode(path) && !GENERATED.test(path);
+const isFormatted = (path: string): boolean => isCode(path) && !GENERATED.test(path);
 
 /** The only files that may cast. They explain each cast, and other code calls their helpers. */
 export const CAST_HELPERS: readonly string[] = [

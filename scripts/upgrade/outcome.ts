@@ -1,4 +1,4 @@
-import type { ProtocolName } from '../../src/node/index.ts';
+import type { ProtocolName } from '../../src/replica/protocols/index.ts';
 import type { Random } from '../../src/replica/random.ts';
 
 /** One upgrade of one cluster. `from` and `to` are built clones. */

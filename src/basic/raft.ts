@@ -77,7 +77,6 @@ const LastTerm = (s: State): number => TermAt(s, s.log.length);
 
 /**
  * Figure 2, State: every server starts as a follower in term 0, with an empty log.
- * @category Main API
  * @example
  * console.log(Init('a', ['a', 'b', 'c']).state); // => Follower
  */
@@ -264,7 +263,6 @@ export type Input =
 
 /**
  * Takes one step of a server. The caller chooses which, so the code has no clock and no I/O.
- * @category Main API
  * @example
  * console.log(Next(Init('a', ['a', 'b']), { type: 'Timeout' })?.state.currentTerm); // => 1
  */

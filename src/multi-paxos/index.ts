@@ -57,10 +57,3 @@ export {
   type Taken,
 } from './step.ts';
 export type * from './types.ts';
-
-// Names from earlier releases.
-
-/** @deprecated Use `protocol`, `step`, `multiPaxosMembers` and `multiPaxosMembersStep`. */
-export * as members from './aliases-members.ts';
-/** @deprecated Use `protocol`, `step`, `multiPaxosSnapshots` and `multiPaxosSnapshotsStep`. */
-export * as snapshots from './aliases-snapshots.ts';

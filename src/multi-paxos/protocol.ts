@@ -107,7 +107,6 @@ export function restart(_: MultiPaxosConfig, __: string, d: MultiPaxosDurable): 
 
 /**
  * MultiPaxos as a `Protocol`, for drivers and model checkers.
- * @category Main API
  * @example
  * console.log(protocol.init({ replicas: ['a'], order: ['a'] }, 'a').commit); // => 0
  */

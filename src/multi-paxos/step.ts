@@ -307,7 +307,6 @@ function advanceMembership(c: MultiPaxosConfig, i: string, run: Taken): Taken {
 
 /**
  * Handles one event at replica i. The function is pure, and is defined for every state and event.
- * @category Main API
  * @example
  * const c = { replicas: ['a', 'b'], order: ['a', 'b'] };
  * const after = step(c, 'a', protocol.init(c, 'a'), { type: 'ElectionTimeout' });

@@ -3,12 +3,10 @@ export * as actions from './actions.ts';
 export { decode, decodeDurable } from './decode.ts';
 export {
   chosen,
-  type Invariant,
   invariants,
-  type StepProperty,
   stepProperties,
 } from './invariants.ts';
-export { AcceptedBy, HasPrepareQuorum, HasQuorum, majorities } from './log.ts';
+export { majorities } from './log.ts';
 export { msg1a, msg1b, msg2a, msg2b } from './messages.ts';
 export { paxos } from './next.ts';
 export { protocol } from './protocol.ts';

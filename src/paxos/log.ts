@@ -27,7 +27,6 @@ export function AcceptedBy(heard: readonly PaxosMessage[], b: Ballot, v: Value):
 
 /**
  * All majorities of the acceptors. The paper uses these as its quorums.
- * @category Main API
  * @example
  * console.log(majorities(['a', 'b'])); // => [ [ 'a', 'b' ] ]
  */

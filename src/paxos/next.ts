@@ -75,7 +75,6 @@ export function move(_: PaxosModelConfig, action: PaxosAction): Move<PaxosInput,
 /**
  * Paxos with the domains of Next, from which a whole system can be built. The network is a set,
  * like `msgs`.
- * @category Main API
  * @example
  * const roles = { proposers: ['p'], acceptors: ['a'], learners: [], quorums: [['a']] };
  * const c = { ...roles, ballots: [0], values: ['x'], owner: { 0: 'p' }, input: { p: ['x'] } };

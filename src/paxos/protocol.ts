@@ -79,7 +79,6 @@ export function restart(_: PaxosModelConfig, __: string, d: PaxosDurable): Paxos
 
 /**
  * Paxos as a `Protocol`, for drivers and model checkers.
- * @category Main API
  * @example
  * const roles = { proposers: ['p'], acceptors: ['a'], learners: [], quorums: [['a']] };
  * const c = { ...roles, ballots: [0], values: ['x'], owner: { 0: 'p' }, input: { p: ['x'] } };

@@ -27,7 +27,7 @@ export {
   Writable,
 } from './log.ts';
 export { ConfigIsHeld, LogIsHeld } from './members.ts';
-export { inputs, isBetweenMembers, isConfigMessage } from './messages.ts';
+export { inputs, isBetweenMembers } from './messages.ts';
 export {
   type CoreAction,
   type CoreEvent,
@@ -56,15 +56,3 @@ export {
   whyRefused,
 } from './step.ts';
 export type * from './types.ts';
-
-// Names from earlier releases.
-
-/** @deprecated Use `protocol`, `actions` and `pullRaftMembers`. */
-export * as members from './aliases.ts';
-/** @deprecated Use `step`, `runningProtocol` and `pullRaftMembersStep`. */
-export * as membersStep from './aliases.ts';
-export { decodeConfig } from './aliases.ts';
-/**
- * @deprecated Use `protocol`, `actions`, `step`, `pullRaftSnapshots` and `pullRaftSnapshotsStep`.
- */
-export * as initialSync from './aliases-initial-sync.ts';

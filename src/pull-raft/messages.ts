@@ -2,8 +2,6 @@ import { match } from 'ts-pattern';
 import { type List, none, type TypeTest, typeTest } from '../core/index.ts';
 import { Base, Id, LastIndex, LastPosition, Positions, Retained } from './log.ts';
 import type {
-  ConfigRequest,
-  ConfigResponse,
   Delivery,
   Entry,
   HeartbeatRequest,
@@ -179,11 +177,6 @@ export function stepUpRequest(i: string, s: PullRaftState, j: string): StepUpReq
 /** PullRaft!ReadResponse. */
 export function readResponse(r: string, i: string, s: PullRaftState): ReadResponse {
   return { type: 'ReadResponse', from: i, term: 0, read: r, index: s.commitPoint.index };
-}
-
-/** True for the two messages that only membership changes use. */
-export function isConfigMessage(m: PullRaftMessage): m is ConfigRequest | ConfigResponse {
-  return m.type === 'ConfigRequest' || m.type === 'ConfigResponse';
 }
 
 /**

@@ -649,7 +649,6 @@ function actionsForEvent(c: PullRaftConfig, i: string, event: PullRaftEvent): Co
 
 /**
  * Applies one event to a running member. It is a pure function, and accepts any event in any state.
- * @category Main API
  * @example
  * const rules = { positionTerm: true, sourceTermChecked: true, dryRun: true };
  * const c = { servers: ['a'], voters: ['a'], chaining: true, cursor: true, ...rules };
@@ -687,7 +686,6 @@ function started(s: PullRaftState): RunningMember {
 /**
  * A running member as a `Protocol` with one action per step. Its `init` and `restart` return the
  * states that `step` takes. Trace logs use it to find the states between the actions of an event.
- * @category Main API
  * @example
  * const rules = { positionTerm: true, sourceTermChecked: true, dryRun: true };
  * const c = { servers: ['a'], voters: ['a'], chaining: true, cursor: true, ...rules };

@@ -1,7 +1,4 @@
 /** Raft as pure functions that follow spec/raft/Raft.tla. */
-import { Elapse, LeaseRead } from './leases.ts';
-import type { RaftAction, RaftInput, RaftOutcome, RaftState, TimedInput } from './types.ts';
-
 export * as actions from './all-actions.ts';
 export { decode, decodeDurable } from './decode.ts';
 export { extendedOf } from './extended.ts';
@@ -59,25 +56,3 @@ export { progress } from './progress.ts';
 export { protocol } from './protocol.ts';
 export { plan, type RaftEvent, step, type Taken } from './step.ts';
 export type * from './types.ts';
-
-// Names from earlier releases.
-
-/**
- * @deprecated Use `protocol`, `step`, `raft` and the other exports of the same names, which include
- *   joint consensus.
- */
-export * as joint from './aliases.ts';
-
-/** @deprecated Use `RaftInput`. */
-export type Beside = RaftInput;
-
-/** @deprecated Use `RaftInput`. */
-export type JointInput = Extract<RaftInput, { readonly type: 'ChangeVoters' | 'LeaveJoint' }>;
-
-/** @deprecated Use `RaftAction`. */
-export type JointAction = Extract<RaftAction, JointInput>;
-
-/** @deprecated Use `protocol.step`. */
-export function timedStep(s: RaftState, input: TimedInput): RaftOutcome {
-  return 'r' in input ? LeaseRead(s, input.r) : Elapse(s, input.d);
-}

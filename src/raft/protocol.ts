@@ -163,7 +163,6 @@ export function restart(c: RaftConfig, i: string, d: RaftDurable): RaftState {
 
 /**
  * One Raft server, which takes one action of the specification per step.
- * @category Main API
  * @example
  * const c = { servers: ['a'], initVoters: ['a'], initLearners: [], preVote: true, noOp: true };
  * const disk = protocol.durable(protocol.init(c, 'a'));

@@ -5,5 +5,5 @@
 
 export type { Role, View } from './contract/runnable.ts';
 export type { Acceptance, ClusterChange, Message, Refusal } from './loop.ts';
-export { PROTOCOLS, type ProtocolName } from './protocols/index.ts';
+export type { ProtocolName } from './protocols/index.ts';
 export { createRawNode, type RawNode, type RawNodeOptions, type Ready } from './raw-node.ts';

@@ -396,7 +396,6 @@ class LoopNode implements RawNode {
  * Starts a replica from its storage.
  * @throws TypeError if an option is wrong
  * @throws Error if the storage is damaged, or belongs to another protocol
- * @category Main API
  * @example
  * const node = createRawNode({ name: 'a', members: ['a'], protocol: 'raft', stored: new Map() });
  * while (node.status().role !== 'leader') {

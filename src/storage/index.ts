@@ -10,7 +10,6 @@ export {
   fsync,
   fsyncFails,
   kernelWrites,
-  type Left,
   powerFails,
   rots,
   type Storage,

@@ -137,7 +137,6 @@ function perObject<X, Y>(f: (x: X) => Y): (x: X) => Y {
 
 /**
  * Builds the model of a protocol for one configuration.
- * @category Main API
  * @example
  * import { paxos } from 'lockstep-consensus/paxos';
  *

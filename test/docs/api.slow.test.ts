@@ -1,8 +1,4 @@
-/**
- * Runs the examples of docs/reference/api.md and of the exports' comments in a reader's project. To
- * add an export to the main API, give it `@category Main API`, an `@example` and a place in the
- * table.
- */
+/** Runs the examples of docs/reference/api.md and of the exports' comments in a reader's project. */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -12,14 +8,12 @@ import { Ports } from '../../conformance/clusters/local/nodes.ts';
 import { argumentsOf, blocksOf, pageCommands, statedOutput } from '../../scripts/site/commands.ts';
 import { compiled } from '../conformance/cli/compile.ts';
 import { realApalache } from '../conformance/engines/real.ts';
-import { ENTRY_POINTS, type Export, exportedValues } from './exports.ts';
+import { allExports, ENTRY_POINTS } from './exports.ts';
 import { Project } from './project.ts';
 
 const text = readFileSync(new URL('../../docs/reference/api.md', import.meta.url), 'utf8');
 const page = pageCommands(text);
-const values = exportedValues();
-const main = values.filter(({ categories }) => categories.includes('Main API'));
-const label = ({ entry, name }: Export): string => `${entry} ${name}`;
+const values = allExports().filter(({ isValue }) => isValue);
 
 /** Adds the import that a comment's example omits, for the exports that it calls or reads. */
 function withImport(entry: string, example: string): string {
@@ -30,9 +24,8 @@ function withImport(entry: string, example: string): string {
 }
 
 const onPage = Object.entries(page.files).filter(([file]) => file.endsWith('.ts'));
-const inComments = values.flatMap(({ entry, name, examples, categories }) =>
-  // The examples in other libraries' comments are not ours to test.
-  (categories.length === 0 ? [] : examples).map((example, n): [string, string] => [
+const inComments = values.flatMap(({ entry, name, examples }) =>
+  examples.map((example, n): [string, string] => [
     `${basename(entry)}.${name}.${n + 1}.ts`,
     withImport(entry, example),
   ]),
@@ -61,31 +54,6 @@ test('every entry point has an example on the page', () => {
 test('every program on the page has its own file name, so that it is run', () => {
   const blocks = blocksOf(text).filter(({ language }) => /^[jt]s$/.test(language));
   expect(blocks.map(({ file }) => file)).toEqual(onPage.map(([file]) => file));
-});
-
-test('the table lists every entry point, and exactly the exports that are marked as main', () => {
-  const rows = [...text.matchAll(/^\| `(.*?)` \|.*\|(.*)\|$/gm)];
-  const listed = rows.flatMap(([, entry, names = '']) =>
-    [...names.matchAll(/`(\w+)`/g)].map(([, name]) => `${entry} ${name}`),
-  );
-  expect(rows.map(([, entry]) => entry).sort()).toEqual([...ENTRY_POINTS.keys()].sort());
-  expect(listed.sort()).toEqual(main.map(label).sort());
-});
-
-test('every main export has a description, and an example that uses it', () => {
-  const lacking = main.filter(
-    ({ name, description, examples }) =>
-      description === '' || !examples.some((example) => example.includes(name)),
-  );
-  expect(lacking.map(label)).toEqual([]);
-});
-
-test("every other value is low-level, except errors and other libraries' functions", () => {
-  const unlabelled = values.filter(
-    ({ name, categories }) =>
-      !/(Error|Failure)$/.test(name) && !['Main API', 'Low-level'].includes(categories.join()),
-  );
-  expect(unlabelled.map(({ name }) => name).sort()).toEqual(['match']);
 });
 
 test('the examples pass a strict type check', () => {

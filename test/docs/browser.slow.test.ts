@@ -10,12 +10,9 @@ import { realChromium } from '../conformance/engines/real.ts';
  * Runs in the page, so it uses nothing of this file.
  * @returns for each protocol, what each of three replicas has applied
  */
-function runClusters({
-  createRawNode,
-  PROTOCOLS,
-}: typeof Replica): Record<string, readonly string[][]> {
+function runClusters({ createRawNode }: typeof Replica): Record<string, readonly string[][]> {
   const members = ['a', 'b', 'c'];
-  const results = PROTOCOLS.map((protocol) => {
+  const results = (['raft', 'pull-raft', 'multi-paxos'] as const).map((protocol) => {
     const nodes = members.map((name) => createRawNode({ name, members, protocol }));
     const applied = members.map((): string[] => []);
     let isProposed = false;

@@ -4,9 +4,9 @@ import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { workerCommand } from '../../conformance/engines/tlc/server.ts';
 import { addAllCommands } from '../../conformance/cli/run.ts';
 import type { Host } from '../../conformance/cli/shared/host.ts';
+import { workerCommand } from '../../conformance/engines/tlc/server.ts';
 
 const folder = fileURLToPath(new URL('../../docs/deploy/', import.meta.url));
 const read = (file: string): string => readFileSync(folder + file, 'utf8');

@@ -16,15 +16,14 @@ export const ENTRY_POINTS: ReadonlyMap<string, string> = new Map(
 export interface Export {
   readonly entry: string;
   readonly name: string;
+  /** False for a type or an interface. */
+  readonly isValue: boolean;
   readonly description: string;
-  readonly categories: readonly string[];
   readonly examples: readonly string[];
 }
 
-const VALUE = ts.SymbolFlags.Function | ts.SymbolFlags.Variable | ts.SymbolFlags.Class;
-
-/** The functions, constants and classes of all entry points. */
-export function exportedValues(): readonly Export[] {
+/** The exports of all entry points. A namespace is followed by its members, as `actions.Timeout`. */
+export function allExports(): readonly Export[] {
   const program = ts.createProgram([...ENTRY_POINTS.values()], {
     module: ts.ModuleKind.NodeNext,
     noLib: true,
@@ -32,28 +31,30 @@ export function exportedValues(): readonly Export[] {
   });
   const checker = program.getTypeChecker();
 
+  function exportsOf(entry: string, module: ts.Symbol, prefix = ''): readonly Export[] {
+    return checker.getExportsOfModule(module).flatMap((exported) => {
+      const isAlias = (exported.flags & ts.SymbolFlags.Alias) !== 0;
+      const symbol = isAlias ? checker.getAliasedSymbol(exported) : exported;
+      const name = prefix + exported.name;
+      const own = {
+        entry,
+        name,
+        isValue: (symbol.flags & ts.SymbolFlags.Value) !== 0,
+        description: ts.displayPartsToString(symbol.getDocumentationComment(checker)),
+        examples: symbol
+          .getJsDocTags(checker)
+          .filter((tag) => tag.name === 'example')
+          .map((tag) => ts.displayPartsToString(tag.text)),
+      };
+      const isNamespace = (symbol.flags & ts.SymbolFlags.ValueModule) !== 0;
+      return isNamespace ? [own, ...exportsOf(entry, symbol, `${name}.`)] : [own];
+    });
+  }
+
   return [...ENTRY_POINTS].flatMap(([entry, path]) => {
     const file = program.getSourceFile(path);
     const module = file && checker.getSymbolAtLocation(file);
     if (module === undefined) throw new Error(`${path} exports nothing`);
-    return checker.getExportsOfModule(module).flatMap((exported) => {
-      const isAlias = (exported.flags & ts.SymbolFlags.Alias) !== 0;
-      const symbol = isAlias ? checker.getAliasedSymbol(exported) : exported;
-      if ((symbol.flags & VALUE) === 0) return [];
-
-      const tags = (name: string): readonly string[] =>
-        symbol
-          .getJsDocTags(checker)
-          .filter((tag) => tag.name === name)
-          .map((tag) => ts.displayPartsToString(tag.text));
-      return {
-        entry,
-        name: exported.name,
-        description: ts.displayPartsToString(symbol.getDocumentationComment(checker)),
-        // An overloaded function repeats its tags.
-        categories: [...new Set(tags('category'))],
-        examples: tags('example'),
-      };
-    });
+    return exportsOf(entry, module);
   });
 }

@@ -6,7 +6,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { loadModule, type Source } from '../../conformance/checker/published.ts';
+import type { Source } from '../../conformance/checker/published.ts';
+import { loadModule } from '../../conformance/checker/semantics/modules.ts';
 import { type ApalacheEntry, apalacheOf, folders, root } from '../../scripts/models/manifest.ts';
 import { Folder } from '../conformance/cli/support.ts';
 import { realApalache } from '../conformance/engines/real.ts';

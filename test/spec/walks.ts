@@ -4,7 +4,7 @@
  * and checks its invariants and action properties. The nightly run does so with new seeds.
  */
 import { expect, it } from 'vitest';
-import { simulateModel } from '../../conformance/checker/published.ts';
+import { simulateModel } from '../../conformance/checker/explore/simulate.ts';
 import { packageRoot } from '../../conformance/runner/project/folder.ts';
 import { loadSpec } from '../../conformance/runner/project/spec-files.ts';
 import { shellLine } from '../../conformance/support/command-line.ts';

@@ -83,5 +83,5 @@ test('the decoders of pull-based Raft refuse a disk or a configuration with a wr
 
   const head = { to: 'a', from: 'b', term: 1 };
   for (const type of ['ConfigRequest', 'ConfigResponse'])
-    expect(pull.decodeConfig({ type, ...head })).toBeUndefined();
+    expect(pull.decode({ type, ...head })).toBeUndefined();
 });

@@ -262,14 +262,14 @@ describe('MultiPaxos', () => {
   testRoundTrips<
     multiPaxos.MultiPaxosConfig,
     multiPaxos.MultiPaxosState,
-    multiPaxos.members.Message,
+    multiPaxos.MultiPaxosMessage,
     multiPaxos.MultiPaxosDurable
   >(
     {
       config: (replicas, voters) => ({ replicas, voters, order: replicas, alpha: 2 }),
-      protocol: multiPaxos.members.protocol,
-      step: multiPaxos.members.step,
-      decode: multiPaxos.members.decode,
+      protocol: multiPaxos.protocol,
+      step: multiPaxos.step,
+      decode: multiPaxos.decode,
       decodeDurable: multiPaxos.decodeDurable,
       log: (s) => s.votes,
       leads: (s) => s.phase === 'lead',

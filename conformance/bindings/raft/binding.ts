@@ -300,13 +300,6 @@ export function raftBinding(
   return withDeepModels(binding, runs, deepModels);
 }
 
-/** @deprecated Use `raftBinding`, which includes joint consensus. */
-export function jointRaftBinding(
-  own: RaftCode = code,
-): Binding<ObservedRaft, BasicAction, Variable> {
-  return raftBinding(own.joint.raft, own);
-}
-
 type RaftHelper = Helper<RaftState, RaftMessage>;
 
 /**

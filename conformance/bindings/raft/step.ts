@@ -334,10 +334,3 @@ export function raftStepBinding(
   };
   return withDeepModels(binding, stepRuns, deepStepModels);
 }
-
-/** @deprecated Use `raftStepBinding`, which includes joint consensus. */
-export function jointRaftStepBinding(
-  own: RaftCode = code,
-): Binding<ObservedRaft, RaftStepAction, Variable> {
-  return raftStepBinding(own.joint.raftStep, { ...own, ...own.joint });
-}

@@ -100,7 +100,6 @@ export type Explore = (program: Program, options: SearchOptions) => Explored;
  * thrown.
  * @param explore runs the search. The default is breadth-first in this thread.
  * @throws TlaError
- * @category Main API
  * @example
  * import { readFileSync } from 'node:fs';
  *

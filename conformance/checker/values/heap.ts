@@ -179,6 +179,7 @@ export * from './kinds.ts';
  */
 export type Permutation = ReadonlyMap<Id, Id>;
 
+/** Stores TLA+ values. Each value has one id, so equal values have equal ids. */
 export class Heap extends HeapFunctions {
   private readonly images: Images = new Images(
     this.thresholds.tabledPermutations,

@@ -103,7 +103,6 @@ const SIZES: readonly number[] = [3, 3, 5, 3, 4, 5];
 /**
  * Binds a node `N` with messages `M`.
  * @throws BindingError if a field is missing or misspelled
- * @category Main API
  * @example
  * import { expectLockstep } from 'lockstep-consensus/vitest';
  *

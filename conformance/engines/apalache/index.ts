@@ -1,8 +1,7 @@
 /**
- * A typed API for Apalache, the symbolic model checker for TLA+: its commands and its explorer
- * server. A call leaves no process or file behind, even if the calling process is killed. Apalache
- * must be installed. `lockstep engines install` provides the pinned version, which needs Java 17 or
- * later.
+ * A typed API for the commands of Apalache, the symbolic model checker for TLA+. A call leaves no
+ * process or file behind, even if the calling process is killed. Apalache must be installed.
+ * `lockstep engines install` provides the pinned version, which needs Java 17 or later.
  */
 
 import { apalacheUnsoundness } from '../unsound.ts';
@@ -40,8 +39,6 @@ import {
 
 export { EngineFailure } from '../engine.ts';
 export type { Cut, Limits } from '../process/guarded.ts';
-export type * from './explorer.ts';
-export { type Explorer, type ExplorerOptions, RpcError, withExplorer } from './explorer.ts';
 export type { CheckOptions, CommonOptions, SimulateOptions, TypecheckOptions } from './options.ts';
 export type {
   ApalacheTrace,
@@ -52,7 +49,6 @@ export type {
   Violation,
 } from './outcome.ts';
 export type { LaunchOptions, RunOptions } from './run.ts';
-export { type TraceVerdict, type ValidateOptions, validateTrace } from './validate.ts';
 
 /** The result of a command. */
 export interface Result<T> {
@@ -106,7 +102,6 @@ export interface Apalache {
 /**
  * Returns the API of an installed Apalache.
  * @param path the folder of an unpacked release, or the launcher `apalache-mc`
- * @category Main API
  * @example
  * const checker = apalache(process.env.APALACHE_HOME ?? '/opt/apalache');
  * const { outcome } = await checker.typecheck('spec/Counter.tla');

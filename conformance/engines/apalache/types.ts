@@ -1,8 +1,8 @@
 /** Reads the inferred types from Apalache's intermediate representation (its ADR-005). */
 
+import { attempt } from '../../support/index.ts';
 import type { Json } from '../../traces/index.ts';
 import { EngineFailure } from '../engine.ts';
-import { isList, isObject, jsonIn } from './rpc.ts';
 
 /** Types in Apalache's own notation (its Type System 1.2), such as `Set(ACCEPTOR)`, by name. */
 export interface DeclaredTypes {
@@ -36,12 +36,20 @@ export function declaredTypes(json: string): DeclaredTypes {
 }
 
 function declarationsOf(json: string): readonly Json[] {
-  const root = jsonIn(json);
+  const root = attempt((): Json => JSON.parse(json));
   const modules = isObject(root) ? root.modules : undefined;
   const [module] = isList(modules) ? modules : [];
   const declarations = isObject(module) ? module.declarations : undefined;
   if (!isList(declarations)) throw invalid();
   return declarations;
+}
+
+function isObject(json: Json | undefined): json is { readonly [key: string]: Json } {
+  return typeof json === 'object' && json !== null && !Array.isArray(json);
+}
+
+function isList(json: Json | undefined): json is readonly Json[] {
+  return Array.isArray(json);
 }
 
 function invalid(): EngineFailure {

@@ -252,7 +252,6 @@ export interface AnyBinding
 /**
  * Binds pure functions with states `S` and actions `A` to a specification with the variables `V`.
  * The result has no type parameters, so different bindings fit in one list.
- * @category Main API
  * @example
  * import { expectLockstep } from 'lockstep-consensus/vitest';
  * import { Add, type Counter, empty, Remove } from './src/counter.ts';

@@ -5,7 +5,7 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import { type Program, usageError } from '../../checker/index.ts';
 import type { Binding } from './binding.ts';
-import { atOnce, type Coroutine } from './coroutine.ts';
+import type { Coroutine } from './coroutine.ts';
 import { divergenceAfter } from './divergence.ts';
 import { Growth } from './growth.ts';
 import { initialPairsUpTo } from './initial.ts';
@@ -47,17 +47,10 @@ export type OnPair<S, A extends Tagged> = (
   around: Around<S, A>,
 ) => void;
 
-/** Checks one model exhaustively. @throws LayoutMismatch (see `withProgram`), TlaError */
-export function lockstep<S, A extends Tagged>(
-  program: Program,
-  binding: Binding<S, A>,
-  options: LockstepOptions = {},
-  onPair?: OnPair<S, A>,
-): LockstepResult {
-  return atOnce(lockstepWaiting(program, binding, options, onPair));
-}
-
-/** Like `lockstep`, for code that may have to be awaited. */
+/**
+ * Checks one model exhaustively. It yields whenever the code must be awaited.
+ * @throws LayoutMismatch (see `withProgram`), TlaError
+ */
 export function* lockstepWaiting<S, A extends Tagged>(
   program: Program,
   binding: Binding<S, A>,

@@ -232,7 +232,6 @@ function list(x: Plain): readonly Plain[] {
 
 /**
  * Reads a constant as a set of model values or strings.
- * @category Main API
  * @example
  * // With `Client = {c1, c2}` in the model, `constant('Client')` returns this argument.
  * console.log(asNames(['c1', 'c2'])); // => [ 'c1', 'c2' ]
@@ -243,7 +242,6 @@ export function asNames(x: Plain): readonly string[] {
 
 /**
  * Reads a constant as a set of integers.
- * @category Main API
  * @example
  * // With `Amount = {1, 3}` in the model, `constant('Amount')` returns this argument.
  * console.log(asNumbers([1, 3])); // => [ 1, 3 ]
@@ -276,7 +274,6 @@ export function asMap(x: Plain): ReadonlyMap<string | number, Plain> {
 
 /**
  * Reads a constant as a number.
- * @category Main API
  * @example
  * // With `Limit = 10` in the model, `constant('Limit')` returns this argument.
  * console.log(asNumber(10)); // => 10

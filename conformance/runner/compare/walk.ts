@@ -5,7 +5,7 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import { type Program, Random, Visited } from '../../checker/index.ts';
 import type { Binding } from './binding.ts';
-import { atOnce, type Coroutine } from './coroutine.ts';
+import type { Coroutine } from './coroutine.ts';
 import { divergenceAfter } from './divergence.ts';
 import type { LockstepOptions, OnPair } from './exhaustive.ts';
 import { initialPairs } from './initial.ts';
@@ -30,19 +30,10 @@ export interface WalkOptions extends Pick<LockstepOptions, 'onProgress' | 'onWar
 }
 
 /**
- * Checks one model along random walks. The result is never complete.
+ * Checks one model along random walks, so the result is never complete. It yields whenever the code
+ * must be awaited.
  * @throws LayoutMismatch (see `withProgram`), TlaError
  */
-export function walks<S, A extends Tagged>(
-  program: Program,
-  binding: Binding<S, A>,
-  options: WalkOptions,
-  onPair?: OnPair<S, A>,
-): LockstepResult {
-  return atOnce(walksWaiting(program, binding, options, onPair));
-}
-
-/** Like `walks`, for code that may have to be awaited. */
 export function* walksWaiting<S, A extends Tagged>(
   program: Program,
   binding: Binding<S, A>,

@@ -12,13 +12,12 @@ import {
   labelsOfInstance,
   type Program,
   successorsOf,
-  usageError,
 } from '../../checker/index.ts';
 import { stopwatch, sumOf, uniqueBy } from '../../support/index.ts';
 import type { ItfAction, Notation, RecordedTrace } from '../../traces/index.ts';
 import { callText } from '../compare/action-text.ts';
 import type { Binding } from '../compare/binding.ts';
-import { atOnce, type Coroutine } from '../compare/coroutine.ts';
+import type { Coroutine } from '../compare/coroutine.ts';
 import { divergenceOf, pathStep } from '../compare/divergence.ts';
 import { type Initial, initialPairs } from '../compare/initial.ts';
 import { STUTTER } from '../compare/labels.ts';
@@ -199,20 +198,6 @@ function startsApart(divergence: Divergence): TraceOutcome {
     failure: undefined,
     divergence,
   };
-}
-
-/** Replays traces. @throws LayoutMismatch (see `withProgram`), TlaError */
-export function replay<S, A extends Tagged>(
-  program: Program,
-  binding: Binding<S, A>,
-  traces: readonly NamedTrace[],
-): ReplayResult {
-  // This function cannot wait for a live system or close it.
-  if (binding.start !== undefined)
-    throw usageError(
-      '`replay` needs a binding of pure functions. For a live binding, use `expectReplay`',
-    );
-  return atOnce(new Replayer(program, binding).run(traces));
 }
 
 /**

@@ -86,7 +86,6 @@ const FORMAT_URL = 'https://apalache-mc.org/docs/adr/015adr-trace.html';
  * Parses and decodes a trace.
  * @throws TlaError `usage`, with path, line and column, for a syntax error, a missing or unknown
  *   variable, or an invalid value
- * @category Main API
  * @example
  * import { Heap } from 'lockstep-consensus/tla';
  *
@@ -457,7 +456,6 @@ function writtenAction(
 /**
  * Serializes a trace, with one line per state and a final line feed. Every state must have a value
  * for every variable.
- * @category Main API
  * @example
  * import { Heap } from 'lockstep-consensus/tla';
  *

@@ -84,7 +84,6 @@ export interface Compared extends Partial<VerdictFields> {
  * Otherwise it throws an error with the report of `lockstep conform`: a shortest path, the
  * difference, and the locations in both sources. It also throws if an invariant fails, or if a
  * limit ends the check early.
- * @category Main API
  * @example
  * import { counter } from './binding.ts';
  *

@@ -110,7 +110,6 @@ export interface Refusal {
  * Expects that every trace is a behaviour of specification and code, and that both allow the same
  * steps in each of its states. Otherwise it throws an error with the report of `lockstep replay`.
  * It also throws if there is no trace, or if a trace cannot be read.
- * @category Main API
  * @example
  * import { counter } from './binding.ts';
  *
@@ -144,7 +143,6 @@ export function expectReplay<S, A extends Tagged, V extends string>(
  * throws if the code takes the whole trace, or if the code and the binding's specification differ
  * on the way.
  * @returns the step and the guards, for the test to assert
- * @category Main API
  * @example
  * import { counter } from './binding.ts';
  *
@@ -226,7 +224,6 @@ const TIMEOUT = 120_000;
  * Defines a test for each trace in files and folders, which passes as `expectReplay` does. If there
  * is no trace, or a trace cannot be read, a test fails. Other files of a folder are listed as
  * skipped tests.
- * @category Main API
  * @example
  * import { counter } from './binding.ts';
  *

@@ -3,7 +3,6 @@ import { messageOf } from '../server/world/errors.ts';
 
 /**
  * The base class of the errors with which a member's calls fail.
- * @category Main API
  * @example
  * const cluster = createTestCluster({ initial: 0, apply: (_, n: number) => ({ state: n }) });
  * await cluster.member('a').submit(1);
@@ -32,7 +31,6 @@ export class ReplicationError extends Error {
 /**
  * Throw it in `apply` to refuse a command: the state stays as it was, and `submit` fails with the
  * same message. An impossible change of members fails with it, too.
- * @category Main API
  * @example
  * const cluster = createTestCluster({
  *   initial: 10,

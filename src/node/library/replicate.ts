@@ -203,7 +203,6 @@ function explained(error: unknown, signal: AbortSignal | undefined): never {
  * @throws StoreError if the folder is in use, damaged, or belongs to another member or cluster
  * @throws AbortError if the signal ends the wait
  * @throws Error if the port is taken
- * @category Main API
  * @example
  * const total = await replicate({
  *   name: 'a',

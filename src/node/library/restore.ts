@@ -50,7 +50,6 @@ async function readSource<S, C>(path: string, prepared: Prepared<S, C>): Promise
  *   in that member's log is applied.
  * @throws OptionError unless `members` lists only this member, and `cluster` is a new name
  * @throws StoreError if `data` is not empty, or if the source is missing, damaged or in use
- * @category Main API
  * @example
  * const options = {
  *   name: 'a',

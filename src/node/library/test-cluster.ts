@@ -380,7 +380,6 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
 /**
  * Starts a cluster in memory.
  * @throws OptionError, InvalidValueError
- * @category Main API
  * @example
  * const cluster = createTestCluster({
  *   initial: 0,

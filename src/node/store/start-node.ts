@@ -47,7 +47,6 @@ function accessIn({ users, password }: NodeOptions): Access | undefined {
 /**
  * Starts a node of the key-value store, and serves its clients.
  * @throws the same errors as `startServer`
- * @category Main API
  * @example
  * const node = await startNode({
  *   self: 'a',

@@ -9,6 +9,7 @@ import { multiPaxos } from './multi-paxos.ts';
 import { pullRaft } from './pull-raft.ts';
 import { raft } from './raft.ts';
 
+/** The protocols that a cluster can run. */
 export const PROTOCOLS = ['raft', 'pull-raft', 'multi-paxos'] as const;
 
 export type ProtocolName = (typeof PROTOCOLS)[number];

@@ -3,21 +3,15 @@
  * spec/storage/LogFile.tla as pure functions.
  */
 export * as actions from './actions.ts';
-export { type Invariant, invariants, logFile, type StepProperty, stepProperties } from './model.ts';
+export { invariants, logFile, stepProperties } from './model.ts';
 export {
   type Content,
   EMPTY,
-  Good,
   type LogFileAction,
   type LogFileConfig,
-  type LogFileHistory,
   type LogFileState,
   type LogRecord,
   log,
   type Machine,
-  Marked,
-  Readable,
-  type Status,
   TORN,
-  type Value,
 } from './types.ts';

@@ -4,10 +4,8 @@
  */
 export * as actions from './actions.ts';
 export {
-  type Invariant,
   invariants,
   raftOnDisk,
-  type StepProperty,
   stepProperties,
 } from './model.ts';
 export type {
@@ -16,7 +14,6 @@ export type {
   RaftOnDiskAction,
   RaftOnDiskConfig,
   RaftOnDiskState,
-  Role,
   SentAck,
   SentVote,
   Server,

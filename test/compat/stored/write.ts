@@ -9,13 +9,8 @@
  */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  type KvOp,
-  PROTOCOLS,
-  type ProtocolName,
-  type RunningNode,
-  startNode,
-} from 'lockstep-consensus/node';
+import { PROTOCOLS } from 'lockstep-consensus';
+import { type KvOp, type ProtocolName, type RunningNode, startNode } from 'lockstep-consensus/node';
 import { pack } from './pack.ts';
 import { freePorts, NAMES, submit, untilLed } from './servers.ts';
 

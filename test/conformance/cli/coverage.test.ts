@@ -1,6 +1,6 @@
 /** `--coverage` and `--require-coverage`: the table, the JSON output and the exit code. */
 import { afterEach, beforeEach, describe, expect, it, test } from 'vitest';
-import type { ActionCoverage } from '../../../conformance/checker/published.ts';
+import type { ActionCoverage } from '../../../conformance/checker/compile/actions/guards.ts';
 import { protocolCoverage } from '../../../conformance/runner/report/coverage.ts';
 import { Folder, spec } from './support.ts';
 

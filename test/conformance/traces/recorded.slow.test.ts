@@ -4,8 +4,8 @@
  */
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { decodeTrace } from '../../../conformance/index.ts';
 import { loadSpec } from '../../../conformance/runner/project/spec-files.ts';
+import { decodeTrace } from '../../../conformance/traces/index.ts';
 import {
   expectRefusal,
   readTraces,

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { Heap } from '../../../conformance/checker/published.ts';
 import { readTextFile } from '../../../conformance/support/read.ts';
-import { KnownTexts } from '../../../conformance/traces/itf/index.ts';
+import { KnownTexts } from '../../../conformance/traces/itf/trace.ts';
 import { openTraces, type RecordedTrace } from '../../../conformance/traces/open.ts';
 
 export function recorded(name: string, tool: 'tlc' | 'apalache' = 'tlc'): string {

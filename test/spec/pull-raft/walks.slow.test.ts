@@ -1,7 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { loadModel, simulateModel } from '../../../conformance/checker/published.ts';
+import { simulateModel } from '../../../conformance/checker/explore/simulate.ts';
+import { loadModel } from '../../../conformance/checker/published.ts';
 import { packageRoot } from '../../../conformance/runner/project/folder.ts';
 import { testWalks } from '../walks.ts';
 

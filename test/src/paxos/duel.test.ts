@@ -4,7 +4,8 @@
  */
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { type ActionLabel, checkModel } from '../../../conformance/checker/published.ts';
+import type { ActionLabel } from '../../../conformance/checker/explore/result.ts';
+import { checkModel } from '../../../conformance/checker/published.ts';
 import { loadSpec } from '../../../conformance/runner/project/spec-files.ts';
 import {
   chosen,

@@ -7,7 +7,6 @@ import {
   type ConfigRequest,
   type ConfigResponse,
   decode,
-  decodeConfig,
   decodeDurable,
   type Members,
   nextMembers,
@@ -66,8 +65,7 @@ const response: ConfigResponse = {
 
 describe('decoding configurations', () => {
   it('messages and durable state with a configuration survive a JSON round trip', () => {
-    for (const m of [request, response])
-      expect([decode, decodeConfig].map((f) => f(JSON.parse(JSON.stringify(m))))).toEqual([m, m]);
+    for (const m of [request, response]) expect(decode(JSON.parse(JSON.stringify(m)))).toEqual(m);
     const asked = requestVote(2, position(1, 1), { config: { version: 2, term: 1 } });
     expect(decode(JSON.parse(JSON.stringify(asked)))).toEqual(asked);
     const durable = { currentTerm: 2, votedFor: 's1', log: entries(1), rollbackId: 0, config };

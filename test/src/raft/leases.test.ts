@@ -8,7 +8,6 @@ import {
   type RaftEvent,
   type RaftState,
   step,
-  timedStep,
 } from '../../../src/raft/index.ts';
 import { append, appended, c, follower, leader, noop } from './make.ts';
 
@@ -37,9 +36,9 @@ describe('thesis 6.4.1: leases', () => {
     );
     const send = [{ type: 'ReadResponse', term: 0, read: 'r2', index: 1 }];
     expect(step(timed, 's1', s, read)).toEqual({ state: s, send, taken: [read] });
-    expect(timedStep(s, read)).toEqual({ state: s, send });
+    expect(protocol.step(timed, 's1', s, read)).toEqual({ state: s, send });
     expect(step(timed, 's1', play(s, { type: 'Elapse', d: 1 }), read).taken).toEqual([]);
-    expect(timedStep(s, { type: 'Elapse', d: 1 })?.state.lease?.left).toBe(0);
+    expect(protocol.step(timed, 's1', s, { type: 'Elapse', d: 1 })?.state.lease?.left).toBe(0);
   });
 
   it('a leader gets no read lease from a heartbeat reply in which the follower does not promise to honour a lease', () => {

@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import {
   createRawNode,
   type Message,
-  PROTOCOLS,
   type ProtocolName,
   type RawNode,
 } from '../../../src/replica/index.ts';
+import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
 import { randomOf } from '../../../src/replica/random.ts';
 
 type Payload = { type?: string; round?: number };

@@ -1,7 +1,8 @@
 /** Messages of earlier terms that reach a member without a vote. */
 import { expect, it } from 'vitest';
 import { read } from '../../../src/core/index.ts';
-import { type Message, PROTOCOLS, type ProtocolName } from '../../../src/replica/index.ts';
+import type { Message, ProtocolName } from '../../../src/replica/index.ts';
+import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
 import { Cluster } from './cluster.ts';
 
 function withLearner(protocol: ProtocolName): Cluster {

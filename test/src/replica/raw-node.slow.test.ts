@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createRawNode, PROTOCOLS } from '../../../src/replica/index.ts';
+import { createRawNode } from '../../../src/replica/index.ts';
+import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
 import { Cluster, type Machine, storm, validated } from './cluster.ts';
 
 describe.each(PROTOCOLS)('replicas of %s', (protocol) => {

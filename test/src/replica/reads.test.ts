@@ -1,10 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import {
-  createRawNode,
-  type Message,
-  PROTOCOLS,
-  type ProtocolName,
-} from '../../../src/replica/index.ts';
+import { createRawNode, type Message, type ProtocolName } from '../../../src/replica/index.ts';
+import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
 import { protocolFields } from './bodies.ts';
 import { Cluster, type Machine } from './cluster.ts';
 

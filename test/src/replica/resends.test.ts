@@ -1,7 +1,8 @@
 /** Small entries bypass flow control, so the leader itself must not repeat them without reason. */
 import { describe, expect, it } from 'vitest';
 import { read } from '../../../src/core/index.ts';
-import { type Message, PROTOCOLS, type ProtocolName } from '../../../src/replica/index.ts';
+import type { Message, ProtocolName } from '../../../src/replica/index.ts';
+import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
 import { Cluster } from './cluster.ts';
 
 const typeOf = ({ body }: Message): unknown => read.peek(read.peek(body, 'm'), 'type');

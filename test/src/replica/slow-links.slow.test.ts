@@ -3,11 +3,11 @@ import { describe, expect, it } from 'vitest';
 import {
   createRawNode,
   type Message,
-  PROTOCOLS,
   type ProtocolName,
   type RawNode,
   type RawNodeOptions,
 } from '../../../src/replica/index.ts';
+import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
 
 const STEP = 20;
 const LARGEST = 2 ** 22;

@@ -5,9 +5,9 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { Timers } from '../../../src/replica/elections.ts';
 import { Flow } from '../../../src/replica/flow.ts';
-import { PROTOCOLS } from '../../../src/replica/index.ts';
 import { Mail } from '../../../src/replica/mail.ts';
 import { Poll } from '../../../src/replica/poll.ts';
+import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
 import { randomOf } from '../../../src/replica/random.ts';
 import { Cluster, validated } from './cluster.ts';
 

@@ -28,7 +28,6 @@ const CONCURRENCY = 2;
  * `read` must return every variable that `omit` does not list.
  * @param types the generated `SPEC`
  * @throws BindingError if a field is missing or misspelled
- * @category Main API
  */
 export function liveBinding<
   T extends SpecTypes,
@@ -40,7 +39,6 @@ export function liveBinding<
 /**
  * Binds a system `S` with actions `A` and constants `C` to a specification.
  * @throws BindingError if a field is missing or misspelled
- * @category Main API
  * @example
  * import { expectLockstep } from 'lockstep-consensus/vitest';
  *

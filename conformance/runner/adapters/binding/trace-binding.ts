@@ -57,7 +57,6 @@ const NEED_SPEC: readonly string[] = [
  * must return everything that `omit` does not list.
  * @param types the generated `SPEC`
  * @throws BindingError if a field is missing or misspelled
- * @category Main API
  */
 export function traceBinding<
   T extends SpecTypes,
@@ -68,7 +67,6 @@ export function traceBinding<
 /**
  * Binds a system `S` with actions `A` to traces with the variables `V`.
  * @throws BindingError if a field is missing or misspelled
- * @category Main API
  * @example
  * import { expectReplay } from 'lockstep-consensus/vitest';
  *

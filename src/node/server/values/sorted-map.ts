@@ -42,7 +42,6 @@ export let rootOf: (map: SortedMap<unknown>) => Tree;
  * An immutable map for large states. It may appear anywhere in a state without a codec, and its
  * values are checked and frozen like the rest of that state. Reading or changing a key takes
  * logarithmic time. Keys are converted to strings, as in an object, and are ordered as by `<`.
- * @category Main API
  * @example
  * const stock = new SortedMap<number>().with('tea', 2).with('milk', 1);
  * console.log([...stock.keys()]); // => [ 'milk', 'tea' ]

@@ -1,13 +1,10 @@
 /** The audit, against a compiler in which `*` is broken on purpose. */
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { AuditFailure } from '../../../../conformance/checker/audit/opinion.ts';
 import { NATIVES } from '../../../../conformance/checker/compile/natives/natives.ts';
 import { value } from '../../../../conformance/checker/compile/natives/support.ts';
-import {
-  AuditFailure,
-  checkModel,
-  loadModel,
-  simulateModel,
-} from '../../../../conformance/checker/published.ts';
+import { simulateModel } from '../../../../conformance/checker/explore/simulate.ts';
+import { checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { Folder, spec } from '../../cli/support.ts';

@@ -17,10 +17,10 @@ import {
   anyBinding,
   type Binding,
 } from '../../../../conformance/runner/compare/binding.ts';
-import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import { type Pair, Sides } from '../../../../conformance/runner/compare/sides.ts';
 import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import type { Tagged } from '../../../../src/core/index.ts';
+import { lockstep } from '../../runner/compare/at-once.ts';
 import { root } from '../../runner/replay/missing-term.ts';
 
 /** The names of the variables that decide whether the action is enabled. */

@@ -1,6 +1,7 @@
 /** Trace and CounterExample of TLCExt: what TLC prints for the same models. */
 import { describe, expect, it } from 'vitest';
-import { checkModel, loadModel, simulateModel } from '../../../../conformance/checker/published.ts';
+import { simulateModel } from '../../../../conformance/checker/explore/simulate.ts';
+import { checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 
 const BODY = `EXTENDS Naturals, TLC, TLCExt
 VARIABLES x, y

@@ -3,18 +3,14 @@
  */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import type { ActionCoverage } from '../../../../conformance/checker/compile/actions/guards.ts';
 import {
   auditOf,
   initialStatesOf,
   KeptProgram,
   successorsOf,
 } from '../../../../conformance/checker/index.ts';
-import {
-  type ActionCoverage,
-  checkModel,
-  loadModel,
-  type Model,
-} from '../../../../conformance/checker/published.ts';
+import { checkModel, loadModel, type Model } from '../../../../conformance/checker/published.ts';
 import { isListedRefusal, Subject } from '../oracle/compare-specs.ts';
 import { randomMessageSpecification } from '../oracle/messages.ts';
 import { randomSpecification } from '../oracle/specs.ts';

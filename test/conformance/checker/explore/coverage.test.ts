@@ -6,16 +6,18 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import type { ActionCoverage } from '../../../../conformance/checker/compile/actions/guards.ts';
+import {
+  mergeCoverage,
+  summarizeCoverage,
+} from '../../../../conformance/checker/explore/result.ts';
+import { simulateModel } from '../../../../conformance/checker/explore/simulate.ts';
 import { withProgram } from '../../../../conformance/checker/explore/stepper.ts';
 import {
-  type ActionCoverage,
   type CheckResult,
   checkModel,
   loadModel,
   type Model,
-  mergeCoverage,
-  simulateModel,
-  summarizeCoverage,
 } from '../../../../conformance/checker/published.ts';
 
 const SPEC = join(dirname(fileURLToPath(import.meta.url)), '../../../../spec');

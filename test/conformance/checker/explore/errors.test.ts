@@ -7,12 +7,8 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import {
-  checkModel,
-  exitCodeOf,
-  loadModel,
-  TlaError,
-} from '../../../../conformance/checker/published.ts';
+import { exitCodeOf } from '../../../../conformance/checker/common/errors.ts';
+import { checkModel, loadModel, TlaError } from '../../../../conformance/checker/published.ts';
 import { ERROR_DEVIATIONS } from './error-deviations.ts';
 
 interface Case {

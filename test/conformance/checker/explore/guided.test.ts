@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import {
-  loadModel,
   type SimulateOptions,
   simulateModel,
-} from '../../../../conformance/checker/published.ts';
+} from '../../../../conformance/checker/explore/simulate.ts';
+import { loadModel } from '../../../../conformance/checker/published.ts';
 
 /**
  * Each process climbs a ladder, and a crash puts all of them back at the bottom. Uniform walks do

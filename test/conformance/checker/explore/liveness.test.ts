@@ -4,11 +4,11 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { simulateModel } from '../../../../conformance/checker/explore/simulate.ts';
 import {
   type CheckResult,
   checkModel,
   loadModel,
-  simulateModel,
 } from '../../../../conformance/checker/published.ts';
 
 function check(

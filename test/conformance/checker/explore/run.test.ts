@@ -4,14 +4,16 @@
  */
 import { describe, expect, it } from 'vitest';
 import {
+  usesChance,
+  usesRegisters,
+} from '../../../../conformance/checker/compile/analysis/analysis.ts';
+import { simulateModel } from '../../../../conformance/checker/explore/simulate.ts';
+import {
   type CheckResult,
   checkModel,
   loadModel,
   type Model,
-  simulateModel,
   TlaError,
-  usesChance,
-  usesRegisters,
 } from '../../../../conformance/checker/published.ts';
 
 function load(body: string, cfg: string): Model {

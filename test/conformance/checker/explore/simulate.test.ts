@@ -4,13 +4,11 @@
  */
 import { describe, expect, test } from 'vitest';
 import {
-  checkModel,
-  loadModel,
-  type Model,
   type SimulateOptions,
   type SimulateResult,
   simulateModel,
-} from '../../../../conformance/checker/published.ts';
+} from '../../../../conformance/checker/explore/simulate.ts';
+import { checkModel, loadModel, type Model } from '../../../../conformance/checker/published.ts';
 import { Random } from '../../../../conformance/checker/values/chance.ts';
 import { TOY_CONFIG, toySpec } from '../../runner/compare/toy.ts';
 

@@ -3,6 +3,7 @@
  * thresholds at low values.
  */
 import { describe, expect, it } from 'vitest';
+import { simulateModel } from '../../../../conformance/checker/explore/simulate.ts';
 import {
   initialStatesOf,
   initUpTo,
@@ -10,11 +11,7 @@ import {
   successorsOf,
   withProgram,
 } from '../../../../conformance/checker/index.ts';
-import {
-  type CheckResult,
-  checkModel,
-  simulateModel,
-} from '../../../../conformance/checker/published.ts';
+import { type CheckResult, checkModel } from '../../../../conformance/checker/published.ts';
 import { loaded } from '../../engines/embedded/support.ts';
 
 const HEAD = 'EXTENDS Integers, Sequences, FiniteSets, TLC, SequencesExt';

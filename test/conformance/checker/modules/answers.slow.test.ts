@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { TlaError } from '../../../../conformance/checker/common/errors.ts';
 import { evaluateExpression } from '../../../../conformance/checker/evaluate.ts';
-import { loadModule } from '../../../../conformance/checker/published.ts';
+import { loadModule } from '../../../../conformance/checker/semantics/modules.ts';
 import { interpreted } from '../oracle/compare-expressions.ts';
 import { DEVIATIONS } from './deviations.ts';
 

@@ -3,11 +3,12 @@
 import { Opinion } from '../../../../conformance/checker/audit/opinion.ts';
 import { TlaError } from '../../../../conformance/checker/common/errors.ts';
 import { evaluateDefinition } from '../../../../conformance/checker/evaluate.ts';
-import { Heap, loadModule } from '../../../../conformance/checker/published.ts';
+import { Heap } from '../../../../conformance/checker/published.ts';
 import { NO_STEP } from '../../../../conformance/checker/reference/names.ts';
 import { NoValue, type Reading } from '../../../../conformance/checker/reference/values.ts';
 import type { ResolvedModule } from '../../../../conformance/checker/semantics/ir.ts';
 import { buildModel } from '../../../../conformance/checker/semantics/model.ts';
+import { loadModule } from '../../../../conformance/checker/semantics/modules.ts';
 import { parseConfig } from '../../../../conformance/checker/syntax/config.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
 import { moduleHead, Writer, withoutUnused } from './expressions.ts';

@@ -1,7 +1,6 @@
 /** Runs one generated specification in the engine and in the reference interpreter. */
-import { Opinion } from '../../../../conformance/checker/audit/opinion.ts';
+import { type AuditMode, Opinion } from '../../../../conformance/checker/audit/opinion.ts';
 import {
-  type AuditMode,
   checkModel,
   Heap,
   type Model,

@@ -5,14 +5,13 @@ import {
   layoutOf,
   learnShape,
 } from '../../../../conformance/checker/compile/runtime/layout.ts';
+import type { ActionLabel, Progress } from '../../../../conformance/checker/explore/result.ts';
+import type { SimulateResult } from '../../../../conformance/checker/explore/simulate.ts';
 import type { Run } from '../../../../conformance/checker/index.ts';
 import {
-  type ActionLabel,
   Heap,
   loadModel,
   type Model,
-  type Progress,
-  type SimulateResult,
   type Trace,
 } from '../../../../conformance/checker/published.ts';
 import { remembering } from '../../../../conformance/engines/embedded/load.ts';

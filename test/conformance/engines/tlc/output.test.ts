@@ -1,7 +1,7 @@
 /** Parses recorded TLC output. Damaged output must never give a verdict. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { formatLoc } from '../../../../conformance/checker/published.ts';
+import { formatLoc } from '../../../../conformance/checker/common/errors.ts';
 import { type Answer, EngineFailure } from '../../../../conformance/engines/engine.ts';
 import {
   answerTo,

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { pullRaftBinding } from '../../../../conformance/bindings/index.ts';
+import { pullRaftBinding } from '../../../../conformance/bindings/pull-raft/binding.ts';
 import {
   pullRaftMutants,
   pullRaftProperties,
@@ -17,9 +17,9 @@ import { boundsOf } from '../../../../conformance/mutation/code/judge.ts';
 import { readSources, writeCopy } from '../../../../conformance/mutation/code/sources-node.ts';
 import { CodeHash } from '../../../../conformance/runner/compare/code-hash.ts';
 import { toPlain } from '../../../../conformance/runner/compare/tla.ts';
-import { replay } from '../../../../conformance/runner/replay/index.ts';
 import type { Model as CodeModel } from '../../../../src/core/index.ts';
 import type { CoreAction, ObservedPullRaft } from '../../../../src/pull-raft/index.ts';
+import { replay } from '../../runner/compare/at-once.ts';
 import {
   constantsOf,
   counterexample,

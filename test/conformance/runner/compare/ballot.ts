@@ -11,10 +11,10 @@ import type {
   Refinement,
   SpecStep,
 } from '../../../../conformance/runner/compare/binding.ts';
-import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import type { Divergence, LockstepResult } from '../../../../conformance/runner/compare/result.ts';
 import type { Tla } from '../../../../conformance/runner/compare/tla.ts';
 import type { Model } from '../../../../src/core/index.ts';
+import { lockstep } from './at-once.ts';
 
 /** Nodes raise their terms, vote once per term, and may pick any colour after voting. */
 const SPEC = `---- MODULE Ballot ----

@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import { anyBinding } from '../../../../conformance/runner/compare/binding.ts';
-import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import type { Tla, TlaValue } from '../../../../conformance/runner/compare/tla.ts';
 import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import { differences } from '../../../../conformance/runner/replay/plain-values.ts';
 import { check, module, project } from '../adapters/support.ts';
+import { lockstep } from './at-once.ts';
 
 const folder = project();
 

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { KeptProgram } from '../../../../conformance/checker/index.ts';
 import { checkModel } from '../../../../conformance/checker/published.ts';
-import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
+import { lockstep } from './at-once.ts';
 import {
   checkToy,
   divergenceIn,

@@ -6,11 +6,9 @@ import { describe, expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import { loadModel } from '../../../../conformance/checker/published.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
-import {
-  type LockstepOptions,
-  lockstep,
-} from '../../../../conformance/runner/compare/exhaustive.ts';
+import type { LockstepOptions } from '../../../../conformance/runner/compare/exhaustive.ts';
 import type { LockstepResult } from '../../../../conformance/runner/compare/result.ts';
+import { lockstep } from './at-once.ts';
 
 interface State {
   readonly x: number;

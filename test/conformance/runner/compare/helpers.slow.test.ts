@@ -15,9 +15,9 @@ import type { Catalogue } from '../../../../conformance/mutation/catalogue.ts';
 import type { Edit } from '../../../../conformance/mutation/edit.ts';
 import { anyBinding, type Binding } from '../../../../conformance/runner/compare/binding.ts';
 import { helperDifference } from '../../../../conformance/runner/compare/divergence.ts';
-import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import { Sides } from '../../../../conformance/runner/compare/sides.ts';
 import type { Tagged } from '../../../../src/core/index.ts';
+import { lockstep } from './at-once.ts';
 import { ballotBinding, ballotSpec, checkBallot, type Plant } from './ballot.ts';
 import { type Bind, Variants } from './variant.ts';
 

@@ -3,7 +3,7 @@ import { expect, expectTypeOf, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import { loadModel } from '../../../../conformance/checker/published.ts';
 import { anyBinding, type Refinement } from '../../../../conformance/runner/compare/binding.ts';
-import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
+import { lockstep } from './at-once.ts';
 
 interface State {
   x: number;

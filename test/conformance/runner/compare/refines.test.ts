@@ -2,9 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import { anyBinding, notWritten, titleOf } from '../../../../conformance/runner/compare/binding.ts';
-import { walks } from '../../../../conformance/runner/compare/walk.ts';
-import { replay } from '../../../../conformance/runner/replay/index.ts';
 import { divergenceText, divergenceTrace } from '../../../../conformance/runner/report/text.ts';
+import { replay, walks } from './at-once.ts';
 import {
   BALLOT_CONFIG,
   type Ballot,

@@ -8,9 +8,9 @@ import { describe, expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import { loadModel } from '../../../../conformance/checker/published.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
-import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import type { LockstepResult } from '../../../../conformance/runner/compare/result.ts';
 import { produce } from '../../../../src/core/immer.ts';
+import { lockstep } from './at-once.ts';
 
 /** Everybody arrives, time passes, and then one of `Servable` is served. */
 const SPEC = `---- MODULE Desk ----

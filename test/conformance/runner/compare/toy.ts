@@ -5,13 +5,11 @@
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import { loadModel, type Model as SpecModel } from '../../../../conformance/checker/published.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
-import {
-  type LockstepOptions,
-  lockstep,
-} from '../../../../conformance/runner/compare/exhaustive.ts';
+import type { LockstepOptions } from '../../../../conformance/runner/compare/exhaustive.ts';
 import type { Divergence, LockstepResult } from '../../../../conformance/runner/compare/result.ts';
 import type { TlaValue } from '../../../../conformance/runner/compare/tla.ts';
 import type { Model } from '../../../../src/core/index.ts';
+import { lockstep } from './at-once.ts';
 
 /** Nodes count up to Max and announce their counts. Announcements may be lost. */
 export const TOY_SPEC = `---- MODULE Toy ----

@@ -10,10 +10,10 @@ import {
 } from '../../../../conformance/mutation/code/sources-node.ts';
 import type { Edit } from '../../../../conformance/mutation/edit.ts';
 import type { AnyBinding } from '../../../../conformance/runner/compare/binding.ts';
-import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import type { LockstepResult } from '../../../../conformance/runner/compare/result.ts';
 import { findSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import { root } from '../replay/missing-term.ts';
+import { lockstep } from './at-once.ts';
 
 /** Binds the code of the entry module at this URL. */
 export type Bind = (url: string) => Promise<AnyBinding>;

@@ -4,7 +4,8 @@
 import { describe, expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import type { LockstepResult } from '../../../../conformance/runner/compare/result.ts';
-import { type WalkOptions, walks } from '../../../../conformance/runner/compare/walk.ts';
+import type { WalkOptions } from '../../../../conformance/runner/compare/walk.ts';
+import { walks } from './at-once.ts';
 import { next, type Plant, type Toy, toyBinding, toySpec, WITH_TICK } from './toy.ts';
 
 function walk(

@@ -2,11 +2,12 @@
  * Replays the counterexample of the missing term (SERVER-22136) in the code, up to the lost entry.
  */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { pullRaftBinding } from '../../../../conformance/bindings/index.ts';
+import { pullRaftBinding } from '../../../../conformance/bindings/pull-raft/binding.ts';
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import type { Model } from '../../../../conformance/checker/published.ts';
-import { replay, type TraceResult } from '../../../../conformance/runner/replay/index.ts';
+import type { TraceResult } from '../../../../conformance/runner/replay/index.ts';
 import { invariants, type ObservedPullRaft } from '../../../../src/pull-raft/index.ts';
+import { replay } from '../compare/at-once.ts';
 import {
   along,
   configOf,

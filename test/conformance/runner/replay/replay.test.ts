@@ -1,21 +1,15 @@
 /** Replay passes valid traces, and reports errors in the trace or the code. */
 import { describe, expect, test } from 'vitest';
+import { simulateModel } from '../../../../conformance/checker/explore/simulate.ts';
 import { withProgram } from '../../../../conformance/checker/index.ts';
-import {
-  type Model,
-  simulateModel,
-  type Trace,
-} from '../../../../conformance/checker/published.ts';
-import {
-  type ReplayResult,
-  replay,
-  type TraceResult,
-} from '../../../../conformance/runner/replay/index.ts';
+import type { Model, Trace } from '../../../../conformance/checker/published.ts';
+import type { ReplayResult, TraceResult } from '../../../../conformance/runner/replay/index.ts';
 import {
   type ItfTrace,
   readItfTrace,
   writeItfTrace,
 } from '../../../../conformance/traces/itf/index.ts';
+import { replay } from '../compare/at-once.ts';
 import { next, type Plant, type Toy, toyBinding, toySpec, WITH_TICK } from '../compare/toy.ts';
 
 /** A trace in its JSON form. */

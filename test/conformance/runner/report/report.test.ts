@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import { Heap, type Model } from '../../../../conformance/checker/published.ts';
 import type { Divergence } from '../../../../conformance/runner/compare/result.ts';
-import { type ReplayResult, replay } from '../../../../conformance/runner/replay/index.ts';
+import type { ReplayResult } from '../../../../conformance/runner/replay/index.ts';
 import { failureText } from '../../../../conformance/runner/replay/text.ts';
 import { differences } from '../../../../conformance/runner/report/diff.ts';
 import {
@@ -15,6 +15,7 @@ import {
 } from '../../../../conformance/runner/report/text.ts';
 import { readItfTrace, writeItfTrace } from '../../../../conformance/traces/itf/index.ts';
 import { fnOf, recOf, seqOf, setOf } from '../../checker/values/support.ts';
+import { replay } from '../compare/at-once.ts';
 import {
   divergenceIn,
   next,

@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import { type Expr, forEachChild, type OpSym } from '../../../../conformance/checker/index.ts';
-import { loadModule } from '../../../../conformance/checker/published.ts';
+import { loadModule } from '../../../../conformance/checker/semantics/modules.ts';
 import { findModule } from '../../../../conformance/runner/project/spec-files.ts';
 
 const isMsgs = (x: Expr | undefined): boolean =>

@@ -1,14 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Heap, TlaError } from '../../../../conformance/checker/published.ts';
-import {
-  decodeValue,
-  encodeValue,
-  KnownTexts,
-  parseJson,
-  readItfTrace,
-  writeItfTrace,
-} from '../../../../conformance/traces/itf/index.ts';
+import { readItfTrace, writeItfTrace } from '../../../../conformance/traces/itf/index.ts';
+import { parseJson } from '../../../../conformance/traces/itf/json.ts';
+import { KnownTexts } from '../../../../conformance/traces/itf/trace.ts';
+import { decodeValue, encodeValue } from '../../../../conformance/traces/itf/values.ts';
 import {
   anyTree,
   build,

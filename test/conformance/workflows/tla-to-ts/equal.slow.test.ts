@@ -6,7 +6,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { loadModel, loadModule, type Model } from '../../../../conformance/checker/published.ts';
+import { loadModel, type Model } from '../../../../conformance/checker/published.ts';
+import { loadModule } from '../../../../conformance/checker/semantics/modules.ts';
 import { apalache } from '../../../../conformance/engines/apalache/index.ts';
 import { declaredTypes } from '../../../../conformance/engines/apalache/types.ts';
 import { moduleReader } from '../../../../conformance/engines/embedded/load.ts';

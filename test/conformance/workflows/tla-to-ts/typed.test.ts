@@ -9,7 +9,7 @@ import { ACTIONS as PAXOS } from '../../../../conformance/bindings/paxos/generat
 import { ACTIONS as PULL_RAFT } from '../../../../conformance/bindings/pull-raft/generated.ts';
 import { ACTIONS as RAFT } from '../../../../conformance/bindings/raft/generated.ts';
 import type { ResolvedModule } from '../../../../conformance/checker/index.ts';
-import { loadModule } from '../../../../conformance/checker/published.ts';
+import { loadModule } from '../../../../conformance/checker/semantics/modules.ts';
 import { moduleReader } from '../../../../conformance/engines/embedded/load.ts';
 import { typesFromApalache } from '../../../../conformance/workflows/tla-to-ts/emit.ts';
 import { actionsOf, parametersOf } from '../../../../conformance/workflows/tla-to-ts/learn.ts';

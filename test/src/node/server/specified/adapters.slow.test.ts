@@ -4,7 +4,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { loadModel, simulateModel } from '../../../../../conformance/checker/published.ts';
+import { simulateModel } from '../../../../../conformance/checker/explore/simulate.ts';
+import { loadModel } from '../../../../../conformance/checker/published.ts';
 import { findSpec } from '../../../../../conformance/runner/project/spec-files.ts';
 import { withProtocol } from '../../../../../src/replica/protocols/index.ts';
 import { ABSENT } from './recovery-cluster.ts';

@@ -1,4 +1,4 @@
-/** Compiles the shipped declarations, as a project without `skipLibCheck` does. */
+/** Loads and compiles every entry point of the installed package. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
@@ -9,16 +9,24 @@ const RESOLUTIONS = [
   { module: 'esnext', moduleResolution: 'bundler' },
 ] as const;
 
+/** A module that imports all entry points. */
+const IMPORTS = Object.entries(manifest.exports)
+  .filter(([, target]) => typeof target !== 'string')
+  .map(([path], i) => `export * as entry${i} from '${manifest.name}${path.slice(1)}';\n`)
+  .join('');
+
+export function loadEntryPoints({ run }: User): void {
+  run('node', '--input-type=module', '--eval', IMPORTS);
+}
+
 /**
- * The user must have installed only Lockstep. Another package, such as vitest, could bring a
- * library that the declarations import by mistake.
+ * Compiles the declarations, as a project without `skipLibCheck` does. The user must have installed
+ * only Lockstep. Another package, such as vitest, could bring a library that the declarations
+ * import by mistake.
  * @param compiler the folder of TypeScript, in a node_modules that also has Node's types
  */
 export function compileEntryPoints({ folder, run }: User, compiler: string): void {
-  const lines = Object.entries(manifest.exports)
-    .filter(([, target]) => typeof target !== 'string')
-    .map(([path], i) => `export * as entry${i} from '${manifest.name}${path.slice(1)}';\n`);
-  writeFileSync(join(folder, 'entry-points.mts'), lines.join(''));
+  writeFileSync(join(folder, 'entry-points.mts'), IMPORTS);
 
   for (const resolution of RESOLUTIONS) {
     const compilerOptions = {

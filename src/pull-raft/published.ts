@@ -1,0 +1,14 @@
+/** Pull-based Raft: spec/pull-raft/PullRaft.tla as pure functions. */
+export * as actions from './all-actions.ts';
+export { decode, decodeDurable } from './decode.ts';
+export { invariants, stepProperties } from './invariants.ts';
+export { progress } from './progress.ts';
+export { protocol } from './protocol.ts';
+export {
+  type PullRaftEvent,
+  type RunningMember,
+  runningProtocol,
+  step,
+  type Taken,
+} from './step.ts';
+export type * from './types.ts';
