@@ -24,8 +24,8 @@ In a clone of the repository, \`npm run lockstep -- COMMAND ...\` builds and run
 project that depends on the package, use \`npx lockstep COMMAND ...\`. Every command accepts
 \`--help\`.
 
-An option that cannot take effect is refused or gets a warning. If an option is given twice and is
-not repeatable, its last value is used, with a warning.
+Options that conflict are a usage error, and so are two different values for an option that is not
+repeatable. \`--json\` and \`--quiet\` take precedence over options that only add text.
 
 Six commands take [the same names for a model](models.md#naming-a-model).
 

@@ -21,9 +21,9 @@ import {
 import { escaping } from './print/terminal.ts';
 import { completeHelp } from './shared/help.ts';
 import { EXIT, errorDocument, type Host, type Io } from './shared/host.ts';
-import { warnOfUnusedOptions } from './shared/no-effect.ts';
+import { addQuiet, QuietOutput } from './shared/quiet.ts';
+import { refuseRepeats } from './shared/repeats.ts';
 import { type Failure, failureVerdict, Reporting } from './shared/reporting.ts';
-import { addVerbosity, QuietOutput } from './shared/verbosity.ts';
 import { wrongFileHint } from './shared/wrong-file.ts';
 
 /** Runs a command line (without the program's name). Never throws. @returns the exit code */
@@ -374,9 +374,9 @@ async function add(program: Command, host: Host, { name, summary, load }: Entry)
   const command = program.commands.find((added) => added.name() === name);
   if (command === undefined) return;
 
-  addVerbosity(command, host.io);
+  addQuiet(command);
   completeHelp(command);
-  warnOfUnusedOptions(command, (text) => host.io.err(`Warning: ${text}\n`));
+  refuseRepeats(command);
   command
     .summary(summary)
     .showHelpAfterError(`(${lockstepCommand()} ${name} --help lists its options)`);

@@ -73,7 +73,6 @@ const FOR_THE_RUN = [
   'reporter',
   'report',
   'quiet',
-  'verbose',
 ];
 
 /** @param given the options on the command line @returns the exit code @throws TlaError `usage` */
@@ -112,12 +111,15 @@ export async function checkSeveral(
   cache?: ResultCache,
 ): Promise<number> {
   const one = ['--model', models[0].name];
+  const others = host.argv.filter(
+    (word, i) => !/^--model(=|$)/.test(word) && host.argv[i - 1] !== '--model',
+  );
   const refused = given.find(
     (option) => !suitsMany(option, flags) && !['--model', '--config'].includes(option.long ?? ''),
   );
   if (refused !== undefined)
     throw usageError(
-      `${refused.long} needs a single model, but there are ${models.length}. For example: ${shellLine([...host.argv, ...one])}`,
+      `${refused.long} needs a single model, but there are ${models.length}. For example: ${shellLine([...others, ...one])}`,
     );
 
   const plan = planModels(host.io.cwd, models, flags);

@@ -35,6 +35,7 @@ export function refuseOptions(
     throw usageError(
       "--coverage: TLC's distributed mode does not count how often actions are taken",
     );
+  else refuse('--seed', 'does not go with --distributed');
   if (engine === 'embedded') {
     refuse('--length', 'is for --engine apalache; use --max-depth to bound a search');
     refuse('--time-limit', 'needs another engine (--engine tlc, apalache)');
@@ -45,8 +46,8 @@ export function refuseOptions(
   } else
     for (const option of EMBEDDED_ONLY)
       refuse(option, `works only with the embedded engine, not with --engine ${engine}`);
-  if (engine !== 'apalache')
-    for (const option of ['--cinit', '--features']) refuse(option, 'needs --engine apalache');
+  if (engine === 'apalache') refuseForApalache(given);
+  else for (const option of ['--cinit', '--features']) refuse(option, 'needs --engine apalache');
   if (checkpoint === undefined)
     refuse('--resume', 'needs --checkpoint, the folder with the saved search');
   if (runs === undefined) {
@@ -64,4 +65,14 @@ export function refuseOptions(
       'needs a search: random behaviours cannot show that a condition is never true',
     );
   }
+}
+
+/** @throws TlaError `usage` */
+function refuseForApalache(given: readonly string[]): void {
+  const unused = given.find((option) => option === '--seed' || option === '--workers');
+  if (unused !== undefined) throw usageError(`${unused} does not go with --engine apalache`);
+  const limits = given.filter((option) => ['--length', '--max-depth'].includes(option));
+  if (limits.length > 0 && given.includes('--runs'))
+    throw usageError(`${limits[0]} bounds a search; use --depth to bound random behaviours`);
+  if (limits.length > 1) throw usageError('--length and --max-depth set the same limit');
 }

@@ -36,7 +36,6 @@ const ALLOWED: readonly string[] = [
   '--reporter',
   '--report',
   '--quiet',
-  '--verbose',
   '--cache',
 ];
 

@@ -119,9 +119,12 @@ export function registerCrosscheck(program: Command, host: Host): void {
       ),
     )
     .addOption(jsonOption())
-    .action(async (models: readonly string[], flags: CrosscheckFlags) =>
-      host.exit(await run(host, models, flags)),
-    );
+    .action(async (models: readonly string[], flags: CrosscheckFlags, command: Command) => {
+      const hasLength = command.getOptionValueSource('length') === 'cli';
+      if (hasLength && flags.engines?.includes('apalache') === false)
+        throw usageError('--length needs apalache among the --engines');
+      host.exit(await run(host, models, flags));
+    });
 }
 
 function engineNames(text: string): readonly EngineName[] {
@@ -240,7 +243,7 @@ function repeatCommand(
   const options = [
     ...library.flatMap((folder) => ['--library', folder]),
     ...(workers === 1 ? [] : ['--workers', String(workers)]),
-    ...(length === LENGTH ? [] : ['--length', String(length)]),
+    ...(length === LENGTH || engine !== 'apalache' ? [] : ['--length', String(length)]),
   ];
   return shellLine(repeatArguments(cwd, subject, engine, options));
 }

@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
 import {
   actionOf,
@@ -123,9 +123,11 @@ export function registerExplore(program: Command, host: Host): void {
       PORT,
     )
     .option('--open', 'open the page in the browser')
-    .option(
-      '--out <folder>',
-      'write the page to this folder as a static site, instead of serving it',
+    .addOption(
+      new Option(
+        '--out <folder>',
+        'write the page to this folder as a static site, instead of serving it',
+      ).conflicts(['port', 'open']),
     )
     .action(async (subjects: readonly string[], flags: Flags) =>
       host.exit(await run(host, subjects, flags)),
@@ -200,7 +202,7 @@ const SPEC_OPTIONS: readonly (keyof Flags)[] = ['config', ...FILE_OPTIONS, 'cons
 
 /** Refuses options that would have no effect. @throws TlaError `usage` */
 function refuseOptions(flags: Flags, options: readonly (keyof Flags)[], needed: string): void {
-  const given = options.find((option) => flags[option] !== undefined);
+  const given = options.find((option) => [flags[option] ?? []].flat().length > 0);
   if (given !== undefined)
     throw usageError(
       `--${given} needs ${needed}; the protocols are: ${protocolNames().join(', ')}`,
@@ -223,8 +225,10 @@ async function wantedBy(host: Host, subjects: readonly string[], flags: Flags): 
   if (story === undefined && withoutRule) throw usageError('--without-rule needs --story');
   if (story !== undefined && (subject !== undefined || at !== ''))
     throw usageError('--story cannot be combined with a subject or with --at');
-  if (subject === undefined)
+  if (subject === undefined) {
+    refuseOptions(flags, ['at', 'library'], 'a subject');
     return { link: story === undefined ? '' : storyLink(story, !withoutRule), made: none };
+  }
   if (
     subjects.every(
       (path) => path.endsWith(LOG) || (isFolder(cwd, path) && logsIn(cwd, path).length > 0),
@@ -233,7 +237,7 @@ async function wantedBy(host: Host, subjects: readonly string[], flags: Flags): 
     const unused = [...SPEC_OPTIONS, 'at' as const, 'model' as const].find(
       (option) => flags[option] !== undefined,
     );
-    if (unused !== undefined) host.io.err(`Warning: --${unused} has no effect with trace logs\n`);
+    if (unused !== undefined) throw usageError(`--${unused} does not go with trace logs`);
     return withSubjectFile(() => logsDocument(cwd, subjects));
   }
   if (others.length > 0)

@@ -95,7 +95,12 @@ export function registerInit(program: Command, host: Host): void {
       10,
     )
     .addHelpText('after', ['', 'The projects of --example:', ...examples].join('\n'))
-    .action(async (dir: string, flags: InitFlags) => host.io.out(await init(host, dir, flags)));
+    .action(async (dir: string, flags: InitFlags, command: Command) => {
+      const hasSeconds = command.getOptionValueSource('trialSeconds') === 'cli';
+      if (flags.ci !== true && (flags.accept !== undefined || hasSeconds))
+        throw usageError('--accept and --trial-seconds need --ci');
+      host.io.out(await init(host, dir, flags));
+    });
 }
 
 /** Writes the files. @returns the text that lists them */

@@ -3,7 +3,7 @@
  * specification's properties notice changes to it.
  */
 
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { catalogues } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { type MutationVerdict, overall, scoreOf, verdictByScore } from '../../mutation/index.ts';
@@ -62,7 +62,11 @@ export function registerMutate(program: Command, host: Host): void {
       '[target]',
       `${MODEL_NAMES} (${catalogues.map((c) => c.protocol).join(', ')}); or all. For a module or a configuration, the specification is mutated (default: the project's binding; in Lockstep's repository, all)`,
     )
-    .option('--only <ids>', 'plant only these mutants, such as X1,X2', ids)
+    .addOption(
+      new Option('--only <ids>', 'plant only these mutants, such as X1,X2')
+        .argParser(ids)
+        .conflicts(['kinds', 'modules']),
+    )
     .option(
       '--files <paths>',
       'for a binding: mutate only these files, with commas between them (default: the binding and all code that it imports)',
@@ -118,12 +122,15 @@ export function registerMutate(program: Command, host: Host): void {
         const target = subject ?? defaultTarget(host.io, flags);
         if (flags.specification === true && flags.generated === true)
           throw usageError('--generated and --specification cannot be used together');
-        if (flags.trustKnown === true && flags.generated !== true)
-          throw usageError('--trust-known needs --generated');
+        if (flags.trustKnown === true && (flags.generated !== true || isBindingFile(target)))
+          throw usageError("--trust-known needs --generated, and one of Lockstep's protocols");
         const specification =
           flags.specification === true || (await namesSpecification(host.io.cwd, target));
         if (specification && flags.generated === true)
           throw usageError('--generated applies only to code');
+        const isGenerated = !specification && (flags.generated === true || isBindingFile(target));
+        if (isGenerated && flags.verdictsOnly === true)
+          throw usageError('--verdicts-only does not apply to generated mutants of code');
         if (flags.files !== undefined && (specification || !isBindingFile(target)))
           throw usageError(
             '--files applies only to the code of a binding; a specification has --modules',

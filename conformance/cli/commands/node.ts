@@ -118,10 +118,13 @@ export function registerNode(program: Command, host: Host): void {
       'number of consensus groups that the keys are divided among (default: 1; stored)',
       positiveInteger('--groups'),
     )
-    .option(
-      '--boundaries <keys>',
-      'instead of --groups: the keys at which the second and later groups begin (stored)',
-      list,
+    .addOption(
+      new Option(
+        '--boundaries <keys>',
+        'instead of --groups: the keys at which the second and later groups begin (stored)',
+      )
+        .argParser(list)
+        .conflicts('groups'),
     )
     .option(
       '--accept-quorum <number>',
@@ -178,7 +181,7 @@ export function registerNode(program: Command, host: Host): void {
     )
     .option(
       '--clock-drift <percent>',
-      'the most that a clock may run fast or slow (default: 20)',
+      'with --lease-reads: the most that a clock may run fast or slow (default: 20)',
       positiveInteger('--clock-drift'),
     )
     .option('--trace <file>', 'write a trace log to this file, for lockstep validate')

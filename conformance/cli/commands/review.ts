@@ -2,7 +2,7 @@
 
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { known } from '../../bindings/index.ts';
 import { protocolNames } from '../../explorer/index.ts';
 import {
@@ -79,9 +79,11 @@ export function registerReview(program: Command, host: Host): void {
       '--model <name>',
       'run only this model, such as small or raft/small (default: the models that conform runs by default)',
     )
-    .option(
-      '--quick',
-      'only test the new code against the new specification, in generated states or a short search',
+    .addOption(
+      new Option(
+        '--quick',
+        'only test the new code against the new specification, in generated states or a short search',
+      ).conflicts('mutantSeconds'),
     )
     .option(
       '--max-states <n>',

@@ -77,7 +77,8 @@ export async function externalTask(
       question,
       files,
       subject: namedSubject(module, files, { config: said, model }, settings),
-      command: seededCommand(argv, random.seed, simulate !== undefined),
+      // Apalache takes no seed.
+      command: seededCommand(argv, random.seed, simulate !== undefined && !symbolic),
       // Neither engine mentions a value for an unknown name. Only TLC evaluates _PERIODIC.
       warnings: (model?.warnings ?? []).filter((text) => symbolic || !text.includes('_PERIODIC')),
       close: remove,

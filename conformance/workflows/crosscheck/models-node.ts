@@ -65,6 +65,8 @@ export function modelsNamed(
     (names.length !== 1 || !chosen.every(isSpec))
   )
     throw usageError('--config and --library need a single specification, SPEC.tla');
+  if (options.size !== undefined && chosen.every(isSpec))
+    throw usageError('--size needs a protocol, whose manifest lists the sizes');
   const subjects = chosen.flatMap((name) => {
     if (name === 'all') return protocols.flatMap((protocol) => ofProtocol(protocol, options.size));
     if (protocols.includes(name)) return ofProtocol(name, options.size);

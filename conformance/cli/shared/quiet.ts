@@ -1,12 +1,12 @@
-/** Gives every command that ends with a verdict the options `--quiet` and `--verbose`. */
+/** Gives every command that ends with a verdict the option `--quiet`. */
 
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { type Verdict, verdictText } from '../../runner/index.ts';
 import type { Io } from './host.ts';
 import { pageStyle } from './page-style.ts';
 
+/** `check` is missing, because it has its own quiet form. */
 const WITH_VERDICT: readonly string[] = [
-  'check',
   'crosscheck',
   'conform',
   'replay',
@@ -18,18 +18,9 @@ const WITH_VERDICT: readonly string[] = [
   'lab',
 ];
 
-/** Adds the options that the command does not implement itself. */
-export function addVerbosity(command: Command, io: Io): void {
-  if (!WITH_VERDICT.includes(command.name())) return;
-  const has = (name: string): boolean => command.options.some(({ long }) => long === name);
-
-  if (!has('--quiet')) command.option('--quiet', 'print only the verdict on stdout');
-  if (!has('--verbose')) {
-    command.addOption(new Option('--verbose').hideHelp());
-    command.on('option:verbose', () =>
-      io.err(`Warning: --verbose has no effect, because ${command.name()} has no longer output\n`),
-    );
-  }
+export function addQuiet(command: Command): void {
+  if (WITH_VERDICT.includes(command.name()))
+    command.option('--quiet', 'print only the verdict on stdout');
 }
 
 /** With `--quiet`, this holds a command's output back, and prints its verdict instead. */
