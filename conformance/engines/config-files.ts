@@ -4,7 +4,7 @@
  */
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { isFile, isFolder } from '../support/index-node.ts';
+import { isFolder } from '../support/index-node.ts';
 
 const SUBFOLDERS: readonly string[] = ['models', 'bugs'];
 
@@ -22,19 +22,4 @@ export function configsIn(cwd: string, folder: string): readonly string[] {
 export function specFolderOf(config: string): string {
   const folder = dirname(config);
   return SUBFOLDERS.includes(basename(folder)) ? dirname(folder) : folder;
-}
-
-/**
- * Keeps paths such as `spec/raft/MCRaft_small.cfg` working, which earlier releases had. If the file
- * is missing and its folder has a manifest, returns the file of that name in `models` or `bugs`.
- * Otherwise returns the path unchanged.
- */
-export function movedConfig(cwd: string, path: string): string {
-  const folder = dirname(path);
-  if (isFile(cwd, path) || !isFile(cwd, join(folder, 'manifest.json'))) return path;
-  return (
-    SUBFOLDERS.map((name) => join(folder, name, basename(path))).find((moved) =>
-      isFile(cwd, moved),
-    ) ?? path
-  );
 }

@@ -1,7 +1,7 @@
 /** The exports of this folder that need Node. */
 export { amended, refusalError } from './apalache/engine.ts';
 export { declaredTypes } from './apalache/types.ts';
-export { configsIn, movedConfig, specFolderOf } from './config-files.ts';
+export { configsIn, specFolderOf } from './config-files.ts';
 export {
   checkInParallel,
   type ParallelOptions,

@@ -26,7 +26,6 @@ export {
   type DefaultWalks,
   type HelperCall,
   isDefault,
-  isNamed,
   isNotWritten,
   notWritten,
   type OwedStep,

@@ -27,7 +27,6 @@ export interface Shard {
 export const SHARDS = 'lockstep-shards';
 
 const FORMAT = 3;
-const FORMAT_WITHOUT_CHECKSUM = 2;
 
 /** The saved result of one machine. */
 export interface SavedShare {
@@ -233,12 +232,11 @@ function keptIn(file: string, text: string): SavedShare {
       `${file} was written by lockstep ${kept?.version}, but this is ${version}: all machines need the same version`,
     );
   const { checksum, ...contents } = kept;
-  const isOld = format === FORMAT_WITHOUT_CHECKSUM && checksum === undefined;
-  if ((format !== FORMAT && !isOld) || seen === undefined)
+  if (format !== FORMAT || seen === undefined)
     throw usageError(
       `${file} was written by another build of lockstep, so its inputs cannot be compared: run that shard again`,
     );
-  if (!isOld && checksum !== sha256(JSON.stringify(contents)))
+  if (checksum !== sha256(JSON.stringify(contents)))
     throw usageError(`${file} is damaged, because its checksum is wrong: run that shard again`);
   return { format, version, argv, shard, seen, found };
 }

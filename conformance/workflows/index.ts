@@ -143,5 +143,5 @@ export {
   verdictOf,
 } from './review/verdict.ts';
 export { askApalache } from './tla-to-ts/apalache-node.ts';
-export { generateTypes, missingType } from './tla-to-ts/emit.ts';
+export { generateTypes } from './tla-to-ts/emit.ts';
 export { runAsTlc } from './tlc/run.ts';

@@ -8,9 +8,6 @@ const MAX_LENGTH = 65_536;
 const CUT = '\n\nThis comment is cut short. The summary of the job has the rest.';
 const PER_PAGE = 100;
 
-/** Earlier versions began every comment with this marker. */
-const OLD_MARKER = '<!-- lockstep review -->';
-
 /**
  * @typedef {{ api: string, repository: string, number: number, token: string }} PullRequest
  * @typedef {{ id: number, body?: string, user?: { login: string, type: string } | null }} Comment
@@ -32,9 +29,7 @@ export async function writeComment(pull, identity, text) {
       : whole.slice(0, whole.lastIndexOf('\n', MAX_LENGTH - CUT.length)) + CUT;
   const issues = `repos/${pull.repository}/issues`;
   const comments = await ownComments(pull, `${issues}/${pull.number}/comments`);
-  const [earlier] = [marker, OLD_MARKER].flatMap((start) =>
-    comments.filter((comment) => comment.body?.startsWith(start)),
-  );
+  const earlier = comments.find((comment) => comment.body?.startsWith(marker));
   if (earlier === undefined)
     await request(pull, 'POST', `${issues}/${pull.number}/comments`, { body });
   else await request(pull, 'PATCH', `${issues}/comments/${earlier.id}`, { body });

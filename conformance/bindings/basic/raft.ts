@@ -57,9 +57,7 @@ export function basicRaftBinding(
       'again',
       'conflict',
       'stale',
-    ]).map((model) =>
-      model.name === 'again' ? { ...model, name: 'two-terms', formerName: 'again' } : model,
-    ),
+    ]).map((model) => (model.name === 'again' ? { ...model, name: 'two-terms' } : model)),
     code: (constant) => cluster(code, inputs, constant),
     refinement: (t, constant) => {
       const servers = asNames(constant('Server'));

@@ -78,8 +78,6 @@ export interface CheckOptions {
   readonly countDegrees?: boolean;
   /** When to look for cycles. By default, that happens periodically and at the end. */
   readonly cycles?: SearchOptions['cycles'];
-  /** Has no effect. It once selected the same temporal counterexample as TLC. @deprecated */
-  readonly showAsTlc?: object | undefined;
   /**
    * Called when the assumptions hold and the search starts. `onInitial` follows once the initial
    * states are known, unless threads check only safety.

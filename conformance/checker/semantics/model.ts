@@ -6,7 +6,7 @@ import type { Heap } from '../values/heap.ts';
 import { alwaysOf, type Conjunct, conjunctsOf, kindOf, stepsOf } from './conjuncts.ts';
 import { flatten } from './flatten.ts';
 import { configNameHint } from './hints.ts';
-import type { Callee, ConstSym, Expr, Named, OpSym, ResolvedModule } from './ir.ts';
+import type { ConstSym, Expr, Named, ResolvedModule } from './ir.ts';
 import { levelOf } from './levels.ts';
 import { configPlace, Overrides } from './overrides.ts';
 import { counted, Run, witnessed } from './run.ts';
@@ -31,13 +31,6 @@ export interface Model {
    * constant too.
    */
   readonly values: ReadonlyMap<ConstSym, number>;
-  /**
-   * Always empty, like the next two, because the formulas already call the
-   * replacements. @deprecated
-   */
-  readonly replaced: ReadonlyMap<Callee, OpSym>;
-  readonly replacedIn: ReadonlyMap<string, OpSym>;
-  readonly replacedWithin: ReadonlyMap<string, OpSym>;
   readonly modelValues: ReadonlySet<string>;
   /** Warnings about definitions and parts of the configuration that have no effect. */
   readonly warnings: readonly string[];
@@ -109,7 +102,6 @@ function modelOf(written: ResolvedModule, config: Config, heap: Heap): Model {
     heap,
     run: new Run(),
     values: overrides.values,
-    ...{ replaced: new Map(), replacedIn: new Map(), replacedWithin: new Map() },
     modelValues: overrides.modelValues,
     warnings: [
       ...(module.duplicates ?? []).map(

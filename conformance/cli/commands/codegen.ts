@@ -24,13 +24,7 @@ import {
   shellLine,
   writeWhole,
 } from '../../support/index-node.ts';
-import {
-  askApalache,
-  findModels,
-  generateTypes,
-  missingType,
-  noteChoice,
-} from '../../workflows/index.ts';
+import { askApalache, findModels, generateTypes, noteChoice } from '../../workflows/index.ts';
 import { engineFailed } from '../print/check.ts';
 import { progressLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
@@ -205,10 +199,7 @@ function compare(host: Host, path: string, expected: string, command: string): n
   const { io } = host;
   const absolute = resolve(io.cwd, path);
   const actual = existsSync(absolute) ? readTextFile(absolute).replaceAll('\r\n', '\n') : undefined;
-  // Earlier releases did not write the last types, and their files must still pass.
-  const missing = missingType(actual ?? '', expected);
-  if (missing !== undefined) io.err(`Warning: ${path} lacks ${missing}. To add it: ${command}\n`);
-  if (actual === expected || missing !== undefined) {
+  if (actual === expected) {
     io.out(`${path} is up to date\n`);
     return EXIT.ok;
   }

@@ -51,9 +51,9 @@ export interface Found {
   readonly task: Task;
   readonly flags: ConformFlags;
   readonly models: readonly ModelReport[];
-  /** The name to give to `check`. The shards of earlier releases lack the fields from here on. */
-  readonly argument?: string | undefined;
-  readonly notRun?: readonly string[];
+  /** The name to give to `check`. */
+  readonly argument: string;
+  readonly notRun: readonly string[];
   readonly notSelected?: readonly string[] | undefined;
 }
 
@@ -74,7 +74,7 @@ export function mergeConform(host: Host, shares: Shares, flags: JsonFlag): numbe
       models,
       argument: first.argument,
       notSelected: first.notSelected,
-      notRun: [...new Set(found.flatMap((one) => one.notRun ?? []))],
+      notRun: [...new Set(found.flatMap((one) => one.notRun))],
     },
     repeatedBy(host, shares, task.mode === 'simulate'),
   );
@@ -138,7 +138,7 @@ function checkCommandOf({ task, flags, argument, models }: Found): string | unde
   const names = models
     .filter((one) => !isWide(one) && !one.tracesOnly && one.kit === undefined)
     .map(({ name }) => name);
-  if (argument === undefined || names.length === 0) return undefined;
+  if (names.length === 0) return undefined;
 
   // Walks and traces select other models than `check` does by default, and it has no wide ones.
   const named = task.mode === 'replay' ? (task.named?.models.length ?? 0) : 0;
@@ -152,7 +152,7 @@ function checkCommandOf({ task, flags, argument, models }: Found): string | unde
 }
 
 export function reportOf(found: Found, command: string): ConformReport {
-  const { task, flags, models, notRun = [] } = found;
+  const { task, flags, models, notRun } = found;
   // A replay, a single shard or an interrupted run need not take every action.
   const untaken =
     task.mode === 'replay' || flags.shard !== undefined || notRun.length > 0

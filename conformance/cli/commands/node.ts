@@ -267,7 +267,6 @@ async function run(
   v8: ServerFlags,
 ): Promise<number> {
   const { self } = options;
-  // These lines are not JSON, because scripts for earlier releases parse them.
   const log = (message: string): void =>
     io.err(`${new Date().toISOString()} ${self}: ${message}\n`);
   let node: RunningNode;

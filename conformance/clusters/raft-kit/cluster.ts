@@ -387,8 +387,7 @@ export class Cluster {
     const { status, sent = NONE } = output;
     const node = this.node(name);
     if (status.supports !== node.supports)
-      for (const feature of [...status.supports, ...(status.extensions ?? NONE)])
-        features.add(feature);
+      for (const feature of status.supports) features.add(feature);
     if (status.pauses > 0) features.add('pause');
     node.supports = status.supports;
     node.paused = status.paused;

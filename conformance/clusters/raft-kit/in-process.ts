@@ -80,7 +80,6 @@ export class InProcessNodes<N, M> implements Nodes {
   private readonly tracker: Tracker = new Tracker();
   private readonly lives: Map<string, Life<N>> = new Map();
   private supports: Status['supports'];
-  private readonly extensions: Status['extensions'];
   private readonly excusesOverlaps: boolean;
   /**
    * The nodes whose teardown may fail, because an overlap that they did not expect may have left
@@ -98,11 +97,7 @@ export class InProcessNodes<N, M> implements Nodes {
     this.isSlow = adapter.teardown !== undefined;
     this.seconds = seconds;
     this.supports = HOOKS.filter((hook) => adapter[hook]);
-    this.extensions = adapter.tick ? [] : ['time'];
-  }
-
-  get refusal(): string | undefined {
-    return this.refusals.get('Submit');
+    if (!adapter.tick) this.supports = [...this.supports, 'time'];
   }
 
   get pending(): string | undefined {
@@ -381,10 +376,8 @@ export class InProcessNodes<N, M> implements Nodes {
     this.throwTransportError();
 
     const next = Math.max(1, nextTimer(life.clock));
-    const { supports, extensions } = this;
     const status = {
-      supports,
-      extensions,
+      supports: this.supports,
       answers: emptied(answers),
       pauses,
       paused: paused.length,

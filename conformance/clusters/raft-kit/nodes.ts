@@ -44,21 +44,23 @@ export type Input = Timing &
 
 export const HOOKS = ['acknowledges', 'query', 'transfer', 'compact', 'reconfigure'] as const;
 
-/** With `clock`, a single `Tick` lasts until the node does something. */
-type BasicFeature = (typeof HOOKS)[number] | 'pause' | 'overlap' | 'clock';
-
-const BASIC_FEATURES: readonly BasicFeature[] = [...HOOKS, 'pause', 'overlap', 'clock'];
-
 /**
- * With `time`, the node takes `after` and reports `next`. With `hiddenLog`, it shows only its term,
- * its role and its applied commands. With `guessedLog` too, it adds a guess at its log, which
- * steers the search but is never judged.
+ * With `clock`, a single `Tick` lasts until the node does something. With `time`, the node takes
+ * `after` and reports `next`. With `hiddenLog`, it shows only its term, its role and its applied
+ * commands. With `guessedLog` too, it adds a guess at its log, which steers the search but is never
+ * judged.
  */
-export type Extension = 'stall' | 'time' | 'hiddenLog' | 'guessedLog';
+const OTHER_FEATURES = [
+  'pause',
+  'overlap',
+  'clock',
+  'stall',
+  'time',
+  'hiddenLog',
+  'guessedLog',
+] as const;
 
-const EXTENSIONS: readonly Extension[] = ['stall', 'time', 'hiddenLog', 'guessedLog'];
-
-export type Feature = BasicFeature | Extension;
+export type Feature = (typeof HOOKS)[number] | (typeof OTHER_FEATURES)[number];
 
 /**
  * Acknowledges a command, or answers a read with the last applied command. Otherwise `value` is
@@ -80,11 +82,7 @@ export interface StepTrace {
 
 /** What the adapter knows about a node after a step. */
 export interface Status {
-  readonly supports: readonly BasicFeature[];
-  /**
-   * These are apart, because programs written for release 0.3.0 do not expect them in `supports`.
-   */
-  readonly extensions?: readonly Extension[] | undefined;
+  readonly supports: readonly Feature[];
   readonly answers: readonly Answer[];
   /** The number of pauses that the step has reached. */
   readonly pauses: number;
@@ -130,8 +128,6 @@ export interface Nodes {
   readonly refusals?: ReadonlyMap<Input['type'], string>;
   /** For each type of input, the first refusal whose error looks like a bug. */
   readonly suspectRefusals?: ReadonlyMap<Input['type'], Error>;
-  /** The refusal of `Submit`, under its name in release 0.2.1. */
-  readonly refusal?: string | undefined;
   /** Says whether the steps of the next clusters should have a trace, which is slow. */
   setTracing?(isOn: boolean): void;
   /** Whether `setLateTimers` has an effect. */
@@ -217,10 +213,8 @@ export function statusOf(json: Json): Status {
       'one of supports, answers, pauses, paused, due, next, stalls, misapplied',
       name,
     );
-  const features = namesAmong('kit.supports', supports, [...BASIC_FEATURES, ...EXTENSIONS]);
   return {
-    supports: BASIC_FEATURES.filter((feature) => features.includes(feature)),
-    extensions: EXTENSIONS.filter((feature) => features.includes(feature)),
+    supports: namesAmong('kit.supports', supports, [...HOOKS, ...OTHER_FEATURES]),
     answers: list('kit.answers', answers ?? null).map((one) =>
       isFields(one)
         ? answerOf(String(one.id), one.value)

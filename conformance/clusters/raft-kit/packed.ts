@@ -67,7 +67,7 @@ class FieldReader {
   }
 }
 
-/** It is sent in the last fields of a request, which an older library ignores. */
+/** It is sent in the last fields of a request. */
 export interface Mode {
   isTracing: boolean;
   isLate: boolean;
@@ -78,7 +78,7 @@ export class PackedProtocol {
   private readonly driver: ChildDriver;
   private readonly stallsHandlers: boolean;
   private readonly states: Map<string, Fields> = new Map();
-  private features: Pick<Status, 'supports' | 'extensions'> = { supports: [] };
+  private supports: Status['supports'] = [];
   /** The answered requests of this cluster. */
   private history: string[] = [];
 
@@ -155,10 +155,9 @@ export class PackedProtocol {
     const head: Head = text === '{"lockstep":1}' ? EMPTY_HEAD : JSON.parse(text);
     if (head.bindingError !== undefined) throw adapterError(head.bindingError);
     if (head.error !== undefined) return ofCode({ error: head.error });
-    if (head.supports !== undefined) this.features = statusOf({ supports: head.supports });
+    if (head.supports !== undefined) this.supports = statusOf({ supports: head.supports }).supports;
     const status: Status = {
-      supports: this.features.supports,
-      extensions: this.features.extensions,
+      supports: this.supports,
       answers: head.answers?.map(({ id, value }) => answerOf(id, value)) ?? [],
       misapplied: head.misapplied,
       trace: head.trace,

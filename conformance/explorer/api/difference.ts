@@ -26,10 +26,7 @@ export interface StepDifference {
   readonly kind: Kind;
   /** The step's label, such as `Add(3)`. */
   readonly step: string;
-  /**
-   * The label of the specification's step, if `step` has other words for it, as in a race. The
-   * links of earlier releases lack it.
-   */
+  /** The label of the specification's step, if `step` has other words for it, as in a race. */
   readonly call?: string | undefined;
   /** The values that differ, in one line. */
   readonly detail: string | undefined;

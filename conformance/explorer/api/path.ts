@@ -9,18 +9,12 @@ export function labelOf({ action, parameters }: Call): string {
   return parameters.length === 0 ? action : `${action}(${parameters.join(', ')})`;
 }
 
-/**
- * The step that a link names. Earlier releases wrote the strings of a live system's step without
- * quotes, so such a label matches too.
- */
+/** The step that a link names. */
 export function callOf<C extends Call>(
   { step, call = step }: StepDifference,
   calls: readonly C[],
 ): C | undefined {
-  return (
-    calls.find((one) => labelOf(one) === call) ??
-    calls.find((one) => labelOf(one).replaceAll('"', '') === call)
-  );
+  return calls.find((one) => labelOf(one) === call);
 }
 
 /** The step that best shows a difference between the code and the specification. */

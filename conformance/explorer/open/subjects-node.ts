@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join, posix, resolve } from 'node:path';
 import { bindings, catalogues } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
-import { isNamed, titleOf } from '../../runner/index.ts';
+import { titleOf } from '../../runner/index.ts';
 import { isFolder, readTextFile } from '../../support/index-node.ts';
 import { joinNames } from '../api/link.ts';
 import { formatStoryLink } from '../api/story.ts';
@@ -43,8 +43,7 @@ export function protocolLink(
   if (mutant !== undefined && !ids.includes(mutant))
     throw usageError(`${name} has no mutant ${mutant}; there are: ${ids.join(', ')}`);
   if (model === undefined && mutant === undefined) return `#${encodeURIComponent(name)}`;
-  const asked = model ?? models[0] ?? '';
-  const chosen = binding.models.find((m) => isNamed(m, asked))?.name ?? asked;
+  const chosen = model ?? models[0] ?? '';
   if (!models.includes(chosen)) return undefined;
   return `#${joinNames(name, chosen, mutant)}`;
 }

@@ -6,7 +6,6 @@ import {
   type BoundModel,
   commentsOf,
   isDirective,
-  isNamed,
   moduleOfConfig,
   type Surroundings,
   titleOf,
@@ -120,7 +119,7 @@ export function filesOf(
   model: string,
 ): { readonly spec: string; readonly config: string } {
   const folder = folderOf(binding.spec);
-  const bound = [...binding.models, ...catalogue.models].find((m) => isNamed(m, model));
+  const bound = [...binding.models, ...catalogue.models].find((m) => m.name === model);
   if (bound !== undefined)
     return { spec: bound.spec ?? binding.spec, config: joined(folder, bound.config) };
   const other = manifestOf(texts, binding.spec).models.find((m) => m.name === model);

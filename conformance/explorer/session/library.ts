@@ -17,7 +17,6 @@ import {
   type ResolvedModule,
 } from '../../checker/index.ts';
 import type { Subject as Mutated } from '../../mutation/index.ts';
-import { isNamed } from '../../runner/index.ts';
 import {
   definitionPlace,
   functionPlace,
@@ -92,7 +91,7 @@ async function openModel(
   const module = loadModule(spec, read);
   const written = parseConfig(source);
   // A model that is bound to the code has no planted bug, so its replacements are only bounds.
-  const isBound = protocol.binding.models.some((model) => isNamed(model, base));
+  const isBound = protocol.binding.models.some((model) => model.name === base);
   const right = isBound ? written : withoutMistakes(module, written);
   const purpose = purposeOf(source.text);
   const picture = pictureOf(protocol.name);

@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
-import { isDefault, isNamed, type Limited } from '../../runner/index.ts';
+import { isDefault, type Limited } from '../../runner/index.ts';
 import { type ModelChoice, type Place, packageRoot } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED } from '../../support/index.ts';
 import { type Inputs, type ResultCache, type Shard, shareOf } from '../../support/index-node.ts';
@@ -66,7 +66,7 @@ export interface MutationResult {
   readonly files?: readonly string[] | undefined;
   /** Names the code that could not be mutated. */
   readonly notes?: readonly string[];
-  /** The limits of the original code's check. The shards of earlier releases lack them. */
+  /** The limits of the original code's check, if the mutants were generated. */
   readonly limited?: readonly Limited[];
   readonly places: readonly (readonly [id: string, place: Place])[];
 }
@@ -311,8 +311,7 @@ export function usualModels(
     return [...models.filter((m) => m.size === 'small'), ...models.filter(isDefault)].map(
       (m) => m.name,
     );
-  const named = models.find((m) => isNamed(m, name));
-  if (named !== undefined) return [named.name];
+  if (models.some((m) => m.name === name)) return [name];
   throw usageError(
     `${protocol} has no model ${name}; it has: ${models.map((m) => m.name).join(', ')}`,
   );
@@ -327,7 +326,7 @@ function askedOf(catalogue: Catalogue, name: string | undefined): readonly Asked
   const used =
     name === undefined
       ? all
-      : [all.find((b) => b.models.some((m) => isNamed(m, name))) ?? catalogue];
+      : [all.find((b) => b.models.some((m) => m.name === name)) ?? catalogue];
   return used.map((bound) => {
     const { protocol } = bound;
     return {

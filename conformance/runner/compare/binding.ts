@@ -140,8 +140,6 @@ export interface DefaultWalks {
 /** One bounded model of a protocol. */
 export interface BoundModel {
   readonly name: string;
-  /** An earlier name that still selects the model. */
-  readonly formerName?: string | undefined;
   /** The configuration file, in the same folder as the specification. */
   readonly config: string;
   /**
@@ -156,11 +154,6 @@ export interface BoundModel {
    * in the same folder.
    */
   readonly spec?: string | undefined;
-}
-
-/** True if this is the model's present or former name. */
-export function isNamed(model: Pick<BoundModel, 'name' | 'formerName'>, name: string): boolean {
-  return model.name === name || model.formerName === name;
 }
 
 /** True if `conform` checks this model when none is named. */

@@ -4,13 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { isRegularFile, readTextFile, shellLine } from '../../support/index-node.ts';
 import { isTraceBinding } from '../adapters/binding/trace-binding.ts';
-import {
-  type AnyBinding,
-  type BoundModel,
-  isDefault,
-  isNamed,
-  titleOf,
-} from '../compare/binding.ts';
+import { type AnyBinding, type BoundModel, isDefault, titleOf } from '../compare/binding.ts';
 import type { WideModel } from '../compare/wide.ts';
 import { packageRoot, typedPath } from './folder.ts';
 import { recordOf } from './manifest.ts';
@@ -105,13 +99,8 @@ export function namesIn(asked: string, all: readonly Selected[]): readonly strin
 }
 
 /** Whether a value of `--model`, such as `small` or `raft/small`, selects this model. */
-export function hasName({ name, binding, model }: Selected, asked: string): boolean {
-  const prefix = `${titleOf(binding)}/`;
-  return (
-    name === asked ||
-    isNamed(model, asked) ||
-    (asked.startsWith(prefix) && model.formerName === asked.slice(prefix.length))
-  );
+export function hasName({ name, model }: Selected, asked: string): boolean {
+  return name === asked || model.name === asked;
 }
 
 export function modelsOf(catalogue: Catalogue): readonly Selected[] {

@@ -27,11 +27,9 @@ export function recordOf(
   config: string,
 ): { readonly isOk: boolean; readonly distinct: number | undefined } | undefined {
   const model = orUndefined(() => entryIn(manifestOf(folder), resolve(folder, config)));
-  const isOk =
-    model !== undefined &&
-    member(model, 'trace') === undefined &&
-    (stringAt(model, 'result') ?? 'ok') === 'ok';
-  return model && { isOk, distinct: numberOf(model, 'distinct') };
+  return (
+    model && { isOk: member(model, 'trace') === undefined, distinct: numberOf(model, 'distinct') }
+  );
 }
 
 /** The number of states of a configuration, if its manifest records a complete search. */
@@ -110,6 +108,15 @@ export function recordedFor(cwd: string, config: string): Recorded | undefined {
 }
 
 function recordedIn(entry: JsonNode, manifest: string): Recorded {
+  // If these were ignored, a model could pass although it lacks the violation that they state.
+  const misplaced = ['module', 'result', 'violates'].find(
+    (key) => member(entry, key) !== undefined,
+  );
+  if (misplaced !== undefined)
+    throw new TlaError(
+      'config',
+      `"${misplaced}" does not belong in ${manifest}; state it in a comment in ${stringAt(entry, 'config')}`,
+    );
   const counts = COUNTS.filter((key) => member(entry, key) !== undefined).map((key) => {
     const value = numberOf(entry, key);
     if (value === undefined)
@@ -119,10 +126,7 @@ function recordedIn(entry: JsonNode, manifest: string): Recorded {
       );
     return [key, value];
   });
-  const [size, module, result, violates] = ['size', 'module', 'result', 'violates'].map((key) =>
-    stringAt(entry, key),
-  );
-  return { manifest, size, counts: Object.fromEntries(counts), module, result, violates };
+  return { size: stringAt(entry, 'size'), counts: Object.fromEntries(counts) };
 }
 
 /** A model of a manifest, completed from the comments in its configuration. */

@@ -2,7 +2,7 @@
 import { readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { orUndefined, parseModules, type Source } from '../../checker/index.ts';
-import { moduleReader, movedConfig } from '../../engines/index-node.ts';
+import { moduleReader } from '../../engines/index-node.ts';
 import { attempt, getOrCompute } from '../../support/index.ts';
 import { isRegularFile, readText } from '../../support/index-node.ts';
 import { type ConfigModel, configModel } from './config-model.ts';
@@ -10,8 +10,7 @@ import { modelOf, NOT_SEARCHED } from './folder-models.ts';
 import { manifestLibraries, recordedFor } from './manifest.ts';
 
 /** A configuration with the module that `check FOLDER` would use for it. @throws TlaError */
-export function modelOfConfig(cwd: string, given: string): ConfigModel {
-  const path = movedConfig(cwd, given);
+export function modelOfConfig(cwd: string, path: string): ConfigModel {
   const config = { path, text: readText(cwd, path, 'The configuration') };
   return configModel(cwd, config, recordedFor(cwd, path));
 }

@@ -27,7 +27,6 @@ import {
   type ModelLoader,
   makeModel,
   moduleReader,
-  movedConfig,
   untranslatedHint,
 } from '../../engines/index-node.ts';
 import { counted } from '../../support/index.ts';
@@ -130,7 +129,7 @@ export function findConfig(
 ): Source {
   if (given !== undefined) {
     if (configText !== undefined) return { path: given, text: configText };
-    const path = given.endsWith('.tla') ? given : movedConfig(cwd, withSuffix(cwd, given, '.cfg'));
+    const path = given.endsWith('.tla') ? given : withSuffix(cwd, given, '.cfg');
     const inside = path.endsWith('.tla') ? configWithin(cwd, path) : undefined;
     if (inside !== undefined) return inside;
     if (path.endsWith('.tla') && isFile(cwd, path))

@@ -16,7 +16,7 @@ import {
   parseConfig,
   type ResolvedModule,
 } from '../../checker/index.ts';
-import { configsIn, moduleReader, movedConfig } from '../../engines/index-node.ts';
+import { configsIn, moduleReader } from '../../engines/index-node.ts';
 import { getOrCompute, once } from '../../support/index.ts';
 import { readText } from '../../support/index-node.ts';
 import { isLive } from '../adapters/binding/binding.ts';
@@ -320,7 +320,7 @@ export class Configs {
   }
 
   private pathOf(config: string): string {
-    return movedConfig(this.cwd, join(dirname(this.files.spec.path), config));
+    return join(dirname(this.files.spec.path), config);
   }
 }
 

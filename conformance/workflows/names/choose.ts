@@ -70,7 +70,7 @@ export function lookUp(
   return { listed, unlisted: uniqueBy(unlisted, fullName) };
 }
 
-/** A name that a binding lists selects no unlisted model, as in earlier releases. */
+/** A name that a binding lists selects no unlisted model. */
 function hiddenByListed(cwd: string, catalogue: Catalogue, asked: string): readonly Unlisted[] {
   if (catalogue.bindings.length === 1 || isOwnCatalogue(catalogue)) return [];
   const all = [...modelsOf(catalogue), ...wideModelsOf(catalogue)];

@@ -2,7 +2,6 @@
 import { usageError } from '../../checker/index.ts';
 import type { Catalogue as Mutants } from '../../mutation/index.ts';
 import { cataloguesOf, type Request } from '../../mutation/index-node.ts';
-import { isNamed } from '../../runner/index.ts';
 import {
   type Caller,
   type Catalogue,
@@ -41,7 +40,7 @@ export async function withChosenModels(
   const wanted = wantedBy(request);
   const lists = (one: Mutants): boolean =>
     [one, ...(generated ? (one.others ?? []) : [])].some(({ models }) =>
-      models.some((model) => isNamed(model, options.model ?? model.name)),
+      models.some((model) => model.name === (options.model ?? model.name)),
     );
   if ((options.config ?? options.constant) === undefined && wanted.every(lists)) return request;
 

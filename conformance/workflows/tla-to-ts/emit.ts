@@ -46,16 +46,6 @@ const FURTHER_TYPES = {
 } as const;
 
 /**
- * If a file only lacks the last types of the expected text, as one from an earlier release does,
- * returns the first that it lacks.
- */
-export function missingType(actual: string, expected: string): string | undefined {
-  return Object.entries(FURTHER_TYPES).find(([, comment]) =>
-    expected.startsWith(`${actual}\n${comment}`),
-  )?.[0];
-}
-
-/**
  * How values appear in the code. `collections` uses Set and Map. `json` uses only arrays and
  * objects, as a live binding does.
  */

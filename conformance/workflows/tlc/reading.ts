@@ -19,7 +19,6 @@ import type { ModelSources, ReadModel } from '../../engines/index.ts';
 import {
   allowEffects,
   makeModel,
-  movedConfig,
   remembering,
   translationFaults,
 } from '../../engines/index-node.ts';
@@ -148,9 +147,7 @@ function readConfig(
   const name = /\.(cfg|tla)$/.test(config) ? config : `${config}.cfg`;
   const found = isPipe(resolve(cwd, config))
     ? config
-    : [name, join(dirname(spec), name)]
-        .map((one) => movedConfig(cwd, one))
-        .find((one) => isFile(cwd, one));
+    : [name, join(dirname(spec), name)].find((one) => isFile(cwd, one));
   const path = name.endsWith('.tla') ? undefined : found;
   const inside = path === undefined ? configWithin(cwd, found ?? `${spec}.tla`) : undefined;
   if (path === undefined && inside === undefined)

@@ -116,13 +116,11 @@ describe('lockstep check FOLDER', () => {
       'M_both.cfg': config('violates Small'),
       'M_misfit.cfg': config('', 'INVARIANT Nope'),
       'lost.cfg': config(''),
-      'released.cfg': config(''),
       'manifest.json': JSON.stringify({
         models: [
           listed('count', { generated: 4, distinct: 5, trace: 3 }),
           listed('both', { result: 'ok' }),
           listed('gone', {}),
-          { config: 'released.cfg', module: 'M', result: 'safety', violates: 'Small', trace: 4 },
         ],
       }),
     });
@@ -130,7 +128,6 @@ describe('lockstep check FOLDER', () => {
       20,
       {
         'M.cfg': 'passed',
-        'released.cfg': 'passed',
         'M_fixed.cfg': 'unexpected: expected "violates Small", but found "holds"',
         'M_other.cfg': 'unexpected: expected "violates Small", but found "violates Tiny"',
         'M_kind.cfg':
@@ -141,7 +138,7 @@ describe('lockstep check FOLDER', () => {
         'M_stuck.cfg': matching(/^error: A deadlock is expected, but/),
         'M_zero.cfg': matching(/^error: assumption Positive could not be evaluated/),
         'M_deep.cfg': matching(/^error: .*nested too deeply/),
-        'M_both.cfg': matching(/^error: This comment contradicts manifest.json/),
+        'M_both.cfg': matching(/^error: "result" does not belong in manifest.json/),
         'M_gone.cfg': matching(/^error: .*there is no such file/),
         'M_misfit.cfg': matching(/^error: .*Nope.*The module M is a guess/),
         'lost.cfg': matching(/^error: The module is unclear/),

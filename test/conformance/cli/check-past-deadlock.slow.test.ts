@@ -101,15 +101,18 @@ it('an expected deadlock does not hide a false assertion', async () => {
   expect(code).not.toBe(0);
 });
 
-it('a manifest that expects a deadlock keeps its counts, and hides no violation', async () => {
+it('an expected deadlock keeps the counts of its manifest, and hides no violation', async () => {
   folder.write({
     'manifest.json': JSON.stringify({
-      models: [{ config: 'M.cfg', result: 'deadlock', distinct: 3, trace: 2 }],
+      models: [{ config: 'M.cfg', distinct: 3, trace: 2 }],
     }),
   });
-  const passed = await check('SPECIFICATION Spec INVARIANT Natural Idle', '--fail-on-vacuity');
+  const passed = await check(
+    `${EXPECTED}SPECIFICATION Spec INVARIANT Natural Idle`,
+    '--fail-on-vacuity',
+  );
   expect(passed).toMatchObject({ code: 0, out: expect.not.stringMatching(/Not checked|Warning/) });
-  expect(await check('SPECIFICATION Spec INVARIANT Small')).toMatchObject({ code: 20 });
+  expect(await check(`${EXPECTED}SPECIFICATION Spec INVARIANT Small`)).toMatchObject({ code: 20 });
 });
 
 it.each([

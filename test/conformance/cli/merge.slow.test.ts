@@ -150,11 +150,11 @@ describe('the files of two shards', () => {
     }
   });
 
-  it('still merge in format 2, which has no checksum', async () => {
+  it('are refused without a checksum', async () => {
     const [folder, file] = await both();
-    const old = { ...JSON.parse(folder.read(file)), format: 2, checksum: undefined };
-    folder.write({ [file]: JSON.stringify(old) });
-    expect(await folder.run(['merge'])).toMatchObject({ code: 0 });
+    const bare = { ...JSON.parse(folder.read(file)), checksum: undefined };
+    folder.write({ [file]: JSON.stringify(bare) });
+    expect(await folder.run(['merge'])).toMatchObject({ code: 1 });
   });
 
   it('are out of date once the specification in the folder has changed', async () => {

@@ -1,6 +1,5 @@
 /** The counterexamples of `lockstep tlc` for temporal properties. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { checkModel, loadModel } from '../../../conformance/checker/published.ts';
 import { Folder } from './support.ts';
 
 const MODULE = `---- MODULE Yard ----
@@ -114,19 +113,6 @@ it.each([
     expect(HOLDS[property](behaviour)).toBe(false);
   },
 );
-
-it('checkModel still accepts the option showAsTlc, which changes nothing', () => {
-  const config = {
-    path: 'Yard.cfg',
-    text: `SPECIFICATION Weak PROPERTY Calm CONSTANTS None = none Cars = {${CARS}}`,
-  };
-  const model = loadModel({ path: 'Yard.tla', text: MODULE }, config, () => undefined);
-  const { trace } = checkModel(model);
-  expect(checkModel(model, { showAsTlc: { variables: [0, 1, 2] } })).toMatchObject({
-    verdict: 'liveness',
-    trace,
-  });
-});
 
 it("like TLC, `lockstep tlc` omits an action's arguments in a counterexample if the action calls an operator declared as a CONSTANT", async () => {
   folder.write({

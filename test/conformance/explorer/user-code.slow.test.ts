@@ -50,14 +50,11 @@ it("the report and its command show the false guard, the wrong step and the user
   expect(await served.text()).not.toContain('secret');
 });
 
-it.for([
-  ['the command', (word: string): string => word],
-  ['the command of an earlier release', (word: string): string => word.replaceAll('"', '')],
-] as const)('%s marks the false guard of a step with a string', async ([, asPrinted], ctx) => {
+it('the command marks the false guard of a step with a string', async (ctx) => {
   const folder = shelfProject(NO_GUARD);
   const { out } = await folder.run(['conform', 'binding.mjs']);
 
-  const page = await open(ctx, folder, wordsIn(out).map(asPrinted));
+  const page = await open(ctx, folder, wordsIn(out));
   expect(await page.locator('.refusal').textContent()).toContain('"atlas" \\notin lent');
   await page.locator('.source [data-guard=fails]', { hasText: 'b \\notin lent' }).waitFor();
 });

@@ -48,7 +48,7 @@ const called = (): { argv: string[]; token?: string } =>
 const bodies = () => github.comments.map(({ body }) => body);
 
 describe('the inputs', () => {
-  it('without inputs, the action reviews against the base branch, and its outputs have the paths of earlier releases', async () => {
+  it('without inputs, the action reviews against the base branch, and names its results in the outputs', async () => {
     const { code, outputs } = await act();
     expect(code).toBe(0);
     expect(called().argv.slice(0, 2)).toEqual(['review', 'origin/main']);
@@ -72,7 +72,7 @@ describe('the inputs', () => {
     expect([summary, bodies()]).toEqual([expect.stringContaining('UNCHANGED'), []]);
   });
 
-  it('the inputs of earlier releases keep their meaning', async () => {
+  it('the inputs choose the base, the arguments, the command and its folder', async () => {
     folder.write({ 'repo/sub/own.mjs': RECORDER });
     const inputs = {
       base: 'v1',
@@ -195,9 +195,11 @@ describe('the comment', () => {
     ]);
   });
 
-  it("the action finds an earlier release's comment on a later page, and leaves a person's copy of it alone", async () => {
-    for (let i = 0; i < 200; i++) github.add(PERSON, '<!-- lockstep review -->\nforged');
-    github.add(BOT, '<!-- lockstep review -->\nold');
+  it("the action finds its comment on a later page, and leaves a person's copy of it alone", async () => {
+    await act();
+    const [marker] = github.comments.pop()?.body.split('\n') ?? [];
+    for (let i = 0; i < 200; i++) github.add(PERSON, `${marker}\nforged`);
+    github.add(BOT, `${marker}\nold`);
     await act();
     expect(bodies().filter((body) => !body.endsWith('forged'))).toEqual([
       expect.stringContaining('UNCHANGED'),

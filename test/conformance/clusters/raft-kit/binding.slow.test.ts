@@ -87,9 +87,9 @@ it('nodes tell whether a timer is due, and why they last refused a command', asy
   const nodes = bindingOf({}, { submit }).kit.start('.');
   onTestFinished(() => finished(nodes.close()));
   await finished(nodes.create('n1', ['n1', 'n2']));
-  expect([nodes.isDue('n1'), nodes.refusal]).toEqual([false, undefined]);
+  expect([nodes.isDue('n1'), nodes.refusals?.get('Submit')]).toEqual([false, undefined]);
   await finished(nodes.step('n1', { type: 'Submit', command: 'c1' }));
-  expect([nodes.isDue('n1'), nodes.refusal]).toEqual([true, 'busy']);
+  expect([nodes.isDue('n1'), nodes.refusals?.get('Submit')]).toEqual([true, 'busy']);
 });
 
 it('every node is torn down once', async () => {

@@ -172,12 +172,8 @@ it('overlapping handlers both start before the goroutines of the first, and a cr
 
 it('the optional functions get their arguments', async () => {
   const probe = await new Probe().create();
-  const {
-    supports,
-    extensions = [],
-    answers,
-  } = (await probe.step({ type: 'Query', id: 'r1' })).status;
-  expect([...supports, ...extensions].sort()).toEqual([
+  const { supports, answers } = (await probe.step({ type: 'Query', id: 'r1' })).status;
+  expect(supports.toSorted()).toEqual([
     'clock',
     'compact',
     'overlap',

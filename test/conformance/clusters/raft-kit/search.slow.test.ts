@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { withSchedule } from '../../../../conformance/clusters/index.ts';
 import type { RaftBinding } from '../../../../conformance/clusters/raft-kit/index.ts';
-import type { Extension, Nodes } from '../../../../conformance/clusters/raft-kit/nodes.ts';
+import type { Feature, Nodes } from '../../../../conformance/clusters/raft-kit/nodes.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { fullBinding } from './full-planted.ts';
 import { BUGS, bindingOf, edited, type Options, reportOf, stateOf } from './planted.ts';
@@ -105,7 +105,7 @@ it('a message that cannot be copied is an error of the binding, even if the node
  * Only adapters in other languages announce these features, so the test adds them to the first
  * reply.
  */
-function announcing(features: readonly Extension[], binding: RaftBinding): RaftBinding {
+function announcing(features: readonly Feature[], binding: RaftBinding): RaftBinding {
   const start = (root: string): Nodes => {
     const nodes = binding.kit.start(root);
     const create = nodes.create.bind(nodes);
@@ -113,14 +113,17 @@ function announcing(features: readonly Extension[], binding: RaftBinding): RaftB
       const output = yield* create(name, names);
       return 'error' in output
         ? output
-        : { ...output, status: { ...output.status, extensions: ['time', ...features] } };
+        : {
+            ...output,
+            status: { ...output.status, supports: [...output.status.supports, ...features] },
+          };
     };
     return nodes;
   };
   return { ...binding, kit: { ...binding.kit, start } };
 }
 
-describe.each<Extension[]>([['hiddenLog'], ['hiddenLog', 'guessedLog']])(
+describe.each<Feature[]>([['hiddenLog'], ['hiddenLog', 'guessedLog']])(
   'with hidden logs (%#)',
   (...features) => {
     it('a lost entry shows in the applied commands, and the report shows a log only as a guess', async () => {

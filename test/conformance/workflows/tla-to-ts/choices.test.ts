@@ -56,18 +56,14 @@ test('codegen does not take a quantifier in a guard for a choice', async () => {
   expect(await membersFor('Next == (\\E m \\in msgs : m.type = "a") /\\ Set(1)')).toBeUndefined();
 });
 
-test('--check accepts a file from before ActionWithChoices, but not one where that type is wrong', async () => {
+test('--check fails if ActionWithChoices is missing or wrong', async () => {
   await membersFor('Next == \\E m \\in msgs : Handle(m)');
   const text = folder.read('types.ts');
   const check = (changed: string) => {
     folder.write({ 'types.ts': changed });
     return folder.run(['codegen', 'Mail.tla', '--live', '--out', 'types.ts', '--check']);
   };
-  expect(
-    await check(text.slice(0, text.indexOf('\n/** The actions with the values'))),
-  ).toMatchObject({
-    code: 0,
-    err: expect.stringContaining('lacks ActionWithChoices'),
-  });
+  const cut = text.slice(0, text.indexOf('\n/** The actions with the values'));
+  expect((await check(cut)).code).toBe(20);
   expect((await check(text.replace('m: Message', 'm: string'))).code).toBe(20);
 });

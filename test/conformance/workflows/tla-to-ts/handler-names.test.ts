@@ -108,16 +108,3 @@ test('each caller of a definition gets its choices, and the types for act keep t
     ['Take k: number n: number'],
   ]);
 });
-
-test.each([
-  ['HandlerAction', 'The actions for'],
-  ['SPEC', 'The first argument'],
-])('--check accepts a file from before %s', async (name, comment) => {
-  await generate('Next == Pause');
-  const text = folder.read('types.ts');
-  folder.write({ 'types.ts': text.slice(0, text.indexOf(`\n/** ${comment}`)) });
-  expect(await folder.run([...CODEGEN, '--check'])).toMatchObject({
-    code: 0,
-    err: expect.stringContaining(`lacks ${name}`),
-  });
-});

@@ -1,4 +1,4 @@
-/** A binding's paths start at its file, unless they fit the working directory. */
+/** A binding's paths start at its file. */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
@@ -25,7 +25,6 @@ beforeEach(() => {
     'helpers/make.ts': '',
   });
   vi.spyOn(process, 'cwd').mockReturnValue(folder.path);
-  vi.spyOn(process, 'emitWarning').mockReturnValue();
 });
 afterEach(() => {
   vi.restoreAllMocks();
@@ -58,16 +57,12 @@ test.each([
   'async load (URL?v=1:1:2)',
 ])('the frame %s is read', (frame) => {
   expect(rootOf(lamp, frame)).toBe(at(HOME));
-  expect(process.emitWarning).not.toHaveBeenCalled();
 });
 
-test('a specification in the working directory is still the one that is checked, with a warning', () => {
-  folder.write({ 'Lamp.tla': '' });
-  expect(rootOf(lamp)).toBe(folder.path);
-  expect(process.emitWarning).toHaveBeenCalledWith(
-    expect.stringContaining(join(HOME, 'Lamp.tla')),
-    'Lockstep',
-  );
+test("the working directory is used only if the binding's folder lacks the specification", () => {
+  folder.write({ 'Lamp.tla': '', 'Door.tla': '' });
+  expect(rootOf(lamp)).toBe(at(HOME));
+  expect(rootOf(liveBinding({ spec: 'Door.tla', command }))).toBe(folder.path);
 });
 
 test('with a specification beside both the helper and its caller, only root decides', () => {
@@ -84,6 +79,7 @@ const makers: readonly ((options: { command: string[] }) => AnyBinding)[] = [
 test.each(makers)('without a specification, the command decides (%#)', (make) => {
   expect(rootOf(make({ command }))).toBe(at(HOME));
   expect(rootOf(make({ command: ['cargo', 'run'] }))).toBe(folder.path);
+  expect(rootOf(make({ command: ['go', 'run', '.'] }))).toBe(folder.path);
   folder.write({ 'adapter.js': '' });
-  expect(rootOf(make({ command }))).toBe(folder.path);
+  expect(rootOf(make({ command }))).toBe(at(HOME));
 });
