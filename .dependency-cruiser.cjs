@@ -71,7 +71,7 @@ const general = [
   ),
   forbid(
     'test-files-stand-alone',
-    'CI reuses the result of a test although other tests have changed.',
+    'Importing a test file runs its tests again.',
     {},
     { path: '^test/.*\\.test\\.ts$' },
   ),

@@ -93,7 +93,7 @@ export default defineConfig({
     globalSetup: 'test/build.mjs',
     unstubEnvs: true,
     unstubGlobals: true,
-    setupFiles: ['test/cost.ts', 'test/seed.ts', 'test/environment.ts'],
+    setupFiles: ['test/seed.ts', 'test/environment.ts'],
     projects: [
       ...projects('fast', ['test/**/*.test.ts'], replacing('.test.ts'), [
         '**/*.slow.test.ts',
@@ -102,9 +102,9 @@ export default defineConfig({
       ...projects(
         'slow-gate',
         GATE_TESTS,
-        replacing('.test.ts').filter((path) => GATE_TESTS.includes(path)),
+        GATE_TESTS.filter((path) => REPLACING.includes(path.replace(/(\.slow)?\.test\.ts$/, ''))),
       ),
-      ...projects('slow', ['test/**/*.slow.test.ts'], replacing('.slow.test.ts')),
+      ...projects('slow', ['test/**/*.slow.test.ts'], replacing('.slow.test.ts'), GATE_TESTS),
     ],
     coverage: { include: ['{src,conformance}/**/*.{ts,tsx}'], reportsDirectory: 'coverage' },
   },

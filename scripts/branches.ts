@@ -3,8 +3,8 @@
  * so each of them must be listed in branches/unreached.ts, with its reason and with tests that take
  * it.
  *
- * The wide models reach nearly everything. The other models of a protocol run, cheapest first, only
- * while it has a branch that is neither reached nor listed.
+ * The wide models reach nearly everything. The other models of a protocol run only while it has a branch
+ * that is neither reached nor listed.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -19,7 +19,6 @@ import { groupBy } from '../conformance/support/index.ts';
 import { type Branch, instrumentedCopy } from './branches/instrument.ts';
 import { entryOf, isReached, problemsOf, type Reached } from './branches/judge.ts';
 import { UNREACHED } from './branches/unreached.ts';
-import { costOf, readCosts } from './ci/costs.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const copy = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-branches-')));
@@ -51,10 +50,9 @@ async function runModels(models: readonly Selected[], isNeeded: () => boolean): 
 }
 
 async function runConform(all: readonly Branch[]): Promise<void> {
-  const { models: costs } = readCosts(root);
-  const models = selectWithWide({ bindings, root }, undefined, 'exhaustive')
-    .filter(({ binding }) => binding.protocol !== 'storage')
-    .toSorted((a, b) => costOf(costs, a.name) - costOf(costs, b.name));
+  const models = selectWithWide({ bindings, root }, undefined, 'exhaustive').filter(
+    ({ binding }) => binding.protocol !== 'storage',
+  );
   const isOpen = (branch: Branch): boolean =>
     !isReached(branch, reached) && entryOf(branch, UNREACHED) === undefined;
 

@@ -5,7 +5,7 @@
  * Usage: node scripts/ci-summary.mjs OUT_FOLDER
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 
 const [out = ''] = process.argv.slice(2);
 /** @param {string} name */
@@ -24,13 +24,11 @@ const isStopped = existsSync(join(out, 'stopped'));
 /** @type {string[]} */
 const failures = [];
 let passed = 0;
-/** The number of reused results of each step. @type {Map<string, number>} */
-const reused = new Map();
 /** The number of skipped tests for each missing program. @type {Map<string, number>} */
 const skipped = new Map();
 /** The processor seconds of each step. @type {Map<string, number>} */
 const seconds = new Map();
-/** The verdict of each step and test file that ran. @type {Map<string, string>} */
+/** The verdict of each step that ran. @type {Map<string, string>} */
 const ran = new Map();
 
 /** @param {boolean} ok @param {string} name */
@@ -74,15 +72,13 @@ function countSteps() {
 function countTests(reportFile, maySkip) {
   let tests = 0;
   for (const file of JSON.parse(read(reportFile)).testResults) {
-    ran.set(relative('.', file.name), file.status);
     for (const test of file.assertionResults) {
       const name = `${file.name}: ${test.fullName}`;
       const why = maySkip && test.status === 'skipped' ? test.meta?.skipped : undefined;
       if (typeof why === 'string') countSkipped(why, name);
       else if (!isStopped || test.status === 'passed' || test.status === 'failed')
         count(test.status === 'passed', `${name} (${test.status})`);
-      // The few files that a run selects may all lack a program.
-      if (test.status === 'passed' || (why !== undefined && reused.has('slow-tests'))) tests += 1;
+      if (test.status === 'passed') tests += 1;
     }
     const silent =
       file.status !== 'passed' &&
@@ -108,32 +104,32 @@ function countCases(step) {
     const isFailed = /<(failure|error)\b/.test(body);
     if (!isFailed && /<(skipped|system-out)\b/.test(body)) continue;
     checked += 1;
-    if (!isFailed && body.includes('<property name="cached" value="true"/>')) add(reused, step, 1);
-    else count(!isFailed, `${step}: ${suite}/${name}`);
+    count(!isFailed, `${step}: ${suite}/${name}`);
   }
   if (checked === 0) count(false, `${step} checked nothing`);
 }
 
-/** @returns {import('./ci/plan.ts').Plan} */
-const plan = () => JSON.parse(read('plan.json'));
-/** @param {string} name */
-const isTestFile = (name) => name.startsWith('test/');
+/** The steps in which Lockstep writes a JUnit report. */
+const REPORTING = ['models', 'conform', 'mutate'];
 
-function countReused() {
-  for (const { name, reused: result } of plan().units) {
-    if (result === undefined) continue;
-    add(reused, isTestFile(name) ? 'slow-tests' : name, result.passed);
-    for (const why of result.skipped) countSkipped(why, name);
-  }
+/** Counts the report of a step, if it has one. @param {string} step */
+function countReport(step) {
+  if (step === 'tests') countTests(`${step}.json`, false);
+  else if (step.startsWith('slow-tests')) countTests(`${step}.json`, true);
+  else if (REPORTING.includes(step)) countCases(step);
 }
 
-/** Counts the reports of the steps that the run was to execute. */
-function countReports() {
-  const expected = linesOf('expected');
-  if (expected.includes('tests')) attempt(() => countTests('fast.json', false), 'tests');
-  if (expected.includes('slow-tests')) attempt(() => countTests('slow.json', true), 'slow-tests');
-  for (const { name, hasReport } of plan().steps)
-    if (hasReport && expected.includes(name)) attempt(() => countCases(name), name);
+/**
+ * Counts the reports of the steps that the run was to execute.
+ * @returns the steps that have not passed
+ */
+function countExpected() {
+  return linesOf('expected').filter((step) => {
+    const before = failures.length;
+    const hasEnded = (ran.get(step) ?? 'stopped') !== 'stopped';
+    if (hasEnded) attempt(() => countReport(step));
+    return ran.get(step) !== 'passed' || failures.length > before;
+  });
 }
 
 function countMissing() {
@@ -141,25 +137,17 @@ function countMissing() {
     if (!ran.has(name)) count(false, `${name} has no result`);
 }
 
-/**
- * Runs a part of the count.
- * @param {() => void} part
- * @param {string} [step] the step whose report the part reads
- */
-function attempt(part, step) {
-  if (isStopped && step !== undefined && (ran.get(step) ?? 'stopped') === 'stopped') return;
+/** Runs a part of the count. @template T @param {() => T} part */
+function attempt(part) {
   try {
-    part();
+    return part();
   } catch (error) {
     count(false, `no report: ${error instanceof Error ? error.message : error}`);
   }
 }
 
 attempt(countSteps);
-if (ran.get('select') === 'passed') {
-  attempt(countReused);
-  attempt(countReports);
-} else if (!isStopped) count(false, 'no checks were selected');
+const remaining = attempt(countExpected) ?? [];
 if (!isStopped) attempt(countMissing);
 else if (failures.length === 0) count(false, 'the run was stopped');
 
@@ -179,10 +167,8 @@ for (const [why, n] of skipped)
   console.log(
     `SKIPPED ${n} ${n === 1 ? 'test' : 'tests'}: ${why}; what they show was not shown here`,
   );
-if (reused.size > 0)
-  console.log(
-    `REUSED ${total(reused)} results that passed before with the same inputs: ${largestFirst(reused)}`,
-  );
+if (remaining.length > 0)
+  console.log(`TO FINISH ${read('command').trim()} --only ${remaining.join()}`);
 if (!isStopped && existsSync(join(out, 'left-out')))
   for (const line of linesOf('left-out')) console.log(line);
 console.log(`${passed} passed, ${failures.length} failed`);

@@ -26,9 +26,10 @@ let dir = '';
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), 'lockstep-ci-'));
   mkdirSync(join(dir, 'begun'));
-  writePlan();
+  writeFileSync(join(dir, 'command'), '.ci/run\n');
   expected = ['tests', 'slow-tests', ...REPORTING];
-  for (const step of ['conform', 'mutate']) writeFileSync(join(dir, `${step}.xml`), CACHED);
+  for (const step of ['conform', 'mutate'])
+    writeFileSync(join(dir, `${step}.xml`), '<testcase name="a" classname="b" time="0"/>');
   writeModels(
     { ...model, verdict: 'passed' },
     { ...model, verdict: 'undecided', message: 'left out' },
@@ -38,15 +39,7 @@ afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const model = { suite: 'spec/raft', name: 'A.cfg', seconds: 0 };
 
-const CACHED =
-  '<testcase name="a" classname="b" time="0"><properties><property name="cached" value="true"/></properties></testcase>';
-
-function writePlan(...units: readonly object[]): void {
-  const steps = REPORTING.map((name) => ({ name, hasReport: true }));
-  writeFileSync(join(dir, 'plan.json'), JSON.stringify({ steps, units }));
-}
-
-/** The steps and test files that the run was to execute. */
+/** The steps that the run was to execute. */
 let expected: readonly string[] = [];
 
 function writeModels(...findings: readonly Finding[]): void {
@@ -61,7 +54,7 @@ type Files = readonly object[] | string | undefined;
 const passing = [file('passed', test('passed'))];
 
 /**
- * Runs the summary. Six steps that every run has are added as passed, unless `steps` has a line for
+ * Runs the summary. Five steps that every run has are added as passed, unless `steps` has a line for
  * them.
  */
 function ran(
@@ -69,7 +62,7 @@ function ran(
   slow: Files,
   fast: Files = passing,
 ): { readonly stdout: string; readonly status: number | null } {
-  const others = ['select', 'tests', 'slow-tests', ...REPORTING].filter(
+  const others = ['tests', 'slow-tests', ...REPORTING].filter(
     (name) => !steps.split('\n').some((line) => line.startsWith(`${name}\t`)),
   );
   writeFileSync(
@@ -77,7 +70,7 @@ function ran(
     steps + others.map((name) => `${name}\tpassed\t0\t0 + 0\n`).join(''),
   );
   writeFileSync(join(dir, 'expected'), expected.join('\n'));
-  for (const [name, files] of Object.entries({ fast, slow }))
+  for (const [name, files] of Object.entries({ tests: fast, 'slow-tests': slow }))
     if (files !== undefined)
       writeFileSync(
         join(dir, `${name}.json`),
@@ -105,69 +98,69 @@ describe('the summary of a run', () => {
       'all passed',
       twoSteps,
       [file('passed', test('passed'), test('passed'))],
-      '12 passed, 0 failed',
+      '13 passed, 0 failed',
       0,
     ],
     [
       'a failed step',
       'lint\tfailed\t1\n',
       [file('passed', test('passed'))],
-      '9 passed, 1 failed',
+      '10 passed, 1 failed',
       1,
     ],
     [
       'a failed test',
       twoSteps,
       [file('failed', test('passed'), test('failed'))],
-      '11 passed, 1 failed',
+      '12 passed, 1 failed',
       1,
     ],
     [
       'a skipped test',
       twoSteps,
       [file('passed', test('passed'), test('pending'))],
-      '11 passed, 1 failed',
+      '12 passed, 1 failed',
       1,
     ],
     [
       'a test that was skipped without a reason',
       twoSteps,
       [file('passed', test('passed'), test('skipped'))],
-      '11 passed, 1 failed',
+      '12 passed, 1 failed',
       1,
     ],
     [
       'a test that was skipped for want of a program',
       twoSteps,
       [file('passed', test('passed'), lacking)],
-      '11 passed, 0 failed',
+      '12 passed, 0 failed',
       0,
     ],
     [
       'a test that lacks TLC',
       twoSteps,
       [file('passed', test('passed'), { ...lacking, meta: { skipped: 'no TLC' } })],
-      '11 passed, 1 failed',
+      '12 passed, 1 failed',
       1,
     ],
-    ['nothing but skipped tests', twoSteps, [file('passed', lacking)], '10 passed, 1 failed', 1],
+    ['nothing but skipped tests', twoSteps, [file('passed', lacking)], '11 passed, 1 failed', 1],
     [
       'a file that did not load',
       twoSteps,
       [file('failed'), file('passed', test('passed'))],
-      '11 passed, 1 failed',
+      '12 passed, 1 failed',
       1,
     ],
-    ['no test at all', twoSteps, [], '10 passed, 1 failed', 1],
+    ['no test at all', twoSteps, [], '11 passed, 1 failed', 1],
     [
       'an error outside of the tests',
       `${twoSteps}slow-tests\tfailed\t1\n`,
       [file('passed', test('passed'))],
-      '10 passed, 1 failed',
+      '11 passed, 1 failed',
       1,
     ],
-    ['no report', twoSteps, undefined, '10 passed, 1 failed', 1],
-    ['a truncated report', twoSteps, '{"testRes', '10 passed, 1 failed', 1],
+    ['no report', twoSteps, undefined, '11 passed, 1 failed', 1],
+    ['a truncated report', twoSteps, '{"testRes', '11 passed, 1 failed', 1],
   ];
 
   it.each(cases)(
@@ -181,7 +174,7 @@ describe('the summary of a run', () => {
     'the CI summary counts a skipped or failed test of `npm test` as a failure (status: $status)',
     (one) => {
       expect(summary(twoSteps, passing, [file('passed', test('passed'), one)])).toEqual([
-        '11 passed, 1 failed',
+        '12 passed, 1 failed',
         1,
       ]);
     },
@@ -195,35 +188,24 @@ describe('the summary of a run', () => {
       ),
     );
     expect(output(twoSteps, passing)).toMatch(
-      /^FAILED models: spec\/raft\/A.cfg\nREUSED .*\n10 passed, 2 failed$/m,
+      /^FAILED models: spec\/raft\/A.cfg\nTO FINISH \.ci\/run --only models\n11 passed, 2 failed$/m,
     );
     writeModels();
-    expect(summary(twoSteps, passing)).toEqual(['10 passed, 1 failed', 1]);
+    expect(summary(twoSteps, passing)).toEqual(['11 passed, 1 failed', 1]);
   });
 
-  it('the CI summary counts reused results apart, and needs no report if all slow tests are reused', () => {
-    writePlan(
-      { name: 'test/a.slow.test.ts', reused: { passed: 7, skipped: ['no Apalache'] } },
-      { name: 'package', reused: { passed: 1, skipped: [] } },
-    );
-    expected = ['tests', ...REPORTING];
-    expect(output(twoSteps, undefined)).toMatch(
-      /^SKIPPED 1 test: no Apalache;.*\nREUSED 10 results .*: slow-tests 7, package 1, .*\n10 passed, 0 failed\n$/m,
-    );
-  });
-
-  it('the CI summary fails if a selected check, or a step that was started, has no result', () => {
-    expected = ['tests', 'test/b.slow.test.ts', 'package'];
+  it('the CI summary fails if an expected step, or a step that was started, has no result', () => {
+    expected = ['tests', 'package'];
     mkdirSync(join(dir, 'begun/layers'));
     expect(output(twoSteps, undefined).match(/^FAILED .*/gm)).toEqual(
-      ['test/b.slow.test.ts', 'package', 'layers'].map((name) => `FAILED ${name} has no result`),
+      ['package', 'layers'].map((name) => `FAILED ${name} has no result`),
     );
   });
 
   it('the CI summary fails for a run that was stopped, even if nothing had failed', () => {
     writeFileSync(join(dir, 'stopped'), '');
     expected = ['tests'];
-    expect(summary(`${twoSteps}tests\tstopped\t1\n`, undefined)).toEqual(['7 passed, 1 failed', 1]);
+    expect(summary(`${twoSteps}tests\tstopped\t1\n`, undefined)).toEqual(['6 passed, 1 failed', 1]);
   });
 
   it('the CI summary fails if no step ran', () => {

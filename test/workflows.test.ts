@@ -183,7 +183,7 @@ describe('the commands in workflows', () => {
 });
 
 /**
- * For models without a recorded time. TLC generated 5,400 states a second in pull-raft/catchup, on
+ * For modelsed time. TLC generated 5,400 states a second in pull-raft/catchup, on
  * one shared core.
  */
 const TLC_STATES_PER_SECOND = 4000;
@@ -239,9 +239,8 @@ describe('the nightly workflow', () => {
     expect(Object.keys(nightly?.on ?? {}).sort()).toEqual(['schedule', 'workflow_dispatch']);
   });
 
-  it('the nightly workflow makes the full run without a record', () => {
+  it('the nightly workflow makes the full run', () => {
     expect(nightly?.jobs.ci?.steps.at(-1)?.run).toBe('.ci/run --full');
-    expect(nightly?.jobs.ci?.env).toEqual({ CI_RECORD: 'off' });
   });
 
   it('the nightly workflow runs each job that `npm run nightly` lists', () => {
@@ -295,10 +294,9 @@ describe('the nightly workflow', () => {
 describe('a release', () => {
   const release = workflows.find(([name]) => name === 'release.yml')?.[1];
 
-  it('no release job with extra permissions starts unless the full run has passed without a record', () => {
+  it('no release job with extra permissions starts unless the full run has passed', () => {
     const { full, ...others } = release?.jobs ?? {};
     expect(full?.steps.at(-1)).toEqual({ run: '.ci/run --full' });
-    expect(full?.env).toEqual({ CI_RECORD: 'off' });
     const publishing = Object.values(others).filter(({ permissions }) => permissions !== undefined);
     expect(publishing).toHaveLength(2);
     for (const job of publishing) {

@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          # The gate compares the files with the commit of the last full run.
+          # Some tests need the history.
           fetch-depth: 0
       # This release stays in PATH behind the next one, where .ci/node finds it.
       - uses: actions/setup-node@v5

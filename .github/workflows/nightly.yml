@@ -14,7 +14,7 @@ concurrency:
   cancel-in-progress: false
 
 jobs:
-  # The full run, without reusing any result. A push runs only the gate, and only on Node 22.
+  # A push runs only the gate, and only on Node 22.
   ci:
     runs-on: ubuntu-24.04
     timeout-minutes: 200
@@ -22,8 +22,6 @@ jobs:
       fail-fast: false
       matrix:
         node: ["20.19", "22", "24"]
-    env:
-      CI_RECORD: "off"
     steps:
       - uses: actions/checkout@v5
         with:

@@ -18,8 +18,6 @@ jobs:
   full:
     runs-on: ubuntu-24.04
     timeout-minutes: 200
-    env:
-      CI_RECORD: "off"
     steps:
       - uses: actions/checkout@v5
         with:

@@ -1,10 +1,15 @@
 /**
- * Test files that need only Node, but cost too much for `npm test`. An entry here both moves its
- * file to the slow tier and makes the gate always run it, so a test cannot leave the gate by
- * leaving `npm test`. To run only these files: npx vitest run --project "slow-gate*"
+ * The slow tests that the gate runs. A file without `.slow` in its name needs only Node, but costs
+ * too much for `npm test`. Its entry here both moves it to the slow tier and puts it in the gate,
+ * so a test cannot leave the gate by leaving `npm test`.
+ *
+ * To run only these files: npx vitest run --project "slow-gate*"
  */
 export const GATE_TESTS: readonly string[] = [
   'test/ci-summary.test.ts',
+  'test/compat/stored-failures.slow.test.ts',
+  'test/compat/stored-library.slow.test.ts',
+  'test/compat/stored.slow.test.ts',
   'test/compat/stored.test.ts',
   'test/conformance/checker/compile/constants.test.ts',
   'test/conformance/checker/compile/possible.test.ts',
@@ -16,7 +21,11 @@ export const GATE_TESTS: readonly string[] = [
   'test/conformance/checker/explore/symmetry.test.ts',
   'test/conformance/checker/explore/vacuity.test.ts',
   'test/conformance/checker/oracle/audited.test.ts',
+  'test/conformance/checker/oracle/expressions.slow.test.ts',
+  'test/conformance/checker/oracle/operators.slow.test.ts',
+  'test/conformance/checker/oracle/specs.slow.test.ts',
   'test/conformance/checker/projects/known-answers.test.ts',
+  'test/conformance/checker/projects/tlc.slow.test.ts',
   'test/conformance/checker/syntax/pluscal-places.test.ts',
   'test/conformance/checker/values/sets.test.ts',
   'test/conformance/cli/checkpoint-folder.test.ts',
@@ -26,6 +35,7 @@ export const GATE_TESTS: readonly string[] = [
   'test/conformance/cli/engines.test.ts',
   'test/conformance/cli/model-names.test.ts',
   'test/conformance/cli/nothing-dropped.test.ts',
+  'test/conformance/cli/replay.slow.test.ts',
   'test/conformance/cli/tlc-options.test.ts',
   'test/conformance/cli/validate-configuration.test.ts',
   'test/conformance/clusters/simulation/planted.test.ts',
@@ -41,10 +51,11 @@ export const GATE_TESTS: readonly string[] = [
   'test/conformance/runner/adapters/handlers.test.ts',
   'test/conformance/runner/adapters/objects.test.ts',
   'test/conformance/runner/adapters/pending-work.test.ts',
+  'test/conformance/runner/adapters/races.slow.test.ts',
   'test/conformance/runner/adapters/witnesses.test.ts',
   'test/conformance/runner/compare/sameness.test.ts',
-  'test/conformance/runner/loader/routes.test.ts',
   'test/conformance/runner/compare/walk.test.ts',
+  'test/conformance/runner/loader/routes.test.ts',
   'test/conformance/runner/replay/linear.test.ts',
   'test/conformance/runner/replay/missing-term.test.ts',
   'test/conformance/runner/report/escaping.test.ts',
@@ -53,12 +64,14 @@ export const GATE_TESTS: readonly string[] = [
   'test/conformance/runner/wide/wide.test.ts',
   'test/conformance/support/pool.test.ts',
   'test/conformance/workflows/review/base.test.ts',
+  'test/docs/guides.slow.test.ts',
   'test/scripts/ci-tlc.test.ts',
   'test/src/multi-paxos/decode.test.ts',
   'test/src/multi-paxos/snapshots.test.ts',
   'test/src/node/library/codec-versions.test.ts',
   'test/src/node/library/member.test.ts',
   'test/src/node/library/pieces.test.ts',
+  'test/src/node/library/replicate.slow.test.ts',
   'test/src/node/library/sorted-map.test.ts',
   'test/src/node/server/disk/log-disk.test.ts',
   'test/src/node/server/membership/membership.test.ts',
