@@ -13,7 +13,6 @@ import {
   type DownloadOptions,
   download,
   InstallError,
-  isRunning,
   mismatch,
   sha256OfFile,
 } from './download.ts';
@@ -195,6 +194,8 @@ async function asked(
 export interface InstallOptions extends DownloadOptions {
   /** The absolute path of a file to install instead of downloading it. */
   readonly from?: string;
+  /** Receives notes for the user, one sentence each. */
+  readonly onNote?: (text: string) => void;
 }
 
 export interface Installed {
@@ -206,7 +207,7 @@ export interface Installed {
 
 /**
  * Installs a pinned tool atomically into a subfolder of `folder`, after verifying it.
- * @throws InstallError, in which case at most a partial download is left behind
+ * @throws InstallError, in which case nothing is left behind
  */
 export async function installTool(
   name: ToolName,
@@ -236,14 +237,13 @@ async function install(
   const replaces = existsSync(tool.isOwn ? join(target, ...Object.keys(tool.files)) : target);
   if (replaces) options.onNote?.(`What is in ${target} is damaged (${damage}) and is replaced`);
   sweep(folder);
-  const staging = stagingFolder(folder);
-  const archive =
-    options.from === undefined
-      ? await download(tool, folder, options)
-      : await taken(options.from, tool);
+  const staging = temporaryPath(folder);
+  const downloaded = temporaryPath(folder);
   try {
+    if (options.from === undefined) await download(tool, downloaded, options);
+    else await verifyLocalFile(options.from, tool);
     mkdirSync(staging);
-    unpack(archive, tool, staging);
+    unpack(options.from ?? downloaded, tool, staging);
     const wrong = await damageOf(staging, tool);
     if (wrong !== undefined)
       throw new InstallError(
@@ -253,7 +253,7 @@ async function install(
     await appear(staging, target, tool, folder);
   } finally {
     rmSync(staging, { recursive: true, force: true });
-    if (options.from === undefined) rmSync(archive, { force: true });
+    rmSync(downloaded, { force: true });
   }
   return { path: target, done: replaces ? 'repaired' : 'installed' };
 }
@@ -277,11 +277,11 @@ export async function damageOf(folder: string, tool: PinnedTool): Promise<string
 }
 
 /** Verifies a file from the user like a download. */
-async function taken(path: string, tool: PinnedTool): Promise<string> {
+async function verifyLocalFile(path: string, tool: PinnedTool): Promise<void> {
   if (!isRegularFile(path))
     throw new InstallError(`The file ${path} cannot be read: there is no such file`);
   const wrong = await mismatch(path, tool);
-  if (wrong === undefined) return path;
+  if (wrong === undefined) return;
   const advice = ` It must be the file of ${tool.url}.${tool.unpack === 'file' ? ' To install another build, add --sha256.' : ''}`;
   throw new InstallError(
     `${path} is not ${tool.title} ${tool.version}: ${wrong}.${tool.isOwn ? '' : advice}`,
@@ -294,7 +294,8 @@ function unpack(archive: string, tool: PinnedTool, staging: string): void {
   untar(archive, staging);
 }
 
-function stagingFolder(folder: string): string {
+/** The name contains the process id, so that `sweep` can tell when the path is abandoned. */
+function temporaryPath(folder: string): string {
   return join(folder, `.${process.pid}.${randomUUID()}.new`);
 }
 
@@ -311,12 +312,22 @@ function refuseOtherFiles(target: string, staging: string): void {
     );
 }
 
-/** Removes the staging folders of killed installations. Partial downloads are kept. */
+/** Removes the staging folders and downloads of killed installations. */
 function sweep(folder: string): void {
   for (const name of readdirSync(folder)) {
     const [, owner] = /^\.(\d+)\.[0-9a-f-]{36}\.new$/.exec(name) ?? [];
     if (owner !== undefined && !isRunning(Number(owner)))
       rmSync(join(folder, name), { recursive: true, force: true });
+  }
+}
+
+function isRunning(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    return true;
+  } catch (error) {
+    // EPERM means that the process exists but belongs to another user.
+    return errorCode(error) === 'EPERM';
   }
 }
 
@@ -342,7 +353,7 @@ async function appear(
 
 /** Moves a folder aside and removes it, because a rename cannot replace a folder. */
 function putAside(target: string, folder: string): void {
-  const aside = stagingFolder(folder);
+  const aside = temporaryPath(folder);
   try {
     renameSync(target, aside);
   } catch {

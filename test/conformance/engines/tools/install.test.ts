@@ -18,7 +18,7 @@ import { type InstallOptions, installTool } from '../../../../conformance/engine
 import { InstallError } from '../../../../conformance/engines/tools/download.ts';
 import type { PinnedTool } from '../../../../conformance/engines/tools/locate.ts';
 import { type Entry, tgz } from './archive.ts';
-import { type Behaviour, dying, FileServer, ranged, whole } from './server.ts';
+import { type Behaviour, FileServer, whole } from './server.ts';
 
 const digest = (bytes: Buffer | string): string => createHash('sha256').update(bytes).digest('hex');
 const jar = Buffer.from(Array.from({ length: 200_000 }, (_, i) => (i * 7919) % 251));
@@ -53,8 +53,6 @@ function pinned(bytes: Buffer, more: Partial<PinnedTool> = {}): PinnedTool {
 
 /** The folder's entries other than the installed tool. */
 const leftovers = (): readonly string[] => readdirSync(folder).filter((name) => name !== 'tlc-1');
-const received = (): number =>
-  Math.max(0, ...leftovers().map((name) => statSync(join(folder, name)).size));
 const target = (): string => join(folder, 'tlc-1');
 
 interface Attempt {
@@ -94,14 +92,14 @@ describe('a download', () => {
     expect(readFileSync(join(target(), 'tool.jar')).equals(jar)).toBe(true);
     expect(seen.at(-1)).toBe(jar.length);
     expect((await install(pinned(jar))).done).toBe('already there');
-    expect(server.ranges).toEqual(['']);
+    expect(server.requests).toBe(1);
     expect(leftovers()).toEqual([]);
   });
 
   it('a download follows redirects', async () => {
-    serve((request, response, n) => {
+    serve((request, response) => {
       if (request.url === '/tool') response.writeHead(302, { location: '/elsewhere' }).end();
-      else ranged(jar)(request, response, n);
+      else whole(jar)(request, response);
     });
     expect((await install(pinned(jar))).done).toBe('installed');
   });
@@ -128,11 +126,8 @@ describe('a download', () => {
 
   it('the installer rejects a short download even if the response ends cleanly', async () => {
     serve((_, response) => void response.writeHead(200).end(jar.subarray(0, 5000)));
-    expect(await refusal(pinned(jar))).toContain(
-      'it ended after 5000 of 200000 bytes. 5000 bytes are kept',
-    );
+    expect(await refusal(pinned(jar))).toContain('it has 5000 bytes and must have 200000');
     const { size: _, ...unknown } = pinned(jar);
-    rmSync(folder, { recursive: true });
     expect(await refusal(unknown)).toContain('its SHA-256 is');
     expect(readdirSync(folder)).toEqual([]);
   });
@@ -165,97 +160,43 @@ describe('a download', () => {
 });
 
 describe('an interrupted download', () => {
-  it('the installer resumes a dropped download if the server supports range requests', async () => {
-    serve((request, response, n) =>
-      (n < 2 ? dying(jar, 60_000, received) : ranged(jar))(request, response, n),
-    );
-    const { done, notes } = await install(pinned(jar));
-    expect(done).toBe('installed');
-    expect(server.ranges).toEqual(['', 'bytes=60000-', 'bytes=120000-']);
-    expect(notes).toHaveLength(2);
-    expect(leftovers()).toEqual([]);
-  });
+  /** Sends only the start of the file, and keeps the connection open. */
+  const unfinished: Behaviour = (_, response) => {
+    response.writeHead(200, { 'content-length': jar.length });
+    response.write(jar.subarray(0, 30_000));
+  };
 
-  it('the installer restarts a dropped download if the server ignores range requests', async () => {
-    serve((request, response, n) =>
-      (n === 0 ? dying(jar, 60_000, received) : whole(jar))(request, response, n),
-    );
-    expect((await install(pinned(jar))).done).toBe('installed');
-    expect(server.ranges).toEqual(['', 'bytes=60000-']);
-  });
-
-  it('after a download fails at 60,000 bytes, running the installer again resumes from that byte', async () => {
-    serve((request, response, n) =>
-      (n === 0
-        ? dying(jar, 60_000, received)
-        : (_: unknown, r: typeof response) => void r.destroy())(request, response, n),
-    );
-    expect(await refusal(pinned(jar))).toContain(
-      '60000 bytes are kept; run the same command to resume',
-    );
-    expect(existsSync(target())).toBe(false);
-    serve(ranged(jar));
-    const { done, notes } = await install(pinned(jar));
-    expect(done).toBe('installed');
-    expect(notes).toEqual([`60000 bytes of ${server.url} are already here; resuming the download`]);
-    expect(server.ranges.at(-1)).toBe('bytes=60000-');
-    expect(leftovers()).toEqual([]);
-  });
-
-  it('the next install resumes a download interrupted by Ctrl-C', async () => {
-    let stop = false;
-    serve((_, response) => {
-      response.writeHead(200, { 'content-length': jar.length });
-      response.write(jar.subarray(0, 30_000));
+  it('a dropped connection leaves no file, and the next install succeeds', async () => {
+    let drop = (): void => {};
+    serve((request, response) => {
+      drop = () => void response.destroy();
+      unfinished(request, response);
     });
+    expect(await refusal(pinned(jar), { onProgress: () => drop() })).toContain(
+      'could not be downloaded',
+    );
+    expect(readdirSync(folder)).toEqual([]);
+    serve(whole(jar));
+    expect((await install(pinned(jar))).done).toBe('installed');
+  });
+
+  it('Ctrl-C stops a download and leaves no file', async () => {
+    let stop = false;
+    serve(unfinished);
     const onProgress = (): void => {
       stop = true;
     };
     expect(await refusal(pinned(jar), { onProgress, interrupted: () => stop })).toBe('interrupted');
-    serve(ranged(jar));
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
+  it("the installer removes a killed installer's download, but not a running installer's", async () => {
+    const ended = spawnSync(process.execPath, ['-e', '']).pid;
+    const names = [process.pid, ended].map((owner) => `.${owner}.${randomUUID()}.new`);
+    for (const name of names) writeFileSync(join(folder, name), jar.subarray(0, 100));
     await install(pinned(jar));
-    expect(server.ranges.at(-1)).toBe('bytes=30000-');
+    expect(leftovers()).toEqual(names.slice(0, 1));
   });
-
-  /** Writes a partial download that belongs to the process `owner`. */
-  function partial(bytes: Buffer, owner: number | null): string {
-    const name = `.${digest(jar).slice(0, 16)}.${owner}.${randomUUID()}.part`;
-    writeFileSync(join(folder, name), bytes);
-    return name;
-  }
-  const ended = (): number => spawnSync(process.execPath, ['-e', '']).pid;
-
-  it('the installer does not take over a partial download that another running installer is still writing', async () => {
-    serve(ranged(jar));
-    partial(jar.subarray(0, 100), ended());
-    partial(jar.subarray(0, 5000), ended());
-    const running = partial(jar.subarray(0, 9000), process.pid);
-    await install(pinned(jar));
-    expect(server.ranges).toEqual(['bytes=5000-']);
-    expect(leftovers()).toEqual([running]);
-  });
-
-  it('the installer succeeds if an interrupted earlier install had already downloaded every byte of the file', async () => {
-    serve(ranged(jar));
-    partial(jar, ended());
-    expect((await install(pinned(jar))).done).toBe('installed');
-  });
-
-  it.each([
-    ['has the wrong contents', jar.length - 1],
-    ['is too long', jar.length + 5],
-  ])(
-    'the installer downloads from the start if a partly downloaded file is unusable (the file %s)',
-    async (_, length) => {
-      serve(ranged(jar));
-      partial(Buffer.alloc(length, 7), ended());
-      const { done, notes } = await install(pinned(jar));
-      expect(done).toBe('installed');
-      expect(notes.join()).toContain(length < jar.length ? 'does not match' : 'are already here');
-      expect(server.ranges.at(-1)).toBe('');
-      expect(readFileSync(join(target(), 'tool.jar')).equals(jar)).toBe(true);
-    },
-  );
 });
 
 describe('--from', () => {
@@ -263,7 +204,7 @@ describe('--from', () => {
     const from = join(folder, 'mine.jar');
     writeFileSync(from, jar);
     expect((await install(pinned(jar), { from })).done).toBe('installed');
-    expect(server.ranges).toEqual([]);
+    expect(server.requests).toBe(0);
     expect(leftovers()).toEqual(['mine.jar']);
     rmSync(target(), { recursive: true });
     writeFileSync(from, jar.subarray(1));
@@ -307,7 +248,6 @@ describe('an installed tool', () => {
   });
 
   it('six concurrent installs of the same tool leave one intact copy', async () => {
-    serve(ranged(jar));
     for (const damaged of [false, true]) {
       if (damaged) writeFileSync(join(target(), 'tool.jar'), 'damaged');
       await Promise.all(Array.from({ length: 6 }, () => install(pinned(jar))));
