@@ -26,6 +26,12 @@ test('a diff contains both versions completely', () => {
   );
 });
 
+test('a diff of two huge versions that share no line lists one after the other', () => {
+  const lines = (start: string): readonly string[] =>
+    Array.from({ length: 50_000 }, (_, i) => `${start}${i}`);
+  expect(diffOf(lines('a'), lines('b'))).toEqual([...lines('- a'), ...lines('+ b')]);
+});
+
 test.each([
   [
     'a.go',
