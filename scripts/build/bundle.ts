@@ -196,8 +196,7 @@ export function ownAddresses(root: string, isGiven = false): Plugin {
       handler(code, id) {
         asking.add(id);
         const path = relative(root, id).replaceAll('\\', '/').replace(/\.ts$/, '.js');
-        // Line numbers do not change, so no new source map is needed.
-        return { code: code.replaceAll('import.meta.url', `(${DIST} + '${path}')`), map: null };
+        return code.replaceAll('import.meta.url', `(${DIST} + '${path}')`);
       },
     },
     intro({ fileName, moduleIds }) {
@@ -219,10 +218,7 @@ const localRequire: Plugin = {
   name: 'local-require',
   transform: {
     filter: { id: HELPERS },
-    handler: (code) => ({
-      code: code.replace(/import \{ createRequire \} from ['"]node:module['"];/, ''),
-      map: null,
-    }),
+    handler: (code) => code.replace(/import \{ createRequire \} from ['"]node:module['"];/, ''),
   },
   intro({ modules }) {
     const isNeeded = Object.entries(modules).some(
@@ -334,8 +330,6 @@ export async function bundle(
   const { output } = await build.generate({
     format: 'esm',
     polyfillRequire: false,
-    sourcemap: true,
-    sourcemapExcludeSources: true,
     entryFileNames: '[name].js',
     chunkFileNames: 'chunks/[name].js',
     codeSplitting: { groups: groupsOf(root, modules) },
