@@ -147,7 +147,7 @@ beforeAll(() => {
     cpSync(own(part), join(project.path, 'node_modules/lockstep-consensus', part), {
       recursive: true,
     });
-  for (const name of ['tsx', 'vitest', 'immer', 'immutable', 'ts-pattern', 'jiti', '@noble'])
+  for (const name of ['tsx', 'vitest', 'immer', 'ts-pattern', 'jiti', '@noble'])
     symlinkSync(own(`node_modules/${name}`), join(project.path, 'node_modules', name));
 });
 

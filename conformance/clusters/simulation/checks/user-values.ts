@@ -1,4 +1,3 @@
-import { isCollection } from 'immutable';
 import type { Codec } from '../../../../src/node/library/machine.ts';
 import { isExtended, stateDifference } from '../../../../src/node/library/same-state.ts';
 import {
@@ -14,11 +13,16 @@ import { isSortedMap } from '../../../../src/node/server/values/sorted-map.ts';
  * simulator keeps them as encoded data, because `apply` may change a state in place.
  */
 
+/** Immutable.js marks its collections with this key, so that its copies recognize each other's. */
+function isImmutableCollection(x: object): x is Iterable<unknown> {
+  return '@@__IMMUTABLE_ITERABLE__@@' in x;
+}
+
 /** The parts of a standard container, or `undefined` for an instance of any other class. */
 function partsOf(x: object): readonly unknown[] | undefined {
   if (Array.isArray(x) || isPlain(x)) return Object.values(x);
   if (x instanceof Date || ArrayBuffer.isView(x)) return [];
-  if (isSortedMap(x) || isCollection(x)) return [...x];
+  if (isSortedMap(x) || isImmutableCollection(x)) return [...x];
   if (x instanceof Map || x instanceof Set)
     return x.constructor === Map || x.constructor === Set ? [...x] : undefined;
   return undefined;

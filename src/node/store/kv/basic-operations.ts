@@ -1,5 +1,6 @@
 import { integerOf, NO_INTEGER } from '../parsing/numbers.ts';
 import { TOO_LONG } from './commands/call.ts';
+import type { Store } from './data/store.ts';
 import {
   type KeyOp,
   type KeyResponse,
@@ -10,40 +11,24 @@ import {
   type TransactionResponse,
 } from './operations.ts';
 
-/** Executes the basic operations, transactions and pipelines on any map. */
-
-/** An immutable map of keys to string values. */
-export interface Values<S> {
-  get(key: string): string | undefined;
-  has(key: string): boolean;
-  /**
-   * @param due the expiry time, if the map supports expiry. By default, the key does not expire.
-   */
-  set(key: string, value: string, due?: number): S;
-  due?(key: string): number | undefined;
-  delete(key: string): S;
-}
+/** Executes the basic operations, transactions and pipelines. */
 
 /** The new store and the response after an operation. */
-export interface Executed<S, R> {
-  readonly value: S;
+export interface Executed<R> {
+  readonly value: Store;
   readonly response: R;
 }
 
-type Execute<S, O, R> = (store: S, op: O) => Executed<S, R>;
+type Execute<O, R> = (store: Store, op: O) => Executed<R>;
 
 export const done = (changed: boolean): KeyResponse => ({ type: 'done', changed });
 export const error = (message: string): KeyResponse => ({ type: 'error', message });
 
-export function valueAt<S extends Values<S>>(store: S, key: string): KeyResponse {
+export function valueAt(store: Store, key: string): KeyResponse {
   return { type: 'value', value: store.get(key) ?? null };
 }
 
-function incremented<S extends Values<S>>(
-  store: S,
-  key: string,
-  by: number,
-): Executed<S, KeyResponse> {
+function incremented(store: Store, key: string, by: number): Executed<KeyResponse> {
   const n = integerOf(store.get(key) ?? '0');
   if (n === undefined) return { value: store, response: error(NO_INTEGER) };
   // Adding 0 turns -0 into 0.
@@ -51,12 +36,12 @@ function incremented<S extends Values<S>>(
   if (!Number.isSafeInteger(sum))
     return { value: store, response: error('increment or decrement would overflow') };
   return {
-    value: store.set(key, String(sum), store.due?.(key)),
+    value: store.set(key, String(sum), store.due(key)),
     response: { type: 'integer', value: sum },
   };
 }
 
-export function executeOne<S extends Values<S>>(store: S, op: KeyOp): Executed<S, KeyResponse> {
+export function executeOne(store: Store, op: KeyOp): Executed<KeyResponse> {
   const refusal = refusalOf(op);
   if (refusal !== undefined) return { value: store, response: error(refusal) };
   const { key } = op;
@@ -87,8 +72,8 @@ export function executeOne<S extends Values<S>>(store: S, op: KeyOp): Executed<S
 }
 
 /** Whether the operation's `when` condition holds. */
-export function isWanted<S extends Values<S>>(
-  store: S,
+export function isWanted(
+  store: Store,
   { key, when }: { readonly key: string; readonly when?: 'absent' | 'present' },
 ): boolean {
   return when === undefined || store.has(key) === (when === 'present');
@@ -101,11 +86,11 @@ function lengthOf(response: KvResponse): number {
 }
 
 /** Executes all operations, or none if their responses are too long. */
-export function executeTransaction<S, O>(
-  store: S,
+export function executeTransaction<O>(
+  store: Store,
   ops: readonly O[],
-  execute: Execute<S, O, KeyResponse>,
-): Executed<S, KeyResponse | TransactionResponse> {
+  execute: Execute<O, KeyResponse>,
+): Executed<KeyResponse | TransactionResponse> {
   const responses: KeyResponse[] = [];
   let value = store;
   let length = 0;
@@ -120,11 +105,11 @@ export function executeTransaction<S, O>(
 }
 
 /** Executes operations until their responses get too long. The first one is always executed. */
-export function executePipeline<S, O>(
-  store: S,
+export function executePipeline<O>(
+  store: Store,
   ops: readonly O[],
-  execute: Execute<S, O, KeyResponse | TransactionResponse>,
-): Executed<S, PipelineResponse> {
+  execute: Execute<O, KeyResponse | TransactionResponse>,
+): Executed<PipelineResponse> {
   const responses: (KeyResponse | TransactionResponse)[] = [];
   let value = store;
   let length = 0;

@@ -45,7 +45,7 @@ function timeOf(store: Store, due: Due | null): number {
   return 'at' in due ? due.at : store.now + due.after;
 }
 
-function put(store: Store, op: Of<'put'>): Executed<Store, KeyResponse> {
+function put(store: Store, op: Of<'put'>): Executed<KeyResponse> {
   const { key, value, due } = op;
   const isDone = isWanted(store, op);
   const response = op.old ? valueAt(store, key) : done(isDone);
@@ -74,10 +74,7 @@ function holds(condition: DueCondition, old: number, due: number): boolean {
   }
 }
 
-function expire(
-  store: Store,
-  { key, due, when = [], old }: Of<'expire'>,
-): Executed<Store, KeyResponse> {
+function expire(store: Store, { key, due, when = [], old }: Of<'expire'>): Executed<KeyResponse> {
   const value = store.value(key);
   const before = store.due(key) ?? NEVER;
   const after = timeOf(store, due);
@@ -95,7 +92,7 @@ function dueOf(store: Store, { key, as }: Of<'due'>): number {
   return as === 'at' ? due : due - store.now;
 }
 
-function write(store: Store, { key, value, at }: Of<'write'>): Executed<Store, KeyResponse> {
+function write(store: Store, { key, value, at }: Of<'write'>): Executed<KeyResponse> {
   const old = store.get(key) ?? '';
   const from = at ?? old.length;
   // As in Redis, SETRANGE with an empty string does not create the key, but APPEND does.
@@ -131,7 +128,7 @@ function sizeOf(said: unknown): number {
 function call(
   store: Store,
   { type, words: [name = '', ...args], seed = 0, now = 0 }: Of<'ask' | 'call'>,
-): Executed<Store, KeyResponse> {
+): Executed<KeyResponse> {
   const found = calls.get(name);
   if (found === undefined || (type === 'ask' && found.writes))
     return { value: store, response: error(`unknown command '${name}'`) };
@@ -144,7 +141,7 @@ function call(
   };
 }
 
-function fill(store: Store, { key, part, due }: Of<'fill'>): Executed<Store, KeyResponse> {
+function fill(store: Store, { key, part, due }: Of<'fill'>): Executed<KeyResponse> {
   const before = store.value(key);
   const value = withPart(typeof before === 'string' ? undefined : before, part);
   if (value === undefined)
@@ -155,7 +152,7 @@ function fill(store: Store, { key, part, due }: Of<'fill'>): Executed<Store, Key
   return { value: placed(store, key, value, due), response: done(true) };
 }
 
-function executeKeyOp(store: Store, op: StoreKeyOp): Executed<Store, KeyResponse> {
+function executeKeyOp(store: Store, op: StoreKeyOp): Executed<KeyResponse> {
   const refusal = refusalOf(op);
   if (refusal !== undefined) return { value: store, response: error(refusal) };
   try {
@@ -167,7 +164,7 @@ function executeKeyOp(store: Store, op: StoreKeyOp): Executed<Store, KeyResponse
   }
 }
 
-function executeAllowed(store: Store, op: StoreKeyOp): Executed<Store, KeyResponse> {
+function executeAllowed(store: Store, op: StoreKeyOp): Executed<KeyResponse> {
   switch (op.type) {
     case 'put':
       return put(store, op);
@@ -200,7 +197,7 @@ function executeAllowed(store: Store, op: StoreKeyOp): Executed<Store, KeyRespon
 function executeUnit(
   store: Store,
   op: StoreKeyOp | StoreTransaction,
-): Executed<Store, KeyResponse | TransactionResponse> {
+): Executed<KeyResponse | TransactionResponse> {
   if (!('ops' in op)) return executeKeyOp(store, op);
   const isAsExpected =
     op.type === 'transaction' || op.expected.every(({ key, mark }) => store.mark(key) === mark);
@@ -209,7 +206,7 @@ function executeUnit(
     : { value: store, response: done(false) };
 }
 
-function execute(store: Store, op: StoreOp): Executed<Store, KvResponse> {
+function execute(store: Store, op: StoreOp): Executed<KvResponse> {
   return op.type === 'pipeline'
     ? executePipeline(store, op.ops, executeUnit)
     : executeUnit(store, op);
@@ -230,10 +227,7 @@ function sweepOf(op: StoreOp): number {
   return count + Math.min(count, 64);
 }
 
-/**
- * The store that a node replicates. Its messages and stored data match those of `keyValue` as long
- * as only `KvOp` is used.
- */
+/** The store that a node replicates. */
 export const keyStore: Application<Store, StoreOp, KvResponse> = {
   machine: {
     init: Store.EMPTY,

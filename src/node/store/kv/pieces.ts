@@ -24,7 +24,7 @@ import { type Boxed, hasOnlyStrings, rowOf } from './data/stored.ts';
  * A piece of strings ends at this many characters or keys, so that saving or loading it takes only
  * a few milliseconds.
  */
-export const PIECE = { length: 100_000, keys: 2048 } as const;
+const PIECE = { length: 100_000, keys: 2048 } as const;
 
 /**
  * The target length of a part of a structure. It is shorter than a piece, because the items may be

@@ -9,7 +9,7 @@ import {
   type KeyValueState,
   keyValueModel,
 } from '../../../../conformance/clusters/linearizability/key-value.ts';
-import { keyValue } from '../../../../src/node/store/kv/key-value.ts';
+import { keyStore } from '../../../../src/node/store/kv/key-store.ts';
 import type { KeyOp, KeyResponse } from '../../../../src/node/store/kv/operations.ts';
 
 type Kv = Operation<KeyOp, KeyResponse>;
@@ -160,11 +160,11 @@ describe('the model of a key', () => {
   it("the linearizability checker's model of a key accepts exactly the responses that the real key-value store gives", () => {
     fc.assert(
       fc.property(fc.array(any, { maxLength: 12 }), said, (ops, other) => {
-        let store: typeof keyValue.machine.init = keyValue.machine.init;
+        let store = keyStore.machine.init;
         let state: KeyValueState = null;
         for (const o of ops) {
           const op: KeyOp = { ...o, key: 'x' };
-          const { value: after, response } = keyValue.machine.execute(store, op);
+          const { value: after, response } = keyStore.machine.execute(store, op);
           if ('responses' in response) throw new Error('an operation on one key has one response');
           const expected = after.get('x') ?? null;
           expect(keyValueModel.step(state, op, response)).toBe(expected);

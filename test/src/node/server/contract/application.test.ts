@@ -2,7 +2,6 @@
 import { expect, it } from 'vitest';
 import type { Application } from '../../../../../src/node/server/contract/application.ts';
 import type { Result } from '../../../../../src/node/server/contract/server.ts';
-import { keyValue } from '../../../../../src/node/store/kv/key-value.ts';
 import { raft } from '../../../../../src/replica/protocols/raft.ts';
 import { threeServersOf } from '../../cluster.ts';
 
@@ -114,27 +113,4 @@ it('a snapshot that would lose data as JSON stops the server before the log is c
   for (let x = 0; x < 30 && cluster.failed.length === 0; x++) ask(leader, { x });
   expect(cluster.failed[0]?.message).toContain('save gave a Set at "items"');
   expect(cluster.servers.get(leader)?.status().groups[0]?.first).toBe(1);
-});
-
-it('a key-value application with custom snapshot save() and load() functions recovers its state after all servers restart', () => {
-  const own: typeof keyValue = {
-    ...keyValue,
-    save: (store) => [Object.fromEntries(store)],
-    load: ([pairs]) => keyValue.machine.init.merge(pairs as Record<string, string>),
-  };
-  const cluster = threeServersOf(own, raft, { snapshotSize: 300 });
-  cluster.run(2000);
-  for (let n = 0; n < 30; n++) {
-    cluster.servers.get('n1')?.submit({ type: 'set', key: 'k', value: `${n}` }, () => {});
-    cluster.run(100);
-  }
-  expect(cluster.servers.get('n1')?.status().groups[0]?.first).toBeGreaterThan(1);
-  for (const name of ['n1', 'n2', 'n3']) cluster.crash(name);
-  for (const name of ['n1', 'n2', 'n3']) cluster.boot(name);
-  cluster.run(2000);
-  const results: unknown[] = [];
-  cluster.servers.get('n1')?.submit({ type: 'get', key: 'k' }, (result) => results.push(result));
-  cluster.run(100);
-  expect(cluster.failed).toEqual([]);
-  expect(results).toMatchObject([{ response: { value: '29' } }]);
 });

@@ -2,7 +2,6 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { NEVER, type Store } from '../../../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
-import { keyValue } from '../../../../../src/node/store/kv/key-value.ts';
 import type {
   Due,
   DueCondition,
@@ -10,7 +9,6 @@ import type {
   StoreKeyOp,
   StoreOp,
 } from '../../../../../src/node/store/kv/operations.ts';
-import { op as knownOp } from './operations.ts';
 
 const { machine, decode, isEarly = () => false, isRead, save, load } = keyStore;
 const again = (x: unknown): unknown => JSON.parse(JSON.stringify(x));
@@ -199,25 +197,6 @@ describe('the store of a node', () => {
         5000,
       ),
     ).toBe(true);
-  });
-
-  it('the store gives the same responses to random operations as the store of version 0.1.0', () => {
-    fc.assert(
-      fc.property(fc.array(knownOp), (ops) => {
-        let store = machine.init;
-        let known = keyValue.machine.init;
-        for (const o of ops) {
-          const one = machine.execute(store, o, 1000);
-          const other = keyValue.machine.execute(known, o);
-          expect(one.response).toEqual(other.response);
-          [store, known] = [one.value, other.value];
-        }
-        expect(keyValue.load([...save(store)].map(again))?.equals(known)).toBe(true);
-        expect([...(load([...keyValue.save(known)].map(again)) ?? [])].sort()).toEqual(
-          [...store].sort(),
-        );
-      }),
-    );
   });
 
   it('later writes gradually remove expired keys from memory', () => {

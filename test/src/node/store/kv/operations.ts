@@ -1,4 +1,4 @@
-/** Generators of the operations that the store's first version had. */
+/** Generators of the store's basic operations. */
 import fc from 'fast-check';
 import type { KeyOp, KvOp } from '../../../../../src/node/store/kv/operations.ts';
 

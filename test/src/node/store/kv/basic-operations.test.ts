@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type KvValue, keyValue } from '../../../../../src/node/store/kv/key-value.ts';
+import type { Store } from '../../../../../src/node/store/kv/data/store.ts';
+import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
 import {
   type KeyOp,
   type KvOp,
@@ -11,7 +12,7 @@ import {
 } from '../../../../../src/node/store/kv/operations.ts';
 import { keyOp, op, transaction } from './operations.ts';
 
-const { machine, decode, decodeResponse, isRead, save, load } = keyValue;
+const { machine, decode, decodeResponse, isRead, save, load } = keyStore;
 /** An independent model of each operation, on a mutable Map. */
 function byMap(store: Map<string, string>, o: KeyOp): unknown {
   const before = store.get(o.key) ?? null;
@@ -35,11 +36,16 @@ function byMap(store: Map<string, string>, o: KeyOp): unknown {
   return o.type === 'set' && o.old ? old : done(isDone);
 }
 
-function filled(ops: readonly KvOp[]): KvValue {
+function filled(ops: readonly KvOp[]): Store {
   return ops.reduce((store, o) => machine.execute(store, o).value, machine.init);
 }
 
-describe('the key-value store', () => {
+/** The keys and values of a store, in no order. */
+function mapOf(store: Store | undefined): ReadonlyMap<string, unknown> | undefined {
+  return store && new Map([...store].map(([key, value]) => [key, value]));
+}
+
+describe("the store's basic operations", () => {
   it('the store behaves like a Map, and never mutates an earlier state', () => {
     fc.assert(
       fc.property(fc.array(keyOp), (ops) => {
@@ -52,7 +58,7 @@ describe('the key-value store', () => {
           expect([...store]).toEqual(before);
           store = next;
         }
-        expect(new Map(store)).toEqual(map);
+        expect(mapOf(store)).toEqual(map);
       }),
     );
   });
@@ -72,7 +78,7 @@ describe('the key-value store', () => {
           });
           const { value: all, response } = machine.execute(start, { type: 'pipeline', ops });
           expect(response).toEqual({ type: 'pipeline', responses });
-          expect(all.equals(one)).toBe(true);
+          expect(mapOf(all)).toEqual(mapOf(one));
         },
       ),
     );
@@ -99,9 +105,15 @@ describe('the key-value store', () => {
         expect(decode(again(o))).toEqual(o);
         const { response } = machine.execute(store, o);
         expect(decodeResponse(again(response))).toEqual(response);
-        expect(load([...save(store)].map(again))?.equals(store)).toBe(true);
+        expect(mapOf(load([...save(store)].map(again)))).toEqual(mapOf(store));
       }),
     );
+  });
+
+  it('a snapshot of strings consists of alternating keys and values', () => {
+    const store = filled([{ type: 'set', key: 'a', value: '1' }]);
+    expect([...save(store)]).toEqual([['a', '1']]);
+    expect(mapOf(load([['a', '1', 'b', '']]))).toEqual(new Map(Object.entries({ a: '1', b: '' })));
   });
 
   it("the store's decoders reject malformed input, such as a `set` operation without a value", () => {
