@@ -27,7 +27,7 @@ it.each(SAVED)(
   },
 );
 
-it('decoding text that contains invalid UTF-8 loses nothing: the original bytes can be recovered from the result', () => {
+it('the decoder flags a line if and only if its bytes are not UTF-8', () => {
   const byte = fc.constantFrom(
     0x41,
     0x80,
@@ -35,30 +35,41 @@ it('decoding text that contains invalid UTF-8 loses nothing: the original bytes 
     0x90,
     0x9f,
     0xa0,
+    0xbd,
     0xbf,
     0xc0,
     0xc2,
     0xe0,
     0xe4,
     0xed,
+    0xef,
     0xf0,
     0xf4,
     0xf5,
     0xfc,
     0xff,
   );
-  const encoded = (c: string): Buffer =>
-    hasInvalidBytes(c) ? Buffer.of(c.charCodeAt(0) & 0xff) : Buffer.from(c);
+  const part = fc.oneof(
+    byte.map((one) => Buffer.of(one)),
+    fc.constant(Buffer.from('\ufffd')),
+  );
+  const line = fc
+    .array(part, { maxLength: 5 })
+    .map((parts) => Buffer.concat([Buffer.from('AA'), ...parts]));
   fc.assert(
-    fc.property(fc.array(byte, { maxLength: 8 }), fc.integer({ min: 1, max: 5 }), (some, size) => {
-      const bytes = Buffer.of(0x41, 0x41, ...some);
-      const text = decodeText(bytes);
-      expect(Buffer.concat([...text].map(encoded))).toEqual(bytes);
-      expect(hasInvalidBytes(text)).toBe(!isUtf8(bytes));
-      expect(inPieces(bytes, size)).toEqual([text]);
+    fc.property(line, line, fc.integer({ min: 1, max: 9 }), (first, second, size) => {
+      const bytes = Buffer.concat([first, Buffer.from('\n'), second]);
+      const lines = decodeText(bytes).split('\n');
+      expect(lines.map(hasInvalidBytes)).toEqual([!isUtf8(first), !isUtf8(second)]);
+      expect(lines.join('\n').replace(/\p{Surrogate}/gu, '\ufffd')).toBe(bytes.toString());
+      expect(inPieces(bytes, size)).toEqual(lines);
     }),
     { numRuns: 500 },
   );
+});
+
+it.each(['', 'a', '\n', '\ufeff', '\ufeffa'])('a file as short as %j is read in pieces', (text) => {
+  expect(inPieces(Buffer.from(text), 1)).toEqual(text.replace('\ufeff', '').split('\n'));
 });
 
 it('the text decoder flags UTF-16 that is truncated inside a character', () => {
