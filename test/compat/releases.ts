@@ -1,9 +1,17 @@
-/** The commits of the releases 0.1.0, 0.1.1, 0.2.0, 0.2.1, 0.3.0 and 0.4.0. */
-export const RELEASES = [
+/** The commits of the releases 0.1.0, 0.1.1, 0.2.0, 0.2.1, 0.3.0, 0.4.0 and 0.5.0. */
+const RELEASES = [
   'f39d29c',
   '13ecaca0',
   '8a0980c2',
   'bb10dfab',
   'd55e0be5',
   'dd98f8b7',
+  '443e568f',
 ] as const;
+
+export type Release = (typeof RELEASES)[number];
+
+/** The release `first` and all later releases. */
+export function releasesSince(first: Release): readonly Release[] {
+  return RELEASES.slice(RELEASES.indexOf(first));
+}

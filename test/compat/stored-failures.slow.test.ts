@@ -1,6 +1,6 @@
 /**
- * The counterexamples that dd98f8b7 saved must still show their bugs, and pass without them. Each
- * sample contains the code that it was found in.
+ * The counterexamples that dd98f8b7 and later releases saved must still show their bugs, and pass
+ * without them. Each sample contains the code that it was found in.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,39 +8,66 @@ import { afterAll, expect, it } from 'vitest';
 import { runIn } from '../conformance/runner/adapters/toolchains.ts';
 import { Project } from '../docs/project.ts';
 import { LOCKSTEP } from '../processes.ts';
+import { releasesSince } from './releases.ts';
 import { unpackedIn } from './stored/samples.ts';
 
 const project = new Project();
 project.install();
 afterAll(() => project.remove());
 
-it('the trace of a race fails with the bug, and passes without it', () => {
-  const folder = unpackedIn(project.path, 'dd98f8b7', 'race');
-  const replay = [process.execPath, ...LOCKSTEP, 'replay', './till.mjs', 'lost-coin.itf.json'];
-  expect(runIn(folder, replay)).toMatchObject({ code: 20 });
-  expect(runIn(folder, replay, '', { MENDED: '1' })).toMatchObject({ code: 0 });
-});
+const REPLAY: readonly string[] = [process.execPath, ...LOCKSTEP, 'replay', './till.mjs'];
 
-const RUN_SCHEDULE = `
+it.each(releasesSince('dd98f8b7'))(
+  'the race that release %s saved fails with the bug, and passes without it',
+  (release) => {
+    const folder = unpackedIn(project.path, release, 'race');
+    const replay = [...REPLAY, 'lost-coin.itf.json'];
+    expect(runIn(folder, replay)).toMatchObject({
+      code: 20,
+      out: expect.stringContaining('coins: spec 2, code 1'),
+    });
+    expect(runIn(folder, replay, '', { MENDED: '1' })).toMatchObject({ code: 0 });
+  },
+);
+
+it.each(releasesSince('443e568f'))(
+  'the deadlock that the model checker of release %s saved is replayed to its end',
+  (release) => {
+    const folder = unpackedIn(project.path, release, 'counterexample');
+    const { code, out } = runIn(folder, [...REPLAY, 'deadlock.itf.json', '--json']);
+    expect([code, JSON.parse(out)]).toMatchObject([
+      0,
+      { models: [{ traces: [{ verdict: 'identical', steps: 2 }] }] },
+    ]);
+  },
+);
+
+/** Prints the message of each schedule's failure, as a JSON array. */
+const RUN_SCHEDULES = `
+import { readFileSync } from 'node:fs';
 import { expectLockstep } from 'lockstep-consensus/vitest';
 import { kit } from './kit.mjs';
 
-const [schedule, fault] = process.argv.slice(1);
-await expectLockstep(kit(), { schedule });
-await expectLockstep(kit(fault), { schedule }).catch((error) => console.log(error.message));
+const messages = [];
+for (const { fault, schedule } of JSON.parse(readFileSync('schedules.json', 'utf8'))) {
+  await expectLockstep(kit(), { schedule });
+  await expectLockstep(kit(fault), { schedule }).catch((error) => messages.push(error.message));
+}
+console.log(JSON.stringify(messages));
 `;
 
-it('each schedule of the Raft kit violates its rule with the fault, and passes without it', () => {
-  const folder = unpackedIn(project.path, 'dd98f8b7', 'schedules');
-  const saved: readonly Readonly<Record<'fault' | 'rule' | 'schedule', string>>[] = JSON.parse(
-    readFileSync(join(folder, 'schedules.json'), 'utf8'),
-  );
-  expect(saved).toHaveLength(4);
-  for (const { fault, rule, schedule } of saved) {
-    const argv = [process.execPath, '--input-type=module', '--eval', RUN_SCHEDULE, schedule, fault];
-    expect(runIn(folder, argv), schedule).toMatchObject({
-      code: 0,
-      out: expect.stringContaining(`${rule} is violated`),
-    });
-  }
-});
+it.each(releasesSince('dd98f8b7'))(
+  'each schedule of the Raft kit of release %s violates its rule with the fault, and passes without it',
+  (release) => {
+    const folder = unpackedIn(project.path, release, 'schedules');
+    const saved: readonly { readonly rule: string }[] = JSON.parse(
+      readFileSync(join(folder, 'schedules.json'), 'utf8'),
+    );
+    expect(saved).toHaveLength(4);
+    const ran = runIn(folder, [process.execPath, '--input-type=module', '--eval', RUN_SCHEDULES]);
+    expect(ran).toMatchObject({ code: 0 });
+    expect(JSON.parse(ran.out)).toEqual(
+      saved.map(({ rule }) => expect.stringContaining(`${rule} is violated`)),
+    );
+  },
+);

@@ -8,7 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DivergenceError, PROTOCOLS, replicate, restore, StoreError } from 'lockstep-consensus';
 import { afterAll, describe, expect, it } from 'vitest';
+import type { ProtocolName } from '../../src/replica/protocols/index.ts';
 import { Folder } from '../conformance/cli/support.ts';
+import { type Release, releasesSince } from './releases.ts';
 import { stamps, tallies } from './stored/later-machines.ts';
 import { type Summary, second, secondAlone, summary } from './stored/notes.ts';
 import { rawCluster, runFor } from './stored/raw-cluster.ts';
@@ -30,8 +32,16 @@ const NOTES: Summary['notes'] = {
   n18: 'last',
 };
 
-/** The values that the releases themselves gave for their samples. */
-const SAMPLES = [
+/** The values that a release itself gave for its samples. */
+interface Expected {
+  readonly release: Release;
+  readonly last: Summary;
+  readonly afterRestore: Omit<Summary, 'notes'>;
+  readonly traceEvents: Readonly<Record<ProtocolName, number>>;
+  readonly clusterIds: Readonly<Record<ProtocolName, string>>;
+}
+
+const SAMPLES: readonly Expected[] = [
   {
     release: 'd55e0be5',
     last: { count: 21, hash: 201_636, notes: NOTES },
@@ -54,7 +64,29 @@ const SAMPLES = [
       'multi-paxos': '00000000000002-a1497aa376483171cac783a1',
     },
   },
+  {
+    release: '443e568f',
+    last: { count: 22, hash: 249_726, notes: NOTES },
+    afterRestore: { count: 23, hash: 741_535 },
+    traceEvents: { raft: 178, 'pull-raft': 304, 'multi-paxos': 329 },
+    clusterIds: {
+      raft: '00000000000001-2ae3c3a1521589b659a167ab',
+      'pull-raft': '00000000000001-9e2a75004b81ad7b3b244428',
+      'multi-paxos': '00000000000002-8d75d34f002c8059a5836e3c',
+    },
+  },
 ];
+
+/** The last time in the samples of each release, which is in the year 2100. */
+const LAST_TIMES: readonly (readonly [Release, number])[] = [
+  ['dd98f8b7', 4_102_444_800_482],
+  ['443e568f', 4_102_444_800_248],
+];
+
+it('no release is left out', () => {
+  expect(SAMPLES.map(({ release }) => release)).toEqual(releasesSince('d55e0be5'));
+  expect(LAST_TIMES.map(([release]) => release)).toEqual(releasesSince('dd98f8b7'));
+});
 
 async function restored(source: string, machine: typeof second = second): Promise<unknown> {
   const data = mkdtempSync(join(scratch, 'restored'));
@@ -201,10 +233,8 @@ describe.each(SAMPLES)('$release', ({ release, last, afterRestore, traceEvents, 
   });
 });
 
-describe('the contents that dd98f8b7 added', () => {
-  const unpacked = (name: string): string => unpackedIn(scratch, 'dd98f8b7', name);
-  /** The last time in the samples, which is in the year 2100. */
-  const TIME = 4_102_444_800_482;
+describe.each(LAST_TIMES)('quick digests and stored times of %s', (release, lastTime) => {
+  const unpacked = (name: string): string => unpackedIn(scratch, release, name);
 
   async function newMember() {
     const data = mkdtempSync(join(scratch, 'restored'));
@@ -230,7 +260,7 @@ describe('the contents that dd98f8b7 added', () => {
   it('the time of an exported snapshot does not go back', async () => {
     const file = join(unpacked('exported'), 'year-2100.snapshot');
     const member = await restore(file, { ...(await newMember()), ...stamps });
-    expect(await member.submit(0).finally(() => member.stop())).toBeGreaterThanOrEqual(TIME);
+    expect(await member.submit(0).finally(() => member.stop())).toBeGreaterThanOrEqual(lastTime);
   });
 
   it('a restored founder and the member that it added keep their state, voters and time', async () => {
@@ -246,7 +276,7 @@ describe('the contents that dd98f8b7 added', () => {
       ['y', 'z'].map((name) => replicate({ ...options, name, data: join(data, name) })),
     );
     try {
-      expect(await all[0]?.submit(0)).toBeGreaterThanOrEqual(TIME);
+      expect(await all[0]?.submit(0)).toBeGreaterThanOrEqual(lastTime);
       for (const member of all)
         expect([await member.read(), member.status.voters.toSorted()]).toEqual([2, ['y', 'z']]);
     } finally {

@@ -2,10 +2,9 @@
  * The data of 8a0980c2 and later releases is read whole. Their servers were killed after a snapshot
  * and further commands. stored-library.slow.test.ts reads the library's data since d55e0be5.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Redis } from 'ioredis';
 import {
   DivergenceError,
   PROTOCOLS,
@@ -14,16 +13,18 @@ import {
   restore,
   SortedMap,
 } from 'lockstep-consensus';
-import type { RunningNode } from 'lockstep-consensus/node';
 import { afterAll, describe, expect, it } from 'vitest';
+import type { RunningNode } from '../../src/node/store/start-node.ts';
 import { Folder } from '../conformance/cli/support.ts';
+import { type Release, releasesSince } from './releases.ts';
+import { type Contents, contentsOf } from './stored/contents.ts';
 import { unpackedIn } from './stored/samples.ts';
-import { addresses, NAMES, QUIET, withServers } from './stored/servers.ts';
+import { addresses, NAMES, QUIET, withClient, withServers } from './stored/servers.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-stored-'));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-const unpacked = (release: string, name: string): string => unpackedIn(scratch, release, name);
+const unpacked = (release: Release, name: string): string => unpackedIn(scratch, release, name);
 
 const initial = { count: 0, hash: 7, notes: {} };
 
@@ -90,13 +91,27 @@ describe("the library's data from release bb10dfab, which migrated the notes to 
       };
     },
   };
-  const summary = ({ count, hash, notes }: typeof mapped) => [
+  /** The samples have 299 further notes with the text "-", which only make the map large. */
+  const summary = ({ count, hash, notes }: typeof mapped) => ({
     count,
     hash,
-    notes.size,
-    notes.get('n29')?.text,
-  ];
-  const LAST = [317, 653_851, 303, 'last'];
+    size: notes.size,
+    texts: Object.fromEntries(
+      [...notes].filter(([, { text }]) => text !== '-').map(([key, { text }]) => [key, text]),
+    ),
+  });
+  const FIRST = { count: 10, hash: 87_776, size: 1, texts: { n0: 'version 1: é€😀\u2028' } };
+  const LAST = {
+    count: 317,
+    hash: 653_851,
+    size: 303,
+    texts: { ...FIRST.texts, n23: 'four voters', n250: 'before the snapshot', n29: 'last' },
+  };
+  const CLUSTER_IDS = {
+    raft: '00000000000001-4b9abfe3f46bce0c38a2af5d',
+    'pull-raft': '00000000000002-abc2f125dcdf70328de705d2',
+    'multi-paxos': '00000000000002-7700f445910aed034f3cc8fa',
+  };
 
   async function restored(source: string, machine = second): Promise<unknown> {
     const data = mkdtempSync(join(scratch, 'restored'));
@@ -117,8 +132,14 @@ describe("the library's data from release bb10dfab, which migrated the notes to 
       [...'abd'].map((name) => replicate({ ...options, name, data: join(data, name) })),
     );
     try {
-      for (const member of all)
-        expect([await member.read(summary), member.version]).toEqual([LAST, 2]);
+      for (const member of all) {
+        expect(await member.read(summary)).toEqual(LAST);
+        expect([member.status.voters.toSorted(), member.version, member.clusterId]).toEqual([
+          [...'abd'],
+          2,
+          CLUSTER_IDS[protocol],
+        ]);
+      }
       expect(await all[2]?.submit({ n: 1 })).toBe(318);
     } finally {
       await Promise.all(all.map((member) => member.stop()));
@@ -139,7 +160,7 @@ describe("the library's data from release bb10dfab, which migrated the notes to 
   );
 
   it.each([
-    [1, [10, 87_776, 1, undefined]],
+    [1, FIRST],
     [2, LAST],
   ])('an exported snapshot of version %i is restored', async (version, expected) => {
     expect(
@@ -148,88 +169,111 @@ describe("the library's data from release bb10dfab, which migrated the notes to 
   });
 });
 
-const STRINGS = { 'GET Apple': 'red', 'STRLEN bytes': 2, 'PEXPIRETIME later': 4_102_444_800_000 };
-const STRUCTURES = {
-  ...STRINGS,
-  'LRANGE list 0 -1': ['a', 'b', 'c'],
-  'HGET hash f': 'v',
-  'SMEMBERS set': ['m'],
-  'ZRANGE zset 0 -1 WITHSCORES': ['p', '1.5', 'q', '2'],
-  'XRANGE stream - +': [['1-1', ['k', 'v']]],
-  'XPENDING stream g': [1, '1-1', '1-1', [['reader', '1']]],
-  'GET visits': '42',
-  DBSIZE: 9,
-};
-
-async function expectReplies(node: RunningNode | undefined, replies: object): Promise<void> {
-  const redis = new Redis({ port: node?.respPort ?? 0, host: '127.0.0.1', protocol: 2 });
-  try {
-    for (const [command, reply] of Object.entries(replies)) {
-      const [name = '', ...args] = command.split(' ');
-      expect(await redis.call(name, ...args), command).toEqual(reply);
-    }
-  } finally {
-    redis.disconnect();
-  }
+function stringsOf(release: Release): Contents {
+  return {
+    [btoa('Apple')]: ['string', btoa('red'), -1],
+    [btoa('bytes')]: ['string', btoa('\0\xff'), -1],
+    [btoa('later')]: ['string', btoa(release === '8a0980c2' ? 'kept' : 'x'), 4_102_444_800_000],
+  };
 }
 
-/** The cluster ids that were noted when the samples were written. */
-const STORE_IDS: Readonly<Record<string, string>> = {
-  d55e0be5: '00000000000002-baed32c332b35b213b464c34',
-  dd98f8b7: '00000000000001-d904af0cf64bf323ac8fc673',
+const STRUCTURES: Contents = {
+  [btoa('visits')]: ['string', btoa('42'), -1],
+  [btoa('list')]: ['list', [btoa('a'), btoa('b'), btoa('c')], -1],
+  [btoa('hash')]: ['hash', [[btoa('f'), btoa('v')]], -1],
+  [btoa('set')]: ['set', [btoa('m')], -1],
+  [btoa('zset')]: [
+    'zset',
+    [
+      [btoa('p'), 1.5],
+      [btoa('q'), 2],
+    ],
+    -1,
+  ],
+  [btoa('stream')]: ['stream', [[['1-1', [[btoa('k'), btoa('v')]]]], [[btoa('g'), 1, '1-1']]], -1],
 };
 
-describe.each(['8a0980c2', 'bb10dfab', 'd55e0be5', 'dd98f8b7'])('release %s', (release) => {
-  it('store servers can read Redis keys of every data type from data folders that the release wrote', () =>
+function expectAllTypes(node: RunningNode | undefined, release: Release): Promise<void> {
+  return withClient(node, async (redis) => {
+    expect(await contentsOf(redis)).toEqual({ ...stringsOf(release), ...STRUCTURES });
+    expect(await redis.xpending('stream', 'g')).toEqual([1, '1-1', '1-1', [['reader', '1']]]);
+  });
+}
+
+/** The cluster ids that were noted when the samples were written. 8a0980c2 stored none. */
+const STORE_IDS: Readonly<Partial<Record<Release, unknown>>> = {
+  '8a0980c2': expect.any(String),
+  bb10dfab: '00000000000001-587e483f9976d72e0e427597',
+  d55e0be5: '00000000000002-baed32c332b35b213b464c34',
+  dd98f8b7: '00000000000001-d904af0cf64bf323ac8fc673',
+  '443e568f': '00000000000001-045f2fe20dc8406ef11161fe',
+};
+
+describe.each(releasesSince('8a0980c2'))('the store of release %s', (release) => {
+  it('servers recover keys of every type, and accept new writes', () =>
     withServers(unpacked(release, 'store'), NAMES, async (nodes) => {
-      for (const node of nodes) await expectReplies(node, STRUCTURES);
-      await expect
-        .poll(() => [...new Set(nodes.map(({ server }) => server.status().clusterId))])
-        .toEqual([STORE_IDS[release] ?? expect.any(String)]);
+      for (const node of nodes) await expectAllTypes(node, release);
+      expect(await withClient(nodes[0], (redis) => redis.incr('visits'))).toBe(43);
+      const ids = (): readonly unknown[] => nodes.map(({ server }) => server.status().clusterId);
+      await expect.poll(ids).not.toContain(undefined);
+      expect([...new Set(ids())]).toEqual([STORE_IDS[release]]);
     }));
 
-  it.each([
-    ['strings', STRINGS],
-    ['structures', STRUCTURES],
-  ])('a backup that the release wrote can still be restored (contents: %s)', (name, replies) =>
-    withServers(join(scratch, release, name), ['n1'], async ([node]) => {
-      const restore = ['restore', `${name}.ndjson.gz`, `http://127.0.0.1:${node?.httpPort}`];
-      expect(await new Folder(unpacked(release, 'backups')).run(restore)).toMatchObject({
-        code: 0,
-      });
-      await expectReplies(node, replies);
-    }),
-  );
+  async function restoreAt(node: RunningNode | undefined, backup: string): Promise<void> {
+    const argv = ['restore', backup, `http://127.0.0.1:${node?.httpPort}`];
+    expect(await new Folder(unpacked(release, 'backups')).run(argv)).toMatchObject({ code: 0 });
+  }
 
-  it('the model checker resumes a search from a checkpoint that the release wrote', async () => {
-    const { code, out } = await new Folder(unpacked(release, 'checkpoint')).run([
-      'check',
-      'Grid.tla',
-      '--checkpoint',
-      'saved',
-      '--resume',
-      '--json',
-    ]);
-    expect([code, JSON.parse(out)]).toMatchObject([
-      0,
-      { verdict: 'ok', generated: 27_385, distinct: 6964, depth: 61 },
-    ]);
+  it('a backup of strings is restored', () =>
+    withServers(join(scratch, release, 'strings'), ['n1'], async ([node]) => {
+      await restoreAt(node, 'strings.ndjson.gz');
+      expect(await withClient(node, contentsOf)).toEqual(stringsOf(release));
+    }));
+
+  it('a backup with keys of every type is restored', () =>
+    withServers(join(scratch, release, 'structures'), ['n1'], async ([node]) => {
+      await restoreAt(node, 'structures.ndjson.gz');
+      await expectAllTypes(node, release);
+    }));
+});
+
+const RESUME: readonly string[] = ['--checkpoint', 'saved', '--resume'];
+
+async function expectWholeGrid(folder: string, options: readonly string[]): Promise<void> {
+  const { code, out } = await new Folder(folder).run(['check', 'Grid.tla', ...options, '--json']);
+  expect([code, JSON.parse(out)]).toMatchObject([
+    0,
+    { verdict: 'ok', generated: 27_385, distinct: 6964, depth: 61 },
+  ]);
+}
+
+it.each(releasesSince('8a0980c2'))(
+  'the model checker resumes a search from a checkpoint that release %s wrote',
+  (release) => expectWholeGrid(unpacked(release, 'checkpoint'), RESUME),
+);
+
+describe.each(releasesSince('443e568f'))('the checkpoints of release %s', (release) => {
+  it('the model checker resumes a search whose states are on disk', () =>
+    expectWholeGrid(unpacked(release, 'checkpoint-on-disk'), RESUME));
+
+  it.each([
+    ['checkpoint', 'states'],
+    ['checkpoint-on-disk', 'fingerprints-0'],
+  ])('the sample %s is refused if one bit of its file %s has changed', async (sample, name) => {
+    const folder = unpacked(release, sample);
+    const file = join(folder, 'saved', 'a', name);
+    writeFileSync(
+      file,
+      readFileSync(file).map((byte, n) => (n === 25 ? byte ^ 1 : byte)),
+    );
+    expect(await new Folder(folder).run(['check', 'Grid.tla', ...RESUME])).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(`is damaged: .*${name}`),
+    });
   });
 });
 
-it.each(['d55e0be5', 'dd98f8b7'])(
+it.each(releasesSince('d55e0be5'))(
   'a cache that release %s wrote may be ignored, but does not change the answer',
-  async (release) => {
-    const { code, out } = await new Folder(unpacked(release, 'cache')).run([
-      'check',
-      'Grid.tla',
-      '--cache',
-      'saved',
-      '--json',
-    ]);
-    expect([code, JSON.parse(out)]).toMatchObject([
-      0,
-      { verdict: 'ok', generated: 27_385, distinct: 6964, depth: 61 },
-    ]);
-  },
+  (release) => expectWholeGrid(unpacked(release, 'cache'), ['--cache', 'saved']),
 );

@@ -1,4 +1,4 @@
-/** Further state machines of the samples of dd98f8b7. Never change them; notes.ts says why. */
+/** Further state machines of the samples since dd98f8b7. notes.ts says why they never change. */
 
 type Counts = Map<number, number>;
 

@@ -1,5 +1,5 @@
 /**
- * The state machines that wrote the samples of d55e0be5 and dd98f8b7. Never change `apply` or the
+ * The state machines that wrote the samples since d55e0be5. Never change `apply` or the
  * codecs, because the samples contain digests of results and states.
  */
 import { RejectedError, SortedMap } from 'lockstep-consensus';

@@ -1,10 +1,7 @@
 /** Raw nodes that start from stored records, in virtual time. */
-import {
-  createRawNode,
-  type ProtocolName,
-  type RawNode,
-  type RawNodeOptions,
-} from 'lockstep-consensus/replica';
+import { createRawNode, type RawNode } from 'lockstep-consensus/replica';
+import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
+import type { RawNodeOptions } from '../../../src/replica/raw-node.ts';
 
 export interface Member {
   readonly name: string;

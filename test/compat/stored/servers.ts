@@ -3,11 +3,13 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type KvOp, type KvResponse, type RunningNode, startNode } from 'lockstep-consensus/node';
+import { Redis } from 'ioredis';
+import { startNode } from 'lockstep-consensus/node';
+import type { RunningNode } from '../../../src/node/store/start-node.ts';
 
 export const NAMES: readonly string[] = ['n1', 'n2', 'n3'];
 
-export async function freePorts(count: number): Promise<readonly number[]> {
+async function freePorts(count: number): Promise<readonly number[]> {
   const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
   await Promise.all(servers.map((server) => once(server, 'listening')));
   const ports = servers.map((server) => {
@@ -28,7 +30,7 @@ export async function addresses(names: string): Promise<Record<string, string>> 
 export const QUIET = { timeout: Number.POSITIVE_INFINITY, log: (): void => {} };
 
 /** Waits until each group has a leader. */
-export async function untilLed(nodes: readonly RunningNode[]): Promise<void> {
+async function untilLed(nodes: readonly RunningNode[]): Promise<void> {
   const isLed = (group: number): boolean =>
     nodes.some((node) => node.server.status().groups[group]?.role === 'leader');
   while (!nodes[0]?.server.status().groups.every(({ group }) => isLed(group))) await sleep(10);
@@ -59,10 +61,15 @@ export async function withServers(
   }
 }
 
-export async function submit(node: RunningNode | undefined, op: KvOp): Promise<KvResponse> {
-  const result = await new Promise<Parameters<Parameters<RunningNode['server']['submit']>[1]>[0]>(
-    (done) => node?.server.submit(op, done),
-  );
-  if (result.type !== 'done') throw new Error(result.message);
-  return result.response;
+/** Connects a Redis client to the node, and disconnects it afterwards. */
+export async function withClient<T>(
+  node: RunningNode | undefined,
+  use: (redis: Redis) => Promise<T>,
+): Promise<T> {
+  const redis = new Redis({ port: node?.respPort ?? 0, host: '127.0.0.1', protocol: 2 });
+  try {
+    return await use(redis);
+  } finally {
+    redis.disconnect();
+  }
 }
