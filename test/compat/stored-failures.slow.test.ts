@@ -2,7 +2,7 @@
  * The counterexamples that dd98f8b7 and later releases saved must still show their bugs, and pass
  * without them. Each sample contains the code that it was found in.
  */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { runIn } from '../conformance/runner/adapters/toolchains.ts';
@@ -27,6 +27,20 @@ it.each(releasesSince('dd98f8b7'))(
       out: expect.stringContaining('coins: spec 2, code 1'),
     });
     expect(runIn(folder, replay, '', { MENDED: '1' })).toMatchObject({ code: 0 });
+  },
+);
+
+// A replay that ignored the saved moves would pass the test above, because a search finds the race.
+it.each(releasesSince('443e568f'))(
+  'the race that release %s saved is refused if its moves are damaged',
+  (release) => {
+    const folder = unpackedIn(project.path, release, 'race');
+    const file = join(folder, 'lost-coin.itf.json');
+    writeFileSync(file, readFileSync(file, 'utf8').replace('"moves":"[', '"moves":"'));
+    expect(runIn(folder, [...REPLAY, file])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('#meta.moves is damaged'),
+    });
   },
 );
 
