@@ -1,6 +1,7 @@
 /** Detects the format of a trace from its content, and opens it with the matching reader. */
 
-import { type Model, orUndefined, type Source } from '../checker/index.ts';
+import { createScanner } from 'jsonc-parser';
+import type { Model, Source } from '../checker/index.ts';
 import { GZIP } from '../support/index.ts';
 import {
   APALACHE_JSON,
@@ -8,7 +9,6 @@ import {
   openApalacheJson,
   openApalacheModules,
 } from './apalache.ts';
-import { JsonParser } from './itf/json.ts';
 import { jsonError } from './itf/scanner.ts';
 import { isAuxiliary, KnownTexts, openItfTrace } from './itf/trace.ts';
 import { plainLog } from './log.ts';
@@ -164,21 +164,26 @@ function textFormat(text: string): Reader | NoTrace {
  */
 function jsonReader(text: string): Reader | undefined {
   if (/^\s*\[\s*\{\s*"/.test(text)) return openJsonSequence;
-  if (!/^\s*\{/.test(text)) return undefined;
-  const parser = new JsonParser({ path: '', text });
+  if (!/^\s*\{\s*("[^"]*"\s*:|\})/.test(text)) return undefined;
   const keys = new Set<string>();
-  // Syntax errors are ignored here, because the format's reader reports them.
-  const isFollowed = orUndefined(() => {
-    parser.begin();
-    parser.entries((key) => {
-      keys.add(key);
-      parser.skip();
-    });
-    return parser.peek() === '{';
-  });
+  // A scanner ignores syntax errors, which the format's reader reports.
+  const scanner = createScanner(text, true);
+  const nextToken = (): string => {
+    scanner.scan();
+    return text.charAt(scanner.getTokenOffset());
+  };
+  scanner.setPosition(text.indexOf('{') + 1);
+  for (let depth = 1, previous = ''; depth > 0; previous = scanner.getTokenValue()) {
+    const token = nextToken();
+    if (token === '') break;
+    if (token === '{' || token === '[') depth++;
+    else if (token === '}' || token === ']') depth--;
+    else if (token === ':' && depth === 1) keys.add(previous);
+    if (keys.has('vars') && keys.has('states')) return openItf;
+  }
   if (keys.has('counterexample')) return openJsonDump;
   if (keys.has('modules') && APALACHE_JSON.test(text)) return openApalacheJson;
-  if (isFollowed === true && !(keys.has('vars') && keys.has('states'))) return openJsonLines;
+  if (nextToken() === '{') return openJsonLines;
   if (['#meta', 'vars', 'states'].some((key) => keys.has(key))) return openItf;
   // Older versions of TLC write the counterexample without an object around it.
   return keys.has('state') && keys.has('action') ? openJsonDump : undefined;

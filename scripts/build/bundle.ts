@@ -182,6 +182,9 @@ const DIST = '__dist';
 /** The module with rolldown's own helpers. */
 const HELPERS = /rolldown\/runtime/;
 
+/** jsonc-parser's main file loads its other files in a way that no bundler can follow. */
+const RESOLVE = { alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' } };
+
 /**
  * Keeps each module's `import.meta.url` at its unbundled value, so that relative paths to threads,
  * styles and package.json still work.
@@ -320,6 +323,7 @@ export async function bundle(
       ]),
     ),
     platform: 'node',
+    resolve: RESOLVE,
     // Runtime dependencies stay external. The other packages are bundled, because every command
     // loads them, and separate files would take twice as long.
     external: [...packages],
@@ -408,6 +412,7 @@ export async function smallScript(
     cwd: root,
     input: join(root, COMMAND),
     platform: 'node',
+    resolve: RESOLVE,
     external: [...packages],
     plugins: [onlyCheck, ownAddresses(root, true), recordModules(included)],
     checks: { eval: false },

@@ -1,53 +1,65 @@
 /**
- * A JSON parser that records the position of every value, so that errors can name a line and a
- * column. Numbers are kept as text, so large integers lose no digits.
+ * Parses strict JSON (RFC 8259) and records the position of every value, so that errors can name a
+ * line and a column. Numbers are kept as text, so large integers lose no digits.
  */
 
+import { printParseErrorCode, visit } from 'jsonc-parser';
 import type { Source } from '../../checker/index.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../../support/index.ts';
-import { refuse, Scanner } from './scanner.ts';
+import { MAX_DEPTH, refuse } from './scanner.ts';
 
-/** A JSON value; `at` is the offset of its first character in the text. */
-export type JsonNode =
-  | { readonly kind: 'null'; readonly at: number }
-  | { readonly kind: 'boolean'; readonly at: number; readonly value: boolean }
-  | { readonly kind: 'number'; readonly at: number; readonly text: string }
-  | { readonly kind: 'string'; readonly at: number; readonly value: string }
-  | { readonly kind: 'array'; readonly at: number; readonly items: readonly JsonNode[] }
-  | {
-      readonly kind: 'object';
-      readonly at: number;
-      readonly entries: ReadonlyMap<string, JsonNode>;
-    };
+/** The offsets of a value's first character, and of the character after its last. */
+export interface JsonExtent {
+  readonly at: number;
+  readonly end: number;
+}
 
-const QUOTE = 34;
-const BACKSLASH = 92;
-const COMMA = 44;
-const OPEN_BRACE = 123;
-const CLOSE_BRACE = 125;
-const OPEN_BRACKET = 91;
-const CLOSE_BRACKET = 93;
+export type JsonNode = JsonExtent &
+  (
+    | { readonly kind: 'null' }
+    | { readonly kind: 'boolean'; readonly value: boolean }
+    | { readonly kind: 'number'; readonly text: string }
+    | { readonly kind: 'string'; readonly value: string }
+    | { readonly kind: 'array'; readonly items: readonly JsonNode[] }
+    | { readonly kind: 'object'; readonly entries: ReadonlyMap<string, JsonNode> }
+  );
 
-const ESCAPE = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
-const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
-
-/** Parses a JSON document (RFC 8259). @throws TlaError `usage` at the first syntax error */
+/** Parses a JSON document. @throws TlaError `usage` at the first syntax error */
 export function parseJson(text: string, path: string): JsonNode {
-  const parser = new JsonParser({ path, text });
-  parser.begin();
-  const node = parser.value();
-  parser.finish();
-  return node;
+  return parseOutline({ path, text }, Number.POSITIVE_INFINITY);
 }
 
 /**
- * Parses a sequence of JSON documents, such as newline-delimited JSON.
+ * Parses the outer levels of a document, which saves memory. Deeper arrays and objects appear
+ * empty, and `parseExtent` gives their contents.
+ * @throws TlaError `usage` at the first syntax error
+ */
+export function parseOutline(source: Source, levels: number): JsonNode {
+  const { text } = source;
+  const at = text.startsWith('\uFEFF') ? 1 : 0;
+  if (text.trim() === '') refuse(source, { at: text.length }, 'the file is empty');
+  const { node, next } = firstValue(source, { at, end: text.length }, levels);
+  if (next === undefined) return node;
+  const found = JSON.stringify(text[next]);
+  return refuse(source, { at: next }, `unexpected ${found} after the end of the JSON document`);
+}
+
+/** Parses one value of an outline in full. @throws TlaError `usage` if it is malformed */
+export function parseExtent(source: Source, extent: JsonExtent): JsonNode {
+  return firstValue(source, extent).node;
+}
+
+/**
+ * Parses one or more JSON documents, such as newline-delimited JSON.
  * @throws TlaError `usage` at the first syntax error
  */
 export function parseJsonLines(text: string, path: string): readonly JsonNode[] {
-  const parser = new JsonParser({ path, text });
   const nodes: JsonNode[] = [];
-  while (parser.space()) nodes.push(parser.value());
+  for (let at: number | undefined = 0; at !== undefined; ) {
+    const { node, next } = firstValue({ path, text }, { at, end: text.length });
+    nodes.push(node);
+    at = next;
+  }
   return nodes;
 }
 
@@ -84,139 +96,125 @@ export function canonicalJson(node: JsonNode): string {
   }
 }
 
-/** The range of text of a value that was skipped. Its syntax has not been checked. */
-export interface JsonExtent {
-  readonly at: number;
-  readonly end: number;
+type Container =
+  | { readonly kind: 'array'; readonly at: number; end: number; readonly items: JsonNode[] }
+  | {
+      readonly kind: 'object';
+      readonly at: number;
+      end: number;
+      readonly entries: Map<string, JsonNode>;
+    };
+
+interface FirstValue {
+  readonly node: JsonNode;
+  /** The offset of the text that follows the value, unless that is only white space. */
+  readonly next: number | undefined;
 }
 
-/** Parses a value that was skipped earlier. @throws TlaError `usage` if it is malformed */
-export function parseExtent(source: Source, { at, end }: JsonExtent): JsonNode {
-  const parser = new JsonParser(source, at);
-  const node = parser.value();
-  parser.finish(end, 'a value');
-  return node;
+/** Parses the first value in a part of a text. `levels` is that of `parseOutline`. */
+function firstValue(
+  source: Source,
+  { at: start, end }: JsonExtent,
+  levels: number = Number.POSITIVE_INFINITY,
+): FirstValue {
+  const { text } = source;
+  const fail = (at: number, message: string): never => refuse(source, { at }, message);
+  // The limit applies to each value that an outline leaves empty, as it does in `parseExtent`.
+  const maxDepth = MAX_DEPTH + (Number.isFinite(levels) ? levels : 0);
+  const open: Container[] = [];
+  let depth = 0;
+  let key = '';
+  let root: JsonNode | undefined;
+  let next: number | undefined;
+
+  const add = (node: JsonNode): void => {
+    const parent = open.at(-1);
+    if (parent === undefined) root = node;
+    else if (parent.kind === 'array') parent.items.push(node);
+    else parent.entries.set(key, node);
+  };
+  const enter = (kind: Container['kind'], at: number): void => {
+    if (depth === maxDepth) fail(at, `nested deeper than ${MAX_DEPTH} levels`);
+    if (depth++ > levels) return;
+    const node: Container =
+      kind === 'array' ? { kind, at, end, items: [] } : { kind, at, end, entries: new Map() };
+    add(node);
+    open.push(node);
+  };
+  const leave = (offset: number): void => {
+    const node = --depth > levels ? undefined : open.pop();
+    if (node !== undefined) node.end = start + offset + 1;
+  };
+
+  visit(
+    text.slice(start, end),
+    {
+      onArrayBegin: (offset) => enter('array', start + offset),
+      onObjectBegin: (offset) => enter('object', start + offset),
+      onArrayEnd: leave,
+      onObjectEnd: leave,
+      onObjectProperty(name, offset, length) {
+        if (depth > levels) return;
+        const at = start + offset;
+        refuseInvalidBytes(source, at, at + length);
+        if (member(open.at(-1), name) !== undefined)
+          fail(at, `the key ${JSON.stringify(name)} occurs twice in this object`);
+        key = name;
+      },
+      onLiteralValue(value: unknown, offset, length) {
+        if (depth <= levels) add(literal(source, value, start + offset, start + offset + length));
+      },
+      onError(code, offset, length) {
+        const name = printParseErrorCode(code);
+        const at = start + offset;
+        if (name === 'EndOfFileExpected') next = at;
+        else fail(at, syntaxError(name, text.slice(at, at + length)));
+      },
+    },
+    { disallowComments: true },
+  );
+  return { node: root ?? fail(start, 'a value is expected'), next };
 }
 
-/** A JSON parser that lets the caller read or skip each value. */
-export class JsonParser extends Scanner {
-  protected override readonly noun: string = 'file';
+function literal(source: Source, value: unknown, at: number, end: number): JsonNode {
+  if (typeof value === 'boolean') return { kind: 'boolean', at, end, value };
+  if (typeof value === 'number')
+    return { kind: 'number', at, end, text: source.text.slice(at, end) };
+  if (typeof value !== 'string') return { kind: 'null', at, end };
+  refuseInvalidBytes(source, at, end);
+  return { kind: 'string', at, end, value };
+}
 
-  /** Moves to the start of the document and returns its first character. */
-  begin(): string {
-    if (this.text.startsWith('\uFEFF')) this.at = 1;
-    return this.peek() ?? this.fail('the file is empty');
-  }
+/** Looks at a string as it is written, because an escape may stand for a lone surrogate. */
+function refuseInvalidBytes(source: Source, at: number, end: number): void {
+  if (hasInvalidBytes(source.text.slice(at, end)))
+    refuse(source, { at }, `this string ${NOT_UTF8}`);
+}
 
-  /** Skips white space, and returns the next character without consuming it. */
-  peek(): string | undefined {
-    this.space();
-    return this.text[this.at];
-  }
+/** The messages for the library's errors within a token. */
+const MALFORMED: Readonly<Record<string, string>> = {
+  UnexpectedEndOfString: 'this string is not closed; the file may be truncated',
+  InvalidCharacter: 'control character in a string',
+  InvalidEscapeCharacter: 'invalid escape in a string',
+  InvalidUnicode: 'invalid escape in a string',
+  InvalidCommentToken: 'JSON does not allow comments',
+};
 
-  /** Checks that only white space follows, up to the offset `end`. */
-  finish(end: number = this.text.length, what: string = 'the JSON document'): void {
-    if (this.at < end) this.space();
-    if (this.at !== end)
-      this.fail(`unexpected ${JSON.stringify(this.text[this.at])} after the end of ${what}`);
-  }
+const EXPECTED: Readonly<Record<string, string>> = {
+  ValueExpected: 'a value',
+  PropertyNameExpected: 'a quoted key',
+  ColonExpected: '":"',
+  CommaExpected: '","',
+  CloseBraceExpected: '"," or "}"',
+  CloseBracketExpected: '"," or "]"',
+};
 
-  /** Skips a value without parsing it. */
-  skip(): JsonExtent {
-    const { at, text } = this;
-    let open = 0;
-    for (let i = at; i < text.length; i++) {
-      const c = text.charCodeAt(i);
-      if (c === QUOTE) i = this.closingQuote(i);
-      else if (c === OPEN_BRACE || c === OPEN_BRACKET) open++;
-      else if (c === CLOSE_BRACE || c === CLOSE_BRACKET) open--;
-      else if (c !== COMMA) continue;
-      if (open > 0) continue;
-      // A number or keyword ends before the next comma or closing bracket. Other values end with
-      // their own closing character.
-      this.at = open < 0 || c === COMMA ? i : i + 1;
-      return { at, end: this.at };
-    }
-    // The value has no end, so parse it to locate the error.
-    this.value();
-    return this.expected('the end of this value');
-  }
-
-  private closingQuote(at: number): number {
-    for (let i = at + 1; i < this.text.length; i++) {
-      const c = this.text.charCodeAt(i);
-      if (c === QUOTE) return i;
-      if (c === BACKSLASH) i++;
-    }
-    return this.fail('this string is not closed; the file may be truncated', at);
-  }
-
-  /** JSON allows only four kinds of white space. */
-  override space(): boolean {
-    for (;;) {
-      const c = this.text.charCodeAt(this.at);
-      if (c !== 32 && c !== 10 && c !== 13 && c !== 9) return this.at < this.text.length;
-      this.at++;
-    }
-  }
-
-  value(): JsonNode {
-    const { at } = this;
-    const c = this.text[at];
-    if (c === '{') return this.nested(() => this.object());
-    if (c === '[')
-      return this.nested(() => ({ kind: 'array', at, items: this.elements(() => this.value()) }));
-    if (c === '"') return { kind: 'string', at, value: this.string() };
-    if (this.take('true')) return { kind: 'boolean', at, value: true };
-    if (this.take('false')) return { kind: 'boolean', at, value: false };
-    if (this.take('null')) return { kind: 'null', at };
-    return { kind: 'number', at, text: this.match(NUMBER) ?? this.expected('a value') };
-  }
-
-  private string(): string {
-    const { text } = this;
-    const start = this.at++;
-    for (let c = text.charCodeAt(this.at); c !== QUOTE; c = text.charCodeAt(this.at)) {
-      if (this.at >= text.length)
-        this.fail('this string is not closed; the file may be truncated', start);
-      if (c < 32) this.fail('control character in a string');
-      if (c !== BACKSLASH) this.at++;
-      else if (this.match(ESCAPE) === undefined) this.fail('invalid escape in a string');
-    }
-    const written = text.slice(start + 1, this.at++);
-    if (hasInvalidBytes(written)) this.fail(`this string ${NOT_UTF8}`, start);
-    return written.includes('\\') ? JSON.parse(`"${written}"`) : written;
-  }
-
-  private object(): JsonNode {
-    const { at } = this;
-    const entries = new Map<string, JsonNode>();
-    this.entries((key, keyAt) => {
-      if (entries.has(key)) this.twice(key, keyAt);
-      entries.set(key, this.value());
-    });
-    return { kind: 'object', at, entries };
-  }
-
-  twice(key: string, at: number): never {
-    return this.fail(`the key ${JSON.stringify(key)} occurs twice in this object`, at);
-  }
-
-  /** Reads an array. `element` is called at the start of each element, and must read or skip it. */
-  elements<T>(element: (at: number) => T): readonly T[] {
-    if (!this.take('[')) this.expected('an array');
-    return this.items(']', element);
-  }
-
-  /** Reads an object. `value` is called at the start of each value, and must read or skip it. */
-  entries(value: (key: string, keyAt: number) => void): void {
-    if (!this.take('{')) this.expected('an object');
-    this.items('}', (keyAt) => {
-      if (this.peek() !== '"') this.expected('a quoted key');
-      const key = this.string();
-      this.need(':');
-      this.space();
-      value(key, keyAt);
-    });
-  }
+/** @param token the text at the error, which is empty at the end of the file */
+function syntaxError(name: string, token: string): string {
+  const expected = EXPECTED[name];
+  if (expected === undefined)
+    return MALFORMED[name] ?? `${JSON.stringify(token.slice(0, 20))} is not valid JSON`;
+  return token === ''
+    ? `the file ends where ${expected} is expected; it may be truncated`
+    : `unexpected ${JSON.stringify(token[0])} where ${expected} is expected`;
 }

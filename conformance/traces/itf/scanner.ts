@@ -44,7 +44,7 @@ export function lineAt(source: { readonly text: string }, at: number): number {
 }
 
 /** Deeper nesting is rejected, because it could overflow the stack. */
-const MAX_DEPTH = 500;
+export const MAX_DEPTH = 500;
 
 /** Every method throws a TlaError on a syntax error. */
 export class Scanner {
@@ -52,8 +52,6 @@ export class Scanner {
   at: number;
   protected readonly path: string;
   protected readonly text: string;
-  /** What errors call the input. */
-  protected readonly noun: string = 'text';
   private depth = 0;
 
   constructor({ path, text }: Source, at: number = 0) {
@@ -67,8 +65,7 @@ export class Scanner {
   }
 
   expected(what: string): never {
-    if (!this.space())
-      this.fail(`the ${this.noun} ends where ${what} is expected; it may be truncated`);
+    if (!this.space()) this.fail(`the text ends where ${what} is expected; it may be truncated`);
     return this.fail(`unexpected ${JSON.stringify(this.text[this.at])} where ${what} is expected`);
   }
 

@@ -13,9 +13,9 @@ import { getOrCompute } from '../../support/index.ts';
 import {
   type JsonExtent,
   type JsonNode,
-  JsonParser,
   member,
   parseExtent,
+  parseOutline,
   required,
 } from './json.ts';
 import { type ItfRecord, type PlainState, type PlainTrace, picksOf, plainValue } from './plain.ts';
@@ -107,29 +107,18 @@ export function openItfTrace(
   path: string,
 ): OpenItf & { readonly lines: readonly number[]; plain(): PlainTrace } {
   const source: Source = { path, text };
-  const parser = new JsonParser(source);
-  const begin = parser.begin();
-  const heads = new Map<string, JsonNode>();
-  let states: readonly StateText[] | undefined;
-  if (begin !== '{') return refuse(source, parser.value(), FORM);
-  parser.entries((key, keyAt) => {
-    if (heads.has(key) || (key === 'states' && states !== undefined)) parser.twice(key, keyAt);
-    if (key === 'states' && parser.peek() === '[') states = readStates(parser);
-    else heads.set(key, parser.value());
-  });
-  parser.finish();
-  const root: JsonNode = { kind: 'object', at: text.indexOf('{'), entries: heads };
+  const outline = parseOutline(source, STATE_LEVELS);
+  if (outline.kind !== 'object') return refuse(source, outline, FORM);
+  const heads = new Map(
+    [...outline.entries]
+      .filter(([key]) => key !== 'states')
+      .map(([key, node]) => [key, parseExtent(source, node)]),
+  );
+  const root: JsonNode = { ...outline, entries: heads };
   const vars = names(source, required(source, root, 'vars'), 'vars');
   const params = heads.get('params');
   const constants = params === undefined ? [] : names(source, params, 'params');
-  const found =
-    states ?? refuse(source, required(source, root, 'states'), '"states" must be an array');
-  if (found.length === 0)
-    return refuse(
-      source,
-      { at: text.indexOf('[', text.indexOf('"states"')) },
-      'the trace has no state',
-    );
+  const found = readStates(source, required(source, outline, 'states'));
   const known = new Set([...vars, ...constants]);
   found.forEach((state, i) => {
     checkState(source, state, i, vars, known);
@@ -219,6 +208,9 @@ function plainState(
 
 const FORM = 'a trace is a JSON object with "vars" and "states"';
 
+/** The trace, its array of states, and each state. */
+const STATE_LEVELS = 3;
+
 /** A state whose values have not been parsed yet. */
 interface StateText {
   readonly at: number;
@@ -280,20 +272,17 @@ export class KnownTexts {
 /** The limit on the total length of the cached texts. */
 const MAX_CACHED_CHARS = 1 << 26;
 
-function readStates(parser: JsonParser): readonly StateText[] {
-  const states: StateText[] = [];
-  parser.elements((at) => {
+function readStates(source: Source, states: JsonNode): readonly StateText[] {
+  if (states.kind !== 'array') return refuse(source, states, '"states" must be an array');
+  if (states.items.length === 0) return refuse(source, states, 'the trace has no state');
+  return states.items.map((state, i) => {
+    if (state.kind !== 'object') return refuse(source, state, `state ${i + 1} must be an object`);
     const values = new Map<string, JsonExtent>();
-    let meta: JsonNode | undefined;
-    if (parser.peek() !== '{') parser.fail(`state ${states.length + 1} must be an object`);
-    parser.entries((key, keyAt) => {
-      if (values.has(key) || (key === '#meta' && meta !== undefined)) parser.twice(key, keyAt);
-      if (key === '#meta') meta = parser.value();
-      else values.set(key, parser.skip());
-    });
-    states.push({ at, meta, values });
+    for (const [key, { at, end }] of state.entries)
+      if (key !== '#meta') values.set(key, { at, end });
+    const meta = state.entries.get('#meta');
+    return { at: state.at, meta: meta && parseExtent(source, meta), values };
   });
-  return states;
 }
 
 /**

@@ -189,9 +189,14 @@ describe('traces', () => {
       'f:2:17: this string is not closed; the file may be truncated',
     ],
     ['{"vars":["x"]', 'f:1:14: the file ends where "," or "}" is expected; it may be truncated'],
-    ['{"vars":["x"] "states"}', 'f:1:15: unexpected "\\"" where "," or "}" is expected'],
-    ['{vars}', 'f:1:2: unexpected "v" where a quoted key is expected'],
-    ['{} x', 'f:1:4: unexpected "x" after the end of the JSON document'],
+    ['{"vars":["x"] "states"}', 'f:1:15: unexpected "\\"" where "," is expected'],
+    ['{vars}', 'f:1:2: "vars" is not valid JSON'],
+    ['{1:2}', 'f:1:2: unexpected "1" where a quoted key is expected'],
+    ['{"vars":["x",]}', 'f:1:14: unexpected "]" where a value is expected'],
+    ['{"vars":["x"],}', 'f:1:15: unexpected "}" where a quoted key is expected'],
+    ['{"vars": // names\n["x"]}', 'f:1:10: JSON does not allow comments'],
+    [states('{"x":{"a":1,"a":2}}'), 'f:2:24: the key "a" occurs twice in this object'],
+    ['{} 1', 'f:1:4: unexpected "1" after the end of the JSON document'],
     ['{"a":1,"a":2}', 'f:1:8: the key "a" occurs twice in this object'],
     ['[1]', 'f:1:1: a trace is a JSON object with "vars" and "states"'],
     ['{"states":[]}', 'f:1:1: "vars" is missing'],
@@ -225,7 +230,7 @@ describe('traces', () => {
       'f:1:41: "loop" must be the index of a state, 0 to 0',
     ],
     [`{"vars":["x"],"states":[{"x":${'['.repeat(600)}`, 'f:1:530: nested deeper than 500 levels'],
-    ['{"vars":["\\q"]}', 'f:1:11: invalid escape in a string'],
+    ['{"vars":["\\q"]}', 'f:1:10: invalid escape in a string'],
   ];
   test.each(wrong)(
     'the ITF codec rejects invalid ITF with its line and column: %s',
@@ -260,6 +265,14 @@ describe('traces', () => {
     expect(() => writeItfTrace(trace, new Heap())).toThrow(
       'State 0 of the trace has no value for x.',
     );
+  });
+
+  test('parseJson keeps every digit of a number', () => {
+    expect(parseJson(' 9007199254740993', 'f')).toMatchObject({ at: 1, text: '9007199254740993' });
+  });
+
+  test('parseJson rejects nesting that would overflow the stack', () => {
+    expect(() => parseJson('['.repeat(1e6), 'f')).toThrow('f:1:501: nested deeper than 500 levels');
   });
 
   test('parseJson accepts the same inputs as JSON.parse', () => {
