@@ -31,10 +31,10 @@ class Dial {
   }
 }
 const turn = (s) => { s.x = (s.x + 1) % 3; };
-const live = (more) => liveBinding({ spec: 'Dial.tla', create: () => ({ x: 0 }), act: turn, read: ({ x }) => ({ x }), ...more });
-const after = (work, more) => live({ act(s, _, world) { turn(s); work(s, world); }, ...more });
+const live = ({ Turn = turn, ...more }) => liveBinding({ spec: 'Dial.tla', create: () => ({ x: 0 }), handlers: { Turn }, read: ({ x }) => ({ x }), ...more });
+const after = (work, more) => live({ Turn(s, _, world) { turn(s); work(s, world); }, ...more });
 const timed = (work) => after((s, world) => { work(s); world.advance(1000); }, { clock: 'virtual' });
-const raced = (act) => live({ concurrency: 2, act, create(_, world) {
+const raced = (Turn) => live({ Turn, create(_, world) {
   const s = { x: 0 };
   return Object.assign(s, { db: world.wrap('db', { get: () => s.x, set: (x) => { s.x = x; }, turn: () => turn(s) }) });
 } });
@@ -51,13 +51,13 @@ const plant = () => { throw new Error('planted'); };
 let calls = 0;
 
 export const plain = live({});
-export const hidden = live({ create: () => new Dial(-1), act: (s) => s.turn() });
-export const hiddenBug = live({ create: () => new Dial(7), act: (s) => s.turn() });
+export const hidden = live({ create: () => new Dial(-1), Turn: (s) => s.turn() });
+export const hiddenBug = live({ create: () => new Dial(7), Turn: (s) => s.turn() });
 export const outside = after(() => { calls += 1; });
 export const cloned = live({ read: ({ x }) => structuredClone(new Map([['x', x]])) });
 export const clonedPure = pure(3);
 export const clonedPureBug = pure(4);
-export const clock = live({ clock: 'virtual', act(s, _, world) {
+export const clock = live({ clock: 'virtual', Turn(s, _, world) {
   const [date, now] = [new Date(), performance.now()];
   setTimeout(() => Date.now() - date.getTime() === 1000 && performance.now() - now === 1000 && turn(s), 1000);
   return world.advance(1000);

@@ -8,12 +8,11 @@ import { descendants } from './operator.ts';
 import type { Compiler } from './sources-node.ts';
 
 /** The fields of a binding that run the code. All other fields are mapping. */
-const CODE_FIELDS: readonly string[] = ['code', 'create', 'handlers', 'act'];
+const CODE_FIELDS: readonly string[] = ['code', 'create', 'handlers'];
 /** An object with one of these sets of fields is a binding. */
 const BINDINGS: readonly (readonly string[])[] = [
   ['code', 'refinement'],
   ['handlers', 'read'],
-  ['act', 'read'],
   ['spec', 'command'],
 ];
 

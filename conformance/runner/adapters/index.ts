@@ -6,7 +6,7 @@ export { type TraceBinding, type TraceOptions, traceBinding } from './binding/tr
 export type { Spec, SpecTypes } from './binding/typed.ts';
 export type { Action, Json } from './contract/contract.ts';
 export { type Returns, UNCHANGED } from './contract/returns.ts';
-export type { Adapter, HandlerAdapter, Handlers } from './drivers/adapter.ts';
+export type { Adapter, Handlers } from './drivers/adapter.ts';
 export type { Network } from './model/variables.ts';
 export type { Calls, StatusNames } from './scheduler/calls.ts';
 export type { ReportedStep, World } from './scheduler/world.ts';

@@ -64,8 +64,8 @@ export class LiveReplayer {
         trace,
         'only a search can show that a call never returns, so run `conform` without a trace',
       );
-    if (races !== undefined && description.startsWith(IN_A_RACE))
-      return this.other('races', races).run(trace);
+    const isRace = trace.trace.moves !== undefined || description.startsWith(IN_A_RACE);
+    if (races !== undefined && isRace) return this.other('races', races).run(trace);
     try {
       const { program, binding, root } = this;
       const hasMoves = trace.trace.moves !== undefined && binding.live.concurrency !== undefined;

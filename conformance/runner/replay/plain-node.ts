@@ -174,14 +174,10 @@ export class PlainReplay {
     const { driver, last } = this;
     if (ending.verdict !== 'divergent' || last === undefined) return ending;
     const path = stepsTo(last.before ?? CREATE).flatMap((step) => stepText(step) ?? []);
-    const hasHandlers = this.binding.live.handlers !== undefined;
-    if (!hasHandlers || driver.unknownNames === undefined || ending.error instanceof Stuck)
+    if (driver.unknownNames === undefined || ending.error instanceof Stuck)
       return { ...ending, path };
     await this.release(true);
-    const actions = actionsTo(last);
-    const notes = await finished(
-      driver.unknownNames([{ node: undefined, path: actions }], actions),
-    );
+    const notes = await finished(driver.unknownNames([{ node: undefined, path: actionsTo(last) }]));
     return { ...ending, path, notes };
   }
 

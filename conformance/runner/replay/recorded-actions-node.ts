@@ -109,7 +109,7 @@ export class RecordedActions {
     } catch (error) {
       const text = `${this.file.name}: \`actionOf\` fails for state ${i + 1}: ${messageWithLine(error)}`;
       if (name === undefined) throw new TlaError('config', text);
-      // Released versions did not call it for a named step, so it may rely on that.
+      // `actionOf` may be written only for the steps that the trace does not name.
       if (!this.hasWarned) this.warn(`${text}. The trace's own names are used where it fails`);
       this.hasWarned = true;
       return undefined;

@@ -142,11 +142,11 @@ function handlerOf({ cwd, catalogue, selected: { binding } }: Project, action: s
   if (call === undefined) return { code: undefined };
 
   const text = sourceReader(catalogue)(call.file) ?? '';
-  const names = isLive(binding) ? [action, 'act'] : ['next'];
+  const wanted = isLive(binding) ? action : 'next';
   // The file may contain other bindings.
   const end = definitionEnd(text.split('\n'), call.line);
   const line = definitionsIn(text, call.file)
-    .filter(({ name }) => names.includes(name))
+    .filter(({ name }) => name === wanted)
     .map((definition) => definition.line)
     .find((found) => call.line <= found && found <= end);
   if (line === undefined) return { code: undefined };

@@ -187,7 +187,6 @@ function stepsFrom(graph: Graph, numbers: readonly number[]): readonly number[] 
   const all = numbers.map((n) => visibleSteps(graph, n));
   const [first = [], ...others] = all;
   if (others.every((one) => isSame(one, first))) return first;
-  if (graph.hasRaces) return distinct(all.flat());
   const taken = all.map((one) => new Set(one.map((step) => partsOfStep(step).label)));
   const labels = new Set(taken.flatMap((one) => [...one]));
   const refused = [...labels]
@@ -203,14 +202,11 @@ function visibleSteps({ edges, states }: Graph, n: number): readonly number[] {
 
 /** Whether two states with the same variables take different steps. */
 export function hasHiddenState(graph: Graph): boolean {
-  const counts = ({ before, after }: Omit<Example, 'from'>): boolean =>
-    !graph.hasRaces || (before.length > 0 && after.length > 0);
-
   return [...expandedBy(graph, graph.states).values()].some((numbers) => {
     if (numbers.length === 1) return false;
     const own = numbers.map((n) => visibleSteps(graph, n));
     const all = distinct(own.flat());
-    return own.some((steps) => differingSteps(steps, all).some(counts));
+    return own.some((steps) => !isSame(steps, all));
   });
 }
 

@@ -176,7 +176,7 @@ function bindingSettings(selected: Selected): readonly Entry[] {
     steps: wide?.steps?.toString(),
     relation: binding.relation ?? 'identical',
     network: JSON.stringify(live?.network),
-    concurrency: (live?.races ?? live)?.concurrency?.toString(),
+    concurrency: live?.races?.concurrency?.toString(),
     neverOverlap: JSON.stringify(live?.neverOverlap),
     lateTimers: live?.lateTimers?.toString(),
   };

@@ -41,8 +41,6 @@ export interface Graph {
   wayTo(n: number): Way;
   /** Numbers those paths, so that equal paths in two graphs have the same number. */
   numberPaths(numbering: PathNumbers): readonly number[];
-  /** True if a state may lack a step only because calls are in progress. */
-  readonly hasRaces: boolean;
   /** The reason why a live system could not be explored further. */
   readonly stopped: string | undefined;
   readonly sameness: Pick<Sameness, 'formMatters' | 'hasAllForms'>;
@@ -73,7 +71,6 @@ export interface Side<N extends Keyed> {
    * states too.
    */
   prepare?(states: readonly N[], index: number): Promise<void> | undefined;
-  readonly hasRaces?: boolean;
   /** True if the bounds depend on the step, and not only on its target. */
   readonly boundsSteps?: boolean;
   /**
@@ -213,7 +210,6 @@ export async function explore<N extends Keyed>(
       }
       return paths;
     },
-    hasRaces: side.hasRaces === true,
     stopped,
     sameness,
     ...counts,

@@ -357,13 +357,8 @@ export class GraphComparison {
   private code(version: Bound, isHeld: boolean): Promise<Graph> {
     const { binding, model } = version;
     const isCompared = isHeld || isLive(binding);
-    const hasRaces = isLive(binding) && binding.live.concurrency !== undefined;
     return this.withSides(version, (sides) =>
-      explore(
-        model.heap,
-        new CodeSide(sides, this.labels, isCompared, hasRaces),
-        this.options(model),
-      ),
+      explore(model.heap, new CodeSide(sides, this.labels, isCompared), this.options(model)),
     );
   }
 

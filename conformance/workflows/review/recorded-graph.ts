@@ -41,7 +41,7 @@ export class GraphRecorder<S, A extends Tagged> {
   readonly onPair: OnPair<S, A> = (pair, path, { sides, successors, isRepeat }) => {
     if (isRepeat === true) return;
     if (this.side === undefined) {
-      this.side = new CodeSide(sides, this.labels, false, false);
+      this.side = new CodeSide(sides, this.labels, false);
       for (const start of this.side.initial())
         this.initialKeys[this.numberOf(start)] = dataKey(start);
     }
@@ -89,7 +89,6 @@ export class GraphRecorder<S, A extends Tagged> {
           const { states: passed, labels } = wayTo(n);
           return passed.reduce((path, state, i) => numbering.of(path, labels[i - 1], state), -1);
         }),
-      hasRaces: false,
       stopped: undefined,
       sameness: sameness ?? { formMatters: false, hasAllForms: true },
       count: states,

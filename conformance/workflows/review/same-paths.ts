@@ -184,12 +184,8 @@ class TwinSearch {
       distinct(steps.map(({ label, to }) => stepOf(label, states[to] ?? 0)));
     const [from = 0] = twins.now;
 
-    for (const step of differingSteps(results(before, old), results(after, now))) {
-      // While calls overlap, a version may lack a step only because of its schedule.
-      const isOneSided = step.before.length === 0 || step.after.length === 0;
-      if (isOneSided && (before.hasRaces || after.hasRaces)) continue;
+    for (const step of differingSteps(results(before, old), results(after, now)))
       this.changes.add({ ...step, from, way: () => this.wayTo(twins) }, false);
-    }
   }
 
   private wayTo(end: Twins): Way {

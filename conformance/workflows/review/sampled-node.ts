@@ -56,15 +56,10 @@ export class SampledChanges {
   }
 
   inCode(old: Trails, now: Trails): void {
-    const bindings = [this.options.old.binding, this.options.now.binding];
-    const hasChoice = this.hasChoice();
-    const hasRaces = bindings.some(
-      (binding) => isLive(binding) && binding.live.concurrency !== undefined,
-    );
     const initialOf = ({ initial }: Trails): readonly number[] =>
       initial.map((stop) => stop.state());
     this.compareStarts('code', initialOf(old), initialOf(now));
-    for (const { stop, way, before, after } of twinsOf(old, now, { hasChoice, hasRaces })) {
+    for (const { stop, way, before, after } of twinsOf(old, now, this.hasChoice())) {
       this.options.goOn();
       this.compareSteps('code', { state: stop.state(), way }, before, after);
     }

@@ -29,7 +29,6 @@ const BATCH = 64;
 /** The code of a version, with its states and steps mapped to the specification. */
 export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   refuted: readonly number[] = [];
-  readonly hasRaces: boolean;
   readonly boundsSteps: boolean;
   private readonly sides: Sides<S, A>;
   private readonly labels: Labels;
@@ -48,9 +47,8 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private readonly specActions: ReadonlySet<string>;
 
   /** @param isCompared whether each step is also compared with the specification */
-  constructor(sides: Sides<S, A>, labels: Labels, isCompared: boolean, hasRaces: boolean) {
+  constructor(sides: Sides<S, A>, labels: Labels, isCompared: boolean) {
     this.live = sides.running instanceof LiveModel ? sides.running : undefined;
-    this.hasRaces = hasRaces;
     this.boundsSteps = sides.running === undefined && sides.program.actionConstraints.length > 0;
     this.sides = sides;
     this.labels = labels;
@@ -121,11 +119,8 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
     const counts = new Map<number, number>();
     for (const [{ label }] of steps) counts.set(label, (counts.get(label) ?? 0) + 1);
 
-    // With races, an action is a move of the scheduler.
     return steps.map(([step, action]) =>
-      counts.get(step.label) === 1 || this.hasRaces
-        ? step
-        : { ...step, call: this.labelOfCall(action, step.label) },
+      counts.get(step.label) === 1 ? step : { ...step, call: this.labelOfCall(action, step.label) },
     );
   }
 
@@ -145,21 +140,17 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
     return label >= 0 ? this.labelOfSpec(label) : this.ownLabel(action);
   }
 
-  /**
-   * A live system may change its hidden state, or let other calls overlap, without changing its
-   * behaviour.
-   */
+  /** A live system may change its hidden state without changing its behaviour. */
   private kindOf(to: CodeSuccessor<S, A>, from: Pair<S> | undefined): Step<unknown>['kind'] {
-    const { label, claim, action, state } = to;
-    const { running } = this.sides;
-    if (running === undefined) return 'visible';
+    const { label, action } = to;
+    if (this.sides.running === undefined) return 'visible';
 
     // In a network, a repeated step that changes nothing is no successor. It must not seem new just
     // because it now changes a hidden field.
     const isSame = to.fpA === from?.fpA && to.fpB === from.fpB;
     if (isSame && label !== STUTTER && this.live?.mayRepeat(edgeOf(action))) return 'refused';
-    if (label !== STUTTER) return this.hasRaces && claim.steps.length > 1 ? 'internal' : 'visible';
-    return this.specActions.has(action.type) && !running.isBusy(state) ? 'refused' : 'internal';
+    if (label !== STUTTER) return 'visible';
+    return this.specActions.has(action.type) ? 'refused' : 'internal';
   }
 
   private labelOfMismatch(m: Mismatch<S, A>): number {
@@ -184,13 +175,9 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private labelOf(c: CodeSuccessor<S, A>): number {
     const { steps, text } = c.claim;
     const [first] = steps;
-    // The actions of a live system name messages and awaits, which another version may rename.
-    if (this.sides.running !== undefined && first !== undefined) {
-      const call = this.specCall(first.label, first.name);
-      return this.hasRaces && steps.length > 1 && !c.matched
-        ? this.labels.of({ ...call, action: `A race in ${call.action}` }, `A race in ${text}`)
-        : this.labels.of(call, text);
-    }
+    // The actions of a live system name messages, which another version may rename.
+    if (this.sides.running !== undefined && first !== undefined)
+      return this.labels.of(this.specCall(first.label, first.name), text);
     return c.label >= 0 && this.sides.relation === 'identical'
       ? this.labelOfSpec(c.label)
       : this.ownLabel(c.action);

@@ -15,13 +15,7 @@ import {
   reportModel,
   type WideModel,
 } from '../../runner/index.ts';
-import {
-  type Budget,
-  isChild,
-  isLive,
-  type Observers,
-  type Selected,
-} from '../../runner/index-node.ts';
+import { type Budget, isChild, type Observers, type Selected } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
 import { removedChecks } from './binding-checks.ts';
 import {
@@ -177,10 +171,7 @@ class ModelTest {
     const { wide } = this.selected;
     let trails: Tested['trails'] = () => undefined;
     const record: Observers['record'] = <S, A extends Tagged>() => {
-      const recorder = new Recorder<S, A>(
-        this.labels,
-        isLive(binding) && binding.live.concurrency !== undefined,
-      );
+      const recorder = new Recorder<S, A>(this.labels);
       trails = (identity) => recorder.trails(identity);
       return {
         onPair: wide === undefined ? recorder.onWalk : recorder.onWide,

@@ -45,7 +45,6 @@ const START = -1;
 /** Follows a test through its hooks. */
 export class Recorder<S, A extends Tagged> {
   private readonly labels: Labels;
-  private readonly hasRaces: boolean;
   private readonly walks: Step<Pair<S>>[][] = [];
   private readonly farRuns: { readonly run: Run<S, A>; readonly compared: ReadonlySet<S> }[] = [];
   /**
@@ -57,9 +56,8 @@ export class Recorder<S, A extends Tagged> {
   private readonly liveSteps: Map<S, readonly Step<Pair<S>>[]> = new Map();
   private seen: Seen<S, A> | undefined;
 
-  constructor(labels: Labels, hasRaces: boolean) {
+  constructor(labels: Labels) {
     this.labels = labels;
-    this.hasRaces = hasRaces;
   }
 
   readonly onWalk: OnPair<S, A> = (pair, _, { sides, successors, depth }) => {
@@ -88,7 +86,7 @@ export class Recorder<S, A extends Tagged> {
 
   private see(sides: Sides<S, A>): Seen<S, A> {
     if (this.seen !== undefined) return this.seen;
-    const side = new CodeSide(sides, this.labels, false, this.hasRaces);
+    const side = new CodeSide(sides, this.labels, false);
     this.seen = { sides, side, initial: side.initial() };
     return this.seen;
   }
@@ -177,31 +175,18 @@ export interface Twins extends Place {
   readonly after: readonly number[];
 }
 
-export interface TwinOptions {
-  /**
-   * Whether the specification leaves the code a choice. Otherwise the tests have shown the steps of
-   * both versions in the compared states.
-   */
-  readonly hasChoice: boolean;
-  readonly hasRaces: boolean;
-}
-
 /**
  * Follows the new version's trails in the old version. Both tests have the same seed, so their runs
  * are the same until a step differs.
+ * @param hasChoice whether the specification leaves the code a choice. Otherwise the tests have
+ *   shown the steps of both versions in the compared states
  */
-// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one loop over the steps, with shared state
-export function* twinsOf(
-  old: Trails,
-  now: Trails,
-  { hasChoice, hasRaces }: TwinOptions,
-): Generator<Twins> {
+export function* twinsOf(old: Trails, now: Trails, hasChoice: boolean): Generator<Twins> {
   for (const [n, run] of now.runs.entries()) {
     const other = old.runs[n] ?? [];
     let twin = [...other.slice(0, 1), ...old.initial].find((one) => isAlike(one, run[0]));
     for (const [at, stop] of run.entries()) {
-      // After a hidden step, the versions may have different calls in progress.
-      if (twin === undefined || (hasRaces && stop.isHidden)) break;
+      if (twin === undefined) break;
       const next = run[at + 1];
       const own: Stop | undefined = twin === other[at] ? other[at + 1] : undefined;
       const isTogether = isAlike(own, next);

@@ -57,8 +57,6 @@ describe('a name that the binding was not given', () => {
     expect(code).toBe(20);
     return out.match(/^note: .*/gm) ?? [];
   };
-  const HANDLERS =
-    'handlers: { Lend: (shelf, { b }) => shelf.lend(b), Return: (shelf, { b }) => shelf.takeBack(b) }';
 
   it.each<readonly [Edit, string]>([
     [
@@ -70,14 +68,6 @@ describe('a name that the binding was not given', () => {
       'the handler of Lend reads `book`',
     ],
     [
-      [
-        'binding.mjs',
-        HANDLERS,
-        "act: (s, a) => (a.type === 'Lend' ? s.lend(a.b) : s.takeBack(a.c))",
-      ],
-      'in Return, `act` reads `c`',
-    ],
-    [
       ['binding.mjs', '() => new Shelf()', '({ Books }) => Books.length && new Shelf()'],
       '`create` reads `Books`, but gets only {Book: ["atlas","my novel"]}',
     ],
@@ -85,18 +75,8 @@ describe('a name that the binding was not given', () => {
     expect(await notesOf(edit)).toEqual([expect.stringContaining(note)]);
   });
 
-  it('a bug of the code gets no note, even if `act` reads the fields of other actions', async () => {
-    const act = "act: (s, { type, b, r }) => (type === 'Lend' ? s.lend(b) : s.takeBack(r))";
-    const notes = await notesOf(
-      NO_GUARD,
-      ['binding.mjs', HANDLERS, act],
-      [
-        'Shelf.tla',
-        'Return(b) == /\\ b \\in lent',
-        'Return(r) == LET b == r IN\n             /\\ b \\in lent',
-      ],
-    );
-    expect(notes).toEqual([]);
+  it('a bug of the code gets no note', async () => {
+    expect(await notesOf(NO_GUARD)).toEqual([]);
   });
 });
 

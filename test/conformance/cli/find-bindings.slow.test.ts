@@ -22,7 +22,7 @@ function add(file: string, size = 3): void {
   );
   project.write({
     [file]: `import { liveBinding } from 'lockstep-consensus/live';
-export const dial = liveBinding({ spec: 'Dial.tla', create: () => ({ x: 0 }), act(s) { s.x = (s.x + 1) % ${size}; }, read: (s) => s });`,
+export const dial = liveBinding({ spec: 'Dial.tla', create: () => ({ x: 0 }), handlers: { Turn(s) { s.x = (s.x + 1) % ${size}; } }, read: (s) => s });`,
   });
 }
 

@@ -30,7 +30,7 @@ import Counter from './counter.js';
 export const counter = liveBinding({
   spec: 'Counter.tla',
   create: () => new Counter(3),
-  act: (c, { type }) => (type === 'Add' ? c.add() : c.reset()),
+  handlers: { Add: (c) => c.add(), Reset: (c) => c.reset() },
   read: ({ x }) => ({ x }),
 });`,
   'bank.mjs': `export async function deposit(db) {
@@ -40,13 +40,12 @@ export const counter = liveBinding({
 import { deposit } from './bank.mjs';
 export const bank = liveBinding({
   spec: 'Bank.tla',
-  concurrency: 2,
   create(_, { wrap }) {
     const row = { balance: 0 };
     const set = (n) => void (row.balance = Math.min(2, n));
     return { row, db: wrap('db', { get: () => row.balance, set, add: () => set(row.balance + 1) }) };
   },
-  act: ({ db }) => deposit(db),
+  handlers: { Deposit: ({ db }) => deposit(db) },
   read: ({ row }) => row,
 });`,
   'adapter.cjs': `

@@ -6,11 +6,10 @@ import { type AnyBinding, anyBinding, type Binding } from '../../compare/binding
 import { typedAs } from '../../compare/cast.ts';
 import { BindingError, type Misfit, suggestion } from '../../compare/misfit.ts';
 import type { Action, Fields } from '../contract/contract.ts';
-import type { Adapter, AnyAdapter, HandlerAdapter } from '../drivers/adapter.ts';
+import type { Adapter, AnyAdapter } from '../drivers/adapter.ts';
 import { ChildDriver } from '../drivers/child.ts';
 import { InProcess } from '../drivers/in-process.ts';
 import type { Edge } from '../model/graph.ts';
-import { VARIANTS } from '../model/merge.ts';
 import { type Description, LiveModel } from '../model/model.ts';
 import type { Command, LiveOptions } from './options.ts';
 import type { Spec, SpecTypes, TypedLiveOptions } from './typed.ts';
@@ -22,6 +21,7 @@ export interface LiveBinding extends AnyBinding {
 
 const TIMEOUT_SECONDS = 10;
 const CONCURRENCY = 2;
+const SEARCH_OPTIONS = ['key', 'variants'] as const;
 
 /**
  * Binds a system `S` to a specification, with the types that `lockstep codegen --live` has written.
@@ -58,7 +58,7 @@ export function liveBinding<
  * console.log((await expectLockstep(binding)).states); // => 11
  */
 export function liveBinding<S, A extends { readonly type: string } = Action, C = Fields>(
-  options: LiveOptions & (HandlerAdapter<S, A, C> | Adapter<S, A, C> | Command),
+  options: LiveOptions & (Adapter<S, A, C> | Command),
 ): LiveBinding;
 export function liveBinding(...given: readonly [object, object?]): LiveBinding {
   const [first, second] = given;
@@ -106,7 +106,6 @@ function describe({
   return {
     relation: network === undefined ? (relation ?? 'identical') : 'refines',
     network,
-    hasRaces: false,
     timeout: timeout ?? TIMEOUT_SECONDS,
     deviations: deviations ?? [],
     replay,
@@ -123,32 +122,26 @@ function describeCommand(options: LiveOptions & Command): Description {
   };
 }
 
-/**
- * With handlers, single calls are checked first, and then races. With `act`, `concurrency` selects
- * one of these two stages.
- */
+/** Single calls are checked first, and then races. */
 function describeAdapter(options: LiveOptions & AnyAdapter, title: string): Description {
   const {
     handlers,
     concurrency = CONCURRENCY,
-    clock,
     network,
     lateTimers,
     returns,
     models = [],
   } = options;
-  const isSampled =
-    handlers === undefined && clock !== undefined && (options.key ?? network) === undefined;
   const isListed = (options.actions ?? network) !== undefined;
   const single: Description = {
     ...describe(options),
-    variants: options.variants ?? (isSampled ? VARIANTS : undefined),
     mayTour: (options.copy ?? network) === undefined,
     lateTimers,
     neverOverlap: options.neverOverlap,
     returns,
     listsActions: options.actions !== undefined,
-    handlers: handlers && {
+    searchOptions: SEARCH_OPTIONS.filter((name) => options[name] !== undefined),
+    handlers: {
       title,
       names: Object.keys(handlers),
       isListed,
@@ -161,10 +154,8 @@ function describeAdapter(options: LiveOptions & AnyAdapter, title: string): Desc
     ...single,
     relation: 'refines',
     concurrency,
-    hasRaces: true,
     driver: (setting) => new InProcess(options, concurrency, setting),
   };
-  if (handlers === undefined) return options.concurrency === undefined ? single : races;
   return single.mayTour ? { ...single, races } : single;
 }
 
@@ -260,7 +251,7 @@ const OF_COMMAND: Readonly<Record<string, FieldRule>> = { ...COMMON, command: CO
 const OF_ADAPTER: Readonly<Record<string, FieldRule>> = {
   ...COMMON,
   ...Object.fromEntries(
-    ['create', 'act', 'read', 'key', 'copy', 'actions', 'teardown'].map((name) => [name, FUNCTION]),
+    ['create', 'read', 'key', 'copy', 'actions', 'teardown'].map((name) => [name, FUNCTION]),
   ),
   returns: [
     "an object such as { variable: 'last.reply', initial: 'none' }",
@@ -292,7 +283,6 @@ const CONFLICTS: readonly (readonly [string, string])[] = [
   ...['copy', 'network', 'replay'].map((name) => [name, 'concurrency'] as const),
   ['copy', 'clock'],
   ['copy', 'lateTimers'],
-  ['act', 'handlers'],
   ['variants', 'network'],
   ['replay', 'network'],
 ];
@@ -303,18 +293,11 @@ function misfitsOf(options: object): readonly Misfit[] {
   const isCommand =
     given.has('command') ||
     !(given.has('handlers') || [...given.values()].some((value) => typeof value === 'function'));
-  const required = [
-    'spec',
-    ...(isCommand ? ['command'] : ['create', given.has('act') ? 'act' : 'handlers', 'read']),
-  ];
+  const required = ['spec', ...(isCommand ? ['command'] : ['create', 'handlers', 'read'])];
   const conflicts = CONFLICTS.filter((pair) => pair.every((name) => given.has(name)));
   return [
     ...fieldMisfits(options, isCommand ? OF_COMMAND : OF_ADAPTER, required),
     ...conflicts.map(([name, other]) => say(name, `cannot be combined with ${other}`)),
-    ...(given.has('lateTimers') &&
-    !['handlers', 'clock', 'concurrency'].some((name) => given.has(name))
-      ? [say('lateTimers', "needs `handlers` or `clock: 'virtual'`")]
-      : []),
     ...unknownInPairs(given.get('neverOverlap'), Object.keys(fieldsOf(given.get('handlers')))),
     ...(given.has('replay') && given.get('relation') === 'refines'
       ? [say('replay', "cannot be combined with the relation 'refines'")]

@@ -15,10 +15,7 @@ export interface LiveOptions {
   readonly models?:
     | readonly (Omit<BoundModel, 'size'> & Partial<Pick<BoundModel, 'size'>>)[]
     | undefined;
-  /**
-   * `refines` lets an action report the steps that it takes. It is implied by `network`, and by
-   * `concurrency` with `act`.
-   */
+  /** `refines` lets an action report the steps that it takes. It is implied by `network`. */
   readonly relation?: Relation | undefined;
   /**
    * Where the code is, for reports: `file` or `file#function`, or one of these for each action,
@@ -38,7 +35,7 @@ export interface LiveOptions {
   /**
    * The most states of the code to explore for each state of the specification. It makes the
    * verdict "tested", and lets keys contain counters and ids. The default is 8 if handlers are
-   * async or use the clock, or with a `clock` and no `key`. Otherwise it is all.
+   * async or use the clock. Otherwise it is all.
    */
   readonly variants?: number | undefined;
   /**

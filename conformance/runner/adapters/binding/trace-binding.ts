@@ -6,7 +6,7 @@ import type { AnyBinding } from '../../compare/binding.ts';
 import { typedAs } from '../../compare/cast.ts';
 import { BindingError } from '../../compare/misfit.ts';
 import type { Action, Fields } from '../contract/contract.ts';
-import type { Adapter, HandlerAdapter } from '../drivers/adapter.ts';
+import type { Adapter } from '../drivers/adapter.ts';
 import { isTexts, type LiveBinding, liveBinding } from './binding.ts';
 import type { Command, LiveOptions } from './options.ts';
 import type { Spec, SpecTypes, TypedTraceOptions } from './typed.ts';
@@ -29,15 +29,7 @@ export interface TraceOptions<A, V> extends Pick<LiveOptions, 'protocol' | 'time
 }
 
 export interface TraceBinding extends LiveBinding {
-  /** Callers written for release 0.2.1 pass no picks. */
-  readonly actionOf:
-    | ((
-        state: unknown,
-        previous: unknown,
-        picks?: Readonly<Record<string, unknown>>,
-        name?: string,
-      ) => unknown)
-    | undefined;
+  readonly actionOf: TraceOptions<unknown, unknown>['actionOf'];
   readonly parameters?: TraceOptions<unknown, unknown>['parameters'];
 }
 
@@ -73,8 +65,10 @@ export function traceBinding<
  * const binding = traceBinding<{ count: number }, { type: 'Add'; k: number }, { count: number }>({
  *   create: () => ({ count: 0 }),
  *   actionOf: (state, previous) => ({ type: 'Add', k: state.count - previous.count }),
- *   act(counter, { k }) {
- *     counter.count += k;
+ *   handlers: {
+ *     Add(counter, { k }) {
+ *       counter.count += k;
+ *     },
  *   },
  *   read: ({ count }) => ({ count }),
  * });
@@ -83,12 +77,7 @@ export function traceBinding<
  * console.log(traces[0]?.steps); // => 2
  */
 export function traceBinding<S, A extends { readonly type: string } = Action, V = Fields>(
-  options: TraceOptions<A, V> &
-    (
-      | Omit<HandlerAdapter<S, A, V>, 'concurrency'>
-      | Omit<Adapter<S, A, V>, 'concurrency'>
-      | Command
-    ),
+  options: TraceOptions<A, V> & (Omit<Adapter<S, A, V>, 'concurrency'> | Command),
 ): TraceBinding;
 export function traceBinding(...given: readonly [object, object?]): TraceBinding {
   const [first, second] = given;

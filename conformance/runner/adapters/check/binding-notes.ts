@@ -4,7 +4,6 @@ import type { Coroutine } from '../../compare/coroutine.ts';
 import type { Divergence } from '../../compare/result.ts';
 import { stepsOf } from '../confirm/confirm.ts';
 import { ownFields } from '../contract/contract.ts';
-import { edgesFrom } from '../model/graph.ts';
 import type { LiveModel } from '../model/model.ts';
 import { Stuck } from '../pending-work/waiter.ts';
 import { jsonText } from '../values/action-text.ts';
@@ -14,8 +13,7 @@ export function* bindingNotes(
   live: LiveModel,
   divergence: Divergence,
 ): Coroutine<readonly string[]> {
-  const { expanded, options } = live.graph;
-  const { driver, nodes } = options;
+  const { driver, nodes } = live.graph.options;
   const { kind, code, step, error } = divergence;
   const { way, last } = stepsOf(live, divergence);
   const end = last.find((edge) =>
@@ -35,6 +33,5 @@ export function* bindingNotes(
     node,
     path: edges.filter(({ from }) => from.node === i).map(({ action }) => action),
   }));
-  const known = expanded.flatMap(edgesFrom).map(({ action }) => action);
-  return yield* driver.unknownNames(routes, known);
+  return yield* driver.unknownNames(routes);
 }

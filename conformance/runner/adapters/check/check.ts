@@ -3,14 +3,14 @@
  *
  * - A system that may be proved gets a search of all its states (proof.ts). So do other programs,
  *   nodes of a network, and systems with `copy`, whose calls never overlap.
- * - Code that is async or uses the clock can only be tested, and gets tours (tours/stage.ts). With
- *   handlers, only running the code shows that. So a few random calls come first, and a search is
- *   given up if it shows that later.
+ * - Code that is async or uses the clock can only be tested, and gets tours (tours/stage.ts). Only
+ *   running the code shows that. So a few random calls come first, and a search is given up if it
+ *   shows that later.
  *
  * Tours have up to two stages. Single calls come first, so that a bug that needs no race has a path
- * without one. Races follow if the code is async. A binding with `act` selects one of the stages.
+ * without one. Races follow if the code is async.
  */
-import { type Program, TlaError, usageError } from '../../../checker/index.ts';
+import { type Program, TlaError } from '../../../checker/index.ts';
 import { stopwatch } from '../../../support/index.ts';
 import type { Binding } from '../../compare/binding.ts';
 import { type Coroutine, finished } from '../../compare/coroutine.ts';
@@ -24,14 +24,7 @@ import { type Toured, type TourOptions, TourStage } from '../tours/stage.ts';
 import { bindingNotes } from './binding-notes.ts';
 import { counterexamplePaths, coveringPaths } from './export.ts';
 import { Proof } from './proof.ts';
-import {
-  excusedText,
-  reasonsOf,
-  summarized,
-  unlessShort,
-  unusedHandlers,
-  withNotes,
-} from './summary.ts';
+import { reasonsOf, summarized, unlessShort, unusedHandlers, withNotes } from './summary.ts';
 import { isChoiceOfCode, type LeftOut, leftOutActions, uncalledActions } from './uncalled.ts';
 
 /** What a search goes over: the running system, or what the tours of a stage have recorded. */
@@ -68,10 +61,6 @@ export async function checkLive(
 ): Promise<LiveResult> {
   // The test of the key may take longer than the search.
   const seconds = stopwatch();
-  if (options.exportAs !== undefined && binding.live.concurrency !== undefined)
-    throw usageError(
-      '--export cannot be combined with `concurrency`, because only Lockstep can replay the order of the awaits',
-    );
   const { result, paths } = await finished(new Check(program, binding, options).run());
   return { result: { ...result, seconds: seconds() }, paths };
 }
@@ -102,9 +91,9 @@ class Check {
   }
 
   /**
-   * Without handlers, only running the code shows which names it knows. It first gets the checker's
-   * names, on which released bindings rely. If it then never takes an action that has a helper's
-   * name, the check starts again with the action's own name.
+   * Another program shows which names it knows only when it runs. It first gets the checker's
+   * names. If it then never takes an action that has a helper's name, the check starts again with
+   * the action's own name.
    */
   private *withKnownNames(): Coroutine<Checked> {
     const { program, binding } = this;
@@ -186,8 +175,7 @@ class Check {
         earlier?.learned,
       );
       const tours = yield* stage.run();
-      const shortfall =
-        earlier === undefined ? (noRace(tours) ?? unusedHandlers(recorded)) : undefined;
+      const shortfall = earlier === undefined ? unusedHandlers(recorded) : undefined;
       const found = yield* this.concluded(tours.live, unlessShort(tours.result, shortfall));
       return { ...found, result: withTours(found.result, tours, options.seed), tours };
     } catch (error) {
@@ -226,9 +214,7 @@ function getsNoFurther(second: Checked, first: Checked): boolean {
   const now = second.result;
   const before = first.result;
   if (now.divergence === undefined || before.divergence === undefined) return false;
-  // A tour finds its failure after any number of steps, so the shrunk path says more.
-  const longer = first.tours ? now.divergence.path.length - before.divergence.path.length : 0;
-  return (longer || now.transitions - before.transitions) <= 0;
+  return now.transitions <= before.transitions;
 }
 
 /**
@@ -243,17 +229,8 @@ function withLeftOut(checked: Checked, { actions, ignoredHelper }: LeftOut): Che
     unproved: [...reasonsOf(checked.live), never].join(', and '),
   };
   if (ignoredHelper === undefined) return { ...checked, result };
-  const message = `${never}, because it does nothing for the name of their helper ${ignoredHelper}. Use \`handlers\`, or list these actions by their own names`;
+  const message = `${never}, because it does nothing for the name of their helper ${ignoredHelper}. List these actions by their own names`;
   return { ...checked, result: { ...result, verdict: 'incomplete', message } };
-}
-
-/** A binding with `act` asks for races with `concurrency`, so it gets no pass without any. */
-function noRace({ recorded, hasScheduled, races }: Toured): string | undefined {
-  const { description, excused } = recorded;
-  if (description.concurrency === undefined || hasScheduled) return undefined;
-  if (excused.size > 0)
-    return `${excusedText(excused)}. If the binding holds it back on purpose, return \`world.skip()\``;
-  return races === 0 ? 'no race was tried, because the code never awaits anything' : undefined;
 }
 
 function withTours(result: LockstepResult, tours: Toured, seed: number): LockstepResult {

@@ -108,9 +108,9 @@ export class Proof {
    * Marks the first action as failed whose call waits for ever.
    * @returns false if there is none
    */
-  private failWaitingCall({ graph, description, actionText }: LiveModel): boolean {
+  private failWaitingCall({ graph, actionText }: LiveModel): boolean {
     // Walks may have missed the action that ends a wait.
-    const waiting = description.handlers && !this.options.isWalk ? firstWaiting(graph) : undefined;
+    const waiting = this.options.isWalk ? undefined : firstWaiting(graph);
     if (waiting === undefined) return false;
     waiting.edge.failure = {
       error: `${actionText(waiting.call)} does not return, and no later action ends its wait. ${MAY_WAIT}`,

@@ -10,16 +10,13 @@ const TOURED = 'the code was tested on tours, so a bug that needs a rare history
 
 /** The reasons why a check is no proof. */
 export function reasonsOf(live: LiveModel): readonly string[] {
-  const { graph, description, uncompared, excused } = live;
+  const { graph, description, uncompared } = live;
   const { driver } = graph.options;
   const neverOverlaps = description.races === undefined && description.concurrency === undefined;
   const reasons = [
     driver.pending,
     uncompared,
-    excused.size > 0 ? excusedText(excused) : undefined,
-    description.handlers && driver.isAsync && neverOverlaps
-      ? 'its async calls never overlapped'
-      : undefined,
+    driver.isAsync && neverOverlaps ? 'its async calls never overlapped' : undefined,
     ...(live.isRecorded ? [TOURED, driver.gap] : reasonsOfSearch(live)),
   ];
   return reasons.filter((reason) => reason !== undefined);
@@ -34,10 +31,6 @@ function reasonsOfSearch(live: LiveModel): readonly (string | undefined)[] {
     isSampled ? sampled : apart.length > 0 ? KEY_IS_WRONG : undefined,
     variables.hasKeys ? driver.gap : NO_KEY,
   ];
-}
-
-export function excusedText(actions: ReadonlySet<string>): string {
-  return `a call of ${[...actions].join(', ')} has no effect if it starts in the same tick as another call, so it may be lost`;
 }
 
 /** A search without a difference is no pass if a listed handler was never called. */

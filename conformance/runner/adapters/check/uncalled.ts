@@ -1,6 +1,7 @@
 /**
  * Finds actions that a search has passed although the code never took them, because they share the
- * name of a helper.
+ * name of a helper. Only another program can do that, because it does not announce which actions
+ * it knows.
  */
 import { type ActionInstance, type Program, successorsOf } from '../../../checker/index.ts';
 import { groupBy } from '../../../support/index.ts';
@@ -69,9 +70,7 @@ function untaken(
   // Comparing the moves may add states, which the search has not expanded.
   for (const [s, { state }] of [...globals.entries()]) {
     if (!live.isVisited(s)) continue;
-    // Two overlapping calls may together have the effect of a third action.
-    const single = [...live.code.actions(s)].filter(({ calls = [] }) => calls.length <= 1);
-    const moves = single.filter(counts).map((edge) => live.move(s, edge));
+    const moves = [...live.code.actions(s)].filter(counts).map((edge) => live.move(s, edge));
     const reached = moves.flatMap(({ to, allowed }) =>
       to === undefined || allowed !== undefined ? [] : [compared(live.at(to).state)],
     );

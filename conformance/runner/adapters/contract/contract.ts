@@ -18,10 +18,7 @@ export type Fields = { readonly [name: string]: Json };
  */
 export type Action = Fields & { readonly type: string };
 
-/**
- * The type of the action that completes a timer or wrapped call for which no call of `act` is
- * waiting.
- */
+/** The type of the action that completes a timer or wrapped call for which no call is waiting. */
 export const BACKGROUND = 'Complete';
 
 /** The field of an action that records which options `world.choose` returns. */
@@ -50,8 +47,6 @@ export interface Call {
   readonly isReported?: boolean;
   /** True if the binding held the call back, so that it need not take its step. */
   readonly isSkipped?: boolean;
-  /** Like `isSkipped`, but only the scheduler's guess. */
-  readonly seemsSkipped?: boolean;
   /**
    * With `returns`, the value that the variable must have after the call. If `keepsResult` is set,
    * it must keep its value instead.
@@ -175,10 +170,7 @@ export interface Driver {
   readonly pending?: string | undefined;
   /** True once the code has left something to run later, so that calls could overlap. */
   readonly isAsync?: boolean;
-  /**
-   * True once a binding with handlers has turned out to be async, or to use the clock. No proof is
-   * possible then.
-   */
+  /** True once the code has turned out to be async, or to use the clock, so no proof is possible. */
   readonly isUnprovable?: boolean;
   /** Helps to read a difference. Each line is a remark of its own. */
   readonly note?: string | undefined;
@@ -215,12 +207,8 @@ export interface Driver {
   /**
    * Runs the paths again, and returns a note for each function of the binding that reads a name
    * that it was not given.
-   * @param known the actions that the system has been offered
    */
-  unknownNames?(
-    routes: readonly Pick<Request, 'node' | 'path'>[],
-    known: readonly Action[],
-  ): Coroutine<readonly string[]>;
+  unknownNames?(routes: readonly Pick<Request, 'node' | 'path'>[]): Coroutine<readonly string[]>;
   /** Sets `gap` if one of these paths changes state outside the system. */
   watchOutside?(routes: readonly Pick<Request, 'node' | 'path'>[]): Coroutine<void>;
   close(): void;
@@ -247,8 +235,8 @@ export interface Scheduling {
    */
   readonly overlap: number | undefined;
   /**
-   * True if the global timers and clocks are virtual. Only then can the scheduler tell that a call
-   * waits for a later action.
+   * True if the global timers and clocks are virtual. They are real only with `copy`, which
+   * excludes `overlap`.
    */
   readonly isVirtual: boolean;
   /** True if the scheduler fires the timers, and false if only `world.advance` does. */

@@ -11,14 +11,14 @@ import { fromJson } from '../values/to-json.ts';
 import type { UnknownNames } from './unknown-names.ts';
 
 /** The functions that bind a system `S` with actions `A` and constants `C`. */
-export interface Adapter<S, A, C> {
+export interface Adapter<S, A extends { readonly type: string }, C> {
   /** Creates the system in its initial state. */
   create(constants: C, world: World): S | Promise<S>;
   /**
-   * Performs an action. The result is awaited, and compared only if `returns` is set. An exception
-   * is a finding.
+   * One function for each action, with the name that `Next` lists. It makes the call, and returns
+   * its result or promise. An exception is a finding.
    */
-  act(system: S, action: A, world: World): unknown;
+  readonly handlers: Handlers<S, A>;
   /**
    * Returns the specification's variables as plain values. It may leave out variables that the
    * steps determine.
@@ -44,14 +44,11 @@ export interface Adapter<S, A, C> {
   /** Compares the result of each call with a variable, or with a field of one. */
   readonly returns?: Returns | undefined;
   /**
-   * Gives the code virtual timers and clocks, which only `world.advance` moves. A call may then
-   * wait for a later action.
+   * Lets only `world.advance` move the virtual clock. By default, the scheduler fires the timers
+   * unless it finds a handler that calls `world.advance`.
    */
   readonly clock?: 'virtual' | undefined;
-  /**
-   * The number of calls that may overlap. With `handlers`, the default is 2. With `act`, calls
-   * overlap only if it is set.
-   */
+  /** The number of calls in a race. The default is 2. */
   readonly concurrency?: number | undefined;
   /**
    * Pairs of actions whose calls are not to overlap, because callers avoid that race or you accept
@@ -82,36 +79,18 @@ export type Handlers<S, A extends { readonly type: string } = Action> = {
   >;
 };
 
-/**
- * Binds a system with one function for each action. Its clock is virtual, and its async calls
- * overlap.
- */
-export interface HandlerAdapter<S, A extends { readonly type: string }, C>
-  extends Omit<Adapter<S, A, C>, 'act'> {
-  /**
-   * Each has the name that `Next` lists. It makes the call, and returns its result or promise. An
-   * exception is a finding.
-   */
-  readonly handlers: Handlers<S, A>;
-}
-
-/** Either form, with its types erased. */
-export type AnyAdapter = Omit<Adapter<unknown, Action, Fields>, 'act'> &
-  Partial<
-    Pick<Adapter<unknown, Action, Fields>, 'act'> &
-      Pick<HandlerAdapter<unknown, Action, Fields>, 'handlers'>
-  >;
+/** An adapter with its types erased. */
+export type AnyAdapter = Adapter<unknown, Action, Fields>;
 
 export function schedulingOf(
-  { handlers, copy, clock, lateTimers, returns, neverOverlap = [] }: AnyAdapter,
+  { copy, clock, lateTimers, returns, neverOverlap = [] }: AnyAdapter,
   overlap: number | undefined,
 ): Scheduling {
-  const isVirtual = clock !== undefined || (handlers !== undefined && copy === undefined);
-  const firesTimers = clock === undefined && (isVirtual || overlap !== undefined);
+  const isVirtual = copy === undefined;
   return {
     overlap,
     isVirtual,
-    firesTimers,
+    firesTimers: isVirtual && clock === undefined,
     neverOverlap,
     lateness: lateTimers,
     comparesResults: returns !== undefined,
@@ -119,8 +98,8 @@ export function schedulingOf(
 }
 
 /**
- * Calls `act` or the action's handler. The code gets a copy of the action, because it may keep and
- * change it.
+ * Calls the action's handler. The code gets a copy of the action, because it may keep and change
+ * it.
  * @throws TlaError
  */
 export function dispatch(
@@ -130,23 +109,15 @@ export function dispatch(
   world: World,
   names: UnknownNames | undefined,
 ): unknown {
-  const { handlers } = adapter;
-  const copy = fromJson<Action>(action);
-  if (handlers === undefined)
-    return adapter.act?.(
-      system,
-      names?.ofAction(`in ${action.type}, \`act\``, action, copy) ?? copy,
-      world,
-    );
-
   requireHandler(adapter, action);
-  const given = names?.ofAction(`the handler of ${action.type}`, action, copy) ?? copy;
-  return handlers[action.type]?.(system, given, world);
+  const copy = fromJson<Action>(action);
+  const given = names?.ofAction(action, copy) ?? copy;
+  return adapter.handlers[action.type]?.(system, given, world);
 }
 
 /** @throws TlaError */
 export function requireHandler({ handlers }: AnyAdapter, { type }: Action): void {
-  if (handlers !== undefined && !Object.hasOwn(handlers, type))
+  if (!Object.hasOwn(handlers, type))
     throw new TlaError(
       'config',
       `The action ${type} has no handler${suggestion(type, Object.keys(handlers))}`,

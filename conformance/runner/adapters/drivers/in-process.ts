@@ -86,11 +86,6 @@ interface KeyParts {
 
 const VIRTUAL_CLOCK =
   'the clock was virtual, so a bug that needs other timing or other random numbers may be missed';
-const STILL_WAITS =
-  'some calls of `act` were left waiting for a later action or for `world.advance`';
-
-/** The options for which a report must not advise `clock`. */
-const EXCLUDE_CLOCK = ['concurrency', 'copy'] as const;
 
 export class InProcess implements Driver, Tourer {
   readonly tourer: Tourer = this;
@@ -118,7 +113,7 @@ export class InProcess implements Driver, Tourer {
     this.adapter = adapter;
     this.setting = setting;
     this.scheduling = schedulingOf(adapter, overlap);
-    this.waiter = new Waiter(setting.timeout, adapter.handlers !== undefined);
+    this.waiter = new Waiter(setting.timeout);
     if (adapter.clock !== undefined) this.gap = VIRTUAL_CLOCK;
     if (overlap !== undefined)
       this.gap =
@@ -128,10 +123,7 @@ export class InProcess implements Driver, Tourer {
   }
 
   get pending(): string | undefined {
-    return (
-      this.waiter.tracker.pending ??
-      (this.seen.waiting.size > 0 && this.adapter.handlers === undefined ? STILL_WAITS : undefined)
-    );
+    return this.waiter.tracker.pending;
   }
 
   get isAsync(): boolean {
@@ -140,16 +132,11 @@ export class InProcess implements Driver, Tourer {
 
   get isUnprovable(): boolean {
     const { isVirtual, overlap } = this.scheduling;
-    return (
-      this.adapter.handlers !== undefined &&
-      isVirtual &&
-      (this.isAsync || this.seen.usesClock || overlap !== undefined)
-    );
+    return isVirtual && (this.isAsync || this.seen.usesClock || overlap !== undefined);
   }
 
   get isToured(): boolean {
-    const { clock, concurrency, handlers } = this.adapter;
-    return this.isUnprovable || (clock ?? (handlers ? undefined : concurrency)) !== undefined;
+    return this.isUnprovable || this.adapter.clock !== undefined;
   }
 
   get ticks(): ReadonlySet<string> {
@@ -164,7 +151,7 @@ export class InProcess implements Driver, Tourer {
     const { adapter, scheduling, seen } = this;
     return [
       ...seen.notTried(scheduling, hasRaces && adapter.concurrency !== 1),
-      ...(adapter.handlers ? seen.notCompared() : []),
+      ...seen.notCompared(),
     ];
   }
 
@@ -243,12 +230,8 @@ export class InProcess implements Driver, Tourer {
     );
   }
 
-  *unknownNames(
-    routes: readonly Pick<Request, 'node' | 'path'>[],
-    known: readonly Action[],
-  ): Coroutine<readonly string[]> {
-    const shared = this.adapter.handlers === undefined ? [...this.setting.actions, ...known] : [];
-    const names = new UnknownNames(shared);
+  *unknownNames(routes: readonly Pick<Request, 'node' | 'path'>[]): Coroutine<readonly string[]> {
+    const names = new UnknownNames();
     this.names = names;
     for (const { node, path } of routes) {
       try {
@@ -279,11 +262,7 @@ export class InProcess implements Driver, Tourer {
     path: readonly Action[],
   ): Coroutine<void> {
     const instance = yield* this.replay(node, []);
-    const look = outside.around(
-      instance.system,
-      [this.adapter.act, ...Object.values(this.adapter.handlers ?? {})],
-      this.unwrap,
-    );
+    const look = outside.around(instance.system, Object.values(this.adapter.handlers), this.unwrap);
     const before = look();
     for (const action of path) yield* this.step(instance, action);
     // Vitest turns each imported module into a variable that the user has never seen.
@@ -306,8 +285,8 @@ export class InProcess implements Driver, Tourer {
    */
   *probe(node?: string): Coroutine<void> {
     const { scheduling, seen } = this;
-    const { isVirtual, firesTimers, overlap } = scheduling;
-    if (this.isProbed || !isVirtual || (!firesTimers && overlap === undefined)) return;
+    const { firesTimers, overlap } = scheduling;
+    if (this.isProbed || (!firesTimers && overlap === undefined)) return;
     this.isProbed = true;
     this.scheduling = whileProbing(scheduling);
     // Nodes have clocks of their own, and their timeouts are actions.
@@ -384,8 +363,7 @@ export class InProcess implements Driver, Tourer {
   private *tearDown(kept: number, hasFailed: boolean): Coroutine<void> {
     for (const instance of this.alive.splice(kept)) {
       const { system, work, around } = instance;
-      if (this.adapter.handlers !== undefined || this.scheduling.overlap !== undefined)
-        yield* this.windDown(instance);
+      yield* this.windDown(instance);
       around.wrappers.restore();
       if (work.clock !== undefined) work.traffic.reset();
       try {
@@ -536,12 +514,7 @@ export class InProcess implements Driver, Tourer {
     const scheduler = this.schedulerFor(() => around, isPatient);
     const around: Surroundings = new Surroundings(node ?? '', scheduler);
     this.worlds.add(around.world);
-    const excludesClock = EXCLUDE_CLOCK.find((option) => this.adapter[option] !== undefined);
-    const work = new Work(
-      isPatient,
-      this.scheduling.isVirtual ? scheduler.clock : undefined,
-      excludesClock,
-    );
+    const work = new Work(isPatient, this.scheduling.isVirtual ? scheduler.clock : undefined);
     if (this.scheduling.isVirtual) {
       work.mover = scheduler;
       work.traffic.reset();
@@ -579,20 +552,17 @@ export class InProcess implements Driver, Tourer {
     const { system, around, scheduler, work } = instance;
     const { overlap, isVirtual } = this.scheduling;
     const scheduled: Scheduled = {
-      act: (call) => dispatch(adapter, system, call, around.world, this.names),
+      start: (call) => dispatch(adapter, system, call, around.world, this.names),
       hasCallbacks: () => work.hasTasks || work.clock?.hasStep === true,
       lists: (call) =>
         this.listed(instance)?.some((other) => JSON.stringify(other) === JSON.stringify(call)) ??
         true,
-      key: () => this.keyOf(instance),
       finalKey: () => {
         const { prefix } = instance;
         if (prefix !== undefined) prefix.key ??= this.keyOf(instance);
         return prefix?.key ?? '';
       },
     };
-    const own = adapter.handlers === undefined ? 'act' : 'the handler';
-    const caller = overlap === undefined || isVirtual ? own : 'A wrapped function';
     if (instance.prefix !== undefined) {
       instance.prefix.next ??= new Map();
       instance.prefix = getOrCompute(instance.prefix.next, action, () => ({}));
@@ -600,10 +570,10 @@ export class InProcess implements Driver, Tourer {
     around.begin(choose ?? ((_, position) => choicesOf(action)[position] ?? 0));
     if (isVirtual && scheduler.isQuiet) work.traffic.reset();
     const { taskCount } = work;
-    yield* waiter.perform(work, () => scheduler.begin(action, scheduled), caller);
+    yield* waiter.perform(work, () => scheduler.begin(action, scheduled), 'the handler');
     if (work.taskCount > taskCount) scheduler.noteCallbacks();
     while (overlap === undefined && scheduler.awaitsTimer)
-      yield* waiter.perform(work, () => scheduler.fireTimer(), caller);
+      yield* waiter.perform(work, () => scheduler.fireTimer(), 'the handler');
     const effects = scheduler.finish(around.end(), scheduled);
     if (scheduler.result !== undefined) instance.result = scheduler.result;
     this.noteClock(instance);
@@ -650,9 +620,7 @@ export class InProcess implements Driver, Tourer {
       : ((this.isUnprovable ? instance.prefix?.key : undefined) ?? this.keyOf(instance));
     // The variables are not compared while calls overlap, and `read` may need a lock that one of
     // them holds.
-    const isCompared = !scheduler.isBusy || effects.steps !== undefined;
-    const isRead = isCompared || !(this.scheduling.isVirtual || isKeyless);
-    let read = isRead ? this.looking(instance, () => adapter.read(system)) : {};
+    let read = scheduler.isBusy ? {} : this.looking(instance, () => adapter.read(system));
     if (isPromise(read)) read = yield* this.waiter.resultOf<object>(work, read, 'read');
     const result = 'The result of `read`';
     const own = this.looking(instance, () => requireFields(toJson(read, result), result));
@@ -680,8 +648,7 @@ export class InProcess implements Driver, Tourer {
       : instance.system;
     if (isOwn && state === undefined) throw new TlaError('config', '`key` returns nothing');
     const timers = scheduler.isBusy && this.scheduling.firesTimers ? '' : (work.clock?.key() ?? '');
-    const pending =
-      isOwn || this.adapter.handlers === undefined ? timers : timers + scheduler.waitingKey();
+    const pending = isOwn ? timers : timers + scheduler.waitingKey();
     if (typeof state === 'string') return digest(state) + pending;
     const isQuick = isUnprovable && !isOwn && instance.around.world.node === '';
     const { key, gap } = keyOrError(() => structuralKey(state, this.unwrap, isQuick));

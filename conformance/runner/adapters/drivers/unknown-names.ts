@@ -16,25 +16,16 @@ interface Reading {
 
 export class UnknownNames {
   private readonly readings: Map<string, Reading> = new Map();
-  private readonly ofOtherActions: ReadonlySet<string>;
 
-  /**
-   * @param shared the actions that go to the same function. `act` often reads the fields of all
-   *   actions before it looks at the type
-   */
-  constructor(shared: readonly Action[]) {
-    this.ofOtherActions = new Set(shared.flatMap(ownFields));
-  }
-
-  /** Watches the copy of an action that a handler or `act` gets. */
-  ofAction<T extends object>(reader: string, action: Action, copy: T): T {
+  /** Watches the copy of an action that a handler gets. */
+  ofAction<T extends object>(action: Action, copy: T): T {
     const given = Object.fromEntries(ownFields(action).map((name) => [name, action[name] ?? null]));
-    return this.watched(reader, given, copy, this.ofOtherActions);
+    return this.watched(`the handler of ${action.type}`, given, copy);
   }
 
   /** Watches the copy of the constants that `create` gets. */
   ofConstants<T extends object>(constants: Fields, copy: T): T {
-    return this.watched('`create`', constants, copy, new Set());
+    return this.watched('`create`', constants, copy);
   }
 
   /** One note for each function that has read an unknown name. */
@@ -49,19 +40,9 @@ export class UnknownNames {
    * Only a missing name reaches the prototype. A proxy of the copy itself would break code that
    * passes it to `structuredClone`.
    */
-  private watched<T extends object>(
-    reader: string,
-    given: Fields,
-    copy: T,
-    excused: ReadonlySet<string>,
-  ): T {
+  private watched<T extends object>(reader: string, given: Fields, copy: T): T {
     const get = (target: object, name: string | symbol, receiver: unknown): unknown => {
-      if (
-        typeof name === 'string' &&
-        !(name in target) &&
-        !PROBED.includes(name) &&
-        !excused.has(name)
-      ) {
+      if (typeof name === 'string' && !(name in target) && !PROBED.includes(name)) {
         const reading = this.readings.get(reader) ?? { given, missing: new Set<string>() };
         reading.missing.add(name);
         this.readings.set(reader, reading);

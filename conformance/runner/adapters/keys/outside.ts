@@ -1,7 +1,7 @@
 /**
  * Looks for state that the default key misses because no field leads to it: variables of modules
- * and closures, static fields, and entries of weak maps. It follows the names that the handlers or
- * `act` and the system's classes mention.
+ * and closures, static fields, and entries of weak maps. It follows the names that the handlers and
+ * the system's classes mention.
  */
 import { createRequire } from 'node:module';
 import { types } from 'node:util';
@@ -85,8 +85,8 @@ export class Outside {
   }
 
   /**
-   * A binding leads to the runner's own state. `act` seems to mention it if a parameter has the
-   * same name.
+   * A binding leads to the runner's own state. A handler seems to mention it if a parameter has
+   * the same name.
    */
   private isForeign(x: object): boolean {
     return this.ofNode.has(x) || ['live', 'protocol'].every((name) => Object.hasOwn(x, name));

@@ -23,7 +23,7 @@ import {
   plainLayout,
   TlaError,
 } from '../../../checker/index.ts';
-import { getOrCompute } from '../../../support/index.ts';
+import { getOrCompute, listOf } from '../../../support/index.ts';
 import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../../compare/binding.ts';
 import { tlaValue } from '../../compare/cast.ts';
 import { atOnce, begun, type Coroutine } from '../../compare/coroutine.ts';
@@ -80,12 +80,12 @@ export interface Description {
    * awaited calls complete.
    */
   readonly concurrency?: number | undefined;
-  /** Whether `concurrency` is set. Only users' programs read it. */
-  readonly hasRaces: boolean;
   /** True if tours may replace the search. */
   readonly mayTour?: boolean;
   /** Whether the binding has `actions`. For another program, only its replies show that. */
   readonly listsActions?: boolean;
+  /** The options of the binding that a search uses, and tours do not. */
+  readonly searchOptions?: readonly string[];
   /**
    * The same system with overlapping calls. It is toured after this one, if the code turns out to
    * be async.
@@ -96,9 +96,10 @@ export interface Description {
   readonly returns?: Returns | undefined;
   /** What `read` leaves out, if the binding declares that. */
   readonly omit?: readonly string[] | undefined;
+  /** Undefined for another program. */
   readonly handlers?: HandlerNames | undefined;
   /**
-   * Without handlers, true if an action keeps its own name where the checker names it after a
+   * For another program, true if an action keeps its own name where the checker names it after a
    * helper.
    */
   readonly namesCallers?: boolean | undefined;
@@ -205,8 +206,6 @@ export class LiveModel implements Running<number, Edge> {
   readonly reported: { steps: boolean; owed: boolean } = { steps: false, owed: false };
   /** Describes the first field of an action that was not compared with the specification. */
   uncompared: string | undefined;
-  /** The actions with a call that fits the specification only because it `seemsSkipped`. */
-  readonly excused: Set<string> = new Set();
   /** The actions and parameters that were allowed to match anything. */
   private readonly wildcards: Set<string> = new Set();
   readonly merger: Merger;
@@ -314,8 +313,8 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   /**
-   * The most keys to explore for each state of the specification. A binding with handlers gets a
-   * limit once no proof is possible.
+   * The most keys to explore for each state of the specification. JavaScript code gets a limit
+   * once no proof is possible.
    */
   get variants(): number | undefined {
     const { variants, network } = this.description;
@@ -336,10 +335,16 @@ export class LiveModel implements Running<number, Edge> {
   /** What the comparison takes on trust, as clauses for the verdict. */
   limits(): readonly string[] {
     const { description, variables, wildcards } = this;
+    const ignored = this.isRecorded ? (description.searchOptions ?? []) : [];
     return [
       ...wildcards,
+      ...(ignored.length > 0
+        ? [
+            `tours ignore ${listOf(ignored.map((name) => `\`${name}\``))}, which only \`review\` and \`replay\` use`,
+          ]
+        : []),
       ...(description.concurrency ? ['the variables are not compared while calls overlap'] : []),
-      ...(description.concurrency && description.handlers && this.reported.owed
+      ...(description.concurrency && this.reported.owed
         ? ['a race owes only the steps that all of its calls owe']
         : []),
       ...(variables.hasNetwork
@@ -486,7 +491,6 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   reworded(message: string, s: number, edge: Edge): string {
-    const { concurrency, handlers } = this.description;
     const { failure, calls = [] } = edge;
     const isOfGroup =
       failure === undefined && calls.length > 0 && this.move(s, edge).allowed !== undefined;
@@ -494,7 +498,7 @@ export class LiveModel implements Running<number, Edge> {
       (isOfGroup
         ? groupMessage(calls, this.wouldExplain(s, edge, calls), this.actionText)
         : undefined) ?? message;
-    return concurrency !== undefined && handlers !== undefined ? IN_A_RACE + text : text;
+    return this.description.concurrency === undefined ? text : IN_A_RACE + text;
   }
 
   /**
@@ -619,15 +623,13 @@ export class LiveModel implements Running<number, Edge> {
     // Most deliveries repeat an earlier one. Their owed steps are still tested.
     if (isSame && this.mayRepeat(edge)) return REFUSED;
     const stay: Run = { steps: NO_STEPS, state: from.state };
-    if (to.seen.isBusy === true && edge.steps === undefined)
-      return this.arrive(from, edge, to, sent, stay, from.open);
+    if (to.seen.isBusy === true) return this.arrive(from, edge, to, sent, stay, from.open);
     const fits = ({ state }: Run): boolean => this.variables.describes(state, from.state, to, sent);
     const isOwn =
       edge.steps === undefined && edge.calls === undefined && !this.steps.defines(edge.type);
     if (isOwn && fits(stay)) return this.arrive(from, edge, to, sent, stay);
     const allowed = this.runsFrom(from, edge, this.hasResult);
     const fitting = allowed.filter(fits);
-    if (fitting.length > 0) this.noteExcuses(from, edge, fits);
     if (fitting.length > 1 && (from.open !== undefined || (edge.calls?.length ?? 0) > 1))
       return this.leaveOpen(from, edge, to, fitting);
     const run = this.only(fitting, edge);
@@ -663,16 +665,6 @@ export class LiveModel implements Running<number, Edge> {
     const move = this.arrive(from, edge, to, sent, { steps, state });
     // A wrong result may change nothing, but must not pass as a refusal.
     return { ...move, to: move.to ?? (edge.calls && this.idOf(from)), allowed };
-  }
-
-  private noteExcuses(from: Global, edge: Edge, fits: (run: Run) => boolean): void {
-    const doubtful = edge.calls?.find(
-      ({ seemsSkipped, action }) => seemsSkipped && !this.excused.has(action.type),
-    );
-    if (doubtful === undefined) return;
-    const calls = edge.calls?.map((call) => ({ ...call, seemsSkipped: false }));
-    if (!this.runsFrom(from, { ...edge, calls }, this.hasResult).some(fits))
-      this.excused.add(doubtful.action.type);
   }
 
   /** Keeps all explanations of a race; see `Global.open`. */
@@ -853,20 +845,15 @@ export function labelsFor(
 
 /** Names only the options that suit the binding. */
 function adviceFor({ concurrency, network, handlers }: Description): Advice {
-  const hasRaces = concurrency !== undefined;
   const orVariants =
-    hasRaces || network !== undefined ? '' : ', or set `variants: 8` to test only some of the keys';
-  const time = hasRaces
-    ? 'with `world.now` and `world.random`'
-    : "in JavaScript, with `clock: 'virtual'`";
-  const key = hasRaces
-    ? 'The arguments and results of wrapped calls are part of the key, so use a random id or temporary path only inside a wrapped function'
-    : "Set `clock: 'virtual'` if JavaScript code reads the time or random numbers";
+    (concurrency ?? network) === undefined
+      ? ', or set `variants: 8` to test only some of the keys'
+      : '';
   return {
-    otherKey: `${handlers ? 'Leave' : `${key}. Otherwise leave`} the field out of the \`key\`${orVariants}`,
+    otherKey: `Leave the field out of the \`key\`${orVariants}`,
     otherResult: handlers
       ? 'Make all state anew in `create`, and pass real I/O through `world.wrap`'
-      : `Let the binding supply time and random numbers (${time}), and make all state anew in \`create\``,
+      : 'Let the adapter supply time and random numbers, and make all state anew in `create`',
     endlessKeys: `Give the binding a \`key\` that leaves out what cannot affect behaviour${orVariants}, or set --max-states if the number is finite`,
   };
 }

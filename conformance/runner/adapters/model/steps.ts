@@ -302,7 +302,7 @@ export class Steps {
           ? this.takenAsReported(run, call.action)
           : this.once(run, call.action))
           if (hasResult?.(call, run.state, next.state) !== false) visit(next, others);
-        if (call.isSkipped || call.seemsSkipped) visit(run, others);
+        if (call.isSkipped) visit(run, others);
       }
     };
     visit({ steps: NO_STEPS, state: from }, [...calls.keys()]);

@@ -73,12 +73,9 @@ export class Work {
   readonly clock: Clock | undefined;
   readonly traffic: Traffic = new Traffic();
   mover: Mover | undefined;
-  /** The option of the binding that cannot be combined with `clock`, if it has one. */
-  readonly excludesClock: string | undefined;
 
-  constructor(isPatient: boolean, clock?: Clock, excludesClock?: string) {
+  constructor(isPatient: boolean, clock?: Clock) {
     this.clock = clock;
-    this.excludesClock = excludesClock;
     this.isPatient = isPatient;
   }
 }
@@ -137,7 +134,7 @@ export class Tracker {
     else
       this.stray ??= new TlaError(
         'config',
-        `The code threw an error after its action had ended: ${messageWithLine(error)}. ${adviceFor(work)}`,
+        `The code threw an error after its action had ended: ${messageWithLine(error)}. Stop its work in \`teardown\``,
       );
   };
 
@@ -265,18 +262,10 @@ function* nextTurn(turn: number): Coroutine<void> {
   requireTracking();
 }
 
-/** How to prevent a late error. It advises only options that the binding can add. */
-function adviceFor({ clock, excludesClock }: Work): string {
-  if (excludesClock === 'concurrency')
-    return 'Give it `world.setTimeout` to control its timers, or stop its work in `teardown`';
-  if (clock !== undefined || excludesClock !== undefined) return 'Stop its work in `teardown`';
-  return "Set `clock: 'virtual'` to control its timers, or stop its work in `teardown`";
-}
-
 function describe(resource: Resource, { clock }: Work): string {
   if (isTimer(resource))
     return clock === undefined
-      ? "the code leaves a real timer running after an action; set `clock: 'virtual'`, or with `concurrency` give it `world.setTimeout`"
+      ? 'the code leaves a real timer running after an action; remove `copy` to get a virtual clock'
       : 'the code starts a real timer despite the virtual clock; if a module keeps `setTimeout` when it loads, import it inside `create`';
   if (isSocket(resource) && clock !== undefined)
     return 'a socket stays open after an action, so I/O that no call awaits may be missed';

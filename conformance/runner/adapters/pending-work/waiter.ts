@@ -9,16 +9,14 @@ import { awaited, type Coroutine } from '../../compare/coroutine.ts';
 import { Tracker, type Work } from './deferred.ts';
 
 /** What the runner waits for. */
-export type Caller = 'create' | 'act' | 'the handler' | 'read' | 'teardown' | 'A wrapped function';
+export type Caller = 'create' | 'the handler' | 'read' | 'teardown';
 
 const NO_LOCK = 'It must not wait for a lock or another call, or for a virtual timer';
 const IF_LATE: Readonly<Record<Caller, string>> = {
   create: 'If it waits for a virtual timer, call `world.advance` before it waits',
-  act: "If it should wait for a later action or a timer, set `clock: 'virtual'`, and remove any `copy`",
   'the handler': 'If it should wait for a later action or a timer, remove `copy`',
   read: NO_LOCK,
   teardown: NO_LOCK,
-  'A wrapped function': NO_LOCK,
 };
 const NEVER_IDLE =
   'It waits for real I/O or a real timer, or its callbacks never end. Replace that part with a fake';
@@ -40,11 +38,8 @@ export class Stuck extends Error {}
 export class Waiter {
   readonly tracker: Tracker = new Tracker();
   private readonly seconds: number;
-  private readonly firesTimers: boolean;
 
-  /** @param firesTimers true to fire the virtual timers while `create` or `teardown` waits */
-  constructor(seconds: number, firesTimers: boolean) {
-    this.firesTimers = firesTimers;
+  constructor(seconds: number) {
     this.seconds = seconds;
   }
 
@@ -116,7 +111,7 @@ export class Waiter {
   }
 
   private waitOutsideMoves(work: Work, what: Caller): Wait {
-    let timersLeft = this.firesTimers && what !== 'read' ? MAX_TIMERS : 0;
+    let timersLeft = what === 'read' ? 0 : MAX_TIMERS;
     return (hasOpen, isOver) => {
       if (isOver) return false;
       const { isUsed, silence } = work.traffic.look();

@@ -56,8 +56,7 @@ export class Handed {
 
   /** The arguments of a wrapped call, with wrappers for its callbacks. */
   callbacksIn(name: string, args: readonly unknown[]): readonly unknown[] {
-    const { isVirtual, overlap } = this.scheduler.settings;
-    if (!isVirtual || overlap === undefined) return args;
+    if (this.scheduler.settings.overlap === undefined) return args;
     return args.map((argument) => {
       if (typeof argument !== 'function') return argument;
       const callback = getOrCompute(this.callbacks, argument, () => {

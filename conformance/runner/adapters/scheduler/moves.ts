@@ -11,9 +11,6 @@ export const PHASE = '#phase';
 /** The field with the two calls that start in one tick. */
 const PAIR = '#pair';
 
-export const NEVER_RETURNS =
-  'never returns. It is deadlocked, or it awaits something that the binding does not wrap';
-
 /** The time moves at most this often during one race. */
 export const MAX_TICKS = 3;
 

@@ -11,9 +11,8 @@
  * some serial order of its calls. Without `overlap`, only the first move exists: wrapped calls and
  * awaited timers complete within it, so each call is a whole group.
  *
- * With a virtual clock, a system is quiet once no move but a new call could make progress, and a
- * call that is still running waits for a later action. With real clocks, it is quiet once all calls
- * have returned.
+ * A system is quiet once no move but a new call could make progress. A call that is still running
+ * then waits for a later action.
  */
 import type { AsyncLocalStorage } from 'node:async_hooks';
 import { TlaError } from '../../../checker/index.ts';
@@ -36,7 +35,7 @@ import { toJson } from '../values/to-json.ts';
 import { isPlainPromise } from './handles.ts';
 import { type Awaited, type Context, Held, HeldCalls } from './held-calls.ts';
 import type { Holding, Interceptor } from './interceptor.ts';
-import { callsOf, MAX_TICKS, NEVER_RETURNS, PENDING, PHASE } from './moves.ts';
+import { callsOf, MAX_TICKS, PENDING, PHASE } from './moves.ts';
 import { Patience } from './patience.ts';
 import type { Seen } from './seen.ts';
 import { type Task, Tasks } from './tasks.ts';
@@ -60,24 +59,19 @@ export interface Move {
 
 /** The scheduler's view of a system. */
 export interface Scheduled {
-  act(action: Action): unknown;
+  /** Calls the action's handler. */
+  start(action: Action): unknown;
   /** True if the code has left callbacks that have yet to run. */
   hasCallbacks(): boolean;
   /** True if the binding would try this action now. */
   lists(action: Action): boolean;
-  key(): string;
   /** The key at the end of the move. */
   finalKey(): string;
 }
 
 /**
- * With real clocks, no call starts while this many timers are pending, or they could pile up
- * without bound.
- */
-const MAX_TIMERS = 6;
-/**
- * With a virtual clock, at most this many timers of a group fire while a wrapped call is held. An
- * interval could overtake it for ever.
+ * At most this many timers of a group fire while a wrapped call is held, because an interval could
+ * overtake it for ever.
  */
 const MAX_OVERTAKES = 2;
 /** A further timer may fire after this many completions, because a call may poll for its effect. */
@@ -114,7 +108,7 @@ export class Scheduler implements Interceptor, Mover {
   /** The ends of the calls in progress. */
   private readonly ends: Set<Promise<void>> = new Set();
   private readonly timers: Map<Timer, Awaited> = new Map();
-  private group: { fired: number; overtakes: number; sinceTimer: number; isReported?: true } = {
+  private group: { fired: number; overtakes: number; sinceTimer: number } = {
     fired: 0,
     overtakes: 0,
     sinceTimer: 0,
@@ -153,11 +147,8 @@ export class Scheduler implements Interceptor, Mover {
   }
 
   get isBusy(): boolean {
-    const { overlap, isVirtual } = this.settings;
-    if (overlap === undefined) return false;
-    return isVirtual
-      ? this.held.parked.length > 0 || this.awaitsTimer
-      : this.tasks.running !== undefined;
+    if (this.settings.overlap === undefined) return false;
+    return this.held.parked.length > 0 || this.awaitsTimer;
   }
 
   /** True if a running call may be waiting for a timer that the scheduler can fire. */
@@ -177,12 +168,9 @@ export class Scheduler implements Interceptor, Mover {
    * could otherwise never expire between two calls.
    */
   get room(): number {
-    const { overlap = 1, isVirtual } = this.settings;
-    const { group } = this.tasks;
+    const { overlap = 1 } = this.settings;
     const isCall = (task: Task): boolean => !task.isBackground && !(task.movesTime && overlap > 1);
-    if (isVirtual) return overlap - group.filter(isCall).length;
-    const unawaited = this.held.all.filter((call) => this.ownerOf(call) === undefined).length;
-    return this.clock.timers.size >= MAX_TIMERS ? 0 : overlap - Math.max(group.length, unawaited);
+    return overlap - this.tasks.group.filter(isCall).length;
   }
 
   /**
@@ -221,7 +209,6 @@ export class Scheduler implements Interceptor, Mover {
    * @throws the code's error
    */
   begin(action: Action, system: Scheduled): unknown {
-    const { overlap, isVirtual } = this.settings;
     const at = action[PENDING];
     this.isInMove = true;
     this.callsInMove = 0;
@@ -230,11 +217,12 @@ export class Scheduler implements Interceptor, Mover {
     if (action[PHASE] === 'fire') return this.fireTimer();
     if (typeof at === 'number') return this.complete(at, action[PHASE] === 'return');
     const [first, second] = callsOf(action);
-    let ended = this.start(first, system);
-    if (second !== undefined && !(this.mayJoin(second) && system.lists(second)))
-      this.move.isVoid = true;
-    else if (second !== undefined) ended = Promise.all([ended, this.startSecond(second, system)]);
-    return overlap === undefined || isVirtual ? ended : undefined;
+    const ended = this.start(first, system);
+    if (second === undefined) return ended;
+    if (this.mayJoin(second) && system.lists(second))
+      return Promise.all([ended, this.start(second, system)]);
+    this.move.isVoid = true;
+    return ended;
   }
 
   private mayJoin({ type }: Action): boolean {
@@ -243,26 +231,6 @@ export class Scheduler implements Interceptor, Mover {
     return !this.settings.neverOverlap.some(
       ([a, b]) => (a === type && isStarted(b)) || (b === type && isStarted(a)),
     );
-  }
-
-  /**
-   * Released bindings, which have real clocks, hold a call back without `world.skip`. Such a call
-   * changes nothing when it starts, and returns at once or before the first call. A lost call looks
-   * the same, so a verdict that rests on this guess says so.
-   */
-  private startSecond(action: Action, system: Scheduled): Promise<unknown> | undefined {
-    if (this.settings.isVirtual) return this.start(action, system);
-    const { move } = this;
-    const before = system.key();
-    const first = this.currentTask();
-    const ended = this.start(action, system);
-    const task = this.currentTask();
-    if (system.key() !== before) return ended;
-    const excuseIfOver = (): void => {
-      task.seemsSkipped ||= !task.isRunning;
-    };
-    queueMicrotask(excuseIfOver);
-    return ended?.then(() => this.move === move && first.isRunning && excuseIfOver());
   }
 
   /** @returns a promise for the end of the call, unless it has ended */
@@ -274,8 +242,8 @@ export class Scheduler implements Interceptor, Mover {
     // A context slows down every promise, so it is set only where something reads it.
     const made =
       settings.overlap === undefined
-        ? system.act(action)
-        : this.context.run({ task }, system.act, action);
+        ? system.start(action)
+        : this.context.run({ task }, system.start, action);
     if (isPromise(made) || system.hasCallbacks()) this.noteCallbacks();
     const end = (value: unknown): void => {
       task.isPending = false;
@@ -284,7 +252,7 @@ export class Scheduler implements Interceptor, Mover {
       else if (value !== undefined) seen.returning.add(action.type);
     };
     if (isPromise(made)) return this.watched(task, Promise.resolve(made).then(end));
-    task.isDetached = settings.isVirtual && move.isAsync === true && task.tracked === 0;
+    task.isDetached = move.isAsync === true && task.tracked === 0;
     return void end(made);
   }
 
@@ -361,8 +329,7 @@ export class Scheduler implements Interceptor, Mover {
    * @returns false if they are to be compared at once instead
    */
   report(kind: 'steps' | 'owed', steps: readonly Action[]): boolean {
-    if (this.settings.overlap === undefined || !this.settings.isVirtual || !this.isInMove)
-      return false;
+    if (this.settings.overlap === undefined || !this.isInMove) return false;
     const task = this.currentTask();
     task[kind] = [...(task[kind] ?? []), ...steps];
     return true;
@@ -474,9 +441,9 @@ export class Scheduler implements Interceptor, Mover {
     const { group, tasks, settings } = this;
     const [timer] = this.clock.pending();
     if (timer === undefined) throw missing('timer');
-    if (settings.isVirtual && ++group.fired > MAX_FIRED)
+    if (++group.fired > MAX_FIRED)
       throw new Error(`${tasks.running?.text ?? 'a call'} ${STILL_RUNNING}`);
-    if (settings.isVirtual && this.held.parked.length > 0) group.overtakes += 1;
+    if (this.held.parked.length > 0) group.overtakes += 1;
     if (settings.overlap !== undefined) {
       const origin = this.timers.get(timer);
       const task = this.ownerOf(origin) ?? tasks.background();
@@ -491,8 +458,7 @@ export class Scheduler implements Interceptor, Mover {
 
   /** `world.advance`, or `world.stall` if `isStalled`. @throws TlaError */
   advance(milliseconds: number, isStalled: boolean): Promise<void> {
-    const { isVirtual, firesTimers } = this.settings;
-    if (!isVirtual || (firesTimers && this.isInMove))
+    if (this.settings.firesTimers && this.isInMove)
       throw new TlaError(
         'config',
         `world.${isStalled ? 'stall' : 'advance'} needs \`clock: 'virtual'\` in the binding`,
@@ -517,9 +483,7 @@ export class Scheduler implements Interceptor, Mover {
    */
   private ownerOf(awaited: Awaited | undefined): Task | undefined {
     const task = awaited?.task;
-    return task && (task.isRunning || (this.settings.isVirtual && this.tasks.group.includes(task)))
-      ? task
-      : undefined;
+    return task && (task.isRunning || this.tasks.group.includes(task)) ? task : undefined;
   }
 
   /**
@@ -528,12 +492,10 @@ export class Scheduler implements Interceptor, Mover {
    * @throws the code's error
    */
   finish(effects: Effects, system: Scheduled): Effects {
-    const { settings, tasks, move, held, clock } = this;
+    const { settings, tasks, move, clock } = this;
     this.isInMove = false;
-    // No time passes within a tick. And steps that are compared at once would have to cover both
-    // calls.
-    if (move.started.length > 1 && (move.advanced !== undefined || effects.steps !== undefined))
-      move.isVoid = true;
+    // No time passes within a tick.
+    if (move.started.length > 1 && move.advanced !== undefined) move.isVoid = true;
     if (this.failure !== undefined) throw this.failure.error;
     this.seen.isAsync ||=
       settings.firesTimers && (clock.timers.size > 0 || this.seen.longestFired >= 0);
@@ -542,21 +504,9 @@ export class Scheduler implements Interceptor, Mover {
       if (settings.comparesResults) this.keepResult();
       return { ...effects, ...this.closeGroup() };
     }
-    const stuck =
-      settings.isVirtual || held.all.length + clock.timers.size > 0 ? undefined : tasks.running;
-    if (stuck !== undefined)
-      throw new Error(
-        `${stuck.text} ${NEVER_RETURNS}. If it should wait for a later action, set \`clock: 'virtual'\``,
-      );
-    if (effects.steps !== undefined) this.group.isReported = true;
     if (!this.isBusy) {
       this.seen.noteUnfired(clock);
-      return {
-        owed: tasks.owed(),
-        ...effects,
-        calls: this.group.isReported ? [] : tasks.calls(),
-        ...this.closeGroup(),
-      };
+      return { ...effects, owed: tasks.owed(), calls: tasks.calls(), ...this.closeGroup() };
     }
     const fresh = this.pending().filter((one) => one.madeIn === undefined);
     const now = fresh.length === 0 ? '' : system.finalKey();
@@ -618,7 +568,7 @@ export class Scheduler implements Interceptor, Mover {
     // The calls may still have real I/O under way, which must not reach the next system.
     const ends = [...this.ends];
     this.ends.clear();
-    if (ends.length > 0 && this.settings.isVirtual) return () => Promise.all(ends);
+    if (ends.length > 0) return () => Promise.all(ends);
     const [timer] = this.clock.pending();
     return timer && (() => this.clock.fire(timer));
   }
@@ -652,8 +602,7 @@ export class Scheduler implements Interceptor, Mover {
    * retry may grow for ever.
    */
   key(): string {
-    const { isVirtual } = this.settings;
-    if (isVirtual && !this.isBusy) return '';
+    if (!this.isBusy) return '';
     const { all } = this.tasks;
     const pending = this.pending().map((one) => {
       const owner = this.ownerOf(one);
@@ -662,21 +611,14 @@ export class Scheduler implements Interceptor, Mover {
         one.text,
         one.isRunning === true,
         one.result?.text,
-        (owner ?? isVirtual) && one.madeIn,
+        one.madeIn,
       ];
     });
     const isActive = (task: Task): boolean =>
-      task.isRunning ||
-      (isVirtual && (task.isBackground || this.pending().some((one) => one.task === task)));
+      task.isRunning || task.isBackground || this.pending().some((one) => one.task === task);
     const tasks = all.map((task) => task.key(isActive(task)));
     return digest(
-      JSON.stringify([
-        pending,
-        tasks,
-        this.group.isReported,
-        this.group.overtakes,
-        this.isTimeRead && this.clock.now,
-      ]),
+      JSON.stringify([pending, tasks, this.group.overtakes, this.isTimeRead && this.clock.now]),
     );
   }
 }

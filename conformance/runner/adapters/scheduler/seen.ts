@@ -113,13 +113,10 @@ export class Seen {
   }
 
   /** Tells the reader of a difference what Lockstep has done to the code. */
-  notes({ isVirtual, firesTimers }: Scheduling): readonly string[] {
+  notes({ firesTimers }: Scheduling): readonly string[] {
     const unused = new Set([...this.synchronous].filter((name) => !this.awaited.has(name)));
     return [
-      isVirtual &&
-        firesTimers &&
-        this.usesTimers &&
-        (this.longestFired < 0 ? UNFIRED_TIMERS : FIRED_TIMERS),
+      firesTimers && this.usesTimers && (this.longestFired < 0 ? UNFIRED_TIMERS : FIRED_TIMERS),
       unused.size > 0 &&
         `the code never awaits ${someOf(unused)}, which \`world.wrap\` makes async. If the real method is synchronous, name it in the option \`sync\` of \`world.wrap\``,
     ].filter((text) => text !== false);

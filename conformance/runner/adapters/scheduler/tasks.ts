@@ -1,6 +1,6 @@
 /**
- * The scheduler's record of calls. A task is one call of a handler or of `act`, and a group is the
- * tasks that overlap.
+ * The scheduler's record of calls. A task is one call of a handler, and a group is the tasks that
+ * overlap.
  */
 
 import {
@@ -35,8 +35,6 @@ export class Task {
   movesTime = false;
   /** True if the binding held it back while another call was in progress. */
   isSkipped = false;
-  /** True if it looks as if it was held back, although the binding has not said so. */
-  seemsSkipped = false;
   /** With `returns`, its result. It stays undefined for `UNCHANGED`. */
   result: Json | undefined;
   /** The steps that it has reported with `world.took` and `world.owes`. */
@@ -81,7 +79,7 @@ export class Task {
 
   /** @param isActive true if its code may still run, so that its local variables matter */
   key(isActive: boolean): unknown {
-    const { action, isRunning, isDetached, isSkipped, seemsSkipped, result, steps, owed } = this;
+    const { action, isRunning, isDetached, isSkipped, result, steps, owed } = this;
     const after = this.after.map((task) => this.earlier.indexOf(task));
     return [
       action,
@@ -89,7 +87,6 @@ export class Task {
       isRunning,
       isDetached,
       isSkipped,
-      seemsSkipped,
       { result },
       steps,
       owed,
@@ -137,7 +134,6 @@ export class Tasks {
     const resumed = this.waiting.filter(({ result }) => result !== undefined);
     for (const task of this.group) {
       let after = task.after.flatMap((earlier) => lastOf.get(earlier) ?? []);
-      const { isSkipped, seemsSkipped } = task;
       const actions = task.steps ?? [task.action];
       for (const [i, action] of actions.entries()) {
         const result = i === actions.length - 1 ? task.result : undefined;
@@ -149,8 +145,7 @@ export class Tasks {
             action,
             after,
             isReported: task.steps !== undefined,
-            isSkipped,
-            seemsSkipped,
+            isSkipped: task.isSkipped,
             result,
             keepsResult,
           }) - 1,

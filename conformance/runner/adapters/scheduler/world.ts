@@ -15,8 +15,8 @@ import { type Awaitable, type WrapOptions, Wrappers } from './wrap.ts';
 export type ReportedStep = { readonly type: string; readonly [parameter: string]: unknown };
 
 /**
- * The second argument of `create`, and the third of a handler or `act`. Its functions can be passed
- * on without it.
+ * The second argument of `create`, and the third of a handler. Its functions can be passed on
+ * without it.
  */
 export interface World {
   /** With a `network`, the name of the node. Otherwise it is empty. */
@@ -31,19 +31,13 @@ export interface World {
     // A test's own `World` may implement only this older signature.
     <T extends object>(name: string, target: T): Awaitable<T>;
   };
-  /**
-   * Virtual timers, for code that is given its timers. With `handlers` or `clock`, the global
-   * timers are virtual too.
-   */
+  /** Virtual timers, for code that is given its timers. The global timers are virtual too. */
   readonly sleep: (milliseconds: number) => Promise<void>;
   readonly setTimeout: (callback: () => void, milliseconds: number) => number;
   readonly clearTimeout: (timer: number | undefined) => void;
   /** The time in milliseconds. It starts at 0, and advances when a timer fires. */
   readonly now: () => number;
-  /**
-   * Moves the time forward, and fires the timers that become due. With `act`, it needs
-   * `clock: 'virtual'`.
-   */
+  /** Moves the time forward, and fires the timers that become due. */
   readonly advance: (milliseconds: number) => Promise<void>;
   /** Like `advance`, but the timers fire only at the end, as after a busy event loop. */
   readonly stall: (milliseconds: number) => Promise<void>;
@@ -97,19 +91,12 @@ export class Surroundings {
     const { clock, settings } = scheduler;
     this.wrappers = new Wrappers(scheduler);
     const requireControl = (name: string): void => {
-      if (settings.isVirtual || settings.overlap !== undefined) return;
-      throw new TlaError(
-        'config',
-        `world.${name} needs \`concurrency\` or \`handlers\` in the binding, and cannot be combined with \`copy\``,
-      );
+      if (!settings.isVirtual)
+        throw new TlaError('config', `world.${name} cannot be combined with \`copy\``);
     };
     const setTimeout = (callback: () => void, milliseconds: number): number => {
       requireControl('setTimeout');
-      return (
-        settings.isVirtual
-          ? clock.set(callback, milliseconds)
-          : clock.setExactly(callback, Math.max(0, milliseconds || 0))
-      ).id;
+      return clock.set(callback, milliseconds).id;
     };
     const report = (name: string, kind: 'steps' | 'owed', given: unknown): void => {
       const steps = requireActions(
@@ -132,8 +119,14 @@ export class Surroundings {
       setTimeout,
       clearTimeout: (timer) => void clock.timers.get(timer ?? 0)?.close(),
       now: () => scheduler.now(),
-      advance: (milliseconds) => scheduler.advance(milliseconds, false),
-      stall: (milliseconds) => scheduler.advance(milliseconds, true),
+      advance: (milliseconds) => {
+        requireControl('advance');
+        return scheduler.advance(milliseconds, false);
+      },
+      stall: (milliseconds) => {
+        requireControl('stall');
+        return scheduler.advance(milliseconds, true);
+      },
       calls: (clients, names = {}) => {
         requireControl('calls');
         return new TrackedCalls(clients, names, scheduler);

@@ -75,8 +75,6 @@ export interface RaceCoverage {
 }
 
 export interface RaceOptions {
-  /** True if no stage of single calls has come first, so that all calls must be tried here. */
-  readonly triesAllCalls: boolean;
   /** True to try every pair of calls in every state, whatever that costs. */
   readonly triesAllPairs: boolean;
 }
@@ -112,7 +110,7 @@ export class RaceRounds {
     const hasAllStates = yield* traveller.cover({
       jobsAt: (place) => this.callsAt(place),
       wants: isNew,
-      until: options.triesAllCalls ? UNLIMITED : limit(MOVES.calls),
+      until: limit(MOVES.calls),
     });
     const ofKinds = yield* this.coverKinds(limit(MOVES.kinds));
     yield* this.coverOnArrival(ofKinds, limit(MOVES.arrivals));
@@ -184,9 +182,7 @@ export class RaceRounds {
   private callsAt(place: Place): readonly Race[] {
     const { conflicts, tourer } = this.traveller;
     const isWanted = ({ action }: Offer): boolean =>
-      this.options.triesAllCalls ||
-      tourer.ticks.has(action.type) ||
-      conflicts.hasEffect(place, action);
+      tourer.ticks.has(action.type) || conflicts.hasEffect(place, action);
     return [...place.offers.values()].filter(isWanted).map((offer) => this.race(place, offer));
   }
 

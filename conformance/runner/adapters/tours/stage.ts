@@ -75,8 +75,6 @@ export interface Toured {
   /** The number of legs in which calls have overlapped. */
   readonly races: number;
   readonly coverage: RaceCoverage | undefined;
-  /** True if the scheduler has ever had a wrapped call or a timer to complete. */
-  readonly hasScheduled: boolean;
   /** True if a call was left out, because its state could not be reached again. */
   readonly hasMissed: boolean;
 }
@@ -226,22 +224,20 @@ export class TourStage {
     else if (walks !== undefined)
       for (let left = walks.count; left > 0; left--)
         yield* traveller.wander(walks.depth, isOfRaces ? RACE_SHARE : 0);
-    else if (isOfRaces) {
-      const rounds = new RaceRounds(traveller, {
-        triesAllCalls: this.earlier === undefined,
+    else if (isOfRaces)
+      this.coverage = yield* new RaceRounds(traveller, {
         triesAllPairs: maxStates !== undefined,
-      });
-      this.coverage = yield* rounds.run();
-    } else yield* tourSingleCalls(traveller);
+      }).run();
+    else yield* tourSingleCalls(traveller);
   }
 
-  /** With `act`, any call may wait. And a few tours may have missed the action that ends a wait. */
+  /** A few tours may have missed the action that ends a wait, so they let any call wait. */
   private waitTest(
     mayWait: ReadonlySet<string> | undefined,
     why: string,
   ): (call: Action) => string | undefined {
     const { walks, repeats } = this.options;
-    const isTested = this.binding.live.handlers !== undefined && (walks ?? repeats) === undefined;
+    const isTested = (walks ?? repeats) === undefined;
     return (call) =>
       isTested && mayWait?.has(call.type) === false
         ? `${this.recorded.actionText(call)} does not return, ${why}. ${MAY_WAIT}`
@@ -285,7 +281,6 @@ export class TourStage {
       coverage,
       learned: { asyncTypes, mayWait: traveller?.resumed ?? new Set() },
       races: traveller?.spent.races ?? 0,
-      hasScheduled: traveller?.hasScheduled ?? false,
       hasMissed: (traveller?.missed ?? 0) > 0,
     };
   }

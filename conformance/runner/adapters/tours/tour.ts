@@ -9,7 +9,7 @@ import {
   type Observation,
   type Tourer,
 } from '../contract/contract.ts';
-import { isCompletion, NEVER_RETURNS } from '../scheduler/moves.ts';
+import { isCompletion } from '../scheduler/moves.ts';
 import { callsIn, type Leg, movesOf, type Offer, Place, type Way } from './atlas.ts';
 import type { Judge } from './judge.ts';
 import { nextTurn, type Schedule, type View } from './schedules.ts';
@@ -84,8 +84,8 @@ export class Tour implements View {
     const move = leg.at(-1);
     if (move === undefined) return;
     const { seen, isVoid } = move;
-    // The variables are compared only at the end of a race, or if the code reports its steps.
-    const isCompared = isFailure(seen) || seen.isBusy !== true || seen.steps !== undefined;
+    // The variables are compared only at the end of a race.
+    const isCompared = isFailure(seen) || seen.isBusy !== true;
     const outcome = isVoid
       ? 'outside'
       : isCompared
@@ -115,7 +115,10 @@ export class Tour implements View {
 
 /** Cuts a leg that does not end after the start of its last call. */
 function neverEnding(leg: Leg): Leg {
-  const seen: Failure = { error: `from here on, a call ${NEVER_RETURNS}` };
+  const seen: Failure = {
+    error:
+      'from here on, a call never returns. It is deadlocked, or it awaits something that the binding does not wrap',
+  };
   const early = leg.slice(0, SHOWN_MOVES);
   const last = Math.max(
     0,

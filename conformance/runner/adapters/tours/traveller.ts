@@ -67,8 +67,6 @@ export class Traveller implements Terrain {
   };
   /** The number of jobs whose place could not be reached again. */
   missed = 0;
-  /** True once a leg has had more than one move, or a move in the background. */
-  hasScheduled = false;
   /** For each type of call that has waited for a later action, the first way on which it did. */
   readonly waits: Map<string, Way> = new Map();
   /** The types of the waiting calls that have returned. */
@@ -89,7 +87,6 @@ export class Traveller implements Terrain {
     const { leg } = way;
     spent.moves += leg.length;
     spent.races += Number(callsIn(movesOf(leg)).length > 1);
-    this.hasScheduled ||= leg.some(({ action }) => isCompletion(action));
     const [first] = leg;
     if (first !== undefined && (first.isAsync || leg.length > 1))
       options.asyncTypes.add(first.action.type);

@@ -115,7 +115,7 @@ describe('the audit of a faulty compiler', () => {
         spec: 'M.tla',
         create: () => ({ x: 0 }),
         actions,
-        act: (s) => Object.assign(s, { x: 1 }),
+        handlers: { Set: (s) => Object.assign(s, { x: 1 }) },
         read: (s) => s,
       });
       breakMultiplication();

@@ -32,17 +32,18 @@ interface System {
   timer?: NodeJS.Timeout;
 }
 
-type Step = (system: System, action: { readonly type: string }, world: World) => unknown;
+type Step = (system: System, action: unknown, world: World) => unknown;
 type Add = { readonly type: 'Add' };
-type Options = Partial<LiveOptions & Omit<Adapter<System, Add, object>, 'act'>>;
+type Options = Partial<LiveOptions & Omit<Adapter<System, Add, object>, 'handlers'>>;
 type Binding = ReturnType<typeof liveBinding>;
 
 const BASE = { create: (): System => ({ x: 0, calls: 0 }), read: ({ x }: System) => ({ x }) };
 
-const acts = (act: Step, options: Options = {}): Binding =>
-  liveBinding<System, Add, object>({ spec: 'Up.tla', ...BASE, act, ...options });
 const handles = (Add: Step, options: Options = {}): Binding =>
   liveBinding<System, Add, object>({ spec: 'Up.tla', ...BASE, ...options, handlers: { Add } });
+
+/** With `copy`, the timers are real. */
+const COPIED: Options = { key: ({ x }) => x, copy: (system) => ({ ...system }) };
 
 function run(binding: Binding, options: ExpectOptions = {}): Check {
   return () => outcomeOf(expectLockstep(binding, { root: folder.path, ...options }));
@@ -60,10 +61,6 @@ function add(system: System): void {
 
 const lacksGuard: Step = (system) => {
   system.x += 1;
-};
-
-const lacksReset: Step = (system, { type }) => {
-  if (type === 'Add') add(system);
 };
 
 const stopsAt2000: Step = (system) => {
@@ -133,10 +130,10 @@ export const OF_BINDINGS: readonly Remedy[] = [
   },
   {
     name: 'a virtual clock for a real timer',
-    before: run(acts(failsAfterAMinute, { key: ({ x }) => x })),
-    advice: "`clock: 'virtual'`",
-    after: run(acts(failsAfterAMinute, { key: ({ x }) => x, clock: 'virtual' })),
-    loses: 'timers with a delay, because no action moved the time',
+    before: run(handles(failsAfterAMinute, COPIED)),
+    advice: 'remove `copy` to get a virtual clock',
+    after: run(handles(failsAfterAMinute)),
+    finds: 'the variables change in the background',
   },
   {
     name: 'a virtual clock that stops the time',
@@ -146,26 +143,12 @@ export const OF_BINDINGS: readonly Remedy[] = [
     loses: 'timers with a delay, because no action moved the time',
   },
   {
-    name: 'a virtual clock for a call that waits',
-    before: run(acts(hangs, { timeout: 0.1 })),
-    advice: "set `clock: 'virtual'`",
-    after: run(acts(hangs, { clock: 'virtual' })),
-    loses: 'some calls of `act` were left waiting',
-  },
-  {
     name: 'teardown',
     // The message that suggests it needs a real timer that throws after its action.
     after: run(
-      acts(failsAfterAMinute, { key: ({ x }) => x, teardown: ({ timer }) => clearTimeout(timer) }),
+      handles(failsAfterAMinute, { ...COPIED, teardown: ({ timer }) => clearTimeout(timer) }),
     ),
     loses: 'leaves a real timer running',
-  },
-  {
-    name: 'a virtual clock for a call that waits in a race',
-    before: run(acts(hangs, { concurrency: 2 })),
-    advice: "set `clock: 'virtual'`",
-    after: run(acts(hangs, { concurrency: 2, clock: 'virtual' })),
-    loses: 'some calls of `act` were left waiting',
   },
   {
     name: 'remove copy',
@@ -191,23 +174,6 @@ export const OF_BINDINGS: readonly Remedy[] = [
     loses: 'the calls of Add that the binding holds back',
   },
   {
-    name: 'world.skip, with act',
-    before: run(
-      acts(
-        dropsSecondCall(() => {}),
-        { concurrency: 2 },
-      ),
-    ),
-    advice: 'return `world.skip()`',
-    after: run(
-      acts(
-        dropsSecondCall((world) => world.skip()),
-        { concurrency: 2 },
-      ),
-    ),
-    loses: 'the calls of Add that the binding holds back',
-  },
-  {
     name: 'the relation refines',
     before: run(handles(stopsEarly)),
     advice: "needs relation: 'refines'",
@@ -229,15 +195,17 @@ export const OF_BINDINGS: readonly Remedy[] = [
   {
     name: 'no coverage',
     // `init --from` suggests it.
-    after: run(acts(lacksReset, { spec: 'Idle.tla' }), { coverage: 'none' }),
+    after: run(liveBinding({ ...BASE, spec: 'Idle.tla', handlers: { Add: add, Reset() {} } }), {
+      coverage: 'none',
+    }),
     loses: 'Never taken: Reset',
   },
   {
     name: 'a trace binding with actions',
-    before: replay(traceBinding({ ...BASE, act: lacksGuard }), 'up.itf.json'),
+    before: replay(traceBinding({ ...BASE, handlers: { Add: lacksGuard } }), 'up.itf.json'),
     advice: 'Add `actionOf` or `actions`',
     after: replay(
-      traceBinding({ ...BASE, act: lacksGuard, actions: () => [{ type: 'Add' }] }),
+      traceBinding({ ...BASE, handlers: { Add: lacksGuard }, actions: () => [{ type: 'Add' }] }),
       'up.itf.json',
     ),
     loses: 'whether the code refuses the steps that the model forbids',

@@ -53,7 +53,7 @@ import { Counter } from '@src/counter';
 export const counter = liveBinding({
   spec: 'Counter.tla',
   create: () => new Counter(0),
-  act: (counter, { type }) => counter[type.toLowerCase()](),
+  handlers: { Add: (counter) => counter.add(), Reset: (counter) => counter.reset() },
   read: ({ x }) => ({ x: x < 0 ? 0 : x }),
 });
 `,

@@ -2,7 +2,8 @@ import { uptime } from 'node:os';
 import { setInterval as every, scheduler, setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { check, counter, module, project } from './support.ts';
+import type { World } from '../../../../conformance/runner/adapters/index.ts';
+import { both, Counter, check, counter, module, project, step } from './support.ts';
 
 const folder = project();
 folder.write(
@@ -20,9 +21,11 @@ function ticking(start: () => () => boolean) {
     timeout: 1e5,
     create: () => ({ ticks: 0, isDue: (): boolean => false }),
     actions: ({ ticks }) => (ticks < 2 ? [{ type: 'Tick' }] : []),
-    act(s, _, world) {
-      if (s.ticks++ === 0) s.isDue = start();
-      return world.advance(1000);
+    handlers: {
+      Tick(s, _, world) {
+        if (s.ticks++ === 0) s.isDue = start();
+        return world.advance(1000);
+      },
     },
     read: ({ ticks, isDue }) => ({ x: isDue() ? 2 : Math.min(ticks, 1) }),
   });
@@ -137,18 +140,19 @@ test('a setTimeout that was kept at import is reported with a remedy', async () 
 });
 
 test('a call may wait for a later action, and its rejection is a finding in that action', async () => {
-  const { divergence, details } = await check(folder, {
+  const { divergence } = await check(folder, {
     ...counter,
     clock: 'virtual',
     spec: 'Wait.tla',
-    act: (c, _, world) =>
-      c.x++ === 0 ? sleep(5).then(() => Promise.reject(new Error('late'))) : world.advance(5),
+    handlers: {
+      Tick: (c, _, world) =>
+        c.x++ === 0 ? sleep(5).then(() => Promise.reject(new Error('late'))) : world.advance(5),
+    },
   });
   expect(divergence).toMatchObject({
     path: ['Tick'],
     message: 'the code raised an error in Tick: the earlier call Tick rejected: late',
   });
-  expect(details).toContain('note: some calls of `act` were left waiting');
 });
 
 test.each([false, true])(
@@ -162,7 +166,7 @@ test.each([false, true])(
         events += '(';
         return counter.create();
       },
-      act: (c, a) => (throws && c.x === 2 ? JSON.parse('') : counter.act(c, a)),
+      handlers: both((c, a) => (throws && c.x === 2 ? JSON.parse('') : step(c, a))),
       async teardown() {
         void Promise.reject(new Error('closed while waiting'));
         events += await Promise.resolve(')');
@@ -178,11 +182,26 @@ test.each<[Partial<Parameters<typeof check<ReturnType<typeof counter.create>>>[1
     { teardown: () => Promise.reject(new Error('busy')) },
     '`teardown` must work in every state, but it failed: busy',
   ],
-  [{ act: (_, __, world) => world.advance(1) }, "world.advance needs `clock: 'virtual'`"],
-  [{ clock: 'virtual', act: (_, __, world) => world.advance(-1) }, '0 or more, not -1'],
+  [
+    {
+      copy: (c) => Object.assign(new Counter(), c),
+      handlers: both((_, __, world) => world.advance(1)),
+    },
+    'world.advance cannot be combined with `copy`',
+  ],
+  [{ clock: 'virtual', handlers: both((_, __, world) => world.advance(-1)) }, '0 or more, not -1'],
 ])(
   'a wrong use of the clock or of teardown is an error of the binding (case %#)',
   async (more, message) => {
     await expect(check(folder, Object.assign({ ...counter }, more))).rejects.toThrow(message);
   },
 );
+
+test('a call of world.advance that the first random calls have missed is an error with advice', async () => {
+  const handlers = {
+    Add: (c: Counter, _: unknown, world: World) => c.x++ === 30 && world.advance(1),
+  };
+  await expect(check(folder, { ...counter, spec: 'Endless.tla', handlers })).rejects.toThrow(
+    "world.advance needs `clock: 'virtual'`",
+  );
+});

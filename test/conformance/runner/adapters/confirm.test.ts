@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { check, counter, module, project } from './support.ts';
+import { both, check, counter, module, project, step } from './support.ts';
 
 const folder = project();
 folder.write(
@@ -21,7 +21,7 @@ function quota(limit: number) {
   return {
     spec: 'Quota.tla',
     create,
-    act: (q: Quota) => q.use(),
+    handlers: { Use: (q: Quota) => q.use() },
     read: (q: Quota) => ({ full: q.isFull() }),
   };
 }
@@ -30,7 +30,7 @@ test.each([undefined, { mode: 'simulate', walks: 2, depth: 6, seed: 1 } as const
   'the conformance check finds an off-by-one bug in a counter that is hidden in a closure (options %o)',
   async (task) => {
     expect((await check(folder, quota(3), task)).claim).toMatch(
-      /^TESTED .* the key does not identify the whole state/,
+      /^TESTED .* the default key cannot see all of the state/,
     );
     expect((await check(folder, quota(4), task)).divergence?.path).toEqual(['Use', 'Use']);
     expect((await check(folder, quota(2), task)).divergence?.path).toEqual(['Use']);
@@ -38,10 +38,16 @@ test.each([undefined, { mode: 'simulate', walks: 2, depth: 6, seed: 1 } as const
 );
 
 test('if a mismatch between code and specification does not recur in a second run, the code is reported as not deterministic', async () => {
+  // The random calls before the search never read the system.
+  let isRead = false;
   let calls = 0;
   const { claim } = await check(folder, {
     ...counter,
-    act: (c, a) => calls++ > 0 && counter.act(c, a),
+    handlers: both((c, a) => (!isRead || calls++ > 0) && step(c, a)),
+    read(c) {
+      isRead = true;
+      return counter.read(c);
+    },
   });
   expect(claim).toMatch(/^INCOMPLETE .* did not recur on a new system.* not deterministic/);
 });

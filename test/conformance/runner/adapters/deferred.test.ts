@@ -11,23 +11,22 @@ import { check, module, project } from './support.ts';
 const folder = project();
 folder.write(module('Once', "VARIABLE x\nInit == x = 0\nSet == x = 0 /\\ x' = 1\nNext == Set"));
 const file = `${folder.path}/Once.tla`;
+const NOTHING_LEFT = /^TESTED (?!.*the code leaves)/;
 
 /**
- * `prepare` runs in `create`, and its result is the action. The action must get `add` called
- * exactly once.
+ * `prepare` runs for each system, and its result is the action. The action must get `add` called
+ * exactly once. The binding has `copy`, so its timers are real.
  */
 function checked(prepare: (add: () => void) => () => unknown) {
-  const create = () => {
-    const s = { x: 0, isSet: false };
-    return { s, set: prepare(() => void s.x++) };
-  };
-  const act = ({ s, set }: ReturnType<typeof create>) =>
+  const systemWith = (s: { x: number; isSet: boolean }) => ({ s, set: prepare(() => void s.x++) });
+  const start = ({ s, set }: ReturnType<typeof systemWith>) =>
     !s.isSet && Object.assign(s, { isSet: true }) && set();
   return check(folder, {
     spec: 'Once.tla',
     timeout: 1e5,
-    create,
-    act,
+    create: () => systemWith({ x: 0, isSet: false }),
+    copy: ({ s }) => systemWith({ ...s }),
+    handlers: { Set: start },
     read: ({ s }) => ({ x: s.x }),
     key: ({ s }) => s,
   });
@@ -42,14 +41,14 @@ const waiter = (add: () => void, outcome: 0 | 1) => {
 };
 
 test.each<[string, Parameters<typeof checked>[0], RegExp]>([
-  ['a new promise', (add) => () => Promise.resolve().then(add), /^IDENTICAL Proved/],
-  ['an earlier promise that resolves', (add) => waiter(add, 0), /^IDENTICAL Proved/],
-  ['an earlier promise that rejects', (add) => waiter(add, 1), /^IDENTICAL Proved/],
-  ['nextTick', (add) => () => process.nextTick(() => queueMicrotask(add)), /^IDENTICAL Proved/],
+  ['a new promise', (add) => () => Promise.resolve().then(add), NOTHING_LEFT],
+  ['an earlier promise that resolves', (add) => waiter(add, 0), NOTHING_LEFT],
+  ['an earlier promise that rejects', (add) => waiter(add, 1), NOTHING_LEFT],
+  ['nextTick', (add) => () => process.nextTick(() => queueMicrotask(add)), NOTHING_LEFT],
   [
     'a chain of immediates',
     (add) => () => setImmediate().then(setImmediate).then(setImmediate).then(add),
-    /^IDENTICAL Proved/,
+    NOTHING_LEFT,
   ],
   ['a timer without delay', (add) => () => setTimeout(0).then(add), /^TESTED .* a real timer/],
   ['a file read', (add) => () => read(file).then(add), /^TESTED .* a file operation/],
@@ -84,12 +83,9 @@ test.each<[string, () => unknown]>([
   ['a cleared timer', () => clearTimeout(globalThis.setTimeout(() => {}, 1e6))],
   ['synchronous work', () => [readFileSync(file), randomBytes(4), gzipSync('a')]],
   ['awaited work', () => Promise.all([read(file), setTimeout(2), promisify(gzip)('a')])],
-])(
-  'an action that leaves no background work running still gets the verdict "proved" (it uses %s)',
-  async (_, work) => {
-    expect((await checked((add) => () => [add(), work()][1])).claim).toMatch(/^IDENTICAL Proved/);
-  },
-);
+])('an action that uses %s leaves no background work', async (_, work) => {
+  expect((await checked((add) => () => [add(), work()][1])).claim).toMatch(NOTHING_LEFT);
+});
 
 test.each<[string, () => unknown]>([
   ['a real timer', () => setTimeout(1e6)],
@@ -147,22 +143,13 @@ test('an exception in a nextTick callback is reported as a divergence', async ()
   expect(divergence?.message).toBe('the code raised an error in Set: no listener');
 });
 
-test.each<[string, object, string]>([
-  [
-    'no options',
-    {},
-    "Set `clock: 'virtual'` to control its timers, or stop its work in `teardown`",
-  ],
-  [
-    'concurrency',
-    { concurrency: 2 },
-    'Give it `world.setTimeout` to control its timers, or stop its work in `teardown`',
-  ],
-  ['copy', { copy: (s: object) => ({ ...s }) }, 'Stop its work in `teardown`'],
-  ['clock', { clock: 'virtual' }, 'Stop its work in `teardown`'],
+test.each<[string, object]>([
+  ['no options', {}],
+  ['copy', { copy: (s: object) => ({ ...s }) }],
+  ['clock', { clock: 'virtual' }],
 ])(
-  'the advice for an error of an earlier system names only options that the binding can add (it has %s)',
-  async (_, options, advice) => {
+  'an error of an earlier system is reported with its line and with advice (the binding has %s)',
+  async (_, options) => {
     // Each system throws in the context of the first one, as a timer of that system would.
     let inFirst: ReturnType<typeof AsyncLocalStorage.snapshot> | undefined;
     const create = () => {
@@ -173,18 +160,17 @@ test.each<[string, object, string]>([
     const fail = () => {
       throw new Error('too late');
     };
-    const act = (s: { x: number }) => void Object.assign(s, { x: 1 });
     const result = check(folder, {
       spec: 'Once.tla',
       timeout: 1e5,
       create,
-      act,
+      handlers: { Set: (s) => void Object.assign(s, { x: 1 }) },
       read: ({ x }) => ({ x }),
       ...options,
     });
     await expect(result).rejects.toThrow(
       /The code threw an error after its action had ended: too late \(at .*deferred.test.ts:\d+\)/,
     );
-    await expect(result).rejects.toThrow(`). ${advice}`);
+    await expect(result).rejects.toThrow('). Stop its work in `teardown`');
   },
 );

@@ -1,6 +1,6 @@
 /** The names under which code gets its actions. */
 import { expect, test } from 'vitest';
-import { Counter, check, counter, module, project } from './support.ts';
+import { both, Counter, check, counter, module, project, step } from './support.ts';
 
 const folder = project();
 folder.write({
@@ -24,8 +24,8 @@ Next == Admin \\/ \\E n \\in 1..2 : SetVolume(n)`,
     "VARIABLE x\nInit == x = 0\nSet(v) == x # v /\\ x' = v\nOn == Set(1)\nOff == Set(0)\nNext == On \\/ Off",
   ),
   ...module(
-    'Knob',
-    "VARIABLE x\nInit == x = 0\nSet(v) == x' = v % 3\nUp == Set(x + 1)\nMute == Set(0 * x)\nStep == Up \\/ Mute\nNext == Step",
+    'Seat',
+    "VARIABLE x\nInit == x = 0\nBuy == x = 0 /\\ x' = 1\nFree == x = 1 /\\ x' = 0\nNext == Buy \\/ Free",
   ),
   ...module('Guarded', "VARIABLE x\nInit == x = 0\nAdd == x' = x + 1\nNext == x < 3 /\\ Add"),
 });
@@ -41,44 +41,18 @@ const handlers: Record<string, (s: Player, parameters: Record<string, string>) =
   Resume: (s) => void Object.assign(s, { paused: false }),
   SetVolume: (s, { n }) => void Object.assign(s, { volume: n }),
 };
-const FORMS = {
-  handlers: (table: typeof handlers) => ({ ...player, handlers: table }),
-  act: (table: typeof handlers) => ({
-    ...player,
-    act: (s: Player, action: Record<string, string>) => table[action.type ?? '']?.(s, action),
-  }),
-};
 const number = { create: () => ({ x: 0 }), read: (s: { x: number }) => s };
 const set = (s: { x: number }, x: unknown) => void Object.assign(s, { x });
 
-test.each(Object.entries(FORMS))(
-  'with %s, actions that only call a helper keep their names, and each is checked',
-  async (_, form) => {
-    const { claim, result } = await check(folder, form(handlers));
-    expect(claim).toMatch(/^IDENTICAL Proved/);
-    expect(Object.fromEntries(result.actions)).toEqual({ Pause: 4, Resume: 4, SetVolume: 8 });
-    for (const name of Object.keys(handlers))
-      expect(
-        (await check(folder, form({ ...handlers, [name]: () => {} }))).divergence?.step,
-      ).toContain(name);
-  },
-);
-
-test('an `act` that takes every unknown name for Pause does not hide a broken Resume', async () => {
-  const act = (s: Player, { type, n }: Record<string, string>) =>
-    type === 'Resume' || Object.assign(s, n ? { volume: n } : { paused: true });
-  expect((await check(folder, { ...player, act })).divergence?.step).toBe('Resume');
-});
-
-test("an `act` that knows the helper's name keeps getting it", async () => {
-  const turning = (by: number) =>
-    check(folder, {
-      ...number,
-      spec: 'Turn.tla',
-      act: (s, { type }) => type === 'Set' && set(s, by - s.x),
-    });
-  expect((await turning(1)).verdict).toBe('identical');
-  expect((await turning(2)).divergence?.step).toBe('Set');
+test('actions that only call a helper keep their names, and each is checked', async () => {
+  const { claim, result } = await check(folder, { ...player, handlers });
+  expect(claim).toMatch(/^IDENTICAL Proved/);
+  expect(Object.fromEntries(result.actions)).toEqual({ Pause: 4, Resume: 4, SetVolume: 8 });
+  for (const name of Object.keys(handlers))
+    expect(
+      (await check(folder, { ...player, handlers: { ...handlers, [name]: () => {} } })).divergence
+        ?.step,
+    ).toContain(name);
 });
 
 test('handlers may name the callers or a helper with constant arguments, and the report finds the false guard for both', async () => {
@@ -126,7 +100,12 @@ test.each<[string, object, RegExp]>([
     { spec: 'Guarded.tla', handlers: { Add() {} } },
     /Next calls it under a condition/,
   ],
-  ['it also has act', { handlers, act() {} }, /act cannot be combined with handlers/],
+  ['it also has act', { act() {} }, /act is not a field of this binding/],
+  [
+    'it has act in place of handlers',
+    { handlers: undefined, act() {} },
+    /act is not a field of this binding.*handlers is missing/s,
+  ],
   [
     'a handler is no function',
     { handlers: { ...handlers, Pause: 1 } },
@@ -179,11 +158,37 @@ test.each<[string, object, () => unknown]>([
   expect(claim).toMatch(/^TESTED/);
 });
 
-test('a pass of an async `act` says that calls did not overlap', async () => {
-  expect(
-    (await check(folder, { ...counter, act: async (c, action) => counter.act(c, action) })).claim,
-  ).toContain('Not tried: overlapping calls');
+test('a pass with one call at a time says that async calls did not overlap', async () => {
+  const handlers = both(async (c, action) => step(c, action));
+  expect((await check(folder, { ...counter, handlers, concurrency: 1 })).claim).toContain(
+    'Not tried: overlapping calls',
+  );
   expect((await check(folder, counter)).claim).not.toContain('Not tried');
+});
+
+test('a shop that checks, awaits and then writes sells its last seat twice', async () => {
+  const shop = (Buy: (s: { x: number }) => Promise<void>) =>
+    check(folder, { ...number, spec: 'Seat.tla', handlers: { Buy, Free: async (s) => set(s, 0) } });
+  const racy = await shop(async (s) => {
+    if (s.x >= 1) return;
+    await null;
+    s.x += 1;
+  });
+  expect(racy.divergence?.step).toBe('Buy and Buy #2 in one tick');
+  const safe = await shop(async (s) => {
+    if (s.x < 1) s.x += 1;
+  });
+  expect(safe.claim).toMatch(/^TESTED/);
+});
+
+test.each<[object, string]>([
+  [{ key: ({ x }: Counter) => x }, 'tours ignore `key`, which'],
+  [{ key: ({ x }: Counter) => x, variants: 2 }, 'tours ignore `key` and `variants`, which'],
+])('the verdict names the options that async code does not use (case %#)', async (more, text) => {
+  const handlers = both(async (c, action) => step(c, action));
+  expect((await check(folder, { ...counter, handlers, ...more })).claim).toContain(text);
+  expect((await check(folder, { ...counter, handlers })).claim).not.toContain('tours ignore');
+  expect((await check(folder, { ...counter, ...more })).claim).not.toContain('tours ignore');
 });
 
 test('async handlers are checked for races by default', async () => {
@@ -201,18 +206,6 @@ test('async handlers are checked for races by default', async () => {
   });
 });
 
-test('an `act` may leave out an alternative that it does not know, but a wrong one fails even if another action has the same result', async () => {
-  const knob = { ...number, spec: 'Knob.tla' };
-  expect((await check(folder, { ...knob, act: (s) => set(s, (s.x + 1) % 3) })).claim).toMatch(
-    /^TESTED .* never took Mute/,
-  );
-  const { divergence } = await check(folder, {
-    ...knob,
-    act: (s, { type }) => set(s, type === 'Mute' ? 9 : (s.x + 1) % 3),
-  });
-  expect(divergence?.step).toBe('Mute');
-});
-
 test('async handlers get no proof if `copy` prevents races', async () => {
   const { claim } = await check(folder, {
     ...number,
@@ -223,36 +216,17 @@ test('async handlers get no proof if `copy` prevents races', async () => {
   expect(claim).toMatch(/^TESTED .* never overlapped/);
 });
 
-test.each(['handlers', 'act'])(
-  'with %s, the callbacks of a promise that is resolved with another promise run before `read`',
-  async (form) => {
-    function create() {
-      const s = { x: 0, done: Promise.resolve(), wake: (_: unknown) => {} };
-      const wait = (): unknown =>
-        new Promise((wake) => Object.assign(s, { wake })).then(
-          () => void [set(s, 1 - s.x), wait()],
-        );
-      wait();
-      return s;
-    }
-    const Turn = (s: ReturnType<typeof create>) => s.wake(s.done);
-    const own = form === 'act' ? { act: Turn } : { handlers: { Turn }, concurrency: 1 };
-    expect(
-      (await check(folder, { spec: 'Turn.tla', create, read: ({ x }) => ({ x }), ...own })).claim,
-    ).toMatch(/^TESTED .* overlapping calls/);
-  },
-);
-
-test("a binding that lists a helper's name and ignores it gets no pass", async () => {
-  const listing = (...types: string[]) =>
-    check(folder, {
-      ...FORMS.act(handlers),
-      actions: () => [...types.map((type) => ({ type })), { type: 'SetVolume', n: 2 as never }],
-    });
-  expect(await listing('Settle')).toMatchObject({
-    verdict: 'incomplete',
-    claim: expect.stringContaining('never took Pause'),
-  });
-  expect((await listing('Pause')).claim).toMatch(/Tested.*never took Resume/);
-  expect((await listing('Pause', 'Resume')).claim).toMatch(/^REFINES Proved/);
+test('the callbacks of a promise that is resolved with another promise run before `read`', async () => {
+  function create() {
+    const s = { x: 0, done: Promise.resolve(), wake: (_: unknown) => {} };
+    const wait = (): unknown =>
+      new Promise((wake) => Object.assign(s, { wake })).then(() => void [set(s, 1 - s.x), wait()]);
+    wait();
+    return s;
+  }
+  const Turn = (s: ReturnType<typeof create>) => s.wake(s.done);
+  const own = { handlers: { Turn }, concurrency: 1 };
+  expect(
+    (await check(folder, { spec: 'Turn.tla', create, read: ({ x }) => ({ x }), ...own })).claim,
+  ).toMatch(/^TESTED .* overlapping calls/);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert';
 import { expect, test } from 'vitest';
-import { Counter, check, counter, module, project } from './support.ts';
+import { both, Counter, check, counter, module, project, step } from './support.ts';
 
 const folder = project();
 folder.write(
@@ -19,7 +19,7 @@ test('a closure that counts to 30 passes, and one that counts to 31 fails, altho
     return check(folder, {
       spec: 'Quota.tla',
       create,
-      act: (q) => q.use(),
+      handlers: { Use: (q) => q.use() },
       read: (q) => ({ full: q.isFull() }),
     });
   };
@@ -41,7 +41,7 @@ test.each<[string, () => object, number?]>([
         ...counter,
         variants,
         create: () => Object.assign(new Counter(), { calls: 0 }, more()),
-        act: (c, a) => c.calls++ < limit && counter.act(c, a),
+        handlers: both<Counter & { calls: number }>((c, a) => c.calls++ < limit && step(c, a)),
       });
     expect((await wornAfter(Infinity)).claim).toMatch(/^TESTED .* `variants`/);
     expect((await wornAfter(20)).divergence?.path).toHaveLength(20);

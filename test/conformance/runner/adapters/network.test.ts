@@ -27,26 +27,27 @@ function ballot(bug?: Bug) {
     create: ({ Node = [] }: Record<string, string[]>): Voter => ({ vote: null, nodes: Node }),
     actions: () => [{ type: 'Ask' }],
     read: ({ vote }: Voter) => ({ vote }),
-    act(s: Voter, action: { type: string }, { node: i, send, took, owes }: World) {
-      if (action.type === 'Ask') {
+    handlers: {
+      Ask(s: Voter, _: unknown, { node: i, send, took }: World) {
         if (s.vote !== null) return took();
         s.vote = i;
         for (const to of s.nodes) if (to !== i) send(to, { type: 'ask', from: i, to });
         return took({ type: 'Ask', i });
-      }
-      const { type, from: j } = (action as unknown as { message: { type: string; from: string } })
-        .message;
-      if (type !== 'ask') return took();
-      owes({ type: 'Answer', i, j });
-      if (
-        (s.vote !== null && s.vote !== j && bug !== 'votes twice') ||
-        (s.vote === j && bug === 'answers once')
-      )
-        return took();
-      s.vote = j;
-      const to = bug === 'answers the wrong node' ? i : j;
-      send(to, { type: 'yes', from: i, to });
-      return bug === 'hides a step' ? took() : took({ type: 'Answer', i, j });
+      },
+      Receive(s: Voter, action: unknown, { node: i, send, took, owes }: World) {
+        const { type, from: j } = (action as { message: { type: string; from: string } }).message;
+        if (type !== 'ask') return took();
+        owes({ type: 'Answer', i, j });
+        if (
+          (s.vote !== null && s.vote !== j && bug !== 'votes twice') ||
+          (s.vote === j && bug === 'answers once')
+        )
+          return took();
+        s.vote = j;
+        const to = bug === 'answers the wrong node' ? i : j;
+        send(to, { type: 'yes', from: i, to });
+        return bug === 'hides a step' ? took() : took({ type: 'Answer', i, j });
+      },
     },
   };
 }
@@ -99,9 +100,14 @@ test('test cases exported from a simulated network list the messages that a node
 test('a node that votes twice fails the check even if its code never says which TLA+ action it performs', async () => {
   const silent = (bug: Bug) => {
     const binding = ballot(bug);
+    const { Ask, Receive } = binding.handlers;
+    const muted = (world: World): World => ({ ...world, took() {}, owes() {} });
     return check(folder, {
       ...binding,
-      act: (s, a, world) => binding.act(s, a, { ...world, took() {}, owes() {} }),
+      handlers: {
+        Ask: (s, a, world) => Ask(s, a, muted(world)),
+        Receive: (s, a, world) => Receive(s, a, muted(world)),
+      },
       actions: (s) => (s.vote ? [] : [{ type: 'Ask' }]),
     });
   };
@@ -111,34 +117,23 @@ test('a node that votes twice fails the check even if its code never says which 
   expect((await silent('votes twice')).verdict).toBe('divergent');
 });
 
+const asking = (Ask: (s: Voter, world: World) => unknown): object => ({
+  handlers: { ...ballot().handlers, Ask: (s: Voter, _: unknown, world: World) => Ask(s, world) },
+});
+
 test.each<[object, string]>([
   [
     { network: { nodes: 'Node', variable: 'msg' } },
     '`network.variable` is msg, which is not a variable of the specification; did you mean msgs?',
   ],
   [{ read: () => ({ vote: null, msgs: [] }) }, '`read` must not return msgs'],
+  [asking((_, world) => world.send('n4', 0)), 'to "n4", but the nodes are n1, n2, n3'],
   [
-    {
-      act: (_: Voter, __: unknown, world: { send(to: string, m: 0): void }) => world.send('n4', 0),
-    },
-    'to "n4", but the nodes are n1, n2, n3',
-  ],
-  [
-    {
-      act: (s: Voter, _: unknown, world: World) => [
-        Object.assign(s, { vote: 'n1' }),
-        world.took({ type: 'Aks' }),
-      ],
-    },
+    asking((s, world) => [Object.assign(s, { vote: 'n1' }), world.took({ type: 'Aks' })]),
     'did you mean Ask?',
   ],
   [
-    {
-      act: (s: Voter, _: unknown, world: World) => [
-        Object.assign(s, { vote: 'n1' }),
-        world.took({ type: 'Ask', n: 1 }),
-      ],
-    },
+    asking((s, world) => [Object.assign(s, { vote: 'n1' }), world.took({ type: 'Ask', n: 1 })]),
     'unknown parameter n',
   ],
 ])(
@@ -164,7 +159,7 @@ Next == \\E i \\in Node : Lower(i)`,
     spec: 'Signs.tla',
     network: { nodes: 'Node', variable: 'msgs' },
     create: () => ({ x: -1 }),
-    act: (s) => void Object.assign(s, { x: -2 }),
+    handlers: { Lower: (s) => void Object.assign(s, { x: -2 }) },
     read: (s) => s,
   });
   expect(verdict).toBe('identical');

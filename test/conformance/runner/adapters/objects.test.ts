@@ -1,8 +1,7 @@
-import { setTimeout } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
-import { Counter, check, counter, module, project } from './support.ts';
+import { both, Counter, check, counter, module, project, step } from './support.ts';
 
 const folder = project();
 
@@ -18,9 +17,8 @@ describe('a class with state', () => {
 
   test('a missing guard is reported with its text and the source lines of specification and code', async () => {
     folder.write({ 'counter.ts': 'class Counter {\n  add() {}\n  async reset() {\n  }\n}' });
-    const act = (c: Counter, { type }: { type: string }) =>
-      type === 'Add' ? c.add() : Object.assign(c, { x: 0 });
-    const { details } = await check(folder, { ...counter, act, source: 'counter.ts' });
+    const handlers = { ...counter.handlers, Reset: (c: Counter) => Object.assign(c, { x: 0 }) };
+    const { details } = await check(folder, { ...counter, handlers, source: 'counter.ts' });
     expect(details).toContain('The code takes Reset here, the specification does not.');
     expect(details).toContain('A shortest path there, 1 step');
     expect(details).toMatch(
@@ -31,7 +29,7 @@ describe('a class with state', () => {
   test('the conformance check reports code that refuses a step that the specification allows', async () => {
     const { divergence } = await check(folder, {
       ...counter,
-      act: (c, a) => c.x < 2 && counter.act(c, a),
+      handlers: both((c, a) => c.x < 2 && step(c, a)),
     });
     expect(divergence).toMatchObject({
       message: 'the specification takes Add here, the code does not',
@@ -45,13 +43,13 @@ describe('a class with state', () => {
   });
 
   test('an exception in an action is reported as a divergence', async () => {
-    const act = (c: Counter) => {
+    const Add = (c: Counter) => {
       if (c.x === 1) throw new Error('full');
       c.add();
     };
     const { divergence } = await check(folder, {
       ...counter,
-      act: (c, a) => a.type === 'Add' && act(c),
+      handlers: { ...counter.handlers, Add },
     });
     expect(divergence).toMatchObject({
       message: 'the code raised an error in Add: full',
@@ -77,7 +75,7 @@ describe('a class with state', () => {
     const binding = liveBinding({
       spec: 'Counter.tla',
       create: async () => new Counter(),
-      act: async (c, a) => counter.act(await Promise.resolve(c), { type: a.type }),
+      handlers: { Add: async (c) => c.add(), Reset: async (c) => c.reset() },
       read: async ({ x }) => ({ x }),
     });
     await expect(
@@ -92,15 +90,20 @@ describe('a class with state', () => {
     const { divergence } = await check(folder, {
       ...counter,
       timeout: 0.02,
-      act: () => setTimeout(1e6, 0, { ref: false }),
+      copy: (c) => Object.assign(new Counter(), c),
+      handlers: both(() => new Promise(() => {})),
     });
     expect(divergence?.message).toContain(
-      "act did not return within the binding's `timeout` of 0.02 s",
+      "the handler did not return within the binding's `timeout` of 0.02 s",
     );
   });
 
   test('a CONSTRAINT limits the states in which an object is compared with its specification', async () => {
-    const { result } = await check(folder, { ...counter, spec: 'Bounded.tla', act: (c) => c.x++ });
+    const { result } = await check(folder, {
+      ...counter,
+      spec: 'Bounded.tla',
+      handlers: { Add: (c) => c.x++ },
+    });
     expect(result).toMatchObject({ complete: true, states: 5 });
   });
 });
@@ -113,8 +116,10 @@ describe('hidden state', () => {
   const backup = (save: (data: Set<string>) => Set<string>) => ({
     spec: 'Backup.tla',
     create: () => new Backup(),
-    act: (b: Backup, a: Record<string, string>) =>
-      a.type === 'Save' ? Object.assign(b, { copy: save(b.data) }) : b.data.add(a.x ?? ''),
+    handlers: {
+      Save: (b: Backup) => Object.assign(b, { copy: save(b.data) }),
+      Add: (b: Backup, { x = '' }: Record<string, string>) => b.data.add(x),
+    },
     read: ({ data, copy }: Backup) => ({ data, copy }),
   });
 
@@ -141,16 +146,16 @@ describe('hidden state', () => {
     const c = new Counter();
     return {
       c,
-      act(type: string) {
+      take(type: string) {
         if (type === 'Reset' && c.x < 3) refused += 1;
-        else if (refused < 2) counter.act(c, { type });
+        else if (refused < 2) step(c, { type });
       },
     };
   }
   const closure = {
     spec: 'Counter.tla',
     create: forgetful,
-    act: (s: ReturnType<typeof forgetful>, a: { type: string }) => s.act(a.type),
+    handlers: both((s: ReturnType<typeof forgetful>, { type }) => s.take(type)),
     read: (s: ReturnType<typeof forgetful>) => ({ x: s.c.x }),
   };
 
@@ -182,11 +187,6 @@ describe('hidden state', () => {
 
   test("conformance counts as tested, not proved, if the user's state fingerprint is equal for two states that behave differently", async () => {
     const picker = () => ({ x: 0, next: 1 });
-    const act = (s: ReturnType<typeof picker>, { type }: { type: string }) => {
-      if (type === 'Pick' && s.x === 0) s.x = s.next;
-      else if (type === 'Pick') s.next = 2;
-      else s.x = 0;
-    };
     folder.write({
       'Free.tla':
         "---- MODULE Free ----\nVARIABLE x\nInit == x = 0\nPick == x = 0 /\\ x' \\in {1, 2}\nDrop == x' = 0\nNext == Pick \\/ Drop\n====",
@@ -195,7 +195,10 @@ describe('hidden state', () => {
     const { claim } = await check(folder, {
       spec: 'Free.tla',
       create: picker,
-      act,
+      handlers: {
+        Pick: (s) => Object.assign(s, s.x === 0 ? { x: s.next } : { next: 2 }),
+        Drop: (s) => Object.assign(s, { x: 0 }),
+      },
       read: ({ x }) => ({ x }),
       key: () => '',
     });
@@ -207,7 +210,7 @@ describe('hidden state', () => {
     const { verdict, claim } = await check<ReturnType<typeof create>>(folder, {
       ...counter,
       create,
-      act: (c, a) => [c.calls++, counter.act(c, a)],
+      handlers: both<ReturnType<typeof create>>((c, a) => [c.calls++, step(c, a)]),
     });
     expect(verdict).toBe('incomplete');
     expect(claim).toMatch(
@@ -229,9 +232,11 @@ Next == \\E i \\in 1 .. 9 : Flip(i)`,
     const dials = {
       spec: 'Dials.tla',
       create: () => ({ d: Array(9).fill(0), flips: 0 }),
-      act(system: Dials, { i }: Record<string, string>) {
-        system.d[Number(i) - 1] = system.d[Number(i) - 1] === 0 ? 1 : 0;
-        system.flips += 1;
+      handlers: {
+        Flip(system: Dials, { i }: Record<string, string>) {
+          system.d[Number(i) - 1] = system.d[Number(i) - 1] === 0 ? 1 : 0;
+          system.flips += 1;
+        },
       },
       copy: (system: Dials) => structuredClone(system),
       read: ({ d }: Dials) => ({ d }),
@@ -244,7 +249,11 @@ Next == \\E i \\in 1 .. 9 : Flip(i)`,
   });
 
   test('if the specification counts up for ever, the check stops as inconclusive and suggests a CONSTRAINT', async () => {
-    const { claim } = await check(folder, { ...counter, spec: 'Endless.tla', act: (c) => c.x++ });
+    const { claim } = await check(folder, {
+      ...counter,
+      spec: 'Endless.tla',
+      handlers: { Add: (c) => c.x++ },
+    });
     expect(claim).toMatch(/^INCOMPLETE .* more than 1000 steps. Bound the model with a CONSTRAINT/);
   });
 
@@ -294,10 +303,14 @@ describe("the specification's choices", () => {
     check(folder, {
       spec: 'Pick.tla',
       create: () => ({ x: 0, n: 0 }),
-      act(s, { type }, world) {
-        if (s.n >= limit) return;
-        if (type === 'Drop') s.x = 0;
-        else if (s.x === 0) Object.assign(s, { x: pick([1, 2, 3], world.choose), n: s.n + 1 });
+      handlers: {
+        Pick(s, _, world) {
+          if (s.n < limit && s.x === 0)
+            Object.assign(s, { x: pick([1, 2, 3], world.choose), n: s.n + 1 });
+        },
+        Drop(s) {
+          if (s.n < limit) s.x = 0;
+        },
       },
       read: ({ x }) => ({ x }),
     });
@@ -331,7 +344,12 @@ describe("the specification's choices", () => {
 
   test('the check throws if Init allows several values of x and the binding does not read x from the code', async () => {
     await expect(
-      check(folder, { ...counter, spec: 'Pick.tla', read: () => ({ picks: 0 }) }),
+      check(folder, {
+        ...counter,
+        spec: 'Pick.tla',
+        handlers: { Pick() {}, Drop() {} },
+        read: () => ({ picks: 0 }),
+      }),
     ).rejects.toThrow('After Init, the specification allows several values of x');
   });
 });
@@ -354,13 +372,13 @@ test.each<[object, string]>([
   [{ actions: () => ['Add'] }, 'The result of `actions` must be a list of objects with a type'],
   [{ deviations: ['Ad'] }, 'The deviation Ad is not an action of Next; did you mean Add?'],
   [{ concurrency: 2, copy: () => 0 }, 'copy cannot be combined with concurrency'],
+  [{ handlers: both((_, __, world) => world.took()) }, "needs relation: 'refines'"],
   [
-    { act: (_: Counter, __: unknown, world: { took(): void }) => world.took() },
-    "needs relation: 'refines'",
-  ],
-  [
-    { act: (_: Counter, __: unknown, world: { sleep(ms: number): void }) => world.sleep(1) },
-    'world.sleep needs `concurrency`',
+    {
+      copy: (c: Counter) => Object.assign(new Counter(), c),
+      handlers: both((_, __, world) => world.sleep(1)),
+    },
+    'world.sleep cannot be combined with `copy`',
   ],
 ])(
   'a mistake in a liveBinding() definition throws an error instead of reporting a divergence (case %#)',
@@ -380,7 +398,7 @@ test('conformance counts as tested, not proved, if reading the variables of the 
 test('the conformance check fails if the code sometimes ignores an action that the specification enables', async () => {
   const { divergence } = await check(folder, {
     ...counter,
-    act: (c, a, world) => world.choose([true, false]) && counter.act(c, a),
+    handlers: both((c, a, world) => world.choose([true, false]) && step(c, a)),
   });
   expect(divergence).toMatchObject({
     path: [],

@@ -38,7 +38,7 @@ const ignore = () => {};
 
 type Kinds = Record<string, () => Promise<unknown>>;
 
-/** The next action cannot start before this work has ended, so it never prevents a proof. */
+/** The next action cannot start before this work has ended, so it is never left pending. */
 const PROMPT: Kinds = {
   'a promise': () => Promise.resolve(),
   nextTick: () => new Promise((done) => process.nextTick(done)),
@@ -62,7 +62,7 @@ const PROMPT: Kinds = {
   'synchronous compression': async () => zlib.gunzipSync(zlib.gzipSync('a')),
 };
 
-/** The runner waits for this work, but proves nothing unless the code awaits it too. */
+/** The runner waits for this work, but reports it as pending unless the code awaits it too. */
 const BACKGROUND: Kinds = {
   'a timer without delay': () => new Promise((done) => setTimeout(done)),
   'a promised timer': () => timers.setTimeout(0),
@@ -127,28 +127,37 @@ function action(work: () => Promise<unknown>, isAwaited: boolean, isWrong: boole
   };
 }
 
+/** With `copy`, the clock is real, and a search replaces the tours. */
+const real = { ...base, copy: (s: System): System => ({ ...s }) };
+const NOTHING_LEFT = /^TESTED (?!.*the code leaves )/;
 const WRONG = [{ path: 'x', spec: '1', code: '2' }];
 
 describe.each(Object.entries({ ...PROMPT, ...BACKGROUND }))('%s', (name, work) => {
-  test.each([true, false])('`act` gets the right verdicts (awaited: %s)', async (isAwaited) => {
-    const checked = (isWrong: boolean) =>
-      check(folder, { ...base, act: action(work, isAwaited, isWrong) });
-    expect((await checked(false)).claim).toMatch(
-      isAwaited || name in PROMPT ? /^IDENTICAL Proved/ : /^TESTED .* the code leaves /,
-    );
-    expect((await checked(true)).divergence?.differences).toMatchObject(WRONG);
-  });
+  test.each([true, false])(
+    'the verdicts with a real clock are right (awaited: %s)',
+    async (isAwaited) => {
+      const checked = (isWrong: boolean) =>
+        check(folder, { ...real, handlers: { Set: action(work, isAwaited, isWrong) } });
+      expect((await checked(false)).claim).toMatch(
+        isAwaited || name in PROMPT ? NOTHING_LEFT : /^TESTED .* the code leaves /,
+      );
+      expect((await checked(true)).divergence?.differences).toMatchObject(WRONG);
+    },
+  );
 
-  test.each([true, false])('a handler gets the right verdicts (awaited: %s)', async (isAwaited) => {
-    const checked = (isWrong: boolean) =>
-      check(folder, {
-        ...base,
-        concurrency: 1,
-        handlers: { Set: action(work, isAwaited, isWrong) },
-      });
-    expect((await checked(false)).claim).toMatch(/^TESTED/);
-    expect((await checked(true)).divergence?.differences).toMatchObject(WRONG);
-  });
+  test.each([true, false])(
+    'the verdicts with a virtual clock are right (awaited: %s)',
+    async (isAwaited) => {
+      const checked = (isWrong: boolean) =>
+        check(folder, {
+          ...base,
+          concurrency: 1,
+          handlers: { Set: action(work, isAwaited, isWrong) },
+        });
+      expect((await checked(false)).claim).toMatch(/^TESTED/);
+      expect((await checked(true)).divergence?.differences).toMatchObject(WRONG);
+    },
+  );
 });
 
 test('a write to a zlib stream that `create` has opened is pending work', async () => {
@@ -157,7 +166,11 @@ test('a write to a zlib stream that `create` has opened is pending work', async 
       ...base,
       create: () => ({ ...base.create(), stream: zlib.createGzip() }),
       key: ({ x, isSet }) => ({ x, isSet }),
-      act: (s) => action(() => new Promise((done) => s.stream.write('a', done)), false, isWrong)(s),
+      copy: (s) => ({ ...s }),
+      handlers: {
+        Set: (s) =>
+          action(() => new Promise((done) => s.stream.write('a', done)), false, isWrong)(s),
+      },
     });
   expect((await checked(false)).claim).toMatch(/^TESTED .*ZLIB/);
   expect((await checked(true)).divergence?.differences).toMatchObject(WRONG);
@@ -172,10 +185,10 @@ test.each<[string, () => unknown, RegExp]>([
   ],
   ['an open port', () => new MessageChannel(), /^TESTED .*MESSAGEPORT/],
   ['an open watcher', () => fs.watch(file), /^TESTED .*FSEVENTWRAP/],
-  ['a closed watcher', () => fs.watch(file).close(), /^IDENTICAL Proved/],
-])('only a resource that stays open prevents a proof (%s)', async (_, open, claim) => {
-  const act = action(async () => open(), false, false);
-  expect((await check(folder, { ...base, act })).claim).toMatch(claim);
+  ['a closed watcher', () => fs.watch(file).close(), NOTHING_LEFT],
+])('only a resource that stays open is reported as pending (%s)', async (_, open, claim) => {
+  const handlers = { Set: action(async () => open(), false, false) };
+  expect((await check(folder, { ...real, handlers })).claim).toMatch(claim);
 });
 
 test("a user's variable is still found behind a function of Node, and beside the names of Node's helpers", async () => {
@@ -185,6 +198,6 @@ test("a user's variable is still found behind a function of Node, and beside the
     ArrayPrototypePush(calls, 1);
     done(null);
   });
-  const { claim } = await check(folder, { ...base, act: action(count, true, false) });
+  const { claim } = await check(folder, { ...real, handlers: { Set: action(count, true, false) } });
   expect(claim).toMatch(/^TESTED .* the actions change work.*\.calls, which is outside/);
 });

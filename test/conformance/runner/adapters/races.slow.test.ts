@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { World } from '../../../../conformance/runner/adapters/index.ts';
-import { check, project } from './support.ts';
+import { both, check, project } from './support.ts';
 
 const folder = project();
 
@@ -32,7 +32,7 @@ function bank(
       });
       return { row, deposit: make(db, world) };
     },
-    act: (s) => s.deposit(),
+    handlers: { Deposit: (s) => s.deposit() },
     read: (s) => s.row,
   });
 }
@@ -90,7 +90,7 @@ test.each(Object.entries(CORRECT))(
   async (_, make) => {
     const { claim, result } = await bank(make);
     expect(claim).toMatch(/^TESTED .* only groups of up to 2 overlapping calls were tried/);
-    expect(result.sequences?.map(({ steps }) => steps.join())).toContain('Deposit,Deposit');
+    expect(result.live?.races?.runs).toBeGreaterThan(0);
   },
 );
 
@@ -115,15 +115,18 @@ test("a race among three overlapping calls is found only if the binding's concur
 test('the conformance check finds a race where a late reply fills a cache with a stale value', async () => {
   const { divergence } = await check(folder, {
     spec: 'Cache.tla',
-    concurrency: 2,
     create(_, world) {
       const row = { stored: 0, cached: -1 };
       const mark = () => row.stored === 0 && Object.assign(row, { stored: 1 }) && true;
       return { row, db: world.wrap('db', { get: () => row.stored, mark }) };
     },
-    async act({ row, db }, { type }) {
-      if (type === 'Read') row.cached = await db.get();
-      else if (await db.mark()) row.cached = -1;
+    handlers: {
+      async Read({ row, db }) {
+        row.cached = await db.get();
+      },
+      async Write({ row, db }) {
+        if (await db.mark()) row.cached = -1;
+      },
     },
     read: ({ row }) => row,
   });
@@ -132,15 +135,15 @@ test('the conformance check finds a race where a late reply fills a cache with a
 });
 
 test('a deadlocked call and a rejected promise are reported as divergences', async () => {
-  expect((await bank(() => () => new Promise(() => {}))).divergence?.message).toContain(
-    'Deposit(a) never returns. It is deadlocked',
-  );
+  const deadlocked = await bank((db) => () => deposit(db).then(() => new Promise(() => {})));
+  expect(deadlocked.divergence?.message).toContain('Deposit(a) does not return');
   const failing = await bank((db) => async () => {
     await db.get();
     throw new Error('no connection');
   });
   expect(failing.divergence).toMatchObject({
-    path: ['Deposit(a) starts'],
+    path: [],
+    step: 'Deposit(a)',
     message: expect.stringContaining('no connection'),
   });
 });
@@ -151,19 +154,16 @@ test('timers fire in the order of their times, and a cleared timer does not', as
       spec: 'Counter.tla',
       concurrency: 1,
       create: () => ({ x: 0 }),
-      async act(s, { type }, { setTimeout, clearTimeout, sleep }) {
+      handlers: both(async (s: { x: number }, { type }, { setTimeout, clearTimeout, sleep }) => {
         const timer = setTimeout(() => Object.assign(s, { x: -1 }), 100);
         await sleep(delay);
         clearTimeout(timer);
         if (s.x === 3 ? type === 'Reset' : type === 'Add') s.x = (s.x + 1) % 4;
-      },
+      }),
       read: (s) => s,
     });
   expect((await timed(99)).verdict).toBe('identical');
-  expect((await timed(101)).divergence?.path).toEqual([
-    'Add starts',
-    'Add: a timer of 100 ms fires',
-  ]);
+  expect((await timed(101)).divergence).toMatchObject({ path: [], step: 'Add' });
 });
 
 test('the check fails if a timer callback resets a counter to 1 where the specification resets it to 0', async () => {
@@ -172,9 +172,12 @@ test('the check fails if a timer callback resets a counter to 1 where the specif
       spec: 'Counter.tla',
       concurrency: 1,
       create: () => ({ x: 0 }),
+      relation: 'refines',
       actions: () => [{ type: 'Add' }],
-      act: (s, _, world) =>
-        s.x < 3 && ++s.x === 3 && world.setTimeout(() => Object.assign(s, { x: to }), 5),
+      handlers: {
+        Add: (s, _, world) =>
+          s.x < 3 && ++s.x === 3 && world.setTimeout(() => Object.assign(s, { x: to }), 5),
+      },
       read: (s) => s,
     });
   expect((await resetting(0)).verdict).toBe('identical');
@@ -191,9 +194,23 @@ test('the conformance check reports endless polling for a lock that is never rel
     };
   }, 1);
   expect(divergence).toMatchObject({
-    step: 'Deposit(a) starts',
-    message: expect.stringContaining('a call never returns'),
+    step: 'Deposit(a)',
+    message: expect.stringContaining('has not returned after 500 timers'),
   });
+});
+
+test('a call that polls for ever only after a race is reported', async () => {
+  const { divergence } = await bank((db) => {
+    let calls = 0;
+    return async () => {
+      calls += 1;
+      while (calls > 1) await db.get();
+      await deposit(db);
+      while (calls > 1) await db.get();
+      calls -= 1;
+    };
+  });
+  expect(divergence?.message).toContain('a call never returns');
 });
 
 test('unawaited background work is a divergence if it changes the state, but not if it only reads', async () => {
@@ -213,7 +230,6 @@ test('a lost-update race is found when the database calls are nested methods, su
   const nested = (isWrapped: boolean) =>
     check(folder, {
       spec: 'Bank.tla',
-      concurrency: 2,
       create(_, world) {
         const row = { balance: 0 };
         const set = async (balance: number) => void Object.assign(row, { balance });
@@ -222,7 +238,7 @@ test('a lost-update race is found when the database calls are nested methods, su
         });
         return { row, db: isWrapped ? world.wrap('db', db) : db };
       },
-      act: ({ db }) => deposit(db.account),
+      handlers: { Deposit: ({ db }) => deposit(db.account) },
       read: ({ row }) => row,
     });
   expect((await nested(true)).divergence?.step).toBe(
@@ -236,10 +252,9 @@ test("a binding's `read` function that never returns is reported as an error in 
   await expect(
     check(folder, {
       spec: 'Bank.tla',
-      concurrency: 2,
       timeout: 0.02,
       create: () => ({}),
-      act() {},
+      handlers: { Deposit() {} },
       read,
     }),
   ).rejects.toThrow('It must not wait for a lock or another call');
@@ -249,7 +264,6 @@ test('a wrapped call may have a new argument on each system, such as a temporary
   let folders = 0;
   const { verdict } = await check(folder, {
     spec: 'Bank.tla',
-    concurrency: 2,
     key: () => '',
     create(_, { wrap }) {
       const row = { balance: 0 };
@@ -258,7 +272,7 @@ test('a wrapped call may have a new argument on each system, such as a temporary
       );
       return { row, save, path: `folder ${folders++}` };
     },
-    act: ({ save, path }) => save(path),
+    handlers: { Deposit: ({ save, path }) => save(path) },
     read: ({ row }) => row,
   });
   expect(verdict).toBe('identical');

@@ -22,10 +22,12 @@ function stack(pop: (items: unknown[]) => unknown = (items) => items.shift()) {
     spec: 'Stack.tla',
     returns: { variable: 'last.reply', initial: 'none' },
     create: (): unknown[] => [],
-    act(items: unknown[], { type, x }: Record<string, string>): unknown {
-      if (type === 'Pop') return items.length > 0 ? pop(items) : UNCHANGED;
-      if (items.length < 2) items.unshift(x);
-      return UNCHANGED;
+    handlers: {
+      Pop: (items: unknown[]): unknown => (items.length > 0 ? pop(items) : UNCHANGED),
+      Push(items: unknown[], { x }: Record<string, string>): unknown {
+        if (items.length < 2) items.unshift(x);
+        return UNCHANGED;
+      },
     },
     read: (items: unknown[]): object => ({ items }),
   };
@@ -33,12 +35,19 @@ function stack(pop: (items: unknown[]) => unknown = (items) => items.shift()) {
 
 test.each([
   ['a synchronous result', stack()],
-  ['a promise', stack(async (items) => items.shift())],
   ['a result with copy', { ...stack(), copy: (items: unknown[]) => [...items] }],
 ])('%s is compared in every state', async (_, binding) => {
   expect((await check(folder, binding)).claim).toMatch(
     /^IDENTICAL Proved.* all 21 reachable states.*Variables: items, last\./,
   );
+});
+
+test('the result of a promise is compared in every state', async () => {
+  const { claim } = await check(
+    folder,
+    stack(async (items) => items.shift()),
+  );
+  expect(claim).toMatch(/^TESTED No difference in 21 states.*Variables: items, last\./);
 });
 
 test.each([

@@ -1,4 +1,4 @@
-/** Races, results, waiting calls and time in bindings with handlers. */
+/** Races, results, waiting calls and time in live bindings. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { World } from '../../../../conformance/runner/adapters/index.ts';
@@ -154,28 +154,6 @@ test('a call that is dropped in a race fails, unless the handler skips it', asyn
   expect((await flipping((_, world) => world.skip)).verdict).toBe('divergent');
 });
 
-test('with `act`, a dropped call is named, and passes as in released bindings only if other races were tried', async () => {
-  const options = {
-    handlers: undefined,
-    act: (s: { flip(): unknown }) => s.flip(),
-    concurrency: 2,
-  };
-  const claim = expect.stringContaining('a call of Flip has no effect');
-  expect(await flipping((s) => guarded(s, () => {}), options)).toMatchObject({
-    verdict: 'incomplete',
-    claim,
-  });
-  expect(await flipping((s, world) => guarded(s, world.skip), options)).toMatchObject({
-    verdict: 'identical',
-  });
-  const wrapped = await flipping((s, world) => {
-    const disk = world.wrap('disk', { sync() {} });
-    const flip = guarded(s, () => 'held back');
-    return async () => (await flip()) === 'held back' || (await disk.sync());
-  }, options);
-  expect(wrapped).toMatchObject({ verdict: 'identical', claim });
-});
-
 test('a call that hangs fails, although the state is right', async () => {
   const hang = (s: Cell) => () =>
     new Promise(() => queueMicrotask(() => Object.assign(s, { x: 1 - s.x })));
@@ -217,24 +195,21 @@ test('a bug behind a private field is found, although the key of async code leav
   expect(divergence?.path).toHaveLength(6);
 });
 
-test.each([{}, { handlers: undefined, act: (s: { flip(): unknown }) => s.flip(), concurrency: 2 }])(
-  'the calls of a dropped system end, and so release a lock of their module (%o)',
-  async (form) => {
-    let tail: Promise<unknown> = Promise.resolve();
-    const { verdict } = await flipping((s, { wrap }) => {
-      const flip = wrap('flip', () => void Object.assign(s, { x: 1 - s.x }));
-      return () => {
-        tail = tail.then(() => flip());
-        return tail;
-      };
-    }, form);
-    expect(verdict).toBe('identical');
-  },
-);
+test('the calls of a dropped system end, and so release a lock of their module', async () => {
+  let tail: Promise<unknown> = Promise.resolve();
+  const { verdict } = await flipping((s, { wrap }) => {
+    const flip = wrap('flip', () => void Object.assign(s, { x: 1 - s.x }));
+    return () => {
+      tail = tail.then(() => flip());
+      return tail;
+    };
+  });
+  expect(verdict).toBe('identical');
+});
 
-test.each(['handlers', 'act', 'act and clock'])(
-  "with %s, each overlapping call's own result must fit a serial order",
-  async (form) => {
+test.each([undefined, 'virtual' as const])(
+  "each overlapping call's own result must fit a serial order (clock: %s)",
+  async (clock) => {
     const ticket = (isAtomic: boolean) => {
       function create(_: unknown, { wrap }: World) {
         const row = { sold: false };
@@ -251,16 +226,13 @@ test.each(['handlers', 'act', 'act and clock'])(
         const late = await db.swap();
         return (isAtomic ? late : early) ? 'no' : 'yes';
       }
-      const own =
-        form === 'handlers'
-          ? { handlers: { Buy } }
-          : { act: Buy, concurrency: 2, clock: form === 'act' ? undefined : ('virtual' as const) };
       return check(folder, {
         spec: 'Ticket.tla',
         returns: { variable: 'last.reply', initial: 'none' },
         create,
         read: ({ row }) => row,
-        ...own,
+        handlers: { Buy },
+        clock,
       });
     };
     expect((await ticket(true)).verdict).toBe('identical');

@@ -1,10 +1,6 @@
 /** Small specifications and classes for the tests of live bindings. */
 import { afterAll } from 'vitest';
-import type {
-  Adapter,
-  HandlerAdapter,
-  LiveOptions,
-} from '../../../../conformance/runner/adapters/index.ts';
+import type { Adapter, LiveOptions, World } from '../../../../conformance/runner/adapters/index.ts';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
 import { selectModels } from '../../../../conformance/runner/project/catalogue.ts';
 import { verdictLine } from '../../../../conformance/runner/report/verdict.ts';
@@ -109,12 +105,7 @@ type Loose = Record<string, string> & { readonly type: string };
 
 export async function check<S>(
   { path }: Folder,
-  options: LiveOptions &
-    (
-      | HandlerAdapter<S, Loose, Record<string, string[]>>
-      | Adapter<S, Loose, Record<string, string[]>>
-      | { command: string[] }
-    ),
+  options: LiveOptions & (Adapter<S, Loose, Record<string, string[]>> | { command: string[] }),
   task: Search = { mode: 'exhaustive', maxStates: undefined },
 ) {
   const catalogue = { bindings: [liveBinding(options)], root: path };
@@ -125,7 +116,7 @@ export async function check<S>(
     cwd: path,
     colors: false,
     coverage: false,
-    exports: !('concurrency' in options),
+    exports: true,
     task,
   };
   const warnings: string[] = [];
@@ -161,9 +152,21 @@ export class Counter {
   }
 }
 
+export function step(c: Counter, { type }: { readonly type: string }): void {
+  if (type === 'Add') c.add();
+  else c.reset();
+}
+
+type Handler<S> = (system: S, action: Loose, world: World) => unknown;
+
+/** The handlers for Counter.tla, if one function takes both actions. */
+export function both<S = Counter>(handler: Handler<S>): Record<'Add' | 'Reset', Handler<S>> {
+  return { Add: handler, Reset: handler };
+}
+
 export const counter = {
   spec: 'Counter.tla',
   create: () => new Counter(),
-  act: (c: Counter, { type }: Loose) => (type === 'Add' ? c.add() : c.reset()),
+  handlers: { Add: (c: Counter) => c.add(), Reset: (c: Counter) => c.reset() },
   read: ({ x }: Counter) => ({ x }),
 };

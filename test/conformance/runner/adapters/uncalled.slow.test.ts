@@ -1,14 +1,14 @@
 /**
- * A helper operator must not hide a broken action from `act`, whatever the binding's other options
- * are.
+ * Another program does not announce which actions it knows. A helper operator must not hide a
+ * broken action of such a program, whatever the binding's other options are.
  */
 import { expect, test } from 'vitest';
-import type { World } from '../../../../conformance/runner/adapters/scheduler/world.ts';
+import type { LiveOptions } from '../../../../conformance/runner/adapters/index.ts';
 import { check, module, project } from './support.ts';
 
 const folder = project();
-folder.write(
-  module(
+folder.write({
+  ...module(
     'Player',
     `VARIABLES paused, track
 Init == paused = FALSE /\\ track = 0
@@ -18,61 +18,69 @@ Resume == Settle(FALSE, track)
 Skip == ~paused /\\ Settle(paused, 1 - track)
 Next == Pause \\/ Resume \\/ Skip`,
   ),
-);
+  ...module(
+    'Turn',
+    "VARIABLE x\nInit == x = 0\nSet(v) == x' = v\nTurn == Set(1 - x)\nNext == Turn",
+  ),
+  ...module(
+    'Knob',
+    "VARIABLE x\nInit == x = 0\nSet(v) == x' = v % 3\nUp == Set(x + 1)\nMute == Set(0 * x)\nStep == Up \\/ Mute\nNext == Step",
+  ),
+  'adapter.cjs': `
+const { initial, changes, fallback, listed, reports } = JSON.parse(process.argv[2]);
+function see(path) {
+  let variables = initial;
+  let steps;
+  for (const { type } of path) {
+    const name = type in changes ? type : fallback;
+    const change = name in changes && new Function('s', 'return ' + changes[name])(variables);
+    variables = { ...variables, ...change };
+    steps = reports && change ? [{ type: reports[name] ?? name }] : undefined;
+  }
+  return { variables, key: '', steps, actions: listed?.map((type) => ({ type })) };
+}
+require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
+  const { path, next } = JSON.parse(line);
+  const reply = path && { state: see(path), next: next.map((action) => see([...path, action])) };
+  console.log(JSON.stringify({ lockstep: 1, ...reply }));
+});`,
+});
 
-type State = { paused: boolean; track: number };
-type Take = (type: string) => string | undefined;
-type Player = { state: State; take: Take; remote: { take(type: string): unknown } };
-type Act = (s: Player, action: { type: string }, world: World) => unknown;
-type Options = { act: Act; [name: string]: unknown };
+/** What adapter.cjs does. */
+interface Program {
+  readonly initial: object;
+  /** For each name that it knows, an expression for the changes to the state `s`. */
+  readonly changes: Readonly<Record<string, string>>;
+  /** The action that it takes for a name that it does not know. */
+  readonly fallback?: string;
+  readonly listed?: readonly string[];
+  /** If set, it reports its steps. A step has the name of its action, unless this renames it. */
+  readonly reports?: Readonly<Record<string, string>>;
+}
 
-const CHANGES: Record<string, (state: State) => Partial<State> | undefined> = {
-  Pause: () => ({ paused: true }),
-  Resume: () => ({ paused: false }),
-  Skip: ({ paused, track }) => (paused ? undefined : { track: 1 - track }),
+type Options = Partial<Program> & Pick<LiveOptions, 'relation' | 'variants'>;
+
+function checked(spec: string, { relation, variants, ...program }: Program & Options) {
+  const command = [process.execPath, 'adapter.cjs', JSON.stringify(program)];
+  return check(folder, { spec, relation, variants, command, timeout: 60 });
+}
+
+const CHANGES = {
+  Pause: '{ paused: true }',
+  Resume: '{ paused: false }',
+  Skip: '!s.paused && { track: 1 - s.track }',
 };
 
-const direct: Act = (s, { type }) => void s.take(type);
-const awaiting: Act = async (s, { type }) => void s.take(await type);
-const wrapped: Act = async (s, { type }) => void (await s.remote.take(type));
-
-const reporting: Act = (s, { type }, world) => {
-  const name = s.take(type);
-  if (name !== undefined) world.took({ type: name });
-};
+const player = (options: Options) =>
+  checked('Player.tla', { initial: { paused: false, track: 0 }, changes: CHANGES, ...options });
 
 const OPTIONS: Record<string, Options> = {
-  'no option': { act: direct },
-  'an await': { act: awaiting },
-  refines: { act: direct, relation: 'refines' },
-  'a clock': { act: awaiting, clock: 'virtual' },
-  variants: { act: direct, variants: 2 },
-  'one call at a time': { act: wrapped, concurrency: 1 },
-  concurrency: { act: awaiting, concurrency: 2 },
-  'concurrency and a wrapped call': { act: wrapped, concurrency: 2 },
-  'concurrency and a clock': { act: wrapped, concurrency: 2, clock: 'virtual' },
-  'listed actions': { act: direct, actions: () => Object.keys(CHANGES).map((type) => ({ type })) },
-  'reported steps': { act: reporting, relation: 'refines' },
+  'no option': {},
+  refines: { relation: 'refines' },
+  variants: { variants: 2 },
+  'listed actions': { listed: Object.keys(CHANGES) },
+  'reported steps': { reports: {}, relation: 'refines' },
 };
-
-/** @param fallback the action that the code takes for a name that it does not know */
-function player(fallback: string, changes: typeof CHANGES, options: Options) {
-  function create(_: unknown, world: World) {
-    const state = { paused: false, track: 0 };
-    function take(type: string) {
-      const name = type in changes ? type : fallback;
-      const change = changes[name]?.(state);
-      Object.assign(state, change);
-      return change && name;
-    }
-    return {
-      state,
-      take,
-      remote: options.act === wrapped ? world.wrap('remote', { take }) : { take },
-    };
-  }
-  return { spec: 'Player.tla', create, read: ({ state }: Player) => state, ...options };
-}
 
 const cases = Object.entries(OPTIONS).flatMap(([name, options]) =>
   ['nothing', ...Object.keys(CHANGES)].map((fallback) => [name, fallback, options] as const),
@@ -81,23 +89,63 @@ const cases = Object.entries(OPTIONS).flatMap(([name, options]) =>
 test.each(cases)(
   'with %s, and %s for unknown names, only correct code passes',
   async (_, fallback, options) => {
-    const checked = (changes: typeof CHANGES) => check(folder, player(fallback, changes, options));
-    const correct = await checked(CHANGES);
+    const correct = await player({ ...options, fallback });
     expect.soft(correct.verdict, correct.claim).toBe('identical');
     for (const broken of Object.keys(CHANGES)) {
-      const { verdict, claim } = await checked({ ...CHANGES, [broken]: () => ({}) });
+      const changes = { ...CHANGES, [broken]: '{}' };
+      const { verdict, claim } = await player({ ...options, fallback, changes });
       expect.soft(verdict, `${broken}: ${claim}`).not.toBe('identical');
     }
   },
 );
 
+test('actions that only call a helper keep their names, and a broken one is named', async () => {
+  const { claim, result } = await player({});
+  expect(claim).toMatch(/^IDENTICAL Proved/);
+  expect(Object.fromEntries(result.actions)).toEqual({ Pause: 4, Resume: 4, Skip: 2 });
+  for (const name of Object.keys(CHANGES))
+    expect((await player({ changes: { ...CHANGES, [name]: '{}' } })).divergence?.step).toBe(name);
+});
+
+test('code that takes every unknown name for Pause does not hide a broken Resume', async () => {
+  const { divergence } = await player({ fallback: 'Pause', changes: { ...CHANGES, Resume: '{}' } });
+  expect(divergence?.step).toBe('Resume');
+});
+
+test("code that knows the helper's name keeps getting it", async () => {
+  const turning = (by: number) =>
+    checked('Turn.tla', { initial: { x: 0 }, changes: { Set: `{ x: ${by} - s.x }` } });
+  expect((await turning(1)).verdict).toBe('identical');
+  expect((await turning(2)).divergence?.step).toBe('Set');
+});
+
 test("code that knows only the helper's name and reports its steps keeps passing", async () => {
-  const act: Act = (s, { type }, world) =>
-    reporting(s, { type: { Settle: 'Pause', Skip: 'Skip' }[type] ?? '' }, world);
-  const { verdict, claim } = await check(
-    folder,
-    player('nothing', CHANGES, { act, relation: 'refines' }),
-  );
+  const { verdict, claim } = await player({
+    changes: { Settle: CHANGES.Pause, Skip: CHANGES.Skip },
+    reports: { Settle: 'Pause' },
+    relation: 'refines',
+  });
   expect(verdict, claim).toBe('identical');
   expect(claim).toContain('never took Resume');
+});
+
+test('code may leave out an alternative that it does not know, but a wrong one fails even if another action has the same result', async () => {
+  const knob = (more: Program['changes']) =>
+    checked('Knob.tla', {
+      initial: { x: 0 },
+      changes: { Up: '{ x: (s.x + 1) % 3 }', ...more },
+      fallback: 'Up',
+    });
+  expect((await knob({})).claim).toMatch(/^TESTED .* never took Mute/);
+  expect((await knob({ Mute: '{ x: 9 }' })).divergence?.step).toBe('Mute');
+});
+
+test("code that lists a helper's name and ignores it gets no pass", async () => {
+  const listing = (...types: readonly string[]) => player({ listed: [...types, 'Skip'] });
+  expect(await listing('Settle')).toMatchObject({
+    verdict: 'incomplete',
+    claim: expect.stringContaining('never took Pause'),
+  });
+  expect((await listing('Pause')).claim).toMatch(/Tested.*never took Resume/);
+  expect((await listing('Pause', 'Resume')).claim).toMatch(/^IDENTICAL Proved/);
 });

@@ -24,7 +24,10 @@ function checked(
     spec: 'Tasks.tla',
     create: () => new Set(ALL),
     actions: () => ALL.map((t) => ({ type: String(type), [field]: t })),
-    act: (open, action, world) => drop(open, action[field] ?? '', world),
+    handlers: {
+      [String(type)]: (open: Set<string>, action: Record<string, string>, world: World) =>
+        drop(open, action[field] ?? '', world),
+    },
     read: (open) => ({ open }),
     ...more,
   });
@@ -66,11 +69,19 @@ describe.each([
   );
 });
 
-test.each([{ relation: 'refines' }, { concurrency: 2 }])(
-  'code that is asked to remove one element of a set but removes another is caught (check options %o)',
-  async (more) => {
-    expect((await checked(PLAIN, neighbour, more)).verdict).toBe('divergent');
-    expect((await checked(PLAIN, right, more)).divergence).toBeUndefined();
+const awaiting =
+  (drop: Drop): Drop =>
+  async (...args) =>
+    drop(...args);
+
+test.each<[string, (drop: Drop) => ReturnType<typeof checked>]>([
+  ['with refines', (drop) => checked(PLAIN, drop, { relation: 'refines' })],
+  ['on tours', (drop) => checked(PLAIN, awaiting(drop))],
+])(
+  'code that is asked to remove one element of a set but removes another is caught %s',
+  async (_, run) => {
+    expect((await run(neighbour)).verdict).toBe('divergent');
+    expect((await run(right)).divergence).toBeUndefined();
   },
 );
 

@@ -105,7 +105,7 @@ test.each<[string, unknown, unknown, string]>([
     check(folder, {
       spec: 'Fill.tla',
       create: () => ({ done: false }),
-      act: (system) => void Object.assign(system, { done: true }),
+      handlers: { Fill: (system) => void Object.assign(system, { done: true }) },
       read: ({ done }) => ({ done, x: done ? x : [] }),
     });
   expect((await run(right)).verdict).toBe('identical');
@@ -134,7 +134,7 @@ test.each<[string, unknown, unknown]>([
       spec: 'Choose.tla',
       relation: 'refines',
       create: () => ({ done: false }),
-      act: (system) => void Object.assign(system, { done: true }),
+      handlers: { Set: (system) => void Object.assign(system, { done: true }) },
       read: ({ done }) => ({ done, x: done ? wrong : [] }),
     });
     expect(paths?.[0].steps).toEqual([

@@ -189,11 +189,11 @@ describe('a step that Quint calls step', () => {
     await expectReplay(liveBinding({ spec: 'Sum.tla', ...adder() }), trace(), options);
   });
 
-  test('keeps its name, with a warning, if the actionOf of a released binding throws', async () => {
+  test('keeps its name, with a warning, if actionOf throws', async () => {
     const warned = warnings();
     const binding = traceBinding({
       create: () => ({ x: 0 }),
-      act: (s, { type }) => Object.assign(s, { x: type === 'step' ? 2 : 3 }),
+      handlers: { step: (s) => Object.assign(s, { x: 2 }), Add: (s) => Object.assign(s, { x: 3 }) },
       actionOf: () => expect.unreachable(),
       read: (s) => s,
     });

@@ -23,18 +23,23 @@ const upTo = (steps: number): readonly State[] =>
 
 type Counter = { x: number; readonly number: number };
 
-/** A counter that counts the runner's calls, and fails if two systems exist at once. */
-function counted(act: (c: Counter, action: Action, world: World) => unknown = (c) => c.x++) {
-  const calls = { create: 0, act: 0, read: 0, teardown: 0 };
+/**
+ * A counter that counts the runner's calls, and fails if two systems exist at once. With `clock`,
+ * no random calls come before the trace.
+ */
+function counted(step: (c: Counter, action: Action, world: World) => unknown = (c) => c.x++) {
+  const calls = { create: 0, handler: 0, read: 0, teardown: 0 };
+  const Add = (c: Counter, action: Action, world: World): unknown => {
+    calls.handler++;
+    return step(c, action, world);
+  };
   const code = {
+    clock: 'virtual' as const,
     create(): Counter {
       if (calls.create > calls.teardown) throw new Error('the file is in use');
       return { x: 0, number: ++calls.create };
     },
-    act(c: Counter, action: Action, world: World): unknown {
-      calls.act++;
-      return act(c, action, world);
-    },
+    handlers: { Add },
     read({ x }: Counter): object {
       calls.read++;
       return { x };
@@ -52,9 +57,15 @@ describe('a trace binding', () => {
       expect(
         (await expectReplay(traceBinding(code), quintTrace(folder, upTo(steps)))).traces,
       ).toMatchObject([{ steps }]);
-      expect(calls).toEqual({ create: 3, act: 3 * steps, read: 2 * steps + 3, teardown: 3 });
+      expect(calls).toEqual({ create: 3, handler: 3 * steps, read: 2 * steps + 3, teardown: 3 });
     },
   );
+
+  test('without `clock`, makes 192 random calls on 8 systems first', async () => {
+    const { calls, code } = counted();
+    await expectReplay(traceBinding({ ...code, clock: undefined }), quintTrace(folder, upTo(10)));
+    expect(calls).toMatchObject({ create: 8 + 3, handler: 192 + 30, teardown: 8 + 3 });
+  });
 
   test.each<[string, (c: Counter) => unknown, string]>([
     ['a wrong value', (c) => (c.x += c.x === 40 ? 2 : 1), 'Add does not lead to state 42'],
@@ -63,17 +74,27 @@ describe('a trace binding', () => {
       async (c) => c.x++ === 40 && Promise.reject(new Error('full')),
       'Add fails (full) on the way to state 42',
     ],
-    [
-      'an action that never returns',
-      (c) => c.x++ === 40 && new Promise(() => {}),
+  ])('stops at %s, and tears the system down', async (_, step, message) => {
+    const { calls, code } = counted(step);
+    await expect(expectReplay(traceBinding(code), quintTrace(folder, upTo(50)))).rejects.toThrow(
+      message,
+    );
+    // The second system looks for a parameter that the handler reads under a wrong name.
+    expect(calls).toMatchObject({ create: 2, handler: 2 * 41, teardown: 2 });
+  });
+
+  test('with `copy`, stops at an action that never returns, and tears the system down', async () => {
+    const { calls, code } = counted((c) => c.x++ === 40 && new Promise(() => {}));
+    const binding = traceBinding({
+      ...code,
+      clock: undefined,
+      copy: (c) => ({ ...c }),
+      timeout: 0.05,
+    });
+    await expect(expectReplay(binding, quintTrace(folder, upTo(50)))).rejects.toThrow(
       'did not return',
-    ],
-  ])('stops at %s, and tears the system down', async (_, act, message) => {
-    const { calls, code } = counted(act);
-    await expect(
-      expectReplay(traceBinding({ ...code, timeout: 0.05 }), quintTrace(folder, upTo(50))),
-    ).rejects.toThrow(message);
-    expect(calls).toMatchObject({ create: 1, act: 41, teardown: 1 });
+    );
+    expect(calls).toMatchObject({ create: 1, handler: 41, teardown: 1 });
   });
 
   test('tears the system down after a mistake in the binding', async () => {
@@ -104,7 +125,12 @@ describe('a trace binding', () => {
 
   test('notices a create that keeps the state of an earlier system', async () => {
     const shared = { x: 0 };
-    const binding = traceBinding({ create: () => shared, act: (c) => c.x++, read: (c) => c });
+    const binding = traceBinding({
+      clock: 'virtual',
+      create: () => shared,
+      handlers: { Add: (c) => c.x++ },
+      read: (c) => c,
+    });
     await expect(expectReplay(binding, quintTrace(folder, upTo(3)))).rejects.toThrow(
       /create does not lead.*make all state anew/,
     );
@@ -113,7 +139,7 @@ describe('a trace binding', () => {
   test('notices a lost write that reading after every step would hide', async () => {
     const binding = traceBinding({
       create: () => ({ x: 0, buffer: 0 }),
-      act: (c) => Object.assign(c, { buffer: 1 }),
+      handlers: { Add: (c) => Object.assign(c, { buffer: 1 }) },
       read: (c) => ({ x: Object.assign(c, { x: c.x + c.buffer, buffer: 0 }).x }),
     });
     await expect(expectReplay(binding, quintTrace(folder, upTo(3)))).rejects.toThrow(
@@ -135,18 +161,24 @@ describe('a trace binding', () => {
 
   test('returns to one system after an unnamed step, and warns about the search', async () => {
     const { calls, code } = counted((c, { type }) => (c.x += type === 'Add' ? 1 : 5));
-    const binding = traceBinding({ ...code, actions: () => [{ type: 'Jump' }, { type: 'Add' }] });
+    const binding = traceBinding({
+      ...code,
+      handlers: { ...code.handlers, Jump: code.handlers.Add },
+      actions: () => [{ type: 'Jump' }, { type: 'Add' }],
+    });
     const warning = new Promise((resolve) => process.once('warning', resolve));
     await expectReplay(binding, quintTrace(folder, upTo(1000).with(300, ['', { x: 300 }])));
-    expect(calls.act).toBeLessThan(4500);
+    expect(calls.handler).toBeLessThan(4500);
     expect(String(await warning)).toContain('the step to state 301 needs a search');
   });
 
   test('follows a choice whose effect shows only in a later step', async () => {
     const binding = traceBinding({
       create: () => ({ x: 0, next: 1 }),
-      act: (c, _, { choose }) =>
-        Object.assign(c, { x: c.x + c.next, next: c.x === 0 ? choose([1, 7]) : 1 }),
+      handlers: {
+        Add: (c, _, { choose }) =>
+          Object.assign(c, { x: c.x + c.next, next: c.x === 0 ? choose([1, 7]) : 1 }),
+      },
       read: ({ x }) => ({ x }),
     });
     const trace = (x: number): string =>
@@ -188,20 +220,24 @@ describe('a trace binding', () => {
       }
       const bugAt = 1 + random.below(25);
       const isInReply = flip();
+      type Totals = { sum: number; steps: number };
+      const stepWith =
+        (wrong: number) =>
+        (s: Totals, { type, n = 0 }: Partial<Action>, { choose }: World): unknown => {
+          s.steps += hasChoices && s.steps % 5 === 0 ? choose([9, 1]) : 1;
+          s.sum += Number(n) + (s.steps === wrong && !isInReply ? 100 : 0);
+          const reply =
+            s.steps === wrong && isInReply
+              ? undefined
+              : type === 'Get'
+                ? `sum ${s.sum}`
+                : UNCHANGED;
+          return isAsync ? Promise.resolve(reply) : reply;
+        };
       const bindingWith = (wrong: number) =>
-        traceBinding<{ sum: number; steps: number }>({
+        traceBinding<Totals>({
           create: () => ({ sum: 0, steps: 0 }),
-          act(s, { type, n = 0 }, { choose }) {
-            s.steps += hasChoices && s.steps % 5 === 0 ? choose([9, 1]) : 1;
-            s.sum += Number(n) + (s.steps === wrong && !isInReply ? 100 : 0);
-            const reply =
-              s.steps === wrong && isInReply
-                ? undefined
-                : type === 'Get'
-                  ? `sum ${s.sum}`
-                  : UNCHANGED;
-            return isAsync ? Promise.resolve(reply) : reply;
-          },
+          handlers: { Add: stepWith(wrong), Get: stepWith(wrong) },
           read: (s) => ({ s }),
           omit: ['s.note'],
           returns: { variable: 's.reply', initial: 'no reply' },
@@ -286,19 +322,25 @@ Next == Drop \\/ \\E c \\in Client : Take(c)`;
 
   /** The code lacks the guard of Take. */
   function lock(more: object = {}, lostAt = -1) {
-    const calls = { act: 0 };
+    const calls = { handler: 0 };
     const binding = liveBinding({
       spec: 'Lock.tla',
+      clock: 'virtual',
       replay: 'recorded',
       create: (): { holder: unknown; past: { count: number; who: Set<unknown> } } => ({
         holder: null,
         past: { count: 0, who: new Set() },
       }),
-      act(s, { type, c }) {
-        calls.act++;
-        s.holder = c;
-        if (type === 'Take' && s.past.count !== lostAt)
-          s.past = { count: s.past.count + 1, who: s.past.who.add(c) };
+      handlers: {
+        Take(s, { c }) {
+          calls.handler++;
+          s.holder = c;
+          if (s.past.count !== lostAt) s.past = { count: s.past.count + 1, who: s.past.who.add(c) };
+        },
+        Drop(s) {
+          calls.handler++;
+          s.holder = null;
+        },
       },
       read: (s) => s,
       ...more,
@@ -312,7 +354,7 @@ Next == Drop \\/ \\E c \\in Client : Take(c)`;
     expect(claim).toMatch(
       /^TESTED .*1 trace, 600 steps.*Only the recorded steps were run.*Not checked:.*whether the code refuses/,
     );
-    expect(calls.act).toBe(1800);
+    expect(calls.handler).toBe(1800);
   });
 
   test('finds a wrong effect', async () => {
@@ -337,10 +379,11 @@ Next == (\\E m \\in [to : {{"b", "a"}}, n : 1 .. 2] : Send(m)) \\/ \\E m \\in ms
       spec: 'Inbox.tla',
       replay: 'recorded',
       create: () => ({ msgs: [], sum: 0 }),
-      act: (s, { type, m }) =>
-        type === 'Send'
-          ? s.msgs.push(m)
-          : Object.assign(s, { msgs: s.msgs.filter(({ n }) => n !== m.n), sum: m.n }),
+      handlers: {
+        Send: (s, { m }) => s.msgs.push(m),
+        Handle: (s, { m }) =>
+          Object.assign(s, { msgs: s.msgs.filter(({ n }) => n !== m.n), sum: m.n }),
+      },
       actions: ({ msgs }) => [
         ...all.map((m) => ({ type: 'Send', m })),
         ...msgs.map((m) => ({ type: 'Handle', m })),

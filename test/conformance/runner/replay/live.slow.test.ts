@@ -9,7 +9,7 @@ import {
   replayTests,
 } from '../../../../conformance/workflows/vitest/index.ts';
 import { isAlive } from '../../../processes.ts';
-import { counter, project } from '../adapters/support.ts';
+import { both, type Counter, counter, project, step } from '../adapters/support.ts';
 
 const folder = project();
 const root = folder.path;
@@ -31,17 +31,19 @@ const counts = (name: string, ...values: readonly number[]): string =>
 
 const BACKUP = `spec: 'Backup.tla',
   create: () => ({ data: new Set(), copy: new Set() }),
-  act: (s, a) => (a.type === 'Add' ? s.data.add(a.x) : (s.copy = s.data)),
+  handlers: { Add: (s, { x }) => s.data.add(x), Save: (s) => (s.copy = s.data) },
   read: (s) => s,`;
 
-const BANK = (isAtomic: boolean): string => `spec: 'Bank.tla', concurrency: 2,
+const BANK = (isAtomic: boolean): string => `spec: 'Bank.tla',
   create(_, { wrap }) {
     const row = { balance: 0 };
     return { row, db: wrap('db', { get: () => row.balance, set: (n) => void (row.balance = n), add: () => void (row.balance = Math.min(2, row.balance + 1)) }) };
   },
-  async act({ db }) {
-    const n = await db.get();
-    if (n < 2) await ${isAtomic ? 'db.add()' : 'db.set(n + 1)'};
+  handlers: {
+    async Deposit({ db }) {
+      const n = await db.get();
+      if (n < 2) await ${isAtomic ? 'db.add()' : 'db.set(n + 1)'};
+    },
   },
   read: (s) => s.row,`;
 
@@ -49,20 +51,23 @@ const BALLOT = `spec: 'Ballot.tla', network: { nodes: 'Node', variable: 'msgs' }
   create: ({ Node }) => ({ vote: null, Node }),
   actions: () => [{ type: 'Ask' }],
   read: ({ vote }) => ({ vote }),
-  act(s, { type, message }, { node: i, send, took, owes }) {
-    took();
-    if (type === 'Ask' && s.vote === null) {
+  handlers: {
+    Ask(s, _, { node: i, send, took }) {
+      if (s.vote !== null) return took();
       s.vote = i;
       for (const to of s.Node) if (to !== i) send(to, { type: 'ask', from: i, to });
-      took({ type, i });
-    }
-    if (message?.type !== 'ask') return;
-    const j = message.from;
-    owes({ type: 'Answer', i, j });
-    if (s.vote !== null) return;
-    s.vote = j;
-    send(j, { type: 'yes', from: i, to: j });
-    took({ type: 'Answer', i, j });
+      took({ type: 'Ask', i });
+    },
+    Receive(s, { message }, { node: i, send, took, owes }) {
+      took();
+      if (message.type !== 'ask') return;
+      const j = message.from;
+      owes({ type: 'Answer', i, j });
+      if (s.vote !== null) return;
+      s.vote = j;
+      send(j, { type: 'yes', from: i, to: j });
+      took({ type: 'Answer', i, j });
+    },
   },`;
 
 /** A counter without a key. In the mode `grudge`, it ignores Add after a refused Reset. */
@@ -157,10 +162,21 @@ test('the trace of a race is replayed by its moves, and by a search if it has no
   });
 });
 
-test('replaying a trace of two deposits finds a lost update by also running the deposits concurrently', async () => {
+test('the moves of a race are replayed even if the trace does not call it a race', async () => {
+  await modelOf('conform', 'race.mjs', '--trace-out', 'plain.itf.json');
+  folder.write({ 'plain.itf.json': folder.read('plain.itf.json').replace('in a race, ', '') });
+  expect((await modelOf('replay', 'race.mjs', 'plain.itf.json')).divergence.step).toContain(
+    'db.set(1)',
+  );
+});
+
+test('the replay of a trace without a race says that calls did not overlap', async () => {
   const file = trace('deposits.json', [{ balance: 0 }, { balance: 1 }, { balance: 2 }]);
-  expect(await modelOf('replay', 'atomic.mjs', file)).toMatchObject({ code: 0, transitions: 2 });
-  expect((await modelOf('replay', 'race.mjs', file)).divergence.step).toContain('db.set(1)');
+  expect(await modelOf('replay', 'race.mjs', file)).toMatchObject({
+    code: 0,
+    transitions: 2,
+    live: { notTried: expect.arrayContaining([expect.stringContaining('overlapping calls')]) },
+  });
 });
 
 test('code that runs as a child process can replay generated traces, and the process is ended afterwards', async () => {
@@ -185,7 +201,7 @@ test('code that runs as a child process can replay generated traces, and the pro
 describe('an async object', () => {
   const binding = liveBinding({
     ...counter,
-    act: async (c, a) => counter.act(await Promise.resolve(c), { type: a.type }),
+    handlers: both(async (c, a) => step(await Promise.resolve(c), a)),
   });
   replayTests(
     test.concurrent,
@@ -210,11 +226,11 @@ test('replaying a trace catches a counter object that stops working after its fi
     create: () => Object.assign(counter.create(), { isWorn: false }),
     read: ({ x }) => ({ x }),
     key: () => '',
-    act(c, { type }) {
+    handlers: both((c: { isWorn: boolean } & Counter, { type }) => {
       if (c.isWorn) return;
       c.isWorn = type === 'Reset' && c.x === 3;
-      counter.act(c, { type });
-    },
+      step(c, { type });
+    }),
   });
   await expect(
     expectReplay(binding, counts('twice.json', 0, 1, 2, 3, 0), { root }),
@@ -225,9 +241,9 @@ describe('a choice that the code never takes', () => {
   const binding = liveBinding({
     spec: 'Pick.tla',
     create: () => ({ x: 0, picks: 0 }),
-    act(s, { type }) {
-      if (s.picks < 2 && type === 'Drop') s.x = 0;
-      else if (s.picks < 2 && s.x === 0) Object.assign(s, { x: 1, picks: s.picks + 1 });
+    handlers: {
+      Pick: (s) => s.picks < 2 && s.x === 0 && Object.assign(s, { x: 1, picks: s.picks + 1 }),
+      Drop: (s) => s.picks < 2 && Object.assign(s, { x: 0 }),
     },
     read: (s) => s,
   });
@@ -252,7 +268,7 @@ describe('a choice that the code never takes', () => {
   });
 });
 
-describe.each(['', "replay: 'recorded',"])('the trace of a finding with handlers (%s)', (mode) => {
+describe.each(['', "replay: 'recorded',"])('the trace of a finding (%s)', (mode) => {
   test.each([
     ['race', 'const n = await s.balance; if (n < 2) s.balance = n + 1;', 20, 'no serial order'],
     [

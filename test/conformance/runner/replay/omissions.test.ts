@@ -27,7 +27,7 @@ function replay(recorded: readonly unknown[], shown: readonly unknown[], omit?: 
   return expectReplay(
     traceBinding({
       create: () => ({ at: 0 }),
-      act: (s) => s.at++,
+      handlers: { Step: (s) => s.at++ },
       read: ({ at }) => ({ v: shown[at] }),
       omit,
     }),
@@ -146,7 +146,7 @@ test('the JSON names the fields that were left out', async () => {
   );
   folder.write({
     'binding.mjs': `import { traceBinding } from ${JSON.stringify(live)};
-export default traceBinding({ create: () => ({ a: 0 }), act: (v) => v.a++, read: (v) => ({ v }) });`,
+export default traceBinding({ create: () => ({ a: 0 }), handlers: { Step: (v) => v.a++ }, read: (v) => ({ v }) });`,
   });
   const { code, out } = await folder.run([
     'replay',
@@ -230,7 +230,7 @@ describe('without omit', () => {
   /** The code loses b if the trace starts with 0. */
   const binding = traceBinding<{ a: number; b?: number }, { type: string }, { v: { a: number } }>({
     create: ({ v }) => (v.a === 0 ? { a: 0 } : v),
-    act: (v) => Object.assign(v, { a: v.a + 1 }),
+    handlers: { Step: (v) => Object.assign(v, { a: v.a + 1 }) },
     read: (v) => ({ v }),
   });
   const paths = (...starts: number[]) =>

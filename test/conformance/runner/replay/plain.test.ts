@@ -24,13 +24,15 @@ type Bank = { balances: Map<string, bigint>; seen: [string, Integer][] };
 const noMoney = (): Bank['balances'] => new Map(['ann', 'bob'].map((who) => [who, 0n]));
 const bank = (convert: (amount: Integer) => bigint = BigInt) => ({
   create: (): Bank => ({ balances: noMoney(), seen: [] }),
-  act(system: Bank, a: BankAction): void {
-    if (a.type === 'reset') system.balances = noMoney();
-    else {
+  handlers: {
+    reset(system: Bank): void {
+      system.balances = noMoney();
+    },
+    deposit(system: Bank, a: Extract<BankAction, { type: 'deposit' }>): void {
       system.balances.set(a.who, (system.balances.get(a.who) ?? 0n) + convert(a.amount));
       if (!system.seen.some(([who, amount]) => who === a.who && amount === a.amount))
         system.seen.push([a.who, a.amount]);
-    }
+    },
   },
   read: (system: Bank) => system,
 });
@@ -39,8 +41,10 @@ const rounding = bank((amount) => BigInt(Number(amount)));
 type Counter = { x: number };
 const counter = (by = 1) => ({
   create: (): Counter => ({ x: 0 }),
-  act(c: Counter): void {
-    c.x += by;
+  handlers: {
+    Add(c: Counter): void {
+      c.x += by;
+    },
   },
   read: (c: Counter): object => c,
   actions: () => [{ type: 'Add' }],
@@ -54,14 +58,19 @@ function counts(values: readonly unknown[], more: object = {}): string {
 }
 
 test("correct code passes Quint's --mbt trace, and the claim names the variables that were left out", async () => {
-  const { claim } = await expectReplay(traceBinding(bank()), recorded('bank-mbt'));
+  const { claim } = await expectReplay(
+    traceBinding<Bank, BankAction>(bank()),
+    recorded('bank-mbt'),
+  );
   expect(claim).toMatch(
     /^TESTED .*1 trace, 4 steps.*Variables: balances, seen\..*No specification was.*Not compared: last, log,/,
   );
 });
 
 test('code that rounds a large integer fails with the step and both values', async () => {
-  await expect(expectReplay(traceBinding(rounding), recorded('bank-mbt'))).rejects.toThrow(
+  await expect(
+    expectReplay(traceBinding<Bank, BankAction>(rounding), recorded('bank-mbt')),
+  ).rejects.toThrow(
     `after deposit(amount: ${LARGE}, who: "bob"):\n  balances.bob: the trace has ${LARGE}, the code has ${LARGE - 1n}`,
   );
 });
@@ -71,9 +80,9 @@ test('a trace without action names is replayed only if the binding lists actions
     { type: 'reset' },
     ...[1, LARGE].map((amount) => ({ type: 'deposit', who: 'ann', amount }) as const),
   ];
-  await expect(expectReplay(traceBinding(bank()), recorded('bank'))).rejects.toThrow(
-    'Add `actionOf` or `actions`',
-  );
+  await expect(
+    expectReplay(traceBinding<Bank, BankAction>(bank()), recorded('bank')),
+  ).rejects.toThrow('Add `actionOf` or `actions`');
   expect(
     (await expectReplay(traceBinding({ ...bank(), actions }), recorded('bank'))).claim,
   ).toMatch(/3 steps.*any listed action/);
@@ -85,7 +94,10 @@ test('a trace without action names is replayed only if the binding lists actions
 test("a Quint instance replays with short variable names, init's pick and an anonymous action", async () => {
   const binding = traceBinding({
     create: ({ v }) => ({ x: Number(v) }),
-    act: (c, a) => Object.assign(c, { x: a.type === 'inc' ? c.x + Number(a.type_) : -c.x }),
+    handlers: {
+      inc: (c, a) => Object.assign(c, { x: c.x + Number(a.type_) }),
+      negate: (c) => Object.assign(c, { x: -c.x }),
+    },
     read: (c) => c,
     actions: (): { type: string; type_?: number }[] => [{ type: 'negate' }],
   });
@@ -98,8 +110,10 @@ test("Apalache's trace replays with its constants, its initial state and actions
   const binding = traceBinding<Vault, Put & { type: string }, Vault>({
     create: (start) => start,
     actionOf: ({ last }) => ({ type: last.tag, ...last.value }),
-    act: async ({ held, Unit }, { who, n }) =>
-      Object.assign(held, { [who]: BigInt(held[who] ?? 0) + BigInt(n) * Unit }),
+    handlers: {
+      Put: async ({ held, Unit }, { who, n }) =>
+        Object.assign(held, { [who]: BigInt(held[who] ?? 0) + BigInt(n) * Unit }),
+    },
     read: ({ held }) => ({ held }),
   });
   expect((await expectReplay(binding, recorded('vault'))).traces).toMatchObject([{ steps: 4 }]);
@@ -135,7 +149,7 @@ test.each<[string, unknown[], object, object, string]>([
     'the code throws',
     [0, 1],
     {},
-    { act: () => Promise.reject(new Error('full')) },
+    { handlers: { Add: () => Promise.reject(new Error('full')) } },
     'Add fails (full)',
   ],
   ['no action is listed', [0, 1], {}, { actions: () => [] }, 'lists no action'],
@@ -210,7 +224,10 @@ require('readline').createInterface({ input: process.stdin }).on('line', (line) 
 });
 
 test('a replay without a specification names the line of an exception', async () => {
-  const binding = traceBinding({ ...counter(), act: () => Promise.reject(new Error('full')) });
+  const binding = traceBinding({
+    ...counter(),
+    handlers: { Add: () => Promise.reject(new Error('full')) },
+  });
   await expect(expectReplay(binding, counts([0, 1]))).rejects.toThrow(
     /\n {2}at .*plain\.test\.ts:\d+/,
   );

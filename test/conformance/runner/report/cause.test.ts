@@ -6,7 +6,7 @@ import {
   excerptLines,
 } from '../../../../conformance/runner/report/excerpt.ts';
 import { frameText, userFrames } from '../../../../conformance/support/stack.ts';
-import { check, counter, project } from '../adapters/support.ts';
+import { both, check, counter, project, step } from '../adapters/support.ts';
 import { doorProject } from './door.ts';
 
 const folder = project();
@@ -18,18 +18,18 @@ function explode(): never {
 test.each([
   ['create', { create: explode }],
   ['read', { read: explode }],
-  ['an action', { act: explode }],
+  ['an action', { handlers: both(explode) }],
   [
     'a timer',
     {
       clock: 'virtual' as const,
-      act(_system: unknown, _action: unknown, world: { advance(ms: number): unknown }) {
+      handlers: both((_system, _action, world) => {
         setTimeout(explode, 5);
         return world.advance(5);
-      },
+      }),
     },
   ],
-  ['a promise', { act: () => Promise.resolve().then(explode) }],
+  ['a promise', { handlers: both(() => Promise.resolve().then(explode)) }],
 ])('an exception in %s is reported with its line', async (_, options) => {
   const { details, divergence } = await check(folder, { ...counter, ...options });
   expect(details).toMatch(/\n> \d+ \| +throw new RangeError\('boom'\);\n/);
@@ -53,9 +53,9 @@ test.each([
 test('a thrown object without a prototype is reported as a divergence', async () => {
   const { divergence } = await check(folder, {
     ...counter,
-    act() {
+    handlers: both(() => {
       throw Object.create(null);
-    },
+    }),
   });
   expect(divergence?.message).toContain('[object Object]');
 });
@@ -64,14 +64,13 @@ test('an exception that needs a race is reported with its line', async () => {
   const busy = new WeakSet<object>();
   const { divergence } = await check(folder, {
     ...counter,
-    concurrency: 2,
-    async act(system, action) {
+    handlers: both(async (system, action) => {
       if (busy.has(system)) explode();
       busy.add(system);
       await null;
       busy.delete(system);
-      counter.act(system, action);
-    },
+      step(system, action);
+    }),
   });
   expect(divergence?.stack?.[0]).toMatch(/^explode \(.*cause.test.ts:\d+\)$/);
 });
@@ -100,7 +99,7 @@ test('the brief report of a long path has every step and the cause, but no chang
   const { brief, details } = await check(folder, {
     ...counter,
     spec: 'Long.tla',
-    act: (c) => c.x++,
+    handlers: { Add: (c) => c.x++ },
   });
   expect(brief).toContain('   7  Add  15  Add\n   8  Add\n> 16  Add  <- the wrong step\n');
   expect(brief).toContain('Long.tla:5: x < 15\n    with x = 15\n');

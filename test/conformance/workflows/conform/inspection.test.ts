@@ -40,7 +40,7 @@ const live = liveBinding({
   spec: 'M.tla',
   create: () => ({ x: 0 }),
   actions,
-  act: (s, { n }) => s.x < 2 && Object.assign(s, { x: s.x + n }),
+  handlers: { Add: (s, { n }) => s.x < 2 && Object.assign(s, { x: s.x + n }) },
   read: (s) => s,
 });
 
@@ -121,7 +121,7 @@ test('the verdict says that swapped results would pass if a field never has the 
 test('`lockstep conform` exits with 12 for a violated invariant and with 10 for a false ASSUME', async () => {
   folder.write({
     'binding.mjs': `import { liveBinding } from '${new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url)}';
-export const m = liveBinding({ spec: 'M.tla', create: () => ({ x: 0 }), act: (s) => s.x < 2 && (s.x += s.x + 1), read: (s) => s });`,
+export const m = liveBinding({ spec: 'M.tla', create: () => ({ x: 0 }), handlers: { Add: (s) => s.x < 2 && (s.x += s.x + 1) }, read: (s) => s });`,
   });
   write('INVARIANT Small');
   expect(await folder.run(['conform'])).toMatchObject({

@@ -34,7 +34,11 @@ import { Jump, Off, Up } from './lamps.js';
 export const lamps = liveBinding({
   spec: 'Lamps.tla',
   create: () => ({ hall: 0, porch: 0 }),
-  act: (level, { type, l }) => ({ Up, Jump, Off })[type](level, l),
+  handlers: {
+    Up: (level, { l }) => Up(level, l),
+    Jump: (level, { l }) => Jump(level, l),
+    Off: (level, { l }) => Off(level, l),
+  },
   read: (level) => ({ level, colour: { hall: 'white', porch: 'white' } }),
 });`;
 

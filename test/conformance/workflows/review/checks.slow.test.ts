@@ -9,7 +9,15 @@ import { Dial, type Edit, REVIEW } from './support.ts';
 
 function checksIn({ path }: Dial, options: object = {}): Checks {
   return checksOf(
-    [liveBinding({ spec: 'Dial.tla', create: () => 0, act() {}, read: () => ({}), ...options })],
+    [
+      liveBinding({
+        spec: 'Dial.tla',
+        create: () => 0,
+        handlers: { Turn() {} },
+        read: () => ({}),
+        ...options,
+      }),
+    ],
     path,
   );
 }

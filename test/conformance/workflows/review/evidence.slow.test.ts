@@ -287,7 +287,7 @@ test('a new constraint does not hide a bug outside of it', () => {
     .edit(
       ['Dial.tla', 'Top == 5', 'Top == 5\nShort == x < 2'],
       ['Dial.cfg', 'PROPERTY Returns', 'PROPERTY Returns CONSTRAINT Short'],
-      ['binding.js', 'act(dial) {', 'act(dial) { if (dial.x === 3) return;'],
+      ['binding.js', 'Turn(dial) {', 'Turn(dial) { if (dial.x === 3) return;'],
     );
   expect(review(dial)).toMatch(/^REFUTED/m);
 });
@@ -300,7 +300,7 @@ test('a false assumption is a violation', () => {
 test('code that calls process.exit makes the review fail with an error', () => {
   const dial = new Dial()
     .commit()
-    .edit(['binding.js', 'act(dial) {', 'act(dial) { process.exit(0);']);
+    .edit(['binding.js', 'Turn(dial) {', 'Turn(dial) { process.exit(0);']);
   expect(review(dial)).toMatch(
     /Dial\/one was not compared, because the thread exited with code 0.*exit 1$/s,
   );
@@ -363,7 +363,7 @@ test("`lockstep review` is inconclusive if an edit stops one of the code's varia
 test('`lockstep review` is inconclusive if an edit makes an action leave a timer running', () => {
   const dial = new Dial()
     .commit()
-    .edit(['binding.js', 'act(dial) {', 'act(dial) { setTimeout(() => dial.x++, 1e9);']);
+    .edit(['binding.js', 'Turn(dial) {', 'Turn(dial) { setTimeout(() => dial.x++, 1e9);']);
   expect(review(dial)).toMatch(/Partly compared: Dial\/one.*\nINCOMPLETE/s);
 });
 

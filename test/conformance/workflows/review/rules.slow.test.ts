@@ -37,7 +37,7 @@ export const lift = liveBinding({
   spec: 'Lift.tla',
   source: { Up: 'lift.js#raise' },
   create: () => ({ x: 0 }),
-  act: (s, { type }) => (type === 'Up' ? raise(s) : Down(s)),
+  handlers: { Up: (s) => raise(s), Down: (s) => Down(s) },
   read: ({ x }) => ({ x }),
 });`;
 

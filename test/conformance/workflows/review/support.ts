@@ -29,7 +29,7 @@ export const dial = liveBinding({
   spec: 'Dial.tla',
   models: [{ name: 'one', config: 'Dial.cfg' }],
   create: ({ Size }) => ({ x: 0, Size }),
-  act(dial) { dial.x = (dial.x + stride) % dial.Size; },
+  handlers: { Turn(dial) { dial.x = (dial.x + stride) % dial.Size; } },
   read: ({ x }) => ({ x }),
 });`;
 

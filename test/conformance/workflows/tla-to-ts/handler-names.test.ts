@@ -98,7 +98,7 @@ test('there is no HandlerAction if Action fits', async () => {
   expect(folder.read('types.ts')).not.toContain('HandlerAction');
 });
 
-test('each caller of a definition gets its choices, and the types for act keep the name of the definition', async () => {
+test('each caller of a definition gets its choices, and the types of the steps keep the name of the definition', async () => {
   await generate(
     'Take(k) == \\E n \\in x \\ {0} : Put(n)\nOne == Take(1)\nTwo == Take(2)\nNext == One \\/ Two',
   );

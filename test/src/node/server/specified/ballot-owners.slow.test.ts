@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
 import { NoOp, PlaceOf } from '../../../../../src/multi-paxos/log.ts';
+import { handlersFor } from '../../../../handlers.ts';
 import { LoneReplica } from './lone-replica.ts';
 
 /**
@@ -66,7 +67,10 @@ it("a MultiPaxos replica refuses members and requests with another name's ballot
   const binding = liveBinding<Acceptor, Action>({
     spec: 'spec/multi-paxos/BallotOwners.tla',
     create: () => new Acceptor(),
-    act: (acceptor, action) => acceptor.act(action),
+    handlers: handlersFor<Acceptor, Action>(
+      ['Meet', 'AddLearner', 'RemoveServer', 'Restart', 'Request'],
+      (acceptor, action) => acceptor.act(action),
+    ),
     key: (acceptor) => acceptor.variables(),
     read: (acceptor) => acceptor.variables(),
   });

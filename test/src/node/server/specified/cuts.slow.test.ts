@@ -7,6 +7,7 @@ import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
 import { asGiven } from '../../../../../src/core/assert.ts';
 import { type CutParts, Cuts } from '../../../../../src/node/server/requests/consistent-cuts.ts';
+import { handlersFor } from '../../../../handlers.ts';
 
 type Action =
   | { readonly type: 'Take' }
@@ -139,7 +140,10 @@ const binding = liveBinding<TwoServers, Action, { readonly Lengths: readonly num
   ],
   create: ({ Lengths }) => new TwoServers(Lengths),
   actions: (servers) => servers.actions(),
-  act: (servers, action) => servers.act(action),
+  handlers: handlersFor<TwoServers, Action>(
+    ['Take', 'Commit', 'Apply', 'Tell'],
+    (servers, action) => servers.act(action),
+  ),
   read: (servers) => servers.variables(),
   key: (servers) => servers.key(),
 });

@@ -7,6 +7,7 @@ import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
 import { Ledger } from '../../../../../src/node/server/recovery/ledger.ts';
 import { DivergedError } from '../../../../../src/replica/diverged.ts';
+import { handlersFor } from '../../../../handlers.ts';
 import { NAMES } from '../../cluster.ts';
 import { LoneReplica } from './lone-replica.ts';
 import { exchange, Member } from './recovery-cluster.ts';
@@ -137,16 +138,19 @@ class Pair {
   }
 }
 
-it.each([
-  ['DivergedHistory.tla', 1],
-  ['DivergedGroups.tla', 2],
+it.each<[string, number, readonly HistoryAction['type'][]]>([
+  ['DivergedHistory.tla', 1, ['Commit', 'Meet']],
+  ['DivergedGroups.tla', 2, ['CommitIn', 'Recover', 'MeetLater']],
 ])(
   'after commits on top of an old folder, the server or its witness stops, as %s specifies',
-  async (module, groups) => {
+  async (module, groups, own) => {
     const binding = liveBinding<Pair, HistoryAction>({
       spec: `spec/safeguards/${module}`,
       create: () => new Pair(groups),
-      act: (pair, action) => pair.allows(action) && pair[action.type](action),
+      handlers: handlersFor<Pair, HistoryAction>(
+        ['Start', 'Restart', 'Lead', ...own],
+        (pair, action) => pair.allows(action) && pair[action.type](action),
+      ),
       key: (pair) => pair.variables(),
       read: (pair) => pair.variables(),
     });
@@ -198,7 +202,7 @@ it('a follower stops before a leader overwrites its last committed entry on the 
   const binding = liveBinding<Follower, Receive>({
     spec: 'spec/safeguards/DivergedLog.tla',
     create: () => new Follower(),
-    act: (follower, action) => follower.receive(action),
+    handlers: { Receive: (follower, action) => follower.receive(action) },
     key: ({ term, stopped, log, node }) => [term, stopped, log, node.loop.view.commit],
     read: ({ term, stopped, log }) => ({
       term,

@@ -13,6 +13,7 @@ import { storedPromise } from '../../../../../src/replica/promises.ts';
 import { raft } from '../../../../../src/replica/protocols/raft.ts';
 import type { Key } from '../../../../../src/replica/records.ts';
 import { openReplica } from '../../../../../src/replica/replica.ts';
+import { handlersFor } from '../../../../handlers.ts';
 import { protocolFields } from '../../../replica/bodies.ts';
 
 const NAMES = ['n1', 'n2'];
@@ -112,7 +113,10 @@ it('a replica that restarts with other settings votes exactly when LeaseRestart.
       { type: 'HearLeader' },
       { type: 'HearCandidate' },
     ],
-    act: (voter, action) => voter.act(action),
+    handlers: handlersFor<Voter, Action>(
+      ['Restart', 'Elapse', 'HearLeader', 'HearCandidate'],
+      (voter, action) => voter.act(action),
+    ),
     key: (voter) => voter.key(),
     read: (voter) => voter.variables(),
   });

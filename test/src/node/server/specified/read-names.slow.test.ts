@@ -9,6 +9,7 @@ import { propertiesOf } from '../../../../../src/core/assert.ts';
 import { read } from '../../../../../src/core/index.ts';
 import { withProtocol } from '../../../../../src/replica/protocols/index.ts';
 import { createRawNode, type RawNode } from '../../../../../src/replica/raw-node.ts';
+import { handlersFor } from '../../../../handlers.ts';
 import { type TestCluster, threeServers } from '../../cluster.ts';
 
 const members = ['n1', 'n2'];
@@ -171,12 +172,14 @@ describe.each(['raft', 'multi-paxos'] as const)('%s', (protocol) => {
   ])(
     'a $name serves a read only on a reply to its current start, as ReadNames.tla specifies',
     async ({ name, Kind, config }) => {
+      const types: Action['type'][] = ['Read', 'Reply', 'Restart'];
+      if (Kind === RawFollower) types.push('ReadAndCrash');
       const binding = liveBinding<Follower, Action, Constants>({
         spec: 'spec/client/ReadNames.tla',
         models: [{ name, config }],
         create: () => new Kind(protocol),
         actions: (follower, constants) => follower.actions(constants),
-        act: (follower, action) => follower.act(action),
+        handlers: handlersFor<Follower, Action>(types, (follower, action) => follower.act(action)),
         key: ({ history, served }) => [history, [...served].sort()],
         read: (follower) => follower.variables(),
       });

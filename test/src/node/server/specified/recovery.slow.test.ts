@@ -12,6 +12,7 @@ import { raft } from '../../../../../src/replica/protocols/raft.ts';
 import { type Random, randomOf } from '../../../../../src/replica/random.ts';
 import type { Records } from '../../../../../src/replica/records.ts';
 import { openReplica } from '../../../../../src/replica/replica.ts';
+import { handlersFor } from '../../../../handlers.ts';
 import { SEED } from '../../../../seed.ts';
 import { NAMES } from '../../cluster.ts';
 import { ABSENT, loggedLimits, RecoveryCluster } from './recovery-cluster.ts';
@@ -245,7 +246,10 @@ it('the code that detects a data folder restored from an outdated copy agrees wi
       if (starts < MaxStarts) types.push('Restart', 'Restore');
       return types.map((type) => ({ type }));
     },
-    act: (ledgers, { type }) => ledgers[type](),
+    handlers: handlersFor<Ledgers, Action>(
+      ['Write', 'Copy', 'Restart', 'Restore', 'Examine'],
+      (ledgers, { type }) => ledgers[type](),
+    ),
     key: (ledgers) => JSON.stringify([ledgers, ledgers.witness.memoryOf('server')]),
     read: ({ own: { durable }, witness, finding }) => ({
       folder: {

@@ -68,15 +68,14 @@ const binding = liveBinding<Survivor, Action, Constants>({
     { name: 'raft', config: 'models/MCSalvage_raft.cfg' },
   ],
   create: ({ MaxLength, MayHaveGaps }) => ({ MaxLength, MayHaveGaps, log: [], commit: 0 }),
-  act: (survivor, action) => {
-    const { log, commit, MaxLength, MayHaveGaps } = survivor;
-    if (action.type === 'Commit') {
-      if ((log[commit] ?? GAP) !== GAP) survivor.commit += 1;
-      return;
-    }
-    const isPossible =
-      action.entry === GAP ? MayHaveGaps : action.entry === REGISTER || log.length > 0;
-    if (isPossible && log.length < MaxLength) log.push(action.entry);
+  handlers: {
+    Commit(survivor) {
+      if ((survivor.log[survivor.commit] ?? GAP) !== GAP) survivor.commit += 1;
+    },
+    Receive({ log, MaxLength, MayHaveGaps }, { entry }) {
+      const isPossible = entry === GAP ? MayHaveGaps : entry === REGISTER || log.length > 0;
+      if (isPossible && log.length < MaxLength) log.push(entry);
+    },
   },
   read: (survivor) => ({
     log: survivor.log,

@@ -12,6 +12,7 @@ import { expectLockstep } from '../../../../../conformance/workflows/vitest/inde
 import { readSnapshotFile, snapshotLines } from '../../../../../src/node/library/snapshot-file.ts';
 import { StoreError } from '../../../../../src/node/server/disk/identity.ts';
 import { BackupError, backupOf, readBackup } from '../../../../../src/node/store/backup/backup.ts';
+import { handlersFor } from '../../../../handlers.ts';
 
 type Action =
   | { readonly type: 'Cut' | 'Remove'; readonly n: number }
@@ -84,10 +85,10 @@ async function compare(source: string, read: () => Promise<unknown>): Promise<un
       spec: 'spec/store/MCBackupFile.tla',
       source,
       create: () => ({ file: WRITTEN, faults: 0 }),
-      act: (copy, action) => {
+      handlers: handlersFor<Copy, Action>(['Cut', 'Remove', 'Insert'], (copy, action) => {
         const file = copy.faults < MAX_FAULTS ? damaged(copy.file, action) : undefined;
         if (file !== undefined) Object.assign(copy, { file, faults: copy.faults + 1 });
-      },
+      }),
       read: (copy) => ({
         ...copy,
         accepted: verdicts.get(copy.file.join()) ?? expect.fail('this copy was not read'),
