@@ -20,10 +20,6 @@ tests:
           series: 'lockstep_group_snapshot_received_bytes{instance="a",group="0"}',
           values: 0+10x10 100x20,
         }
-      - {
-          series: 'lockstep_group_snapshot_withheld_members{instance="a",group="0"}',
-          values: 0x10 1x20,
-        }
       - { series: 'lockstep_group_rolled_back{instance="a",group="0"}', values: 0x10 1x20 }
       - { series: 'lockstep_limit_used{instance="a",limit="heap_bytes"}', values: 70x10 90x20 }
       - { series: 'lockstep_limit_max{instance="a",limit="heap_bytes"}', values: 100x31 }
@@ -58,7 +54,6 @@ tests:
           - { labels: '{alertname="LockstepPeerUnreachable"}', value: 1 }
           - { labels: '{alertname="LockstepMemberBehind"}', value: 1 }
           - { labels: '{alertname="LockstepSnapshotStalled"}', value: 1 }
-          - { labels: '{alertname="LockstepSnapshotWithheld"}', value: 1 }
           - { labels: '{alertname="LockstepRolledBack"}', value: 1 }
           - { labels: '{alertname="LockstepLimitNear"}', value: 1 }
           - { labels: '{alertname="LockstepLimitReached"}', value: 1 }

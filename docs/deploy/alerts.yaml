@@ -45,13 +45,6 @@ groups:
         annotations:
           summary: "The snapshot for {{ $labels.instance }} makes no progress."
           description: Check the network and the disk of this server.
-      - alert: LockstepSnapshotWithheld
-        expr: lockstep_group_snapshot_withheld_members > 0
-        for: 2m
-        labels: { severity: warning }
-        annotations:
-          summary: "A member of group {{ $labels.group }} cannot catch up."
-          description: The "snapshot-withheld" event in the log names the member. Start it, or upgrade it.
       - alert: LockstepRolledBack
         expr: lockstep_group_rolled_back == 1
         labels: { severity: critical }

@@ -44,8 +44,6 @@ const call = (redis: Redis, [name = '', ...args]: Command): Promise<unknown> =>
 
 export class Load {
   readonly passes: Pass[] = [];
-  /** How many commands were refused because of their log format. */
-  refused = 0;
   /** How many passes had every command acknowledged. */
   whole = 0;
   /**
@@ -77,10 +75,7 @@ export class Load {
     }
   }
 
-  /**
-   * Sees a loss at once. The data at the end may not show it, because an upgraded server applies
-   * the entries that it once skipped.
-   */
+  /** Sees a loss at once, even if the data at the end no longer shows it. */
   private async count(redis: Redis, key: string): Promise<void> {
     while (!this.isOver) {
       const value = await redis.incr(key);
@@ -90,7 +85,6 @@ export class Load {
     }
   }
 
-  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one loop over the commands, with shared state
   private async pass(redis: Redis): Promise<void> {
     const pass: Pass = { prefix: `${this.passes.length}:`, acknowledged: [] };
     this.passes.push(pass);
@@ -110,12 +104,11 @@ export class Load {
         if (effect !== undefined) pass.acknowledged.push(effect);
       } catch (error) {
         const { message } = error instanceof Error ? error : new Error(String(error));
-        if (message.includes('log format')) this.refused += 1;
-        else if (!(error instanceof ReplyError) || message.startsWith('UNKNOWN'))
+        if (!(error instanceof ReplyError) || message.startsWith('UNKNOWN'))
           return void Object.assign(pass, { unknown: effect });
         // Later commands would meet other data than in the recorded order, and some of them would
         // then choose at random.
-        else if (message.startsWith('CLUSTERDOWN')) return;
+        if (message.startsWith('CLUSTERDOWN')) return;
       }
     }
     if (answered === ALL.length) this.whole += 1;

@@ -1,7 +1,7 @@
 /**
  * Upgrades real clusters one server at a time under load, and checks that no acknowledged write is
- * lost: `npm run upgrade-check -- --from CLONE`, where CLONE is a built clone of an earlier
- * release. Runs take turns among the protocols; the seed decides the order, the signals and the
+ * lost: `npm run upgrade-check -- --from CLONE`, where CLONE is a built clone of release 0.5.0 or
+ * later. Runs take turns among the protocols; the seed decides the order, the signals and the
  * leaders. The clusters run the store, or with `--library` a program that uses `replicate`. With
  * odd seeds, that program also changes its codec.
  */
@@ -14,7 +14,7 @@ import { parseArgs } from 'node:util';
 import { read } from '../../src/core/index.ts';
 import { startNode } from '../../src/node/index.ts';
 import { PROTOCOLS } from '../../src/replica/protocols/index.ts';
-import { type Random, randomOf } from '../../src/replica/random.ts';
+import { randomOf } from '../../src/replica/random.ts';
 import { Cluster, ELECTION } from '../nemesis/cluster/cluster.ts';
 import { until } from '../until.ts';
 import { upgradeLibrary } from './library.ts';
@@ -42,44 +42,35 @@ async function untilServing(cluster: Cluster, server: number): Promise<void> {
   await until(`${cluster.name(server)} serves`, async () => (await read())?.status === 404);
 }
 
-/**
- * Tries to get a leader of the version that `to` runs. f39d29c knows transfers only in Raft, so a
- * leader that stays is restarted.
- * @param old the servers that are not upgraded yet
- */
-async function moveLeader(cluster: Cluster, to: number, old: readonly number[]): Promise<void> {
-  const request = { method: 'POST', headers: { 'content-type': 'application/json' } };
-  for (let attempt = 0; attempt < 4; attempt++) {
-    await untilServing(cluster, to);
+async function moveLeader(cluster: Cluster, to: number): Promise<void> {
+  await until(`${cluster.name(to)} leads`, async () => {
     const leader = await cluster.leader();
-    if (leader === undefined) continue;
-    if (old.includes(leader) === old.includes(to)) return;
-    if (attempt === 0)
+    if (leader === to) return true;
+    if (leader !== undefined)
       await fetch(`${urlOf(cluster, leader)}/leader`, {
-        ...request,
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
         body: JSON.stringify({ server: cluster.name(to), group: 0 }),
       });
-    else {
-      await cluster.end(leader);
-      await untilServing(cluster, to);
-      cluster.start(leader, old.includes(leader) ? undefined : programOf(values.to));
-      await untilServing(cluster, leader);
-    }
     await sleep(ELECTION);
-  }
+    return false;
+  });
 }
 
-async function upgrade(cluster: Cluster, load: Load, random: Random): Promise<void> {
+async function upgrade(cluster: Cluster, load: Load, { from, to, random }: Plan): Promise<void> {
   const waiting = [...cluster.servers];
   await sleep(STAGE);
   while (waiting.length > 0) {
     const [server = 0] = waiting.splice(random.below(waiting.length), 1);
-    await cluster.end(server, random.chance(0.5) ? 'SIGTERM' : 'SIGKILL');
-    cluster.start(server, programOf(values.to));
-    await untilServing(cluster, server);
-    for (const leader of [server, ...waiting.slice(0, 1)]) {
-      await moveLeader(cluster, leader, waiting);
-      await sleep(STAGE);
+    // The first server is also rolled back once, after it has led.
+    for (const clone of waiting.length === 2 ? [to, from, to] : [to]) {
+      await cluster.end(server, random.chance(0.5) ? 'SIGTERM' : 'SIGKILL');
+      cluster.start(server, programOf(clone));
+      await untilServing(cluster, server);
+      for (const leader of [server, ...waiting.slice(0, 1)]) {
+        await moveLeader(cluster, leader);
+        await sleep(STAGE / 2);
+      }
     }
   }
   const { whole } = load;
@@ -130,7 +121,8 @@ async function faultsIn(cluster: Cluster, load: Load, folder: string): Promise<r
   }
 }
 
-async function upgradeStore({ from, protocol, folder, port, random }: Plan): Promise<Outcome> {
+async function upgradeStore(plan: Plan): Promise<Outcome> {
+  const { from, protocol, folder, port } = plan;
   const faults: string[] = [];
   const cluster = new Cluster({
     ...{ program: programOf(from), protocol, nodes: 3, folder, port, spares: 0, traces: false },
@@ -142,7 +134,7 @@ async function upgradeStore({ from, protocol, folder, port, random }: Plan): Pro
   const load = new Load(cluster.servers.map((server) => cluster.respPort(server)));
   try {
     for (const server of cluster.servers) await untilServing(cluster, server);
-    await upgrade(cluster, load, random);
+    await upgrade(cluster, load, plan);
     await load.stop();
     faults.push(...(await faultsIn(cluster, load, folder)));
   } catch (error) {
@@ -153,10 +145,7 @@ async function upgradeStore({ from, protocol, folder, port, random }: Plan): Pro
     (sum, pass) => sum + pass.acknowledged.length,
     load.increments,
   );
-  return {
-    summary: `${acknowledged} commands acknowledged, ${load.refused} refused for their format`,
-    faults,
-  };
+  return { summary: `${acknowledged} commands acknowledged`, faults };
 }
 
 /** @returns whether the run passed */

@@ -1,5 +1,5 @@
 /**
- * A process with one member of any release, and writers that report each acknowledged command to
+ * A process with one member of either release, and writers that report each acknowledged command to
  * the parent.
  */
 import { resolve } from 'node:path';

@@ -1,8 +1,7 @@
 --------------------------- MODULE PullRaftSwitches ---------------------------
 (**************************************************************************************************)
-(* Switches that PullRaft.tla needs for its bug models and for older releases. They are not part  *)
-(* of the protocol. In the protocol itself, ReportTerm(t) is t, SourceTermOk is TRUE, and         *)
-(* NextRound(r, t) is r + 1.                                                                      *)
+(* Switches that PullRaft.tla needs for its bug models. They are not part of the protocol. In the *)
+(* protocol itself, ReportTerm(t) is t, SourceTermOk is TRUE, and NextRound(r, t) is r + 1.       *)
 (**************************************************************************************************)
 EXTENDS Integers
 
@@ -20,13 +19,11 @@ ReportTerm(t) == IF PositionTerm THEN t ELSE 0
 \* @type: (Int, Int) => Bool;
 SourceTermOk(sourceTerm, t) == SourceTermChecked => sourceTerm = t
 
-\* BOOLEAN: rounds of reads have different numbers in different terms. That protects a primary from
-\* members of earlier releases, which confirm the round of an old term in the new term (reads.md). A
-\* configuration may override it.
+\* BOOLEAN: rounds of reads have different numbers in different terms. No server or model turns this
+\* on. Removing it changes a module that the proofs depend on, so tlapm must then check them again.
 DistinctRounds == FALSE
 
-\* The number of the round that follows round r in term t. Distinct numbers begin above the numbers
-\* of earlier releases, and end in the term's last ten bits.
+\* The number of the round that follows round r in term t.
 NextRound(r, t) ==
     LET start == 2^30 + (t % 1024)
     IN  IF DistinctRounds THEN (IF r > start THEN r ELSE start) + 1024 ELSE r + 1

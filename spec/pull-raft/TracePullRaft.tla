@@ -29,12 +29,15 @@ TraceRestart(i) ==
     /\ heldBy' = [heldBy EXCEPT ![i] = {}]
     /\ UNCHANGED <<msgs, historyVars, config>>
 
-\* Members of earlier releases number the rounds of each term from 1, and repeat the round of any heartbeat. Their logs stay valid.
+\* In the logs of releases 0.2.1 to 0.5.0, the numbers of rounds begin above 2^30, and end in the term's last ten bits.
 EarlierStartReadRound(i) ==
-    /\ reading[i].queue # {} /\ reading[i].batch = {}
-    /\ reading' = [reading EXCEPT ![i] = [queue |-> {}, batch |-> @.queue, round |-> @.round + 1, acks |-> {i}]]
-    /\ UNCHANGED <<durableVars, electionVars, sourceVars, positionVars, msgs, historyVars>>
+    LET start == 2^30 + (currentTerm[i] % 1024)
+        round == (IF reading[i].round > start THEN reading[i].round ELSE start) + 1024
+    IN  /\ reading[i].queue # {} /\ reading[i].batch = {}
+        /\ reading' = [reading EXCEPT ![i] = [queue |-> {}, batch |-> @.queue, round |-> round, acks |-> {i}]]
+        /\ UNCHANGED <<durableVars, electionVars, sourceVars, positionVars, msgs, historyVars>>
 
+\* In the logs of releases up to 0.2.0, a member repeats the round of any heartbeat.
 EarlierHandleHeartbeatRequest(i, j) ==
     /\ \E m \in msgs :
         /\ m.type = "HeartbeatRequest" /\ m.to = i /\ m.from = j
@@ -43,7 +46,7 @@ EarlierHandleHeartbeatRequest(i, j) ==
         /\ Send(HeartbeatResponse(i, j, m.round))
     /\ UNCHANGED <<durableVars, electionVars, sourceVars, reading, historyVars>>
 
-\* Later releases mark the lines of these two actions, so their logs must follow the current rules.
+\* Later releases mark the lines of this action, so their logs must follow the current rule.
 IsEarlier(line) == "revised" \notin DOMAIN line
 
 \* The action of a line, for actions that involve neither snapshots nor membership.
@@ -65,7 +68,7 @@ PullRaftStep(i, line) ==
       [] named = "HandleHeartbeatRequest" -> HandleHeartbeatRequest(i, line.j) \/ (IsEarlier(line) /\ EarlierHandleHeartbeatRequest(i, line.j))
       [] named = "HandleHeartbeatResponse" -> HandleHeartbeatResponse(i, line.j)
       [] named = "ClientRead" -> ClientRead(i, line.r)
-      [] named = "StartReadRound" -> StartReadRound(i) \/ (IsEarlier(line) /\ EarlierStartReadRound(i))
+      [] named = "StartReadRound" -> StartReadRound(i) \/ EarlierStartReadRound(i)
 
 \* The actions that involve snapshots.
 SyncStep(i, line) ==

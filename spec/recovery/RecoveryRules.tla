@@ -25,8 +25,7 @@ NoConfigId == <<Absent, Absent>>
      firstRank    the rank with which it started, because that cannot change unnoticed
      voters       a sequence with its set of voters, or with two sets during a change
      learners     the set of its learners
-     configId     a pair that orders the lists of voters, or NoConfigId if the log contains the
-                  voters or the server runs release 0.2.0
+     configId     a pair that orders the lists of voters, or NoConfigId if the log contains the voters
      electorates  a sequence of the sets in which it counts votes
      promised     in MultiPaxos, the servers whose promises it holds as a candidate in this term
      last         its last index if it leads and has all committed entries, or Absent
@@ -54,8 +53,8 @@ ServersOf(standings) == {a.server : a \in standings}
 IsAbove(a, b) == a[1] > b[1] \/ (a[1] = b[1] /\ a[2] > b[2])
 ComesBefore(i, j) == \E m, n \in DOMAIN Names : m < n /\ Names[m] = i /\ Names[n] = j
 
-HaveConfigIds(standings) == \A a \in standings : a.configId # NoConfigId
-HasConfigOf(a, b) == IF HaveConfigIds({a, b}) THEN ~IsAbove(b.configId, a.configId) ELSE a.voters = b.voters
+UsesConfigIds(s) == s.own.configId # NoConfigId
+HasConfigOf(a, b) == ~IsAbove(b.configId, a.configId)
 
 -----------------------------------------------------------------------------
 \* Whose votes are needed
@@ -82,7 +81,7 @@ IsNeededBy(s, candidate) == SetsInNeed(s, candidate) # {}
 \* The server's own list of voters may be out of date, so it uses the newest list. Of two equally new
 \* lists, another server's comes first, and then the last name.
 NewestStanding(s) ==
-    LET Key(a) == IF HaveConfigIds(s.answers \cup {s.own}) THEN a.configId ELSE a.rank
+    LET Key(a) == IF UsesConfigIds(s) THEN a.configId ELSE a.rank
         Beats(a, b) == IsAbove(Key(a), Key(b)) \/ (Key(a) = Key(b) /\ ComesBefore(b.server, a.server))
     IN  IF \A a \in s.answers : IsAbove(Key(s.own), Key(a))
         THEN s.own
@@ -124,7 +123,7 @@ LearnsFromRemoved(s, candidate) ==
 KnowsVoters(s, candidate) ==
     \/ candidate.voters = NewestStanding(s).voters
     \/ LearnsFromRemoved(s, candidate)
-    \/ IF HaveConfigIds({s.own})
+    \/ IF UsesConfigIds(s)
        THEN HasConfigOf(candidate, NewestStanding(s))
        ELSE ~IsAbove(NewestStanding(s).rank, candidate.rank)
 
@@ -171,7 +170,7 @@ LimitsOf(s) ==
      mayCampaign |-> MayWin(s) \/ MustRevealTerm(s)]
 
 \* A configuration outside the log may arrive after the entries.
-HasVotersOf(s, leader) == HaveConfigIds({s.own}) => HasConfigOf(s.own, leader)
+HasVotersOf(s, leader) == UsesConfigIds(s) => HasConfigOf(s.own, leader)
 
 \* The server has committed the whole log of a leader that is as new as any that it had followed.
 HasCaughtUp(s) ==

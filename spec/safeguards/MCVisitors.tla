@@ -7,7 +7,7 @@ EXTENDS Visitors, MCClusterIdentity
 TwoPairs == Cluster(1, {"a", "b"}, "raft") \cup Cluster(2, {"b", "c"}, "raft")
 
 KeyOf(f) == f.cluster
-Ways(f, g) == [keys : {<<KeyOf(f), KeyOf(g)>>}, isOpen : BOOLEAN, isListed : BOOLEAN, isAdded : BOOLEAN, isEarlier : BOOLEAN]
+Ways(f, g) == [keys : {<<KeyOf(f), KeyOf(g)>>}, isOpen : BOOLEAN, isListed : BOOLEAN, isAdded : BOOLEAN]
 
 VisitorsNext == \E pair \in Meetings : \E how \in Ways(pair[1], pair[2]) : Connect(pair[1], pair[2], how)
 VisitorsSpec == Init /\ [][VisitorsNext]_<<knows, id>>

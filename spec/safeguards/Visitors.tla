@@ -10,18 +10,15 @@
 (*   isEdited   the visitor's address for the host was edited              *)
 (*   isNamed    the host's options list the visitor at its own address     *)
 (*   restored   the folders that a restore has created                     *)
-(*   isEarlier  the visitor runs a release before cluster ids              *)
 (***************************************************************************)
 EXTENDS ClusterIdentity
 
 KeysMatch(keys) == keys[1] = keys[2]
 ShakesHands(host, visitor, how) == KeysMatch(how.keys) /\ (how.isListed \/ how.isOpen) /\ Welcomes(host, visitor)
 
-\* An earlier store sends no directory, so only the handshake can refuse it.
-IsUnchecked(how) == how.isEarlier /\ ~how.isOpen
 IsMember(how) == how.isListed \/ how.isAdded
 
-Trusts(host, visitor, how) == ShakesHands(host, visitor, how) /\ (IsUnchecked(how) \/ Admits(host, visitor))
+Trusts(host, visitor, how) == ShakesHands(host, visitor, how) /\ Admits(host, visitor)
 Handles(host, visitor, how) == Trusts(host, visitor, how) /\ IsMember(how)
 
 \* A repeated restore creates new folders with the same names on purpose.
@@ -29,9 +26,9 @@ MayBeLeftOver(host, visitor, how) ==
     \/ host \in how.restored
     \/ ~IsFounder(host) /\ ~how.isNamed /\ knows[visitor] \cap how.restored # {}
 
-\* The handshake names the folder that the visitor expects. An earlier release names it only in its directory.
+\* The handshake names the folder that the visitor expects.
 Stops(host, visitor, how) ==
-    /\ IF how.isEarlier THEN ShakesHands(host, visitor, how) /\ ~IsUnchecked(how) ELSE KeysMatch(how.keys)
+    /\ KeysMatch(how.keys)
     /\ IsFounder(host) \/ how.isOpen
     /\ ~MayBeLeftOver(host, visitor, how)
     /\ HasLostFolder(host, visitor, how.isOpen, how.isEdited)
@@ -39,6 +36,5 @@ Stops(host, visitor, how) ==
 \* A visitor that was never added may still start again with a new folder, so its folder is not stored.
 Connect(host, visitor, how) ==
     IF ~Trusts(host, visitor, how) THEN UNCHANGED <<knows, id>>
-    ELSE IF IsUnchecked(how) THEN Learn(host, {visitor}, 0)
     ELSE Learn(host, {f \in knows[visitor] : f = visitor => IsMember(how)}, id[visitor])
 =============================================================================

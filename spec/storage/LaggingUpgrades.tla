@@ -55,17 +55,15 @@ StillLeads(i) == i = leader
 IsSettled == proposed = members
 
 Confirm(i) ==
-    /\ node[i].running /\ IsModern(i)
+    /\ node[i].running
     /\ i \in leaders /\ StillLeads(i) /\ IsSettled
     /\ confirmed' = Max(confirmed, Least({node[i].known[j] : j \in view[i]}))
 
-MayEnable(f) == f <= Supports(confirmed)
-MaySeal == Announces(confirmed)
+MayEnable(f) == f <= confirmed
 
 Upgrade(i) ==
     \/ \E r \in Releases : Start(i, r)
     \/ \E f \in Format : MayEnable(f) /\ Enable(i, view[i], f)
-    \/ MaySeal /\ Seal(i, view[i])
     \/ \E j \in Server \ {i} : Handle(Message(j, i, "other", 1)) /\ UNCHANGED msgs
 
 LaggingNext ==
@@ -79,8 +77,5 @@ LaggingSpec == LaggingInit /\ [][LaggingNext]_allVars
 
 -----------------------------------------------------------------------------
 \* Nothing becomes final before every member is upgraded or removed.
-NoMemberIsLeftBehind ==
-    \A i \in Server :
-        /\ node[i].enabled <= Supports(reached)
-        /\ folder[i].sealed => Announces(reached)
+NoMemberIsLeftBehind == \A i \in Server : node[i].enabled <= reached
 =============================================================================

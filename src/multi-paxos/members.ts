@@ -76,12 +76,9 @@ export function membersAfter(
   c: MultiPaxosConfig,
   i: string,
   s: MultiPaxosState,
-  change: MembershipRequest,
+  change: MemberChange,
 ): Members | string {
-  // Programs written for earlier releases may pass a transfer, which is checked like a promotion.
-  const asked: MemberChange =
-    change.type === 'TransferLeadership' ? { type: 'AddServer', j: change.j } : change;
-  const members = whyNotNow(c, s) ?? changeMembers(Newest(c, s), asked, c.replicas);
+  const members = whyNotNow(c, s) ?? changeMembers(Newest(c, s), change, c.replicas);
   if (typeof members === 'string') return members;
   if (change.type === 'AddLearner') {
     const clash = c.replicas.find(

@@ -11,6 +11,7 @@ import {
   typeTest,
   when,
 } from '../core/index.ts';
+import type { MemberChange } from '../core/members.ts';
 import { Electorates, IsPrepareQuorum, IsQuorum, Newest, Owner } from './log.ts';
 import { type MembershipRequest, membersAfter, Retire } from './members.ts';
 import { asksForSlots, delivery, isBetweenReplicas, sender } from './messages.ts';
@@ -226,7 +227,7 @@ function changeMembers(
   c: MultiPaxosConfig,
   i: string,
   s: MultiPaxosState,
-  change: MembershipRequest,
+  change: MemberChange,
 ): Actions {
   const members = membersAfter(c, i, s, change);
   if (typeof members === 'string') return nothing;

@@ -48,9 +48,7 @@ function setsOf(c: PullRaftModelConfig): Sets {
     isTerm,
     isServer,
     isIndex,
-    isRound: upTo(
-      c.distinctRounds === true ? 2 ** 30 + 1024 * (c.reads.length + 1) : c.reads.length,
-    ),
+    isRound: upTo(c.reads.length),
     isPosition: (x) => x !== undefined && isTerm(x.term) && isIndex(x.index),
     isEntry: (x) => isTerm(x.term) && (x.value === undefined || c.values.includes(x.value)),
     isRead: (x) => c.reads.includes(x),

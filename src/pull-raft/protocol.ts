@@ -76,7 +76,7 @@ export function step(
     .when(is('ChooseSyncSource'), ({ j }) => actions.ChooseSyncSource(c, i, s, j))
     .when(is('PullEntries'), () => actions.PullEntries(i, s))
     .when(is('ClientRead'), ({ r }) => reads.ClientRead(s, r))
-    .when(is('StartReadRound'), () => reads.StartReadRound(i, s, c))
+    .when(is('StartReadRound'), () => reads.StartReadRound(i, s))
     .when(is('AnswerReads'), () => reads.AnswerReads(c, i, s))
     .when(is('StepDown'), ({ j }) => actions.StepDown(c, i, s, j))
     .when(is('HandleStepUpRequest'), ({ m }) => actions.HandleStepUpRequest(c, i, s, m))

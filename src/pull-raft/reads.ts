@@ -21,34 +21,19 @@ export function ClientRead(s: PullRaftState, r: string): PullRaftOutcome {
   return { state, send: none() };
 }
 
-type Numbering = Pick<PullRaftConfig, 'distinctRounds'>;
-
-/**
- * PullRaftSwitches!NextRound. Distinct numbers begin above those of earlier releases, and end in
- * the term's last ten bits.
- */
-function NextRound(c: Numbering, round: number, term: number): number {
-  return c.distinctRounds === true ? Math.max(round, 2 ** 30 + (term % 1024)) + 1024 : round + 1;
-}
-
 /**
  * PullRaft!StartReadRound, thesis 6.4. The queued reads become a batch with a new round number.
  * Later heartbeats carry that number, so their responses prove that the member was still primary
  * after the reads arrived.
  */
-export function StartReadRound(i: string, s: PullRaftState, c: Numbering = {}): PullRaftOutcome {
+export function StartReadRound(i: string, s: PullRaftState): PullRaftOutcome {
   const { queue, batch, round } = s.reading;
   if (queue.length === 0) return undefined;
   if (batch.length > 0) return undefined;
   return {
     state: {
       ...s,
-      reading: {
-        queue: none(),
-        batch: queue,
-        round: NextRound(c, round, s.currentTerm),
-        acks: [i],
-      },
+      reading: { queue: none(), batch: queue, round: round + 1, acks: [i] },
     },
     send: none(),
   };

@@ -162,16 +162,11 @@ export interface PullRaftConfig {
    * default is false.
    */
   readonly checkQuorum?: boolean;
-  /**
-   * Rounds of reads have different numbers in different terms. A primary needs this while some
-   * members run an earlier release. The default is false.
-   */
-  readonly distinctRounds?: boolean;
   /** `MaxEntries`: the maximum number of new entries in one response. The default is no limit. */
   readonly maxEntries?: number;
   /**
    * `MaxRetained`: how many of the entries that a snapshot covers are kept with it. The default is
-   * 0, which servers use. Older releases reject such snapshots.
+   * 0, which servers use.
    */
   readonly maxRetained?: number;
   readonly bounds?: PullRaftBounds;

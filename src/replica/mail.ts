@@ -4,16 +4,8 @@ import type { Outgoing } from './replica.ts';
 
 /** The body of a message between replicas. */
 export type Body =
-  /**
-   * A message of the protocol. `isPatient`: no client waits for it, so other messages may overtake
-   * it. `takesSignals`: see raw-links.ts.
-   */
-  | {
-      readonly kind: 'protocol';
-      readonly m: unknown;
-      readonly isPatient?: true;
-      readonly takesSignals?: true;
-    }
+  /** A message of the protocol. For `takesSignals`, see raw-links.ts. */
+  | { readonly kind: 'protocol'; readonly m: unknown; readonly takesSignals?: true }
   /**
    * From a leader. `removed`: the receiver is no longer a member. `deaf`: the sender has stepped
    * down for lack of a quorum or because its commits stay late, so the others need a new leader.
@@ -108,13 +100,8 @@ export class Mail {
   ): Record<'sendNow' | 'sendAfterWrite', readonly Message[]> {
     const sendNow: Message[] = [];
     const sendAfterWrite = this.notices.splice(0).map((notice) => ({ from, ...notice }));
-    for (const { to, m, isEarly, missed } of this.sorted(
-      this.outgoing.splice(0),
-      now,
-      term,
-      first,
-    )) {
-      const body: Body = { kind: 'protocol', m, ...(missed !== undefined && { isPatient: true }) };
+    for (const { to, m, isEarly } of this.sorted(this.outgoing.splice(0), now, term, first)) {
+      const body: Body = { kind: 'protocol', m };
       (isEarly ? sendNow : sendAfterWrite).push({ from, to, body });
     }
     return { sendNow, sendAfterWrite };

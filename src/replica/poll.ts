@@ -8,10 +8,7 @@ import type { Terms } from './contract/runnable.ts';
  * specifications allow at any time.
  */
 
-/**
- * These travel like messages of the protocol, so that releases without polls ignore them. Such
- * releases run for election without asking.
- */
+/** These travel like messages of the protocol. */
 export interface PollMessage {
   readonly type: 'Poll' | 'Support';
   readonly id: number;

@@ -3,10 +3,7 @@ import { parsed } from '../core/json.ts';
 import type { Clock, Timing } from './elections.ts';
 import { type Change, type Key, type Records, recordsOf } from './records.ts';
 
-/**
- * The record of how long a replica's promises not to vote last, in milliseconds. Earlier releases
- * ignore it.
- */
+/** The record of how long a replica's promises not to vote last, in milliseconds. */
 export interface StoredPromise {
   readonly key: Key;
   readonly length: number;

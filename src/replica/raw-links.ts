@@ -1,7 +1,7 @@
 /**
- * Puts a raw node's messages through its `Links`. The caller's transport has no handshake, so every
- * message says that its sender understands signals. A signal travels like a message of the
- * protocol, which an earlier release ignores.
+ * Puts a raw node's messages through its `Links`. A signal travels like a message of the protocol.
+ * The caller's transport has no handshake, so each such message says that its sender understands
+ * signals, and the receiver refuses one that does not.
  */
 import { read } from '../core/index.ts';
 import { Links } from './links/links.ts';
@@ -32,7 +32,6 @@ function bodyOf(item: Body | Signal<Body>): Body {
 export class RawLinks {
   private readonly links: Links<Body>;
   private readonly loop: Loop<string>;
-  private readonly takesSignals: Map<string, boolean> = new Map();
   private readonly outgoing: Message[] = [];
   private tickAt = 0;
 
@@ -52,7 +51,7 @@ export class RawLinks {
       // start again.
       originOf: hashOf,
       payloadOf: (body) => (body.kind === 'protocol' ? replica.payloadOf(body.m) : undefined),
-      takesSignals: (peer) => this.takesSignals.get(peer) === true,
+      isConnected: () => true,
       transmit: (to, items) => {
         for (const item of items) this.outgoing.push({ from: self, to, body: bodyOf(item) });
       },
@@ -66,8 +65,12 @@ export class RawLinks {
     this.links.tick();
   }
 
+  /** @throws TypeError if the sender's release is too old */
   receive(from: string, body: Body): void {
-    if (body.kind === 'protocol') this.takesSignals.set(from, body.takesSignals === true);
+    if (body.kind === 'protocol' && body.takesSignals !== true)
+      throw new TypeError(
+        `${from} runs Lockstep 0.3.0 or earlier, or the transport has changed the body of its message: upgrade every replica to 0.5.0 before you install a later release`,
+      );
     const bodies =
       body.kind === 'protocol' && isSignal(body.m)
         ? this.links.receive(from, body.m).map(readBody)

@@ -113,7 +113,8 @@ export interface RawNode {
   tick(milliseconds: number): void;
   /**
    * Handles a message from another replica. Messages may be lost, repeated, late or out of order.
-   * @throws TypeError if it is not a message, or is for another replica
+   * @throws TypeError if it is not a message, is for another replica, or comes from a release that
+   *   is too old
    */
   receive(message: Message): void;
   /**
@@ -157,7 +158,7 @@ const CHANGES: readonly ClusterChange['type'][] = [
 const PARTS: readonly Key['part'][] = ['meta', 'snapshot', 'machine', 'log'];
 /**
  * With follower reads, this record counts the replica's starts, so that no two reads get the same
- * name. Earlier releases ignore it.
+ * name.
  */
 const STARTS: Key = { group: 0, part: 'meta', index: 1 };
 

@@ -127,8 +127,7 @@ export function difference(
 
 /**
  * Stores each piece of a snapshot's state machine as its own record, which the snapshot refers to
- * by index. So pieces can be written ahead of their snapshot, and pieces that two snapshots share
- * are written only once.
+ * by index. So pieces that two snapshots share are written only once.
  */
 export class Pieces {
   private readonly group: number;

@@ -83,7 +83,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
   /** Whether the protocol has `Runnable.heartbeatKind`. */
   readonly marksHeartbeats: boolean;
   /** See `Runnable.snapshotPath`. */
-  readonly snapshotPath: readonly string[] | undefined;
+  readonly snapshotPath: readonly string[];
   private readonly p: Omit<ReplicaParts<C, S, M, I, D>, 'records'>;
   private readonly pieces: Pieces;
   private servers: readonly string[];
@@ -293,11 +293,6 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
 
   forget(server: string): void {
     this.state = this.p.runnable.recovery?.forget(this.state, server) ?? this.state;
-  }
-
-  /** Writes a piece of the next snapshot ahead of time, with the next changes. */
-  keep(text: string): void {
-    this.pieces.keep(text);
   }
 
   /** Returns the changes to write. They must be written before the next call. */

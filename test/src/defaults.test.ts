@@ -56,13 +56,7 @@ test('a proposer of Paxos without input proposes nothing of its own', () => {
   expect([propose({}), propose({ p: ['x'] })]).toEqual([undefined, [paxos.msg2a(0, 'x')]]);
 });
 
-test('MultiPaxos checks a transfer like a promotion, and delivers a handover as a new ballot', () => {
-  const c = { replicas: ['a', 'b'], order: ['a'], voters: ['a'], alpha: 2 };
-  const start = multiPaxos.protocol.init(c, 'a');
-  const { state } = multiPaxos.step(c, 'a', start, { type: 'ElectionTimeout' });
-  expect(multiPaxos.membersAfter(c, 'a', state, { type: 'TransferLeadership', j: 'b' })).toBe(
-    'add b as a learner first',
-  );
+test('MultiPaxos delivers a handover as a new ballot', () => {
   const m = { type: 'HandOver', to: 'b', from: 'a', bal: 1 } as const;
   expect(multiPaxos.delivery(m)).toEqual({ type: 'Phase1a', m });
 });

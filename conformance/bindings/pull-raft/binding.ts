@@ -101,7 +101,6 @@ export function pullRaftConfig(constant: (name: string) => Plain): PullRaftModel
     dryRun: constant('DryRun') === true,
     cursor: constant('Cursor') === true,
     checkQuorum: constant('CheckQuorum') === true,
-    distinctRounds: constant('DistinctRounds') === true,
     maxEntries: asNumber(constant('MaxEntries')),
     bounds: {
       electable: asSets(constant('Electable')),

@@ -86,15 +86,12 @@ function reportsTo(draw: Draw, past: Past, i: string, log: Log, term: number): P
   });
 }
 
-function readingOf(draw: Draw, past: Past, seat: Seat, term: number): Reading {
-  const { distinctRounds } = past.c;
+function readingOf(draw: Draw, past: Past, seat: Seat): Reading {
   // A name is used only once, so one is left for a new read.
   const reads = past.c.reads.toSpliced(1, 1);
   const batch = draw.oneIn(2) ? none<string>() : subset(draw, reads);
   const queue = draw.oneIn(4) ? none<string>() : subset(draw, without(reads, batch));
-  const rounds = batch.length === 0 && draw.oneIn(2) ? 0 : belowBoundary(draw) + draw.below(4);
-  const round =
-    distinctRounds === true && rounds > 0 ? 2 ** 30 + (term % 1024) + 1024 * rounds : rounds;
+  const round = batch.length === 0 && draw.oneIn(2) ? 0 : belowBoundary(draw) + draw.below(4);
   return {
     queue,
     batch,
@@ -200,7 +197,7 @@ export function memberOf(draw: Draw, past: Past, i: string, isRunning: boolean):
         : -1,
     commitPoint: positionIn(log, commit),
     lastPosition,
-    reading: leads ? readingOf(draw, past, seat, term) : NO_READING,
+    reading: leads ? readingOf(draw, past, seat) : NO_READING,
     ...(config && {
       config,
       heldBy:

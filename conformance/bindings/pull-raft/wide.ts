@@ -67,7 +67,6 @@ const CORE: Family = {
     DryRun: true,
     Cursor: true,
     CheckQuorum: true,
-    DistinctRounds: true,
     MaxEntries: 16,
     MaxIndex: 1000,
   }),
@@ -188,7 +187,6 @@ export const pullRaftStepWide: WideOf<RunningMember> = wide(
     constants: {
       Voter: setOf('s', 7),
       DryRun: false,
-      DistinctRounds: false,
     },
   }),
 );

@@ -55,10 +55,7 @@ export function storeSubject(keys: readonly string[]): Subject<Store, StoreOp, K
     app: (latest) => ({
       ...keyStore,
       decode: (x) => decode(x, latest),
-      formats:
-        latest === formats.latest
-          ? formats
-          : { ...formats, latest, probe: { type: 'get', key: '' } },
+      formats: { ...formats, latest },
     }),
     contents: (value, time) =>
       Object.fromEntries(

@@ -33,8 +33,6 @@ export interface Mix {
    * shortest election timeout.
    */
   readonly server: Omit<Own, 'leaseReads'>;
-  /** Whether snapshots are files. Otherwise they are whole messages, as during an upgrade. */
-  readonly hasChunks: boolean;
   /** Whether the leader answers reads under a lease. Ignored except in Raft. */
   readonly leaseReads: boolean;
   /** The state machine of the library's members, or `undefined` for the key-value store. */
@@ -137,7 +135,6 @@ export function mixOf(seed: number, without: readonly FaultKind[]): Mix {
   return {
     nodes: seed % 3 === 0 ? 5 : 3,
     server: tuningOf(election, random),
-    hasChunks: random.chance(0.8),
     leaseReads: random.chance(0.5),
     machine: random.chance(0.5) ? random.pick(SAMPLE_MACHINES) : undefined,
     // Busy clients would use up the steps within a few terms.

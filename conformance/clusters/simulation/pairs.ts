@@ -12,7 +12,6 @@ export const FEATURES = [
   'library',
   'store',
   'expiry',
-  'whole-snapshots',
   'sync-preferences',
   'restored-cluster',
 ] as const;

@@ -299,12 +299,8 @@ class Run implements Driver {
     );
   }
 
-  private startServer(name: string, { chunks, ...given }: World): Node {
-    const faulty = {
-      ...given,
-      ...(this.cluster.mix.hasChunks && chunks && { chunks }),
-      send: this.oldMessages.sender(name, given.send),
-    };
+  private startServer(name: string, given: World): Node {
+    const faulty = { ...given, send: this.oldMessages.sender(name, given.send) };
     const { app, world } = this.deployment.program(name, faulty);
     const { settings, version } = this.deployment.of(name);
     const backup =
@@ -326,7 +322,6 @@ class Run implements Driver {
       library: mix.machine !== undefined,
       store: mix.machine === undefined,
       expiry: mix.hasExpiry,
-      'whole-snapshots': !mix.hasChunks,
       'sync-preferences': mix.preference > 0,
       'restored-cluster': this.cluster.isRestoring,
     };

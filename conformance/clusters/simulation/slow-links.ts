@@ -7,7 +7,7 @@
  * stay slow and the clients go on.
  */
 import { asGiven } from '../../../src/core/assert.ts';
-import { framesOf } from '../../../src/node/server/tcp/sender.ts';
+import { framesOf } from '../../../src/node/server/tcp/frame-text.ts';
 import { Traffic } from '../../../src/node/server/traffic.ts';
 import { toMessage } from '../../../src/node/server/world/messages.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
@@ -101,7 +101,7 @@ export class SlowLinks {
       run: settings.gateway.client,
       world,
       groups,
-      takesSignals: () => true,
+      isConnected: () => true,
       transmit: (to, items) => {
         this.count(settings.self, to, items);
         for (const frame of framesOf(items)) world.send(to, asGiven(frame));

@@ -24,7 +24,6 @@ const SERVER_SETTINGS = {
   followerReads: ['raft', 'multi-paxos'],
   syncFrom: ['pull-raft'],
   snapshotSize: ['raft', 'pull-raft', 'multi-paxos'],
-  leastSnapshotSize: 'it has the same effect as snapshotSize',
   recoverWithout:
     'it gives up the writes of the listed servers, so the properties do not hold with it',
   heartbeat: PACE,

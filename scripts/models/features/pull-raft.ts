@@ -100,7 +100,6 @@ export const pullRaftFeatures: Features<PullRaftModelConfig, PullRaftConfig> = {
       dryRun: true,
       cursor: true,
       checkQuorum: true,
-      distinctRounds: true,
       maxEntries: true,
       maxRetained: true,
       bounds: 'running servers have none',

@@ -12,8 +12,7 @@ type Initial = string | null;
 export interface Header {
   /**
    * The version whose codecs encode the commands and their results. The state is migrated to it
-   * before the commands. Releases without versions cannot decode a batch for version 2, so they
-   * stop at it.
+   * before the commands.
    */
   readonly version: number;
   readonly initial: Initial;

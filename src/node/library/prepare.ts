@@ -24,10 +24,7 @@ const MAX_INITIAL = 2 ** 24;
 const MAX_RECHECKS = 10;
 
 type App<S> = Required<
-  Omit<
-    EmbeddedApplication<Box<S>, Batch, readonly Outcome[]>,
-    'isEarly' | 'saveToFiles' | 'size' | 'initialTime'
-  >
+  Omit<EmbeddedApplication<Box<S>, Batch, readonly Outcome[]>, 'isEarly' | 'size' | 'initialTime'>
 >;
 
 /** Logs a warning. */
@@ -151,11 +148,9 @@ export function prepare<S, C>(machine: Machine<S, C>, warn: Warn = () => {}): Pr
     digester: digesterOf(lineage, warn),
     formats: {
       latest,
-      breaks: lineage.breaks.filter((version) => version > oldest),
       noun: 'state machine version',
       of: (batch) => headerOf(batch).version,
       ofValue: ({ isLocal, version = 1 }) => (isLocal ? 1 : version),
-      probe: [null],
     },
     isRead: () => false,
     key: () => '',

@@ -18,7 +18,7 @@ import { Joiner, split } from './pieces.ts';
 
 /**
  * Precedes the tokens of an initial state that contains a `SortedMap`. Any other initial state is
- * JSON, which earlier releases can read.
+ * JSON.
  */
 const TOKENS = 'tokens:';
 

@@ -138,7 +138,7 @@ export class Connections {
       run: settings.gateway.client,
       world,
       groups,
-      takesSignals: (peer) => this.peers.takesSignals(peer),
+      isConnected: (peer) => this.peers.isThere(peer),
       transmit: (to, items) => this.peers.send(to, items),
       deliver: (from, envelopes) => server.receive(from, envelopes),
     });

@@ -137,7 +137,6 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
       guard: (f) => (turns.state === 'stopped' ? undefined : turns.guard(f)),
       sendAtOnce: (to, message) => this.router.transmit(to, [message]),
       transfers: new Set(),
-      knowsChunks: (server) => this.reports.of(server) !== undefined,
     };
     const groups = openGroups(forGroups, protocol, records);
     assert(groups[0] !== undefined, 'a server has no group');
@@ -198,12 +197,11 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
   }
 
   cut(done: (result: Result<readonly V[]>) => void): void {
-    if (this.maySurvey(this.groups, done)) this.cuts.take(this.blamingDisk(done));
+    if (this.group(0, done) !== undefined) this.cuts.take(this.blamingDisk(done));
   }
 
   look(group: number, done: (result: Result<V>) => void): void {
-    if (this.maySurvey(this.groups.slice(group, group + 1), done))
-      this.cuts.look(group, this.blamingDisk(done));
+    if (this.group(0, done) !== undefined) this.cuts.look(group, this.blamingDisk(done));
   }
 
   watch(group: number, see: (value: V) => void): () => void {
@@ -277,19 +275,9 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
     const unknown = ('j' in wanted ? [wanted.j] : wanted.voters).find(
       (name) => !this.settings.servers.includes(name),
     );
-    if (unknown !== undefined && this.settings.acceptsUnlisted !== true)
-      return `${unknown} is not a server that this one knows`;
-    // The first release supports only Raft's single-server changes. It would ignore any other
-    // change, and keep counting the old majorities.
-    const isLater =
-      wanted.type === 'ChangeVoters' ||
-      (wanted.type !== 'TransferLeadership' && this.protocol !== 'raft');
-    const outdated = this.versions
-      ?.outdated()
-      .find((name) => isLater && !(wanted.type === 'RemoveServer' && wanted.j === name));
-    return outdated === undefined
-      ? undefined
-      : `${outdated} is not known to support this change: upgrade it first`;
+    return unknown !== undefined && this.settings.acceptsUnlisted !== true
+      ? `${unknown} is not a server that this one knows`
+      : undefined;
   }
 
   private blamingDisk<T>(done: (result: Result<T>) => void): (result: Result<T>) => void {
@@ -307,28 +295,6 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
    */
   private failAsRetryable(message: string, done: (result: Result<never>) => void): void {
     this.world.soon(() => done({ type: 'timeout', message }));
-  }
-
-  /**
-   * Answers `done` and returns false if the leaders cannot be surveyed. A leader that cannot decode
-   * the probe also drops surveys.
-   */
-  private maySurvey(
-    groups: readonly Group<V, O, R>[],
-    done: (result: Result<never>) => void,
-  ): boolean {
-    const { formats } = this.app;
-    for (const group of groups) {
-      const { leader } = group.loop.view;
-      const admission =
-        formats && leader !== undefined
-          ? this.versions?.admit('read', formats.probe, leader)
-          : undefined;
-      if (typeof admission !== 'object') continue;
-      this.failAsRetryable(admission.refusal, done);
-      return false;
-    }
-    return this.group(0, done) !== undefined;
   }
 
   /** Returns the group if the server still accepts requests. Otherwise it answers `done`. */

@@ -111,39 +111,20 @@ class Handover {
       const voters = await Promise.all(
         this.others().map(async (name) => ({
           name,
-          standing: (await this.p.control.ask(this.n, name, ANSWER))?.standing,
+          standing: await this.p.control.ask(this.n, name, ANSWER),
         })),
       );
       if (voters.length > 0 && voters.every(({ standing }) => standing?.isStopping))
         return 'nobody';
       const fit = voters
-        .filter(({ name, standing }) =>
-          standing
-            ? standing.obstacle === undefined && standing.applied >= commit
-            : this.isOldAndFit(name, commit),
-        )
-        .toSorted(
-          (a, b) =>
-            (b.standing?.last ?? -1) - (a.standing?.last ?? -1) ||
-            (b.standing?.applied ?? 0) - (a.standing?.applied ?? 0),
-        );
+        .flatMap(({ name, standing }) => (standing === undefined ? [] : [{ name, ...standing }]))
+        .filter(({ obstacle, applied }) => obstacle === undefined && applied >= commit)
+        .toSorted((a, b) => b.last - a.last || b.applied - a.applied);
       const best = fit.find(({ name }) => !this.tried.has(name)) ?? fit[0];
       if (best !== undefined) return best;
       await sleep(4 * POLL, this.clock);
     }
     return undefined;
-  }
-
-  /**
-   * An earlier release does not tell its state. Raft's leader knows its log, and the other
-   * protocols refuse a successor that is behind.
-   */
-  private isOldAndFit(name: string, commit: number): boolean {
-    const { loop, replica } = this.group;
-    const match = replica.followers()?.find(({ server }) => server === name)?.match ?? commit;
-    return (
-      this.p.control.reports.of(name) === undefined && loop.timers.hears(name) && match >= commit
-    );
   }
 
   /**

@@ -84,9 +84,9 @@ export class Router<V, O, R> {
   /** Routes a message to its handler. */
   private take(from: string, message: PeerMessage): void {
     const { groups, firstGroup, versions, reports, rollbacks, control } = this.server;
-    const isProbe = versions?.heard(from, message) === true;
+    const isCensus = versions?.heard(from, message) === true;
     const isDigests = firstGroup.digests?.disputes.heard(from, message) === true;
-    if (rollbacks.heard(from, message) || isProbe || isDigests || reports.heard(from, message))
+    if (rollbacks.heard(from, message) || isCensus || isDigests || reports.heard(from, message))
       return;
     if (!('group' in message)) return this.drop();
     const group = groups[message.group];
@@ -117,8 +117,8 @@ export class Router<V, O, R> {
     const { request } = message;
     if (request.type === 'RegisterRequest') return group.request(from, request);
     const op = app.decode(request.op);
-    // Older releases send commands unchecked. The sender gets no refusal, because another
-    // leader may have accepted the same command.
+    // An application without log formats sends commands unchecked. The sender gets no refusal,
+    // because another leader may have accepted the same command.
     if (
       op === undefined ||
       (request.type === 'CommandRequest' && this.whyNotAppend(op) !== undefined)

@@ -113,9 +113,7 @@ async function untilLoaded<V, O, R>(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   while (
-    server
-      .status()
-      .groups.some(({ snapshot, applied }) => snapshot?.isLoading === true && applied === 0)
+    server.status().groups.some(({ snapshot, applied }) => snapshot.isLoading && applied === 0)
   ) {
     if (signal?.aborted === true) throw new Error('stopped before it had loaded its data');
     await sleep(POLL_MS);
@@ -224,9 +222,7 @@ function checkSources({ syncFrom, peers }: ServerOptions): void {
 function worldOf(store: DataFolder, connections: Connections, fail: World['fail']): World {
   const { directory } = connections;
   return {
-    ...realWorld(store.disk, (to, envelopes) => connections.send(to, envelopes), fail),
-    chunks: store.chunks,
-    upgraded: () => store.raiseFormat(),
+    ...realWorld(store, (to, envelopes) => connections.send(to, envelopes), fail),
     introduce: (name, address) => directory.introduce(name, address),
     leads: (term, voters) => directory.leads(term, voters),
     clusterId: () => store.identity.clusterId,

@@ -22,7 +22,7 @@ interface Group {
 }
 
 export interface TrafficOptions
-  extends Pick<LinksOptions<Envelope>, 'sizes' | 'election' | 'takesSignals' | 'transmit'> {
+  extends Pick<LinksOptions<Envelope>, 'sizes' | 'election' | 'isConnected' | 'transmit'> {
   /** Differs at each start of the server. */
   readonly run: string;
   readonly world: Pick<World, 'now' | 'after'>;

@@ -75,6 +75,8 @@ export class Turns<V, O, R> {
     this.beatAt = this.server.world.now() + this.server.settings.heartbeat;
     this.tickLater();
     this.server.versions?.beat();
+    // The first turn stores this run, and then greets the other servers.
+    this.wake();
   }
 
   send(to: string, message: PeerMessage): void {

@@ -3,7 +3,6 @@ import { checkVoters } from '../server/monitoring/readiness.ts';
 import { published, type RunningServer, startEmbedded } from '../server/start.ts';
 import { checkHost, type Listening } from './access/port.ts';
 import { type Access, accessBy, accessOf } from './access/users.ts';
-import { probeOf } from './http/health.ts';
 import { serveHttp } from './http/index.ts';
 import { measured } from './http/latency.ts';
 import { EventLoopMeter, nodeOverview } from './http/overview.ts';
@@ -96,7 +95,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       cut: running.cut,
       unmeasured: running.server,
       overview: () => nodeOverview(started, meter),
-      checkVoters: () => checkVoters(started.server.control, running.server.status(), probeOf),
+      checkVoters: () => checkVoters(started.server.control, running.server.status()),
     });
     listening.push(http);
     return { ...running, respPort: resp.port, httpPort: http.port, stop };

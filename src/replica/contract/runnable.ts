@@ -310,10 +310,10 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
   /** Returns the snapshot, if there is one. */
   machineAt(state: S): MachineAt | undefined;
   /**
-   * The fields that lead from a message to its snapshot's state machine. With them, a server can
-   * send the state outside the message.
+   * The fields that lead from a message to its snapshot's state machine. With them, a server
+   * sends the state outside the message.
    */
-  readonly snapshotPath?: readonly string[];
+  readonly snapshotPath: readonly string[];
   stored(durable: D): Stored;
   /** The inverse of `stored`, for untrusted data. Returns `undefined` if the data is invalid. */
   restored(c: C, x: Stored): D | undefined;

@@ -28,11 +28,8 @@ import { type Delay, SILENT_TICKS, type Signal, TICKS } from './signals.ts';
 export interface LinksOptions<T> extends OutboundOptions<T> {
   /** A monotonic clock in milliseconds, which is never negative. */
   now(): number;
-  /**
-   * Whether a peer is known to understand signals. Releases up to 0.3.0 do not, so they get every
-   * message as it is.
-   */
-  takesSignals(peer: string): boolean;
+  /** Nothing is queued for a peer that the transport cannot reach. */
+  isConnected(peer: string): boolean;
   transmit(to: string, items: readonly (T | Signal<T>)[]): void;
   delayed(peer: string, delay: Delay): void;
 }
@@ -77,14 +74,9 @@ export class Links<T extends object> {
 
   send(to: string, messages: readonly T[]): void {
     const link = this.linkTo(to);
-    if (this.options.takesSignals(to))
-      return this.transmit(
-        to,
-        link,
-        link.outbound.send(messages, this.now, link.inbound.isReceiving),
-      );
-    if (!link.outbound.isIdle) link.outbound.clear();
-    this.options.transmit(to, messages);
+    if (this.options.isConnected(to))
+      this.transmit(to, link, link.outbound.send(messages, this.now, link.inbound.isReceiving));
+    else if (!link.outbound.isIdle) link.outbound.clear();
   }
 
   /** Returns the messages that this signal completes. They are not validated yet. */
@@ -139,7 +131,7 @@ export class Links<T extends object> {
   private transmit(to: string, { inbound }: Link<T>, items: readonly (T | Signal<T>)[]): void {
     const receipt = inbound.takeReceipt();
     const all = receipt === undefined ? items : [receipt, ...items];
-    if (all.length > 0 && this.options.takesSignals(to)) this.options.transmit(to, all);
+    if (all.length > 0) this.options.transmit(to, all);
   }
 
   private linkTo(peer: string): Link<T> {

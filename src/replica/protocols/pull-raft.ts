@@ -186,7 +186,6 @@ export const pullRaft: Runnable<
     dryRun: true,
     cursor: true,
     checkQuorum: true,
-    distinctRounds: true,
     maxEntries: MAX_ENTRIES,
   }),
   withSyncSources: (c, preferred, beatsPerElection) => ({

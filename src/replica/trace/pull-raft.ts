@@ -47,7 +47,6 @@ function parameters(_: PullRaftConfig, input: PullRaftInput): Readonly<Record<st
     .with({ type: 'ClientRead' }, ({ r }) => ({ r }))
     .with({ type: 'LoseQuorum' }, ({ heard }) => ({ heard }))
     .with({ type: 'Reconfigure' }, ({ wanted }) => ({ wanted }))
-    .with({ type: 'StartReadRound' }, () => ({ revised: true }))
     .with({ type: 'HandleHeartbeatRequest' }, ({ m }) => ({ j: m.from, revised: true }))
     .with({ j: P.string }, ({ j }) => ({ j }))
     .otherwise((other) => ('m' in other ? { j: other.m.from } : {}));

@@ -7,7 +7,7 @@ import type { Application } from '../../../src/node/server/contract/application.
 import type { Result, Server, Settings } from '../../../src/node/server/contract/server.ts';
 import { type Cutting, createServer } from '../../../src/node/server/create-server.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
-import type { Change, Key, World } from '../../../src/node/server/world/world.ts';
+import type { Change, ChunkStore, Key, World } from '../../../src/node/server/world/world.ts';
 import type { Runnable } from '../../../src/replica/contract/runnable.ts';
 
 /** Adds to a counter, which reveals a command that runs twice. */
@@ -47,11 +47,24 @@ interface Due {
 /** The records on a disk, by group, part and index. */
 type Records = Map<string, readonly [Key, string]>;
 
+function chunksIn(files: Map<string, Uint8Array>, soon: World['soon']): ChunkStore {
+  return {
+    names: () => [...files.keys()],
+    write: (name, bytes, done) => soon(() => done(void files.set(name, bytes))),
+    remove: (name, done) => soon(() => done(void files.delete(name))),
+    read: (name, done) => soon(() => done(files.get(name) ?? new Error('no such file'))),
+    compress: (text, done) => soon(() => done(Buffer.from(text))),
+    expand: (bytes, done) => soon(() => done(bytes)),
+  };
+}
+
 type Running<O, R, V> = Server<O, R> & Cutting<V>;
 
 export class TestCluster<O = Add, R = number, V = Counters> {
   readonly servers: Map<string, Running<O, R, V>> = new Map();
   readonly disks: Map<string, Records> = new Map();
+  /** The chunks of each server's snapshots, by name. */
+  readonly files: Map<string, Map<string, Uint8Array>> = new Map();
   /** The servers that neither send nor receive. */
   readonly cut: Set<string> = new Set();
   /** The delay of each link in milliseconds, keyed like `n1 n2`. The default is 1. */
@@ -86,6 +99,7 @@ export class TestCluster<O = Add, R = number, V = Counters> {
 
   boot(name: string): void {
     if (!this.disks.has(name)) this.disks.set(name, new Map());
+    if (!this.files.has(name)) this.files.set(name, new Map());
     this.epochs.set(name, (this.epochs.get(name) ?? 0) + 1);
     this.servers.set(name, this.start(name, this.world(name)));
   }
@@ -145,12 +159,14 @@ export class TestCluster<O = Add, R = number, V = Counters> {
       };
     };
     const records = this.disks.get(name) ?? new Map();
+    const soon: World['soon'] = (f) => void this.at(name, 0, f);
     return {
       now: () => this.now,
       time: () => 1_000_000 + this.now + (this.ahead.get(name) ?? 0),
       random: () => this.random(),
       after,
-      soon: (f) => void this.at(name, 0, f),
+      soon,
+      chunks: chunksIn(this.files.get(name) ?? new Map(), soon),
       send: (to, envelopes) => {
         const text = JSON.stringify(envelopes);
         const copy = JSON.parse(text) as readonly Envelope[];

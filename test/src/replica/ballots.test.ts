@@ -11,7 +11,7 @@ it.each([
     const members = ['a', 'b'];
     const node = createRawNode({ name: 'a', members, others: ['Aa'], protocol: 'multi-paxos' });
     const m = { type: '1a', to: 'a', bal: 2 ** 30 + PlaceOf({ order: members }, from), first: 2 };
-    node.receive({ from, to: 'a', body: { kind: 'protocol', m } });
+    node.receive({ from, to: 'a', body: { kind: 'protocol', m, takesSignals: true } });
     expect(node.ready()?.sendAfterWrite.map(({ to }) => to)).toEqual(receivers);
   },
 );

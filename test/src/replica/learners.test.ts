@@ -65,7 +65,7 @@ it('a learner of MultiPaxos reveals a ballot that its leader does not know', () 
   cluster.passes = ({ body }) => read.peek(read.peek(body, 'm'), 'bal') !== bal;
   const learner = cluster.machines.get('d');
   const m = { type: '1a', to: 'd', bal, first: 1000 };
-  learner?.node.receive({ from, to: 'd', body: { kind: 'protocol', m } });
+  learner?.node.receive({ from, to: 'd', body: { kind: 'protocol', m, takesSignals: true } });
   cluster.run(100);
   expect(learner?.node.status().term).toBe(bal);
   cluster.run(3000);

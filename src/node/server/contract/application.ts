@@ -36,11 +36,6 @@ export interface Application<V, O, R> {
    */
   save(value: V): Iterable<unknown>;
   /**
-   * Replaces `save` for snapshots in files. Servers before 0.2.0 never get those, so the pieces may
-   * have a newer form. `load` must accept both.
-   */
-  saveToFiles?(value: V): Iterable<unknown>;
-  /**
    * Restores the state from all pieces, which are untrusted data. Returns `undefined` if they are
    * invalid.
    */
@@ -99,22 +94,12 @@ export function loadAll<V>(into: Loader<V>, pieces: readonly unknown[]): V | und
 export interface LogFormats<V, O> {
   /** The newest format that this version supports. */
   readonly latest: number;
-  /**
-   * The formats that servers of release 0.2.1 would execute differently, in ascending order. They
-   * wait until no member runs that release.
-   */
-  readonly breaks?: readonly number[];
   /** The term for a format in error messages. Default: `log format`. */
   readonly noun?: string;
   /** The oldest format that has this operation. */
   of(op: O): number;
   /** The oldest format that can hold this value. */
   ofValue(value: V): number;
-  /**
-   * A read that makes other servers answer. A server that answers it without announcing its formats
-   * supports the format of this read.
-   */
-  readonly probe: O;
 }
 
 /**

@@ -227,8 +227,7 @@ export function settingsFor(
     // ones.
     pipeline: protocol === 'pull-raft' ? 1 : 8,
     batchSize: 1_000_000,
-    snapshotSize: 16_000_000,
-    leastSnapshotSize: tuning?.snapshotSize ?? 4_000_000,
+    snapshotSize: 4_000_000,
     ...defined({ leaseReads, clockDrift, syncFrom, recoverWithout }),
     ...(agreed['accept-quorum'] === undefined
       ? {}

@@ -41,10 +41,7 @@ export interface Settings {
    * leases. This relies on bounded clock drift.
    */
   readonly leaseReads?: boolean;
-  /**
-   * Lets `look` use the protocol's follower reads, if it has them. Releases before 0.2.0 do not
-   * answer them.
-   */
+  /** Lets `look` use the protocol's follower reads, if it has them. */
   readonly followerReads?: boolean;
   /** The maximum clock drift, in percent. */
   readonly clockDrift?: number;
@@ -66,11 +63,6 @@ export interface Settings {
   readonly batchSize: number;
   /** A snapshot is taken once the entries applied since the last one reach this size. */
   readonly snapshotSize: number;
-  /**
-   * A lower threshold for cheap snapshots: those in chunks, and those of small states. Default:
-   * `snapshotSize`.
-   */
-  readonly leastSnapshotSize?: number;
   /** A session expires after this time without a command. It must be the same on all servers. */
   readonly sessionTimeout: number;
   readonly gateway: GatewaySettings;
@@ -112,20 +104,12 @@ export interface SnapshotStatus {
   readonly index: number;
   /** Its size on the disk. */
   readonly bytes: number;
-  /**
-   * False while a member may run a release before 0.2.0, which needs the whole snapshot in one
-   * message.
-   */
+  /** False without a snapshot, and for a snapshot in one piece, which earlier releases wrote. */
   readonly isChunked: boolean;
   /** Whether the state machine is still loading it. */
   readonly isLoading: boolean;
   /** Set while a newer snapshot arrives from another server. */
   readonly receiving?: Receiving;
-  /**
-   * The members that need the snapshot but are not known to support chunks. They are down, or must
-   * be upgraded.
-   */
-  readonly withheldFrom: readonly string[];
 }
 
 /** One group, as this server sees it. */
@@ -137,8 +121,7 @@ export interface GroupStatus extends View {
   /** Commands (not entries) that the state machine has executed or answered. */
   readonly commands: number;
   readonly sessions: number;
-  /** Every server of this release sets it. */
-  readonly snapshot?: SnapshotStatus;
+  readonly snapshot: SnapshotStatus;
   /** Set while this server may not vote, because its folder is or may be an old copy. */
   readonly recovery?: {
     readonly state: 'checking' | 'waiting' | 'catching-up';
@@ -165,10 +148,7 @@ export interface FormatStatus {
 export interface Status {
   readonly self: string;
   readonly protocol: string;
-  /**
-   * The cluster's unique id. It is absent until this server has learned it from a leader that
-   * supports ids.
-   */
+  /** The cluster's unique id. It is absent until this server has learned it from a leader. */
   readonly clusterId?: string;
   readonly members: readonly string[];
   readonly groups: readonly GroupStatus[];

@@ -89,7 +89,7 @@ export class Disputes<V, R> {
     this.witnesses.set(from, witness);
     this.present.add(witness);
     if (statement !== undefined) {
-      witness.hear(statement, message.kind === 'digests' && message.knowsQuick);
+      witness.hear(statement);
       this.p.journal.wanted = [...this.witnesses.values()].map(
         (one) => one.statement?.state.samples.at(-1)?.[0] ?? 0,
       );
@@ -130,7 +130,7 @@ export class Disputes<V, R> {
     journal.doubt = undefined;
     for (const witness of this.witnesses.values()) {
       if (!this.isUp(witness)) continue;
-      journal.isFull ||= witness.needsFull || !witness.knowsQuick;
+      journal.isFull ||= witness.needsFull;
       if (witness.doubt !== undefined) journal.doubt = Math.max(journal.doubt ?? 0, witness.doubt);
     }
   }
@@ -182,14 +182,14 @@ export class Disputes<V, R> {
     this.p.journal.discard();
   }
 
-  private tell({ name, statement, compared, knowsQuick }: Witness, wantsAnswer: boolean): void {
+  private tell({ name, statement, compared }: Witness, wantsAnswer: boolean): void {
     const { journal, since, send } = this.p;
     if (!journal.isOn) return;
     const part = (kind: Kind): Statement[Kind] => ({
       samples:
         statement === undefined
           ? []
-          : journal.tracks[kind].after(statement[kind].compared, MAX_SAMPLES, knowsQuick),
+          : journal.tracks[kind].after(statement[kind].compared, MAX_SAMPLES),
       compared: compared[kind],
     });
     const digests: Statement = {
@@ -199,6 +199,6 @@ export class Disputes<V, R> {
       support: this.support,
       wantsAnswer,
     };
-    send(name, { kind: 'digests', digests, knowsQuick: true });
+    send(name, { kind: 'digests', digests });
   }
 }

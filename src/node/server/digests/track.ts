@@ -21,9 +21,7 @@ export function isQuick(sample: Sample): boolean {
   return sample[3] === QUICK;
 }
 
-/**
- * Whether two samples of one position agree. See `Digest.reloaded`, which release 0.2.1 ignores.
- */
+/** Whether two samples of one position agree. See `Digest.reloaded`. */
 export function agree([, a, reloadedA = a]: Sample, [, b, reloadedB = b]: Sample): boolean {
   return a === b || reloadedA === reloadedB;
 }
@@ -49,7 +47,7 @@ export const readSamples: read.Reader<readonly Sample[]> = read.list((x): Sample
     : sampleOf(position, digest, reloaded, quick === QUICK);
 });
 
-/** The index of the first record with digests. Earlier releases ignore these records. */
+/** The index of the first record with digests. */
 const FIRST_RECORD = 1000;
 /**
  * A record covers this many positions. The last record is rewritten with every write, so it must be
@@ -93,11 +91,9 @@ export class Track {
     return sample?.[0] === position ? sample : undefined;
   }
 
-  after(position: number, limit: number, withQuick: boolean): readonly Sample[] {
+  after(position: number, limit: number): readonly Sample[] {
     const first = this.countBefore(position + 1);
-    if (withQuick) return this.samples.slice(first, first + limit);
-    const full = this.samples.slice(first).filter((sample) => !isQuick(sample));
-    return full.slice(0, limit);
+    return this.samples.slice(first, first + limit);
   }
 
   append(sample: Sample): void {

@@ -37,14 +37,12 @@ export interface Difference {
 export class Witness {
   readonly name: string;
   readonly run: number;
-  /** The latest statement. Earlier releases send none. */
+  /** The latest statement. A server whose digests are off sends none. */
   statement: Statement | undefined;
   /** The heartbeats since that statement, and since the difference was found. */
   silence = 0;
   age = 0;
   difference: Difference | undefined;
-  /** Releases up to 0.3.0 would mistake a quick digest for a full one. */
-  knowsQuick = false;
   /** Set once a quick digest has differed. */
   needsFull = false;
   /**
@@ -63,8 +61,7 @@ export class Witness {
     [this.name, this.run] = [name, run];
   }
 
-  hear(statement: Statement, knowsQuick: boolean): void {
-    this.knowsQuick = knowsQuick;
+  hear(statement: Statement): void {
     this.statement = statement;
     this.silence = 0;
     this.next = { outcome: 0, state: 0 };

@@ -32,14 +32,13 @@ class Queue {
 /** The chunks of all groups, as files in the data folder. */
 export class ChunkFolder implements ChunkStore {
   private readonly folder: string;
-  private readonly beforeWrite: () => void;
   private readonly found: readonly string[];
   private readonly changes: Queue = new Queue();
   private readonly reads: Queue = new Queue();
   private readonly codec: Queue = new Queue();
 
-  constructor(folder: string, beforeWrite: () => void) {
-    [this.folder, this.beforeWrite] = [folder, beforeWrite];
+  constructor(folder: string) {
+    this.folder = folder;
     const files = readdirSync(folder).filter((file) => file.startsWith(PREFIX));
     for (const file of files) if (file.endsWith('.new')) rmSync(join(folder, file));
     this.found = files
@@ -53,7 +52,6 @@ export class ChunkFolder implements ChunkStore {
 
   write(name: string, bytes: Uint8Array, done: Done<void>): void {
     this.changes.add(async () => {
-      this.beforeWrite();
       await makeFile(this.folder, PREFIX + name, [bytes]);
     }, done);
   }

@@ -109,8 +109,7 @@ export class DataFolder extends IdentityStore {
   ) {
     super(identity, (changed) => writeIdentity(folder, changed, this.file));
     [this.folder, this.disk, this.unlock, this.file] = [folder, disk, unlock, file];
-    // Earlier releases would take a manifest of chunks for an empty snapshot.
-    this.chunks = new ChunkFolder(folder, () => this.raiseFormat());
+    this.chunks = new ChunkFolder(folder);
   }
 
   /** Records that this server has joined, so other servers may now rely on its promises. */
@@ -139,7 +138,7 @@ export class DataFolder extends IdentityStore {
     if (this.file === FILE) writeDurably(this.folder, SECOND_CLUSTER, reason);
   }
 
-  /** Raises the folder's format, so that earlier releases refuse to open it. */
+  /** Brings a folder of format 1 to the current format. */
   raiseFormat(): void {
     if (this.identity.format < FORMAT)
       this.change((known) => {
@@ -246,7 +245,9 @@ export async function openDataFolder(
       warn?.(reason, 'disk-repaired'),
     );
     if (!identity.joined) await disk.begin();
-    return new DataFolder(folder, identity, disk, unlock, isRestoring ? RESTORING : FILE);
+    const opened = new DataFolder(folder, identity, disk, unlock, isRestoring ? RESTORING : FILE);
+    opened.raiseFormat();
+    return opened;
   } catch (error) {
     await unlock();
     throw error;

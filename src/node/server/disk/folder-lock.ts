@@ -2,7 +2,6 @@ import { spawnSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import { createConnection, createServer, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { read } from '../../../core/index.ts';
 import { messageOf } from '../world/errors.ts';
@@ -105,18 +104,6 @@ async function withShortPath(folder: string, use: (path: string) => Promise<void
   return use(link).finally(() => fs.unlinkSync(link));
 }
 
-/** Whether Linux lists this abstract socket in the network namespace of any visible process. */
-function isListed(name: string): boolean {
-  const pids =
-    ifPossible(() => fs.readdirSync('/proc').filter((entry) => /^\d+$/.test(entry))) ?? [];
-  const namespaces = new Map(
-    [...pids, 'self'].map((pid) => [ifPossible(() => fs.readlinkSync(`/proc/${pid}/ns/net`)), pid]),
-  );
-  return [...namespaces.values()].some((pid) =>
-    ifPossible(() => fs.readFileSync(`/proc/${pid}/net/unix`, 'latin1'))?.includes(`@${name}`),
-  );
-}
-
 class FolderLock {
   /** The path as the user gave it. */
   private readonly shown: string;
@@ -137,11 +124,12 @@ class FolderLock {
       await withShortPath(this.folder, (path) => this.takeInside(path));
     } catch (error) {
       if (read.peek(error, 'syscall') !== 'listen' || !hasCode(error, ...UNSUPPORTED)) throw error;
+      if (process.platform !== 'linux' && process.platform !== 'darwin') throw error;
       warn(
         `${this.shown} cannot store a socket (${messageOf(error)}), so its lock may miss other containers: do not share the folder`,
       );
     }
-    await this.takeOutside();
+    if (process.platform === 'linux') await this.takeOutside();
   }
 
   async release(): Promise<void> {
@@ -192,16 +180,13 @@ class FolderLock {
     this.sockets.push(await listen(path));
   }
 
-  /** Also takes the lock of earlier releases, which is a socket outside the folder. */
+  /**
+   * Also listens on an abstract socket that is named after the folder. That is the only lock of a
+   * server that can store no token, so every server must take it.
+   */
   private async takeOutside(): Promise<void> {
     const { dev, ino } = fs.statSync(this.folder, { bigint: true });
     const name = `lockstep-${createHash('sha256').update(`${dev} ${ino}`).digest('hex').slice(0, 32)}`;
-    if (process.platform !== 'linux') {
-      const path = join(tmpdir(), name);
-      if (!(await isAlive(path))) fs.rmSync(path, { force: true });
-      return void this.sockets.push(await listen(path));
-    }
-    if (isListed(name)) throw inUse(this.shown);
     this.sockets.push(await listen(`\0${name}`));
     // Node 20 pads an abstract name with zeros, and later versions do not. On Node 20, this second
     // name is therefore taken by the first.

@@ -9,8 +9,8 @@ import { syncFolder } from './files.ts';
 /** The JSON file that says which server and cluster a data folder belongs to. */
 
 /**
- * The newest format of a folder. A folder begins with format 1. Format 2 may also have chunks of
- * snapshots. It keeps out the releases before 0.2.0, which skip what they cannot decode.
+ * The format of a folder. A folder of format 1 has no chunks of snapshots. Opening it raises its
+ * format, because the releases that know only format 1 would skip what they cannot decode.
  */
 export const FORMAT = 2;
 export const FILE = 'server.json';
@@ -51,7 +51,7 @@ export interface Identity {
 }
 
 /**
- * Earlier releases reject new fields, but must open the folder if an upgrade is rolled back. So the
+ * Release 0.5.0 rejects new fields, but must open the folder if an upgrade is rolled back. So the
  * file stores the later fields in `peers`, under keys with a comma, which no name contains.
  */
 const CLUSTER_ID = ',cluster-id';
@@ -108,8 +108,8 @@ export function writeDurably(folder: string, file: string, text: string): void {
 }
 
 /**
- * Encodes a checksum of the JSON as spaces and tabs, to be appended to it. Earlier versions ignore
- * whitespace, but would reject a new field.
+ * Encodes a checksum of the JSON as spaces and tabs, to be appended to it. Release 0.5.0 would
+ * reject a new field, and would keep an outdated checksum in `peers` when it rewrites the file.
  */
 function sealOf(text: string): string {
   return crc32(text).toString(2).padStart(32, '0').replaceAll('0', ' ').replaceAll('1', '\t');
@@ -188,8 +188,7 @@ export function writeIdentity(
 }
 
 /**
- * Ends the id of a folder that a restore has created. As a part of the id, it reaches all members,
- * and earlier releases keep it.
+ * Ends the id of a folder that a restore has created. As a part of the id, it reaches all members.
  */
 const RESTORED = '-restored';
 
@@ -215,7 +214,7 @@ export function newIdentity(
   file: string = FILE,
 ): Identity {
   const identity = {
-    format: 1,
+    format: FORMAT,
     name: server,
     store: newFolderId(Date.now(), file === RESTORING),
     joined: false,

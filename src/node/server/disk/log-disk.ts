@@ -47,7 +47,7 @@ const LEAST_SIZE = 8 * 2 ** 20;
 
 /**
  * A log's first record stores the file's size, so that truncation is detected. The size is encoded
- * as the index of a deletion in this unused group, which earlier versions read without effect.
+ * as the index of a deletion in this unused group, which has no other effect.
  */
 const LENGTH_GROUP = 0xffff_ffff;
 

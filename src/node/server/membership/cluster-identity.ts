@@ -8,8 +8,7 @@ import { createdAt, isRestored } from '../disk/identity.ts';
 export interface Roster {
   readonly name: string;
   /**
-   * The cluster's id. A server has none until it has heard, directly or not, of a leader that
-   * supports ids.
+   * The cluster's id. A server has none until it has heard, directly or not, of a leader.
    */
   readonly clusterId: string | undefined;
   /** The ids of the data folders, by server name, including the server's own. */
@@ -38,7 +37,7 @@ export function isSameCluster(a: Roster, b: Roster, firstMembers: readonly strin
   const haveIds = a.clusterId !== undefined && b.clusterId !== undefined;
   if (haveIds && a.clusterId === b.clusterId) return true;
 
-  // An upgrade must not separate servers that have worked together.
+  // Servers that have worked together stay together, even if their folders have no common id yet.
   if (agreeOn(a.name, a, b) && agreeOn(b.name, a, b)) return true;
 
   // Each cluster began with a majority of its first members, and two majorities share a name.
@@ -88,8 +87,8 @@ export function hasLostFolder(own: Roster, witness: Roster, how: Circumstances):
   const hasFoundedAgain = isFounder && created > remembered && !isEdited;
   if (hasFoundedAgain && settingsMayMatch) return true;
 
-  // Common acquaintances would prove nothing, because an earlier release copies folder ids from any
-  // visitor.
+  // Common acquaintances would prove nothing, because a folder of an earlier release may contain ids
+  // that it copied from any visitor.
   const knowsNoThird = Object.keys(own.folders).every(
     (name) => name === own.name || (name === witness.name && agreeOn(name, own, witness)),
   );

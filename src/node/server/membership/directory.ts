@@ -171,7 +171,12 @@ export class Directory {
    * Returns a refusal if the visitor may not connect. An open directory lets unknown servers
    * connect, because their directory may show that they are members.
    */
-  meet({ name, store: folder, joined, clusterId }: Visitor): string | undefined {
+  meet({
+    name,
+    store: folder,
+    joined,
+    clusterId,
+  }: Omit<Visitor, 'showsFlowControl'>): string | undefined {
     const { identity } = this.store;
     if (this.addressOf(name) === undefined && !this.isOpen)
       return `${identity.name} was not told of ${name}`;
@@ -182,11 +187,8 @@ export class Directory {
     const { folder: before, refusal } = this.visits.get(name) ?? {};
     if (before === folder && refusal !== undefined && performance.now() < refusal.until)
       return refusal.why;
-    // An earlier release with a fixed list of servers sends no directory that could be checked.
-    if (joined)
-      this.visits.set(name, { folder, isChecked: clusterId === undefined && !this.isOpen });
+    if (joined) this.visits.set(name, { folder, isChecked: false });
     else this.visits.delete(name);
-    this.admits(name);
     return undefined;
   }
 

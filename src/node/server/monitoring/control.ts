@@ -7,7 +7,7 @@ import type { Clock } from '../world/waiting.ts';
 import type { World } from '../world/world.ts';
 import { DiskWatch } from './disk-watch.ts';
 import { History } from './history.ts';
-import { type Heard, Inquiries, type Standing } from './inquiries.ts';
+import { Inquiries, type Standing } from './inquiries.ts';
 import { type Lag, LagMeter } from './lag.ts';
 import type { Reports } from './reports.ts';
 
@@ -82,27 +82,16 @@ export class Control {
   /**
    * Asks a server, which may be this one, for its state in a group. Resolves with `undefined` if no
    * answer comes in time.
-   * @param probe see `Inquiries.ask`
    */
-  ask(
-    group: number,
-    server: string,
-    milliseconds: number,
-    probe?: unknown,
-  ): Promise<Heard | undefined> {
-    if (server === this.settings.self) {
-      const standing = this.standing(group);
-      return Promise.resolve(standing && { leader: standing.leadership.leader, standing });
-    }
-    if (probe === undefined && this.reports.of(server) === undefined)
-      return Promise.resolve(undefined);
+  ask(group: number, server: string, milliseconds: number): Promise<Standing | undefined> {
+    if (server === this.settings.self) return Promise.resolve(this.standing(group));
     return new Promise((resolve) => {
-      const end = (heard?: Heard): void => {
+      const end = (standing?: Standing): void => {
         cancelTimer();
         cancel();
-        resolve(heard);
+        resolve(standing);
       };
-      const cancel = this.inquiries.ask(group, server, end, probe);
+      const cancel = this.inquiries.ask(group, server, end);
       const cancelTimer = this.clock.after(milliseconds, end);
     });
   }
@@ -154,8 +143,8 @@ export class Control {
       recovery?.state === 'checking' &&
         'may not vote yet, because it is checking whether its folder is an old copy',
       recovery !== undefined && 'may not vote yet, because its folder is an old copy',
-      snapshot?.receiving !== undefined && 'is receiving a snapshot',
-      snapshot?.isLoading === true && 'is loading a snapshot',
+      snapshot.receiving !== undefined && 'is receiving a snapshot',
+      snapshot.isLoading && 'is loading a snapshot',
     ];
     const obstacle = obstacles.find((text) => text !== false);
     return {
@@ -168,7 +157,6 @@ export class Control {
       unheard: voters.filter(
         (name) => name !== this.settings.self && !this.reports.isRecent(name, this.settings),
       ),
-      withheldFrom: snapshot?.withheldFrom ?? [],
     };
   }
 }

@@ -8,8 +8,7 @@ import { CAUSES, type Leadership } from './history.ts';
  * Asks another server for its state in a group. Unlike a report, the answer proves that the server
  * was up after the question was asked.
  *
- * An inquiry is a read with a special client name. A release before 0.2.0 treats it as a client's
- * read: a leader answers it, and a follower refuses it and names its leader.
+ * An inquiry is a read with a special client name.
  */
 
 /** A server's state in one group. */
@@ -23,14 +22,6 @@ export interface Standing {
   readonly isStopping: boolean;
   /** The other voters that have sent no recent report. */
   readonly unheard: readonly string[];
-  /** See `SnapshotStatus`. */
-  readonly withheldFrom: readonly string[];
-}
-
-/** The answer to an inquiry. An earlier release reveals only the leader that it knows. */
-export interface Heard {
-  readonly leader: string | undefined;
-  readonly standing?: Standing;
 }
 
 const INQUIRY = 'lockstep:inquiry';
@@ -59,9 +50,7 @@ function standingIn(x: unknown): Standing | undefined {
   )
     return undefined;
   const obstacle = read.text(read.peek(x, 'obstacle'));
-  const [unheard = [], withheldFrom = []] = ['unheard', 'withheldFrom'].map((field) =>
-    read.list(read.text)(read.peek(x, field)),
-  );
+  const unheard = read.list(read.text)(read.peek(x, 'unheard')) ?? [];
   return {
     leadership,
     commit,
@@ -69,7 +58,6 @@ function standingIn(x: unknown): Standing | undefined {
     last,
     obstacle,
     unheard,
-    withheldFrom,
     isStopping: read.peek(x, 'isStopping') === true,
   };
 }
@@ -84,8 +72,8 @@ interface InquiryParts {
 export class Inquiries {
   private readonly p: InquiryParts;
   private readonly prefix: string;
-  /** By client name, because a refusal carries no serial number. */
-  private readonly asked: Map<string, (heard?: Heard) => void> = new Map();
+  /** By client name. */
+  private readonly asked: Map<string, (standing?: Standing) => void> = new Map();
   private count = 0;
 
   constructor(p: InquiryParts) {
@@ -93,14 +81,10 @@ export class Inquiries {
     this.prefix = `${p.client}.${INQUIRY}.`;
   }
 
-  /**
-   * @param probe a read that every release of the application can decode. Without it, ask only
-   *   servers that send reports.
-   */
-  ask(group: number, to: string, told: (heard?: Heard) => void, probe: unknown = INQUIRY): Cancel {
+  ask(group: number, to: string, told: (standing?: Standing) => void): Cancel {
     const client = `${this.prefix}${++this.count}`;
     this.asked.set(client, told);
-    this.p.send(to, { kind: 'request', group, request: readRequest(client, SERIAL, probe) });
+    this.p.send(to, { kind: 'request', group, request: readRequest(client, SERIAL, INQUIRY) });
     return () => void this.asked.delete(client);
   }
 
@@ -129,25 +113,12 @@ export class Inquiries {
         });
       return true;
     }
-    if (message.kind === 'refusal')
-      return (
-        message.client.startsWith(this.prefix) &&
-        this.tell(message.client, { leader: message.leader })
-      );
     if (message.kind !== 'reply') return false;
     const { reply } = message;
     if (reply.type !== 'Answer' || reply.serial !== SERIAL || !reply.client.startsWith(this.prefix))
       return false;
-    const standing = standingIn(reply.response);
-    return this.tell(
-      reply.client,
-      standing === undefined ? { leader: from } : { leader: standing.leadership.leader, standing },
-    );
-  }
-
-  private tell(client: string, heard: Heard): true {
-    this.asked.get(client)?.(heard);
-    this.asked.delete(client);
+    this.asked.get(reply.client)?.(standingIn(reply.response));
+    this.asked.delete(reply.client);
     return true;
   }
 }

@@ -204,7 +204,7 @@ export class Monitor {
     if (leader !== undefined && cause === 'unknown' && !this.isClosed)
       void control
         .ask(group, leader, LOOK)
-        .then((heard) => heard?.standing && history.learn(heard.standing.leadership));
+        .then((standing) => standing && history.learn(standing.leadership));
     for (let next = history.leaders[0]; next !== undefined; next = history.leaders[0]) {
       const isLast = history.leaders.length === 1;
       // The moment without a leader during a successful election gets no line of its own.
@@ -244,7 +244,7 @@ export class Monitor {
   }
 
   private logSnapshot({ group, snapshot }: GroupStatus): void {
-    const { receiving, withheldFrom = [] } = snapshot ?? {};
+    const { receiving } = snapshot;
     if (receiving === undefined) this.states.delete(`receiving ${group}`);
     else {
       const reason = 'this server needs entries that the sender has compacted';
@@ -255,16 +255,6 @@ export class Monitor {
         ...receiving,
         reason,
       });
-    }
-    if (withheldFrom.length === 0) this.states.delete(`withheld ${group}`);
-    else {
-      const reason = `${withheldFrom.join(', ')} cannot catch up: start it if it is down, and otherwise upgrade it`;
-      this.enter(
-        `withheld ${group}`,
-        { level: 'warn', event: 'snapshot-withheld', group, members: withheldFrom, reason },
-        false,
-        reason,
-      );
     }
   }
 

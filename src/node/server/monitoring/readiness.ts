@@ -2,22 +2,12 @@ import { quorumSize } from '../../../replica/live-quorum.ts';
 import type { GroupStatus, Status } from '../contract/server.ts';
 import { sleep } from '../world/waiting.ts';
 import type { Control } from './control.ts';
-import type { Heard } from './inquiries.ts';
+import type { Standing } from './inquiries.ts';
 
 /**
  * Decides whether any one server may be restarted now. Every voter is asked anew, because a report
  * may come from a server that has since stopped.
  */
-
-export interface Verdict {
-  /** Why no server may be restarted. Empty if one may. */
-  readonly reasons: readonly string[];
-  /**
-   * The voters that are up and follow the leader, but run a release that does not tell how far it
-   * is.
-   */
-  readonly lagUnknown: readonly string[];
-}
 
 /**
  * Milliseconds in which a voter must answer, and in which it must apply what was committed when the
@@ -49,57 +39,46 @@ function whyNoSpare(
     : `a quorum needs ${needed} of ${voters.length} voters, so none can be spared`;
 }
 
-/** @param match the end of the voter's log, if this server knows it as the leader */
 function findingOn(
   name: string,
-  heard: Heard | undefined,
+  standing: Standing | undefined,
   leader: string,
   target: number,
-  match: number | undefined,
 ): Finding | undefined {
-  if (heard === undefined) return { text: `${name} does not answer` };
-  const { obstacle, applied = match ?? target } = heard.standing ?? {};
+  if (standing === undefined) return { text: `${name} does not answer` };
+  const { obstacle, applied, leadership } = standing;
   if (obstacle !== undefined) return { text: `${name} ${obstacle}` };
-  if (heard.leader !== leader)
+  if (leadership.leader !== leader)
     return { text: `${name} does not know ${leader} as the leader`, isPassing: true };
   return applied < target
     ? { text: `${name} has applied only ${applied} of ${target} entries`, isPassing: true }
     : undefined;
 }
 
-/**
- * Without the leader, the other voters need their connections to each other. Earlier releases send
- * no reports, and are left out.
- */
+/** Without the leader, the other voters need their connections to each other. */
 function brokenLinks(
   voters: readonly string[],
-  answers: readonly (Heard | undefined)[],
+  answers: readonly (Standing | undefined)[],
 ): readonly Finding[] {
-  const reporting = voters.filter((_, n) => answers[n]?.standing !== undefined);
+  const answering = voters.filter((_, n) => answers[n] !== undefined);
   return voters.flatMap((name, n) =>
-    reporting
-      .filter((other) => answers[n]?.standing?.unheard.includes(other))
+    answering
+      .filter((other) => answers[n]?.unheard.includes(other))
       .map((other): Finding => ({ text: `${name} does not hear ${other}`, isPassing: true })),
   );
 }
 
-async function checkGroup(control: Control, status: GroupStatus, probe: unknown): Promise<Verdict> {
+async function checkGroup(control: Control, status: GroupStatus): Promise<readonly string[]> {
   const { group, voters, leader, commit } = status;
   const whyNot =
     leader === undefined ? whyNoLeader(status) : whyNoSpare(status, control.settings.acceptQuorum);
-  if (leader === undefined || whyNot !== undefined)
-    return { reasons: [whyNot ?? ''], lagUnknown: [] };
+  if (leader === undefined || whyNot !== undefined) return [whyNot ?? ''];
   const { clock } = control;
-  const ask = (name: string): Promise<Heard | undefined> =>
-    control.ask(group, name, TIMEOUT, probe);
-  const matchOf = (name: string): number | undefined =>
-    control.groups[group]?.group.replica.followers()?.find(({ server }) => server === name)?.match;
+  const ask = (name: string): Promise<Standing | undefined> => control.ask(group, name, TIMEOUT);
   let answers = await Promise.all(voters.map(ask));
-  const target = Math.max(commit, ...answers.map((heard) => heard?.standing?.commit ?? 0));
+  const target = Math.max(commit, ...answers.map((standing) => standing?.commit ?? 0));
   const findings = (): readonly Finding[] => [
-    ...voters.flatMap(
-      (name, n) => findingOn(name, answers[n], leader, target, matchOf(name)) ?? [],
-    ),
+    ...voters.flatMap((name, n) => findingOn(name, answers[n], leader, target) ?? []),
     ...brokenLinks(voters, answers),
   ];
   const end = clock.now() + TIMEOUT;
@@ -107,18 +86,7 @@ async function checkGroup(control: Control, status: GroupStatus, probe: unknown)
     await sleep(AGAIN, clock);
     answers = await Promise.all(voters.map((name, n) => answers[n] && ask(name)));
   }
-  const lagUnknown = voters.filter(
-    (name, n) =>
-      answers[n] && !answers[n].standing && name !== leader && matchOf(name) === undefined,
-  );
-  const stuck = lagUnknown.filter((name) =>
-    answers.some((heard) => heard?.standing?.withheldFrom.includes(name)),
-  );
-  const reasons = [
-    ...findings().map(({ text }) => text),
-    ...stuck.map((name) => `${name} cannot catch up until it is upgraded`),
-  ];
-  return { reasons, lagUnknown };
+  return findings().map(({ text }) => text);
 }
 
 /** The voters that get no entries, because they do not support the log format that is in use. */
@@ -130,28 +98,17 @@ function tooOld({ format, groups }: Status): readonly string[] {
 /**
  * Checks that every voter of every group could be needed for a quorum now. The caller must first
  * confirm that the leaders work.
- * @param probeOf returns a read of the group that every release can decode
+ * @returns the reasons why no server may be restarted, or none if one may
  */
-export async function checkVoters(
-  control: Control,
-  status: Status,
-  probeOf: (group: GroupStatus) => unknown,
-): Promise<Verdict> {
-  const verdicts = await Promise.all(
-    status.groups.map((group) => checkGroup(control, group, probeOf(group))),
-  );
+export async function checkVoters(control: Control, status: Status): Promise<readonly string[]> {
+  const verdicts = await Promise.all(status.groups.map((group) => checkGroup(control, group)));
   const groupsBy = new Map<string, number[]>();
-  for (const [n, { reasons }] of verdicts.entries())
+  for (const [n, reasons] of verdicts.entries())
     for (const text of reasons) groupsBy.set(text, [...(groupsBy.get(text) ?? []), n]);
   const reasons = [...groupsBy].map(([text, groups]) =>
     groups.length === verdicts.length ? text : `${text} (group ${groups.join(', ')})`,
   );
-  const outdated =
-    reasons.length > 0
-      ? []
-      : tooOld(status).map((name) => `${name} gets no entries until it is upgraded`);
-  return {
-    reasons: [...reasons, ...outdated],
-    lagUnknown: [...new Set(verdicts.flatMap(({ lagUnknown }) => lagUnknown))],
-  };
+  return reasons.length > 0
+    ? reasons
+    : tooOld(status).map((name) => `${name} gets no entries until it is upgraded`);
 }

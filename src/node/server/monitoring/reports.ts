@@ -6,7 +6,7 @@ import type { World } from '../world/world.ts';
 
 /**
  * Every server tells every other how far it is, a few times a second. Reports do not take part in
- * consensus. Releases before 0.2.0 send none, and ignore them.
+ * consensus.
  */
 
 /** A server's progress in one group. */

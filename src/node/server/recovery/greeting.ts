@@ -42,12 +42,18 @@ function readRank(x: unknown): Rank | undefined {
 }
 
 const readStanding = withFields(
-  { isOld: flag, term: index, rank: readRank, firstRank: readRank, voters: list(list(text)) },
+  {
+    isOld: flag,
+    term: index,
+    rank: readRank,
+    firstRank: readRank,
+    voters: list(list(text)),
+    learners: list(text),
+  },
   {
     last: index,
     electorates: list(list(text)),
     configId: readRank,
-    learners: list(text),
     promised: list(text),
   },
 );

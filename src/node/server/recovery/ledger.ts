@@ -5,10 +5,7 @@ import type { Records } from '../../../replica/records.ts';
 import type { Change, Key } from '../world/world.ts';
 import { MAX_RUNS, type Memory, type Run, readRuns } from './history.ts';
 
-/**
- * The records with a folder's own history and its memory of other folders. Earlier releases read
- * only index 0 of this part.
- */
+/** The records with a folder's own history and its memory of other folders. */
 
 /** The numbers of writes. This small record is part of every write. */
 const COUNTS: Key = { group: 0, part: 'meta', index: 2 };

@@ -13,8 +13,6 @@ export class Peer {
   answers: readonly Answer[] = [];
   /** The peer's latest challenge. */
   echo = '';
-  /** Whether its last envelope came from a release that sends no greetings. */
-  isEarlierRelease = false;
   /** Whether it has sent an envelope from a run that is not linked. */
   needsGreeting = false;
   private readonly name: string;

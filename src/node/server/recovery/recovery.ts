@@ -20,11 +20,10 @@ export interface Standing {
   readonly firstRank: Rank;
   /** A decision needs a quorum of each set. There are two during a change of voters. */
   readonly voters: readonly (readonly string[])[];
-  /** Earlier releases omit them. */
-  readonly learners?: readonly string[];
-  /** See `Recoverable.promised`. Earlier releases omit it. */
+  readonly learners: readonly string[];
+  /** See `Recoverable.promised`. */
   readonly promised?: readonly string[] | undefined;
-  /** See `Recoverable.configId`. Release 0.2.0 omits it. */
+  /** See `Recoverable.configId`. */
   readonly configId?: Rank | undefined;
   /** See `Runnable.electorates`. Default: `voters`. */
   readonly electorates?: readonly (readonly string[])[];
@@ -93,9 +92,7 @@ export function recoveryOf(unsorted: Survey): Recovery {
   const { self, own, answers, commit, witness, gone } = survey;
 
   // The server's own list of members may be out of date.
-  const order = [own, ...answers].every(({ configId }) => configId !== undefined)
-    ? 'configId'
-    : 'rank';
+  const order = own.configId === undefined ? 'rank' : 'configId';
   const newest = answers.reduce<Standing>(
     (best, answer) => (compare(answer[order], best[order]) >= 0 ? answer : best),
     own,
@@ -108,8 +105,7 @@ export function recoveryOf(unsorted: Survey): Recovery {
   const asked = new Set(voters.every((name) => name === self) ? [witness] : voters);
   // RecoveryRules!PossibleVoters. Voters that are no quorum may all have missed the promotion of a
   // learner.
-  if (setsInNeed(survey, newest).length > 0)
-    for (const name of newest.learners ?? []) asked.add(name);
+  if (setsInNeed(survey, newest).length > 0) for (const name of newest.learners) asked.add(name);
   const silent = [...asked].filter(
     (name) => name !== self && !answers.some(({ server }) => server === name),
   );
@@ -258,9 +254,7 @@ function electoratesOf({ electorates, voters }: Standing): Standing['voters'] {
 
 /** RecoveryRules!HasConfigOf. */
 function hasConfigOf(a: Standing, b: Standing): boolean {
-  return a.configId && b.configId
-    ? compare(a.configId, b.configId) >= 0
-    : compare(a.voters, b.voters) === 0;
+  return compare(a.configId, b.configId) >= 0;
 }
 
 /** RecoveryRules!Preferred: the intact servers and the better copies. */

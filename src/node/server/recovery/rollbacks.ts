@@ -143,14 +143,11 @@ export class Rollbacks {
    * @throws DivergedError if either server has committed entries on top of an old folder
    */
   heard(from: string, message: PeerMessage): boolean {
-    const peer = this.peer(from);
     const { stamp, kind } = message;
-    peer.isEarlierRelease = stamp === undefined;
-    if (stamp === undefined) {
-      this.limitCheck('warm');
-      return false;
-    }
+    // Every server stamps its messages, and nothing could vouch for one without a stamp.
+    if (stamp === undefined) return true;
 
+    const peer = this.peer(from);
     const [run, writes] = stamp;
     const greeting = kind === 'greeting' ? readGreeting(message.greeting) : undefined;
     if (greeting !== undefined) this.greeted(from, peer, run, greeting);
@@ -332,10 +329,8 @@ export class Rollbacks {
       electors(view).length > 2 ? electors(view) : membersOf(view);
     const asked = new Set(this.isOnlyVoter ? this.p.others() : this.p.groups.flatMap(askedIn));
 
-    const hasAnswered = ({ isLinked, isEarlierRelease }: Peer): boolean =>
-      isLinked || isEarlierRelease;
     return [...asked].filter(
-      (name) => name !== self && !recoverWithout.includes(name) && !hasAnswered(this.peer(name)),
+      (name) => name !== self && !recoverWithout.includes(name) && !this.peer(name).isLinked,
     );
   }
 

@@ -18,7 +18,7 @@ import type { Group } from './group.ts';
  * until it knows which ones it needs.
  */
 
-/** The operation type of a survey request. Older servers drop such requests. */
+/** The operation type of a survey request. */
 const SURVEY = 'lockstep:survey';
 
 /** Milliseconds until an unanswered survey is repeated, possibly to a new leader. */

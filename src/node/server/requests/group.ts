@@ -369,16 +369,7 @@ export class Group<V, O, R> {
     const { group, send } = this.p;
     for (const { to, body } of messages) {
       if (body.kind !== 'protocol') send(to, { kind: body.kind, group });
-      else {
-        const kind = this.snapshots.kindFor(to, body.m);
-        if (kind !== undefined)
-          send(
-            to,
-            body.isPatient
-              ? { kind, group, m: body.m, isPatient: true }
-              : { kind, group, m: body.m },
-          );
-      }
+      else send(to, { kind: this.snapshots.kindOf(body.m), group, m: body.m });
     }
   }
 
@@ -502,7 +493,6 @@ export class Group<V, O, R> {
     if (this.digests?.journal.hasWork === true) return true;
     if (this.isBusy || this.isApplying() || this.loop.hasWork() || this.changes.hasWork)
       return true;
-    if (this.snapshots.hasWork() && this.digests?.isInDoubt !== true) return true;
     return this.view.role === 'leader' ? this.mayAppend() : !this.commands.isEmpty;
   }
 

@@ -1,5 +1,4 @@
 import { assert } from '../../../core/index.ts';
-import { MAX_VALUES } from '../state/snapshot-format.ts';
 import {
   type Applied,
   type Base,
@@ -12,6 +11,11 @@ import {
 } from './manifest.ts';
 import { ChunkWriter, type WriterParts } from './writer.ts';
 
+/**
+ * A snapshot is due after this many values, however short they are, because updating a log copies
+ * lists whose size grows with it.
+ */
+const MAX_VALUES = 5000;
 /**
  * The base is rebuilt when the files are longer than a new base would be, by this share. That
  * bounds the folder's size.

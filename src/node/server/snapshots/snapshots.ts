@@ -1,12 +1,11 @@
 import { propertiesOf } from '../../../core/assert.ts';
 import { assert, read } from '../../../core/index.ts';
 import type { MachineAt } from '../../../replica/contract/runnable.ts';
-import { membersOf } from '../../../replica/elections.ts';
 import type { Loop } from '../../../replica/loop.ts';
 import type { Replica } from '../../../replica/replica.ts';
 import { type EmbeddedApplication, UnreadableError } from '../contract/application.ts';
 import type { Settings, SnapshotStatus } from '../contract/server.ts';
-import { linesOf, SnapshotTexts, splitSnapshot } from '../state/snapshot-format.ts';
+import { linesOf, splitSnapshot } from '../state/snapshot-format.ts';
 import type { Replicated } from '../state/state-machine.ts';
 import type { ChunkEnvelope, FetchEnvelope, OfferEnvelope } from '../world/envelope.ts';
 import type { Cancel, ChunkStore, World } from '../world/world.ts';
@@ -25,11 +24,6 @@ import { Transfer } from './transfer.ts';
 
 /** The most characters in a chunk, unless one line is longer. */
 const MAX_CHUNK = 2 ** 20;
-/**
- * A snapshot in one message may have this many characters, which leaves room for escapes in a
- * frame. A longer one moves to chunks in any case.
- */
-const MAX_WHOLE = 200_000_000;
 /**
  * A new base waits this many election timeouts for other servers to confirm its state. The limit
  * keeps the log from growing without end.
@@ -51,8 +45,6 @@ export interface SnapshotParts<V, O, R> {
   readonly sendAtOnce: (to: string, envelope: FetchEnvelope | ChunkEnvelope) => void;
   /** The transfers of all groups of this server. */
   readonly transfers: Set<Transfer>;
-  /** Whether the server is known to run a release with chunks. */
-  readonly knowsChunks: (server: string) => boolean;
 }
 
 /** What they need from the group. */
@@ -75,7 +67,7 @@ interface Owner {
   touchLog(): void;
 }
 
-/** The parts that exist only if the world has a store for chunks. */
+/** The parts that handle the chunks on the disk. */
 interface OnDisk {
   readonly chunks: Chunks;
   readonly builder: Builder;
@@ -84,15 +76,13 @@ interface OnDisk {
 
 /**
  * Takes, sends and loads the snapshots of one group (docs/adr/0038-snapshots-are-files.md).
- * Snapshots are whole texts inside the protocol's state while a member may run an earlier release,
- * and chunks on the disk from then on. spec/storage/ServerSnapshots.tla specifies the chunks.
+ * A snapshot is a manifest of chunks on the disk, as spec/storage/ServerSnapshots.tla specifies. A
+ * whole snapshot (see snapshot-format.ts) is still loaded, and then replaced with chunks.
  */
 export class Snapshots<V, O, R> {
   private readonly p: SnapshotParts<V, O, R>;
   private readonly owner: Owner;
-  private readonly disk: OnDisk | undefined;
-  /** Builds whole snapshots. It is `undefined` once the group uses chunks. */
-  private texts: SnapshotTexts<V, O, R> | undefined;
+  private readonly disk: OnDisk;
   /** The protocol's snapshot, the position of its base, and its manifest if it is one. */
   private held: {
     readonly at: MachineAt | undefined;
@@ -115,13 +105,11 @@ export class Snapshots<V, O, R> {
   private readonly isStarted: boolean = false;
   /** The index of the snapshot that was on the disk at the start. */
   private readonly firstIndex: number | undefined;
-  private readonly withheld: Set<string> = new Set();
 
   /** Loads the snapshot, or starts to load it in the background. @throws Error if it is damaged */
   constructor(p: SnapshotParts<V, O, R>, owner: Owner) {
     [this.p, this.owner] = [p, owner];
-    this.texts = new SnapshotTexts(p.app);
-    this.disk = p.world.chunks && p.replica.snapshotPath && this.open(p.world.chunks);
+    this.disk = this.open(p.world.chunks);
     this.firstIndex = p.replica.machineAt()?.index;
     this.follow();
     // Unused chunks stay for now, because they may belong to a transfer that will resume.
@@ -161,34 +149,16 @@ export class Snapshots<V, O, R> {
     this.postponedUntil = this.p.world.now() + this.p.settings.election;
   }
 
-  /** Whether another turn would make progress. */
-  hasWork(): boolean {
-    return this.texts?.isPreparing() === true;
-  }
-
   /** Records a log value that was just applied. @param from the number of commands before it */
   applied(value: string, from: number): void {
-    const to = this.p.machine.commands();
-    if (this.texts !== undefined) this.texts.add(value, to > from);
-    else this.disk?.builder.add({ value, from, to });
+    this.disk.builder.add({ value, from, to: this.p.machine.commands() });
   }
 
   /** Compacts the log if a snapshot is due. Call it at the start of a turn. */
   shorten(): void {
-    const { texts, disk } = this;
-    if (
-      !this.p.replica.hasSnapshots ||
-      this.owner.isBusy() ||
-      (this.held.at?.index ?? 0) > this.p.machine.applied()
-    )
-      return;
-    if (texts === undefined) return disk && this.shortenToChunks(disk);
-    const { snapshotSize, leastSnapshotSize = snapshotSize } = this.p.settings;
-    const isDue = this.wantedBase() > 0 || texts.isLong(snapshotSize, leastSnapshotSize);
-    if (disk !== undefined && (isDue || this.held.at !== undefined) && this.mayUseChunks(texts)) {
-      this.texts = undefined;
-      disk.builder.startOver();
-    } else if (isDue) this.shortenToTexts(texts);
+    const { replica, machine } = this.p;
+    const isBehind = (this.held.at?.index ?? 0) > machine.applied();
+    if (replica.hasSnapshots && !this.owner.isBusy() && !isBehind) this.takeIfDue();
   }
 
   /**
@@ -208,7 +178,7 @@ export class Snapshots<V, O, R> {
       if (position <= this.base && this.requests.delete(done)) done(this.held.at?.index ?? 0);
     if (this.owner.loop.view.commit > this.leftAt)
       [this.hasGarbage, this.leftAt] = [true, Number.POSITIVE_INFINITY];
-    if (!this.hasGarbage || this.disk === undefined) return;
+    if (!this.hasGarbage) return;
     this.hasGarbage = false;
     const { chunks, builder, transfer } = this.disk;
     const manifests = [this.held.manifest, this.loading?.manifest, ...this.delivered].filter(
@@ -225,33 +195,26 @@ export class Snapshots<V, O, R> {
       this.owner.touchLog();
     // A candidate of MultiPaxos needs no timeout to try again after it has received a snapshot.
     if (this.isLoading && loop.view.role === 'leader') loop.resign();
-    const transfer = this.disk?.transfer;
-    if (transfer?.isReceiving !== true) return;
+    const { transfer } = this.disk;
+    if (!transfer.isReceiving) return;
     this.leftAt = loop.view.last;
     transfer.tick(loop.view.commit);
     // The sender is alive, because another group gets its chunks.
     if (transfer.isWaiting) loop.timers.restart();
   }
 
-  /**
-   * The kind of envelope for a protocol's message. Returns `undefined` if the message must be
-   * dropped, because the receiver might misread its manifest.
-   */
-  kindFor(to: string, m: unknown): 'protocol' | 'offer' | undefined {
-    if (!isManifest(this.snapshotIn(m))) return 'protocol';
-    if (this.p.knowsChunks(to)) return 'offer';
-    this.withheld.add(to);
-    return undefined;
+  /** The kind of envelope for a protocol's message. */
+  kindOf(m: unknown): 'protocol' | 'offer' {
+    return isManifest(this.snapshotIn(m)) ? 'offer' : 'protocol';
   }
 
   /** Returns false if the envelope is invalid or of no use. */
   receive(from: string, envelope: OfferEnvelope | FetchEnvelope | ChunkEnvelope): boolean {
     const { disk } = this;
     const { loop } = this.owner;
-    if (disk === undefined) return false;
     // Any envelope shows a leader that the server is up.
     loop.timers.heard(from);
-    if (envelope.kind === 'offer') return this.offered(disk, from, envelope.m);
+    if (envelope.kind === 'offer') return this.offered(from, envelope.m);
     if (envelope.kind === 'fetch') disk.transfer.serve(from, envelope);
     else if (!disk.transfer.received(envelope)) return false;
     // This server gets no heartbeats before it has the snapshot, and could not win an election
@@ -262,9 +225,7 @@ export class Snapshots<V, O, R> {
 
   status(): SnapshotStatus {
     const { at, manifest } = this.held;
-    const { view } = this.owner.loop;
-    const members = membersOf(view);
-    const receiving = this.disk?.transfer.progress();
+    const receiving = this.disk.transfer.progress();
     return {
       index: at?.index ?? 0,
       bytes: manifest
@@ -273,9 +234,6 @@ export class Snapshots<V, O, R> {
       isChunked: manifest !== undefined,
       isLoading: this.isLoading,
       ...(receiving && { receiving }),
-      withheldFrom: [...this.withheld].filter(
-        (name) => members.includes(name) && !this.p.knowsChunks(name),
-      ),
     };
   }
 
@@ -291,10 +249,7 @@ export class Snapshots<V, O, R> {
       transfers,
       sendAtOnce: send,
     } = this.p;
-    const threshold = Math.min(
-      settings.snapshotSize,
-      settings.leastSnapshotSize ?? settings.snapshotSize,
-    );
+    const threshold = settings.snapshotSize;
     const chunks = new Chunks(store, group, guard);
     const live = {
       count: () => machine.commands(),
@@ -345,26 +300,8 @@ export class Snapshots<V, O, R> {
     return world.now() < this.unconfirmed.until;
   }
 
-  private mayUseChunks(texts: SnapshotTexts<V, O, R>): boolean {
-    const { settings, knowsChunks } = this.p;
-    const { view } = this.owner.loop;
-    return (
-      texts.length > MAX_WHOLE ||
-      membersOf(view).every((name) => name === settings.self || knowsChunks(name))
-    );
-  }
-
-  /** A large state is first written one piece per turn, so that the server stays responsive. */
-  private shortenToTexts(texts: SnapshotTexts<V, O, R>): void {
-    const { replica, machine } = this.p;
-    const piece = texts.prepare(machine.current(), this.wantedBase() > 0);
-    if (piece !== undefined) return replica.keep(piece);
-    if (this.awaitsConfirmation(texts.nextBase)) return;
-    const at = this.owner.loop.takeSnapshot(() => texts.next(machine.current()));
-    if (at !== undefined) texts.begin(at.machine);
-  }
-
-  private shortenToChunks({ builder, transfer }: OnDisk): void {
+  private takeIfDue(): void {
+    const { builder, transfer } = this.disk;
     const { loop } = this.owner;
     const { isLending } = transfer;
     if (this.awaitsConfirmation(builder.nextBase)) return;
@@ -393,7 +330,7 @@ export class Snapshots<V, O, R> {
     this.hasGarbage = true;
     if (at === undefined || !isManifest(at.machine)) return;
     const manifest = decodeManifest(at.machine);
-    if (manifest === undefined || this.disk === undefined)
+    if (manifest === undefined)
       throw new UnreadableError('a snapshot names files that this server cannot read');
     assert(manifest.index === at.index, 'a snapshot has the manifest of another index');
     this.disk.chunks.require(chunksOf(manifest));
@@ -406,11 +343,11 @@ export class Snapshots<V, O, R> {
     if (at === undefined || at.index <= machine.applied()) return;
     if (at.index !== this.firstIndex) this.owner.received();
     if (this.isLoading || this.owner.isBusy()) return;
-    if (manifest !== undefined && this.disk !== undefined) return this.load(this.disk, manifest);
+    if (manifest !== undefined) return this.load(manifest);
     const parts = app.executeInSteps && splitSnapshot(at.machine);
-    if (parts === undefined || this.disk === undefined) {
+    if (parts === undefined) {
       machine.install(at);
-      return this.installed(at);
+      return this.installed();
     }
     const restorer = machine.restorer(false);
     const portions = [{ lines: parts.base }, { from: parts.count, lines: parts.batches }];
@@ -418,19 +355,20 @@ export class Snapshots<V, O, R> {
     loadPortions({ chunks: this.disk.chunks, world, guard }, portions, restorer, () => {
       restorer.finish(at.index);
       this.loading = undefined;
-      this.installed(at);
+      this.installed();
       this.install();
       wake();
     });
   }
 
-  private installed(at: MachineAt): void {
-    if (this.texts !== undefined) this.texts.begin(at.machine);
-    else this.disk?.builder.startOver();
+  /** The chunks lack the commands that a whole snapshot has brought, so they start over. */
+  private installed(): void {
+    this.disk.builder.startOver();
     this.owner.loaded();
   }
 
-  private load({ chunks, builder }: OnDisk, manifest: Manifest): void {
+  private load(manifest: Manifest): void {
+    const { chunks, builder } = this.disk;
     const { app, world, guard, machine, wake } = this.p;
     // A codec may give the base other defaults than this state has, and a restart must reproduce
     // the quick digests.
@@ -443,7 +381,6 @@ export class Snapshots<V, O, R> {
       !needsBase && machine.commands() >= manifest.base.count ? machine.commands() : undefined;
     const isStart = !this.isStarted;
     this.loading = { manifest };
-    this.texts = undefined;
     load({ chunks, world, guard }, manifest, known, machine.restorer(known !== undefined), () => {
       builder.adopt(manifest, known !== undefined);
       this.loading = undefined;
@@ -454,7 +391,7 @@ export class Snapshots<V, O, R> {
     });
   }
 
-  private offered({ transfer }: OnDisk, from: string, m: unknown): boolean {
+  private offered(from: string, m: unknown): boolean {
     const { loop } = this.owner;
     const manifest = decodeManifest(this.snapshotIn(m));
     if (manifest === undefined) return false;
@@ -462,7 +399,7 @@ export class Snapshots<V, O, R> {
       this.delivered.push(equal);
       loop.receive(from, {
         kind: 'protocol',
-        m: replaced(m, this.p.replica.snapshotPath ?? [], encodeManifest(equal)),
+        m: replaced(m, this.p.replica.snapshotPath, encodeManifest(equal)),
       });
       this.p.wake();
     };
@@ -471,14 +408,14 @@ export class Snapshots<V, O, R> {
     // No protocol installs a snapshot of entries that it knows to be committed, but it may have to
     // answer.
     if (manifest.index <= loop.view.commit) deliver(manifest);
-    else transfer.offered({ from, manifest, isOutdated, deliver });
+    else this.disk.transfer.offered({ from, manifest, isOutdated, deliver });
     this.hasGarbage = true;
     return true;
   }
 
   private snapshotIn(m: unknown): unknown {
     let x = m;
-    for (const field of this.p.replica.snapshotPath ?? []) x = read.peek(x, field);
+    for (const field of this.p.replica.snapshotPath) x = read.peek(x, field);
     return x;
   }
 }

@@ -3,7 +3,6 @@ import { asGiven } from '../../../core/assert.ts';
 import { read } from '../../../core/index.ts';
 import { parsed } from '../../../core/json.ts';
 import { type Application, type Loader, UnreadableError } from '../contract/application.ts';
-import { encodeBatch } from './batch.ts';
 
 /**
  * A whole snapshot stores a group's state machine as a list of JSON strings:
@@ -13,8 +12,8 @@ import { encodeBatch } from './batch.ts';
  *     ["other key","value",...]
  *     [["x",1700000000001,4,7,7,{"type":"set",...}],...]               the entries applied since, one batch per snapshot
  *
- * Most snapshots only append a batch to the previous snapshot, so they are cheap. The pieces are
- * rebuilt once the batches are as long as the pieces.
+ * Servers only read this form. It occurs in stored data, and release 0.5.0 sends it until it has
+ * heard from every member.
  *
  * In chunks (see `Manifest`), a base has the same head and pieces, one per line, but its head does
  * not count the pieces.
@@ -40,15 +39,6 @@ export interface Restorer {
   /** Makes the result the live state. */
   finish(index: number): void;
 }
-
-/**
- * A snapshot is due after this many values, however short they are, because updating a log copies
- * lists whose size grows with it.
- */
-export const MAX_VALUES = 5000;
-
-/** A snapshot is due early once the log is this many times as long as the state. */
-const LOG_TO_STATE_RATIO = 4;
 
 /** A head is an object, a batch is a list. */
 function isHead(text: string | undefined): text is string {
@@ -108,9 +98,6 @@ export function splitSnapshot(texts: readonly string[]):
     : { base: texts.slice(0, length), count, batches: texts.slice(length) };
 }
 
-const lengthOf = (texts: readonly string[]): number =>
-  texts.reduce((sum, text) => sum + text.length, 0);
-
 /** Serializes a state machine as a head and its pieces. */
 export function textsOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): readonly string[] {
   const pieces = [...serialized(app.save(at.machine.value))];
@@ -126,8 +113,7 @@ export function linesOf<V, O, R>(
   app: Application<V, O, R>,
   at: Counted<V, R>,
 ): Generator<string, undefined> {
-  const { value } = at.machine;
-  return headed(headOf(at, 0), serialized(app.saveToFiles?.(value) ?? app.save(value)));
+  return headed(headOf(at, 0), serialized(app.save(at.machine.value)));
 }
 
 function* headed(head: string, pieces: Generator<string, undefined>): Generator<string, undefined> {
@@ -206,120 +192,4 @@ export function readTexts<V, O, R>(
   const { base, batches } = splitSnapshot(texts) ?? unreadable();
   for (const piece of base.slice(1)) reader.add(piece);
   return { start: reader.finish(), batches };
-}
-
-/**
- * A serialization in progress. The state machine `of` is immutable, so it can be serialized across
- * turns.
- */
-interface Preparation<V, R> {
-  readonly of: Counted<V, R>;
-  readonly source: Iterator<string, undefined>;
-  readonly pieces: string[];
-  /** How many of the batches since the last snapshot `of` already includes. */
-  readonly batches: number;
-  isDone: boolean;
-}
-
-/** Builds the next snapshot from the last one and the entries applied since. */
-export class SnapshotTexts<V, O, R> {
-  private readonly app: Application<V, O, R>;
-  private snapshot: readonly string[] = [];
-  /** The total lengths of the last snapshot's head and pieces, and of its batches. */
-  private lengths = { pieces: 0, batches: 0 };
-  /** The batches since the snapshot, without their brackets. */
-  private batches: string[] = [];
-  /** The number of client values applied since the snapshot. `size` is their total length. */
-  private values = 0;
-  private size = 0;
-  private preparation: Preparation<V, R> | undefined;
-
-  constructor(app: Application<V, O, R>) {
-    this.app = app;
-  }
-
-  /** The length of the last snapshot. */
-  get length(): number {
-    return this.lengths.pieces + this.lengths.batches;
-  }
-
-  /** Records an applied value. @param isBatch whether it contains any entries */
-  add(value: string, isBatch: boolean): void {
-    this.values += 1;
-    this.size += value.length;
-    if (isBatch) this.batches.push(value.slice(1, -1));
-  }
-
-  /** Starts over from this snapshot. */
-  begin(snapshot: readonly string[]): void {
-    const length = headLength(snapshot);
-    this.lengths = {
-      pieces: lengthOf(snapshot.slice(0, length)),
-      batches: lengthOf(snapshot.slice(length)),
-    };
-    this.snapshot = snapshot;
-    this.batches = [];
-    this.values = 0;
-    this.size = 0;
-    this.preparation = undefined;
-  }
-
-  /**
-   * Whether a snapshot is due.
-   * @param size the threshold for the applied values' total length
-   * @param least the threshold for a small state
-   */
-  isLong(size: number, least: number): boolean {
-    return (
-      this.size >= Math.min(size, Math.max(least, LOG_TO_STATE_RATIO * this.lengths.pieces)) ||
-      this.values >= MAX_VALUES
-    );
-  }
-
-  /**
-   * Serializes the next piece of the state as of the first call. Returns `undefined` when the
-   * snapshot needs no more pieces.
-   */
-  prepare(live: Counted<V, R>, needsBase: boolean = false): string | undefined {
-    const { pieces, batches } = this.lengths;
-    if (this.preparation === undefined && !needsBase && batches + this.size < pieces)
-      return undefined;
-    this.preparation ??= {
-      of: live,
-      source: serialized(this.app.save(live.machine.value)),
-      pieces: [],
-      batches: this.batches.length,
-      isDone: false,
-    };
-    const { value: piece, done = false } = this.preparation.source.next();
-    this.preparation.isDone = done;
-    if (piece !== undefined) this.preparation.pieces.push(piece);
-    return piece;
-  }
-
-  /** The position of the prepared pieces, once they are complete. */
-  get nextBase(): number | undefined {
-    return this.preparation?.isDone === true ? this.preparation.of.count : undefined;
-  }
-
-  isPreparing(): boolean {
-    return this.preparation?.isDone === false;
-  }
-
-  /**
-   * Returns the next snapshot: the prepared pieces, or else the last snapshot, followed by one
-   * batch with the entries applied since.
-   */
-  next(live: Counted<V, R>): readonly string[] {
-    const { preparation, snapshot, batches } = this;
-    if (preparation?.isDone === true) {
-      const { of, pieces, batches: known } = preparation;
-      return followed([headOf(of, pieces.length), ...pieces], batches.slice(known));
-    }
-    return snapshot.length === 0 ? textsOf(this.app, live) : followed(snapshot, batches);
-  }
-}
-
-function followed(texts: readonly string[], batches: readonly string[]): readonly string[] {
-  return batches.length === 0 ? texts : [...texts, encodeBatch(batches)];
 }

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { checksum, encodeFrame, encodeHead, FrameError, FrameReader, type Seal } from './frames.ts';
+import { checksum, encodeFrame, FrameError, FrameReader, type Seal } from './frames.ts';
 
 /** The callbacks of a connection. */
 interface Handlers {
@@ -14,25 +14,16 @@ interface Handlers {
 
 /** The maximum frame size before the handshake completes, in bytes. */
 const MAX_STRANGERS_FRAME = 8192;
-/**
- * The maximum frame size after the handshake, in bytes. It also limits a snapshot that is sent
- * whole, to an earlier release.
- */
+/** The maximum frame size after the handshake, in bytes. */
 const MAX_FRAME: number = 256 * 2 ** 20;
 /**
- * Messages are dropped while more than this many bytes are queued. A longer queue would delay
- * heartbeats to a recovering server so much that it would run for election.
+ * Messages are dropped while more than this many bytes are queued. That is room for a full window
+ * of flow control, even if JSON needs six bytes for each character.
  */
-export const MAX_WAITING: number = 8 * 2 ** 20;
-/**
- * The same limit with flow control. It holds a full window, even if JSON needs six bytes for each
- * character.
- */
-const MAX_WINDOW: number = 32 * 2 ** 20;
+const MAX_WAITING: number = 32 * 2 ** 20;
 
 /** A socket that carries frames, with bounded buffers. */
 export class Connection {
-  hasFlowControl = false;
   private readonly socket: Socket;
   private readonly reader = new FrameReader(checksum, MAX_STRANGERS_FRAME);
   private seal: Seal = checksum;
@@ -56,20 +47,17 @@ export class Connection {
 
   /** Whether `send` would drop a message now. */
   isFull(): boolean {
-    return this.socket.writableLength > (this.hasFlowControl ? MAX_WINDOW : MAX_WAITING);
+    return this.socket.writableLength > MAX_WAITING;
   }
 
   /**
    * Sends a message, or drops it if the queue is full, because the protocols tolerate loss. A full
-   * queue does not close the connection, because it may hold one large snapshot. `beat` detects a
-   * dead peer.
+   * queue does not close the connection, because the link may only be slow. `beat` detects a dead
+   * peer.
    */
-  send(text: string | readonly Buffer[]): void {
+  send(text: string): void {
     if (this.isFull() || this.socket.destroyed) return;
-    if (typeof text === 'string') return void this.socket.write(encodeFrame(text, this.seal));
-    this.socket.cork();
-    for (const bytes of [encodeHead(text, this.seal), ...text]) this.socket.write(bytes);
-    this.socket.uncork();
+    this.socket.write(encodeFrame(text, this.seal));
   }
 
   /** Sends several frames with one system call. */

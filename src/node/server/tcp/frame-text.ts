@@ -11,7 +11,19 @@ import type { WireItem } from '../world/envelope.ts';
 /** UTF-8 cannot encode half of a surrogate pair, so only JSON can carry one. */
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
-/** Only for a peer that takes signals. */
+/** Ends a frame after each packet, because the receiver sees a frame only when it is complete. */
+export function framesOf(items: readonly WireItem[]): readonly (readonly WireItem[])[] {
+  const frames: WireItem[][] = [];
+  let start = 0;
+  for (let end = 1; end <= items.length; end++) {
+    const kind = items[end - 1]?.kind;
+    if (kind !== 'bundle' && kind !== 'part' && end < items.length) continue;
+    frames.push(items.slice(start, end));
+    start = end;
+  }
+  return frames;
+}
+
 export function frameTextOf(items: readonly WireItem[]): string {
   const last = items.at(-1);
   if (last?.kind !== 'part' || LONE_SURROGATE.test(last.text)) return JSON.stringify(items);

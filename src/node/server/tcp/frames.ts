@@ -11,16 +11,16 @@ import { assert } from '../../../core/index.ts';
 export interface Seal {
   /** The size of a seal, in bytes. */
   readonly size: number;
-  /** Computes the seal of the next frame. The body may be split into parts. */
-  next(...body: readonly Uint8Array[]): Uint8Array;
+  /** Computes the seal of the next frame. */
+  next(body: Uint8Array): Uint8Array;
 }
 
 /** A CRC-32, which catches the corruption that TCP's weak checksum occasionally misses. */
 export const checksum: Seal = {
   size: 4,
-  next: (...body) => {
+  next: (body) => {
     const seal = Buffer.allocUnsafe(4);
-    seal.writeUInt32BE(body.reduce((sum, part) => crc32(part, sum), 0));
+    seal.writeUInt32BE(crc32(body));
     return seal;
   },
 };
@@ -36,11 +36,9 @@ export function authentication(key: Uint8Array): Seal {
   let count = 0n;
   return {
     size: MAC_SIZE,
-    next: (...body) => {
+    next: (body) => {
       place.writeBigUInt64BE(count++);
-      const mac = createHmac('sha256', key).update(place);
-      for (const part of body) mac.update(part);
-      return mac.digest().subarray(0, MAC_SIZE);
+      return createHmac('sha256', key).update(place).update(body).digest().subarray(0, MAC_SIZE);
     },
   };
 }
@@ -111,14 +109,6 @@ export function encodeFrame(text: string, seal: Seal): Buffer {
   assert(frame.write(text, start) === size, 'a frame is not as long as it says');
   frame.set(seal.next(frame.subarray(start)), LENGTH_SIZE);
   return frame;
-}
-
-/** Encodes the length and the seal of a frame whose body is sent in parts. */
-export function encodeHead(body: readonly Uint8Array[], seal: Seal): Buffer {
-  const head = Buffer.allocUnsafe(LENGTH_SIZE + seal.size);
-  head.writeUInt32BE(body.reduce((size, part) => size + part.length, 0));
-  head.set(seal.next(...body), LENGTH_SIZE);
-  return head;
 }
 
 /** Splits a byte stream into frames. */

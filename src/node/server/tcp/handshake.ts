@@ -21,6 +21,10 @@ import {
  * 3. The acceptor sends a welcome or a refusal.
  *
  * The format of a refusal, and the field `lockstep` of a hello, must stay the same in all versions.
+ *
+ * A server works only with servers that have flow control, which came with release 0.4.0. Their
+ * welcome says so. The hellos of 0.2.1 to 0.5.0 look alike, so `Peers` judges such a dialer by the
+ * welcome that it sends on the opposite connection.
  */
 
 /** The version of the wire protocol between servers. */
@@ -35,11 +39,8 @@ export interface Party {
   readonly joined: boolean;
   /** The cluster-wide settings, by the names that operators use. */
   readonly agreed: Readonly<Record<string, string>>;
-  /**
-   * Returns the cluster's id, or '' if it has none yet. A party with this function exchanges
-   * directories (see `Directory`).
-   */
-  readonly clusterId?: () => string;
+  /** Returns the cluster's id, or '' if it has none yet. */
+  readonly clusterId: () => string;
   /** Detects a lost folder, even between servers that refuse each other. */
   readonly memory?: {
     recall(name: string): Expected | undefined;
@@ -69,8 +70,10 @@ export interface Visitor {
   readonly name: string;
   readonly store: string;
   readonly joined: boolean;
-  /** See `Party.clusterId`. Earlier releases send none. */
-  readonly clusterId?: string | undefined;
+  /** See `Party.clusterId`. */
+  readonly clusterId: string;
+  /** Whether its hello shows that it has flow control. The hello of 0.5.0 does not. */
+  readonly showsFlowControl: boolean;
 }
 
 interface Say {
@@ -92,12 +95,8 @@ type Accepted =
 /** The dialer's next step in the handshake. */
 export type Dialed =
   | Say
-  | {
-      readonly type: 'met';
-      readonly session: Session;
-      readonly wantsDirectory: boolean;
-      readonly takesSignals: boolean;
-    }
+  | { readonly type: 'met'; readonly session: Session }
+  | { readonly type: 'outdated'; readonly why: string }
   | { readonly type: 'refused'; readonly why: string };
 
 const { flag, index, name, peek, record, text } = read;
@@ -116,6 +115,11 @@ function parse(body: Buffer): unknown {
   const data = parsed(body.toString());
   if (data === undefined) throw new FrameError('what is no hello');
   return data;
+}
+
+/** The refusal of a server whose release is too old. */
+export function outdatedRelease(name: string, self: string): string {
+  return `${name} runs Lockstep 0.3.0 or earlier, which is too old for ${self}: upgrade every server to 0.5.0 before you install a later release`;
 }
 
 function refuse(why: string): Accepted {
@@ -181,6 +185,8 @@ export class Acceptor {
     if (hello === undefined) throw new FrameError('what is no hello');
     const { from, to, store, joined, keyed, agreed } = hello;
     if (to !== self) return refuse(`this is ${self}, not ${to}`);
+    const clusterId = text(peek(said, 'clusterId'));
+    if (clusterId === undefined) return refuse(outdatedRelease(from, self));
     if (keyed && key === undefined) return refuse(`${from} has a key, and ${self} has none`);
     if (!keyed && key !== undefined) return refuse(`${self} has a key, and ${from} has none`);
     this.difference = difference(from, agreed, this.party);
@@ -191,7 +197,8 @@ export class Acceptor {
     if (this.difference !== undefined && this.expected === undefined)
       return refuse(this.difference);
     this.hello = body;
-    this.visitor = { name: from, store, joined, clusterId: text(peek(said, 'clusterId')) };
+    const showsFlowControl = peek(said, 'flowControl') === true;
+    this.visitor = { name: from, store, joined, clusterId, showsFlowControl };
     const shown =
       key === undefined ? {} : { proof: proof(key, 'acceptor', body, this.nonce).toString('hex') };
     return { type: 'say', text: JSON.stringify({ nonce: this.nonce.toString('hex'), ...shown }) };
@@ -208,11 +215,8 @@ export class Acceptor {
       this.party.memory?.confront(visitor, this.expected, this.difference === undefined);
     const why = this.difference ?? this.meet(visitor);
     if (why !== undefined) return refuse(why);
-    const welcome = JSON.stringify({
-      welcome: true,
-      wantsDirectory: this.party.clusterId !== undefined,
-      flowControl: true,
-    });
+    // Release 0.5.0 sends its directory only if the welcome asks for it.
+    const welcome = JSON.stringify({ welcome: true, wantsDirectory: true, flowControl: true });
     return {
       type: 'met',
       text: welcome,
@@ -233,7 +237,7 @@ export class Dialer {
     const { self, store, joined, agreed, key } = party;
     [this.party, this.to] = [party, to];
     const nonce = randomBytes(16).toString('hex');
-    const known = { clusterId: party.clusterId?.(), expected: party.memory?.recall(to) };
+    const known = { clusterId: party.clusterId(), expected: party.memory?.recall(to) };
     this.hello = JSON.stringify({
       lockstep: VERSION,
       from: self,
@@ -243,6 +247,7 @@ export class Dialer {
       keyed: key !== undefined,
       agreed,
       ...known,
+      flowControl: true,
       nonce,
     });
   }
@@ -256,13 +261,9 @@ export class Dialer {
     const hello = Buffer.from(this.hello);
     if (this.nonce !== undefined) {
       if (flag(peek(said, 'welcome')) !== true) throw new FrameError('what is no welcome');
-      const session = sessionOf(key, 'dialer', [hello, this.nonce]);
-      return {
-        type: 'met',
-        session,
-        wantsDirectory: peek(said, 'wantsDirectory') === true,
-        takesSignals: peek(said, 'flowControl') === true,
-      };
+      if (peek(said, 'flowControl') !== true)
+        return { type: 'outdated', why: outdatedRelease(this.to, this.party.self) };
+      return { type: 'met', session: sessionOf(key, 'dialer', [hello, this.nonce]) };
     }
     this.nonce = Buffer.from(text(peek(said, 'nonce')) ?? '', 'hex');
     if (this.nonce.length !== 16) throw new FrameError('what is no answer to a hello');

@@ -32,8 +32,11 @@ export interface LinkOptions {
   readonly address: Address;
   readonly tls: SecureContext | undefined;
   /** The handshake has succeeded. */
-  met(wantsDirectory: boolean): void;
-  /** The peer has refused this server, or failed to authenticate. The link will retry. */
+  met(): void;
+  /**
+   * The peer has refused this server, has failed to authenticate, or is outdated. The link will
+   * retry.
+   */
   refused(why: string): void;
   /** A connection has ended because something was wrong with it. */
   broken(why: string): void;
@@ -41,6 +44,8 @@ export interface LinkOptions {
 
 /** The outgoing connection to one other server. It reconnects when it breaks. */
 export class Link {
+  /** Whether the latest attempt to connect has found a release that is too old. */
+  isOutdated = false;
   private readonly options: LinkOptions;
   private connection: Connection | undefined;
   private isMet = false;
@@ -54,8 +59,8 @@ export class Link {
     this.dial();
   }
 
-  /** Sends a message, which may be split into buffers. It is dropped if the link is down. */
-  send(text: string | readonly Buffer[]): void {
+  /** Sends a message. It is dropped if the link is down. */
+  send(text: string): void {
     if (this.isMet) this.connection?.send(text);
   }
 
@@ -71,11 +76,6 @@ export class Link {
 
   isThere(): boolean {
     return this.isMet;
-  }
-
-  /** Whether the link is up, and the peer understands the signals of flow control. */
-  get takesSignals(): boolean {
-    return this.isMet && this.connection?.hasFlowControl === true;
   }
 
   beat(): void {
@@ -101,9 +101,17 @@ export class Link {
     const { party, to } = this.options;
     const dialer = new Dialer(party, to);
     const socket = this.socket();
+    let last: Dialed | undefined;
     const connection = new Connection(socket, {
-      frame: (body) => this.isMet || this.answer(connection, dialer.take(body)),
-      closed: (reason) => this.closed(reason),
+      frame: (body) => {
+        if (this.isMet) return;
+        last = dialer.take(body);
+        this.answer(connection, last);
+      },
+      closed: (reason) => {
+        this.isOutdated = last?.type === 'outdated';
+        this.closed(reason);
+      },
     });
     this.connection = connection;
     this.timer = setTimeout(() => connection.end(), TIMES.handshake);
@@ -122,6 +130,7 @@ export class Link {
   }
 
   private answer(connection: Connection, next: Dialed): void {
+    if (next.type !== 'say') this.isOutdated = next.type === 'outdated';
     switch (next.type) {
       case 'say':
         return connection.send(next.text);
@@ -129,9 +138,9 @@ export class Link {
         connection.become(next.session.incoming, next.session.outgoing);
         clearTimeout(this.timer);
         this.isMet = true;
-        connection.hasFlowControl = next.takesSignals;
         this.pause = TIMES.firstPause;
-        return this.options.met(next.wantsDirectory);
+        return this.options.met();
+      case 'outdated':
       case 'refused':
         this.pause = TIMES.lastPause;
         connection.end();

@@ -1,11 +1,10 @@
 import { createSecureContext } from 'node:tls';
 import { decodeWireItems, type WireItem } from '../world/envelope.ts';
-import { frameTextOf, parseFrameText } from './frame-text.ts';
+import { framesOf, frameTextOf, parseFrameText } from './frame-text.ts';
 import { FrameError } from './frames.ts';
-import type { Party } from './handshake.ts';
+import { outdatedRelease, type Party, type Visitor } from './handshake.ts';
 import { type Address, Link, TIMES } from './link.ts';
 import { Listener, type ListenerOptions } from './listener.ts';
-import { framesOf, Sender } from './sender.ts';
 
 /**
  * The contents of three PEM files: the server's certificate, its private key, and the certificate
@@ -25,8 +24,7 @@ interface PeersOptions extends Pick<ListenerOptions, 'party' | 'meet' | 'broken'
    * The directory that servers exchange before any message (see `Directory`). `text` returns a JSON
    * object.
    */
-  readonly directory?: {
-    readonly isOpen: boolean;
+  readonly directory: {
     text(): string;
     merge(from: string, data: unknown): void;
   };
@@ -46,14 +44,8 @@ export class Peers {
   private readonly options: PeersOptions;
   private readonly listener: Listener;
   private readonly links: Map<string, Link> = new Map();
-  private readonly senders: Map<string, Sender> = new Map();
   /** The servers that were added or have moved after the start. */
   private readonly added: Map<string, Address> = new Map();
-  /**
-   * The servers that would reject a directory, because they run an earlier release with a fixed
-   * list of servers.
-   */
-  private readonly withoutDirectory: Set<string> = new Set();
   /** The servers that have not been sent the newest directory. */
   private readonly uninformed: Set<string> = new Set();
   /** Creates the link to one server. It is set by `dial`. */
@@ -64,6 +56,7 @@ export class Peers {
     this.options = options;
     this.listener = new Listener({
       ...options,
+      meet: (visitor) => this.whyOutdated(visitor) ?? options.meet(visitor),
       met: (name) => this.links.get(name)?.hurry(),
       receive: (from, body) => this.take(from, parseFrameText(body.toString())),
     });
@@ -131,15 +124,9 @@ export class Peers {
     return this.links.get(name)?.isThere() === true;
   }
 
-  /** See `Link.takesSignals`. */
-  takesSignals(name: string): boolean {
-    return this.links.get(name)?.takesSignals === true;
-  }
-
   send(to: string, items: readonly WireItem[]): void {
     this.inform(to);
-    if (this.takesSignals(to)) this.links.get(to)?.sendAll(framesOf(items).map(frameTextOf));
-    else this.senders.get(to)?.send(items);
+    this.links.get(to)?.sendAll(framesOf(items).map(frameTextOf));
   }
 
   async close(): Promise<void> {
@@ -148,13 +135,24 @@ export class Peers {
     await this.listener.close();
   }
 
-  /** @throws FrameError */
-  private take(from: string, data: unknown): void {
+  private whyOutdated({ name, showsFlowControl }: Visitor): string | undefined {
+    return !showsFlowControl && this.links.get(name)?.isOutdated === true
+      ? outdatedRelease(name, this.options.party.self)
+      : undefined;
+  }
+
+  /**
+   * If a hello leaves the release in doubt, messages count only while the opposite link is up,
+   * because that link has checked the release. No answer could be sent without it anyway. The
+   * directory always counts, because it may contain the address that the link needs.
+   * @throws FrameError
+   */
+  private take({ name, showsFlowControl }: Visitor, data: unknown): void {
     const { directory, receive } = this.options;
     const items = decodeWireItems(data);
-    if (items !== undefined) receive(from, items);
-    else if (directory !== undefined && typeof data === 'object' && !Array.isArray(data))
-      directory.merge(from, data);
+    if (items !== undefined) {
+      if (showsFlowControl || this.isThere(name)) receive(name, items);
+    } else if (typeof data === 'object' && !Array.isArray(data)) directory.merge(name, data);
     else throw new FrameError('what no server sends');
   }
 
@@ -165,7 +163,6 @@ export class Peers {
   private inform(to: string): void {
     const { directory } = this.options;
     const link = this.links.get(to);
-    if (directory === undefined || this.withoutDirectory.has(to)) return;
     if (link?.isFull() === false && this.uninformed.delete(to)) link.send(directory.text());
   }
 
@@ -175,15 +172,16 @@ export class Peers {
     const { others, tls, broken } = this.options;
     const secure = tls === undefined ? undefined : createSecureContext(tls);
     const connect = (to: string, address: Address): void => {
-      const met = (wantsDirectory: boolean): void => {
-        if (wantsDirectory || this.options.directory?.isOpen === true)
-          this.withoutDirectory.delete(to);
-        else this.withoutDirectory.add(to);
+      const met = (): void => {
         this.uninformed.add(to);
         this.inform(to);
         told.met();
       };
-      const refused = (why: string): void => told.refused(to, why);
+      const refused = (why: string): void => {
+        // The peer then dials again, and is told the reason.
+        if (link.isOutdated) this.listener.disconnect(to);
+        told.refused(to, why);
+      };
       const link = new Link({
         party,
         to,
@@ -195,7 +193,6 @@ export class Peers {
       });
       this.links.get(to)?.close();
       this.links.set(to, link);
-      this.senders.set(to, new Sender(link));
     };
     for (const [to, address] of new Map([...Object.entries(others), ...this.added]))
       connect(to, address);
@@ -205,7 +202,6 @@ export class Peers {
   private hangUp(): void {
     for (const link of this.links.values()) link.close();
     this.links.clear();
-    this.senders.clear();
     this.connect = undefined;
   }
 

@@ -9,8 +9,7 @@ import type { World } from '../world/world.ts';
 
 /**
  * Asks the leader of each group which log format all its members support (LaggingUpgrades!Confirm).
- * A server's own list of members is not enough, because it may lag. Earlier releases ignore the
- * question.
+ * A server's own list of members is not enough, because it may lag.
  */
 
 export interface CensusGroup {

@@ -1,4 +1,3 @@
-import { readRequest } from '../../../client/index.ts';
 import { read } from '../../../core/index.ts';
 import { parsed } from '../../../core/json.ts';
 import { membersOf } from '../../../replica/elections.ts';
@@ -22,7 +21,7 @@ import { Census, type CensusGroup } from './census.ts';
  *   no entries.
  */
 
-/** The record with the enabled format. Earlier releases read only index 0 of this part. */
+/** The record with the enabled format. */
 const RECORD: Key = { group: 0, part: 'meta', index: 1 };
 
 export function isFormatRecord({ group, part, index }: Key): boolean {
@@ -35,18 +34,10 @@ export function isFormatRecord({ group, part, index }: Key): boolean {
  */
 const GRACE = 3;
 
-/** Another server's known version. `supports` is 1 until the server shows more. */
-interface Peer {
-  readonly supports: number;
-  readonly announces: boolean;
-}
-
-const SILENT: Peer = { supports: 1, announces: false };
-
 interface VersionParts<V, O> {
   readonly formats: LogFormats<V, O>;
   readonly settings: Settings;
-  readonly world: Pick<World, 'now' | 'upgraded'>;
+  readonly world: Pick<World, 'now'>;
   /** The record that is on the disk. */
   readonly stored: string | undefined;
   readonly groups: () => readonly (CensusGroup & { readonly machine: { value(): V } })[];
@@ -55,7 +46,8 @@ interface VersionParts<V, O> {
 
 export class Versions<V, O> {
   private readonly p: VersionParts<V, O>;
-  private readonly peers: Map<string, Peer> = new Map();
+  /** The newest format of each server that has sent a message. */
+  private readonly supported: Map<string, number> = new Map();
   /**
    * The servers that were not heard since the last older member was upgraded or removed. They may
    * have been rolled back before that.
@@ -64,20 +56,15 @@ export class Versions<V, O> {
   /** The oldest format among the members at the last update. */
   private oldest = Number.POSITIVE_INFINITY;
   private readonly census: Census;
-  /** The client name of the probes. */
-  private readonly client: string;
   private enabled = 1;
   private written: number;
   private refusesFrom = Number.POSITIVE_INFINITY;
-  private awaitsSeal: boolean;
 
   /** @throws UnreadableError if the disk has a format that this version does not support */
   constructor(p: VersionParts<V, O>) {
     this.p = p;
     this.census = new Census({ ...p, announcedBy: (servers) => this.announcedBy(servers) });
-    this.awaitsSeal = p.world.upgraded !== undefined;
-    this.client = `${p.settings.gateway.client}.probe`;
-    this.peers.set(p.settings.self, { supports: p.formats.latest, announces: true });
+    this.supported.set(p.settings.self, p.formats.latest);
     const stored = p.stored === undefined ? 1 : read.index(read.peek(parsed(p.stored), 'enabled'));
     if (stored === undefined) throw new UnreadableError('the record of the log format is damaged');
     this.enable(stored);
@@ -85,27 +72,16 @@ export class Versions<V, O> {
   }
 
   /**
-   * Updates the sender's known version. Returns true if the message only answers a probe, or
-   * belongs to a census.
+   * Updates the sender's known version. Returns true if the message belongs to a census.
    * @throws UnreadableError if the sender has enabled a format that this version does not support
    */
   heard(from: string, message: PeerMessage): boolean {
-    const { formats } = message;
-    const isProbed =
-      (message.kind === 'reply' && message.reply.client === this.client) ||
-      (message.kind === 'refusal' && message.client === this.client);
-    const known = this.peers.get(from);
-    if (formats !== undefined) {
-      this.enable(formats[1]);
-      const supports = read.index(message.supports) ?? this.beforeBreak(formats[0]);
-      if (known?.announces !== true || known.supports !== supports)
-        this.peers.set(from, { supports, announces: true });
-    } else if (isProbed)
-      this.peers.set(from, { supports: this.p.formats.of(this.p.formats.probe), announces: false });
-    // A server that has stopped announcing was downgraded.
-    else if (known?.announces !== false) this.peers.set(from, SILENT);
+    // An application without log formats announces none.
+    const [latest, enabled] = message.formats ?? [1, 1];
+    this.enable(enabled);
+    this.supported.set(from, read.index(message.supports) ?? latest);
     this.unheard.delete(from);
-    return isProbed || this.census.heard(from, message);
+    return this.census.heard(from, message);
   }
 
   /**
@@ -115,7 +91,7 @@ export class Versions<V, O> {
   get announcement(): Pick<PeerMessage, 'formats' | 'supports'> {
     const { latest } = this.p.formats;
     return {
-      formats: [this.beforeBreak(latest), this.enabled],
+      formats: [latest, this.enabled],
       ...(this.enabled < latest && { supports: latest }),
     };
   }
@@ -127,7 +103,7 @@ export class Versions<V, O> {
   get settled(): number | undefined {
     const { formats, world } = this.p;
     const isOpen = this.enabled < formats.latest && world.now() < this.refusesFrom;
-    return isOpen && !this.lacking(formats.latest).some((name) => this.peers.has(name))
+    return isOpen && !this.lacking(formats.latest).some((name) => this.supported.has(name))
       ? undefined
       : this.enabled;
   }
@@ -136,30 +112,21 @@ export class Versions<V, O> {
    * Filters the messages for a server. Every protocol tolerates the loss of the filtered messages.
    */
   outgoing(to: string, messages: readonly PeerMessage[]): readonly PeerMessage[] {
-    // The leader has the entries already, and may need this server's answers before it can answer a
-    // probe.
-    const isWithheld = (message: PeerMessage): boolean =>
-      (message.kind === 'protocol' || message.kind === 'offer') &&
-      this.p.groups()[message.group]?.loop.view.leader !== to;
     return this.supportOf(to) >= this.enabled
       ? messages
-      : messages.filter((message) => !isWithheld(message));
+      : messages.filter(({ kind }) => kind !== 'protocol' && kind !== 'offer');
   }
 
   /**
-   * Probes the servers whose version is unknown or too old, and enables the newest format that all
-   * members support. Call it at the start and with each heartbeat.
+   * Enables the newest format that the data contains or all members support. The data counts
+   * because a folder from before log formats has no record of its format. Call it at the start and
+   * with each heartbeat.
    */
   beat(): void {
-    const { formats, send } = this.p;
-    for (const to of this.servers())
-      if ((this.peers.get(to) ?? SILENT) === SILENT || this.supportOf(to) < this.enabled)
-        send(to, {
-          kind: 'request',
-          group: 0,
-          request: readRequest(this.client, 1, formats.probe),
-        });
-    this.followData();
+    const { formats, groups } = this.p;
+    if (this.enabled < formats.latest)
+      for (const group of groups()) this.enable(formats.ofValue(group.machine.value()));
+    this.update();
   }
 
   /** Returns the record to write if the enabled format has changed. */
@@ -178,7 +145,7 @@ export class Versions<V, O> {
     const limit = (): number => (kind === 'read' ? this.supportOf(leader) : this.enabled);
     if (limit() >= formats.latest) return 'send';
     const format = formats.of(op);
-    if (format > limit()) this.followData();
+    if (format > limit()) this.beat();
     if (format <= limit()) return 'send';
     const lacking = kind === 'read' ? [leader] : this.lacking(format);
     if (world.now() < this.refusesFrom || lacking.length === 0) return 'wait';
@@ -186,11 +153,6 @@ export class Versions<V, O> {
     return {
       refusal: `it was not executed: it needs log format ${format}, which ${who}; upgrade every member, or remove those that are gone`,
     };
-  }
-
-  /** Lists the members that have sent messages but cannot even decode the probe. */
-  outdated(): readonly string[] {
-    return this.members().filter((name) => this.peers.get(name) === SILENT);
   }
 
   status(): FormatStatus {
@@ -201,44 +163,22 @@ export class Versions<V, O> {
   /** Takes the next step of an upgrade, if one is under way. Call it after each turn. */
   update(): void {
     const { formats, settings, world } = this.p;
-    if (!this.awaitsSeal && this.enabled === formats.latest) return;
+    if (this.enabled === formats.latest) return;
     const groups = this.p.groups();
     if (groups.some(({ loop }) => loop.view.leader !== undefined))
       this.refusesFrom = Math.min(this.refusesFrom, world.now() + GRACE * settings.election);
     const members = this.members();
     // A server that has not joined yet knows only the first members.
     if (!members.includes(settings.self) || this.refusesFrom === Number.POSITIVE_INFINITY) return;
-    // A member that announces nothing answers no census, and uses all its formats without asking.
-    if (members.some((name) => this.peers.get(name)?.announces === false))
-      this.enable(this.supportedBy(members));
     const announced = this.announcedBy(members);
-    const confirmed = Math.min(announced, this.census.confirmed);
-    const leads = groups.some(({ loop }) => loop.view.role === 'leader');
-    if (leads) this.enable(confirmed);
-    if (this.awaitsSeal && confirmed > 0) {
-      this.awaitsSeal = false;
-      world.upgraded?.();
-    }
-    if ((leads && announced > this.enabled) || (this.awaitsSeal && announced > 0))
-      this.census.ask(this.servers());
-  }
-
-  /**
-   * Releases without log formats may have written data of a later format, which every member must
-   * support anyway.
-   */
-  private followData(): void {
-    const { formats, groups } = this.p;
-    if (this.enabled < formats.latest)
-      for (const group of groups()) this.enable(formats.ofValue(group.machine.value()));
-    this.update();
+    if (!groups.some(({ loop }) => loop.view.role === 'leader')) return;
+    this.enable(Math.min(announced, this.census.confirmed));
+    if (announced > this.enabled) this.census.ask(this.servers());
   }
 
   private announcedBy(servers: readonly string[]): number {
     this.noticeUpgrade();
-    return servers.every(
-      (name) => this.peers.get(name)?.announces === true && !this.unheard.has(name),
-    )
+    return servers.every((name) => this.supported.has(name) && !this.unheard.has(name))
       ? this.supportedBy(servers)
       : 0;
   }
@@ -246,7 +186,7 @@ export class Versions<V, O> {
   private noticeUpgrade(): void {
     const { settings, world } = this.p;
     const oldest = this.supportedBy(
-      this.members().filter((name) => this.peers.has(name) || world.now() >= this.refusesFrom),
+      this.members().filter((name) => this.supported.has(name) || world.now() >= this.refusesFrom),
     );
     if (oldest > this.oldest)
       this.unheard = new Set(this.members().filter((name) => name !== settings.self));
@@ -263,12 +203,6 @@ export class Versions<V, O> {
       throw new UnreadableError(`the cluster uses ${noun ?? 'log format'} ${format}, and ${own}`);
     }
     this.enabled = Math.max(this.enabled, format);
-  }
-
-  /** Limits a format to the newest one that may be enabled beside a server of release 0.2.1. */
-  private beforeBreak(format: number): number {
-    const next = this.p.formats.breaks?.find((n) => n > this.enabled);
-    return next === undefined ? format : Math.min(format, next - 1);
   }
 
   private members(): readonly string[] {
@@ -290,6 +224,6 @@ export class Versions<V, O> {
   }
 
   private supportOf(server: string): number {
-    return (this.peers.get(server) ?? SILENT).supports;
+    return this.supported.get(server) ?? 1;
   }
 }

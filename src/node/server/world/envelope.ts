@@ -12,14 +12,9 @@ export interface ProtocolEnvelope {
   readonly kind: 'protocol';
   readonly group: number;
   readonly m: unknown;
-  /** Set if no client waits for the message, so other messages may overtake it. */
-  readonly isPatient?: true;
 }
 
-/**
- * A message of the protocol whose snapshot is a manifest of chunks. Releases before 0.2.0 reject
- * this kind and the next two.
- */
+/** A message of the protocol whose snapshot is a manifest of chunks. */
 export interface OfferEnvelope {
   readonly kind: 'offer';
   readonly group: number;
@@ -60,8 +55,8 @@ export interface ReplyEnvelope {
 }
 
 /**
- * A refusal, or one of six other messages that travel in this shape for the sake of earlier
- * releases. messages.ts describes them, and tells them apart.
+ * A refusal, or one of six other messages that travel in this shape. messages.ts describes them,
+ * and tells them apart.
  */
 export interface RefusalEnvelope {
   readonly kind: 'refusal';
@@ -73,25 +68,23 @@ export interface RefusalEnvelope {
   readonly report?: unknown;
   readonly greeting?: unknown;
   readonly digests?: unknown;
+  /** Without it, release 0.5.0 answers `digests` with full digests only, which are slow. */
   readonly knowsQuick?: unknown;
   readonly census?: unknown;
 }
 
-/** A group that no server has. Every release ignores the envelopes of such a group. */
+/** A group that no server has, for the messages that concern the whole server. */
 export const NO_GROUP = 1_000_000;
 
-/**
- * Facts about the sender, attached to envelopes of every kind. Releases before 0.2.0 neither send
- * nor read them.
- */
+/** Facts about the sender, attached to envelopes of every kind. */
 export interface Announcement {
   /** The sender's run, and the number of durable writes in its folder. */
   readonly stamp?: readonly [run: number, writes: number];
   /** The sender's log formats. */
   readonly formats?: readonly [supported: number, enabled: number];
   /**
-   * Replaces the supported format during an upgrade. Release 0.2.1 neither sends nor reads it (see
-   * `LogFormats.breaks`).
+   * Replaces the supported format during an upgrade. Release 0.5.0 may announce less than it
+   * supports in `formats`, and delays a change of codecs until every member sends this field.
    */
   readonly supports?: unknown;
 }

@@ -2,7 +2,7 @@
  * The messages that a server's components send and receive, and their translation to envelopes.
  *
  * A server rejects a whole frame if one envelope in it has an unknown kind. A new kind would thus
- * cut the link to a server of an earlier release during an upgrade. So six kinds of message travel
+ * cut the link to a server that is not upgraded yet. So six kinds of message travel
  * as a refusal with one more field, which a server that does not know it ignores. Only this file
  * translates: the components see each message under its own kind.
  */
@@ -19,7 +19,7 @@ export interface Refusal {
 
 /**
  * A leader says that the receiver is no longer a member (`removed`), or that it hears no majority
- * and the others should elect a new leader (`deaf`). Earlier releases read both as a refusal.
+ * and the others should elect a new leader (`deaf`).
  */
 interface LeaderNotice {
   readonly kind: 'removed' | 'deaf';
@@ -42,8 +42,6 @@ interface GreetingMessage {
 interface DigestsMessage {
   readonly kind: 'digests';
   readonly digests: unknown;
-  /** See `Witness.knowsQuick`. Earlier releases accept no new field inside `digests`. */
-  readonly knowsQuick: boolean;
 }
 
 /** A question about the log formats of a group's members, or its answer. See `Census`. */
@@ -73,9 +71,12 @@ export function toEnvelope(message: PeerMessage): Envelope {
     case 'removed':
     case 'deaf':
       return { ...message, kind: 'refusal', client: '', [message.kind]: true };
+    case 'digests': {
+      const { kind: _, ...fields } = message;
+      return { ...FOR_NO_GROUP, ...fields, knowsQuick: true };
+    }
     case 'report':
     case 'greeting':
-    case 'digests':
     case 'census': {
       const { kind: _, ...fields } = message;
       return { ...FOR_NO_GROUP, ...fields };
@@ -88,14 +89,13 @@ export function toEnvelope(message: PeerMessage): Envelope {
 export function toMessage(envelope: Envelope): PeerMessage {
   if (envelope.kind !== 'refusal') return envelope;
 
-  const { removed, deaf, report, greeting, digests, knowsQuick, census, ...refusal } = envelope;
+  const { removed, deaf, report, greeting, digests, knowsQuick: _, census, ...refusal } = envelope;
   const { kind: _kind, group, client: _client, leader: _leader, ...announcement } = refusal;
   if (removed === true) return { ...announcement, kind: 'removed', group };
   if (deaf === true) return { ...announcement, kind: 'deaf', group };
   if (report !== undefined) return { ...announcement, kind: 'report', report };
   if (greeting !== undefined) return { ...announcement, kind: 'greeting', greeting };
   if (census !== undefined) return { ...announcement, kind: 'census', census };
-  if (digests !== undefined)
-    return { ...announcement, kind: 'digests', digests, knowsQuick: knowsQuick === true };
+  if (digests !== undefined) return { ...announcement, kind: 'digests', digests };
   return refusal;
 }

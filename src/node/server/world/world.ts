@@ -64,16 +64,7 @@ export interface World {
    */
   send(to: string, envelopes: readonly Envelope[]): void;
   readonly disk: Disk;
-  /**
-   * Without it, a snapshot stays in memory and is sent as one message. All servers of a cluster
-   * must have it, or none.
-   */
-  readonly chunks?: ChunkStore;
-  /**
-   * Called once every member announces its log formats. From then on, releases that skip unknown
-   * commands must not run on this disk.
-   */
-  upgraded?(): void;
+  readonly chunks: ChunkStore;
   /**
    * The leader has accepted a new member that listens at this address. Called before any message
    * about that member is sent.
@@ -101,7 +92,7 @@ export const realTimers: Pick<World, 'after' | 'soon'> = {
 
 /** Combines the real clocks, timers and randomness with the given disk and connections. */
 export function realWorld(
-  disk: Disk,
+  { disk, chunks }: Pick<World, 'disk' | 'chunks'>,
   send: (to: string, envelopes: readonly Envelope[]) => void,
   fail: (error: Error) => void,
 ): World {
@@ -112,6 +103,7 @@ export function realWorld(
     ...realTimers,
     send,
     disk,
+    chunks,
     fail,
   };
 }

@@ -1,16 +1,9 @@
 import type { GroupStatus } from '../../server/contract/server.ts';
-import type { Verdict } from '../../server/monitoring/readiness.ts';
 import type { StoreServer } from '../kv/key-store.ts';
-import type { StoreOp } from '../kv/operations.ts';
 import type { Answer } from './requests.ts';
 
 /** Milliseconds in which a read must be answered. An election usually takes less. */
 const TIMEOUT = 2000;
-
-/** A read of a group that every release can decode. */
-export function probeOf({ from }: GroupStatus): StoreOp {
-  return { type: 'exists', key: from };
-}
 
 /**
  * Checks whether a node can serve, by reading a key of each group. Knowing a leader is not enough,
@@ -41,7 +34,7 @@ export class Health {
   }
 
   /** Answers `/ready`: may the next server be restarted? */
-  checkReady(checkVoters: () => Promise<Verdict>): Promise<Answer> {
+  checkReady(checkVoters: () => Promise<readonly string[]>): Promise<Answer> {
     if (this.nextCheck !== undefined) return this.nextCheck;
     const next = this.runningCheck.then(() => {
       this.nextCheck = undefined;
@@ -52,7 +45,7 @@ export class Health {
     return next;
   }
 
-  private async readiness(checkVoters: () => Promise<Verdict>): Promise<Answer> {
+  private async readiness(checkVoters: () => Promise<readonly string[]>): Promise<Answer> {
     // The reads come first, because a new leader's commit index is current only after it has
     // answered one.
     const failed = await this.failedGroups();
@@ -61,13 +54,10 @@ export class Health {
       ...(failed.length === 0
         ? []
         : [`no leader with a quorum answers for group ${failed.join(', ')}`]),
-      ...voters.reasons,
+      ...voters,
     ];
     if (reasons.length > 0) return { status: 503, body: { ready: false, reasons } };
-    return {
-      status: 200,
-      body: { ready: true, ...(voters.lagUnknown.length > 0 && { lagUnknown: voters.lagUnknown }) },
-    };
+    return { status: 200, body: { ready: true } };
   }
 
   /** Lists the groups that do not answer a read. */
@@ -79,13 +69,12 @@ export class Health {
     return groups.filter((_, n) => !serves[n]).map(({ group }) => group);
   }
 
-  private read(status: GroupStatus): Promise<boolean> {
-    const { group } = status;
+  private read({ group, from }: GroupStatus): Promise<boolean> {
     const read =
       this.reads.get(group) ??
       new Promise<boolean>((resolve) => {
         const timer = setTimeout(() => resolve(false), TIMEOUT).unref();
-        this.server.submit(probeOf(status), ({ type }) => {
+        this.server.submit({ type: 'exists', key: from }, ({ type }) => {
           clearTimeout(timer);
           this.reads.delete(group);
           resolve(type === 'done');

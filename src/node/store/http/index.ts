@@ -1,7 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Cutting } from '../../server/create-server.ts';
 import type { Latencies } from '../../server/monitoring/histogram.ts';
-import type { Verdict } from '../../server/monitoring/readiness.ts';
 import { STOPPING } from '../../server/requests/gateway.ts';
 import { listen } from '../../server/tcp/listen.ts';
 import { messageOf } from '../../server/world/errors.ts';
@@ -33,7 +32,7 @@ interface HttpOptions {
   /** Adds the monitor's measurements to `/status` and `/metrics`. */
   readonly overview?: () => NodeOverview;
   /** Without it, `/ready` answers 503. */
-  readonly checkVoters?: () => Promise<Verdict>;
+  readonly checkVoters?: () => Promise<readonly string[]>;
 }
 
 interface Context extends HttpOptions {
@@ -50,10 +49,7 @@ const NOT_READY: Answer = {
   status: 503,
   body: { ready: false, reasons: ['this server is stopping'] },
 };
-const cannotAsk = async (): Promise<Verdict> => ({
-  reasons: ['this server cannot ask the voters'],
-  lagUnknown: [],
-});
+const cannotAsk = async (): Promise<readonly string[]> => ['this server cannot ask the voters'];
 
 const MAX_CONNECTIONS = 1000;
 /** The time limit for receiving a request, in milliseconds. */

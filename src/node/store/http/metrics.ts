@@ -240,11 +240,6 @@ function ofSnapshots({ groups }: NodeOverview): readonly string[] {
       'The part of the incoming snapshot that this node has.',
       (s) => s.receiving?.bytes ?? 0,
     ),
-    each(
-      'withheld_members',
-      'Members that need the snapshot but are not known to support its format.',
-      (s) => s.withheldFrom.length,
-    ),
   ];
 }
 

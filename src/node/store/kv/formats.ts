@@ -13,5 +13,4 @@ export const formats: LogFormats<Store, StoreOp> = {
   latest: 2,
   of: (op) => (decode(op) === undefined ? 2 : 1),
   ofValue: (store) => (store.revision > 0 || store.hasExpiringKeys() ? 2 : 1),
-  probe: { type: 'due', key: '', as: 'at' },
 };

@@ -36,7 +36,7 @@ import {
   type StoreTransaction,
   type TransactionResponse,
 } from './operations.ts';
-import { loader, save, saveToFiles } from './pieces.ts';
+import { loader, save } from './pieces.ts';
 
 type Of<T extends StoreKeyOp['type']> = Extract<StoreKeyOp, { readonly type: T }>;
 
@@ -241,7 +241,6 @@ export const keyStore: Application<Store, StoreOp, KvResponse> = {
   decode: decodeStoreOp,
   decodeResponse,
   save,
-  saveToFiles,
   load: (pieces) => loadAll(loader(), pieces),
   loader,
   size: (store) => store.weight(),

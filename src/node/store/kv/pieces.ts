@@ -7,17 +7,15 @@ import { NEVER, type Store } from './data/store.ts';
 import { type Boxed, hasOnlyStrings, rowOf } from './data/stored.ts';
 
 /**
- * The store as the pieces of a snapshot. Earlier releases read the same pieces:
+ * The store as the pieces of a snapshot:
  *
  *     ["key","value",...]                                   strings without expiry, as in log format 1
  *     {"due":["key","value",1800000000000,...]}             strings with their expiry times
  *     {"key":"key","revision":7,"part":{...},"until":...}   a part of a structure, with its expiry time if it has one
+ *     {"pages":[["text",[length,...]],...]}                 pages of short strings (data/page.ts and data/stored.ts), in hash order
  *     {"revisions":9}                                       the last piece: the store's revision, if it is above 0
  *
- * Earlier releases never read chunks. So these have one more kind of piece, which is saved and
- * loaded without taking its keys apart:
- *
- *     {"pages":[["text",[length,...]],...]}                 pages of short strings (data/page.ts and data/stored.ts), in hash order
+ * A page is saved and loaded without taking its keys apart.
  */
 
 /**
@@ -84,15 +82,10 @@ class Saver {
  * until the end.
  */
 // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one loop over the entries, with shared state
-function* piecesOf(
-  pages: Iterable<Page<Boxed>>,
-  revisions: number,
-  keepsPages: boolean,
-): Generator<Piece> {
+function* piecesOf(pages: Iterable<Page<Boxed>>, revisions: number): Generator<Piece> {
   const saver = new Saver();
   for (const page of pages) {
-    const flat =
-      keepsPages && page.count >= LEAST_PAGE && hasOnlyStrings(page) ? flattened(page) : undefined;
+    const flat = page.count >= LEAST_PAGE && hasOnlyStrings(page) ? flattened(page) : undefined;
     if (flat !== undefined) saver.addPage(flat);
     for (const [key, value, due, revision] of flat === undefined
       ? entriesInPage(page).map(rowOf)
@@ -111,11 +104,7 @@ function* piecesOf(
   if (revisions > 0) yield { revisions };
 }
 
-export const save = (store: Store): Iterable<Piece> =>
-  piecesOf(store.pages(), store.revision, false);
-
-export const saveToFiles = (store: Store): Iterable<Piece> =>
-  piecesOf(store.pages(), store.revision, true);
+export const save = (store: Store): Iterable<Piece> => piecesOf(store.pages(), store.revision);
 
 class StoreLoader implements Loader<Store> {
   private readonly builder: StoreBuilder = new StoreBuilder();

@@ -194,7 +194,6 @@ export const oldFoldersVote: Plant = {
 export const confirmsOldRounds: Plant = {
   protocol: (runnable) => ({
     ...runnable,
-    config: (...settings) => ({ ...runnable.config(...settings), distinctRounds: false }),
     step: (c, self, state, event) => {
       const result = runnable.step(c, self, state, event);
       const { type, round } = propertiesOf(event.type === 'Receive' && event.m);

@@ -21,7 +21,6 @@ const base: Mix = {
   ...calm,
   server,
   machine: undefined,
-  hasChunks: true,
   leaseReads: true,
   changes: 0,
   spares: 0,

@@ -1,7 +1,6 @@
 /** A large state with a codec gets quick digests, which skip the round trip through the codec. */
 import { afterEach, expect, it, vi } from 'vitest';
 import { createTestCluster, PROTOCOLS } from '../../../../src/node/library/index.ts';
-import { Witness } from '../../../../src/node/server/digests/witness.ts';
 import { randomOf } from '../../../../src/replica/random.ts';
 import { SEED } from '../../../seed.ts';
 import { answersOf, NAMES, restart } from './changes.ts';
@@ -69,27 +68,6 @@ it.each([{ id: 1 }, { id: 1, size: 2 }])(
     expect(added(await answersOf(cluster, ['a']))).toEqual([2]);
   },
 );
-
-it('members of earlier releases get only full digests', async () => {
-  const { hear } = Witness.prototype;
-  const heard = vi.spyOn(Witness.prototype, 'hear').mockImplementation(function (
-    this: Witness,
-    statement,
-  ) {
-    hear.call(this, statement, false);
-  });
-  const cluster = createTestCluster({ ...listing, members: ['a'] });
-  await cluster.member('a').submit({ id: 1, size: 2 });
-  await cluster.advance(1000);
-  cluster.start('b');
-  await cluster.member('a').addMember('b', '');
-  await cluster.member('a').submit({ id: 2, size: 2 });
-  await cluster.advance(1000);
-  const lengths = heard.mock.calls.flatMap(([{ state }]) =>
-    state.samples.map(({ length }) => length),
-  );
-  expect(new Set(lengths)).toEqual(new Set([2]));
-});
 
 it('a member that catches up from a snapshot with an old base and defaults can restart', async () => {
   // A long state is saved rarely, so the leader keeps its base.

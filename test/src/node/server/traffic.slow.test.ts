@@ -4,7 +4,7 @@ import type { Application } from '../../../../src/node/server/contract/applicati
 import { settingsFor } from '../../../../src/node/server/contract/options.ts';
 import { createEmbedded, type LockstepServer } from '../../../../src/node/server/create-server.ts';
 import { Machines, type Process } from '../../../../src/node/server/simulation/machines.ts';
-import { framesOf } from '../../../../src/node/server/tcp/sender.ts';
+import { framesOf } from '../../../../src/node/server/tcp/frame-text.ts';
 import { Traffic } from '../../../../src/node/server/traffic.ts';
 import type { ChunkStore, World } from '../../../../src/node/server/world/world.ts';
 import { SIZES } from '../../../../src/replica/links/signals.ts';
@@ -129,7 +129,7 @@ class Servers {
       run,
       world,
       groups: server.groups,
-      takesSignals: () => true,
+      isConnected: () => true,
       transmit: (to, items) => {
         const text = JSON.stringify(items);
         this.received[to] = (this.received[to] ?? 0) + text.length;

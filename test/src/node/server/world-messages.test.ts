@@ -22,7 +22,7 @@ const FORMS: [PeerMessage, string][] = [
     '{"kind":"refusal","group":1000000,"client":"","greeting":[1]}',
   ],
   [
-    { kind: 'digests', digests: [1], knowsQuick: true },
+    { kind: 'digests', digests: [1] },
     '{"kind":"refusal","group":1000000,"client":"","digests":[1],"knowsQuick":true}',
   ],
   [
@@ -32,17 +32,12 @@ const FORMS: [PeerMessage, string][] = [
 ];
 
 describe('messages that travel as refusals', () => {
-  it.each(FORMS)('%j is sent in the form that earlier releases read', (message, text) => {
+  it.each(FORMS)('%j is sent in the form that release 0.5.0 reads', (message, text) => {
     expect(JSON.stringify(toEnvelope(message))).toBe(text);
   });
 
   it.each(FORMS)("%j arrives under its own kind, with the sender's stamp", (message, text) => {
     const envelopes = decodeEnvelopes([{ ...ANNOUNCEMENT, ...JSON.parse(text) }]);
     expect(envelopes?.map(toMessage)).toEqual([{ ...ANNOUNCEMENT, ...message }]);
-  });
-
-  it('reads digests from a release that sends no knowsQuick', () => {
-    const message = toMessage({ kind: 'refusal', group: 1_000_000, client: '', digests: [1] });
-    expect(message).toEqual({ kind: 'digests', digests: [1], knowsQuick: false });
   });
 });

@@ -34,8 +34,6 @@ function open(owner: Process, path: string, flags: unknown): number {
 
 function perform(owner: Process, name: string, args: readonly unknown[]): unknown {
   const [target, data] = args;
-  // The lock looks for earlier releases among the host's processes.
-  if (/^\/proc(?!\/self\/fd)/.test(String(target))) throw systemError('ENOENT', name);
   const descriptor = owner.held.get(target);
   if (typeof target === 'number' && target > 2 && descriptor === undefined) {
     if (!owner.isDead)

@@ -16,7 +16,7 @@ const note = (id: string, length: number): Note => ({
 /** The two ends of a link from a to b. Nothing arrives until the test says so. */
 class Pair {
   now = 0;
-  takesSignals = true;
+  isConnected = true;
   readonly wire = { a: [] as unknown[], b: [] as unknown[] };
   readonly delivered: unknown[] = [];
   a = this.start();
@@ -29,7 +29,7 @@ class Pair {
       now: () => this.now,
       originOf: hashOf,
       payloadOf: ({ id }) => ({ name: id, heldUntil: 'handled' }),
-      takesSignals: () => this.takesSignals,
+      isConnected: () => this.isConnected,
       transmit: (to, items) =>
         this.wire[to as 'a' | 'b'].push(...JSON.parse(JSON.stringify(items))),
       delayed: () => {},
@@ -143,12 +143,16 @@ it('parts from before and after a restart of the sender are never joined', () =>
   expect(pair.delivered).toEqual([note('y', 500)]);
 });
 
-it('an earlier release gets whole messages, also if it replaces a peer during a transfer', () => {
+it('a link drops its queue when the connection is down, so the same message is sent again later', () => {
   const pair = new Pair();
-  pair.a.send('b', [note('x', 5000)]);
+  pair.a.send('b', [note('x', 2000)]);
   pair.wire.b.length = 0;
-  pair.takesSignals = false;
-  pair.a.send('b', [note('x', 5000)]);
+  pair.isConnected = false;
+  pair.a.send('b', [note('x', 2000)]);
   pair.run(5, () => []);
-  expect(pair.wire.b).toEqual([note('x', 5000)]);
+  expect(pair.wire.b).toEqual([]);
+  pair.isConnected = true;
+  pair.a.send('b', [note('x', 2000)]);
+  pair.run(5);
+  expect(pair.delivered).toEqual([note('x', 2000)]);
 });

@@ -104,20 +104,18 @@ it('of 20 concurrent attempts to lock a killed server’s data folder, exactly o
   expect(readdirSync(folder)).toEqual([]);
 });
 
-it('the folder locks of an earlier release and of this release exclude each other', async (ctx) => {
+it('a server that can store no token in the folder, and one that can, exclude each other', async (ctx) => {
+  ctx.skip(process.platform !== 'linux', 'only Linux has abstract sockets');
   const folder = newFolder();
   const { dev, ino } = statSync(folder, { bigint: true });
   const name = `lockstep-${createHash('sha256').update(`${dev} ${ino}`).digest('hex').slice(0, 32)}`;
-  const path = JSON.stringify(process.platform === 'linux' ? `\0${name}` : join(tmpdir(), name));
-  const earlier = `net.createServer().on('error', (e) => console.log(e.code)).listen(${path}, () => console.log('held'))`;
+  const path = JSON.stringify(`\0${name}`);
+  const withoutToken = `net.createServer().on('error', (e) => console.log(e.code)).listen(${path}, () => console.log('held'))`;
   const unlock = await lockFolder(folder);
-  expect((await run(earlier)).said).toBe('EADDRINUSE');
+  expect((await run(withoutToken)).said).toBe('EADDRINUSE');
   await unlock();
-  for (const isInContainer of [false, true]) {
-    const holder = await run(earlier, isInContainer ? realContainer(ctx) : []);
-    await expect(lockFolder(folder)).rejects.toThrow(IN_USE);
-    await holder.kill();
-  }
+  await run(withoutToken);
+  await expect(lockFolder(folder)).rejects.toThrow(IN_USE);
 });
 
 it('if a data folder\'s "lock" subfolder contains an unknown file, locking fails with the file\'s name and does not delete it', async () => {

@@ -140,17 +140,9 @@ it('a server logs a single "limit-near" event while its use of a resource hovers
   diskFree = 20 * GIB;
   expect(await names(5200)).toBe('disk-recovered');
 
-  const snapshot = { index: 0, bytes: 0, isChunked: true, isLoading: false, withheldFrom: [] };
-  for (const [extra, line] of [
-    [
-      { snapshot: { ...snapshot, receiving: { from: 'n2', bytes: 1, total: 2 } } },
-      'snapshot-receiving',
-    ],
-    [{ snapshot: { ...snapshot, withheldFrom: ['n2'] } }, 'snapshot-withheld'],
-  ] as const) {
-    m.extra = extra;
-    expect(await names()).toBe(line);
-  }
+  const receiving = { from: 'n2', bytes: 1, total: 2 };
+  m.extra = { snapshot: { index: 0, bytes: 0, isChunked: true, isLoading: false, receiving } };
+  expect(await names()).toBe('snapshot-receiving');
 });
 
 it.each(['is over at once', 'waits'])(

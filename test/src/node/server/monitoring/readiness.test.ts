@@ -1,20 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { checkVoters, type Verdict } from '../../../../../src/node/server/monitoring/readiness.ts';
+import { checkVoters } from '../../../../../src/node/server/monitoring/readiness.ts';
 import type { Envelope } from '../../../../../src/node/server/world/envelope.ts';
 import { PROTOCOLS } from '../../../../../src/replica/protocols/index.ts';
 import { Operated } from '../operated.ts';
 
-async function verdictAt(operated: Operated, name: string): Promise<Verdict> {
+async function reasonsAt(operated: Operated, name: string): Promise<readonly string[]> {
   const server = operated.server(name);
-  return (
-    await operated.settle(
-      checkVoters(server.control, server.status(), ({ from }) => ({ key: from, n: 0 })),
-    )
-  )[0];
+  return (await operated.settle(checkVoters(server.control, server.status())))[0];
 }
-
-const reasonsAt = async (operated: Operated, name: string): Promise<readonly string[]> =>
-  (await verdictAt(operated, name)).reasons;
 
 describe.each(PROTOCOLS)('the readiness of voters with %s', (protocol) => {
   it('a healthy server reports "not ready" while another voter is shutting down or has crashed', async () => {
@@ -64,16 +57,6 @@ it("the leader's readiness check fails while the other two voters cannot reach e
   operated.cluster.delays.set(`${one} ${other}`, 60_000);
   operated.cluster.run(2000);
   expect(await reasonsAt(operated, operated.leader)).toContain(`${other} does not hear ${one}`);
-});
-
-it('the readiness check passes even if a voter runs an earlier release that cannot report its replication lag', async () => {
-  const operated = new Operated('raft', { boundaries: [] });
-  const { leader, followers } = operated;
-  const [asked = '', old = ''] = followers;
-  for (const name of [leader, old]) operated.server(name).control.heard = () => false;
-  expect(await verdictAt(operated, asked)).toEqual({ reasons: [], lagUnknown: [old] });
-  operated.cluster.crash(old);
-  expect(await reasonsAt(operated, asked)).toEqual([`${old} does not answer`]);
 });
 
 it.each([

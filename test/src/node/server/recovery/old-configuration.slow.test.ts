@@ -43,44 +43,36 @@ function expectNoLostWrite(cluster: TestCluster): void {
   ]);
 }
 
-describe.each(['this release', '0.2.0'])(
-  'a former only voter, restored from a backup, whose peers greet it like %s',
-  (release) => {
-    function boot(cluster: TestCluster, isLost: (envelope: string) => boolean = () => false): void {
-      cluster.boot('n1');
-      const server = cluster.servers.get('n1') ?? expect.fail('n1 has not started');
-      const receive = server.receive.bind(server);
-      server.receive = (from, envelopes) => {
-        const texts = envelopes.map((one) =>
-          JSON.stringify(one, (key, x) =>
-            key === 'configId' && release === '0.2.0' ? undefined : x,
-          ),
-        );
-        for (const text of texts) if (!isLost(text)) receive(from, [JSON.parse(text)]);
-      };
-    }
+describe('a former only voter, restored from a backup', () => {
+  function boot(cluster: TestCluster, isLost: (envelope: string) => boolean = () => false): void {
+    cluster.boot('n1');
+    const server = cluster.servers.get('n1') ?? expect.fail('n1 has not started');
+    const receive = server.receive.bind(server);
+    server.receive = (from, envelopes) => {
+      for (const one of envelopes) if (!isLost(JSON.stringify(one))) receive(from, [one]);
+    };
+  }
 
-    it('a restored server with the newest log and outdated voters acknowledges no write alone', () => {
-      const cluster = withOldFolder();
-      boot(cluster);
-      cluster.run(ELECTION / 10);
-      expectNoLostWrite(cluster);
-    });
+  it('a restored server with the newest log and outdated voters acknowledges no write alone', () => {
+    const cluster = withOldFolder();
+    boot(cluster);
+    cluster.run(ELECTION / 10);
+    expectNoLostWrite(cluster);
+  });
 
-    it("a restored server that has fetched the primary's log but not its voters acknowledges no write alone", () => {
-      const cluster = withOldFolder();
-      cluster.run(4 * ELECTION);
-      let isLossy = true;
-      boot(cluster, (envelope) => isLossy && envelope.includes('ConfigRequest'));
-      cluster.run(ELECTION);
-      expect(cluster.servers.get('n1')?.status().groups[0]).toMatchObject({
-        commit: 2,
-        voters: ['n1'],
-      });
-      cluster.cut.add('n1');
-      cluster.run(1);
-      isLossy = false;
-      expectNoLostWrite(cluster);
+  it("a restored server that has fetched the primary's log but not its voters acknowledges no write alone", () => {
+    const cluster = withOldFolder();
+    cluster.run(4 * ELECTION);
+    let isLossy = true;
+    boot(cluster, (envelope) => isLossy && envelope.includes('ConfigRequest'));
+    cluster.run(ELECTION);
+    expect(cluster.servers.get('n1')?.status().groups[0]).toMatchObject({
+      commit: 2,
+      voters: ['n1'],
     });
-  },
-);
+    cluster.cut.add('n1');
+    cluster.run(1);
+    isLossy = false;
+    expectNoLostWrite(cluster);
+  });
+});

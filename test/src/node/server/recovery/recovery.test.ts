@@ -16,7 +16,16 @@ function standing(
   voters: Answer['voters'],
   isOld = false,
 ): Answer {
-  return { server, term, firstTerm: term, rank: [1, index], firstRank: [1, index], voters, isOld };
+  return {
+    server,
+    term,
+    firstTerm: term,
+    rank: [1, index],
+    firstRank: [1, index],
+    voters,
+    learners: [],
+    isOld,
+  };
 }
 
 function limitsOf(own: Answer, ...answers: readonly Answer[]): Limits {
@@ -107,12 +116,11 @@ it('while MultiPaxos shrinks five voters to two, a restored server promises a ba
   const both = [[...'ab'], [...'abcde']];
   const own = { ...standing('a', 1, 0, both, true), promised: [] };
   const others = [...'cde'].map((name) => standing(name, 7, 9, both));
-  const expected = (promised?: readonly string[]) =>
+  const expected = (promised: readonly string[]) =>
     limitsOf(own, { ...standing('b', 7, 5, both), promised }, ...others).expected;
   const request = { from: 'b', election: 7, isGrant: false };
   expect(expected([...'bcde'])).toContainEqual(request);
   expect(expected([...'bcd'])).not.toContainEqual(request);
-  expect(expected(undefined), 'a candidate of an earlier release').not.toContainEqual(request);
 });
 
 it('a recovering server of MultiPaxos expects a handover, unless it is a candidate', () => {

@@ -1,9 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { Server } from '../../../../../src/node/server/contract/server.ts';
-import { createServer } from '../../../../../src/node/server/create-server.ts';
+import {
+  createEmbedded,
+  type LockstepServer,
+} from '../../../../../src/node/server/create-server.ts';
 import { Machines } from '../../../../../src/node/server/simulation/machines.ts';
 import { CALM } from '../../../../../src/node/server/simulation/network.ts';
 import { Chunks } from '../../../../../src/node/server/snapshots/chunks.ts';
+import { textsOf } from '../../../../../src/node/server/state/snapshot-format.ts';
 import type { Envelope } from '../../../../../src/node/server/world/envelope.ts';
 import type { ChunkStore, World } from '../../../../../src/node/server/world/world.ts';
 import {
@@ -42,7 +45,7 @@ function clusterOf(protocol: ProtocolName, boundaries: readonly string[] = []) {
   };
   let starts = 0;
   const watched = (self: string, world: World): World => {
-    const store = hooks.store(self, world.chunks as ChunkStore);
+    const store = hooks.store(self, world.chunks);
     const own = files.get(self);
     return {
       ...world,
@@ -66,7 +69,7 @@ function clusterOf(protocol: ProtocolName, boundaries: readonly string[] = []) {
       },
     };
   };
-  const machines = new Machines<Server<Add, number>>(
+  const machines = new Machines<LockstepServer<Counters, Add, number>>(
     1,
     NAMES,
     (self, world) => {
@@ -82,7 +85,7 @@ function clusterOf(protocol: ProtocolName, boundaries: readonly string[] = []) {
         snapshotSize: 8000,
       };
       const server = withProtocol(protocol, (runnable) =>
-        createServer({ ...settings, ...times, gateway }, runnable, app, watched(self, world)),
+        createEmbedded({ ...settings, ...times, gateway }, runnable, app, watched(self, world)),
       );
       server.watch(0, (value) => values.set(self, value));
       return server;
@@ -215,23 +218,29 @@ describe.each(PROTOCOLS)('snapshots of %s', (protocol) => {
     c.catchUp(away);
   });
 
-  it('a server does not split its snapshots into chunks until all members have announced support for chunks', () => {
+  it('a follower loads a whole snapshot, as 0.5.0 may send it, and replaces it with chunks', () => {
     const c = clusterOf(protocol);
-    c.hooks.send = (from, _, envelope) =>
-      from === 'n3' && 'report' in envelope ? undefined : envelope;
-    c.start();
+    const away = c.start();
     c.write(60);
-    expect(c.status('n1')?.snapshot).toMatchObject({
-      index: expect.toSatisfy((index) => index > 0),
-      isChunked: false,
-    });
-    expect(c.onDisk('n1')).toBe(0);
-    c.hooks.send = (_, __, envelope) => envelope;
-    c.until(() => NAMES.every((name) => c.status(name)?.snapshot?.isChunked));
-    c.machines.crash('n1');
-    c.machines.boot('n1');
-    c.until(() => c.leader() !== '');
-    c.catchUp('n1');
+    c.machines.run(500);
+    expect(c.status(away)?.snapshot.isChunked).toBe(true);
+    c.machines.crash(away);
+    for (const name of NAMES.filter((one) => one !== away)) {
+      const { snapshots, loop, machine } = c.machines.process(name)?.firstGroup ?? expect.fail();
+      snapshots.shorten = () => void loop.takeSnapshot(() => textsOf(app, machine.current()));
+    }
+    c.write(10);
+    c.machines.run(500);
+    c.sent.length = 0;
+    c.machines.boot(away);
+    c.catchUp(away);
+    expect(c.chunksTo(away)).toEqual([]);
+    c.write(1);
+    c.until(() => c.status(away)?.snapshot.isChunked === true);
+    c.machines.crash(away);
+    c.values.delete(away);
+    c.machines.boot(away);
+    c.catchUp(away);
   });
 });
 
@@ -491,18 +500,5 @@ describe('the chunks on the disk', () => {
     ]);
     c.hooks.store = (_, store) => ({ ...store, names: () => store.names().slice(1) });
     expect(() => c.machines.boot(follower)).toThrow(/chunk-0-[0-9a-f]{32}-[0-9a-f]{8} is missing/);
-  });
-
-  it('a chunked snapshot is not offered to a server that is not known to support chunks', () => {
-    const { c, away } = withFollowerAway('raft');
-    for (const name of NAMES) c.machines.crash(name);
-    c.hooks.send = (from, _, envelope) =>
-      from === away && 'report' in envelope ? undefined : envelope;
-    c.sent.length = 0;
-    c.start();
-    c.until(() => c.status(c.leader())?.snapshot?.withheldFrom.includes(away) === true);
-    expect(
-      c.sent.filter(({ to, envelope }) => to === away && JSON.stringify(envelope).includes('"#')),
-    ).toEqual([]);
   });
 });

@@ -14,7 +14,7 @@ import { expectValid, type Line } from './validate.ts';
 const ELECTION = 6;
 const NOTHING = { samples: [], compared: 0 };
 const digests = { outcome: NOTHING, state: NOTHING, since: 0, support: 0, wantsAnswer: true };
-const QUESTION: PeerMessage = { kind: 'digests', digests, knowsQuick: false };
+const QUESTION: PeerMessage = { kind: 'digests', digests };
 
 /** A command's outcome and the state after it are one number, which is its own digest. */
 const digester: Digester<number, number> = {

@@ -101,11 +101,8 @@ class Host {
       store: identity.store,
       joined: true,
       agreed: identity.agreed,
-      // An earlier release sends no cluster id in its handshake.
-      ...(random.chance(0.8) && {
-        clusterId: () => folder.identity.clusterId ?? '',
-        memory: this.directory,
-      }),
+      clusterId: () => folder.identity.clusterId ?? '',
+      memory: this.directory,
       ...(this.key > 0 && { key: Buffer.alloc(32, this.key) }),
     };
     this.directory.serve(
@@ -128,7 +125,7 @@ class Host {
   }
 
   receive(visitor: Host): Line {
-    const { self, clusterId } = visitor.party;
+    const { self } = visitor.party;
     const [isListed, isAdded] = [this, visitor].map(
       ({ directory }) => directory.addressOf(self) !== undefined,
     );
@@ -144,7 +141,6 @@ class Host {
         !this.edited.includes(self) &&
         JSON.parse(visitor.directory.text()).addresses[self]?.address === ADDRESSES[self],
       restored: [RESTORED],
-      isEarlier: clusterId === undefined,
     };
     const welcomes = this.welcomes(visitor);
     const result = {
@@ -167,8 +163,6 @@ class Host {
   }
 
   private admits({ party, directory }: Host): boolean {
-    if (party.clusterId === undefined && !directory.isOpen)
-      return this.directory.admits(party.self);
     expect(this.directory.admits(party.self), 'a message before the directory').toBe(false);
     try {
       this.directory.merge(party.self, JSON.parse(directory.text()));

@@ -32,7 +32,7 @@ function decision(random: Random): Line {
   const sets = (): string[][] => (random.chance(0.7) ? [some(0.6)] : [some(0.6), some(0.4)]);
   const perSlot = random.chance(0.5);
   const usual = random.chance(0.6) ? [some(0.9), some(0.4)] : sets();
-  const shareWithIds = random.pick([0, 0.7, 1]);
+  const hasIds = random.chance(0.5);
   const self = random.pick(FIVE);
   const answer = (server: string): Answer => ({
     server,
@@ -43,12 +43,9 @@ function decision(random: Random): Line {
     firstRank: [random.below(2), random.below(2)],
     voters: random.chance(0.7) ? usual : sets(),
     ...(perSlot && { electorates: random.chance(0.6) ? usual : sets() }),
-    // Earlier releases report neither promises nor learners.
-    ...((server === self || random.chance(0.8)) && {
-      learners: some(0.2),
-      ...(perSlot && { promised: some(0.4) }),
-    }),
-    ...(random.chance(shareWithIds) && { configId: [random.below(2), random.below(2)] }),
+    learners: some(0.2),
+    ...(perSlot && { promised: some(0.4) }),
+    ...(hasIds && { configId: [random.below(2), random.below(2)] }),
     ...(random.chance(0.4) && { last: random.below(3) }),
   });
   const others = some(0.8).filter((name) => name !== self);
@@ -58,7 +55,12 @@ function decision(random: Random): Line {
   const [first] = answers;
   if (perSlot && first !== undefined && random.chance(0.3)) {
     const voters = [some(0.4).filter((name) => name !== first.server)];
-    const newest = { rank: [2, 0], configId: [2, 0], voters, electorates: voters };
+    const newest = {
+      rank: [2, 0],
+      ...(hasIds && { configId: [2, 0] }),
+      voters,
+      electorates: voters,
+    };
     Object.assign(first, newest, { isOld: random.chance(0.2) });
     const outdated = FIVE.filter(
       (name) => [self, first.server].includes(name) || random.chance(0.1),
@@ -77,7 +79,6 @@ function decision(random: Random): Line {
     last: ABSENT,
     configId: [ABSENT, ABSENT],
     electorates: one.voters,
-    learners: [],
     promised: [],
     ...one,
   });

@@ -149,11 +149,7 @@ function run(protocol: ProtocolName): {
     cluster.cut.clear();
     work(random.below(6));
     cluster.run(100 + random.below(500));
-    // Without a manifest, a restarted server could take a whole snapshot, which the specification
-    // does not describe.
-    const hasManifest =
-      hosts.get(victim)?.log.lines.some(({ action }) => action === 'Persist') === true;
-    if (!hasManifest || !random.chance(0.15)) continue;
+    if (!random.chance(0.15)) continue;
     cluster.crash(victim);
     cluster.boot(victim);
   }

@@ -1,22 +1,18 @@
-/**
- * Runs real servers as the releases of spec/storage/Upgrades.tla, and records their steps. Releases
- * 1 and 2 are imitated by today's server without log formats, reports and chunks.
- */
-import { expect, vi } from 'vitest';
+/** Runs real servers as the releases of spec/storage/Upgrades.tla, and records their steps. */
+import { expect } from 'vitest';
 import { UnreadableError } from '../../../../../src/node/server/contract/application.ts';
 import { createServer } from '../../../../../src/node/server/create-server.ts';
 import { isFormatRecord, type Versions } from '../../../../../src/node/server/upgrades/versions.ts';
 import type { Envelope } from '../../../../../src/node/server/world/envelope.ts';
 import type { PeerMessage } from '../../../../../src/node/server/world/messages.ts';
-import type { ChunkStore, World } from '../../../../../src/node/server/world/world.ts';
+import type { World } from '../../../../../src/node/server/world/world.ts';
 import { membersOf } from '../../../../../src/replica/elections.ts';
 import { type ProtocolName, withProtocol } from '../../../../../src/replica/protocols/index.ts';
 import { type Add, type Counters, counters, NAMES, TestCluster } from '../../cluster.ts';
 import { type CounterGroup, observe } from './snapshot-log.ts';
 import type { Line } from './validate.ts';
-import { onMoveToChunks, WholeSnapshotLog } from './whole-snapshot-log.ts';
 
-export const SERVERS: readonly string[] = [...NAMES, 'n4'];
+const SERVERS: readonly string[] = [...NAMES, 'n4'];
 
 const SETTINGS = {
   members: NAMES,
@@ -28,8 +24,6 @@ const SETTINGS = {
 };
 const LIMITS = { batchSize: 150, snapshotSize: 200, sessionTimeout: 1_000_000 };
 
-const announces = (release: number): boolean => release >= 3;
-
 /**
  * Each key names the format of its commands, so the format shows in any entry, snapshot or message.
  */
@@ -38,24 +32,11 @@ function formatIn(x: unknown): number {
   return [3, 2].find((format) => text.includes(`format-${format}`)) ?? 1;
 }
 
-function appOf(release: number): typeof counters {
-  const latest = announces(release) ? release - 1 : release;
-  const formats = { latest, of: formatIn, ofValue: formatIn, probe: { key: 'format-2', n: 0 } };
+function appOf(latest: number): typeof counters {
   return {
     ...counters,
     decode: (x) => (formatIn(x) <= latest ? counters.decode(x) : undefined),
-    ...(announces(release) && { formats }),
-  };
-}
-
-function chunksIn(files: Map<string, Uint8Array>, { soon }: World): ChunkStore {
-  return {
-    names: () => [...files.keys()],
-    write: (name, bytes, done) => soon(() => done(void files.set(name, bytes))),
-    remove: (name, done) => soon(() => done(void files.delete(name))),
-    read: (name, done) => soon(() => done(files.get(name) ?? new Error('no such file'))),
-    compress: (text, done) => soon(() => done(Buffer.from(text))),
-    expand: (bytes, done) => soon(() => done(bytes)),
+    formats: { latest, of: formatIn, ofValue: formatIn },
   };
 }
 
@@ -69,7 +50,6 @@ interface Seen {
 
 interface Host {
   readonly name: string;
-  readonly files: Map<string, Uint8Array>;
   release: number;
   client: string;
   seen: Seen;
@@ -87,7 +67,6 @@ function started(self: string, release: number, stored: number): Seen {
 
 export class UpgradeCluster {
   readonly lines: Line[] = [];
-  readonly snapshots: WholeSnapshotLog = new WholeSnapshotLog();
   readonly cluster: TestCluster = new TestCluster([], (self, world) =>
     this.create(this.host(self), world),
   );
@@ -101,7 +80,6 @@ export class UpgradeCluster {
     this.protocol = protocol;
     this.hosts = SERVERS.map((name) => ({
       name,
-      files: new Map(),
       release,
       client: '',
       seen: started(name, release, 1),
@@ -131,41 +109,6 @@ export class UpgradeCluster {
     }
   }
 
-  /** Makes a server's whole snapshot, if it still has one, report this length. */
-  inflate(name: string, length: number): void {
-    Object.defineProperty(this.host(name).group?.snapshots['texts'] ?? {}, 'length', {
-      value: length,
-      configurable: true,
-    });
-  }
-
-  /** Records which membership changes a server refuses. None of them reaches the protocol. */
-  tryChanges(name: string): void {
-    const host = this.host(name);
-    const passed = vi.spyOn(host.group ?? expect.fail(name), 'change').mockImplementation(() => {});
-    for (const type of [
-      'AddLearner',
-      'AddServer',
-      'RemoveServer',
-      'ChangeVoters',
-      'TransferLeadership',
-    ] as const)
-      for (const j of SERVERS) {
-        passed.mockClear();
-        this.cluster.servers
-          .get(name)
-          ?.change(0, type === 'ChangeVoters' ? { type, voters: [j] } : { type, j }, () => {});
-        const change = { type, j, isRaft: this.protocol === 'raft' };
-        this.log(host, {
-          action: 'Change',
-          members: this.members(host),
-          change,
-          isRefused: passed.mock.calls.length === 0,
-        });
-      }
-    passed.mockRestore();
-  }
-
   private host(name: string): Host {
     return this.hosts.find((host) => host.name === name) ?? expect.fail(name);
   }
@@ -182,22 +125,17 @@ export class UpgradeCluster {
       createServer(settings, runnable, appOf(release), this.worldOf(host, world)),
     );
     const group: CounterGroup = Reflect.get(server, 'groups')[0];
-    const versions: Versions<Counters, Add> | undefined = Reflect.get(server, 'versions');
+    const versions: Versions<Counters, Add> = Reflect.get(server, 'versions');
     host.group = group;
     this.log(host, { action: 'Start', release }, started(self, release, host.seen.stored));
-    this.snapshots.attach(group);
     observe('before', group.loop, 'propose', (value: string) =>
       this.log(host, { action: 'AppendEntry', format: formatIn(value) }),
     );
-    if (versions === undefined)
-      observe('before', Reflect.get(server, 'router'), 'take', (_: string, envelope: PeerMessage) =>
-        this.received(host, envelope),
-      );
-    else this.follow(host, versions, group);
+    this.follow(host, versions);
     return server;
   }
 
-  private follow(host: Host, versions: Versions<Counters, Add>, { snapshots }: CounterGroup): void {
+  private follow(host: Host, versions: Versions<Counters, Add>): void {
     const updated = (): void => {
       const { enabled } = versions.status();
       if (enabled !== host.seen.enabled)
@@ -209,8 +147,6 @@ export class UpgradeCluster {
     };
     updated();
     observe('after', versions, 'update', updated);
-    const releaseOf = (name: string): number =>
-      versions['supportOf'](name) + (versions['peers'].get(name)?.announces === true ? 1 : 0);
     const heard = versions.heard.bind(versions);
     versions.heard = (from, envelope) => {
       let seen: Partial<Seen> = { running: false };
@@ -218,20 +154,16 @@ export class UpgradeCluster {
         const result = heard(from, envelope);
         seen = {
           enabled: versions['enabled'],
-          known: Object.fromEntries(SERVERS.map((name) => [name, releaseOf(name)])),
+          known: Object.fromEntries(SERVERS.map((name) => [name, versions['supportOf'](name)])),
         };
         return result;
       } finally {
         this.received(host, envelope, seen);
       }
     };
-    onMoveToChunks(snapshots, (length) =>
-      this.log(host, { action: 'UseChunks', members: this.members(host), length }),
-    );
   }
 
   private worldOf(host: Host, world: World): World {
-    const isModern = announces(host.release);
     const write: World['disk']['write'] = (changes, done) => {
       const record = changes.find(({ key }) => isFormatRecord(key))?.value;
       this.log(
@@ -243,18 +175,12 @@ export class UpgradeCluster {
       // confirmed.
       world.disk.write(changes, () => world.after(3, done));
     };
-    const send: World['send'] = (to, all) => {
-      const envelopes = all.filter((envelope) => isModern || !('report' in envelope));
+    const send: World['send'] = (to, envelopes) => {
       const described = envelopes.map((envelope) => ({
         ...envelope,
         message: this.describe(host, to, envelope),
       }));
-      for (const { message } of described)
-        this.log(host, {
-          action: 'Send',
-          message,
-          isToLeader: host.group?.loop.view.leader === to,
-        });
+      for (const { message } of described) this.log(host, { action: 'Send', message });
       world.send(to, described);
     };
     this.cluster.latencies.set(host.name, 0);
@@ -263,33 +189,25 @@ export class UpgradeCluster {
       send,
       after: (milliseconds, f) => world.after(Math.max(1, milliseconds), f),
       disk: { ...world.disk, write },
-      upgraded: () => this.log(host, { action: 'Seal', members: this.members(host) }),
-      ...(isModern && { chunks: chunksIn(host.files, world) }),
     };
   }
 
   /** The specification's message for an envelope. It travels with the envelope. */
-  private describe({ name, release, files }: Host, to: string, envelope: Envelope): object {
+  private describe({ name }: Host, to: string, envelope: Envelope): object {
     const text = JSON.stringify(envelope);
     const hasEntries = envelope.kind === 'protocol' || envelope.kind === 'offer';
-    const otherKind =
-      'report' in envelope
-        ? 'report'
-        : text.includes(`"${this.host(to).client}.probe"`)
-          ? 'answer'
-          : 'other';
+    const files = this.cluster.files.get(name) ?? [];
     const chunks =
       envelope.kind === 'offer' ? [...files].filter(([file]) => text.includes(file)) : [];
     return {
       from: name,
       to,
-      kind: hasEntries ? envelope.kind : otherKind,
+      kind: hasEntries ? 'protocol' : 'other',
       format: hasEntries
         ? formatIn([text, ...chunks.map(([, bytes]) => Buffer.from(bytes).toString())])
         : 1,
-      hasManifest: text.includes('["#'),
-      release: envelope.formats === undefined ? Math.min(release, 2) : envelope.formats[0] + 1,
-      enabled: envelope.formats?.[1] ?? 1,
+      release: envelope.formats?.[0],
+      enabled: envelope.formats?.[1],
     };
   }
 

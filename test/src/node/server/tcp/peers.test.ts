@@ -3,7 +3,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { checksum, encodeFrame, keyFrom } from '../../../../../src/node/server/tcp/frames.ts';
-import { Dialer, type Party } from '../../../../../src/node/server/tcp/handshake.ts';
+import type { Party } from '../../../../../src/node/server/tcp/handshake.ts';
 import { TIMES } from '../../../../../src/node/server/tcp/link.ts';
 import { MAX_STRANGERS } from '../../../../../src/node/server/tcp/listener.ts';
 import { type Certificates, Peers } from '../../../../../src/node/server/tcp/peers.ts';
@@ -15,6 +15,8 @@ afterEach(async () => {
   vi.useRealTimers();
   for (const close of closing.splice(0)) await close();
 });
+
+const NO_DIRECTORY = { text: () => '{}', merge: () => {} };
 
 /** The connection layer of one server. */
 interface Side {
@@ -44,6 +46,7 @@ async function side(
     store: `the store of ${self}`,
     joined: true,
     agreed: { cluster: 'c', protocol: 'raft' },
+    clusterId: () => '',
     ...changes,
   };
   const received: (readonly [string, WireItem])[] = [];
@@ -54,6 +57,7 @@ async function side(
       Object.entries(others).map(([name, port]) => [name, { host: HOST, port }]),
     ),
     ...(tls === undefined ? {} : { tls }),
+    directory: NO_DIRECTORY,
     meet: () => unwelcome,
     receive: (from, envelopes) =>
       received.push(...envelopes.map((envelope) => [from, envelope] as const)),
@@ -82,28 +86,13 @@ async function pair(
   return { a, b };
 }
 
-/** Without flow control, the connection itself limits and orders long messages. */
-async function pairWithEarlierRelease(): ReturnType<typeof pair> {
-  const { take } = Dialer.prototype;
-  const spy = vi.spyOn(Dialer.prototype, 'take').mockImplementation(function (this: Dialer, body) {
-    return take.call(this, Buffer.from(body.toString().replace(',"flowControl":true', '')));
-  });
-  closing.push(() => spy.mockRestore());
-  return pair();
-}
-
 async function isTold({ a, b }: { readonly a: Side; readonly b: Side }): Promise<void> {
   await until(() => a.peers.isThere('b'));
   const texts = ['one', 'zwei: ü', 'x'.repeat(3_000_000), ''];
   for (const text of texts) a.peers.send('b', [envelope(text), envelope(1)]);
   await until(() => b.received.length === 2 * texts.length);
   const sent = texts.flatMap((text) => [envelope(text), envelope(1)]).map((e) => ['a', e]);
-  // Short messages may overtake long messages.
-  const isShort = (said: unknown): boolean => JSON.stringify(said).length < 1000;
-  expect(b.received.filter(isShort)).toEqual(sent.filter(isShort));
-  expect(b.received.filter((said) => !isShort(said))).toEqual(
-    sent.filter((said) => !isShort(said)),
-  );
+  expect(b.received).toEqual(sent);
   expect([...a.broken, ...b.broken]).toEqual([]);
 }
 
@@ -182,42 +171,15 @@ describe('a server', () => {
   );
 
   it('if 600 MB of messages are sent to a peer at once, the first ones arrive in order and the rest are dropped', async () => {
-    const { a, b } = await pairWithEarlierRelease();
+    const { a, b } = await pair();
     await until(() => a.peers.isThere('b'));
     const long = 'x'.repeat(2 ** 20);
-    a.peers.send(
-      'b',
-      Array.from({ length: 600 }, (_, n) => envelope({ n, long })),
-    );
+    for (let n = 0; n < 600; n++) a.peers.send('b', [envelope({ n, long })]);
     await until(() => b.received.length > 8);
     await sleep(50);
     expect(b.received.length).toBeLessThan(300);
     for (const [n, [, received]] of b.received.entries())
       expect(received).toMatchObject({ m: { n } });
-  });
-
-  it('a short message overtakes a long message, and both arrive intact', async () => {
-    const { a, b } = await pairWithEarlierRelease();
-    await until(() => a.peers.isThere('b'));
-    const entries = Array.from({ length: 5 }, (_, n) => `${n}`.repeat(2 ** 20));
-    a.peers.send('b', [envelope({ entries })]);
-    a.peers.send('b', [envelope('a leader is there')]);
-    await until(() => b.received.length === 2);
-    expect(b.received).toEqual(
-      [envelope('a leader is there'), envelope({ entries })].map((e) => ['a', e]),
-    );
-  });
-
-  it('a new log entry is delivered before catch-up data that was queued earlier for the same peer', async () => {
-    const { a, b } = await pairWithEarlierRelease();
-    await until(() => a.peers.isThere('b'));
-    const entry = 'x'.repeat(2 ** 18);
-    a.peers.send('b', [{ kind: 'protocol', group: 0, m: { missed: entry }, isPatient: true }]);
-    a.peers.send('b', [envelope({ entry })]);
-    await until(() => b.received.length === 2);
-    expect(b.received).toMatchObject(
-      [{ m: { entry } }, { m: { missed: entry } }].map((e) => ['a', e]),
-    );
   });
 
   it('a server redials a restarted peer as soon as that peer connects to it', async () => {
@@ -251,6 +213,7 @@ describe('a server', () => {
     const again = new Peers({
       party: b.party,
       others: {},
+      directory: NO_DIRECTORY,
       meet: () => undefined,
       receive: () => {},
       broken: () => {},
@@ -286,6 +249,8 @@ describe('invalid incoming connections', () => {
       joined: true,
       keyed: false,
       agreed: { cluster: 'c', protocol: 'raft' },
+      clusterId: '',
+      flowControl: true,
       nonce: '',
     };
     return encodeFrame(JSON.stringify({ ...said, ...changes }), checksum);

@@ -1,6 +1,4 @@
-/**
- * A format is enabled, and a folder sealed, only if the current members of every group support it.
- */
+/** A format is enabled only if the current members of every group support it. */
 import { describe, expect, it, vi } from 'vitest';
 import type { Change } from '../../../../../src/node/server/contract/server.ts';
 import { createServer } from '../../../../../src/node/server/create-server.ts';
@@ -28,27 +26,16 @@ const SETTINGS = {
 /** Two groups of n1, n2 and n3, with n4 as a spare. */
 class Upgrade {
   readonly cluster: TestCluster;
-  readonly sealed = new Set<string>();
   /**
    * This server gets all envelopes except those of the second group, so its view of that group
    * lags.
    */
   lagging: string | undefined;
-  /** This server announces its formats as commit bb10dfab does. */
-  earlier: string | undefined;
   private readonly versions = new Map<string, number>();
 
-  /** @param first the format of the first version, or 0 for a release that announces none */
-  constructor(protocol: ProtocolName, first = 1, breaks: readonly number[] = []) {
+  constructor(protocol: ProtocolName) {
     this.cluster = new TestCluster(SERVERS, (self, world) => {
-      const latest = this.versions.get(self) ?? first;
-      const formats = {
-        latest,
-        of: () => 1,
-        ofValue: () => 1,
-        probe: { key: '', n: 0 },
-        breaks: self === this.earlier ? [] : breaks,
-      };
+      const formats = { latest: this.versions.get(self) ?? 1, of: () => 1, ofValue: () => 1 };
       const gateway = { client: `${self}.${world.now()}`, window: 100, patience: 3000, retry: 500 };
       const settings = {
         ...SETTINGS,
@@ -59,20 +46,10 @@ class Upgrade {
       };
       const send: World['send'] = (to, all) => {
         const kept = all.filter(({ group }) => group !== 1 || to !== this.lagging);
-        world.send(
-          to,
-          this.earlier === self || this.earlier === to
-            ? kept.map((one) => ({ ...one, supports: undefined }))
-            : kept,
-        );
+        world.send(to, kept);
       };
-      const app = latest === 0 ? counters : { ...counters, formats };
       return withProtocol(protocol, (runnable) =>
-        createServer(settings, runnable, app, {
-          ...world,
-          send,
-          upgraded: () => this.sealed.add(self),
-        }),
+        createServer(settings, runnable, { ...counters, formats }, { ...world, send }),
       );
     });
     this.cluster.run(1500);
@@ -105,15 +82,15 @@ class Upgrade {
 
 describe.each(PROTOCOLS)('%s', (protocol) => {
   it('the leader of one group waits for an old member of another group, of which it has not heard', () => {
-    const upgrade = new Upgrade(protocol, 0);
+    const upgrade = new Upgrade(protocol);
     upgrade.lead('n1', 'n2');
     upgrade.lagging = 'n1';
     upgrade.change(1, { type: 'AddLearner', j: 'n4' });
     upgrade.start(2, ...NAMES);
     upgrade.lead('n1', 'n2');
-    expect([upgrade.enabled, upgrade.sealed.size]).toEqual([[1, 1, 1], 0]);
+    expect(upgrade.enabled).toEqual([1, 1, 1]);
     upgrade.start(2, 'n4');
-    expect([upgrade.enabled, upgrade.sealed.size]).toEqual([[2, 2, 2], 4]);
+    expect(upgrade.enabled).toEqual([2, 2, 2]);
   });
 
   it('a member that was rolled back unnoticed still holds up the upgrade, until it is removed', () => {
@@ -136,15 +113,13 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
   });
 });
 
-it('a format that commit bb10dfab would execute differently waits until no member runs that release', () => {
-  const upgrade = new Upgrade('raft', 1, [3]);
-  upgrade.earlier = 'n3';
-  upgrade.start(3, ...NAMES);
-  for (const name of ['n1', 'n3']) upgrade.lead(name, name);
-  expect(upgrade.enabled).toEqual([2, 2, 2]);
-  upgrade.earlier = undefined;
-  upgrade.start(3, 'n3');
-  expect(upgrade.enabled).toEqual([3, 3, 3]);
+it('a server that awaits a format announces it in `supports`, where 0.5.0 looks for it', () => {
+  const upgrade = new Upgrade('raft');
+  upgrade.start(3, 'n1');
+  const receive = vi.spyOn(upgrade.cluster.servers.get('n2') ?? expect.fail(), 'receive');
+  upgrade.cluster.run(500);
+  const [, envelopes] = receive.mock.calls.find(([from]) => from === 'n1') ?? [];
+  expect(envelopes?.[0]).toMatchObject({ formats: [3, 1], supports: 3 });
 });
 
 it.each([

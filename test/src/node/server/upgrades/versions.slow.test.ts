@@ -31,9 +31,9 @@ const LENGTH: StoreOp = { type: 'ask', key: 'l', words: ['llen', 'l'] };
 const LATER: StoreOp = { type: 'set', key: 'later', value: '1' };
 
 const VERSIONS = {
-  /** Like f39d29c, except that it stops where that release skipped an entry. */
+  /** An application without log formats, which knows only the commands of format 1. */
   first: { ...unannounced, decode },
-  /** Like 13ecaca0. */
+  /** An application without log formats, which knows all commands. */
   second: unannounced,
   today: keyStore,
   later: {
@@ -50,8 +50,6 @@ type Version = keyof typeof VERSIONS;
 
 class Mixed {
   readonly cluster: TestCluster<StoreOp, KvResponse, Store>;
-  /** The servers that have marked their folders as unreadable by earlier releases. */
-  readonly upgraded = new Set<string>();
   private readonly versions: Map<string, Version>;
   private starts = 0;
 
@@ -82,9 +80,7 @@ class Mixed {
         snapshotSize: 1_000_000,
         sessionTimeout: 1_000_000,
       };
-      return withProtocol(protocol, (runnable) =>
-        createServer(all, runnable, app, { ...world, upgraded: () => this.upgraded.add(self) }),
-      );
+      return withProtocol(protocol, (runnable) => createServer(all, runnable, app, world));
     });
     this.cluster.run(2000);
   }
@@ -129,7 +125,6 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
   it.each([
     ['first', 'today', PUSH, 2],
     ['today', 'later', LATER, 3],
-    ['second', 'later', LATER, 3],
   ] as const)(
     'during a rolling upgrade, a command that only the new release supports is refused until all members are upgraded (%s to %s)',
     (from, to, op, format) => {
@@ -158,21 +153,6 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     },
   );
 
-  it('Redis list commands work on every server at each stage of a rolling upgrade', () => {
-    const mixed = new Mixed(protocol, ['second', 'second', 'second']);
-    for (const name of NAMES) {
-      expect(mixed.upgraded.size).toBe(0);
-      mixed.lead(name === 'n3' ? 'n1' : 'n3');
-      mixed.restart(name, 'today');
-      for (const server of NAMES)
-        expect([mixed.submit(server, LENGTH), mixed.submit(server, PUSH)]).toEqual([
-          'done',
-          'done',
-        ]);
-    }
-    expect([...mixed.upgraded].toSorted()).toEqual(NAMES);
-  });
-
   it('Redis list commands still work if all three servers crash and only two restart', () => {
     const mixed = new Mixed(protocol, ['today', 'today', 'today']);
     for (const name of NAMES) mixed.cluster.crash(name);
@@ -186,14 +166,6 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     for (const name of NAMES) mixed.cluster.crash(name);
     for (const name of ['n1', 'n2']) mixed.restart(name, 'today');
     expect(mixed.submit('n1', PUSH)).toBe('done');
-  });
-
-  it('a leader on an older release and an upgraded follower accept writes while the third server is down', () => {
-    const mixed = new Mixed(protocol, ['second', 'today', 'today']);
-    mixed.lead('n1');
-    mixed.cluster.crash('n3');
-    mixed.restart('n2', 'today');
-    expect([mixed.submit('n1', PUSH), mixed.submit('n2', PUSH)]).toEqual(['done', 'done']);
   });
 
   it('a forwarded write times out instead of crashing a member whose release is too old to decode it', () => {
@@ -248,29 +220,12 @@ it('a server stops, or refuses to start, if the cluster uses a newer log format 
   expect(() => mixed.restart('n1', 'today')).toThrow(message);
 });
 
-it("if the leader's release is too old to support a request, such as a backup, the request fails with an error that names the leader", () => {
+it("if the leader's release is too old to support a read, the read fails with an error that names the leader", () => {
   const mixed = new Mixed('raft', ['today', 'first', 'first']);
   mixed.lead('n2');
-  const results: unknown[] = [mixed.submit('n1', LENGTH)];
-  mixed.cluster.servers
-    .get('n1')
-    ?.cut((result) => results.push(result.type === 'done' || result.message));
-  mixed.cluster.run(10);
-  expect(results).toEqual(
-    Array(2).fill(expect.stringContaining('log format 2, which n2 is not known to support')),
-  );
+  expect(mixed.submit('n1', LENGTH)).toContain('log format 2, which n2 is not known to support');
   mixed.lead('n1');
   expect(mixed.submit('n1', LENGTH)).toBe('done');
-});
-
-it('if a pull-based Raft member runs a release too old for membership changes, it can be removed but another member cannot', () => {
-  const mixed = new Mixed('pull-raft', ['today', 'today', 'first']);
-  mixed.lead('n1');
-  expect(mixed.change({ type: 'RemoveServer', j: 'n2' })).toBe(
-    'n3 is not known to support this change: upgrade it first',
-  );
-  expect(mixed.change({ type: 'RemoveServer', j: 'n3' })).toBeUndefined();
-  expect(mixed.submit('n2', PUSH)).toBe('done');
 });
 
 it('an operation that the log cannot represent, such as an increment by NaN, is refused and stops no server', () => {

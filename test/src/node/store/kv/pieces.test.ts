@@ -8,9 +8,8 @@ import { propertiesOf } from '../../../../../src/core/assert.ts';
 import { Told } from './commands.ts';
 import { COLLIDING, seeded } from './data/keys.ts';
 
-const { machine, save, saveToFiles = save, load, size = () => 0 } = keyStore;
-const piecesOf = (store: Store, how = save): readonly unknown[] =>
-  JSON.parse(JSON.stringify([...how(store)]));
+const { machine, save, load, size = () => 0 } = keyStore;
+const piecesOf = (store: Store): readonly unknown[] => JSON.parse(JSON.stringify([...save(store)]));
 
 describe('loading a store', () => {
   it('loading a snapshot accepts keys in any order, and keeps the last value of a repeated key', () => {
@@ -95,8 +94,8 @@ describe('pages in a snapshot', () => {
           return store;
         };
         const store = changed(machine.init, 6000, below);
-        const pieces = piecesOf(store, saveToFiles);
-        expect([hasPages(pieces), hasPages(piecesOf(store))]).toEqual([true, false]);
+        const pieces = piecesOf(store);
+        expect(hasPages(pieces)).toBe(true);
         const contents = (one: Store): string =>
           JSON.stringify([[...one], [...one.at(25).swept(6000)], one.at(25).size(), size(one)]);
         const loaded = load(pieces) ?? machine.init;

@@ -23,6 +23,7 @@ const STATUS: Status = {
       applied: 4,
       commands: 3,
       sessions: 1,
+      snapshot: { index: 0, bytes: 0, isChunked: false, isLoading: false },
     },
   ],
   turns: 10,
