@@ -5,8 +5,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { Redis, ReplyError } from 'ioredis';
-import { COMMANDS } from '../../test/compat/commands.ts';
 import { type Contents, contentsOf } from '../../test/compat/stored/contents.ts';
+import { COMMANDS } from '../../test/src/node/store/sample-commands.ts';
 
 type Command = readonly string[];
 

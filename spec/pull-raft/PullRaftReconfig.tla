@@ -13,8 +13,7 @@
 (* and are in its term.                                                    *)
 (*                                                                         *)
 (* No configuration is sent before the first change, so until then the     *)
-(* members behave as in PullRaft.tla. They can therefore run beside        *)
-(* members of an older release that cannot change the membership.          *)
+(* members behave as in PullRaft.tla.                                      *)
 (***************************************************************************)
 EXTENDS PullRaftInitialSync, Configurations
 

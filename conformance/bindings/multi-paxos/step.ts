@@ -2,16 +2,13 @@
  * Binds running replicas (src/multi-paxos/step.ts) to MultiPaxos.tla. Each event corresponds to a
  * sequence of the specification's actions, which the code reports through `plan`.
  */
-import { at, mapOf, type Observer } from '../../../src/core/index.ts';
+import { at, mapOf } from '../../../src/core/index.ts';
 import type {
   MultiPaxosEvent,
-  MultiPaxosHistory,
-  MultiPaxosInput,
   MultiPaxosMessage,
   MultiPaxosModelConfig,
   MultiPaxosState,
   MultiPaxosStepAction,
-  MultiPaxosSystem,
   ObservedMultiPaxos,
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
@@ -31,7 +28,6 @@ import {
   multiPaxosHelpers,
   multiPaxosSpecStep,
   multiPaxosVariables,
-  type Operators,
   type ToSpecStep,
 } from './binding.ts';
 import type { Variable } from './generated.ts';
@@ -66,26 +62,10 @@ type CoreEvent = Exclude<
 type Table = Refinement<ObservedMultiPaxos, CoreEvent, Variable>;
 type PlannedEvent = Planned<MultiPaxosState, { readonly i: string } & MultiPaxosEvent>;
 
-/**
- * The functions that the binding calls. Method syntax lets a module with fewer events, as in
- * earlier releases, match this type.
- */
-interface Running extends Operators {
-  plan(
-    c: MultiPaxosModelConfig,
-    i: string,
-    s: MultiPaxosState,
-    event: MultiPaxosEvent,
-  ): readonly MultiPaxosInput[];
-  multiPaxosStepObserver(
-    c: MultiPaxosModelConfig,
-  ): Observer<MultiPaxosSystem, MultiPaxosStepAction, MultiPaxosHistory>;
-}
-
 /** Maps an event to the steps of the specification that the code says it takes. */
 export function plannedSteps(
   config: MultiPaxosModelConfig,
-  own: Readonly<Running>,
+  own: typeof code,
   specStep: ToSpecStep,
 ): PlannedEvent {
   return plannedByServer((before, a) =>
@@ -154,7 +134,7 @@ function farAhead(to: string, { maxBal, votes }: MultiPaxosState): MultiPaxosMes
  */
 export function multiPaxosStepBinding(
   assembly: typeof code.multiPaxosStep = code.multiPaxosStep,
-  own: Readonly<Running> = code,
+  own: typeof code = code,
 ): Binding<ObservedMultiPaxos, CoreEvent, Variable> {
   const core = excluding(assembly, ['TakeSnapshot', ...MEMBERSHIP_EVENTS]);
   return {

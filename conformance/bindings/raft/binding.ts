@@ -45,18 +45,8 @@ import { readModels } from './reads.ts';
 import { snapshotModels } from './snapshots.ts';
 import { raftWalks } from './walks.ts';
 
-/**
- * The exports of src/raft that a binding of Raft.tla needs. A caller may pass a copy from an
- * earlier release.
- */
-export type RaftCode = {
-  readonly [K in Exclude<
-    keyof typeof code,
-    'extendedOf' | `raftExtended${string}`
-  >]: K extends 'actions'
-    ? { readonly [A in Exclude<keyof typeof code.actions, 'LoseQuorum'>]: (typeof code.actions)[A] }
-    : (typeof code)[K];
-};
+/** The exports of src/raft, or of a mutant of it. */
+export type RaftCode = typeof code;
 
 /**
  * The actions of Raft.tla. `RaftAction` also has those that handle the messages of
@@ -258,8 +248,7 @@ export function sourceOf(name: string): { readonly file: string; readonly name: 
 }
 
 /**
- * Binds Lockstep's own Raft (src/raft) to Raft.tla. To test your Raft, import `raftBinding` from
- * `lockstep-consensus/raft-kit` instead.
+ * Binds Lockstep's own Raft (src/raft) to Raft.tla.
  * @param assembly the code to check
  * @param own the module that `assembly` comes from, which may be a mutant
  */

@@ -26,11 +26,11 @@ export interface World {
    * returns. What its calls hand to the code is wrapped too. The result can be passed wherever the
    * target can.
    */
-  readonly wrap: {
-    <T extends object>(name: string, target: T, options?: WrapOptions): Awaitable<T> & T;
-    // A test's own `World` may implement only this older signature.
-    <T extends object>(name: string, target: T): Awaitable<T>;
-  };
+  readonly wrap: <T extends object>(
+    name: string,
+    target: T,
+    options?: WrapOptions,
+  ) => Awaitable<T> & T;
   /** Virtual timers, for code that is given its timers. The global timers are virtual too. */
   readonly sleep: (milliseconds: number) => Promise<void>;
   readonly setTimeout: (callback: () => void, milliseconds: number) => number;

@@ -99,16 +99,8 @@ export class Clock {
   }
 
   set(callback: () => void, milliseconds: number, repeats: boolean = false): Timer {
-    const delay = milliseconds >= 1 && milliseconds <= MAX_DELAY ? Math.trunc(milliseconds) : 0;
-    return this.setExactly(
-      callback,
-      delay || (repeats || ++this.instant > MAX_INSTANT ? 1 : 0),
-      repeats,
-    );
-  }
-
-  /** Like `set`, without Node's rules for delays. */
-  setExactly(callback: () => void, delay: number, repeats: boolean = false): Timer {
+    const asked = milliseconds >= 1 && milliseconds <= MAX_DELAY ? Math.trunc(milliseconds) : 0;
+    const delay = asked || (repeats || ++this.instant > MAX_INSTANT ? 1 : 0);
     const timer = new Timer(this, ++this.made, callback, delay, repeats).refresh();
     this.isUsed = true;
     this.onSet?.(timer);

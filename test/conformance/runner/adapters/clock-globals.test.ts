@@ -1,4 +1,5 @@
 /** Compares the virtual clock's replacements with what the running Node exports. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import os from 'node:os';
 import timers from 'node:timers';
 import promises from 'node:timers/promises';
@@ -94,6 +95,15 @@ test("a virtual timer has each method of Node's timers", () => {
     (name) => !(name in Timer.prototype),
   );
   expect(missing).toEqual([Symbol.for('nodejs.util.inspect.custom')]);
+});
+
+test('a virtual timer runs in the async context in which it was set', () => {
+  const clock = new Clock();
+  const request = new AsyncLocalStorage<string>();
+  const seen: unknown[] = [];
+  request.run('first', () => clock.set(() => seen.push(request.getStore()), 0));
+  while (clock.step());
+  expect(seen).toEqual(['first']);
 });
 
 test('performance.timeOrigin agrees with Date', () => {

@@ -16,8 +16,8 @@ import {
   type ProtocolName,
   withProtocol,
 } from '../../../../../src/replica/protocols/index.ts';
-import { COMMANDS } from '../../../../compat/commands.ts';
 import { NAMES, TestCluster } from '../../cluster.ts';
+import { COMMANDS } from '../../store/sample-commands.ts';
 
 type App = Application<Store, StoreOp, KvResponse>;
 

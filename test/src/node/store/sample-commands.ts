@@ -1,6 +1,6 @@
 /**
- * The Redis commands of 13ecaca0 on named keys, in an order that works, each with the reply that it
- * gave (`|` ends a line of the reply). Keys begin with `@`.
+ * Redis commands on named keys, in an order that works, each with its reply (`|` ends a line of
+ * the reply). Keys begin with `@`.
  */
 export const COMMANDS: readonly (readonly [command: string, reply: string])[] = [
   ['SET @s 1', '+OK'],
