@@ -54,8 +54,8 @@ type Files = readonly object[] | string | undefined;
 const passing = [file('passed', test('passed'))];
 
 /**
- * Runs the summary. Five steps that every run has are added as passed, unless `steps` has a line for
- * them.
+ * Runs the summary. Five steps that every run has are added as passed, unless `steps` has a line
+ * for them.
  */
 function ran(
   steps: string,

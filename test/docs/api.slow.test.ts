@@ -1,4 +1,4 @@
-/** Runs the examples of docs/reference/api.md and of the exports' comments in a reader's project. */
+/** Runs the examples of the API page and of the exports' comments in a reader's project. */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';

@@ -22,7 +22,7 @@ export interface Export {
   readonly examples: readonly string[];
 }
 
-/** The exports of all entry points. A namespace is followed by its members, as `actions.Timeout`. */
+/** The exports of all entry points. A namespace's members follow it, as in `actions.Timeout`. */
 export function allExports(): readonly Export[] {
   const program = ts.createProgram([...ENTRY_POINTS.values()], {
     module: ts.ModuleKind.NodeNext,

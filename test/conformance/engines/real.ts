@@ -139,3 +139,8 @@ export function realContainer(ctx: TestContext): readonly string[] {
     ? ['unshare', ...options]
     : lacks(ctx, 'unshare is missing or not permitted');
 }
+
+/** Skips the test where sockets cannot have abstract names. */
+export function realAbstractSockets(ctx: TestContext): void {
+  if (process.platform !== 'linux') lacks(ctx, 'only Linux has abstract sockets');
+}

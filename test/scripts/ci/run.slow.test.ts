@@ -11,7 +11,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 const STATIC = ['lint', 'types', 'layers', 'dead-code', 'codegen', 'proofs-unchanged'];
 const TEST_OR_CHECK = /^(run (-s )?)?(start|test|vitest|lockstep|package-check)\b/m;
 
-/** Logs its arguments and writes the reports. FAIL and HANG are patterns for commands that do so. */
+/** Logs its arguments and writes the reports. A command fails or hangs if FAIL or HANG matches. */
 const STUB = String.raw`#!/usr/bin/env bash
 echo "$*" >>../calls
 [[ $HANG && $* =~ $HANG ]] && { sleep 500 & echo $! >../sleeper; wait; }

@@ -170,7 +170,7 @@ export interface Driver {
   readonly pending?: string | undefined;
   /** True once the code has left something to run later, so that calls could overlap. */
   readonly isAsync?: boolean;
-  /** True once the code has turned out to be async, or to use the clock, so no proof is possible. */
+  /** True once the code has been async or has used the clock, so that no proof is possible. */
   readonly isUnprovable?: boolean;
   /** Helps to read a difference. Each line is a remark of its own. */
   readonly note?: string | undefined;

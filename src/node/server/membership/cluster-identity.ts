@@ -7,9 +7,7 @@ import { createdAt, isRestored } from '../disk/identity.ts';
 /** One server's knowledge of its cluster. */
 export interface Roster {
   readonly name: string;
-  /**
-   * The cluster's id. A server has none until it has heard, directly or not, of a leader.
-   */
+  /** The cluster's id. A server has none until it has heard, directly or not, of a leader. */
   readonly clusterId: string | undefined;
   /** The ids of the data folders, by server name, including the server's own. */
   readonly folders: Readonly<Record<string, string>>;
@@ -87,8 +85,8 @@ export function hasLostFolder(own: Roster, witness: Roster, how: Circumstances):
   const hasFoundedAgain = isFounder && created > remembered && !isEdited;
   if (hasFoundedAgain && settingsMayMatch) return true;
 
-  // Common acquaintances would prove nothing, because a folder of an earlier release may contain ids
-  // that it copied from any visitor.
+  // Common acquaintances would prove nothing, because a folder of an earlier release may contain
+  // ids that it copied from any visitor.
   const knowsNoThird = Object.keys(own.folders).every(
     (name) => name === own.name || (name === witness.name && agreeOn(name, own, witness)),
   );

@@ -16,7 +16,7 @@ import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 import { afterAll, expect, it } from 'vitest';
 import { lockFolder } from '../../../../../src/node/server/disk/folder-lock.ts';
-import { realContainer } from '../../../../conformance/engines/real.ts';
+import { realAbstractSockets, realContainer } from '../../../../conformance/engines/real.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-lock-'));
 const outfile = join(scratch, 'lock.cjs');
@@ -105,7 +105,7 @@ it('of 20 concurrent attempts to lock a killed server’s data folder, exactly o
 });
 
 it('a server that can store no token in the folder, and one that can, exclude each other', async (ctx) => {
-  ctx.skip(process.platform !== 'linux', 'only Linux has abstract sockets');
+  realAbstractSockets(ctx);
   const folder = newFolder();
   const { dev, ino } = statSync(folder, { bigint: true });
   const name = `lockstep-${createHash('sha256').update(`${dev} ${ino}`).digest('hex').slice(0, 32)}`;
