@@ -94,6 +94,7 @@ require('node:readline').createInterface({ input: process.stdin }).on('line', (l
       aliasing: BACKUP,
       race: BANK(false),
       atomic: BANK(true),
+      serial: `${BANK(false)} concurrency: 1,`,
       network: BALLOT,
     }).map(([name, fields]) => [
       `${name}.mjs`,
@@ -159,6 +160,32 @@ test('the trace of a race is replayed by its moves, and by a search if it has no
   expect(await withMoves('[[1')).toMatchObject({
     code: 1,
     err: expect.stringContaining('damaged'),
+  });
+});
+
+test.each([
+  ['the first call', (call: object) => [[{ type: 'Pay' }, call]]],
+  ['the second call', (call: object) => [[call, { type: 'Pay' }]]],
+  ['a call in the same tick', (call: object) => [[{ ...call, '#pair': [call, { type: 'Pay' }] }]]],
+])('the trace of a race does not pass if the binding lacks %s', async (_, legsWith) => {
+  await modelOf('conform', 'race.mjs', '--trace-out', 'renamed.itf.json');
+  const written = JSON.parse(folder.read('renamed.itf.json'));
+  const [[pair]] = JSON.parse(written['#meta'].moves);
+  const moves = JSON.stringify(legsWith(pair['#pair'][0]));
+  folder.write({
+    'renamed.itf.json': JSON.stringify({ ...written, '#meta': { ...written['#meta'], moves } }),
+  });
+  expect(await modelOf('replay', 'race.mjs', 'renamed.itf.json')).toMatchObject({
+    code: 21,
+    message: expect.stringContaining('the binding no longer offers Pay'),
+  });
+});
+
+test('the calls of a race are replayed one after the other if they can no longer overlap', async () => {
+  await modelOf('conform', 'race.mjs', '--trace-out', 'serial.itf.json');
+  expect(await modelOf('replay', 'serial.mjs', 'serial.itf.json')).toMatchObject({
+    code: 0,
+    transitions: 2,
   });
 });
 
