@@ -13,6 +13,7 @@ import {
   levelOfOperator,
   nearest,
   type Program,
+  TlaError,
 } from '../../checker/index.ts';
 import { counted, getOrCompute, groupBy, messageOf } from '../../support/index.ts';
 import { callText } from './action-text.ts';
@@ -365,9 +366,13 @@ export class Claims<S, A extends Tagged> {
     try {
       steps = entry(action, from);
     } catch (error) {
-      return say(
-        `actions.${type} fails: ${messageOf(error)}${misread((a) => entry({ ...action, ...a }, from), action)}`,
-      ).map((misfit) => ({ ...misfit, cause: error }));
+      // Lockstep's own errors name their cause, and what its code has read would only mislead.
+      const hint =
+        error instanceof TlaError ? '' : misread((a) => entry({ ...action, ...a }, from), action);
+      return say(`actions.${type} fails: ${messageOf(error)}${hint}`).map((misfit) => ({
+        ...misfit,
+        cause: error,
+      }));
     }
     if (!isSteps(steps))
       return say(

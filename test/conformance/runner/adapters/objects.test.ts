@@ -372,7 +372,6 @@ test.each<[object, string]>([
   [{ actions: () => ['Add'] }, 'The result of `actions` must be a list of objects with a type'],
   [{ deviations: ['Ad'] }, 'The deviation Ad is not an action of Next; did you mean Add?'],
   [{ concurrency: 2, copy: () => 0 }, 'copy cannot be combined with concurrency'],
-  [{ handlers: both((_, __, world) => world.took()) }, "needs relation: 'refines'"],
   [
     {
       copy: (c: Counter) => Object.assign(new Counter(), c),
@@ -386,6 +385,13 @@ test.each<[object, string]>([
     await expect(check(folder, { ...counter, ...more })).rejects.toThrow(message);
   },
 );
+
+test('steps that are reported without `refines` give an error that names only that cause', async () => {
+  const handlers = both((_, __, world) => world.took());
+  await expect(check(folder, { ...counter, handlers })).rejects.toThrow(
+    /needs relation: 'refines' in the binding$/,
+  );
+});
 
 test('conformance counts as tested, not proved, if reading the variables of the object under test modifies that object', async () => {
   const { claim } = await check(folder, {
