@@ -10,6 +10,7 @@ export {
   type Binding,
   type BoundModel,
   notWritten,
+  type OfPart,
   ofPart,
   type Plain,
   type Refinement,

@@ -1,5 +1,5 @@
 /** The model checker. It loads a specification with its configuration, and checks it. */
-export { type Loc, type Source, TlaError } from './common/errors.ts';
+export { type ErrorClass, type Loc, type Source, TlaError } from './common/errors.ts';
 export { type Evaluated, type EvaluateOptions, evaluateExpression } from './evaluate.ts';
 export { type CheckOptions, checkModel } from './explore/check.ts';
 export type { CheckResult, Trace, Verdict } from './explore/result.ts';

@@ -28,6 +28,7 @@ export {
   isDefault,
   isNotWritten,
   notWritten,
+  type OfPart,
   type OwedStep,
   ofPart,
   type Refinement,

@@ -4,6 +4,7 @@ export { type Applied, ApplyEntry, InitMachine } from './sessions.ts';
 export type {
   CommandRequest,
   Entry,
+  LoggedRequest,
   Machine,
   RegisterRequest,
   SessionConfig,

@@ -1,7 +1,13 @@
 /** Paxos for one decision: spec/paxos/Paxos.tla as pure functions. */
 export * as actions from './actions.ts';
 export { decode, decodeDurable } from './decode.ts';
-export { chosen, invariants, stepProperties } from './invariants.ts';
+export {
+  chosen,
+  type Invariant,
+  invariants,
+  type StepProperty,
+  stepProperties,
+} from './invariants.ts';
 export { majorities } from './log.ts';
 export { paxos } from './next.ts';
 export { protocol } from './protocol.ts';

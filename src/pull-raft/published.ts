@@ -1,8 +1,8 @@
 /** Pull-based Raft: spec/pull-raft/PullRaft.tla as pure functions. */
 export * as actions from './all-actions.ts';
 export { decode, decodeDurable } from './decode.ts';
-export { invariants, stepProperties } from './invariants.ts';
-export { progress } from './progress.ts';
+export { type Invariant, invariants, type StepProperty, stepProperties } from './invariants.ts';
+export { type Progress, progress } from './progress.ts';
 export { protocol } from './protocol.ts';
 export {
   type PullRaftEvent,

@@ -1,8 +1,14 @@
 /** Raft: spec/raft/Raft.tla as pure functions. */
 export * as actions from './all-actions.ts';
 export { decode, decodeDurable } from './decode.ts';
-export { invariants, leaseInvariants, stepProperties } from './invariants.ts';
-export { progress } from './progress.ts';
+export {
+  type Invariant,
+  invariants,
+  leaseInvariants,
+  type StepProperty,
+  stepProperties,
+} from './invariants.ts';
+export { type Progress, progress } from './progress.ts';
 export { protocol } from './protocol.ts';
 export { type RaftEvent, step, type Taken } from './step.ts';
 export type * from './types.ts';
