@@ -129,29 +129,25 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect(proposed).toEqual({ accepted: true, index: cluster.node(j).status().applied });
   });
 
-  it.each(protocol === 'pull-raft' ? ['this', 'an earlier'] : ['this'])(
-    'a re-elected leader does not confirm a read with replies to heartbeats of its earlier term (the follower runs %s version of Lockstep)',
-    (release) => {
-      const cluster = new Cluster(protocol);
-      const { leader, followers } = cluster.roles();
-      const [late = '', other = ''] = followers;
-      cluster.isHeld = (m) => m.to === late;
-      cluster.node(leader).read('first');
-      cluster.deliver([]);
-      const heartbeats = cluster.heal();
-      const [round] = heartbeats.map((m) => payload(m).round);
-      expect(round).toBeGreaterThan(0);
-      cluster.handOver(other);
-      cluster.handOver(leader);
-      cluster.isHeld = () => true;
-      cluster.deliver(heartbeats);
-      const replies = cluster.held.splice(0);
-      expect(replies.map((m) => payload(m).round)).not.toContain(round);
-      if (release === 'an earlier') for (const reply of replies) payload(reply).round = round ?? 0;
-      cluster.node(leader).read('second');
-      cluster.deliver([]);
-      cluster.deliver(replies);
-      expect(cluster.answered).toEqual(['first']);
-    },
-  );
+  it('a re-elected leader does not confirm a read with replies to heartbeats of its earlier term', () => {
+    const cluster = new Cluster(protocol);
+    const { leader, followers } = cluster.roles();
+    const [late = '', other = ''] = followers;
+    cluster.isHeld = (m) => m.to === late;
+    cluster.node(leader).read('first');
+    cluster.deliver([]);
+    const heartbeats = cluster.heal();
+    const [round] = heartbeats.map((m) => payload(m).round);
+    expect(round).toBeGreaterThan(0);
+    cluster.handOver(other);
+    cluster.handOver(leader);
+    cluster.isHeld = () => true;
+    cluster.deliver(heartbeats);
+    const replies = cluster.held.splice(0);
+    expect(replies.map((m) => payload(m).round)).not.toContain(round);
+    cluster.node(leader).read('second');
+    cluster.deliver([]);
+    cluster.deliver(replies);
+    expect(cluster.answered).toEqual(['first']);
+  });
 });

@@ -26,8 +26,8 @@ export function* repeatRaces(traveller: Traveller, legs: Legs): Coroutine<void> 
 
 /**
  * Makes every call of a recorded leg, because a pass without one of them would say nothing about
- * the race. A fix may have removed an await or a timer, so calls that no longer overlap are made one
- * after the other.
+ * the race. A fix may have removed an await or a timer, so calls that no longer overlap are made
+ * one after the other.
  * @throws Unfinished
  */
 function* repeatLeg(traveller: Traveller, tour: Tour, leg: readonly Action[]): Coroutine<void> {
