@@ -1,5 +1,6 @@
 import type { Change, Server } from '../../../src/node/server/contract/server.ts';
 import type { Machines } from '../../../src/node/server/simulation/machines.ts';
+import type { Announcement, ProtocolEnvelope } from '../../../src/node/server/world/envelope.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { NewVoters, View } from '../../../src/replica/contract/runnable.ts';
 import { MAX_ENTRIES } from '../../../src/replica/protocols/raft.ts';
@@ -51,7 +52,7 @@ export class Director<Op, Response> {
       send: (to, envelopes) => {
         for (const envelope of envelopes)
           if (envelope.kind === 'protocol')
-            this.sent.push({ from, to, m: JSON.parse(JSON.stringify(envelope.m)) });
+            this.sent.push({ from, to, ...JSON.parse(JSON.stringify(envelope)) });
         if (this.sent.length > REMEMBERED) this.sent.splice(0, this.sent.length - REMEMBERED);
         world.send(to, envelopes);
       },
@@ -89,9 +90,9 @@ export class Director<Op, Response> {
       change: (leader, change) =>
         machines.tell(leader, (server) => server.change(0, { ...change, force: true }, () => {})),
       last: (isSuch) => this.sent.findLast(isSuch),
-      repeat: ({ from, to, m }, after) =>
+      repeat: ({ from, to, ...envelope }, after) =>
         machines.after(after, () =>
-          machines.tell(to, (server) => server.receive(from, [{ kind: 'protocol', group: 0, m }])),
+          machines.tell(to, (server) => server.receive(from, [envelope])),
         ),
     };
   }
@@ -104,7 +105,7 @@ export class Director<Op, Response> {
  */
 
 /** A message of the protocol, as it was sent. */
-export interface Sent {
+export interface Sent extends ProtocolEnvelope, Announcement {
   readonly from: string;
   readonly to: string;
   readonly m: Readonly<Record<string, unknown>>;

@@ -89,6 +89,8 @@ export class TestCluster<O = Add, R = number, V = Counters> {
    * they were queued.
    */
   private readonly still: Map<string, number> = new Map();
+  /** The stamp of each server's last message. */
+  private readonly stamps: Map<string, Envelope['stamp']> = new Map();
   private readonly epochs: Map<string, number> = new Map();
   private readonly start: (self: string, world: World) => Running<O, R, V>;
 
@@ -108,6 +110,13 @@ export class TestCluster<O = Add, R = number, V = Counters> {
   crash(name: string): void {
     this.servers.delete(name);
     this.queue = this.queue.filter((due) => due.server !== name);
+  }
+
+  /** Delivers a message of the protocol at once. Without its sender's stamp, it would be ignored. */
+  inject(from: string, to: string, m: unknown): void {
+    const stamp = this.stamps.get(from);
+    if (stamp === undefined) throw new Error(`${from} has sent nothing yet`);
+    this.servers.get(to)?.receive(from, [{ kind: 'protocol', group: 0, m, stamp }]);
   }
 
   /** Pauses a server, as if its process were not scheduled. */
@@ -168,6 +177,7 @@ export class TestCluster<O = Add, R = number, V = Counters> {
       soon,
       chunks: chunksIn(this.files.get(name) ?? new Map(), soon),
       send: (to, envelopes) => {
+        this.stamps.set(name, envelopes.at(-1)?.stamp);
         const text = JSON.stringify(envelopes);
         const copy = JSON.parse(text) as readonly Envelope[];
         this.sent.set(`${name} ${to}`, (this.sent.get(`${name} ${to}`) ?? 0) + text.length);

@@ -147,26 +147,13 @@ export const tornWrites: Plant = {
   }),
 };
 
-/**
- * The check is omitted: servers still remember each other's writes, but never object to a folder,
- * and accept messages from any run.
- */
+/** Every server tells the same history after each start, so nobody objects to an old folder. */
 export const nobodyObjects: Plant = {
   world: (world) => {
     const changed = (e: Envelope): Envelope => {
-      const { stamp: _, ...unstamped } = e;
-      if (e.kind !== 'refusal') return unstamped;
-      const greeting = readGreeting(e.greeting);
-      if (greeting === undefined) return e;
-      const runs = greeting.runs.map(({ id, from, time }) => ({ id, from, time }));
-      return {
-        ...e,
-        greeting: {
-          ...greeting,
-          runs,
-          verdict: greeting.verdict && { ...greeting.verdict, is: 'intact' },
-        },
-      };
+      const greeting = e.kind === 'refusal' ? readGreeting(e.greeting) : undefined;
+      if (e.kind !== 'refusal' || greeting === undefined) return e;
+      return { ...e, greeting: { ...greeting, runs: [{ id: 0, from: 0, time: 0 }] } };
     };
     return { ...world, send: (to, envelopes) => world.send(to, envelopes.map(changed)) };
   },

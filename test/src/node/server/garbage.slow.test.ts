@@ -96,8 +96,7 @@ describe.each(PROTOCOLS)('servers of %s', (protocol) => {
         );
         for (const [m, to] of spoiled) {
           const from = NAMES.find((name) => name !== to) ?? '';
-          if (decode(m) === undefined)
-            cluster.servers.get(to)?.receive(from, [{ kind: 'protocol', group: 0, m }]);
+          if (decode(m) === undefined) cluster.inject(from, to, m);
         }
         cluster.run(10);
         expect([views(running), cluster.failed]).toEqual([before, []]);
@@ -119,11 +118,7 @@ describe.each(PROTOCOLS)('servers of %s', (protocol) => {
         const { cluster, heard } = running;
         for (const [n, path, value, to] of all) {
           const from = NAMES.find((name) => name !== to) ?? '';
-          cluster.servers
-            .get(to)
-            ?.receive(from, [
-              { kind: 'protocol', group: 0, m: spoilt(heard[n % heard.length], path, value) },
-            ]);
+          cluster.inject(from, to, spoilt(heard[n % heard.length], path, value));
         }
         cluster.run(500);
         expect(cluster.failed).toEqual([]);

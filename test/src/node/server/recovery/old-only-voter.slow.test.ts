@@ -59,9 +59,7 @@ describe.each(PROTOCOLS)('a server of %s whose old folder makes it the only vote
       'pull-raft': { type: 'StepUpRequest', term, from: leader },
       'multi-paxos': { type: 'HandOver', bal: term, from: leader },
     }[protocol];
-    cluster.servers
-      .get('n1')
-      ?.receive(leader, [{ kind: 'protocol', group: 0, m: { ...handover, to: 'n1' } }]);
+    cluster.inject(leader, 'n1', { ...handover, to: 'n1' });
     expectNoSecondLeader(cluster);
   });
 });

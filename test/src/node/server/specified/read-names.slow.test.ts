@@ -13,6 +13,7 @@ import { handlersFor } from '../../../../handlers.ts';
 import { type TestCluster, threeServers } from '../../cluster.ts';
 
 const members = ['n1', 'n2'];
+const GREETINGS_MS = 10;
 const HEARTBEATS = {
   raft: {
     type: 'AppendEntriesRequest',
@@ -99,7 +100,7 @@ class RawFollower extends Follower {
   private node: RawNode = this.open();
 
   protected receive(m: object): void {
-    this.node.receive({ from: 'n1', to: 'n2', body: { kind: 'protocol', m } });
+    this.node.receive({ from: 'n1', to: 'n2', body: { kind: 'protocol', m, takesSignals: true } });
   }
 
   protected read(n: number): void {
@@ -139,15 +140,21 @@ class ServerFollower extends Follower {
     this.cluster = withProtocol(protocol, (runnable) =>
       threeServers(runnable, { members, servers: members, followerReads: true }),
     );
+    // The real n1 only exchanges greetings, after which n2 accepts messages in its name.
     const leader = this.cluster.servers.get('n1') ?? expect.fail('n1 has not started');
-    leader.stop(() => {});
-    leader.receive = (_, envelopes) => {
+    const receive = leader.receive.bind(leader);
+    leader.receive = (from, envelopes) => {
       for (const envelope of envelopes) this.sent(envelope);
+      receive(
+        from,
+        envelopes.filter(({ kind }) => kind !== 'protocol'),
+      );
     };
+    this.cluster.run(GREETINGS_MS);
   }
 
   protected receive(m: object): void {
-    this.cluster.servers.get('n2')?.receive('n1', [{ kind: 'protocol', group: 0, m }]);
+    this.cluster.inject('n1', 'n2', m);
     this.turn();
   }
 
@@ -162,6 +169,7 @@ class ServerFollower extends Follower {
   protected restart(): void {
     this.cluster.crash('n2');
     this.cluster.boot('n2');
+    this.cluster.run(GREETINGS_MS);
   }
 }
 
