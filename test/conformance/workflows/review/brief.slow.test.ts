@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Dial, type Edit, REVIEW } from './support.ts';
+import { Dial, type Edit, reviewArgs } from './support.ts';
 
 const SPEC = String.raw`---- MODULE Lamps ----
 EXTENDS Naturals
@@ -48,7 +48,7 @@ function lamps(...edits: readonly Edit[]): Dial {
 }
 
 const review = (project: Dial, ...more: readonly string[]) =>
-  project.run([...REVIEW, 'HEAD', ...more]);
+  project.run(reviewArgs('HEAD', ...more));
 
 const HELPER_BUG: Edit = ['lamps.js', 'n <= 3', 'n < 3'];
 const HARMLESS: Edit = ['lamps.js', 'level[l] = 0', 'level[l] *= 0'];

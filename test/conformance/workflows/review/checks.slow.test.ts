@@ -5,7 +5,7 @@ import {
   changedChecks,
   checksOf,
 } from '../../../../conformance/workflows/review/checks-node.ts';
-import { Dial, type Edit, REVIEW } from './support.ts';
+import { Dial, type Edit, reviewArgs } from './support.ts';
 
 function checksIn({ path }: Dial, options: object = {}): Checks {
   return checksOf(
@@ -81,7 +81,7 @@ test.each([
 test('review reports a lowered CONSTANT in a .cfg file under "Changed checks" in text, JSON, Markdown and JUnit', async () => {
   const dial = new Dial().commit().edit(['Dial.cfg', '4', '2']);
   const { code, out } = await dial.run([
-    ...REVIEW,
+    ...reviewArgs(),
     'HEAD',
     '--json',
     '--markdown',
@@ -98,7 +98,7 @@ test('review reports a lowered CONSTANT in a .cfg file under "Changed checks" in
     /### CHANGED .*the checks changed: CONSTANT Size.*\n- CONSTANT Size was changed/s,
   );
   expect(dial.read('out.xml')).toMatch(/<failure.*CONSTANT Size was changed/);
-  expect((await dial.run([...REVIEW, 'HEAD'])).out).toContain(
+  expect((await dial.run(reviewArgs('HEAD'))).out).toContain(
     'Changed checks\n  CONSTANT Size was changed (4 -> 2) in Dial/one\n',
   );
 });
@@ -116,7 +116,7 @@ test.each<[string, readonly Edit[], string]>([
   ['an action that changed through a helper', [['stride.js', '1', '2']], 'Dial.tla:6'],
 ])('the SARIF result for %s has a location', async (_, edits, expected) => {
   const dial = new Dial().commit().edit(...edits);
-  await dial.run([...REVIEW, 'HEAD', '--reporter', 'sarif=out.sarif']);
+  await dial.run(reviewArgs('HEAD', '--reporter', 'sarif=out.sarif'));
   const [{ results }] = JSON.parse(dial.read('out.sarif')).runs;
   const { artifactLocation, region } = results[0].locations[0].physicalLocation;
   expect(`${artifactLocation.uri}:${region.startLine}`).toBe(expected);

@@ -6,14 +6,14 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { nodeArgs } from '../../../../conformance/support/threads.ts';
-import { Dial, type Edit, type Files, REVIEW } from './support.ts';
+import { Dial, type Edit, type Files, reviewArgs } from './support.ts';
 
 /** Runs in a process, because some of the code depends on the current folder. */
 function review({ path }: Dial, range: string = 'HEAD', ...more: readonly string[]): string {
   const main = nodeArgs(new URL('../../../../conformance/cli/main.ts', import.meta.url));
   const { stdout, stderr, status } = spawnSync(
     process.execPath,
-    [...main, ...REVIEW, range, ...more],
+    [...main, ...reviewArgs(range, ...more)],
     { cwd: path, encoding: 'utf8' },
   );
   return `${stdout || stderr}exit ${status}`;

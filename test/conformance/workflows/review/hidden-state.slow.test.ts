@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { nodeArgs } from '../../../../conformance/support/threads.ts';
-import { Dial, type Edit, REVIEW } from './support.ts';
+import { Dial, type Edit, reviewArgs } from './support.ts';
 
 const SPEC = String.raw`---- MODULE Cache ----
 EXTENDS Naturals, FiniteSets
@@ -62,7 +62,7 @@ const cache = (binding: string, config: string) =>
   });
 const inCode = (before: string, after: string): Edit => ['binding.js', before, after];
 const review = async (project: Dial, ...more: string[]) =>
-  (await project.run([...REVIEW, 'HEAD', ...more])).out;
+  (await project.run(reviewArgs('HEAD', ...more))).out;
 
 const PROVED = /^UNCHANGED +No (reachable transition changed|change: 1 model proved)/m;
 
@@ -190,10 +190,14 @@ describe('a cache that may evict any key', () => {
   test('keeps its logs out of the JSON', () => {
     const project = live().commit().edit(inCode('keys.push', "console.log('added'); keys.push"));
     const main = nodeArgs(new URL('../../../../conformance/cli/main.ts', import.meta.url));
-    const { stdout, stderr } = spawnSync(process.execPath, [...main, ...REVIEW, 'HEAD', '--json'], {
-      cwd: project.path,
-      encoding: 'utf8',
-    });
+    const { stdout, stderr } = spawnSync(
+      process.execPath,
+      [...main, ...reviewArgs('HEAD', '--json')],
+      {
+        cwd: project.path,
+        encoding: 'utf8',
+      },
+    );
     expect(JSON.parse(stdout).verdict).toBe('unchanged');
     expect(stderr).toContain('added');
   });

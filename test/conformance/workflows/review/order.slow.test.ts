@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { nodeArgs } from '../../../../conformance/support/threads.ts';
-import { Dial, REVIEW } from './support.ts';
+import { Dial, reviewArgs } from './support.ts';
 
 const SPEC = String.raw`---- MODULE Desk ----
 EXTENDS Naturals
@@ -77,7 +77,7 @@ test.each<[string, string, number, boolean, RegExp]>([
   'review compares %s with %s in every order of %i elements (free choice: %s)',
   async (before, after, size, isFree, verdict) => {
     const project = desk(before, size, isFree).commit().edit(['pick.js', before, after]);
-    expect((await project.run([...REVIEW, 'HEAD'], { columns: 1000 })).out).toMatch(verdict);
+    expect((await project.run(reviewArgs('HEAD'), { columns: 1000 })).out).toMatch(verdict);
   },
 );
 

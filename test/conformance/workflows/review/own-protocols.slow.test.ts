@@ -3,7 +3,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { Dial, type Edit, REVIEW } from './support.ts';
+import { Dial, type Edit, reviewArgs } from './support.ts';
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url));
 const COPIED = ['package.json', 'src', 'spec', 'conformance/bindings'];
@@ -17,7 +17,7 @@ function repository(): Dial {
 }
 
 async function review(project: Dial, ...more: readonly string[]) {
-  const { code, out, err } = await project.run([...REVIEW, 'HEAD', ...more]);
+  const { code, out, err } = await project.run(reviewArgs('HEAD', ...more));
   expect(out.trimEnd().split('\n').length, out).toBeLessThanOrEqual(50);
   return { code, out, err };
 }

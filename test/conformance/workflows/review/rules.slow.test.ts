@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { spec } from '../../cli/support.ts';
-import { Dial, type Edit, type Files, REVIEW } from './support.ts';
+import { Dial, type Edit, type Files, reviewArgs } from './support.ts';
 
 const RULES = String.raw`Init == x = 0
 Room == x < 3
@@ -53,7 +53,7 @@ const reviewed = async (...edits: readonly Edit[]): Promise<string> =>
   (
     await lift()
       .edit(...edits)
-      .run([...REVIEW, 'HEAD', '--verbose'])
+      .run(reviewArgs('HEAD', '--verbose'))
   ).out;
 
 test('a removed guard is shown beside the unchanged code, without comments', async () => {
@@ -109,7 +109,7 @@ test('markup in the code stays text in every format, and invalid bytes stay out 
   );
   writeFileSync(join(project.path, 'lift.js'), code, 'latin1');
   const { out } = await project.run([
-    ...REVIEW,
+    ...reviewArgs(),
     'HEAD',
     '--json',
     '--markdown',
@@ -136,7 +136,7 @@ test("a huge change keeps the comment within GitHub's limit, with its verdict an
     'function hasRoom(s) {',
     `${fillers}function hasRoom(s) {\n  void [${names}];`,
   ]);
-  await project.run([...REVIEW, 'HEAD', '--max-states', '2', '--markdown', 'out.md']);
+  await project.run(reviewArgs('HEAD', '--max-states', '2', '--markdown', 'out.md'));
   expect(project.read('out.md').length).toBeLessThan(65_536);
   expect(project.read('out.md')).toMatch(
     /^<!-- lockstep review -->\n\n### INCOMPLETE.*Partly explored.*This comment is cut off/s,
@@ -148,7 +148,7 @@ test('a long function is cut to the lines around its change', async () => {
     'lift.js': CODE.replace('  if (s.x === 2)', `${'  void 0;\n'.repeat(60)}  if (s.x === 2)`),
   });
   project.edit(['lift.js', '=== 2', '> 0']);
-  const { out } = await project.run([...REVIEW, 'HEAD', '--verbose']);
+  const { out } = await project.run(reviewArgs('HEAD', '--verbose'));
   expect(out).toMatch(/function Down\(s\) \{\n +\.\.\.\n( +void 0;\n){3} +- /);
 });
 
@@ -157,7 +157,7 @@ test('a binding of the Raft kit is not compared, and the verdict names the comma
     'binding.js': `import { raftBinding } from 'lockstep-consensus/raft-kit';\nexport const raft = raftBinding({ command: ['unused'] });`,
   }).commit();
   for (const more of [[], ['--model', 'safety']]) {
-    const { code, out } = await project.run([...REVIEW, 'HEAD', ...more]);
+    const { code, out } = await project.run(reviewArgs('HEAD', ...more));
     expect(code).toBe(21);
     expect(out).toContain(
       'INCOMPLETE  Nothing was compared: `review` does not run the Raft kit, but `lockstep conform` does.',

@@ -82,13 +82,8 @@ export class Dial extends Folder {
   }
 }
 
-export const REVIEW: readonly string[] = [
-  'review',
-  '--workers',
-  '1',
-  '--time-limit',
-  '600',
-  '--mutant-seconds',
-  '0',
-  '--exit-code',
-];
+/** The arguments of a review on one thread, without mutants. A quick review has none anyway. */
+export function reviewArgs(...more: readonly string[]): readonly string[] {
+  const mutants = more.includes('--quick') ? [] : ['--mutant-seconds', '0'];
+  return ['review', '--workers', '1', '--time-limit', '600', '--exit-code', ...mutants, ...more];
+}

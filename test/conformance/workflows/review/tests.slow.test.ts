@@ -1,7 +1,7 @@
 /** Changes that show only in random walks or in wide models, through the command line. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { Dial, type Edit, REVIEW } from './support.ts';
+import { Dial, type Edit, reviewArgs } from './support.ts';
 
 /** `Drain` leaves the code a choice, which only the relation `refines` permits it to make. */
 const SPEC = String.raw`---- MODULE Tank ----
@@ -75,7 +75,7 @@ export const tank = anyBinding({
 }
 
 function review(project: Dial, ...more: readonly string[]): ReturnType<Dial['run']> {
-  return project.run([...REVIEW, 'HEAD', '--verbose', ...more], { columns: 1000 });
+  return project.run(reviewArgs('HEAD', '--verbose', ...more), { columns: 1000 });
 }
 
 describe.each<[Kind, number]>([
@@ -297,6 +297,6 @@ test('the short form names the steps after a generated state', async () => {
   const project = tank('steps')
     .commit()
     .edit(['tank.js', 'levelOf(s) - 1', 'levelOf(s) - (levelOf(s) > 500 ? 2 : 1)']);
-  const { out } = await project.run([...REVIEW, 'HEAD'], { columns: 1000 });
+  const { out } = await project.run(reviewArgs('HEAD'), { columns: 1000 });
   expect(out).toContain('Example from tank/far, after Fill, in a state that may be unreachable');
 });
