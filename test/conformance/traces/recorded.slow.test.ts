@@ -126,8 +126,8 @@ describe.each(Object.entries(PROTOCOLS))('%s', (protocol, { module, model, decid
   replayTests(test, protocol, `${TRACES}/${protocol}/good`, { model: `${protocol}/${model}` });
 
   test('each saved trace of a correct protocol run ends with a value chosen or committed', async () => {
-    const spec = `spec/${protocol}/MC${module}`;
-    const loaded = (await loadSpec('.', spec, { config: `${spec}_${model}` })).model;
+    const config = `spec/${protocol}/models/MC${module}_${model}`;
+    const loaded = (await loadSpec('.', `spec/${protocol}/MC${module}`, { config })).model;
     const decisions = readTraces(`${TRACES}/${protocol}/good`).traces.map(({ trace }) => {
       const { vars, states, notation } = decodeTrace(trace, loaded);
       return (notation ?? loaded.heap).toText(states.at(-1)?.values[vars.indexOf(decided)] ?? -1);
@@ -144,7 +144,7 @@ describe.each(Object.entries(PROTOCOLS))('%s', (protocol, { module, model, decid
   test.each(broken)(
     "replaying a buggy specification's counterexample on the correct code fails at the expected step (%s, state %i, %s)",
     async (file, stateNumber, step, specGuard, codeGuard) => {
-      const config = `spec/${protocol}/${module}_${/-(\w+)/.exec(file)?.[1]}_bug.cfg`;
+      const config = `spec/${protocol}/bugs/${module}_${/-(\w+)/.exec(file)?.[1]}_bug.cfg`;
       const refusal = await expectRefusal(protocol, `${TRACES}/${protocol}/broken/${file}`, {
         config,
       });

@@ -107,18 +107,24 @@ function answering(decode: (job: Job) => Job): AnyMachine {
   return machine as AnyMachine;
 }
 
-/** Returns the violated property, if there is one. */
+/** The rarest of these faults shows in about half of all seeds. */
+const SEEDS = 10;
+
+/** Returns the first violated property, if there is one. */
 async function simulatorVerdict(machine: AnyMachine): Promise<string | undefined> {
   const user: UserMachine = { machine, command };
-  const { violation } = await simulate({
-    protocol: 'raft',
-    nodes: 3,
-    groups: 1,
-    steps: 400,
-    seed: 1,
-    mix: { machine: user, operations: ['export', 'restore'] },
-  });
-  return violation?.property;
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    const { violation } = await simulate({
+      protocol: 'raft',
+      nodes: 3,
+      groups: 1,
+      steps: 400,
+      seed,
+      mix: { machine: user, operations: ['export', 'restore'] },
+    });
+    if (violation !== undefined) return violation.property;
+  }
+  return undefined;
 }
 
 /** Only member a loads a snapshot. */

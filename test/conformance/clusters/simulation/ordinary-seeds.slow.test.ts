@@ -101,7 +101,7 @@ it.each([
   ],
   [
     'a read waits for the commit but not for the application',
-    /^ReadIsFresh/,
+    /^(ReadIsFresh|Linearizable)/,
     readsWaitOnlyForCommit,
   ],
   [

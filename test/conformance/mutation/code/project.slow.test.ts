@@ -24,7 +24,7 @@ export class Counter {
   }
   reset = () => {
     if (this.x < 0) process.exit(3)
-    this.x = 0
+    while (this.x > 0) this.x--
   }
   unused() { this.x-- }
 }
@@ -110,7 +110,8 @@ test('mutation testing tries mutants of every file that the binding imports, wit
   ]);
   const killers = Object.fromEntries(mutants.map(({ title, by }) => [title, by]));
   expect(killers).toMatchObject({
-    'Counter.add: done() becomes nothing': 'timeout: the code does not return',
+    'Counter.add: done() becomes nothing': 'lockstep: spec-only Add',
+    'Counter.reset: this.x-- becomes nothing': 'timeout: the code does not return',
     'Counter.reset: this.x < 0 becomes true': 'the code crashes the process',
     'Counter.add: this.x++ becomes nothing': 'lockstep: spec-only Add',
   });

@@ -104,7 +104,7 @@ describe('proposals', () => {
 
   it('adds a limit to the comment of a model that does not finish', async () => {
     folder.write(endless('x >= 0', '(* expect: holds *)\n'));
-    await init('--trial-seconds', '1', '--accept', 'simulate');
+    await folder.run(['init', '--ci', '--trial-seconds', '1', '--accept', 'simulate']);
     expect(folder.read('M.cfg')).toBe(`${BASE}(* expect: holds (simulate 1000, depth 100) *)\n`);
   });
 

@@ -321,9 +321,13 @@ test('`lockstep review` reports the violation of an invariant newly added to the
 });
 
 test('if an edit selects another SPECIFICATION in the .cfg file, `lockstep review` names the action that is no longer possible', () => {
-  expect(review(new Dial().commit().edit(['Dial.cfg', 'Spec', 'Idle']))).toMatch(
-    /^Changed +.*Turn/m,
-  );
+  const dial = new Dial()
+    .commit()
+    .edit(
+      ['Dial.cfg', 'Spec', 'Idle'],
+      ['binding.js', 'handlers: {', 'actions: () => [], handlers: {'],
+    );
+  expect(review(dial)).toMatch(/^Changed +.*Turn/m);
 });
 
 test('`lockstep review` is inconclusive if a JSON file that the specification reads has changed', () => {
@@ -360,11 +364,11 @@ test("`lockstep review` is inconclusive if an edit stops one of the code's varia
   );
 });
 
-test('`lockstep review` is inconclusive if an edit makes an action leave a timer running', () => {
+test('`lockstep review` refutes an edit that makes an action leave a timer which changes a variable', () => {
   const dial = new Dial()
     .commit()
     .edit(['binding.js', 'Turn(dial) {', 'Turn(dial) { setTimeout(() => dial.x++, 1e9);']);
-  expect(review(dial)).toMatch(/Partly compared: Dial\/one.*\nINCOMPLETE/s);
+  expect(review(dial)).toMatch(/the variables change in the background.*\nREFUTED/s);
 });
 
 /** A project in which `gear` loads `cog`, and `gone` is not installed. */
