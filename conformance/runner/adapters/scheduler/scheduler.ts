@@ -113,6 +113,7 @@ export class Scheduler implements Interceptor, Mover {
     overtakes: 0,
     sinceTimer: 0,
   };
+  private isWindingDown = false;
   private callsInMove = 0;
   private isTimeRead = false;
   /** The id of the last timer that was set before the current group. */
@@ -341,6 +342,8 @@ export class Scheduler implements Interceptor, Mover {
   }
 
   admit(text: () => string): boolean {
+    // While winding down, wrapped calls complete at once, so polling would block the thread.
+    if (this.isWindingDown) return ++this.callsInMove <= MAX_CALLS_IN_MOVE;
     if (!this.isInMove) return true;
     this.seen.isAsync = true;
     this.seen.hasWrappedCalls = true;
@@ -561,7 +564,14 @@ export class Scheduler implements Interceptor, Mover {
    * @returns the step, or undefined if nothing is left to do
    */
   windDown(): (() => unknown) | undefined {
+    const step = this.nextStepDown();
     this.isInMove = false;
+    this.isWindingDown = step !== undefined;
+    this.callsInMove = 0;
+    return step;
+  }
+
+  private nextStepDown(): (() => unknown) | undefined {
     const [call] = this.held.resumable;
     if (call !== undefined) return () => this.complete(this.held.all.indexOf(call), true);
     if (this.tasks.running === undefined) return undefined;

@@ -163,7 +163,7 @@ test('timers fire in the order of their times, and a cleared timer does not', as
       read: (s) => s,
     });
   expect((await timed(99)).verdict).toBe('identical');
-  expect((await timed(101)).divergence).toMatchObject({ path: [], step: 'Add' });
+  expect((await timed(101)).divergence).toMatchObject({ path: [], next: { code: { x: '-1' } } });
 });
 
 test('the check fails if a timer callback resets a counter to 1 where the specification resets it to 0', async () => {
