@@ -131,9 +131,9 @@ function expectedFor(cwd: string, { spec, config }: SpecFiles): Expected | undef
   const recorded = recordedFor(cwd, config.path);
   const read = (): ConfigModel => configModel(cwd, config, recorded);
   const model = recorded === undefined ? orUndefined(read) : read();
-  if (model?.isStated !== true || resolve(cwd, model.spec) !== resolve(cwd, spec.path))
-    return undefined;
-  return expectedResult(config, model.expectation, model.counts);
+  if (model === undefined || resolve(cwd, model.spec) !== resolve(cwd, spec.path)) return undefined;
+  const isKnown = model.isStated || Object.keys(recorded?.counts ?? {}).length > 0;
+  return isKnown ? expectedResult(config, model.expectation, model.counts) : undefined;
 }
 
 /** The arguments of `lockstep` that repeat one engine's check of a model. */

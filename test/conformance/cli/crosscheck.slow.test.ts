@@ -92,15 +92,13 @@ describe('lockstep crosscheck', () => {
 
   it("crosscheck fails if the engines' state counts differ, and prints both counts with commands to reproduce them", async () => {
     there({ embedded: {}, tlc: { distinct: 41 } });
-    const { code, out } = await folder.run(['crosscheck', 'S.tla', '--length', '3']);
+    const { code, out } = await folder.run(['crosscheck', 'S.tla']);
     expect(code).toBe(20);
     expect(out).toContain(
       'S.tla: the number of distinct states differs: embedded says 40, tlc says 41\n',
     );
-    expect(out).toContain(
-      '  lockstep crosscheck S.tla --config S.cfg --engines embedded --length 3\n',
-    );
-    expect(out).toContain('  lockstep crosscheck S.tla --config S.cfg --engines tlc --length 3\n');
+    expect(out).toContain('  lockstep crosscheck S.tla --config S.cfg --engines embedded\n');
+    expect(out).toContain('  lockstep crosscheck S.tla --config S.cfg --engines tlc\n');
     expect(unwrapped(out)).toContain('FAILED The engines or the record disagree on 1 of 1 model.');
     const json = await folder.run(['crosscheck', 'S.tla', '--json']);
     expect(json.code).toBe(20);
@@ -229,14 +227,7 @@ describe('lockstep crosscheck', () => {
   });
 
   it("crosscheck fails if the engines' state count differs from the count in manifest.json", async () => {
-    const model = {
-      name: 's',
-      module: 'S',
-      config: 'S.cfg',
-      result: 'ok',
-      distinct: 39,
-      size: 'small',
-    };
+    const model = { name: 's', config: 'S.cfg', distinct: 39, size: 'small' };
     folder.write({ 'manifest.json': JSON.stringify({ models: [model] }) });
     there({ embedded: {}, tlc: {} });
     const { code, out } = await folder.run(['crosscheck', 'S.tla']);
