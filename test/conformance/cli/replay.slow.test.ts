@@ -2,7 +2,9 @@
  * `lockstep conform --mode replay`: traces of several tools, one or thousands, in one thread or in
  * several.
  */
+
 import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Folder, type Ran } from './support.ts';
 
@@ -163,7 +165,7 @@ describe("TLC's trace formats", () => {
 });
 
 describe('many traces', () => {
-  const SPEC = new URL('../../../spec/paxos/', import.meta.url).pathname;
+  const SPEC = fileURLToPath(new URL('../../../spec/paxos/', import.meta.url));
 
   beforeAll(async () => {
     const made = [

@@ -73,7 +73,8 @@ function edit(edits: readonly Edit[]): void {
 /** @param args the binding's file, and further options */
 async function reviewed(args: string, ...edits: readonly Edit[]): Promise<string> {
   edit(edits);
-  const limits = ['--time-limit', '600', '--mutant-seconds', '600'];
+  const mutants = args.includes('--mutant-seconds') ? [] : ['--mutant-seconds', '600'];
+  const limits = ['--time-limit', '600', ...mutants];
   const { out, err } = await folder
     .run(['review', ...limits, '--binding', ...args.split(' '), '--workers', '1', '--verbose'])
     .finally(() => git('checkout', '.'));
@@ -108,11 +109,12 @@ describe('a class', () => {
   });
 
   test('if an edit adds an unbounded counter to the code, `review` reports an incomplete check because the state space seems infinite', async () => {
-    const out = await reviewed('binding.ts --mutant-seconds 0', [
-      'counter.ts',
-      'await null;',
-      'this.calls = (this.calls ?? 0) + 1;',
-    ]);
+    // Async code would get tours, which need no finite number of states.
+    const out = await reviewed(
+      'binding.ts --mutant-seconds 0',
+      ['counter.ts', 'async add', 'add'],
+      ['counter.ts', 'await null;', 'this.calls = (this.calls ?? 0) + 1;'],
+    );
     expect(out).toMatch(
       /Partly compared: Counter\/default: the code seems to have infinitely many states.*\nINCOMPLETE/s,
     );
@@ -127,7 +129,7 @@ describe('with overlapping calls', () => {
       'db.set((await db.get()) + 1)',
     ]);
     expect(out).toMatch(
-      /^A race in Deposit is possible where it was not before.*Deposit\(b\): db.get\(\) runs and returns 0.*\nREFUTED/s,
+      /^Code and specification disagree on .* in a race.*Deposit\(b\): db.get\(\) runs and returns 0.*\nREFUTED/s,
     );
   });
 

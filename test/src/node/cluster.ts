@@ -112,7 +112,7 @@ export class TestCluster<O = Add, R = number, V = Counters> {
     this.queue = this.queue.filter((due) => due.server !== name);
   }
 
-  /** Delivers a message of the protocol at once. Without its sender's stamp, it would be ignored. */
+  /** Delivers a protocol's message at once. Without its sender's stamp, it would be ignored. */
   inject(from: string, to: string, m: unknown): void {
     const stamp = this.stamps.get(from);
     if (stamp === undefined) throw new Error(`${from} has sent nothing yet`);

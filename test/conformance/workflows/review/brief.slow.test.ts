@@ -191,7 +191,11 @@ test('an edit is shown once, although a second action wraps the edited one', asy
   const project = lamps(
     ['Lamps.tla', 'Next == ', 'Dim(l) == Off(l) /\\ level[l] < 3\nNext == '],
     ['Lamps.tla', '\\/ Off(l)', '\\/ Off(l) \\/ Dim(l)'],
-    ['binding.js', '({ Up,', '({ Dim: () => level[l] < 3 && Off(level, l), Up,'],
+    [
+      'binding.js',
+      'handlers: {',
+      'handlers: { Dim: (level, { l }) => level[l] < 3 && Off(level, l),',
+    ],
     ['binding.js', 'create:', "source: { Dim: 'lamps.js#Off', '*': 'lamps.js' }, create:"],
   )
     .commit()
