@@ -94,7 +94,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
       ...(rule === 'incomplete'
         ? { verdict: rule, message }
         : { verdict: 'error', error: details }),
-      ...verdictFields(failureVerdict(failure.problem)),
+      ...verdictFields(failureVerdict(failure.problem, failure.code)),
     };
     if (argv.includes('--json') && !answered) safe.out(`${JSON.stringify(document)}\n`);
     reporting.fail(failure.problem, failure.code);

@@ -160,6 +160,7 @@ export {
   coverageFinding,
   type Exhibits,
   type Finding,
+  gapFindings,
   joined,
   NO_EXHIBITS,
   type Place,

@@ -159,6 +159,25 @@ export {
   type SourceExcerpt,
 } from './report/excerpt.ts';
 export {
+  type Acceptance,
+  type Accepted,
+  type AcceptedNames,
+  checkedAcceptances,
+  GAP_KINDS,
+  type GapKind,
+} from './report/gaps.ts';
+export {
+  bound,
+  commandFact,
+  type Fact,
+  fact,
+  finding,
+  type Gap,
+  gap,
+  type Note,
+  unfinished,
+} from './report/notes.ts';
+export {
   type Moment,
   type SpaceTime,
   spaceTime,
@@ -175,11 +194,10 @@ export {
   reportModel,
 } from './report/text.ts';
 export {
+  type Claim,
   combinedVerdict,
-  commandFact,
-  type Fact,
-  fact,
-  type Headline,
+  errorVerdict,
+  judge,
   type Outcome,
   stoppedVerdict,
   type Verdict,

@@ -2,6 +2,7 @@
 
 export { getOrCompute } from '../checker/index.ts';
 export { attempt, groupBy, once, pairUp, uniqueBy } from './collections.ts';
+export { EXIT } from './exit-codes.ts';
 export { anySeed, DEPTH } from './random.ts';
 export { isAnyError, isAnyMap, isAnyPromise, isAnySet, isPrototypeFor } from './realm/built-ins.ts';
 export { stopwatch } from './stopwatch.ts';

@@ -7,12 +7,15 @@ import { basename, dirname } from 'node:path';
 import type { Option } from 'commander';
 import { exitCodeOf, usageError } from '../../checker/index.ts';
 import {
+  errorVerdict,
   fact,
+  judge,
   stoppedVerdict,
   type Verdict,
   verdictFields,
   verdictLine,
   verdictText,
+  withFacts,
 } from '../../runner/index.ts';
 import {
   type Finding,
@@ -24,7 +27,7 @@ import {
 import { counted, grouped, joinBlocks } from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
 import { type CheckFlags, findModels, type Parsed, parseEach } from '../../workflows/index.ts';
-import { EXIT, errorDocument, type Host } from '../shared/host.ts';
+import { errorDocument, type Host } from '../shared/host.ts';
 import { pageStyle } from '../shared/page-style.ts';
 
 /** `--cache` is here because the action adds it to every check. */
@@ -81,19 +84,20 @@ export async function checkParsing(
     io.out(joinBlocks([...texts, verdictText(verdict, pageStyle(io))]));
   }
   host.report({ findings: modules.map(findingOf), verdict, command });
-  return errors[0] === undefined ? EXIT[withoutErrors] : exitCodeOf(errors[0].errorClass);
+  return verdict.exitCode;
 }
 
 function parseVerdict(path: string, modules: readonly Parsed[]): Verdict {
-  if (modules.length === 0) return stoppedVerdict('INCOMPLETE', `there is no module in ${path}`);
+  if (modules.length === 0) return stoppedVerdict(`there is no module in ${path}`);
 
   const errors = modules.flatMap(({ error }) => error ?? []);
   const count = `${grouped(modules.length - errors.length)} of ${counted(modules.length, 'module')}`;
   const facts = [fact('Parsed', `${count} in ${path}`)];
-  if (errors[0] !== undefined) return { ...stoppedVerdict('ERROR', errors[0].message), facts };
+  if (errors[0] !== undefined)
+    return withFacts(errorVerdict(errors[0].message, exitCodeOf(errors[0].errorClass)), ...facts);
   const summary =
     'No error in syntax, names or levels. No property was checked, so this is not a proof.';
-  return { outcome: 'tested', label: 'OK', summary, facts };
+  return judge(facts, { outcome: 'tested', label: 'OK', summary });
 }
 
 function findingOf({ path, error }: Parsed): Finding {

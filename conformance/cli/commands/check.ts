@@ -14,8 +14,8 @@ import {
 import { type Answer, ENGINE_NAMES, EngineFailure } from '../../engines/index.ts';
 import { hasCheckpoint, stoppedAnswer } from '../../engines/index-node.ts';
 import {
+  errorVerdict,
   hasOverrides,
-  stoppedVerdict,
   vacuityOf,
   verdictFields,
   verdictText,
@@ -298,7 +298,7 @@ function printErrorDocument(
   const nothing = stoppedAnswer('', error.message, undefined);
   const document = answerDocument(
     { ...nothing, verdict: 'error', error },
-    stoppedVerdict('ERROR', error.message),
+    errorVerdict(error.message, exitCodeOf(error.errorClass)),
     undefined,
     command,
   );

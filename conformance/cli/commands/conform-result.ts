@@ -7,16 +7,16 @@ import {
   type CheckFlags,
   type ConformReport,
   conformReport,
+  conformVerdict,
   isWide,
   type ModelReport,
   neverTaken,
   overallVerdict,
   type Replaying,
   type Task,
-  violationOf,
 } from '../../workflows/index.ts';
 import { conformDocument, conformText } from '../print/conform.ts';
-import { EXIT, type Host, type Io } from '../shared/host.ts';
+import type { Host, Io } from '../shared/host.ts';
 import type { JsonFlag } from '../shared/options.ts';
 import { pageStyle } from '../shared/page-style.ts';
 import { repeatedBy } from '../shared/shards.ts';
@@ -116,14 +116,7 @@ export function printResult(host: Host, found: Found, command: string): number {
           coverage: protocolCoverage(models.filter((m) => !m.tracesOnly && !isWide(m))),
         };
   host.report(conformReport(all, demand));
-
-  if (report.verdict === 'identical' && uncovered.length > 0) return EXIT.incomplete;
-  const violation = violationOf(report);
-  if (violation !== undefined)
-    return violation.kind === 'assumption' ? EXIT.assumption : EXIT.safety;
-  return { identical: EXIT.ok, divergent: EXIT.divergence, incomplete: EXIT.incomplete }[
-    report.verdict
-  ];
+  return conformVerdict(report).exitCode;
 }
 
 /** A run that is stopped between two models has no report of the second, but must not pass. */

@@ -4,9 +4,13 @@ import { type Command, Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
 import { ENGINE_NAMES, type Engine, type EngineName } from '../../engines/index.ts';
 import {
+  bound,
   commandFact,
   fact,
-  type Headline,
+  finding,
+  judge,
+  type Note,
+  unfinished,
   type Verdict,
   verdictFields,
   verdictText,
@@ -211,18 +215,9 @@ async function run(host: Host, names: readonly string[], flags: CrosscheckFlags)
   const verdict = found === 'agree' && lacking ? 'incomplete' : found;
   const whole = summary(reports, verdict);
   io.out(text(whole));
-  host.report({ findings: [], verdict: crosscheckVerdict(whole), command: shellLine(host.argv) });
-  return exitCode(verdict, reports, absent);
-}
-
-function exitCode(
-  verdict: CrosscheckVerdict,
-  reports: readonly Report[],
-  absent: readonly Absent[],
-): number {
-  if (verdict === 'disagree') return EXIT.divergence;
-  if (hasFailedEngine(reports, absent)) return EXIT.internal;
-  return verdict === 'agree' ? EXIT.ok : EXIT.incomplete;
+  const judged = crosscheckVerdict(whole);
+  host.report({ findings: [], verdict: judged, command: shellLine(host.argv) });
+  return judged.exitCode;
 }
 
 function hasFailedEngine(reports: readonly Report[], absent: readonly Absent[]): boolean {
@@ -481,16 +476,16 @@ function crosscheckVerdict(summary: Summary): Verdict {
     const within = capabilities.check === 'bounded' ? ` within ${counted(length, 'step')}` : '';
     return `${name} ${version} (${answered} of ${counted(planned, 'model')}${within}${unsound === undefined ? '' : '; this version can miss violations'})`;
   });
-  const headline = crosscheckHeadline(summary);
+  const failure = failureOf(summary);
   const deadlocks = reports.filter(
     ({ subject }) => subject.expected?.verdict === 'deadlock',
   ).length;
 
   const facts = [
     fact('Compared', ...told, ...(verdict === 'agree' ? furtherAgreements(reports) : [])),
-    fact('Not installed', absent.map(({ name }) => name).join(', ')),
-    fact('Not shown', headline.outcome !== 'tested' && 'that the engines give the same answers'),
-    fact(
+    bound('Not installed', absent.map(({ name }) => name).join(', ')),
+    bound('Not shown', failure !== undefined && 'that the engines give the same answers'),
+    bound(
       'Not checked',
       workers > 1 &&
         `the depth, and counts at a violation, which vary with ${counted(workers, 'thread')}`,
@@ -500,28 +495,27 @@ function crosscheckVerdict(summary: Summary): Verdict {
     fact('Time', duration(summary.seconds)),
     commandFact('Repeat', summary.command),
   ];
-  return { ...headline, facts };
+  return judge([...facts, failure], {
+    outcome: 'tested',
+    label: 'TESTED',
+    // The engines may also agree on a violation.
+    summary: `The answers agree on ${counted(planned, 'model')}. This is not a proof that the properties hold.`,
+  });
 }
 
-function crosscheckHeadline({ verdict, reports, engines, absent, planned }: Summary): Headline {
+function failureOf({ verdict, reports, engines, absent, planned }: Summary): Note | undefined {
   const count = (wanted: CrosscheckVerdict): number =>
     reports.filter((r) => r.verdict === wanted).length;
   const models = counted(planned, 'model');
   if (verdict === 'disagree') {
     const summary = `The engines or the record disagree on ${count('disagree')} of ${models}.`;
-    return { outcome: 'failed', label: 'FAILED', summary };
+    return finding('FAILED', 'divergence', summary);
   }
-  if (verdict === 'agree' && !hasFailedEngine(reports, absent)) {
-    // The engines may also agree on a violation.
-    const summary = `The answers agree on ${models}. This is not a proof that the properties hold.`;
-    return { outcome: 'tested', label: 'TESTED', summary };
-  }
+  const hasFailed = hasFailedEngine(reports, absent);
+  if (verdict === 'agree' && !hasFailed) return undefined;
 
-  const incomplete = (summary: string): Headline => ({
-    outcome: 'incomplete',
-    label: 'INCOMPLETE',
-    summary,
-  });
+  const incomplete = (summary: string): Note =>
+    unfinished(summary, hasFailed ? EXIT.internal : undefined);
   if (engines.length === 1)
     return incomplete(
       `Nothing was compared, because there is only one engine, ${engines[0]?.name}.`,

@@ -4,7 +4,7 @@ import { usageError } from '../../checker/index.ts';
 import { fact, verdictText } from '../../runner/index.ts';
 import { joined, type Report } from '../../runner/index-node.ts';
 import { readShares, SHARDS, type Shares } from '../../support/index-node.ts';
-import { EXIT, type Host } from '../shared/host.ts';
+import type { Host } from '../shared/host.ts';
 import type { JsonFlag } from '../shared/options.ts';
 import { pageStyle } from '../shared/page-style.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
@@ -41,7 +41,6 @@ export function registerMerge(program: Command, host: Host): void {
 
 async function merge(host: Host, folder: string, flags: JsonFlag): Promise<number> {
   const reports: Report[] = [];
-  let exit: number = EXIT.ok;
   for (const shares of readShares(host.io.cwd, folder)) {
     const [{ argv }] = shares;
     const load = MERGERS[argv[0] ?? ''];
@@ -50,14 +49,13 @@ async function merge(host: Host, folder: string, flags: JsonFlag): Promise<numbe
         `${folder} contains a shard of lockstep ${argv[0]}, which does not support --shard`,
       );
     if (reports.length > 0 && flags.json !== true) host.io.out('\n');
-    const code = (await load(argv))(
+    (await load(argv))(
       { ...host, argv, report: (found) => void reports.push(found) },
       shares,
       flags,
     );
     for (const input of new Set(shares.flatMap(({ seen }) => seen.unknown)))
       host.io.err(`Not compared between the shards: ${input}\n`);
-    if (exit === EXIT.ok) exit = code;
   }
 
   const [first, ...others] = reports;
@@ -71,5 +69,5 @@ async function merge(host: Host, folder: string, flags: JsonFlag): Promise<numbe
     );
     host.io.out(`\n${verdictText({ ...whole.verdict, facts: [runs] }, pageStyle(host.io))}\n`);
   }
-  return exit;
+  return whole.verdict.exitCode;
 }

@@ -25,14 +25,23 @@ import {
   requiredPairs,
   SITUATIONS,
   type SimulationResult,
-  type SimulationVerdict,
   simulateAll,
   storyOf,
   type Tally,
   unreached,
   verdictOf,
 } from '../../clusters/index.ts';
-import { commandFact, fact, type Verdict, verdictFields, verdictText } from '../../runner/index.ts';
+import {
+  bound,
+  commandFact,
+  fact,
+  finding,
+  judge,
+  unfinished,
+  type Verdict,
+  verdictFields,
+  verdictText,
+} from '../../runner/index.ts';
 import {
   type Finding,
   isUserProject,
@@ -85,13 +94,7 @@ const VALIDATE = 10;
 const MAX_NODES = 9;
 const MAX_GROUPS = 10;
 
-const CODES: Readonly<Record<SimulationVerdict, number>> = {
-  ok: EXIT.ok,
-  safety: EXIT.safety,
-  divergent: EXIT.divergence,
-  liveness: EXIT.liveness,
-  incomplete: EXIT.incomplete,
-};
+const EXITS = { safety: 'safety', divergent: 'divergence', liveness: 'liveness' } as const;
 
 export function registerSimulate(program: Command, host: Host): void {
   program
@@ -297,8 +300,9 @@ function outputOf({ io }: Host, result: SimulationResult, { json, shard }: Outpu
 
 function printResult(host: Host, result: SimulationResult, flags: OutputFlags): number {
   host.io.out(outputOf(host, result, flags));
-  host.report(simulationReport(result, host.io.cwd, flags));
-  return CODES[result.verdict];
+  const report = simulationReport(result, host.io.cwd, flags);
+  host.report(report);
+  return report.verdict.exitCode;
 }
 
 /** Prints the shards as one run. */
@@ -395,27 +399,30 @@ function simulationVerdict(result: SimulationResult, shard: Shard | undefined): 
       failure &&
         `${total('seed', (t) => t.failures.length)}; seed ${failure.seed} after ${counted(failure.steps, 'step')}`,
     ),
-    fact(
+    bound(
       'Limits',
       tallies.some((t) => t.unjudged.length > 0) &&
         `${total('seed', (t) => t.unjudged.length)} not judged to the end`,
     ),
-    fact('Not shown', !isPass && 'that the clusters stay correct under faults, and recover'),
-    fact('Not checked', isPass && 'all other seeds', isPass && absentFaultsText(tallies)),
+    bound('Not shown', !isPass && 'that the clusters stay correct under faults, and recover'),
+    bound('Not checked', isPass && 'all other seeds', isPass && absentFaultsText(tallies)),
     otherSharesFact(shard),
     fact('Time', duration(result.seconds)),
     commandFact('See it', story?.explorer),
     commandFact('Repeat', story?.command ?? result.command),
   ];
 
-  if (failure !== undefined) {
-    const summary = `${failure.property}: ${failure.message}`;
-    return { outcome: 'failed', label: 'VIOLATED', summary, facts };
-  }
-  if (!isPass)
-    return { outcome: 'incomplete', label: 'INCOMPLETE', summary: whyIncomplete(result), facts };
   const summary = `No violation in ${seeds}, and every cluster recovered. This is not a proof.`;
-  return { outcome: 'tested', label: 'TESTED', summary, facts };
+  return judge(
+    [
+      ...facts,
+      !isPass &&
+        verdict !== 'incomplete' &&
+        finding('VIOLATED', EXITS[verdict], `${failure?.property}: ${failure?.message}`),
+      verdict === 'incomplete' && unfinished(whyIncomplete(result)),
+    ],
+    { outcome: 'tested', label: 'TESTED', summary },
+  );
 }
 
 function absentFaultsText(tallies: readonly Tally[]): string {

@@ -10,11 +10,11 @@ import {
   actionText,
   covers,
   ENGINE_TITLES,
+  errorVerdict,
   hasLimits,
   type SpaceTime,
   type Subject,
   spaceTime,
-  stoppedVerdict,
   unevaluated,
   vacuityOf,
 } from '../../runner/index.ts';
@@ -33,6 +33,7 @@ import {
   type TraceStep,
 } from '../../runner/index-node.ts';
 import { vacuityProblem } from '../../workflows/index.ts';
+import { EXIT } from '../shared/host.ts';
 import {
   answerVerdict,
   type CheckReportOptions,
@@ -83,7 +84,7 @@ export function failureReport(
     message,
     details: output,
   });
-  return { findings: [finding], verdict: stoppedVerdict('ERROR', message), command };
+  return { findings: [finding], verdict: errorVerdict(message, EXIT.engine), command };
 }
 
 function exhibitsOf(

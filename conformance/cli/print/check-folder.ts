@@ -3,11 +3,16 @@
 import { basename, dirname } from 'node:path';
 import {
   auditFact,
+  bound,
+  type Claim,
   commandFact,
   fact,
-  type Headline,
+  finding,
+  judge,
   type Mark,
+  type Note,
   stoppedVerdict,
+  unfinished,
   type Verdict,
   verdictFields,
   verdictLine,
@@ -191,7 +196,7 @@ function folderVerdict(run: FolderRun): Verdict {
     return named(`${grouped(models.length)} ${title}`, models);
   };
   const deadlocks = rows.filter((row) => row.allowsDeadlock).length;
-  const notChecked = fact(
+  const notChecked = bound(
     'Not checked',
     deadlocks > 0 && `deadlock in ${counted(deadlocks, 'configuration')}`,
     uncheckedText(rows),
@@ -201,14 +206,14 @@ function folderVerdict(run: FolderRun): Verdict {
   );
   if (rows.length === 0) {
     const reason = `there is no configuration${leftOut.length === 0 ? '' : ' to run'} in ${folder}`;
-    return withFacts(stoppedVerdict('INCOMPLETE', reason), notChecked);
+    return withFacts(stoppedVerdict(reason), notChecked);
   }
 
   const notRun = rows.filter((row) => row.notRun);
   const warnings = sumOf(rows, (row) => row.warnings.length);
   const facts = [
     fact('Checked', ...tallyOf(run)),
-    fact(
+    bound(
       'Limits',
       named(
         'only simulated',
@@ -220,15 +225,15 @@ function folderVerdict(run: FolderRun): Verdict {
       ),
       ...[...groupBy(rows, (row) => row.unproved)].map(([why, some]) => why && named(why, some)),
     ),
-    fact('Warning', warnings > 0 && `${counted(warnings, 'warning')} about the models`),
+    bound('Warning', warnings > 0 && `${counted(warnings, 'warning')} about the models`),
     notChecked,
-    fact('Not run', named(counted(notRun.length, 'model'), notRun)),
+    bound('Not run', named(counted(notRun.length, 'model'), notRun)),
     auditFact(...rows.map(({ audit }) => audit)),
     cachedFact(rows, 'configuration'),
     fact('Time', duration(seconds)),
     commandFact('Repeat', command),
   ];
-  return { ...folderHeadline(run), facts };
+  return judge([...facts, failureOf(run)], claimOf(run));
 }
 
 /** Counts the configurations by their results, and their states. */
@@ -246,26 +251,26 @@ function tallyOf({ folder, rows }: FolderRun): readonly string[] {
   ];
 }
 
-function folderHeadline(run: FolderRun): Headline {
-  const { rows, leftOut, share } = run;
+function failureOf(run: FolderRun): Note | undefined {
+  const { rows } = run;
   const status = folderStatus(run);
   const worst =
     rows.find((row) => row.status === status) ?? rows.find((row) => row.status !== 'passed');
-  if (worst !== undefined) {
-    const isInterrupted = rows.some((row) => row.problem?.message === INTERRUPTED);
-    const notRun = rows.filter((row) => row.notRun).length;
-    const skipped = notRun === 0 ? '' : `${counted(notRun, 'model')} never ran; `;
-    if (status === 'incomplete' && isInterrupted)
-      return stoppedVerdict('INCOMPLETE', skipped + INTERRUPTED);
-    // Further sentences of the message are advice, which is printed above.
-    const [cause] = (worst.problem?.message ?? worst.status).split(/\.?\n|\. (?=[A-Z])|\.$/);
-    return {
-      outcome: status === 'unexpected' ? 'failed' : 'incomplete',
-      label: status.toUpperCase(),
-      summary: `${basename(worst.config)}: ${cause}${cause?.endsWith('?') ? '' : '.'}`,
-    };
-  }
+  if (worst === undefined) return undefined;
 
+  const isInterrupted = rows.some((row) => row.problem?.message === INTERRUPTED);
+  const notRun = rows.filter((row) => row.notRun).length;
+  const skipped = notRun === 0 ? '' : `${counted(notRun, 'model')} never ran; `;
+  if (status === 'incomplete' && isInterrupted)
+    return unfinished(`Not proved: ${skipped}${INTERRUPTED}.`);
+  // Further sentences of the message are advice, which is printed above.
+  const [cause] = (worst.problem?.message ?? worst.status).split(/\.?\n|\. (?=[A-Z])|\.$/);
+  const summary = `${basename(worst.config)}: ${cause}${cause?.endsWith('?') ? '' : '.'}`;
+  if (status === 'unexpected') return finding('UNEXPECTED', 'divergence', summary);
+  return unfinished(summary, status === 'error' ? (worst.exit ?? EXIT.internal) : undefined);
+}
+
+function claimOf({ rows, leftOut, share }: FolderRun): Claim {
   // An expected violation ends its search early, so it counts as a test.
   const proved = rows.filter((row) => row.isExhaustive).length;
   if (proved === rows.length && leftOut.length === 0 && share === undefined) {

@@ -18,10 +18,12 @@ import {
   checkVerdict,
   commandFact,
   ENGINE_TITLES,
+  errorVerdict,
   inAlgorithm,
+  judge,
   type Subject,
-  stoppedVerdict,
   unevaluated,
+  unfinished,
   type Verdict,
   vacuityLine,
   vacuityOf,
@@ -245,12 +247,8 @@ export function answerVerdict(
   );
   if (answer.verdict !== 'ok') return verdict;
 
-  const unmet = (demand: string): Verdict => ({
-    ...verdict,
-    outcome: 'incomplete',
-    label: 'INCOMPLETE',
-    summary: `No violation was found, but ${demand}.`,
-  });
+  const unmet = (demand: string): Verdict =>
+    judge([...verdict.facts, unfinished(`No violation was found, but ${demand}.`)]);
   if (options.failOnVacuity === true && vacuityOf(answer, subject).length > 0)
     return unmet('a property may hold vacuously (--fail-on-vacuity)');
   if (!meetsDemand(answer.search?.coverage ?? [], options.coverageRequired))
@@ -405,7 +403,7 @@ export function engineFailed({ io }: Host, error: EngineFailure, json: boolean):
   if (json) {
     const document = {
       verdict: 'error',
-      ...verdictFields(stoppedVerdict('ERROR', error.message)),
+      ...verdictFields(errorVerdict(error.message, EXIT.engine)),
       error: { class: 'engine', message: error.message },
     };
     io.out(`${JSON.stringify(document)}\n`);

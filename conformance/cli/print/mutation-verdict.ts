@@ -6,7 +6,17 @@ import {
   type MutationVerdict,
   scoreOf,
 } from '../../mutation/index.ts';
-import { commandFact, type Fact, fact, type Headline, type Verdict } from '../../runner/index.ts';
+import {
+  bound,
+  commandFact,
+  type Fact,
+  fact,
+  finding,
+  judge,
+  type Note,
+  unfinished,
+  type Verdict,
+} from '../../runner/index.ts';
 import { cachedFact } from '../../runner/index-node.ts';
 import { counted, duration } from '../../support/index.ts';
 import type { Shard } from '../../support/index-node.ts';
@@ -46,17 +56,21 @@ export function mutationVerdict(
     fact('Tested', reports.length > 0 && countsText(reports)),
     fact('Score', score !== undefined && `${score}%`),
     ...limits,
-    fact(
+    bound(
       'Not shown',
       decision !== 'ok' && 'that these models catch every planted bug, without a false alarm',
     ),
-    fact('Not checked', ...notChecked),
+    bound('Not checked', ...notChecked),
     otherSharesFact(run.shard),
     cachedFact(reports, 'mutant'),
     fact('Time', duration(run.seconds)),
     commandFact('Repeat', run.command),
   ];
-  return { ...headlineOf(run, survived), facts };
+  return judge([...facts, failureOf(run, survived)], {
+    outcome: 'tested',
+    label: 'TESTED',
+    summary: `${passText(run)} This is not a proof.`,
+  });
 }
 
 function countsText(reports: readonly MutantReport[]): string {
@@ -72,28 +86,20 @@ function countsText(reports: readonly MutantReport[]): string {
   ].join(', ');
 }
 
-function headlineOf(run: Run, survived: string): Headline {
+function failureOf(run: Run, survived: string): Note | undefined {
   const { decision = run.verdict, minScore } = run;
   switch (decision) {
     case 'ok':
-      return {
-        outcome: 'tested',
-        label: 'TESTED',
-        summary: `${passText(run)} This is not a proof.`,
-      };
+      return undefined;
     case 'survived': {
       const summary =
         minScore === undefined ? survived : `The score is below the required ${minScore}%.`;
-      return { outcome: 'failed', label: 'SURVIVED', summary };
+      return finding('SURVIVED', 'survived', summary);
     }
     case 'false-alarm':
-      return {
-        outcome: 'failed',
-        label: 'FAILED',
-        summary: 'The check rejects a harmless change.',
-      };
+      return finding('FAILED', 'divergence', 'The check rejects a harmless change.');
     case 'incomplete':
-      return { outcome: 'incomplete', label: 'INCOMPLETE', summary: whyIncomplete(run) };
+      return unfinished(whyIncomplete(run));
   }
 }
 

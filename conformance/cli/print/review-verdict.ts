@@ -1,5 +1,14 @@
 /** The last lines of a review: what was compared, its limits, and the verdict. */
-import { commandFact, fact, limitFacts, type Verdict } from '../../runner/index.ts';
+import {
+  bound,
+  commandFact,
+  fact,
+  finding,
+  judge,
+  limitFacts,
+  unfinished,
+  type Verdict,
+} from '../../runner/index.ts';
 import { counted, duration, groupBy, sumOf } from '../../support/index.ts';
 import {
   changesOf,
@@ -34,40 +43,43 @@ export function reviewVerdict(review: Review): Verdict {
     fact('New', firstFew(models.filter(({ isNew }) => isNew).map(({ name }) => name))),
     fact('Changed', firstFew(changedActions(review), MAX_ACTIONS)),
     fact('Violated', word === 'refuted' && violatedText(review)),
-    fact(
+    bound(
       'Assumed',
       models.some(assumesOrderAlone) &&
         'the order of sets, maps and object keys does not matter, because only a sample of the orders was tried',
     ),
-    fact(
+    bound(
       'Limits',
       word !== 'incomplete' &&
         models.some((model) => !model.complete) &&
         'the comparison is incomplete',
     ),
     ...limitFacts(models.map(({ binding, limits = [] }) => ({ binding, limits }))),
-    fact('Never taken', firstFew([...new Set(never)], MAX_ACTIONS)),
-    fact(
+    bound('Never taken', firstFew([...new Set(never)], MAX_ACTIONS)),
+    bound(
       'Warning',
       edited.length > 0 && `the checks changed: ${firstFew([...new Set(edited)])}`,
       review.editedBindings !== undefined &&
         `${review.editedBindings} was edited, so it may now test less than before`,
     ),
-    fact(
+    bound(
       'Not checked',
       isQuick && 'most states, the properties, and whether a step has changed',
       notChecked.length > 0 && propertyNames(notChecked).join(', '),
     ),
     commandFact('To check', notChecked.length > 0 ? review.checkCommand : undefined),
-    fact('Not run', firstFew(notRun)),
+    bound('Not run', firstFew(notRun)),
     fact('Time', duration(review.seconds)),
   ];
-  return {
-    outcome: reviewOutcome(review),
-    label: word.toUpperCase(),
-    summary: summaryOf(review),
-    facts,
-  };
+  const summary = summaryOf(review);
+  const notes = [
+    ...facts,
+    word === 'refuted' && finding('REFUTED', 'divergence', summary),
+    word === 'violated' && finding('VIOLATED', 'safety', summary),
+    word === 'incomplete' && unfinished(summary),
+  ];
+  const outcome = reviewOutcome(review) === 'exhaustive' ? 'exhaustive' : 'tested';
+  return judge(notes, { outcome, label: word.toUpperCase(), summary });
 }
 
 /** Whether one of a model's graphs has only some orders, although its limits do not say so. */

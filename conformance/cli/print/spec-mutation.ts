@@ -10,7 +10,14 @@ import {
   workOf,
 } from '../../mutation/index.ts';
 import type { SpecResult } from '../../mutation/index-node.ts';
-import { boundsFact, fact, type Verdict, verdictFields, verdictText } from '../../runner/index.ts';
+import {
+  bound,
+  boundsFact,
+  fact,
+  type Verdict,
+  verdictFields,
+  verdictText,
+} from '../../runner/index.ts';
 import { type Colors, type Finding, problemFinding, type Report } from '../../runner/index-node.ts';
 import {
   alignColumns,
@@ -272,7 +279,7 @@ function specVerdict(run: SpecRun): Verdict {
     models: [
       fact('Model', only?.name ?? counted(models.length, 'model')),
       boundsFact(only?.bounds),
-      fact(
+      bound(
         'Limits',
         ...limits,
         limits.size > 0 &&

@@ -2,13 +2,17 @@
 
 import { basename } from 'node:path';
 import {
+  bound,
   type ConfiguredChecks,
   commandFact,
   type Fact,
   fact,
-  type Headline,
+  finding,
+  judge,
+  type Note,
   propertyTitle,
   type Unexplained,
+  unfinished,
   type Verdict,
   verdictFields,
   verdictText,
@@ -209,9 +213,9 @@ function propertyFacts(checks: ConfiguredChecks): readonly Fact[] {
     : ' in one behaviour, but not in others that may explain the logs too';
   return [
     fact('Checked', listed(checks.checked, where)),
-    fact('Warning', listed(checks.falseAssumptions, ': false for the constants of the logs')),
-    fact('Not applied', checks.notApplied.join(', ')),
-    fact('Not checked', checks.notChecked.join(', '), 'anything that the logs do not record'),
+    bound('Warning', listed(checks.falseAssumptions, ': false for the constants of the logs')),
+    bound('Not applied', checks.notApplied.join(', ')),
+    bound('Not checked', checks.notChecked.join(', '), 'anything that the logs do not record'),
   ];
 }
 
@@ -236,7 +240,7 @@ function validateVerdict(report: ValidateReport): Verdict {
   const facts = [
     fact('Model', spec),
     fact('Compared', verdict === 'explained' ? size : `${size} without a difference`),
-    fact(
+    bound(
       'Assumed',
       ...orderAssumptions(verdict === 'incomplete' ? [] : (groups[0]?.streams ?? []), skew ?? 0),
       unlogged > 0 && `up to ${counted(unlogged, 'unlogged step')} may precede each line`,
@@ -245,8 +249,8 @@ function validateVerdict(report: ValidateReport): Verdict {
         afterCrash.length > 0 &&
         'no missing step is needed earlier than a line shows it (flush each line to be sure)',
     ),
-    fact('Warning', ...groups.map((g) => orderWarning(g, report.runs?.[g.group]?.[0], skew))),
-    fact(
+    bound('Warning', ...groups.map((g) => orderWarning(g, report.runs?.[g.group]?.[0], skew))),
+    bound(
       'Not compared',
       verdict === 'explained' &&
         unseen.length > 0 &&
@@ -255,38 +259,33 @@ function validateVerdict(report: ValidateReport): Verdict {
         unseenArguments.length > 0 &&
         `${unseenArguments.join(', ')}, so any argument was allowed (--field names one)`,
     ),
-    fact('Limits', skipped > 0 && 'some input was skipped'),
+    bound('Limits', skipped > 0 && 'some input was skipped'),
     ...(verdict === 'explained' ? propertyFacts(checksOf(report)) : []),
     fact('Time', duration(report.seconds)),
     commandFact('See it', report.explorer),
     commandFact('Repeat', report.command),
   ];
-  return { ...validateHeadline(report), facts };
+  return judge([...facts, failureOf(report)], {
+    outcome: 'tested',
+    label: 'EXPLAINED',
+    summary: 'The logs are a behaviour of the specification. This is not a proof for other runs.',
+  });
 }
 
-function validateHeadline(report: ValidateReport): Headline {
+function failureOf(report: ValidateReport): Note | undefined {
   const { verdict, message = 'the check is incomplete' } = report;
-  if (verdict === 'incomplete')
-    return {
-      outcome: 'incomplete',
-      label: 'INCOMPLETE',
-      summary: `Not fully checked: ${message}.`,
-    };
-  if (verdict === 'explained') {
-    const summary =
-      'The logs are a behaviour of the specification. This is not a proof for other runs.';
-    return { outcome: 'tested', label: 'EXPLAINED', summary };
-  }
+  if (verdict === 'explained') return undefined;
+  if (verdict === 'incomplete') return unfinished(`Not fully checked: ${message}.`);
 
   const at = firstUnexplained(report);
   // The report above has the whole path, which could push the cause out of the last line.
   const line = `${basename(at?.file ?? '')}:${at?.line}`;
   if (at?.violated === undefined) {
     const summary = `No behaviour of the specification explains ${line}.`;
-    return { outcome: 'failed', label: 'UNEXPLAINED', summary };
+    return finding('UNEXPLAINED', 'divergence', summary);
   }
   const summary = `The logs fit up to ${line}, where ${propertyTitle(at.violated)} does not hold.`;
-  return { outcome: 'failed', label: 'VIOLATED', summary };
+  return finding('VIOLATED', 'safety', summary);
 }
 
 /** A longer reason for an incomplete check does not fit into the last line. */

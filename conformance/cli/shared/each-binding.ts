@@ -1,7 +1,13 @@
 /** Runs `conform` or `review` for each file of bindings that a project has. */
 
 import { exitCodeOf, TlaError, usageError } from '../../checker/index.ts';
-import { combinedVerdict, fact, stoppedVerdict, verdictText } from '../../runner/index.ts';
+import {
+  combinedVerdict,
+  errorVerdict,
+  fact,
+  stoppedVerdict,
+  verdictText,
+} from '../../runner/index.ts';
 import { joined, problemFinding, type Report } from '../../runner/index-node.ts';
 import { shellLine } from '../../support/index-node.ts';
 import { EXIT, type Host } from './host.ts';
@@ -63,7 +69,7 @@ export async function forEachBinding(
       ];
       reports.push({
         findings,
-        verdict: stoppedVerdict('ERROR', `${file} was not checked`),
+        verdict: errorVerdict(`${file} was not checked`, exitCodeOf(rule)),
         command: shellLine(argv),
       });
       codes.push(exitCodeOf(rule));
@@ -72,7 +78,7 @@ export async function forEachBinding(
   }
 
   const verdicts = files.map(
-    (file, i) => reports[i]?.verdict ?? stoppedVerdict('INCOMPLETE', `${file} was not run`),
+    (file, i) => reports[i]?.verdict ?? stoppedVerdict(`${file} was not run`),
   );
   const verdict = combinedVerdict(verdicts);
   const results = files.map(

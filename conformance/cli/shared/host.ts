@@ -6,6 +6,8 @@
 import { allOf, type InParts, shownError, type TlaError } from '../../checker/index.ts';
 import type { Report } from '../../runner/index-node.ts';
 
+export { EXIT } from '../../support/index.ts';
+
 export interface Host {
   readonly io: Io;
   /** The command line without the program's name. */
@@ -15,27 +17,6 @@ export interface Host {
   /** Passes the findings to `--reporter` and `--report`. */
   report(found: Report): void;
 }
-
-/**
- * The exit codes of verdicts and failures. `exitCodeOf` gives the codes for errors in a
- * specification.
- */
-export const EXIT = {
-  ok: 0,
-  usage: 1,
-  assumption: 10,
-  deadlock: 11,
-  safety: 12,
-  liveness: 13,
-  divergence: 20,
-  incomplete: 21,
-  /** A mutant survived. */
-  survived: 22,
-  /** A defect of this program (sysexits' EX_SOFTWARE). */
-  internal: 70,
-  /** TLC or Apalache failed. Both use this code for unexpected errors. */
-  engine: 255,
-} as const;
 
 /** Erases the current line of a terminal. */
 export const CLEAR = '\r\u001b[2K';

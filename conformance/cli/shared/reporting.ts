@@ -7,9 +7,10 @@ import { appendFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
-import { stoppedVerdict, type Verdict } from '../../runner/index.ts';
+import { errorVerdict, stoppedVerdict, type Verdict } from '../../runner/index.ts';
 import {
   type Finding,
+  gapFindings,
   github,
   githubSummary,
   junit,
@@ -50,8 +51,8 @@ type Output = Pick<Io, 'cwd' | 'out' | 'err' | 'setOutputOnAbort'>;
 /** A problem of the run itself. */
 export type Failure = Pick<Problem, 'rule' | 'message'> & Partial<Problem>;
 
-export function failureVerdict({ rule, message }: Failure): Verdict {
-  return stoppedVerdict(rule === 'incomplete' ? 'INCOMPLETE' : 'ERROR', message);
+export function failureVerdict({ rule, message }: Failure, exitCode: number): Verdict {
+  return rule === 'incomplete' ? stoppedVerdict(message) : errorVerdict(message, exitCode);
 }
 
 export class Reporting {
@@ -152,11 +153,12 @@ export class Reporting {
     if (!this.begun) return;
     const report = this.found ?? {
       findings: [],
-      verdict: stoppedVerdict('INCOMPLETE', 'nothing was reported'),
+      verdict: stoppedVerdict('nothing was reported'),
       command: shellLine(this.argv),
     };
+    const findings = [...report.findings, ...gapFindings(this.suite, report.verdict)];
     const run = this.run(
-      { ...report, findings: withoutFalsePass(this.suite, report.findings, exitCode) },
+      { ...report, findings: withoutFalsePass(this.suite, findings, exitCode) },
       exitCode,
     );
     for (const wanted of this.wanted) this.write(wanted, run);
@@ -204,7 +206,7 @@ export class Reporting {
     return this.run(
       {
         findings: [finding],
-        verdict: failureVerdict(failure),
+        verdict: failureVerdict(failure, exitCode),
         command: shellLine(this.argv),
       },
       exitCode,

@@ -2,7 +2,14 @@
 
 import { Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
-import { type Fact, fact, type Verdict, verdictFields, verdictText } from '../../runner/index.ts';
+import {
+  bound,
+  type Fact,
+  judge,
+  type Verdict,
+  verdictFields,
+  verdictText,
+} from '../../runner/index.ts';
 import type { Finding } from '../../runner/index-node.ts';
 import {
   type Read,
@@ -14,7 +21,7 @@ import {
   withList,
   writeShare,
 } from '../../support/index-node.ts';
-import { EXIT, type Host } from './host.ts';
+import type { Host } from './host.ts';
 import { pageStyle } from './page-style.ts';
 
 /**
@@ -42,18 +49,18 @@ export function reportEmptyShare(host: Host, { index, count }: Shard): number {
 
   io.out(`${text}\n`);
   host.report({ findings: [emptyShareFinding(share)], verdict, command });
-  return EXIT.ok;
+  return verdict.exitCode;
 }
 
 /** An empty share has shown nothing, although it must not fail its job. */
 export function emptyShareVerdict(share: string): Verdict {
   const summary = `Share ${share} of this run has nothing to check.`;
-  return { outcome: 'incomplete', label: 'EMPTY', summary, facts: [] };
+  return judge([], { outcome: 'incomplete', label: 'EMPTY', summary });
 }
 
 /** Keeps a reader from taking the verdict of one share for that of the whole run. */
 export function otherSharesFact(shard: Shard | undefined): Fact {
-  return fact(
+  return bound(
     'Not checked',
     shard && shard.count > 1 && `the other shares; this is share ${shard.index} of ${shard.count}`,
   );

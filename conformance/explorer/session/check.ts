@@ -7,6 +7,7 @@ import {
   algorithmWarnings,
   type CheckResult,
   checkModel,
+  exitCodeOf,
   type Heap,
   isStackOverflow,
   TlaError,
@@ -16,7 +17,7 @@ import {
 import { type Answer, answerOf, itfTraceOf } from '../../engines/index.ts';
 import {
   checkVerdict,
-  stoppedVerdict,
+  errorVerdict,
   subjectOf,
   vacuityLine,
   vacuityOf,
@@ -51,7 +52,7 @@ export function check(subject: SpecSubject, progress: (states: number) => void):
     const nothing = { counts: undefined, warnings: [], printed: [], counterexample: undefined };
     return {
       verdict: 'error',
-      ...verdictFields(stoppedVerdict('ERROR', 'nothing was checked')),
+      ...verdictFields(errorVerdict('nothing was checked', exitCodeOf(error.errorClass))),
       error: error.render(),
       ...nothing,
       ...plusCal(),

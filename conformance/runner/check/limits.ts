@@ -1,10 +1,6 @@
-/**
- * Lists what a passing check has left out or taken on trust. The verdicts of `conform`, `review`,
- * `mutate` and the test assertions print this list whole, so a new limit needs only an entry here.
- */
 import { groupBy, listOf } from '../../support/index.ts';
 import type { LockstepResult } from '../compare/result.ts';
-import { type Fact, fact } from '../report/verdict.ts';
+import { bound, type Fact } from '../report/notes.ts';
 
 const LABELS = {
   assumption: 'Assumed',
@@ -88,6 +84,6 @@ export function limitFacts(models: readonly Limited[]): readonly Fact[] {
   return models.flatMap(({ binding, limits }) =>
     limits
       .flatMap((limit) => (limit.sharedSteps === undefined ? limit : joined))
-      .map((limit) => fact(LABELS[limit.kind], textOf(binding, limit))),
+      .map((limit) => bound(LABELS[limit.kind], textOf(binding, limit))),
   );
 }

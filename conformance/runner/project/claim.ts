@@ -2,17 +2,20 @@
  * States what a check has shown, and within which bounds. The command and the explorer's playground
  * both use this verdict.
  */
+
 import {
   type AuditSummary,
   algorithmPlaces,
+  exitCodeOf,
   formatLoc,
   type Loc,
   mergeAudits,
   type VacuityWarning,
 } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
-import { counted, grouped } from '../../support/index.ts';
-import { type Fact, fact, stoppedVerdict, type Verdict, withFacts } from '../report/verdict.ts';
+import { counted, EXIT, grouped } from '../../support/index.ts';
+import { bound, type Fact, fact, finding } from '../report/notes.ts';
+import { errorVerdict, judge, stoppedVerdict, type Verdict, withFacts } from '../report/verdict.ts';
 import { allowsDeadlock, boundsFact, namesText, type Subject } from './subject.ts';
 
 /** The names of the engines in messages. */
@@ -61,17 +64,17 @@ export function auditFact(...runs: readonly (AuditSummary | undefined)[]): Fact 
 }
 
 function passVerdict(answer: Answer, subject: Subject): Verdict {
-  const { bound, search, complete, actions = [], unchecked = [] } = answer;
+  const { search, complete, actions = [], unchecked = [] } = answer;
   const isSample = isSimulation(answer, subject);
   const never = actions.filter(({ generated }) => generated === 0).map(({ name }) => name);
   const skipped = new Set([...unchecked, ...(allowsDeadlock(subject) ? ['deadlock'] : [])]);
   const unfair = namesText(search?.vacuous, 'property', 'properties');
   const facts = [
     fact(isSample ? 'Tested' : 'Checked', checksText(answer, subject), extentText(answer, subject)),
-    fact('Never taken', search !== undefined && complete && never.join(', ')),
+    bound('Never taken', search !== undefined && complete && never.join(', ')),
     limitsFact(answer, subject),
-    fact('Warning', vacuityWarning(answer)),
-    fact(
+    bound('Warning', vacuityWarning(answer)),
+    bound(
       'Not checked',
       [...skipped].join(', '),
       ...unfair.map((names) => `${names}, because no fair behaviour stays within the constraint`),
@@ -79,17 +82,17 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
       isSample &&
         (subject.wanted?.properties ?? []).length > 0 &&
         'temporal properties, beyond what these behaviours show',
-      !isSample && bound !== undefined && 'longer behaviours',
+      !isSample && answer.bound !== undefined && 'longer behaviours',
     ),
   ];
 
   const doubt = unprovedSummary(answer, subject);
-  if (doubt !== undefined) return { outcome: 'tested', label: 'OK', summary: doubt, facts };
+  if (doubt !== undefined) return judge(facts, { outcome: 'tested', label: 'OK', summary: doubt });
   const summary =
     subject.wanted?.behaves === false
       ? 'Proved within these bounds: every assumption holds. There is no behaviour to explore.'
       : 'Proved within these bounds: no violation in any reachable state.';
-  return { outcome: 'exhaustive', label: 'OK', summary, facts };
+  return judge(facts, { outcome: 'exhaustive', label: 'OK', summary });
 }
 
 /** Whether the search may miss states. If so, no report may say that it covers all of them. */
@@ -104,7 +107,7 @@ export function limitsFact(answer: Answer, { isRandom, wanted, steps }: Subject)
   const endedEarly = engine === 'embedded' && verdict === 'ok' && !complete && steps === undefined;
   // TLC's output does not tell whether it has made a random choice.
   const mayBeRandom = engine === 'tlc' && isRandom === undefined;
-  return fact(
+  return bound(
     'Limits',
     unsound !== undefined && `this version of ${ENGINE_TITLES[engine]} can miss violations`,
     isRandom && CHANCE_OR_CLOCK,
@@ -121,7 +124,7 @@ function isSimulation({ complete }: Answer, { steps }: Subject): boolean {
 
 /** The summary of a pass that falls short of a proof of all requested checks, if this is one. */
 function unprovedSummary(answer: Answer, subject: Subject): string | undefined {
-  const { runs, bound, complete, search, unchecked = [] } = answer;
+  const { runs, bound: length, complete, search, unchecked = [] } = answer;
   const { wanted } = subject;
   if (isSimulation(answer, subject)) {
     const sample = runs === undefined ? 'random behaviours' : counted(runs, 'random behaviour');
@@ -136,8 +139,8 @@ function unprovedSummary(answer: Answer, subject: Subject): string | undefined {
     return isPartial
       ? 'Nothing was proved, because no property was checked.'
       : 'Nothing was proved, because the configuration names no invariant or property.';
-  if (bound !== undefined)
-    return `No violation within ${counted(bound, 'step')}. This is not a proof.`;
+  if (length !== undefined)
+    return `No violation within ${counted(length, 'step')}. This is not a proof.`;
   return isPartial
     ? 'No violation was found. This is not a proof, because some checks were left out.'
     : undefined;
@@ -175,14 +178,14 @@ function checksText(answer: Answer, subject: Subject): string {
 
 /** The states or behaviours in which the checks have passed. */
 function extentText(answer: Answer, subject: Subject): string {
-  const { engine, distinct, depth, bound, seed } = answer;
+  const { engine, distinct, depth, bound: length, seed } = answer;
   if (isSimulation(answer, subject)) {
     const seeded = seed === undefined ? '' : ` (seed ${seed})`;
     const states = engine === 'embedded' ? `, ${counted(distinct ?? 0, 'distinct state')}` : '';
     return `behaviours of up to ${counted(subject.steps ?? 0, 'step')}${seeded}${states}`;
   }
   if (subject.wanted?.behaves !== true) return '';
-  if (bound !== undefined) return `all behaviours of up to ${counted(bound, 'step')}`;
+  if (length !== undefined) return `all behaviours of up to ${counted(length, 'step')}`;
   if (distinct === undefined) return '';
   if (subject.isRandom) return `${counted(distinct, 'state')}; another run may reach others`;
   if (hasLimits(answer, subject)) return counted(distinct, 'state');
@@ -192,20 +195,23 @@ function extentText(answer: Answer, subject: Subject): string {
 function failureVerdict(answer: Answer, subject: Subject): Verdict {
   const { verdict, distinct = 0, depth, message, error, search } = answer;
   const unknown = unevaluated(answer, subject);
-  if (unknown !== undefined) return stoppedVerdict('ERROR', unknown);
+  if (unknown !== undefined) return errorVerdict(unknown, EXIT.assumption);
   if (verdict !== 'incomplete' && verdict !== 'error') {
-    const summary = violationText(answer, subject);
-    return { outcome: 'failed', label: 'VIOLATED', summary, facts: [] };
+    const exit = verdict === 'ok' ? 'safety' : verdict;
+    return judge([finding('VIOLATED', exit, violationText(answer, subject))]);
   }
 
   const reached = `${counted(distinct, 'state')}${depth === undefined ? '' : ` to depth ${depth}`}`;
   if (verdict === 'error')
     return withFacts(
-      stoppedVerdict('ERROR', error?.message ?? message ?? 'an error occurred'),
+      errorVerdict(
+        error?.message ?? message ?? 'an error occurred',
+        exitCodeOf(error?.errorClass ?? 'evaluation'),
+      ),
       fact('Reached', search && `${reached} before the error`),
     );
   return withFacts(
-    stoppedVerdict('INCOMPLETE', message ?? 'the search is incomplete'),
+    stoppedVerdict(message ?? 'the search is incomplete'),
     fact('Reached', search && `${reached} without a violation`),
   );
 }

@@ -1,7 +1,3 @@
-/**
- * Describes the model of a check, for its reports. The embedded engine provides the whole model,
- * and for other engines only the configuration is known.
- */
 import {
   type Config,
   hasBehaviour,
@@ -15,7 +11,7 @@ import {
   usesChanceOrClock,
 } from '../../checker/index.ts';
 import { truncate } from '../../support/index.ts';
-import { type Fact, fact } from '../report/verdict.ts';
+import { bound, type Fact } from '../report/notes.ts';
 
 export interface SpecificationFiles {
   readonly spec: Source;
@@ -204,7 +200,7 @@ export function boundsText(model: Model, title: string = 'Bounds'): string {
 
 /** Converts the sentence of `boundsText`, which is the form that JSON documents contain. */
 export function boundsFact(sentence: string = ''): Fact {
-  return fact(
+  return bound(
     'Bounds',
     ...sentence.replace(/^Bounds: |\.$/g, '').split(/\. (?=Shipped modules: )/),
   );

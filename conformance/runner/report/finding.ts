@@ -6,8 +6,9 @@
 import type { Loc } from '../../checker/index.ts';
 import { counted, groupBy, grouped } from '../../support/index.ts';
 import type { ProtocolCoverage } from './coverage.ts';
+import { type Fact, fact } from './notes.ts';
 import type { SpaceTime } from './space-time.ts';
-import { combinedVerdict, type Fact, fact, type Verdict } from './verdict.ts';
+import { combinedVerdict, type Verdict, verdictFields } from './verdict.ts';
 
 /** A location in a file. Lines and columns count from 1. */
 export interface Place {
@@ -37,6 +38,7 @@ export const RULES = {
     'A step was added, was removed, or leads to a different state, or a model checks something else.',
   incomplete:
     'The run ended before it had checked everything. States that it did not reach were not checked.',
+  gap: 'Lockstep noticed something that it did not check, and the user has not accepted that.',
   coverage: 'An action was never taken, or a guard was never true or never false.',
   vacuity: 'A property holds, but all or a part of it was never tested.',
   'mutant-survived': 'No check caught a bug that was planted in the code or in the specification.',
@@ -136,6 +138,19 @@ export function problemFinding(
   problem: Pick<Problem, 'rule' | 'message'> & Partial<Problem>,
 ): Finding {
   return { ...of, verdict, problem: { places: [], trace: [], details: '', ...problem } };
+}
+
+/** The open gaps of a verdict, as errors with the lines that accept them. */
+export function gapFindings(suite: string, verdict: Verdict): readonly Finding[] {
+  return (verdictFields(verdict).gaps ?? [])
+    .filter(({ accepted }) => !accepted)
+    .map(({ kind, name, text, where, line }) =>
+      problemFinding({ suite, name: `${kind} ${name}`, seconds: 0 }, 'error', {
+        rule: 'gap',
+        message: text,
+        details: `If that is intended, add this to ${where}:\n${line}\n`,
+      }),
+    );
 }
 
 /**

@@ -30,8 +30,9 @@ import {
   wordOf,
 } from './finding.ts';
 import { fitting, githubSummary, SUMMARY_BYTES, verdictOf } from './github.ts';
+import { commandFact } from './notes.ts';
 import type { SpaceTime, SpaceTimeStep } from './space-time.ts';
-import { commandFact, factsOf, withFacts } from './verdict.ts';
+import { factsOf, withFacts } from './verdict.ts';
 
 export function page(run: Run): string {
   const exhibits = run.exhibits?.() ?? NO_EXHIBITS;

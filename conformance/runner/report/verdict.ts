@@ -1,6 +1,6 @@
 /**
- * The verdict of a check, as a record, and the functions that print it. Every command, report and
- * test assertion uses them, so a result reads the same everywhere:
+ * The verdict of a check, and the functions that print it. `judge` derives it from the check's
+ * notes. Every command, report and test assertion uses it, so a result reads the same everywhere:
  *
  *     Model        lock/default
  *     Compared     2 traces, 18 steps
@@ -9,8 +9,10 @@
  *     TESTED  No difference in 2 traces. This is not a proof.
  */
 
-import { oneLine, terminalText, wrapWords } from '../../support/index.ts';
+import { counted, EXIT, oneLine, terminalText, uniqueBy, wrapWords } from '../../support/index.ts';
 import { type Colors, colorsFor } from './colors.ts';
+import { acceptingLines } from './gaps.ts';
+import { type Fact, fact, type Gap, type Note, unfinished } from './notes.ts';
 
 /**
  * How much a run has shown. It means the same in every command.
@@ -18,62 +20,129 @@ import { type Colors, colorsFor } from './colors.ts';
  * - `exhaustive`: the check passed in every state within the stated bounds.
  * - `tested`: the check passed on a sample, such as traces, random walks or mutants.
  * - `failed`: the check found a fault.
- * - `incomplete`: the run decided nothing, because of a limit, an interruption or an error.
+ * - `incomplete`: the run decided nothing, because of a gap, a limit, an interruption or an error.
  */
 export type Outcome = 'exhaustive' | 'tested' | 'failed' | 'incomplete';
 
-/** A labelled part of a verdict, such as its bounds. */
-export interface Fact {
-  /** One or two words, such as `Bounds` or `Not checked`. */
-  readonly label: string;
-  /** Phrases without a full stop. Each one starts on a new line. */
-  readonly items: readonly string[];
-  /** Set for commands and URLs. They are never wrapped, so that they can be copied. */
-  readonly verbatim?: true;
-}
-
+/** Only `judge` and `combinedVerdict` make one. */
 export interface Verdict {
   readonly outcome: Outcome;
   /** The first word of the last line, such as `IDENTICAL`. Scripts may match it. */
   readonly label: string;
   /** The rest of the last line. It says what was shown, or the cause of a failure. */
   readonly summary: string;
+  /** A test assertion throws unless this is 0. */
+  readonly exitCode: number;
   /** Facts without items are not shown, and facts with the same label are shown as one. */
   readonly facts: readonly Fact[];
+  /** Both the open and the accepted ones. */
+  readonly gaps: readonly Gap[];
 }
 
-/** A verdict without its facts. */
-export type Headline = Omit<Verdict, 'facts'>;
-
-/** Leaves out empty items, so that a caller can write `fact('Limits', isSampled && 'a sample')`. */
-export function fact(label: string, ...items: readonly (string | false | undefined)[]): Fact {
-  return { label, items: items.flatMap((item) => item || []) };
+/** What a check has shown, provided that it has no finding and no open gap. */
+export interface Claim {
+  /** Only an empty shard passes as `incomplete`, because `merge` judges the whole run. */
+  readonly outcome: Exclude<Outcome, 'failed'>;
+  readonly label: string;
+  readonly summary: string;
 }
 
-/** A fact that holds commands or URLs. */
-export function commandFact(label: string, ...commands: readonly (string | undefined)[]): Fact {
-  return { ...fact(label, ...commands), verbatim: true };
+/**
+ * The first finding decides, or else the first reason for an early end, or else the open gaps. The
+ * claim counts only if there is none of them.
+ */
+export function judge(notes: readonly (Note | false | undefined)[], claim?: Claim): Verdict {
+  const given = notes.flatMap((note) => note || []);
+  const facts = given.flatMap((note) => ('kind' in note ? [] : note));
+  const weighty = given.flatMap((note) => ('kind' in note ? note : []));
+  const gaps = distinctGaps(weighty.filter((note) => note.kind === 'gap'));
+  const verdict = (
+    outcome: Outcome,
+    label: string,
+    exitCode: number,
+    summary: string,
+  ): Verdict => ({
+    outcome,
+    label,
+    summary,
+    exitCode,
+    facts,
+    gaps,
+  });
+  const incomplete = (summary: string): Verdict =>
+    verdict('incomplete', 'INCOMPLETE', EXIT.incomplete, summary);
+
+  const found = weighty.find((note) => note.kind === 'finding');
+  if (found !== undefined) return verdict('failed', found.label, EXIT[found.exit], found.summary);
+
+  const stop = weighty.find((note) => note.kind === 'unfinished');
+  if (stop?.errorCode !== undefined)
+    return verdict('incomplete', 'ERROR', stop.errorCode, stop.summary);
+  if (stop !== undefined) return incomplete(stop.summary);
+
+  const [first, ...others] = gaps.filter(({ isAccepted }) => !isAccepted);
+  const more = others.length === 0 ? '' : ` (and ${counted(others.length, 'more gap')})`;
+  if (first !== undefined) return incomplete(`Not checked: ${first.text}${more}.`);
+
+  if (claim === undefined) return incomplete('Not proved: nothing was checked.');
+  return verdict(claim.outcome, claim.label, EXIT.ok, claim.summary);
+}
+
+/** Several models may report the same gap. One that is open anywhere stays open. */
+function distinctGaps(gaps: readonly Gap[]): readonly Gap[] {
+  return uniqueBy(gaps, ({ of, name, acceptance, isAccepted }) =>
+    JSON.stringify([of, name, acceptance.where, isAccepted]),
+  );
 }
 
 export function withFacts(verdict: Verdict, ...facts: readonly Fact[]): Verdict {
   return { ...verdict, facts: [...verdict.facts, ...facts] };
 }
 
+/** A verdict names this many gaps. The lines that accept them and the JSON have all. */
+const MAX_GAPS = 8;
+
+function gapFacts({ gaps, outcome }: Verdict): readonly Fact[] {
+  const listed = (label: string, own: readonly Gap[]): Fact => {
+    const texts = [...new Set(own.map(({ text }) => text))];
+    const more = texts.length - MAX_GAPS;
+    return { label, items: more > 1 ? [...texts.slice(0, MAX_GAPS), `and ${more} more`] : texts };
+  };
+  // A failure ends a search early, so its gaps would only distract.
+  if (outcome === 'failed') return [];
+  const open = gaps.filter(({ isAccepted }) => !isAccepted);
+  const remedies = acceptingLines(open).flatMap(({ where, lines }) => [
+    `if that is intended, add this to ${where}:`,
+    ...lines.map((line) => `  ${line}`),
+  ]);
+  return [
+    listed(
+      'Accepted',
+      gaps.filter(({ isAccepted }) => isAccepted),
+    ),
+    listed('Gaps', open),
+    { label: TO_ACCEPT, items: remedies.map(printable), verbatim: true },
+  ];
+}
+
+const TO_ACCEPT = 'To accept';
+
 /** The facts to show: one for each label that has items, without repeated items. */
-export function factsOf({ facts }: Verdict): readonly Fact[] {
+export function factsOf(verdict: Verdict): readonly Fact[] {
   const byLabel = new Map<string, Fact>();
-  for (const one of facts) {
+  for (const one of verdict.facts) {
     const items = [...new Set([...(byLabel.get(one.label)?.items ?? []), ...one.items])];
     if (items.length > 0) byLabel.set(one.label, { ...one, items });
   }
-  return [...byLabel.values()];
+  return [...byLabel.values(), ...gapFacts(verdict).filter(({ items }) => items.length > 0)];
 }
 
-const WEAKEST_FIRST: readonly Outcome[] = ['failed', 'incomplete', 'tested', 'exhaustive'];
-
-/** The outcome of several checks together. No checks at all show nothing. */
-export function weakestOutcome(outcomes: readonly Outcome[]): Outcome {
-  return WEAKEST_FIRST.find((outcome) => outcomes.includes(outcome)) ?? 'incomplete';
+/** An error outranks an incomplete run, because the user must mend it first. */
+function severityOf({ outcome, exitCode, label }: Verdict): number {
+  if (outcome === 'failed') return 5;
+  if (exitCode !== EXIT.ok) return exitCode === EXIT.incomplete ? 3 : 4;
+  // A change passes a review, but the last line must still point it out.
+  return label === 'CHANGED' ? 2 : Number(outcome !== 'exhaustive');
 }
 
 /**
@@ -81,35 +150,41 @@ export function weakestOutcome(outcomes: readonly Outcome[]): Outcome {
  * run, unless all have passed.
  */
 export function combinedVerdict(verdicts: readonly Verdict[]): Verdict {
-  const outcome = weakestOutcome(verdicts.map((one) => one.outcome));
-  // With --exit-code, a mere change fails a review too, but must not hide a fault.
-  const candidates = verdicts.filter((one) => one.outcome === outcome);
-  const weakest = candidates.find(({ label }) => label !== 'CHANGED') ?? candidates[0];
-  if (weakest === undefined) return stoppedVerdict('INCOMPLETE', 'nothing ran');
+  const [weakest] = verdicts.toSorted((a, b) => severityOf(b) - severityOf(a));
+  if (weakest === undefined) return stoppedVerdict('nothing ran');
   if (verdicts.length === 1) return weakest;
 
   const facts = verdicts.map((one, i) => fact(`Run ${i + 1}`, verdictLine(one).replace(/\.$/, '')));
-  if (outcome === 'failed' || outcome === 'incomplete') return { ...weakest, facts };
+  const gaps = distinctGaps(verdicts.flatMap((one) => one.gaps));
+  if (weakest.exitCode !== EXIT.ok || weakest.label === 'CHANGED')
+    return { ...weakest, facts, gaps };
 
-  // A change passes a review, but the last line must still point it out.
-  const changed = verdicts.find(({ label }) => label === 'CHANGED');
-  if (changed !== undefined) return { ...changed, facts };
-
-  const isUniform = verdicts.every(({ label }) => label === weakest.label);
   const passed = `No failure in ${verdicts.length} runs`;
-  const { label, summary } =
-    outcome === 'exhaustive'
-      ? { label: 'OK', summary: `${passed}, within the bounds and limits that each run states.` }
-      : { label: 'TESTED', summary: `${passed}. This is not a proof.` };
-  return { outcome, label: isUniform ? weakest.label : label, summary, facts };
+  const isUniform = verdicts.every(({ label }) => label === weakest.label);
+  const claim: Claim =
+    weakest.outcome === 'exhaustive'
+      ? {
+          outcome: 'exhaustive',
+          label: 'OK',
+          summary: `${passed}, within the bounds and limits that each run states.`,
+        }
+      : { outcome: 'tested', label: 'TESTED', summary: `${passed}. This is not a proof.` };
+  return judge([...facts, ...gaps], isUniform ? { ...claim, label: weakest.label } : claim);
 }
 
-/** The verdict of a run that ended without a result. It quotes the first line of the reason. */
-export function stoppedVerdict(label: 'ERROR' | 'INCOMPLETE', reason: string): Verdict {
+/** The verdict of a run that a limit or an interruption has ended. */
+export function stoppedVerdict(reason: string): Verdict {
+  return judge([unfinished(`Not proved: ${firstSentence(reason)}`)]);
+}
+
+/** The verdict of a run that an error has ended. */
+export function errorVerdict(reason: string, exitCode: number): Verdict {
+  return judge([unfinished(`No result: ${firstSentence(reason)}`, exitCode)]);
+}
+
+function firstSentence(reason: string): string {
   const [line = ''] = reason.split('\n');
-  const start = label === 'ERROR' ? 'No result' : 'Not proved';
-  const summary = `${start}: ${line.replace(/[.:]$/, '')}${line.endsWith('?') ? '' : '.'}`;
-  return { outcome: 'incomplete', label, summary, facts: [] };
+  return `${line.replace(/[.:]$/, '')}${line.endsWith('?') ? '' : '.'}`;
 }
 
 /** The width of a verdict in a pipe, and on a wider terminal. */
@@ -141,7 +216,7 @@ export function verdictText(verdict: Verdict, style: VerdictStyle = {}): string 
   const summary = printable(verdict.summary);
   const short = shortened(summary, MAX_COLUMNS - verdict.label.length - GAP.length);
   const facts = factsOf(withFacts(verdict, fact('In full', short !== summary && summary))).filter(
-    ({ verbatim }) => !(verbatim && style.quiet),
+    ({ verbatim, label }) => !(verbatim && style.quiet) || label === TO_ACCEPT,
   );
 
   const indent = Math.max(0, ...facts.map(({ label }) => label.length)) + GAP.length;
@@ -167,7 +242,19 @@ export function verdictLine(verdict: Verdict): string {
 /** The fields that every check adds to its JSON document. */
 export interface VerdictFields {
   readonly outcome: Outcome;
-  readonly conclusion: Omit<Verdict, 'outcome'>;
+  readonly conclusion: Pick<Verdict, 'label' | 'summary' | 'facts'>;
+  /** Absent if the check has no gap, or has failed. */
+  readonly gaps?: readonly GapDocument[];
+}
+
+interface GapDocument {
+  readonly kind: string;
+  readonly name: string;
+  readonly text: string;
+  readonly accepted: boolean;
+  /** The place and the line that accept this gap alone. */
+  readonly where: string;
+  readonly line: string;
 }
 
 /**
@@ -181,7 +268,16 @@ export function verdictFields(verdict: Verdict): VerdictFields {
   const facts = factsOf(verdict).filter(
     (one) => !one.verbatim && !ABOUT_THE_RUN.includes(one.label),
   );
-  return { outcome, conclusion: { label, summary, facts } };
+  const gaps = outcome === 'failed' ? [] : verdict.gaps.map(gapDocument);
+  return { outcome, conclusion: { label, summary, facts }, ...(gaps.length > 0 && { gaps }) };
+}
+
+function gapDocument(gap: Gap): GapDocument {
+  const { of: kind, name, text, isAccepted: accepted, acceptance } = gap;
+  const line = acceptingLines([gap])
+    .flatMap(({ lines }) => lines)
+    .join('\n');
+  return { kind, name, text, accepted, where: acceptance.where, line };
 }
 
 /** A user's text, such as the message of an exception, must not begin a line of its own. */

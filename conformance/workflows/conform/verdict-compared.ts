@@ -1,6 +1,6 @@
 /** Says what a passing run has compared: all states, random walks or traces. */
 
-import { auditFact, type Fact, fact } from '../../runner/index.ts';
+import { auditFact, bound, type Fact, fact } from '../../runner/index.ts';
 import { counted, groupBy, sumOf } from '../../support/index.ts';
 import {
   type ConformReport,
@@ -70,7 +70,7 @@ function relationOf({ relation, tracesOnly, result }: ModelReport): string | und
 }
 
 function unseenFact({ walked, tracesOnly }: ModelReport, { mode }: Task): Fact {
-  return fact(
+  return bound(
     'Not checked',
     mode === 'replay' && 'all other behaviours',
     (mode === 'simulate' || walked !== undefined) && 'the states that the walks did not reach',

@@ -1,6 +1,6 @@
 /** Says what a passing run of the Raft kit has tested. */
 
-import { type Fact, fact } from '../../runner/index.ts';
+import { bound, type Fact, fact } from '../../runner/index.ts';
 import { counted, grouped, sumOf } from '../../support/index.ts';
 import type { KitReport, ModelReport, PartReport } from './model-report.ts';
 import { namedFacts } from './verdict-models.ts';
@@ -85,8 +85,8 @@ export function kitFacts({ name, kit, result }: ModelReport, hasSeveral: boolean
       'Audited',
       `the specification confirmed the search's checks in ${count('schedules judged by the specification')}`,
     ),
-    fact('Assumed', kit.assumption),
-    fact(
+    bound('Assumed', kit.assumption),
+    bound(
       'Limits',
       accepted && `accepted violations: ${accepted}`,
       unreported &&
@@ -96,8 +96,8 @@ export function kitFacts({ name, kit, result }: ModelReport, hasSeveral: boolean
         'the rules for steps were checked only up to the first race of a schedule',
       ...kit.limits,
     ),
-    fact('Warning', ...kit.warnings.map(({ message }) => message)),
-    fact('Not checked', 'all other schedules'),
+    bound('Warning', ...kit.warnings.map(({ message }) => message)),
+    bound('Not checked', 'all other schedules'),
   ];
   return hasSeveral ? namedFacts(name, facts) : facts;
 }

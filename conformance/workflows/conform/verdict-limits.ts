@@ -1,6 +1,6 @@
 /** Says what a passing comparison has assumed, and what it has left out. */
 
-import { commandFact, type Fact, fact, limitFacts, limitsOf } from '../../runner/index.ts';
+import { bound, commandFact, type Fact, fact, limitFacts, limitsOf } from '../../runner/index.ts';
 import { counted, groupBy, grouped, sumOf } from '../../support/index.ts';
 import { type ConformReport, isWide, type ModelReport } from './model-report.ts';
 import { namedFacts } from './verdict-models.ts';
@@ -15,7 +15,7 @@ export function leftOutFacts({
 }: ConformReport): readonly Fact[] {
   return [
     ...liveFacts(models),
-    fact('Never taken', actionNames(outside)),
+    bound('Never taken', actionNames(outside)),
     ...limitFacts(models.map(({ binding, result }) => ({ binding, limits: limitsOf(result) }))),
     ...propertyFacts(models, checkCommand),
   ];
@@ -55,7 +55,7 @@ function propertyFacts(
   ];
   return [
     fact('Checked', checked.length > 0 && `${propertyNames(checked).join(', ')}, ${where}`),
-    fact('Not checked', left.length > 0 && left.join(', ')),
+    bound('Not checked', left.length > 0 && left.join(', ')),
     commandFact('To check', left.length > 0 ? checkCommand : undefined),
   ];
 }
@@ -121,7 +121,7 @@ function bindingFacts(models: readonly ModelReport[]): readonly Fact[] {
   return [
     fact('Tested', racesText(summaries.flatMap(({ races }) => races ?? []))),
     fact('Variables', compared.join(', ')),
-    fact('Never taken', never.join(', '), ...untaken),
+    bound('Never taken', never.join(', '), ...untaken),
     fact('Deviations', deviated.join(', ')),
   ];
 }

@@ -1,6 +1,6 @@
 /** Names the models of a verdict, with their bounds and sizes. */
 
-import { boundsFact, type Fact, fact, limitsOf } from '../../runner/index.ts';
+import { bound, boundsFact, type Fact, fact, limitsOf } from '../../runner/index.ts';
 import { counted, groupBy, sumOf } from '../../support/index.ts';
 import { isWide, type ModelReport } from './model-report.ts';
 
@@ -43,12 +43,12 @@ export function extentOf(models: readonly ModelReport[], noun: string = 'state')
 export function modelFacts(models: readonly ModelReport[]): readonly Fact[] {
   return [
     fact(models.length > 1 ? 'Models' : 'Model', namesOf(models)),
-    fact(
+    bound(
       'Bounds',
       ...boundsOf(models.filter(({ tracesOnly, bounds }) => !tracesOnly && bounds !== '')),
     ),
     // Without a specification there are no bounds, and the field says so.
-    fact('Limits', ...models.filter(({ tracesOnly }) => tracesOnly).flatMap(boundsItems)),
+    bound('Limits', ...models.filter(({ tracesOnly }) => tracesOnly).flatMap(boundsItems)),
   ];
 }
 
@@ -65,5 +65,8 @@ function boundsItems({ bounds }: ModelReport): readonly string[] {
 
 /** Begins each item with the name of the model or binding that it is about. */
 export function namedFacts(name: string, facts: readonly Fact[]): readonly Fact[] {
-  return facts.map(({ label, items }) => fact(label, ...items.map((item) => `${name}: ${item}`)));
+  return facts.map(({ label, items }) => ({
+    label,
+    items: items.map((item) => `${name}: ${item}`),
+  }));
 }

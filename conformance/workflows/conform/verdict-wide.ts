@@ -1,6 +1,6 @@
 /** Says what far runs and generated states have tested. */
 
-import { type Fact, fact, MEASURES, type WideSummary } from '../../runner/index.ts';
+import { bound, type Fact, fact, MEASURES, type WideSummary } from '../../runner/index.ts';
 import { counted, grouped, listOf, sumOf } from '../../support/index.ts';
 import { isWide, type ModelReport, neverTaken } from './model-report.ts';
 import { actionNames } from './verdict-limits.ts';
@@ -25,7 +25,7 @@ export function wideFacts(all: readonly ModelReport[]): readonly Fact[] {
   return [
     fact('Tested', `${namesOf(models, 'wide model')}: ${extent} (seed ${summaries[0]?.seed})`),
     fact('Sizes', sizesText(summaries)),
-    fact('Never taken', untaken && `in wide models: ${untaken}`),
+    bound('Never taken', untaken && `in wide models: ${untaken}`),
   ];
 }
 
@@ -53,6 +53,6 @@ function sizesText(summaries: readonly WideSummary[]): string {
 export function beyondFacts(models: readonly ModelReport[]): readonly Fact[] {
   if (models.every(({ beyond }) => beyond === undefined)) return [];
   return models.some(({ beyond }) => beyond?.divergence !== undefined)
-    ? [fact('Warning', 'a far run found a difference beyond the constraints')]
+    ? [bound('Warning', 'a far run found a difference beyond the constraints')]
     : [fact('Tested', 'short runs without the constraints')];
 }

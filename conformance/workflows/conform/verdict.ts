@@ -1,6 +1,16 @@
 /** The verdict of `conform`, `replay` and `lab`, and of the assertions that do the same checks. */
 
-import { commandFact, type Fact, fact, type Verdict, withFacts } from '../../runner/index.ts';
+import {
+  bound,
+  commandFact,
+  type Fact,
+  fact,
+  finding,
+  judge,
+  unfinished,
+  type Verdict,
+  withFacts,
+} from '../../runner/index.ts';
 import { cachedFact } from '../../runner/index-node.ts';
 import { counted, groupBy, grouped, sumOf } from '../../support/index.ts';
 import { SHARDS, shellLine } from '../../support/index-node.ts';
@@ -54,7 +64,7 @@ export function conformVerdict(report: ConformReport): Verdict {
   return withFacts(
     failure(report) ?? incomplete(report) ?? pass(report),
     ...models.flatMap(partFacts),
-    fact('Not run', notRun.length > 0 && notRunText(notRun)),
+    bound('Not run', notRun.length > 0 && notRunText(notRun)),
     cachedFact(models, 'model'),
     commandFact('Repeat', command),
   );
@@ -84,18 +94,16 @@ function failure(report: ConformReport): Verdict | undefined {
   const others = report.models.filter((model) => model !== worst && hasFailed(model));
   const trace = worst.traces.find(({ verdict }) => verdict === 'divergent');
 
-  return {
-    outcome: 'failed',
-    label: isViolation ? 'VIOLATED' : 'DIVERGENT',
-    summary: sentence(causeOf(worst, trace)),
-    facts: [
-      ...modelFacts([worst]),
-      fact('Where', isOfSpecification && 'in the specification, on a path that the code takes too'),
-      fact('Limits', worst.divergence?.mayBeUnreachable && 'the state may be unreachable'),
-      fact('Trace', worst.divergence === undefined && trace?.name),
-      fact('Also failed', namesOf(others)),
-    ],
-  };
+  const cause = sentence(causeOf(worst, trace));
+  const exit = violationOf(report)?.kind === 'assumption' ? 'assumption' : 'safety';
+  return judge([
+    isViolation ? finding('VIOLATED', exit, cause) : finding('DIVERGENT', 'divergence', cause),
+    ...modelFacts([worst]),
+    fact('Where', isOfSpecification && 'in the specification, on a path that the code takes too'),
+    bound('Limits', worst.divergence?.mayBeUnreachable && 'the state may be unreachable'),
+    fact('Trace', worst.divergence === undefined && trace?.name),
+    fact('Also failed', namesOf(others)),
+  ]);
 }
 
 function causeOf(
@@ -126,15 +134,11 @@ function incomplete({
   const compared = models.filter(({ kit }) => kit === undefined);
   const cause = message ?? `some guards of ${uncovered.join(', ')} lack the required coverage`;
   const skipped = notRun.length === 0 ? '' : `${counted(notRun.length, 'model')} never ran; `;
-  return {
-    outcome: 'incomplete',
-    label: 'INCOMPLETE',
-    summary: sentence(`Not proved: ${skipped}${cause}`),
-    facts: [
-      ...modelFacts(models),
-      fact('Compared', compared.length > 0 && `${extentOf(compared)}, without a difference`),
-    ],
-  };
+  return judge([
+    unfinished(sentence(`Not proved: ${skipped}${cause}`)),
+    ...modelFacts(models),
+    fact('Compared', compared.length > 0 && `${extentOf(compared)}, without a difference`),
+  ]);
 }
 
 function pass(report: ConformReport): Verdict {
@@ -147,9 +151,9 @@ function pass(report: ConformReport): Verdict {
     ...beyondFacts(models),
     ...models.flatMap((model) => kitFacts(model, models.length > 1)),
     ...leftOutFacts(compared),
-    fact('Not compared', !isShard && unusedModels(report), ...(report.notSelected ?? [])),
-    fact('Limits', ...models.map(unappliedText)),
-    fact('Not checked', isShard && 'the other shards, and that every action is taken'),
+    bound('Not compared', !isShard && unusedModels(report), ...(report.notSelected ?? [])),
+    bound('Limits', ...models.map(unappliedText)),
+    bound('Not checked', isShard && 'the other shards, and that every action is taken'),
     commandFact('To check', isShard ? shellLine(['merge', SHARDS]) : undefined),
   ];
 
@@ -158,12 +162,12 @@ function pass(report: ConformReport): Verdict {
   const isExhaustive = small.length > 0 && small.every(isProved);
   const refines = small.some((model) => wordOf(model) === 'refines');
   const proofLabel = refines ? 'REFINES' : 'IDENTICAL';
-  return {
+  const ordered = facts.toSorted((a, b) => ORDER.indexOf(a.label) - ORDER.indexOf(b.label));
+  return judge(ordered, {
     outcome: isExhaustive ? 'exhaustive' : 'tested',
     label: isExhaustive ? proofLabel : 'TESTED',
     summary: isExhaustive ? proofSummary(models, refines) : testSummary(report),
-    facts: facts.toSorted((a, b) => ORDER.indexOf(a.label) - ORDER.indexOf(b.label)),
-  };
+  });
 }
 
 function unappliedText({ name, unapplied }: ModelReport): string | undefined {

@@ -99,7 +99,9 @@ describe('the playground agrees with lockstep check', () => {
       if (out === '') expect(err).toContain(page.error);
       else
         expect(unwrapped(out.replace(/^(See it|Repeat) .*\n/gm, ''))).toContain(
-          unwrapped(verdictText({ ...page.conclusion, outcome: page.outcome })),
+          unwrapped(
+            verdictText({ ...page.conclusion, outcome: page.outcome, exitCode: 0, gaps: [] }),
+          ),
         );
     },
   );

@@ -1,4 +1,5 @@
 /** Builders of runs and findings for the reporters' tests. */
+import { judge } from '../../../../conformance/runner/index.ts';
 import type { Finding, Problem, Run } from '../../../../conformance/runner/report/finding.ts';
 
 export function run(findings: readonly Finding[], what: Partial<Run> = {}): Run {
@@ -43,5 +44,5 @@ export const SMALL: Problem = {
 };
 
 export function passWith(summary: string, facts: Run['verdict']['facts'] = []): Run['verdict'] {
-  return { outcome: 'exhaustive', label: 'OK', summary, facts };
+  return judge(facts, { outcome: 'exhaustive', label: 'OK', summary });
 }

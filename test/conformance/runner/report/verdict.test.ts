@@ -1,13 +1,82 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
+  bound,
+  checkedAcceptances,
   combinedVerdict,
-  fact,
+  errorVerdict,
+  finding,
+  gap,
+  judge,
+  unfinished,
   type Verdict,
+  verdictFields,
   verdictText,
-} from '../../../../conformance/runner/report/verdict.ts';
+} from '../../../../conformance/runner/index.ts';
 
-const FAILED: Verdict = { outcome: 'failed', label: 'DIVERGENT', summary: '', facts: [] };
+const DIFFERENCE = finding('DIVERGENT', 'divergence', 'They differ.');
+const FAILED = judge([DIFFERENCE]);
+const PROOF = { outcome: 'exhaustive', label: 'OK', summary: 'Proved.' } as const;
+
+const untaken = (name: string, accepted: string[] = [], syntax: 'binding' | 'json' = 'binding') =>
+  gap('untaken', name, `${name} was never taken`, {
+    where: 'binding.ts',
+    syntax,
+    accepted: { untaken: accepted },
+  });
+
+test.each([
+  ['a bound', [bound('Bounds', 'N = 2')], 'OK', 0],
+  ['an accepted gap', [untaken('A', ['A'])], 'OK', 0],
+  ['an open gap', [untaken('A')], 'INCOMPLETE', 21],
+  ['a gap beside an accepted one', [untaken('A', ['A']), untaken('B', ['A'])], 'INCOMPLETE', 21],
+  ['a gap that only one model accepts', [untaken('A', ['A']), untaken('A')], 'INCOMPLETE', 21],
+  ['an early end', [unfinished('Stopped.')], 'INCOMPLETE', 21],
+  ['an error', [untaken('A'), unfinished('Broken.', 151)], 'ERROR', 151],
+  [
+    'a finding after all other notes',
+    [untaken('A'), unfinished('S.'), DIFFERENCE],
+    'DIVERGENT',
+    20,
+  ],
+])('%s decides the label and the exit code', (_, notes, label, exitCode) => {
+  expect(judge(notes, PROOF)).toMatchObject({ label, exitCode });
+});
+
+test('a check without a claim does not pass', () => {
+  expect(judge([]).exitCode).toBe(21);
+});
+
+test('the line to add keeps what is accepted already, even in a quiet run', () => {
+  const verdict = judge([untaken('B', ['A']), untaken("it's", ['A'])], PROOF);
+  expect(verdictText(verdict, { quiet: true })).toContain(
+    `accept: { untaken: ['A', 'B', "it's"] },`,
+  );
+  expect(verdictFields(judge([untaken('B', [], 'json')], PROOF)).gaps).toEqual([
+    {
+      kind: 'untaken',
+      name: 'B',
+      text: 'B was never taken',
+      accepted: false,
+      where: 'binding.ts',
+      line: '"accept": { "untaken": ["B"] },',
+    },
+  ]);
+});
+
+test.each([true, 'all', ['A'], { untaken: true }, { untaken: '*' }, { taken: ['A'] }])(
+  '%j is no acceptance',
+  (given) => {
+    expect(() => checkedAcceptances(given, 'binding', '`accept`')).toThrow('`accept`');
+  },
+);
+
+test('of several runs, a finding outranks an error, and an error outranks a gap', () => {
+  const runs = [judge([], PROOF), judge([untaken('A')], PROOF), errorVerdict('e', 151), FAILED];
+  expect([1, 2, 3, 4].map((n) => combinedVerdict(runs.slice(0, n)).exitCode)).toEqual([
+    0, 21, 151, 20,
+  ]);
+});
 
 const text = fc
   .array(fc.constantFrom('word', ' ', ' ', '\nOK', '\r', '\x1b[2K', '😀', 'x'.repeat(70)), {
@@ -19,7 +88,7 @@ test("a user's text cannot lengthen the last line, forge a line or get lost", ()
   const words = (line: string) => line.split('word').length - 1;
   fc.assert(
     fc.property(text, text, (summary, limit) => {
-      const printed = verdictText({ ...FAILED, summary, facts: [fact('Limits', limit)] });
+      const printed = verdictText({ ...FAILED, summary, facts: [bound('Limits', limit)] });
       const lines = printed.split(/[\n\r]/);
 
       expect(lines.pop()).toMatch(/^DIVERGENT {2}.{0,89}$/);
@@ -32,7 +101,7 @@ test("a user's text cannot lengthen the last line, forge a line or get lost", ()
 });
 
 test('a change in one of several reviews stays in the last line', () => {
-  const passed = (label: string): Verdict => ({ ...FAILED, outcome: 'tested', label });
+  const passed = (label: string): Verdict => judge([], { ...PROOF, label });
   const reviews = [passed('UNCHANGED'), passed('CHANGED')];
   expect(combinedVerdict(reviews).label).toBe('CHANGED');
   expect(combinedVerdict([...reviews, FAILED]).label).toBe('DIVERGENT');
@@ -43,10 +112,7 @@ test('a long fact keeps its words, and fits the terminal or else 100 columns', (
   fc.assert(
     fc.property(words, fc.integer({ min: 30, max: 200 }), (all, reading) => {
       const facts = [{ label: 'Limits', items: [all.join(' ')] }];
-      const text = verdictText(
-        { outcome: 'tested', label: 'OK', summary: 'Done.', facts },
-        { reading },
-      );
+      const text = verdictText(judge(facts, { ...PROOF, summary: 'Done.' }), { reading });
       expect(text.split(/\s+/)).toEqual(['Limits', ...all, 'OK', 'Done.']);
       for (const line of text.split('\n'))
         expect(line.length).toBeLessThanOrEqual(Math.min(reading, 100));

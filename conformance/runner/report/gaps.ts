@@ -1,0 +1,148 @@
+/** The kinds of gaps, and the lines that accept them. docs/results.md has a row for each kind. */
+import { TlaError } from '../../checker/index.ts';
+import { groupBy, listOf, shellWords } from '../../support/index.ts';
+
+/**
+ * Where a gap can be accepted: in the `accept` of a binding, in a comment of a configuration, or
+ * with `--accept`. `own` means a setting that excludes the same thing, such as `--ignore`.
+ */
+type Place = 'binding' | 'config' | 'option' | 'own';
+
+export const GAP_KINDS = {
+  // check
+  untaken: ['binding', 'config'],
+  vacuous: ['own'],
+
+  // conform
+  unmatched: ['binding'],
+
+  // replay
+
+  // validate
+
+  // The Raft kit and the lab
+
+  // review
+
+  // mutate
+} as const;
+
+export type GapKind = keyof typeof GAP_KINDS;
+
+type KindAt<P extends Place> = {
+  [K in GapKind]: P extends (typeof GAP_KINDS)[K][number] ? K : never;
+}[GapKind];
+
+/** The gaps that a binding accepts, such as `{ untaken: ['Cancel'] }`. */
+export type Accepted = { readonly [K in KindAt<'binding'>]?: readonly string[] };
+
+export type AcceptedNames = { readonly [K in GapKind]?: readonly string[] };
+
+/** Where the user accepts a gap, and what is accepted there already. */
+export type Acceptance = {
+  /** Completes "add this to", as in `binding.ts` or `the command`. */
+  readonly where: string;
+} & (
+  | {
+      readonly syntax: 'binding' | 'json' | 'config' | 'option';
+      readonly accepted: AcceptedNames | undefined;
+    }
+  | {
+      /** Options are joined on one line. */
+      readonly syntax: 'own line' | 'own option';
+      readonly line: string;
+      readonly isPresent: boolean;
+    }
+);
+
+export function isAccepted(acceptance: Acceptance, kind: GapKind, name: string): boolean {
+  return 'line' in acceptance
+    ? acceptance.isPresent
+    : acceptance.accepted?.[kind]?.includes(name) === true;
+}
+
+interface Open {
+  readonly of: GapKind;
+  readonly name: string;
+  readonly acceptance: Acceptance;
+}
+
+/** The lines that accept some gaps, for each place. */
+export function acceptingLines(
+  gaps: readonly Open[],
+): readonly { readonly where: string; readonly lines: readonly string[] }[] {
+  const places = groupBy(gaps, ({ acceptance }) => `${acceptance.syntax} ${acceptance.where}`);
+  return [...places.values()].map((own) => ({
+    where: own[0].acceptance.where,
+    lines: linesAt(own[0].acceptance, own),
+  }));
+}
+
+function linesAt(place: Acceptance, gaps: readonly Open[]): readonly string[] {
+  if ('line' in place) {
+    const lines = new Set(gaps.flatMap(({ acceptance: a }) => ('line' in a ? a.line : [])));
+    return place.syntax === 'own option' ? [[...lines].join(' ')] : [...lines];
+  }
+
+  // An object can have only one `accept`, so the line must be able to replace the present one.
+  const isObject = place.syntax === 'binding' || place.syntax === 'json';
+  const present = Object.entries((isObject && place.accepted) || {}).flatMap(([of, names]) =>
+    names.map((name) => ({ of, name })),
+  );
+  const kinds = [...groupBy([...present, ...gaps], ({ of }) => of)].map(
+    ([kind, own]) => [kind, [...new Set(own.map(({ name }) => name))]] as const,
+  );
+  const fields = (key: typeof quoted, value: typeof quoted): string =>
+    kinds.map(([kind, names]) => `${key(kind)}: [${names.map(value).join(', ')}]`).join(', ');
+  const inJson = (text: string): string => JSON.stringify(text);
+
+  switch (place.syntax) {
+    case 'binding':
+      return [`accept: { ${fields(String, quoted)} },`];
+    case 'json':
+      return [`"accept": { ${fields(inJson, inJson)} },`];
+    case 'config':
+      return kinds.map(([kind, names]) => `\\* accept ${kind}: ${names.join(', ')}`);
+    case 'option':
+      return [
+        shellWords(
+          kinds.flatMap(([kind, names]) =>
+            names.flatMap((name) => ['--accept', `${kind}=${name}`]),
+          ),
+        ),
+      ];
+  }
+}
+
+function quoted(text: string): string {
+  const json = JSON.stringify(text);
+  return /['\\]/.test(json) ? json : `'${text}'`;
+}
+
+/**
+ * Checks what a user has written as `accept`. A wrong name needs no error, because its gap stays.
+ * @param subject names the setting in an error, as in "`accept` of the binding pool"
+ * @throws TlaError
+ */
+export function checkedAcceptances(
+  given: unknown,
+  place: Exclude<Place, 'own'>,
+  subject: string,
+): AcceptedNames {
+  const refuse = (problem: string): TlaError =>
+    new TlaError(place === 'option' ? 'usage' : 'config', `${subject} ${problem}`);
+  const kinds = Object.entries(GAP_KINDS).flatMap(([kind, places]: [string, readonly Place[]]) =>
+    places.includes(place) ? kind : [],
+  );
+  if (given === undefined) return {};
+  if (typeof given !== 'object' || given === null || Array.isArray(given))
+    throw refuse(`must list names for each kind of gap, as in { ${kinds[0]}: ['Name'] }`);
+
+  for (const [kind, names] of Object.entries(given)) {
+    if (!kinds.includes(kind))
+      throw refuse(`has the unknown kind of gap ${kind}. The kinds are ${listOf(kinds)}`);
+    if (!Array.isArray(names) || names.some((name) => typeof name !== 'string'))
+      throw refuse(`needs a list of names for ${kind}, because each gap is accepted by its name`);
+  }
+  return given;
+}

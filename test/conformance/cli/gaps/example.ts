@@ -1,0 +1,16 @@
+import type { GapKind } from '../../../../conformance/runner/index.ts';
+
+/** In a binding or a test, the printed line replaces this comment. */
+export const HERE = '/* the printed line */';
+
+/** A project that has one gap, and is otherwise correct. */
+export interface GapExample {
+  readonly kind: GapKind;
+  readonly title: string;
+  readonly files: Readonly<Record<string, string>>;
+  /** If given, `files` are committed, and these are written afterwards. */
+  readonly edits?: Readonly<Record<string, string>>;
+  readonly command: readonly string[];
+  /** The text of `test.mjs`, which calls the test assertion. Some commands have none. */
+  readonly assertion?: string;
+}
