@@ -1,5 +1,6 @@
 /** The exports of this folder that need Node. */
 export {
+  ACCEPT,
   COMMAND,
   type FieldRule,
   FUNCTION,
@@ -26,6 +27,7 @@ export { importFile } from './loader/import-file.ts';
 export { outdatedBuilds } from './loader/outdated-builds.ts';
 export { type Resolve, resolverFor } from './loader/resolve.ts';
 export { nearestTsconfig } from './loader/tsconfig.ts';
+export { acceptanceOf } from './project/acceptance.ts';
 export { callersOf, withPlaces } from './project/binding-errors.ts';
 export {
   bindingsIn,

@@ -15,7 +15,7 @@ export { isOverEmptySet, possibleLabels } from './adapters/model/names.ts';
 export { fieldName, Witnesses } from './adapters/model/witnesses.ts';
 export { isNilName } from './adapters/values/matcher.ts';
 export { requireFields, toJson } from './adapters/values/to-json.ts';
-export { type Limit, type Limited, limitFacts, limitsOf } from './check/limits.ts';
+export { type Limit, type Limited, limitNotes, limitsOf } from './check/limits.ts';
 export { actionText, callText } from './compare/action-text.ts';
 export {
   type Abstraction,

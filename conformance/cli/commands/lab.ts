@@ -172,7 +172,7 @@ function bindingOf(
     ...(restarts ? [] : ['--no-restarts']),
     ...(reader === undefined ? [] : ['--reader', reader]),
     ...(level === undefined ? [] : ['--level', level]),
-    ...(accept === undefined ? [] : ['--accept', accept.join()]),
+    ...(accept === undefined ? [] : ['--accept', Object.values(accept).join()]),
   ]);
   const search = schedule === undefined ? { runs } : { runs: 0, schedules: [schedule] };
   const faults = { duplicates: false, overlaps: true, sharedClock: true, restarts };

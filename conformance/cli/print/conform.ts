@@ -33,10 +33,14 @@ import type { PageStyle } from '../shared/page-style.ts';
 import { paragraph } from './layout.ts';
 
 export function conformDocument(report: ConformReport): unknown {
-  const { verdict, message, models, task, command } = report;
+  const { models, task, command } = report;
+  const judged = conformVerdict(report);
+  const hasOpenGap = report.verdict === 'identical' && judged.exitCode !== 0;
+  const verdict = hasOpenGap ? 'incomplete' : report.verdict;
+  const message = hasOpenGap ? judged.summary : report.message;
   return {
     verdict,
-    ...verdictFields(conformVerdict(report)),
+    ...verdictFields(judged),
     models: models.map(
       ({
         name,

@@ -39,7 +39,7 @@ type Run = Judged & { readonly reports: readonly MutantReport[] };
 /** The parts of the verdict that depend on what was mutated. */
 interface Wording {
   readonly models: readonly Fact[];
-  readonly limits?: readonly Fact[];
+  readonly limits?: readonly Note[];
   readonly notChecked?: readonly (string | false)[];
   /** The summary if a mutant has survived. */
   readonly survived: string;

@@ -2,7 +2,7 @@
 
 import { type MutantReport, overall, scoreOf } from '../../mutation/index.ts';
 import type { GeneratedMutant, MutationResult } from '../../mutation/index-node.ts';
-import { fact, limitFacts, type Verdict, verdictFields, verdictText } from '../../runner/index.ts';
+import { fact, limitNotes, type Verdict, verdictFields, verdictText } from '../../runner/index.ts';
 import {
   type Colors,
   type Finding,
@@ -169,7 +169,7 @@ function codeVerdict(run: CodeRun): Verdict {
   const notRun = sumOf(functionsNotRun(run), (f) => f.mutants);
   return mutationVerdict(run, {
     models: [fact('Model', [...models].join(', '))],
-    limits: limitFacts(run.limited ?? []),
+    limits: limitNotes(run.limited ?? []),
     notChecked: [
       run.files !== undefined && `code outside ${run.files.join(', ')}`,
       noProgram > 0 && `${counted(noProgram, 'mutant')} that cannot be loaded`,

@@ -5,7 +5,7 @@ import {
   fact,
   finding,
   judge,
-  limitFacts,
+  limitNotes,
   unfinished,
   type Verdict,
 } from '../../runner/index.ts';
@@ -54,7 +54,7 @@ export function reviewVerdict(review: Review): Verdict {
         models.some((model) => !model.complete) &&
         'the comparison is incomplete',
     ),
-    ...limitFacts(models.map(({ binding, limits = [] }) => ({ binding, limits }))),
+    ...limitNotes(models.map(({ binding, limits = [] }) => ({ binding, limits }))),
     bound('Never taken', firstFew([...new Set(never)], MAX_ACTIONS)),
     bound(
       'Warning',

@@ -1,7 +1,14 @@
 /** `raftBinding`, which binds one node of any Raft. */
 import { usageError } from '../../checker/index.ts';
-import { type AnyBinding, anyBinding, BindingError, suggestion } from '../../runner/index.ts';
 import {
+  type Accepted,
+  type AnyBinding,
+  anyBinding,
+  BindingError,
+  suggestion,
+} from '../../runner/index.ts';
+import {
+  ACCEPT,
   ChildDriver,
   COMMAND,
   type Command,
@@ -28,8 +35,8 @@ export interface RaftOptions {
    * log-level specification.
    */
   readonly level?: 'safety' | 'steps' | undefined;
-  /** Rules that are counted but do not fail the check. */
-  readonly accept?: readonly RaftRule[] | undefined;
+  /** Rules that are counted but do not fail the check, or the gaps that the binding accepts. */
+  readonly accept?: readonly RaftRule[] | Accepted | undefined;
   /**
    * `lossy` (the default) loses, delays, reorders and duplicates messages. `ordered` only loses and
    * delays them, as reconnecting TCP does.
@@ -121,7 +128,14 @@ const SIZES: readonly number[] = [3, 3, 5, 3, 4, 5];
 export function raftBinding<N, M = unknown>(
   options: RaftOptions & (RaftAdapter<N, M> | Command),
 ): RaftBinding {
-  const { protocol = 'my-raft', level = 'safety', accept = [], network, timeout = 10 } = options;
+  const {
+    protocol = 'my-raft',
+    level = 'safety',
+    accept: given = [],
+    network,
+    timeout = 10,
+  } = options;
+  const [accept, gaps] = isList(given) ? [given, undefined] : [[], given];
   const isChild = 'command' in options;
   const misfits = fieldMisfits(
     options,
@@ -187,12 +201,17 @@ export function raftBinding<N, M = unknown>(
       protocol,
       spec: specPath(),
       models: [model],
+      accept: gaps,
       code: refuse,
       refinement: refuse,
       source: refuse,
     }),
     kit,
   };
+}
+
+function isList(x: readonly RaftRule[] | Accepted): x is readonly RaftRule[] {
+  return Array.isArray(x);
 }
 
 export function isRaftBinding(binding: AnyBinding): binding is RaftBinding {
@@ -220,7 +239,7 @@ const STRINGS: FieldRule = [
 const COMMON: Readonly<Record<keyof RaftOptions, FieldRule>> = {
   protocol: ['a name', (x) => typeof x === 'string' && x !== ''],
   level: oneOf('safety', 'steps'),
-  accept: STRINGS,
+  accept: ACCEPT,
   network: oneOf('lossy', 'ordered'),
   duplicates: oneOf(true, false),
   restarts: oneOf(true, false),

@@ -1,6 +1,6 @@
 import { groupBy, listOf } from '../../support/index.ts';
 import type { LockstepResult } from '../compare/result.ts';
-import { bound, type Fact } from '../report/notes.ts';
+import { bound, type Gap, type Note } from '../report/notes.ts';
 
 const LABELS = {
   assumption: 'Assumed',
@@ -16,6 +16,8 @@ export interface Limit {
   readonly endsProof: boolean;
   /** The actions whose results were compared as a set. A verdict joins those of all its models. */
   readonly sharedSteps?: readonly string[];
+  /** Set if the limit passes only when the user accepts it. */
+  readonly gap?: Gap;
 }
 
 /** A line shows this many actions. The JSON lists them all. */
@@ -36,6 +38,9 @@ export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly L
     ...assumed.map((text) => text.replace(/^the proof assumes that /, '')),
   );
   return [
+    ...(result.gaps ?? []).map(
+      (gap): Limit => ({ kind: 'weakness', text: gap.text, endsProof: false, gap }),
+    ),
     ...(complete ? assumptions : []),
     ...limits('weakness', unproved).map((limit) => ({ ...limit, endsProof: true })),
     ...limits(
@@ -72,8 +77,8 @@ export interface Limited {
   readonly limits: readonly Limit[];
 }
 
-/** The labelled lines for the limits of some models. */
-export function limitFacts(models: readonly Limited[]): readonly Fact[] {
+/** The bounds and gaps of some models. */
+export function limitNotes(models: readonly Limited[]): readonly Note[] {
   const hasSeveral = groupBy(models, ({ binding }) => binding).size > 1;
   // The name of a variable does not tell its binding.
   const textOf = (binding: string, { kind, text }: Limit): string =>
@@ -84,6 +89,6 @@ export function limitFacts(models: readonly Limited[]): readonly Fact[] {
   return models.flatMap(({ binding, limits }) =>
     limits
       .flatMap((limit) => (limit.sharedSteps === undefined ? limit : joined))
-      .map((limit) => bound(LABELS[limit.kind], textOf(binding, limit))),
+      .map((limit) => limit.gap ?? bound(LABELS[limit.kind], textOf(binding, limit))),
   );
 }

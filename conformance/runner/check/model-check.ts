@@ -45,6 +45,8 @@ export interface LoadedModel {
    * function, because learning another layout may reach a limit.
    */
   program(): KeptProgram;
+  /** The folder from which a gap names the binding's file. The default is the process's. */
+  readonly cwd?: string;
   /** The folder in which a live system runs. */
   readonly root: string;
   /**

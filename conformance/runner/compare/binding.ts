@@ -5,6 +5,7 @@
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { ActionLabel, Program } from '../../checker/index.ts';
+import { type Accepted, checkedAcceptances } from '../report/gaps.ts';
 import type { ActionOf } from './cast.ts';
 import type { Coroutine } from './coroutine.ts';
 import type { Plain, Tla, TlaValue } from './tla.ts';
@@ -217,6 +218,8 @@ export interface Binding<S, A extends Tagged, V extends string = string> {
   readonly models: readonly BoundModel[];
   /** Tests beyond those models, with far runs and generated states. */
   readonly wide?: Wide<S, A> | undefined;
+  /** The gaps that do not make a check incomplete. A check prints the names to list. */
+  readonly accept?: Accepted | undefined;
   /**
    * Builds the system from the code. `constant` reads the model's constants, so that bounds are
    * written only in the configuration.
@@ -234,10 +237,15 @@ export interface Binding<S, A extends Tagged, V extends string = string> {
 
 /** A binding with its type parameters erased, so that different bindings fit in one list. */
 export interface AnyBinding
-  extends Pick<Binding<unknown, Tagged>, 'protocol' | 'part' | 'relation' | 'spec' | 'models'> {
+  extends Pick<
+    Binding<unknown, Tagged>,
+    'protocol' | 'part' | 'relation' | 'spec' | 'models' | 'accept'
+  > {
   readonly wide?: Pick<Wide<unknown, Tagged>, 'models'> | undefined;
   /** The stack trace from the binding's creation, which lets error messages point to its source. */
   readonly madeAt?: string | undefined;
+  /** The absolute path of the binding, if it is written in JSON. */
+  readonly jsonFile?: string | undefined;
   /** Calls `use` with the fully typed binding. */
   open<T>(use: <S, A extends Tagged, V extends string>(binding: Binding<S, A, V>) => T): T;
 }
@@ -272,7 +280,8 @@ export interface AnyBinding
 export function anyBinding<S, A extends Tagged, V extends string = string>(
   binding: Binding<S, A, V>,
 ): AnyBinding {
-  const { protocol, part, relation, spec, models, wide } = binding;
+  const { protocol, part, relation, spec, models, wide, accept } = binding;
+  checkedAcceptances(accept, 'binding', `\`accept\` of the binding ${titleOf(binding)}`);
   // A binding in JavaScript may leave out its source.
   const complete =
     binding.source === undefined
@@ -285,6 +294,7 @@ export function anyBinding<S, A extends Tagged, V extends string = string>(
     spec,
     models,
     ...(wide && { wide }),
+    ...(accept && { accept }),
     madeAt: new Error('here').stack,
     open: (use) => use(complete),
   };

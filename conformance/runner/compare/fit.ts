@@ -43,7 +43,15 @@ const REQUIRED: Needed = {
     'the mapping from the code to the variables and actions of the specification',
   ],
 };
-const OPTIONAL: readonly string[] = ['protocol', 'part', 'relation', 'source', 'start', 'wide'];
+const OPTIONAL: readonly string[] = [
+  'protocol',
+  'part',
+  'relation',
+  'source',
+  'start',
+  'wide',
+  'accept',
+];
 
 /** @throws BindingError if a required part is missing or a model has an unknown size */
 export function requireParts(binding: object): void {

@@ -2,6 +2,7 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import type { ActionCoverage, ActionLabel, AuditSummary } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
+import type { Gap } from '../report/notes.ts';
 import type { UntakenChoice } from './choices.ts';
 import { type Label, STUTTER } from './labels.ts';
 import type { Sameness } from './reached.ts';
@@ -218,6 +219,8 @@ export interface LockstepResult {
    * of its values. They cannot show that the code has swapped the results of two choices.
    */
   readonly unmatchedFields?: readonly string[];
+  /** What the check has noticed and not checked, whether the binding accepts it or not. */
+  readonly gaps?: readonly Gap[];
   /** The reason why a search without a difference is no proof. */
   readonly unproved?: string;
   /** For pure code, how far the search has tested that equal states behave alike. */

@@ -159,6 +159,7 @@ export async function compare(
         selected,
         model,
         program: () => programFor(selected, model, coverage, states),
+        cwd,
         root,
         isShipped,
       },

@@ -395,6 +395,7 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
   const notCompared = [...new Set(results.flatMap((r) => r.live?.notCompared ?? []))];
   const sharedSteps = [...new Set(results.flatMap((r) => r.sharedSteps ?? []))];
   const unmatchedFields = [...new Set(results.flatMap((r) => r.unmatchedFields ?? []))];
+  const gaps = results.flatMap((r) => r.gaps ?? []);
   const unsteady = worst.result.verdict === 'identical' ? unsteadyRead(reports) : undefined;
   const result: ModelReport['result'] = {
     verdict: unsteady === undefined ? worst.result.verdict : 'incomplete',
@@ -414,6 +415,7 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
     ...(choices.length === 0 ? {} : { choices }),
     ...(sharedSteps.length === 0 ? {} : { sharedSteps }),
     ...(unmatchedFields.length === 0 ? {} : { unmatchedFields }),
+    ...(gaps.length === 0 ? {} : { gaps }),
     ...(coverage.length === 0 ? {} : { coverage: mergeCoverage(coverage) }),
   };
   const kits = reports.flatMap((r) => r.kit ?? []);

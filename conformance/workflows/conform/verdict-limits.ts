@@ -1,6 +1,14 @@
 /** Says what a passing comparison has assumed, and what it has left out. */
 
-import { bound, commandFact, type Fact, fact, limitFacts, limitsOf } from '../../runner/index.ts';
+import {
+  bound,
+  commandFact,
+  type Fact,
+  fact,
+  limitNotes,
+  limitsOf,
+  type Note,
+} from '../../runner/index.ts';
 import { counted, groupBy, grouped, sumOf } from '../../support/index.ts';
 import { type ConformReport, isWide, type ModelReport } from './model-report.ts';
 import { namedFacts } from './verdict-models.ts';
@@ -12,11 +20,11 @@ export function leftOutFacts({
   models,
   outside = [],
   checkCommand,
-}: ConformReport): readonly Fact[] {
+}: ConformReport): readonly Note[] {
   return [
     ...liveFacts(models),
     bound('Never taken', actionNames(outside)),
-    ...limitFacts(models.map(({ binding, result }) => ({ binding, limits: limitsOf(result) }))),
+    ...limitNotes(models.map(({ binding, result }) => ({ binding, limits: limitsOf(result) }))),
     ...propertyFacts(models, checkCommand),
   ];
 }

@@ -2,14 +2,14 @@
 
 import {
   bound,
+  type Claim,
   commandFact,
-  type Fact,
   fact,
   finding,
   judge,
+  type Note,
   unfinished,
   type Verdict,
-  withFacts,
 } from '../../runner/index.ts';
 import { cachedFact } from '../../runner/index-node.ts';
 import { counted, groupBy, grouped, sumOf } from '../../support/index.ts';
@@ -61,12 +61,16 @@ const ORDER: readonly string[] = [
 export function conformVerdict(report: ConformReport): Verdict {
   const { models, command, notRun = [] } = report;
 
-  return withFacts(
-    failure(report) ?? incomplete(report) ?? pass(report),
-    ...models.flatMap(partFacts),
-    bound('Not run', notRun.length > 0 && notRunText(notRun)),
-    cachedFact(models, 'model'),
-    commandFact('Repeat', command),
+  return judge(
+    [
+      ...(failure(report) ?? earlyEnd(report) ?? agreement(report)),
+      ...models.flatMap(({ result }) => result.gaps ?? []),
+      ...models.flatMap(partFacts),
+      bound('Not run', notRun.length > 0 && notRunText(notRun)),
+      cachedFact(models, 'model'),
+      commandFact('Repeat', command),
+    ],
+    claimOf(report),
   );
 }
 
@@ -85,7 +89,7 @@ export function hasFailed({ divergence, result }: ModelReport): boolean {
   );
 }
 
-function failure(report: ConformReport): Verdict | undefined {
+function failure(report: ConformReport): readonly Note[] | undefined {
   const worst = worstOf(report.models);
   if (worst === undefined || !hasFailed(worst)) return undefined;
 
@@ -96,14 +100,14 @@ function failure(report: ConformReport): Verdict | undefined {
 
   const cause = sentence(causeOf(worst, trace));
   const exit = violationOf(report)?.kind === 'assumption' ? 'assumption' : 'safety';
-  return judge([
+  return [
     isViolation ? finding('VIOLATED', exit, cause) : finding('DIVERGENT', 'divergence', cause),
     ...modelFacts([worst]),
     fact('Where', isOfSpecification && 'in the specification, on a path that the code takes too'),
     bound('Limits', worst.divergence?.mayBeUnreachable && 'the state may be unreachable'),
     fact('Trace', worst.divergence === undefined && trace?.name),
     fact('Also failed', namesOf(others)),
-  ]);
+  ];
 }
 
 function causeOf(
@@ -122,29 +126,30 @@ function causeOf(
     : `the trace does not fit the model at its ${state}. Code and specification agree that far`;
 }
 
-function incomplete({
+function earlyEnd({
   verdict,
   message,
   models,
   uncovered = [],
   notRun = [],
-}: ConformReport): Verdict | undefined {
+}: ConformReport): readonly Note[] | undefined {
   if (verdict === 'identical' && uncovered.length === 0) return undefined;
 
   const compared = models.filter(({ kit }) => kit === undefined);
   const cause = message ?? `some guards of ${uncovered.join(', ')} lack the required coverage`;
   const skipped = notRun.length === 0 ? '' : `${counted(notRun.length, 'model')} never ran; `;
-  return judge([
+  return [
     unfinished(sentence(`Not proved: ${skipped}${cause}`)),
     ...modelFacts(models),
     fact('Compared', compared.length > 0 && `${extentOf(compared)}, without a difference`),
-  ]);
+  ];
 }
 
-function pass(report: ConformReport): Verdict {
+/** The notes of a run that has come to its end without a finding. */
+function agreement(report: ConformReport): readonly Note[] {
   const { models, isShard } = report;
   const compared = { ...report, models: models.filter(({ kit }) => kit === undefined) };
-  const facts: readonly Fact[] = [
+  const notes: readonly Note[] = [
     ...modelFacts(models),
     ...comparedFacts(compared, models.length > 1),
     ...wideFacts(models),
@@ -156,18 +161,22 @@ function pass(report: ConformReport): Verdict {
     bound('Not checked', isShard && 'the other shards, and that every action is taken'),
     commandFact('To check', isShard ? shellLine(['merge', SHARDS]) : undefined),
   ];
+  const rank = (note: Note): number => ('kind' in note ? 0 : ORDER.indexOf(note.label));
+  return notes.toSorted((a, b) => rank(a) - rank(b));
+}
 
+function claimOf(report: ConformReport): Claim {
+  const { models } = report;
   // A wide model adds tests to a proof, and takes nothing away from it.
   const small = models.filter((model) => !isWide(model));
   const isExhaustive = small.length > 0 && small.every(isProved);
   const refines = small.some((model) => wordOf(model) === 'refines');
   const proofLabel = refines ? 'REFINES' : 'IDENTICAL';
-  const ordered = facts.toSorted((a, b) => ORDER.indexOf(a.label) - ORDER.indexOf(b.label));
-  return judge(ordered, {
+  return {
     outcome: isExhaustive ? 'exhaustive' : 'tested',
     label: isExhaustive ? proofLabel : 'TESTED',
     summary: isExhaustive ? proofSummary(models, refines) : testSummary(report),
-  });
+  };
 }
 
 function unappliedText({ name, unapplied }: ModelReport): string | undefined {

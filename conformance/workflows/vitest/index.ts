@@ -139,12 +139,11 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
     command: '',
   };
   const verdict = conformVerdict(report);
-  const problem = problemText(report);
   const ofKit = models.flatMap(warningsOf);
-  if (problem !== undefined)
+  if (verdict.exitCode !== 0)
     throw new Error(
       [
-        problem,
+        ...problemTexts(report),
         ...[...warnings, ...ofKit].map((text) => `Warning: ${text}`),
         verdictText(verdict),
       ].join('\n\n'),
@@ -168,14 +167,13 @@ function taskOf({ walks, maxStates, depth = DEPTH, seed }: ExpectOptions): Searc
     : { mode: 'simulate', walks, depth, seed: seed ?? anySeed() };
 }
 
-/** The full reports of all problems, or undefined if there are none. */
-function problemText(report: ConformReport): string | undefined {
+/** The full reports of all problems. */
+function problemTexts(report: ConformReport): readonly string[] {
   const { task, verdict } = report;
   // A divergence ends the search early, so missing coverage is not reported with it.
   const problems = problemsOf(conformReport(report, verdict !== 'divergent')).filter(
     ({ isNoted }) => !isNoted,
   );
-  if (problems.length === 0) return undefined;
   const texts = problems.map(({ names, problem: { rule, message, details } }) => {
     // The report of a divergence or a violation begins with its message.
     const text =
@@ -187,7 +185,7 @@ function problemText(report: ConformReport): string | undefined {
   return [
     ...texts,
     ...(task.mode === 'simulate' ? [`To repeat the walks, use the seed ${task.seed}.`] : []),
-  ].join('\n\n');
+  ];
 }
 
 /**

@@ -82,6 +82,7 @@ function bindingOf(options: LiveOptions & (AnyAdapter | Command)): LiveBinding {
     protocol,
     spec: options.spec,
     relation: live.relation,
+    accept: options.accept,
     models: (options.models ?? [{ name: 'default', config: `${name}.cfg` }]).map((model) => ({
       size: model.walks === undefined ? 'default' : 'walks',
       ...model,
@@ -217,6 +218,11 @@ export const TIMEOUT: FieldRule = [
   'a number of seconds, at most 1,000,000',
   (x) => typeof x === 'number' && x > 0 && x <= 1e6,
 ];
+/** `anyBinding` checks the kinds and their names. */
+export const ACCEPT: FieldRule = [
+  "an object with the names for each kind of gap, such as { untaken: ['Cancel'] }",
+  (x) => typeof x === 'object',
+];
 export const COMMAND: FieldRule = [
   'a list with the program and its arguments, such as ["go", "run", "./adapter"]',
   (x) => isTexts(x) && hasTexts(x, '0'),
@@ -243,6 +249,7 @@ const COMMON: Readonly<Record<string, FieldRule>> = {
   ],
   deviations: ['a list of names', isTexts],
   omit: ['a list of the variables that `read` leaves out', isTexts],
+  accept: ACCEPT,
   timeout: TIMEOUT,
   replay: ["'recorded'", (x) => x === 'recorded'],
   variants: ['a whole number, at least 1', (x) => Number.isInteger(x) && Number(x) >= 1],

@@ -1,5 +1,6 @@
 /** The options of a live binding, apart from its adapter. */
 import type { BoundModel, Relation } from '../../compare/binding.ts';
+import type { Accepted } from '../../report/gaps.ts';
 import type { Network } from '../model/variables.ts';
 
 /** What every live binding has, in any language. */
@@ -48,6 +49,8 @@ export interface LiveOptions {
    * binding may also list fields, such as `accounts[*].history`.
    */
   readonly omit?: readonly string[] | undefined;
+  /** The gaps that do not make a check incomplete. A check prints the names to list. */
+  readonly accept?: Accepted | undefined;
   /** The number of seconds after which an action counts as stuck. The default is 10. */
   readonly timeout?: number | undefined;
 }

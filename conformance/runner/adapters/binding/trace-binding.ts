@@ -11,7 +11,8 @@ import { isTexts, type LiveBinding, liveBinding } from './binding.ts';
 import type { Command, LiveOptions } from './options.ts';
 import type { Spec, SpecTypes, TypedTraceOptions } from './typed.ts';
 
-export interface TraceOptions<A, V> extends Pick<LiveOptions, 'protocol' | 'timeout' | 'omit'> {
+export interface TraceOptions<A, V>
+  extends Pick<LiveOptions, 'protocol' | 'timeout' | 'omit' | 'accept'> {
   /**
    * Returns the action of a step, from the variables after and before it, Quint's picks, and the
    * name that the trace gives it. If the result is undefined, that name applies.

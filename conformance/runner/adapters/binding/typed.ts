@@ -82,7 +82,7 @@ type Shared<
   Result,
   Omittable,
 > = Pick<Adapter<S, Action, C>, 'key' | 'copy' | 'teardown' | 'clock'> &
-  Pick<LiveOptions, 'protocol' | 'timeout'> & {
+  Pick<LiveOptions, 'protocol' | 'timeout' | 'accept'> & {
     create(constants: C, world: World): Awaitable<S>;
     actions?(system: S, constants: C): readonly Literal<A, WithAnyNames<A>>[];
     readonly omit?: (readonly Omitted[] & readonly Late<S, Omittable>[]) | undefined;
