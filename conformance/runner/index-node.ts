@@ -35,6 +35,7 @@ export {
   expectedStates,
   hasName,
   isOwnCatalogue,
+  leftOutModels,
   type ModelChoice,
   modelsOf,
   namesIn,
@@ -57,6 +58,7 @@ export {
   bindingsAmong,
   bindingsBelow,
   type FoundBinding,
+  type FoundBindings,
   repositoryFiles,
 } from './project/find-bindings.ts';
 export { fingerprintOf } from './project/fingerprint.ts';

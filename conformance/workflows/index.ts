@@ -114,6 +114,7 @@ export { chooseModels, notSelected } from './names/choose.ts';
 export { chooseForReplay } from './names/choose-replay.ts';
 export { findBindingOf, onlyBinding, requireBindingOf } from './names/find-binding.ts';
 export { withChosenModels } from './names/mutants.ts';
+export { filesToRun } from './names/project-bindings.ts';
 export { namedInReplay } from './names/replayed.ts';
 export {
   findCode,

@@ -55,6 +55,7 @@ export interface Found {
   readonly argument: string;
   readonly notRun: readonly string[];
   readonly notSelected?: readonly string[] | undefined;
+  readonly tooLarge?: readonly string[] | undefined;
 }
 
 /** Prints the shards as one run. */
@@ -74,6 +75,7 @@ export function mergeConform(host: Host, shares: Shares, flags: JsonFlag): numbe
       models,
       argument: first.argument,
       notSelected: first.notSelected,
+      tooLarge: first.tooLarge,
       notRun: [...new Set(found.flatMap((one) => one.notRun))],
     },
     repeatedBy(host, shares, task.mode === 'simulate'),
@@ -170,6 +172,7 @@ export function reportOf(found: Found, command: string): ConformReport {
     command,
     notRun,
     notSelected: found.notSelected,
+    tooLarge: found.tooLarge,
     checkCommand: checkCommandOf(found),
   };
   return notRun.length > 0 ? unfinished(report) : report;

@@ -119,7 +119,7 @@ export function registerMutate(program: Command, host: Host): void {
         subject: string | undefined,
         flags: Omit<MutateFlags, 'cache'> & { readonly cache?: string },
       ) => {
-        const target = subject ?? defaultTarget(host.io, flags);
+        const target = subject ?? (await defaultTarget(host.io, flags));
         if (flags.specification === true && flags.generated === true)
           throw usageError('--generated and --specification cannot be used together');
         if (flags.trustKnown === true && (flags.generated !== true || isBindingFile(target)))
@@ -177,10 +177,10 @@ type Found = (CodeResult | SpecificationResult) & {
  * mistaken for the project's.
  * @throws TlaError `usage`
  */
-function defaultTarget(
+async function defaultTarget(
   io: Io,
   { only, generated }: Pick<MutateFlags, 'only' | 'generated'>,
-): string {
+): Promise<string> {
   const { cwd } = io;
   const file = bindingFileIn(cwd);
   if (file !== undefined) return `./${file}`;
@@ -190,7 +190,7 @@ function defaultTarget(
   // A binding's mutants need no --generated, so with it the ids name those of a protocol.
   if (isCatalogued || (only !== undefined && generated === true) || isInLockstep(cwd)) return 'all';
 
-  const found = onlyBinding(io);
+  const found = await onlyBinding(io);
   if (found !== undefined) return found;
   // Without a binding, the ids of --only can only name Lockstep's own mutants.
   if (only !== undefined) return 'all';

@@ -13,10 +13,11 @@ import {
   isInLockstep,
   isSpecFile,
 } from '../../runner/index-node.ts';
-import { counted, duration, oneLine, stopwatch } from '../../support/index.ts';
+import { counted, duration, markdownText, oneLine, stopwatch } from '../../support/index.ts';
 import { checkOutput, isRegularFile, shellLine, writeWhole } from '../../support/index-node.ts';
 import {
   defaultEntryIn,
+  filesToRun,
   type Review,
   type ReviewVerdict,
   type ReviewWatcher,
@@ -28,7 +29,11 @@ import { type SteadyLine, steadyLine } from '../print/progress.ts';
 import { reviewMarkdown, reviewText, verboseReviewText } from '../print/review.ts';
 import { KINDS } from '../print/review-parts.ts';
 import { reviewDocument, reviewReport } from '../print/review-report.ts';
-import { forEachBinding } from '../shared/each-binding.ts';
+import {
+  forEachBinding,
+  isOnlyUsualBinding,
+  namesPartOfUsualBinding,
+} from '../shared/each-binding.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
 import { pageStyle } from '../shared/page-style.ts';
@@ -126,13 +131,11 @@ export function registerReview(program: Command, host: Host): void {
     .addOption(reportOption())
     .action(async (argument: string | undefined, given: ReviewFlags) => {
       const { change, flags } = await withBinding(host.io, argument, given);
-      const files = flags.binding === undefined ? projectFiles(host.io) : [];
-      const each = (one: Host, binding: string): Promise<number> =>
-        review(one, change, { ...flags, binding, isOfProject: true });
+      const files = flags.binding === undefined ? await projectFiles(host) : [];
       host.exit(
         await (files.length === 0
           ? review(host, change, flags)
-          : forEachBinding(host, files, ['--binding'], each)),
+          : reviewEach(host, files, change, flags)),
       );
     });
 }
@@ -155,15 +158,44 @@ async function withBinding(
   return { change: isFile ? undefined : argument, flags: { ...flags, binding } };
 }
 
-/** Searches the project, unless the folder has a file with a default name. */
-function projectFiles(io: Io): readonly string[] {
-  if (defaultEntryIn(io.cwd) !== undefined || isInLockstep(io.cwd)) return [];
-  const { bindings, leftOut } = bindingsBelow(io.cwd);
-  const kits = bindings
-    .filter(({ isKit }) => isKit)
-    .map(({ file }) => `${file} is left out, because only conform runs the Raft kit.`);
-  for (const note of [...leftOut, ...kits]) io.err(`Warning: ${note}\n`);
-  return bindings.filter(({ isKit }) => !isKit).map(({ file }) => file);
+/** The files of bindings below the folder, or none if the default file is the only one. */
+async function projectFiles({ io, argv }: Host): Promise<readonly string[]> {
+  const usual = defaultEntryIn(io.cwd);
+  const isOwn = isInLockstep(io.cwd) || usual !== bindingFileIn(io.cwd);
+  if (isOwn || namesPartOfUsualBinding(io.cwd, argv)) return [];
+  const found = bindingsBelow(io.cwd);
+  if (isOnlyUsualBinding(io, found)) return [];
+
+  const files = await filesToRun(io.cwd, found.bindings);
+  for (const { file } of files.filter(({ isKit }) => isKit))
+    io.err(`Note: ${file} is left out, because only conform runs the Raft kit.\n`);
+  return files.filter(({ isKit }) => !isKit).map(({ file }) => file);
+}
+
+/** Several reviews share the file of `--markdown`, under a heading each. */
+async function reviewEach(
+  host: Host,
+  files: readonly string[],
+  change: string | undefined,
+  flags: ReviewFlags,
+): Promise<number> {
+  const { cwd } = host.io;
+  const comments = new Map<string, string>();
+  const code = await forEachBinding(host, files, ['--binding'], (one, binding) =>
+    review(
+      one,
+      change,
+      { ...flags, binding, isOfProject: true },
+      files.length === 1 ? undefined : (comment) => comments.set(binding, comment),
+    ),
+  );
+  const sections = files.map(
+    (file) =>
+      `## ${markdownText(file)}\n\n${comments.get(file) ?? '**Not reviewed.** The log has the error.\n'}`,
+  );
+  if (flags.markdown !== undefined && files.length > 1)
+    writeWhole(cwd, flags.markdown, sections.join('\n'));
+  return code;
 }
 
 const CODES: Readonly<Record<ReviewVerdict, number>> = {
@@ -176,7 +208,13 @@ const CODES: Readonly<Record<ReviewVerdict, number>> = {
   incomplete: EXIT.incomplete,
 };
 
-async function review(host: Host, change: string | undefined, flags: ReviewFlags): Promise<number> {
+/** @param keep takes the text of `--markdown` in place of its file */
+async function review(
+  host: Host,
+  change: string | undefined,
+  flags: ReviewFlags,
+  keep?: (comment: string) => void,
+): Promise<number> {
   const { io } = host;
   const {
     binding,
@@ -229,7 +267,8 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
       : text(found, pageStyle(io)),
   );
   host.report(reviewReport(found));
-  if (flags.markdown !== undefined) writeWhole(io.cwd, flags.markdown, reviewMarkdown(found));
+  if (keep !== undefined) keep(reviewMarkdown(found));
+  else if (flags.markdown !== undefined) writeWhole(io.cwd, flags.markdown, reviewMarkdown(found));
   return flags.exitCode === true ? CODES[verdictOf(found)] : EXIT.ok;
 }
 

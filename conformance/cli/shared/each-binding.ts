@@ -8,22 +8,38 @@ import {
   stoppedVerdict,
   verdictText,
 } from '../../runner/index.ts';
-import { joined, problemFinding, type Report } from '../../runner/index-node.ts';
+import {
+  bindingFileIn,
+  type FoundBindings,
+  joined,
+  problemFinding,
+  type Report,
+} from '../../runner/index-node.ts';
 import { shellLine } from '../../support/index-node.ts';
-import { EXIT, type Host } from './host.ts';
+import { EXIT, type Host, type Io } from './host.ts';
 import { pageStyle } from './page-style.ts';
 
-/**
- * The options that write a single document, or that name a part of one binding. The cache must read
- * a binding's modules before they load, and an earlier binding may have loaded them.
- */
-const FOR_ONE_FILE =
-  /^--(json|markdown|report|export|trace-out|shard|model|config|constant|cache)(?==|$)/;
+/** The options that name a part of one binding, or write a file about one. */
+const OF_ONE_BINDING = /^--(export|trace-out|model|config|constant)(?==|$)/;
+
+/** The options that give one document, which has no place for several files. */
+const OF_ONE_RUN = /^--(json|shard)(?==|$)/;
+
+/** Such a command line is about the folder's binding.ts, whatever else the project has. */
+export function namesPartOfUsualBinding(cwd: string, argv: readonly string[]): boolean {
+  return bindingFileIn(cwd) !== undefined && argv.some((word) => OF_ONE_BINDING.test(word));
+}
+
+/** Whether the search has found nothing but the folder's binding.ts. It prints what is left out. */
+export function isOnlyUsualBinding(io: Io, { bindings, leftOut }: FoundBindings): boolean {
+  for (const note of leftOut) io.err(`Note: ${note}\n`);
+  const usual = bindingFileIn(io.cwd);
+  return bindings.every(({ file }) => file === `./${usual}`);
+}
 
 /**
  * @param option the words before a file's name on the command line
- * @returns the first exit code of a failure. An incomplete run counts last, so that it does not
- *   hide a difference.
+ * @returns the exit code of the worst run
  */
 export async function forEachBinding(
   host: Host,
@@ -38,7 +54,9 @@ export async function forEachBinding(
     io.err(`Found ${only}\n`);
     return run({ ...host, argv: argvFor(only) }, only);
   }
-  const [single] = host.argv.flatMap((word) => FOR_ONE_FILE.exec(word)?.[0] ?? []);
+  const [single] = host.argv.flatMap(
+    (word) => (OF_ONE_BINDING.exec(word) ?? OF_ONE_RUN.exec(word))?.[0] ?? [],
+  );
   if (single !== undefined)
     throw usageError(
       [
@@ -47,7 +65,6 @@ export async function forEachBinding(
       ].join('\n  '),
     );
   const reports: Report[] = [];
-  const codes: number[] = [];
   for (const file of files) {
     if (io.interrupted()) break;
     const argv = argvFor(file);
@@ -58,7 +75,7 @@ export async function forEachBinding(
     });
     io.out(`$ ${shellLine(argv)}\n`);
     try {
-      codes.push(await run({ ...host, argv, report: (report) => reports.push(report) }, file));
+      await run({ ...host, argv, report: (report) => reports.push(report) }, file);
     } catch (error) {
       if (!(error instanceof TlaError)) throw error;
       // One broken binding must not hide the results of the others.
@@ -72,7 +89,6 @@ export async function forEachBinding(
         verdict: errorVerdict(`${file} was not checked`, exitCodeOf(rule)),
         command: shellLine(argv),
       });
-      codes.push(exitCodeOf(rule));
     }
     io.out('\n');
   }
@@ -81,16 +97,12 @@ export async function forEachBinding(
     (file, i) => reports[i]?.verdict ?? stoppedVerdict(`${file} was not run`),
   );
   const verdict = combinedVerdict(verdicts);
-  const results = files.map(
-    (file, i) =>
-      `${file}: ${i < codes.length ? `exit code ${codes[i]}, ${verdicts[i]?.label}` : 'not run'}`,
+  const results = verdicts.map(
+    ({ exitCode, label }, i) =>
+      `${files[i]}: ${i < reports.length ? `exit code ${exitCode}, ${label}` : 'not run'}`,
   );
   host.report({ ...joined(reports), verdict });
-  io.out(`${verdictText({ ...verdict, facts: [fact('Bindings', ...results)] }, pageStyle(io))}\n`);
-
-  const isComplete = codes.length === files.length && !codes.includes(EXIT.incomplete);
-  return (
-    codes.find((code) => code !== EXIT.ok && code !== EXIT.incomplete) ??
-    (isComplete ? EXIT.ok : EXIT.incomplete)
-  );
+  const whole = { ...verdict, facts: [fact('Bindings', ...results)] };
+  io.out(`${verdictText(whole, pageStyle(io))}\n`);
+  return verdict.exitCode;
 }

@@ -308,9 +308,10 @@ export function usualModels(
   name: string | undefined,
 ): readonly string[] {
   if (name === undefined)
-    return [...models.filter((m) => m.size === 'small'), ...models.filter(isDefault)].map(
-      (m) => m.name,
-    );
+    return models
+      .filter(isDefault)
+      .toSorted((a, b) => Number(b.size === 'small') - Number(a.size === 'small'))
+      .map((m) => m.name);
   if (models.some((m) => m.name === name)) return [name];
   throw usageError(
     `${protocol} has no model ${name}; it has: ${models.map((m) => m.name).join(', ')}`,

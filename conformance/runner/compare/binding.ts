@@ -144,8 +144,8 @@ export interface BoundModel {
   /** The configuration file, in the same folder as the specification. */
   readonly config: string;
   /**
-   * `default` models are checked unless others are selected. `small` is for quick tests; `large`
-   * and `walks` run only on request.
+   * `small` and `default` models are checked unless others are selected, and a quick test takes the
+   * small ones first. `large` and `walks` run only on request.
    */
   readonly size: 'small' | 'default' | 'large' | 'walks';
   /** Makes a model of size `walks` a default. Every run takes the same random walks. */
@@ -159,7 +159,7 @@ export interface BoundModel {
 
 /** True if `conform` checks this model when none is named. */
 export function isDefault({ size, walks }: BoundModel): boolean {
-  return size === 'default' || walks !== undefined;
+  return size === 'small' || size === 'default' || walks !== undefined;
 }
 
 /** A live system that has been started for one model. */

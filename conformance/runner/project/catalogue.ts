@@ -92,6 +92,16 @@ export function selectModels(
   );
 }
 
+/** The names of the models that are too large to run by default, and that nobody has selected. */
+export function leftOutModels(
+  catalogue: Catalogue,
+  selected: readonly Selected[],
+): readonly string[] {
+  return modelsOf(catalogue)
+    .filter(({ model }) => !isDefault(model) && selected.every((one) => one.model !== model))
+    .map(({ name }) => name);
+}
+
 /** Splits a value of `--model` at its commas, unless they are part of a model's name. */
 export function namesIn(asked: string, all: readonly Selected[]): readonly string[] {
   if (all.some((one) => hasName(one, asked))) return [asked];

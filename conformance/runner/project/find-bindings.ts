@@ -1,21 +1,24 @@
 /**
- * Finds the files that export a project's bindings, for `conform`, `review` and `init --ci`. It
+ * Finds the files that may export a project's bindings, for `conform`, `review` and `init --ci`. It
  * runs none of the project's code.
  */
 
 import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join, normalize } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
 import { git, isRegularFile, readTextFile, reason } from '../../support/index-node.ts';
+import { BINDING_FILES, bindingFileIn, hasSpecification } from './folder.ts';
 import { NOT_SEARCHED } from './folder-models.ts';
 
 export interface FoundBinding {
   readonly file: string;
   readonly isKit: boolean;
   readonly needsGo: boolean;
+  /** Whether it is no mistake if the file exports no binding. */
+  readonly mayBeHelper: boolean;
 }
 
-interface Found {
+export interface FoundBindings {
   readonly bindings: readonly FoundBinding[];
   /** A sentence for each file with a binding that the commands cannot run. */
   readonly leftOut: readonly string[];
@@ -44,18 +47,17 @@ export function repositoryFiles(folder: string, root?: string): readonly string[
 }
 
 /**
- * Without git, only a package is searched, because the bindings will be run, and another folder may
- * contain anyone's code.
+ * Without git, only a folder with a package.json or a binding.ts is searched, because the bindings
+ * will be run, and another folder may contain anyone's code. The folder's own binding.ts comes
+ * first, even if git ignores it.
  */
-export function bindingsBelow(folder: string): Found {
+export function bindingsBelow(folder: string): FoundBindings {
   const listed = (orUndefined(() => repositoryFiles(folder)) ?? []).map((file) => `./${file}`);
   try {
-    return bindingsAmong(
-      folder,
-      listed.length === 0 && existsSync(join(folder, 'package.json'))
-        ? filesBelow(folder, '.').sort()
-        : listed,
-    );
+    const usual = bindingFileIn(folder);
+    const isPackage = usual !== undefined || existsSync(join(folder, 'package.json'));
+    const files = listed.length === 0 && isPackage ? filesBelow(folder, '.').sort() : listed;
+    return bindingsAmong(folder, [...new Set([...(usual ? [`./${usual}`] : []), ...files])]);
   } catch (error) {
     throw usageError(
       `The search for bindings failed: ${reason(error)}. Name the file that exports them`,
@@ -75,27 +77,89 @@ function filesBelow(root: string, folder: string): string[] {
   });
 }
 
-export function bindingsAmong(root: string, files: readonly string[]): Found {
-  const leftOut: string[] = [];
-  return { bindings: files.flatMap((file) => bindingIn(root, file, leftOut) ?? []), leftOut };
+interface Module {
+  readonly file: string;
+  readonly text: string;
 }
 
-function bindingIn(root: string, file: string, notes: string[]): FoundBinding | undefined {
-  const isJson = /binding[^/]*\.json$/i.test(file);
-  if (!isJson && !/(?<!\.d)\.[cm]?[jt]s$/.test(file)) return undefined;
-  const text = readTextFile(join(root, file));
-  const makes = (names: string): boolean =>
-    text.includes('lockstep-consensus/') && new RegExp(`\\b(${names})Binding\\s*[<(]`).test(text);
-  if (isJson ? !/"command"\s*:/.test(text) : !makes('any|live|raft|trace')) return undefined;
-  if (isJson ? /"spec"\s*:\s*null/.test(text) : !makes('any|live|raft'))
-    notes.push(`${file} is left out, because it only replays traces.`);
-  else if (!isJson && (/\.(test|spec)\.\w+$/.test(file) || !/\bexports?\b/.test(text)))
-    notes.push(`${file} is left out, because it is a test or does not export its binding.`);
-  else
-    return {
-      file,
-      isKit: isJson ? /"kit"\s*:/.test(text) : makes('raft'),
-      needsGo: /"command"\s*:\s*\[\s*"go"/.test(text),
-    };
-  return undefined;
+/**
+ * A file counts if it makes a binding, if it is a binding.ts beside a specification, or if it
+ * imports a file that counts. The last two find a binding that a helper makes.
+ */
+export function bindingsAmong(root: string, files: readonly string[]): FoundBindings {
+  const modules = files
+    .filter((file) => /binding[^/]*\.json$|(?<!\.d)\.[cm]?[jt]s$/i.test(file))
+    .map((file) => ({ file, text: readTextFile(join(root, file)) }));
+  const importable = modules.filter(
+    (one) => isJson(one) || isLibrary(one) || BINDING_FILES.includes(normalize(one.file)),
+  );
+  const counted = new Set(
+    importable.filter((one) => makes(one, 'any|live|raft') || hasUsualName(root, one)),
+  );
+  const first = new Set(counted);
+  const imported = new Set<Module>();
+  for (const helper of counted)
+    for (const user of importable.filter((one) => imports(one, helper))) {
+      counted.add(user);
+      imported.add(helper);
+    }
+
+  const bindings = importable
+    .filter((one) => counted.has(one))
+    .map((one) => ({
+      file: one.file,
+      isKit: makes(one, 'raft'),
+      needsGo: /"command"\s*:\s*\[\s*"go"/.test(one.text),
+      mayBeHelper: imported.has(one) || !first.has(one),
+    }));
+  const leftOut = modules
+    .filter((one) => !counted.has(one) && makes(one, 'any|live|raft|trace'))
+    .map((one) =>
+      makes(one, 'any|live|raft')
+        ? `${one.file} is left out, because it is a test or does not export its binding.`
+        : `${one.file} is left out, because it only replays traces.`,
+    );
+  return { bindings, leftOut };
+}
+
+function isJson({ file }: Module): boolean {
+  return file.endsWith('.json');
+}
+
+/** A test or a script may do anything when it is loaded. */
+function isLibrary({ file, text }: Module): boolean {
+  return !/\.(test|spec)\.\w+$/.test(file) && /\bexports?\b/.test(text);
+}
+
+/** @param kinds alternatives, such as `live|raft` */
+function makes(module: Module, kinds: string): boolean {
+  const { text } = module;
+  if (!isJson(module))
+    return (
+      text.includes('lockstep-consensus/') && new RegExp(`\\b(${kinds})Binding\\s*[<(]`).test(text)
+    );
+  const withSpec = /"kit"\s*:/.test(text) ? 'raft' : 'live';
+  const kind = /"spec"\s*:\s*null/.test(text) ? 'trace' : withSpec;
+  return /"command"\s*:/.test(text) && kinds.split('|').includes(kind);
+}
+
+/** Elsewhere, an application may have a binding.ts that has nothing to do with Lockstep. */
+function hasUsualName(root: string, module: Module): boolean {
+  const folder = dirname(module.file);
+  return (
+    BINDING_FILES.includes(basename(module.file)) &&
+    !makes(module, 'trace') &&
+    (folder === '.' || hasSpecification(join(root, folder)))
+  );
+}
+
+/** Whether a module has a relative import of another one's values. */
+function imports(user: Module, helper: Module): boolean {
+  const stem = (path: string): string => normalize(path).replace(/(\/index)?(\.[cm]?[jt]s)?$/, '');
+  const wanted = stem(helper.file);
+  if (user === helper || isJson(user) || !user.text.includes(basename(wanted))) return false;
+  const code = user.text.replace(/\b(im|ex)port\s+type\b[^;'"]*['"][^'"]*['"]/g, '');
+  return [...code.matchAll(/\b(?:from|import|require)[\s(]*['"](\.[^'"]*)['"]/g)].some(
+    ([, path = '']) => stem(join(dirname(user.file), path)) === wanted,
+  );
 }

@@ -25,17 +25,18 @@ export function isInLockstep(folder: string): boolean {
   return dirname(folder) !== folder && isInLockstep(dirname(folder));
 }
 
-/**
- * Whether a folder outside Lockstep contains a binding file, or a specification at its top or in
- * `spec`.
- */
-export function isUserProject(folder: string): boolean {
-  const hasSpec = (path: string): boolean =>
-    isFolder(folder, path) && readdirSync(join(folder, path)).some((name) => name.endsWith('.tla'));
-  return (
-    !isInLockstep(folder) &&
-    (bindingFileIn(folder) !== undefined || hasSpec('.') || hasSpec('spec'))
+/** Whether a folder has a specification at its top or in `spec`. */
+export function hasSpecification(folder: string): boolean {
+  return ['.', 'spec'].some(
+    (path) =>
+      isFolder(folder, path) &&
+      readdirSync(join(folder, path)).some((name) => name.endsWith('.tla')),
   );
+}
+
+/** Whether a folder outside Lockstep contains a binding file or a specification. */
+export function isUserProject(folder: string): boolean {
+  return !isInLockstep(folder) && (bindingFileIn(folder) !== undefined || hasSpecification(folder));
 }
 
 export function packageJsonIn(

@@ -121,6 +121,19 @@ export function joined(reports: readonly Report[]): Report {
     findings: reports.flatMap(({ findings }) => findings),
     verdict: combinedVerdict(reports.map(({ verdict }) => verdict)),
     command: reports.map(({ command }) => command).join('; '),
+    exhibits: () => joinedExhibits(reports.flatMap(({ exhibits }) => exhibits?.() ?? [])),
+  };
+}
+
+function joinedExhibits(all: readonly Exhibits[]): Required<Exhibits> {
+  return {
+    causes: all.flatMap(({ causes = [] }) => causes),
+    rules: all.flatMap(({ rules = [] }) => rules),
+    models: all.flatMap(({ models }) => models),
+    coverage: all.flatMap(({ coverage }) => coverage),
+    actions: all.flatMap(({ actions }) => actions),
+    mutants: all.flatMap(({ mutants }) => mutants),
+    ways: all.flatMap(({ ways }) => ways),
   };
 }
 

@@ -282,6 +282,8 @@ export interface ConformReport {
   readonly notRun?: readonly string[];
   /** Bindings and models that the names on the command line may seem to include. */
   readonly notSelected?: readonly string[] | undefined;
+  /** The models that run only on request. */
+  readonly tooLarge?: readonly string[] | undefined;
   /** The command that checks the properties of these models. */
   readonly checkCommand?: string | undefined;
   /** The command that repeats the run. */

@@ -55,6 +55,7 @@ const ORDER: readonly string[] = [
   'Not compared',
   'Not tried',
   'Not checked',
+  'Not run',
   'To check',
 ];
 
@@ -157,6 +158,11 @@ function agreement(report: ConformReport): readonly Note[] {
     ...models.flatMap((model) => kitFacts(model, models.length > 1)),
     ...leftOutFacts(compared),
     bound('Not compared', !isShard && unusedModels(report), ...(report.notSelected ?? [])),
+    bound(
+      'Not run',
+      !!report.tooLarge?.length &&
+        `${notRunText(report.tooLarge)}, marked as too large; --model runs one`,
+    ),
     bound('Limits', ...models.map(unappliedText)),
     bound('Not checked', isShard && 'the other shards, and that every action is taken'),
     commandFact('To check', isShard ? shellLine(['merge', SHARDS]) : undefined),

@@ -17,7 +17,9 @@ import { foldersAbove, type Installation, installationFor } from './installation
 /** All paths are relative to the root of the repository. */
 export interface Survey {
   readonly root: string;
-  /** The deepest folder that contains all configurations, if `check` would run any of them. */
+  /** The part of the repository that was searched. */
+  readonly folder: string;
+  /** The same folder, if `check` would run any configuration in it. */
   readonly models: string | undefined;
   readonly bindings: readonly FoundBinding[];
   readonly installation: Installation;
@@ -73,8 +75,13 @@ export function survey(folder: string): Survey {
   notes.push(...leftOut.map((note) => `${note} Add a step that runs your tests.`));
   const bindingFiles = bindings.map(({ file }) => file);
   const installation = installationFor({ root, files: all }, configs, bindingFiles, notes);
-  const shared = foldersAbove(configs[0] ?? '').find((one) =>
-    configs.every((config) => foldersAbove(config).includes(one)),
-  );
-  return { root, models: isChecked ? shared : undefined, bindings, installation, notes };
+  const part = git(folder, ['rev-parse', '--show-prefix']).replace(/\/?\n$/, '') || '.';
+  return {
+    root,
+    folder: part,
+    models: isChecked ? part : undefined,
+    bindings,
+    installation,
+    notes,
+  };
 }

@@ -1,8 +1,9 @@
 /** Makes the GitHub workflow of `lockstep init --ci`. */
 
 import { existsSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
+import { listOf } from '../../support/index.ts';
 import { git, readText, writeWhole } from '../../support/index-node.ts';
 import type { InstallStep } from './installation.ts';
 import type { Scaffold } from './language.ts';
@@ -46,12 +47,15 @@ export function workflowFor(folder: string, parsed: readonly string[]): Workflow
   const copy = existsSync(join(root, COPY))
     ? 'which was already there and may be another version'
     : 'a copy of this version';
+  const commands = bindings.every(({ isKit }) => isKit) ? 'conform' : 'conform and review';
   const notes = [
-    ...(models === undefined ? [] : [`Runs check on the models in ${models}/`]),
+    ...(models === undefined ? [] : [`Runs check on every model ${below(models)}`]),
     ...parsed.map((path) => `Runs check --parse-only on ${path}`),
-    ...bindings.map(({ file, isKit }) =>
-      isKit ? `Runs the Raft kit with ${file}` : `Runs conform and review with ${file}`,
-    ),
+    ...(bindings.length === 0
+      ? []
+      : [
+          `Runs ${commands} on every binding ${below(found.folder)}, today in ${listOf(bindings.map(({ file }) => file))}`,
+        ]),
     ...(needsCopy ? [`Installs Lockstep from ${COPY}, ${copy}`] : []),
     ...found.notes.map((note) => `Warning: ${note}`),
   ];
@@ -62,23 +66,22 @@ export function workflowFor(folder: string, parsed: readonly string[]): Workflow
   return { root, title: 'a workflow for GitHub Actions', files, notes, steps };
 }
 
+function below(folder: string): string {
+  return folder === '.' ? 'in the repository' : `below ${folder}/`;
+}
+
+/** No row lists models or bindings, so the workflow also runs those that are added later. */
 function workflowText(
-  { root, models, bindings, installation }: Survey,
+  { root, folder, models, bindings, installation }: Survey,
   parsed: readonly string[],
 ): string {
   const { nodeFile, needsBun, steps, action } = installation;
   const checks = [
     ...(models === undefined ? [] : [checkRow(models)]),
     ...parsed.map(parseRow),
-    ...bindings.map(({ file }) =>
-      row(`conform ${file}`, 'conform', dirname(file), `./${basename(file)}`),
-    ),
+    ...(bindings.length === 0 ? [] : [row('conform', 'conform', folder, '')]),
   ];
-  const reviews = bindings.flatMap(({ file, isKit }) =>
-    isKit
-      ? []
-      : `- { name: ${scalar(file)}, folder: ${scalar(dirname(file))}, binding: ${scalar(argument(basename(file)))} }`,
-  );
+  const hasReview = bindings.some(({ isKit }) => !isKit);
   const node =
     nodeFile === undefined
       ? `node-version: ${DEFAULT_NODE}`
@@ -99,14 +102,14 @@ function workflowText(
   );
   const lines: Readonly<Record<string, readonly string[]>> = {
     CHECKS: checks,
-    REVIEWS: reviews,
+    FOLDER: [`working-directory: ${scalar(folder)}`],
     INSTALL: install,
     ACTION: [`- uses: ${scalar(action)}`],
     BRANCHES: [`branches: [${main === undefined ? 'main, master' : scalar(main)}]`],
   };
   const [template] = templateFiles('ci');
   const [always = '', review = ''] = template?.text.split(/(?=\n {2}review:)/) ?? [];
-  return (reviews.length === 0 ? always : always + review).replace(
+  return (hasReview ? always + review : always).replace(
     /^( *)%(\w+)%\n/gm,
     (_, indent: string, name: string) =>
       (lines[name] ?? []).map((line) => `${indent}${line}\n`).join(''),

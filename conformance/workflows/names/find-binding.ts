@@ -19,17 +19,18 @@ import {
 import { readText, readTextFile, shellLine } from '../../support/index-node.ts';
 import { catalogueFor } from '../conform/load.ts';
 import { closest, listedWith } from './of-config.ts';
+import { filesToRun } from './project-bindings.ts';
 
 /**
  * The project's only file of bindings, for a command that runs one file.
  * @throws TlaError `usage` if there are several
  */
-export function onlyBinding(io: Caller): string | undefined {
+export async function onlyBinding(io: Caller): Promise<string | undefined> {
   const { bindings, leftOut } = bindingsBelow(io.cwd);
   for (const note of leftOut) io.err(`Warning: ${note}\n`);
   return theOnly(
     io,
-    bindings.map(({ file }) => file),
+    (await filesToRun(io.cwd, bindings)).map(({ file }) => file),
   );
 }
 

@@ -59,12 +59,72 @@ test('conform runs every file, and a later pass hides no failure', () => {
   });
 });
 
-test('conform searches neither beside a default file, nor in a folder that is no project', () => {
+test('binding.mjs hides no other file, unless the command names one of its models', () => {
   add('b/dial.mjs', 4);
   add('binding.mjs');
-  expect(lockstep('conform').status).toBe(0);
-  for (const file of ['binding.mjs', 'package.json']) rmSync(join(project.path, file));
+  const { status, stdout } = lockstep('conform');
+  expect(stdout.match(/\S+(?=: exit code)/g)).toEqual([
+    './binding.mjs',
+    './a/dial.mjs',
+    './b/dial.mjs',
+  ]);
+  expect(status).toBe(20);
+  expect(lockstep('conform', '--model', 'default').status).toBe(0);
+});
+
+test('conform does not search a folder that is no project', () => {
+  rmSync(join(project.path, 'package.json'));
   expect(lockstep('conform').status).toBe(1);
+});
+
+test('conform finds the bindings that a helper makes, and runs each of them once', () => {
+  project.write({
+    'a/make.mjs': project
+      .read('a/dial.mjs')
+      .replace('const dial =', 'const dialOf = (size) =>')
+      .replace('% 3', '% size'),
+    'a/wrong.mjs': "import { dialOf } from './make.mjs';\nexport const dial = dialOf(4);",
+    'a/index.mjs': "export * from './dial.mjs';",
+    'a/script.mjs': "import './make.mjs';\nprocess.exit(3);",
+    'ui/binding.mjs': 'export const view = document.body;',
+  });
+  const { status, stdout } = lockstep('conform');
+  expect(stdout.match(/\S+: exit code \d+/g)).toEqual([
+    './a/dial.mjs: exit code 0',
+    './a/wrong.mjs: exit code 20',
+  ]);
+  expect(status).toBe(20);
+});
+
+test('several files share a cache and a report', () => {
+  add('b/dial.mjs');
+  const run = () => lockstep('conform', '--cache', '.cache', '--report', 'report');
+  expect(run().status).toBe(0);
+  expect(run().stdout.match(/^Cached /gm)).toHaveLength(2);
+
+  add('b/dial.mjs', 4);
+  expect(run().status).toBe(20);
+  expect(project.read('report/summary.md')).toContain('DIVERGENT');
+});
+
+test('conform runs a small model, and names a large one that it leaves out', () => {
+  const listing = (size: string) =>
+    project.write({
+      'a/Dial_late.cfg': 'INIT Late NEXT Next',
+      'a/Dial.tla': project.read('a/Dial.tla').replace(/^(Late.*\n)?====/m, 'Late == x = 1\n===='),
+      'a/dial.mjs': project
+        .read('a/dial.mjs')
+        .replace(
+          /(models: .*\], )?create/,
+          `models: [{ name: 'usual', config: 'Dial.cfg', size: 'default' }, { name: 'late', config: 'Dial_late.cfg', size: '${size}' }], create`,
+        ),
+    });
+  listing('small');
+  expect(lockstep('conform').status).toBe(20);
+
+  listing('large');
+  const { status, stdout } = lockstep('conform');
+  expect([status, stdout]).toEqual([0, expect.stringMatching(/^Not run +1 model: \S+late,/m)]);
 });
 
 test('review runs every file that git does not ignore', () => {
@@ -78,7 +138,15 @@ test('review runs every file that git does not ignore', () => {
   ])
     git(project.path, line.split(' '));
   add('b/dial.mjs', 2);
-  const { status, stdout } = lockstep('review', 'HEAD', '--exit-code', '--mutant-seconds', '0');
+  const { status, stdout } = lockstep(
+    'review',
+    'HEAD',
+    '--markdown',
+    'out.md',
+    '--mutant-seconds',
+    '0',
+  );
+  expect(project.read('out.md')).toMatch(/^## .*a.dial.*UNCHANGED.*\n## .*b.dial.*REFUTED/s);
   expect(stdout).toMatch(
     / \.\/a\/dial\.mjs: exit code 0, UNCHANGED\n +\.\/b\/dial\.mjs: exit code 20, REFUTED\n\nREFUTED .*\n$/,
   );

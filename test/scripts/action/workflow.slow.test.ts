@@ -69,14 +69,12 @@ const PROJECTS = [
   {
     name: 'an npm project',
     make: npmProject,
-    binding: 'binding.ts',
     wrongCode: ['src/counter.ts', '> limit', '>= limit'],
     wrongSpec: ['spec/Counter.tla', 'count + k <= Limit', 'count <= Limit'],
   },
   {
     name: 'a Go project',
     make: goProject,
-    binding: 'binding.json',
     wrongCode: ['lock.go', 'l.holder == client', 'l.holder != ""'],
     wrongSpec: ['Lock.tla', "holder' = None", 'holder\' = "lost"'],
   },
@@ -93,11 +91,9 @@ interface Pull {
   readonly isDownloaded?: true;
 }
 
-describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCode, wrongSpec }) => {
+describe.for(PROJECTS)('the workflow of $name', ({ name, make, wrongCode, wrongSpec }) => {
   const origin = new Folder(mkdtempSync(join(scratch.path, 'origin-')));
   const caches = new Map<string, string>();
-  const conform = `conform ${binding}`;
-  const review = `review ${binding}`;
   let github: GitHub;
   let ready: Promise<void> | undefined;
   beforeAll(async () => {
@@ -138,7 +134,7 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
     const workflow = parse(origin.read(WORKFLOW));
     for (const id of Object.keys(workflow.jobs)) {
       const job = workflow.jobs[id];
-      for (const [index, matrix] of job.strategy.matrix.include.entries()) {
+      for (const [index, matrix] of (job.strategy?.matrix.include ?? [{}]).entries()) {
         const temp = mkdtempSync(join(scratch.path, 'job-'));
         const workspace = join(temp, 'workspace');
         const sha = git(origin.path, 'rev-parse', 'HEAD').trim();
@@ -157,7 +153,7 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
                 expect.fail(`${path} is undefined`),
             ),
           );
-        const title = filled(job.name);
+        const title = filled(job.name ?? id);
         if (!jobs.test(title)) continue;
         for (const step of job.steps) {
           const inputs = Object.fromEntries(
@@ -222,7 +218,7 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
   it('the pull request that adds the binding and the workflow passes its review', async (ctx) => {
     expect(
       await pullRequest(ctx, { change: notes, jobs: /^review/, base: 'without-lockstep' }),
-    ).toMatchObject({ [review]: { code: 0 } });
+    ).toMatchObject({ review: { code: 0 } });
     expect(comments()).toEqual([expect.stringContaining('### NEW')]);
   });
 
@@ -230,8 +226,8 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
     const passed = { code: 0, summary: expect.stringContaining(': passed') };
     expect(await pullRequest(ctx, { change: notes, jobs: /./ })).toMatchObject({
       check: passed,
-      [conform]: passed,
-      [review]: { code: 0 },
+      conform: passed,
+      review: { code: 0 },
     });
     expect(comments()).toEqual([expect.stringContaining('UNCHANGED')]);
   });
@@ -239,7 +235,7 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
   it('a bug in the code fails the comparison and replaces the comment, while the check comes from the cache', async (ctx) => {
     expect(await pullRequest(ctx, { change: wrongCode, jobs: /./ })).toMatchObject({
       check: { code: 0, summary: expect.stringContaining('(cached)') },
-      [conform]: { code: 20, log: expect.stringContaining(`file=${wrongCode[0]}`) },
+      conform: { code: 20, log: expect.stringContaining(`file=${wrongCode[0]}`) },
     });
     expect(comments()).toEqual([expect.stringContaining('REFUTED')]);
     expect(comments()[0]).toContain(wrongCode[2]);
@@ -253,7 +249,7 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
       await pullRequest(ctx, { change: wrongSpec, jobs: /^(check|review)/, isFork: true }),
     ).toMatchObject({
       check: { code: 20, summary: expect.stringMatching(/check: failed[\s\S]*violated/) },
-      [review]: {
+      review: {
         code: 0,
         summary: expect.stringContaining('REFUTED'),
         log: expect.stringMatching(/^::warning .*403.*fork/m),
@@ -272,7 +268,7 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
         isDownloaded: true,
       }),
     ).toMatchObject({
-      [review]: { code: 1, summary: advice },
+      review: { code: 1, summary: advice },
     });
     expect(comments()).toEqual([advice]);
   });

@@ -39,12 +39,12 @@ async function init(files: Record<string, string>, ...more: string[]) {
     out,
     steps,
     checks: check.strategy.matrix.include,
-    reviews: review?.strategy.matrix.include,
+    review: review?.steps.at(-1).with,
   };
 }
 
 it('finds the models and bindings of every language, and names the bindings that it leaves out', async () => {
-  const { out, steps, checks, reviews } = await init({
+  const { out, steps, checks, review } = await init({
     ...model('spec/a'),
     ...model('spec/b'),
     ...model('ignored'),
@@ -61,23 +61,11 @@ it('finds the models and bindings of every language, and names the bindings that
     'raft/binding.json': '{ "kit": "raft", "command": ["go", "run", "./adapter"] }',
   });
   expect(checks).toEqual([
-    { name: 'check', run: 'check', folder: '.', arguments: 'spec' },
-    {
-      name: 'conform raft/binding.json',
-      run: 'conform',
-      folder: 'raft',
-      arguments: './binding.json',
-    },
-    {
-      name: 'conform web/test/lock.binding.ts',
-      run: 'conform',
-      folder: 'web/test',
-      arguments: './lock.binding.ts',
-    },
+    { name: 'check', run: 'check', folder: '.', arguments: '.' },
+    { name: 'conform', run: 'conform', folder: '.', arguments: '' },
   ]);
-  expect(reviews).toEqual([
-    { name: 'web/test/lock.binding.ts', folder: 'web/test', binding: 'lock.binding.ts' },
-  ]);
+  expect(review).toEqual({ 'working-directory': '.' });
+  expect(out).toContain('today in raft/binding.json and web/test/lock.binding.ts');
   expect(steps).toEqual(
     expect.arrayContaining([
       'actions/setup-go@v6',
@@ -92,12 +80,12 @@ it('finds the models and bindings of every language, and names the bindings that
 });
 
 it('with a folder, searches only that folder, and writes the workflow at the root of the repository', async () => {
-  const { checks, reviews } = await init(
+  const { checks, review } = await init(
     { ...model('a/spec'), ...model('b'), 'b/binding.ts': LIVE },
     'a',
   );
-  expect([checks, reviews]).toEqual([
-    [{ name: 'check', run: 'check', folder: '.', arguments: 'a/spec' }],
+  expect([checks, review]).toEqual([
+    [{ name: 'check', run: 'check', folder: '.', arguments: 'a' }],
     undefined,
   ]);
 });
@@ -174,15 +162,22 @@ it('warns of a configuration without a module', async () => {
 it.each(['my specs', "it's here", 'a: #b', '-x', '$& "c"', '%ACTION%', 'é'])(
   'the name %s stays one argument',
   async (name) => {
-    const { checks } = await init(model(name));
+    const { checks } = await init(model(name), `./${name}`);
     expect(wordsOf(checks[0].arguments)).toEqual([name.replace(/^-/, './-')]);
   },
 );
 
+it('refuses a folder whose name GitHub would evaluate', async () => {
+  const name = ['$', '{{ secrets.A }}'].join('');
+  folder.write(model(name));
+  const { code, err } = await folder.run(['init', '--ci', '--trial-seconds', '0', name]);
+  expect([code, err]).toEqual([1, expect.stringContaining('cannot contain the name')]);
+  expect(folder.list()).not.toContain(PATH);
+});
+
 it.each([
   [{ ...model('.'), [PATH]: 'mine' }, 'already exists'],
   [{ 'a.ts': '' }, 'There is nothing to check'],
-  [model(['$', '{{ secrets.A }}'].join('')), 'cannot contain the name'],
   [{ ...model('.'), 'package.json': '{ "lockstep-consensus"' }, 'package.json cannot be read'],
 ])('writes nothing if it cannot write a right workflow (%#)', async (files, reason) => {
   folder.write(files);
