@@ -168,7 +168,14 @@ export function registerSimulate(program: Command, host: Host): void {
     .addOption(shardOption())
     .addOption(jsonOption())
     .addOption(reporterOption())
-    .action(async (protocol: string, flags: Flags) => host.exit(await run(host, protocol, flags)));
+    .action(async (protocol: string, flags: Flags, { args: [named] }: Command) => {
+      // The verdict on Lockstep's protocols could be mistaken for the project's.
+      if (named === undefined && flags.machine === undefined && isUserProject(host.io.cwd))
+        throw usageError(
+          `simulate runs Lockstep's own protocols, and not the code of this project. If you want that, name them: ${shellLine(['simulate', 'all'])}`,
+        );
+      host.exit(await run(host, protocol, flags));
+    });
 }
 
 function nodeCount(text: string): Flags['nodes'] {
@@ -223,8 +230,6 @@ async function run(host: Host, argument: string, flags: Flags): Promise<number> 
   if (machine !== undefined && !existsSync(machine))
     throw usageError(`--machine: there is no file ${machine}`);
   if (machine !== undefined) await loadMachine(machine);
-  else if (argument === 'all' && isUserProject(io.cwd))
-    io.err("Warning: simulate runs Lockstep's own protocols, not the code of this project\n");
   const logs: LogOptions = {
     validate: flags.validate,
     ...(flags.trace === undefined ? {} : { folder: resolve(io.cwd, flags.trace) }),

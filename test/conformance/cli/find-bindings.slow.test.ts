@@ -183,3 +183,9 @@ test('mutate --only finds the binding whose mutant it names', () => {
   const { mutants } = JSON.parse(lockstep('mutate', '--only', id, '--json').stdout);
   expect(mutants).toMatchObject([{ id }]);
 });
+
+test("simulate does not pass off Lockstep's protocols as the project's", () => {
+  add('binding.mjs', 4);
+  const { status, stderr } = lockstep('simulate', '--runs', '1');
+  expect([status, stderr]).toEqual([1, expect.stringContaining('simulate all')]);
+});
