@@ -65,6 +65,8 @@ export function evaluateDefinition(
   heap: Heap = new Heap(),
 ): Evaluated {
   const model = buildModel(module, parseConfig({ path: `${module.name}.cfg`, text: '' }), heap);
+  // A value is no verdict, so it is computed as the language defines it.
+  model.run.followsTlc = true;
   const op = module.lookup(name);
   if (op?.k !== 'op') throw new Error(`internal: ${name} is no definition`);
   const x: Expr = { k: 'call', op, args: [], loc: op.loc };

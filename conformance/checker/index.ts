@@ -163,6 +163,7 @@ export {
   withProgram,
 } from './explore/stepper.ts';
 export { Canonical, permutationsOf, symmetricLayout } from './explore/symmetry.ts';
+export { symmetryAuditOf } from './explore/symmetry-audit.ts';
 export { joiningView } from './explore/temporal-search.ts';
 export { vacuityWarnings } from './explore/vacuity.ts';
 export { Frontier, Visited } from './explore/visited.ts';
@@ -213,6 +214,7 @@ export { anyDefinition, type DefinitionOf, type Edit, Rewriter } from './semanti
 export type { RunOptions } from './semantics/run.ts';
 export type { CfgName, CfgValue, Config } from './syntax/ast.ts';
 export { cfgTokens, configInModuleFile, parseConfig } from './syntax/config.ts';
+export { acceptComments, commentLines } from './syntax/config-comments.ts';
 export { endOfModule, parseModule, parseModules } from './syntax/parser.ts';
 // TLC's conventions, for `lockstep tlc`.
 export { failureIn, isInitialSet } from './tlc/failure.ts';

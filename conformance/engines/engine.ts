@@ -60,6 +60,8 @@ export interface ModelSources {
   readonly cwd: string;
   /** The index of TLC's polynomial for the fingerprints that operators return. */
   readonly polynomial?: number;
+  /** As in the model's `Run`. */
+  readonly followsTlc?: boolean;
   readonly spec: Source;
   readonly config: Source;
   /** The result of each module lookup, keyed by the importing module's path and the name. */

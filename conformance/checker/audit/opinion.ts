@@ -41,15 +41,19 @@ export interface AuditSummary {
   readonly unevaluated: readonly { readonly name: string; readonly reason: string }[];
   /** Whether the interpreter could confirm the counterexample, if there is one. */
   readonly confirmed?: boolean;
+  /** The states in which a SYMMETRY was tested, if there is one. */
+  readonly permuted?: number;
 }
 
 export function mergeAudits(audits: readonly AuditSummary[]): AuditSummary {
   const unevaluated = new Map(
     audits.flatMap((audit) => audit.unevaluated.map((entry) => [entry.name, entry])),
   );
+  const permuted = audits.flatMap((audit) => audit.permuted ?? []);
   return {
     states: audits.reduce((sum, { states }) => sum + states, 0),
     unevaluated: [...unevaluated.values()],
+    ...(permuted.length > 0 && { permuted: permuted.reduce((sum, states) => sum + states) }),
   };
 }
 

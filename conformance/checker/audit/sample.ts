@@ -4,12 +4,17 @@
  */
 import type { ActionInstance } from '../compile/actions/split.ts';
 
-/**
- * Every run may spend FREE_WORK on the interpreter, plus one unit for every STATES_PER_UNIT
- * generated states.
- */
+/** How much an audit may do, in its own units of work. */
+export interface Allowance {
+  /** The work that a search has paid for, once it has generated this many states. */
+  readonly earned: (generated: number) => number;
+  /** The most states that are passed over to make the free work last. */
+  readonly maxGap: number;
+}
+
+const FOR_INTERPRETER: Allowance = { earned: (generated) => generated / 20, maxGap: 1000 };
+/** Every run may spend this much more than it has earned. */
 const FREE_WORK = 30_000;
-const STATES_PER_UNIT = 20;
 /** Beyond this depth, the audited levels are further and further apart. */
 const DENSE_LEVELS = 64;
 /** Once the audit is this far over budget, each audited level is 1.5 times as deep as the last. */
@@ -24,10 +29,12 @@ export class Sample {
   /** The action instances that first took a step in the current state. */
   readonly fresh: number[] = [];
   private readonly instances: readonly ActionInstance[];
+  private readonly allowance: Allowance;
   private seen = 0;
   private due = 0;
 
-  constructor(instances: readonly ActionInstance[]) {
+  constructor(instances: readonly ActionInstance[], allowance: Allowance = FOR_INTERPRETER) {
+    this.allowance = allowance;
     this.instances = instances;
     this.marks = new Int32Array(1 + instances.length);
   }
@@ -56,12 +63,12 @@ export class Sample {
    */
   includes(level: number, generated: number, work: number): boolean {
     this.seen += 1;
-    const unpaid = work - generated / STATES_PER_UNIT;
+    const unpaid = work - this.allowance.earned(generated);
     if (level >= (this.marks[0] ?? 0))
       this.marks[0] = level + 1 + Math.floor(level / (unpaid > DENSE_WORK ? 2 : DENSE_LEVELS));
     else if (this.fresh.length === 0 && (this.seen < this.due || unpaid > FREE_WORK)) return false;
     // The gaps grow, or the first states would use up the free work.
-    this.due = this.seen + Math.min(this.seen / 16, 1000);
+    this.due = this.seen + Math.min(this.seen / 16, this.allowance.maxGap);
     return true;
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import { auditOf } from '../audit/audit.ts';
-import type { AuditMode } from '../audit/opinion.ts';
+import { type AuditMode, mergeAudits } from '../audit/opinion.ts';
 import { TlaError } from '../common/errors.ts';
 import type { Counted } from '../compile/actions/guards.ts';
 import { placeOfAction } from '../compile/actions/split.ts';
@@ -35,6 +35,7 @@ import {
 import { layoutWithoutProperties, learnLayout, Samples } from './sampling.ts';
 import { Steps } from './stepper.ts';
 import { permutationsOf, symmetricLayout } from './symmetry.ts';
+import { symmetryAuditOf } from './symmetry-audit.ts';
 import { joiningView, withLiveness } from './temporal-search.ts';
 import { vacuityWarnings } from './vacuity.ts';
 
@@ -61,6 +62,8 @@ export interface CheckOptions {
    * throws `AuditFailure`.
    */
   readonly audit?: AuditMode | undefined;
+  /** Does not test a SYMMETRY. By default, a false one gives an error of the class `config`. */
+  readonly trustsSymmetry?: boolean;
   /** The seed for RandomElement and the other random operators. Default: 0. */
   readonly seed?: number;
   /** The size at which large formulas are split (see `ProgramOptions`). The result is the same. */
@@ -176,8 +179,9 @@ function* withAllStates(model: Model, options: Settings): InParts<CheckResult> {
   // The first search has already printed the output.
   const again = { ...others, onPrint: () => {} };
   // As in TLC, a violating path of merged states ends this search. The code below checks whether
-  // the path is real.
-  let joined = yield* explored(plain, { ...options, cycles: 'never' });
+  // the path is real. A false symmetry can hide nothing from the search of all states.
+  const trustsSymmetry = options.trustsSymmetry ?? view === undefined;
+  let joined = yield* explored(plain, { ...options, trustsSymmetry, cycles: 'never' });
   const isMet =
     joined.verdict === 'safety' && liveness.some(({ name }) => name === joined.property);
   if (!isMet && (!joined.complete || joined.verdict !== 'ok')) return joined;
@@ -200,7 +204,7 @@ function* withAllStates(model: Model, options: Settings): InParts<CheckResult> {
     );
     all = yield* amongViews(explored(plain, again));
   } else if (isMet && all.verdict === 'ok') {
-    joined = yield* explored({ ...plain, liveness: [] }, again);
+    joined = yield* explored({ ...plain, liveness: [] }, { ...again, trustsSymmetry });
     statistics = run.statistics;
   }
   const { verdict, property, message, error, trace, complete, vacuous, properties } = all;
@@ -303,20 +307,20 @@ function* firstStates(
 function* searched(
   program: Program,
   options: SearchOptions,
-  { audit: mode, explore }: Settings,
+  { audit: mode, explore, trustsSymmetry }: Settings,
 ): InParts<CheckResult> {
-  const audit = auditOf(
-    program,
-    mode,
-    options.onViolation === undefined && options.witness?.violation === undefined,
-  );
-  const search = { ...options, audit };
+  const hasPassed = options.onViolation === undefined && options.witness?.violation === undefined;
+  const audit = auditOf(program, mode, hasPassed);
+  const symmetryAudit =
+    trustsSymmetry === true ? undefined : symmetryAuditOf(program, options.permutations, mode);
+  const search = { ...options, audit, symmetryAudit };
   const run = (all: SearchOptions): InParts<Explored> => breadthFirst(program, all, explore);
   const result =
     program.temporal === undefined
       ? (yield* run(search)).result()
       : yield* withLiveness(program, program.temporal, search, run);
-  return { ...result, ...(audit && { audit: audit.summary }) };
+  const summaries = [audit, symmetryAudit].flatMap((one) => one?.summary ?? []);
+  return summaries.length === 0 ? result : { ...result, audit: mergeAudits(summaries) };
 }
 
 function firstLayout(

@@ -3,6 +3,7 @@
  * counterexample or error.
  */
 import { type AuditMode, mergeAudits, Opinion } from '../audit/opinion.ts';
+import { OUTSIDE_DOMAIN } from '../compile/runtime/outside-domain.ts';
 import { NO_STEP, type State, type Step } from '../reference/names.ts';
 import { holdsOnLasso } from '../reference/temporal.ts';
 import { NoValue } from '../reference/values.ts';
@@ -120,6 +121,7 @@ function confirmError(model: Model, { error, trace }: CheckResult): void {
   // arise.
   const isLimit =
     error?.errorClass !== 'evaluation' ||
+    error.message.startsWith(OUTSIDE_DOMAIN) ||
     /too (large|deep|many)|infinite|Cannot list/.test(error.message);
   const mayBeElsewhere =
     model.liveness.length + (model.possible?.length ?? 0) > 0 ||

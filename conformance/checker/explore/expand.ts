@@ -22,6 +22,7 @@ import {
   type Verdict,
 } from './result.ts';
 import { Canonical } from './symmetry.ts';
+import type { SymmetryAudit } from './symmetry-audit.ts';
 import { collisionProbability, Recent } from './visited.ts';
 
 /** The states that were reached, by fingerprint. */
@@ -115,6 +116,8 @@ export interface ExpandOptions {
   readonly watch?: Watch | undefined;
   /** The audit of the same program. */
   readonly audit?: Audit | undefined;
+  /** Without it, the permutations are trusted. */
+  readonly symmetryAudit?: SymmetryAudit | undefined;
   /**
    * Stop, incomplete, in the middle of a state's successors or of the initial states, when more
    * states than this were found.
@@ -212,6 +215,7 @@ export class Expander implements Sink {
   private readonly isWitnessed: boolean;
   private readonly observer: Observer | undefined;
   private readonly audit: Audit | undefined;
+  private readonly symmetryAudit: SymmetryAudit | undefined;
   private onInitialProgress: InitialListener | undefined = undefined;
   private successors = 0;
   /** Expansion of the current state stops at this number of distinct states. */
@@ -236,6 +240,7 @@ export class Expander implements Sink {
     this.steps = program.impliedActions.length > 0;
     this.observer = options.watch?.observer(program);
     this.audit = options.audit;
+    this.symmetryAudit = options.symmetryAudit;
     this.isWitnessed = options.witness?.step !== undefined;
     // TLC evaluates constraints on known states too. We skip that unless it has a visible effect,
     // or may fail for this step.
@@ -264,6 +269,7 @@ export class Expander implements Sink {
     if (this.action >= 0) {
       this.successors += 1;
       this.audit?.sample.step(this.action);
+      this.symmetryAudit?.sample.step(this.action);
       this.taken[this.action] = (this.taken[this.action] as number) + 1;
     } else this.countInitial();
     this.newState = -1;
@@ -320,6 +326,8 @@ export class Expander implements Sink {
     // As TLC does, invariants are checked on states outside of the constraints too, but these are
     // not explored.
     if (n !== -1) this.check(n);
+    // The initial predicate of a property may tell apart states that the symmetry merges.
+    else if (this.action < 0 && this.symmetryAudit !== undefined) this.checkInitial(n);
     if (this.action >= 0) this.checkStep(n);
     if (n >= 0) this.enqueue(n);
     const { graph } = this.options;
@@ -370,13 +378,15 @@ export class Expander implements Sink {
     const violated = firstFalse(this.program.invariants);
     if (violated !== undefined)
       this.halt(`Invariant ${violated.name} is violated`, violated.name, n);
-    if (this.action < 0) {
-      const implied = firstFalse(this.program.impliedInits);
-      if (implied !== undefined)
-        this.halt(`Property ${implied.name} is violated by the initial state`, implied.name, n);
-    }
+    if (this.action < 0) this.checkInitial(n);
     this.audit?.found();
     this.observer?.state(this.action < 0, n >= 0);
+  }
+
+  private checkInitial(n: number): void {
+    const violated = firstFalse(this.program.impliedInits);
+    if (violated !== undefined)
+      this.halt(`Property ${violated.name} is violated by the initial state`, violated.name, n);
   }
 
   private checkStep(n: number): void {
@@ -426,7 +436,7 @@ export class Expander implements Sink {
     b: number,
     level: number,
   ): Stop | undefined {
-    const { program, options } = this;
+    const { program, options, canonical, symmetryAudit } = this;
     this.expanding = n;
     this.length = program.load(rows, offset, a, b);
     program.model.run.enter(level, this.print);
@@ -442,6 +452,8 @@ export class Expander implements Sink {
       program.next();
       options.graph?.end();
       if (this.audit?.wants(level, this.generated) === true) this.audit.current();
+      if (canonical !== undefined && symmetryAudit?.wants(level, this.generated) === true)
+        symmetryAudit.current(canonical, options.checkDeadlock && this.successors > 0);
     } catch (e) {
       return this.stopFor(e);
     }

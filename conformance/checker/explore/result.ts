@@ -140,7 +140,7 @@ export interface CheckResult {
   readonly vacuity?: readonly VacuityWarning[];
   /** With `vacuity`: the ids of the parts that the search has tested. */
   readonly testedParts?: readonly string[];
-  /** What the reference interpreter evaluated again. It is absent if the audit was off. */
+  /** What the reference interpreter evaluated again. It is absent if nothing was audited. */
   readonly audit?: AuditSummary;
 }
 

@@ -22,7 +22,7 @@
  * least permutations have the same view. Merging more would skip states, and could give a false
  * pass. A permutation must map slots to slots, which `symmetricLayout` ensures.
  *
- * Like TLC, the checker trusts the user that merged states behave alike. A cycle of merged states
+ * symmetry-audit.ts tests on a sample that permuted states behave alike. A cycle of merged states
  * may not be a real behaviour, so temporal properties get a second search (`withAllStates` in
  * check.ts). `conform` ignores SYMMETRY, because code can treat names unequally.
  *

@@ -2,6 +2,7 @@
 import { formatLoc, TlaError, withHint, withinStack } from '../common/errors.ts';
 import type { CfgName, CfgValue, Config } from '../syntax/ast.ts';
 import { keywordHint } from '../syntax/config.ts';
+import { acceptComments } from '../syntax/config-comments.ts';
 import type { Heap } from '../values/heap.ts';
 import { alwaysOf, type Conjunct, conjunctsOf, kindOf, stepsOf } from './conjuncts.ts';
 import { flatten } from './flatten.ts';
@@ -54,6 +55,8 @@ export interface Model {
   readonly alias: Named | undefined;
   readonly postconditions: readonly Named[];
   readonly checkDeadlock: boolean;
+  /** The definitions in which the configuration accepts an EXCEPT outside the domain. */
+  readonly acceptedOutside?: readonly string[];
   /**
    * If set, a behaviour that ends in a deadlock violates a temporal property only if a finite part
    * of it does. This needs a search in one thread, because other threads load the model's files.
@@ -129,6 +132,7 @@ function modelOf(written: ResolvedModule, config: Config, heap: Heap): Model {
     possible: counted(possible),
     postconditions: [...named(config.postconditions, 'postcondition'), ...witnessed(possible)],
     checkDeadlock: config.checkDeadlock ?? true,
+    acceptedOutside: acceptComments(config.source).outside ?? [],
   };
 }
 

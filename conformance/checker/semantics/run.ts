@@ -143,6 +143,11 @@ export class Run {
    * option -fp).
    */
   polynomial = 0;
+  /**
+   * Set by `lockstep tlc`, which tolerates what TLC does: an untested SYMMETRY, an EXCEPT outside
+   * the domain, and a truncated JSON number.
+   */
+  followsTlc = false;
   /** Java's system properties from the command line of `lockstep tlc`. */
   properties: ReadonlyMap<string, string> = new Map();
   /** Access to files and the environment, if the run has any. */

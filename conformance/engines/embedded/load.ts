@@ -206,12 +206,13 @@ export function remembering(
 
 /** Loads a model again from its recorded sources. @param heap the heap for its values */
 export function modelAgain(
-  { spec, config, modules, cwd, polynomial = 0 }: ModelSources,
+  { spec, config, modules, cwd, polynomial = 0, followsTlc = false }: ModelSources,
   heap?: Heap,
 ): Model {
   const model = loadModel(spec, config, (name, from) => modules.get(moduleKey(name, from)), heap);
   model.run.outside = outsideOf(cwd);
   model.run.polynomial = polynomial;
+  model.run.followsTlc = followsTlc;
   return model;
 }
 

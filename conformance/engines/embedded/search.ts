@@ -280,6 +280,7 @@ export class ParallelSearch implements Explored {
         coverage,
         audit: options.audit?.mode ?? 'off',
         hasSymmetry: program.model.symmetry !== undefined,
+        testsSymmetry: options.symmetryAudit !== undefined,
         temporal: temporalText(program),
       };
       return startHelper(new URL('./thread.ts', import.meta.url), start);
@@ -310,6 +311,8 @@ export class ParallelSearch implements Explored {
     else if (message.k === 'done') {
       this.reports.push(message.report);
       if (message.report.audit !== undefined) this.options.audit?.add(message.report.audit);
+      const { symmetryAudit } = this.options;
+      if (symmetryAudit !== undefined) symmetryAudit.states += message.report.permuted;
       for (const [about, text] of message.report.warnings) this.program.model.run.warn(about, text);
     } else this.failure ??= unpackThrown(message.error);
   }

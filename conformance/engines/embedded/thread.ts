@@ -11,6 +11,7 @@ import {
   type Model,
   type Program,
   permutationsOf,
+  symmetryAuditOf,
   Watch,
 } from '../../checker/index.ts';
 import { modelAgain } from './load.ts';
@@ -100,13 +101,11 @@ function work(model: Model, program: Program): WorkerMessage {
   const watch = shared.witnesses && new Watch(model, shared.witnesses);
   const audit = auditOf(program, start.audit);
   if (audit !== undefined && shared.audited !== undefined) audit.sample.marks = shared.audited;
-  const options = {
-    ...start,
-    audit,
-    watch,
-    permutations: permutationsOf(program.model),
-    onProgress: undefined,
-  };
+  const permutations = permutationsOf(program.model);
+  const symmetryAudit = start.testsSymmetry
+    ? symmetryAuditOf(program, permutations, start.audit)
+    : undefined;
+  const options = { ...start, audit, symmetryAudit, watch, permutations, onProgress: undefined };
   if (!isInside) join(heap.gate);
   const worker = new SearchWorker(program, options, shared, heap.gate, start.index);
   Atomics.add(control, READY, 1);
@@ -123,6 +122,7 @@ function work(model: Model, program: Program): WorkerMessage {
         stop,
         coverage: program.coverage(),
         audit: audit?.summary,
+        permuted: symmetryAudit?.states ?? 0,
         warnings: model.run.warnings,
       },
     };

@@ -251,6 +251,7 @@ export interface WorkerStart
   readonly audit: AuditMode;
   /** Whether this search uses the model's SYMMETRY. */
   readonly hasSymmetry: boolean;
+  readonly testsSymmetry: boolean;
   /** The first thread's `temporalText`. */
   readonly temporal: string | undefined;
 }
@@ -275,5 +276,7 @@ export interface WorkerReport {
   readonly stop: Packed<Stop> | undefined;
   readonly coverage: readonly ActionCoverage[] | undefined;
   readonly audit: AuditSummary | undefined;
+  /** The states in which this thread has tested the SYMMETRY. */
+  readonly permuted: number;
   readonly warnings: ReadonlyMap<string, string>;
 }

@@ -203,6 +203,7 @@ export class Original {
         seed,
         budget,
         audit: 'off',
+        trustsSymmetry: true,
         onProgress: ({ distinct }) => onStates?.(distinct),
       }),
     );

@@ -2,7 +2,7 @@
  * Reads the comments in which a configuration states its expected verdict, its module and its
  * libraries, such as `\* expect: violates Agreement`.
  */
-import { type Loc, nearest, type Source, TlaError } from '../../checker/index.ts';
+import { commentLines, type Loc, nearest, type Source, TlaError } from '../../checker/index.ts';
 import { type Limits, limitsText, parseLimits } from './limits.ts';
 
 export type Violation = 'safety' | 'liveness' | 'assumption';
@@ -224,43 +224,4 @@ function refuseMisspelled(text: string, loc: Loc): void {
       '"expect:" must be at the start of its comment, so move it to a line of its own',
       loc,
     );
-}
-
-interface CommentLine {
-  readonly text: string;
-  readonly loc: Loc;
-}
-
-/** The text of each line of each comment, without the stars and spaces around it. */
-function commentLines(source: Source): readonly CommentLine[] {
-  const found: CommentLine[] = [];
-  let depth = 0;
-  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one loop over the characters, with shared state
-  source.text.split('\n').forEach((whole, index) => {
-    const add = (from: number, to: number): void => {
-      const part = whole.slice(from, to);
-      const start = part.search(/[^\s*]|$/);
-      const text = part.slice(start).replace(/(?<![\s*])[\s*]+$/, '');
-      const line = index + 1;
-      const col = from + start + 1;
-      if (text !== '')
-        found.push({ text, loc: { source, line, col, endLine: line, endCol: col + text.length } });
-    };
-    let from = 0;
-    for (let at = 0; at < whole.length; at++) {
-      const pair = whole.slice(at, at + 2);
-      if (depth === 0 && pair === '\\*') return add(at + 2, whole.length);
-      if (depth === 0 && whole[at] === '"')
-        at += (/^"(?:[^"\\]|\\.)*"/.exec(whole.slice(at))?.[0].length ?? 1) - 1;
-      else if (pair === '(*') {
-        if (depth++ === 0) from = at + 2;
-        at++;
-      } else if (pair === '*)' && depth > 0) {
-        if (--depth === 0) add(from, at);
-        at++;
-      }
-    }
-    if (depth > 0) add(from, whole.length);
-  });
-  return found;
 }

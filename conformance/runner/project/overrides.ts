@@ -162,10 +162,13 @@ function blankOut(
   const all = [...sections, ...entries].sort((a, b) => a.at - b.at);
   return all.reduce((text, { at, drop }, i) => {
     const end = all[i + 1]?.at ?? text.length;
-    return drop
-      ? text.slice(0, at) + text.slice(at, end).replace(/[^\n]/g, ' ') + text.slice(end)
-      : text;
+    return drop ? text.slice(0, at) + blanked(text.slice(at, end)) + text.slice(end) : text;
   }, config.text);
+}
+
+/** An `accept` comment stays, because it belongs to the whole model and not to its section. */
+function blanked(section: string): string {
+  return section.replace(/(\\\*\s*accept\s.*)|[^\n]/g, (_, comment?: string) => comment ?? ' ');
 }
 
 /** The definitions to which a configuration can assign a value. */

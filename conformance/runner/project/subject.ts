@@ -194,7 +194,11 @@ export function settingsOf(
 
 /** A sentence such as `Bounds: N = 3, constraint Few.` */
 export function boundsText(model: Model, title: string = 'Bounds'): string {
-  const bounds = [...settingsOf(model, (text) => truncate(text, VALUE_LENGTH)), ...limitsOf(model)];
+  const bounds = [
+    ...settingsOf(model, (text) => truncate(text, VALUE_LENGTH)),
+    ...limitsOf(model),
+    ...(model.acceptedOutside ?? []).map((name) => `EXCEPT outside the domain in ${name}`),
+  ];
   return `${title}: ${bounds.join(', ') || 'none'}.${shippedText(model.module)}`;
 }
 

@@ -111,7 +111,8 @@ async function parse(
   if (error !== undefined || warnings.some(({ code }) => command.fatal.includes(code)))
     throw new Refused(CODE.parsingFailed, 'Parsing or semantic analysis failed.');
   if (read instanceof TlaError) throw read;
-  return read;
+  read.model.run.followsTlc = true;
+  return { ...read, sources: { ...read.sources, followsTlc: true } };
 }
 
 /** The prefix of the instances that `-postCondition` adds to the specification. */

@@ -106,17 +106,14 @@ describe('text output', () => {
 
   it('`check` says that a liveness property is not proved if the CONSTRAINT excludes every fair behaviour', async () => {
     const body =
-      "Init == x = 0\nNext == x' = x + 1\nSpec == Init /\\ [][Next]_x /\\ WF_x(Next)\nAgain == []<>(x = 0)\nFew == [<<x>> EXCEPT ![2] = 1][1] < 4\n";
+      "Init == x = 0\nNext == x' = x + 1\nSpec == Init /\\ [][Next]_x /\\ WF_x(Next)\nAgain == []<>(x = 0)\nFew == x < 4\n";
     folder.write(spec('S', body, 'SPECIFICATION Spec\nPROPERTY Again\nCONSTRAINT Few\n'));
-    const { code, out, err } = await folder.run(['check', 'S.tla', '--quiet']);
+    const { code, out } = await folder.run(['check', 'S.tla', '--quiet']);
     expect(code).toBe(0);
     expect(out).toMatch(
       /^Not checked +property Again, because no fair behaviour stays within the constraint$/m,
     );
     expect(out).toMatch(/^Checked +no deadlock$.*^OK .* This is not a proof/ms);
-    expect(err).toMatch(
-      /^Warning: S\.tla:\d+:\d+: EXCEPT changes nothing here, as 2 is not in the domain$/m,
-    );
   });
 
   it('the last line that `check` prints lists the constant values and constraints from the .cfg file', async () => {

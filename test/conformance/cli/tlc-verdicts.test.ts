@@ -213,7 +213,7 @@ describe('Print', () => {
 });
 
 describe('a JSON number that is not a 32-bit integer', () => {
-  it('lockstep tlc warns when a JSON number does not fit in 32 bits', async () => {
+  it('is truncated with a warning by lockstep tlc, and is an error for check', async () => {
     folder.write({
       'log.json': '{"at": 4294967298}\n',
       'Log.tla':
@@ -222,7 +222,9 @@ describe('a JSON number that is not a 32-bit integer', () => {
     });
     const warning = 'Warning: The JSON number 4294967298 is read as 2';
     expect((await folder.run(['tlc', 'Log'])).out).toContain(warning);
-    expect((await folder.run(['check', 'Log.tla'])).err).toContain(warning);
+    const { code, out, err } = await folder.run(['check', 'Log.tla']);
+    expect(code).toBe(10);
+    expect(out + err).toContain('The JSON number 4294967298 is not a 32-bit integer');
   });
 });
 

@@ -3,11 +3,12 @@
  * that turns its text into a function.
  */
 import { linked, nth } from '../../common/cast.ts';
-import { formatLoc, type Loc, TlaError } from '../../common/errors.ts';
-import type { Run } from '../../semantics/run.ts';
+import { type Loc, TlaError } from '../../common/errors.ts';
+import type { Model } from '../../semantics/model.ts';
 import { FALSE, Heap, TRUE } from '../../values/heap.ts';
 import { LayoutMismatch } from '../runtime/layout.ts';
 import { listing } from '../runtime/listing.ts';
+import { outsideDomain } from '../runtime/outside-domain.ts';
 import type { Gen } from './gen.ts';
 
 const MIN = -2147483648;
@@ -17,11 +18,11 @@ const MAX = 2147483647;
  * The functions that generated code sees, by the names that it uses. It refers to `locs` by index.
  */
 function createRuntime(
-  heap: Heap,
-  run: Run,
+  model: Model,
   locs: readonly Loc[],
   onPrint: (text: string) => void,
 ): object {
+  const { heap, run } = model;
   const fail = (message: string, loc: number): never => {
     throw new TlaError('evaluation', message, locs[loc]);
   };
@@ -73,7 +74,7 @@ function createRuntime(
       throw new LayoutMismatch(variable);
     },
     fail,
-    unchanged: unchangedBy(heap, run, locs),
+    unchanged: outsideDomain(model, locs),
     assertFailed: (message: number, loc: number) =>
       fail(`Assertion failed: ${heap.toText(message)}`, loc),
     print: (text: string) => {
@@ -115,24 +116,6 @@ function resultOf(results: Results, args: readonly unknown[]): Result {
     table.set(arg, result);
   }
   return result;
-}
-
-/** Warns of an EXCEPT for a key that is not in the domain, once for each place. */
-function unchangedBy(
-  heap: Heap,
-  run: Run,
-  locs: readonly Loc[],
-): (key: number, loc: number) => void {
-  const known = new Set<number>();
-  return (key, loc) => {
-    if (known.has(loc)) return;
-    const place = locs[loc] === undefined ? '' : formatLoc(locs[loc]);
-    run.warn(
-      place,
-      `${place}: EXCEPT changes nothing here, as ${heap.toText(key)} is not in the domain`,
-    );
-    known.add(loc);
-  };
 }
 
 type Fail = (message: string, loc: number) => never;
@@ -235,7 +218,7 @@ function runtimeFor(g: Gen, onPrint: OnPrint): object {
   const { locs } = g.link;
   const known = runtimes.get(locs);
   if (known?.onPrint === onPrint) return known.rt;
-  const rt = createRuntime(g.heap, g.model.run, locs, onPrint);
+  const rt = createRuntime(g.model, locs, onPrint);
   runtimes.set(locs, { onPrint, rt });
   return rt;
 }

@@ -3,7 +3,7 @@
  */
 
 import { nth } from '../../common/cast.ts';
-import { TlaError } from '../../common/errors.ts';
+import { TlaError, withHint } from '../../common/errors.ts';
 import type { Effects, OpenOption, Outside, Run } from '../../semantics/run.ts';
 import { FALSE, type Heap, K_REC, K_STR, TRUE } from '../../values/heap.ts';
 import { id } from '../generator/code.ts';
@@ -43,14 +43,19 @@ export function outside(
 }
 
 /**
- * Converts JSON arrays to sequences, objects to records, and numbers to 32-bit integers. null is an
- * error.
+ * Converts JSON arrays to sequences, and objects to records. null is an error, and so is a number
+ * that is not a 32-bit integer.
  */
 function fromJson(heap: Heap, node: unknown, run: Run): number {
   if (typeof node === 'string') return heap.str(node);
   if (typeof node === 'boolean') return node ? TRUE : FALSE;
   if (typeof node === 'number') {
     const read = Math.trunc(node) | 0;
+    if (read !== node && !run.followsTlc)
+      throw withHint(
+        new TlaError('evaluation', `The JSON number ${node} is not a 32-bit integer`),
+        () => 'Write it as a string, or in a unit that makes it a small integer.',
+      );
     if (read !== node)
       run.warn(
         'json',

@@ -310,26 +310,6 @@ HasNewKey == n > 3990 => DOMAIN f = 1..3
   });
 });
 
-it.each(['learned', 'plain'] as const)(
-  "an EXCEPT on a key outside the function's domain is warned about once, not once per state (%s state encoding)",
-  (layout) => {
-    const spec = `EXTENDS Naturals, Sequences
-VARIABLES r, f, q
-Init == r = [a |-> 1, b |-> 2] /\\ f = [i \\in 1..3 |-> [k |-> 0]] /\\ q = <<1>>
-Next == /\\ r' = [r EXCEPT !.a = 3 - @, !.c = 0]
-        /\\ \\E i \\in 1..4 : f' = [f EXCEPT ![i].k = 1 - @]
-        /\\ q' = [q EXCEPT ![Len(q) + 1] = 2]
-`;
-    const m = model(spec, 'INIT Init\nNEXT Next\n');
-    expect(checkModel(m, { layout })).toMatchObject({ verdict: 'ok', distinct: 16 });
-    expect([...m.run.warnings.values()].sort()).toEqual([
-      'M.tla:5:40: EXCEPT changes nothing here, as "c" is not in the domain',
-      'M.tla:6:43: EXCEPT changes nothing here, as 4 is not in the domain',
-      'M.tla:7:27: EXCEPT changes nothing here, as 2 is not in the domain',
-    ]);
-  },
-);
-
 describe('membership in a filtered subset of a very large set', () => {
   const body = `EXTENDS Naturals
 VARIABLE n

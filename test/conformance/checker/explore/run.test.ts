@@ -410,7 +410,9 @@ Post == PrintT(<<TLCGet("stats").traces, TLCGet("diameter")>>)
 
 describe('files and environment variables', () => {
   const files: Readonly<Record<string, string>> = {
-    'one.json': '{"a": [1, -2.5, true], "0": {"b": "text"}}',
+    'one.json': '{"a": [1, -2.0, true], "0": {"b": "text"}}',
+    'fraction.json': '{"a": [1.9]}',
+    'large.ndjson': '1\n2147483648',
     'lines.ndjson': '{"n": 1}\n\n{"n": 2}\r\n',
     'bad.json': '{"a": null}',
     'broken.json': '{',
@@ -452,6 +454,8 @@ describe('files and environment variables', () => {
     ['ndJsonDeserialize("lines.ndjson") = <<[n |-> 1], [n |-> 2]>>', 'ok'],
     ['IOEnv.HOME = "/here" /\\ "PATH" \\notin DOMAIN IOEnv', 'ok'],
     ['JsonDeserialize("bad.json") = 1', 'The JSON value null has no counterpart'],
+    ['JsonDeserialize("fraction.json") = 1', 'The JSON number 1.9 is not a 32-bit integer'],
+    ['ndJsonDeserialize("large.ndjson") = 1', 'The JSON number 2147483648 is not a 32-bit'],
     ['JsonDeserialize("broken.json") = 1', 'This is no JSON'],
     ['JsonDeserialize("none.json") = 1', 'none.json cannot be read'],
     ['JsonDeserialize(1) = 1', 'needs a string'],

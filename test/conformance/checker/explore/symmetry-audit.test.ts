@@ -1,0 +1,144 @@
+import { describe, expect, it } from 'vitest';
+import { type CheckOptions, checkModel } from '../../../../conformance/checker/index.ts';
+import { loaded } from '../../engines/embedded/support.ts';
+import { counters } from './symmetric-counters.ts';
+
+function check(definitions: string, lines: string, options?: CheckOptions) {
+  return checkModel(loaded(...counters(definitions, lines)).model, options);
+}
+
+const NEXT = 'Next == Count\n';
+
+describe('a false SYMMETRY', () => {
+  it.each([
+    [
+      'the action Jump',
+      "Jump == x[Last] = 3 /\\ x' = [x EXCEPT ![Last] = 0]\nNext == Count \\/ Jump",
+    ],
+    ['the action Next', 'Next == \\E n \\in Node : (n = Last => x[n] < 3) /\\ Tick(n)'],
+    [
+      'the invariant P',
+      `${NEXT}P == x[Last] = 2 => \\E n \\in Node \\ {Last} : x[n] > 0`,
+      'INVARIANT P',
+    ],
+    ['the constraint P', `${NEXT}P == x[Last] < 3`, 'CONSTRAINT P'],
+    ['the constraint P', `${NEXT}P == x'[Last] < 3`, 'ACTION_CONSTRAINT P'],
+    ['the action property P', `${NEXT}P == [][x'[Last] = 2 => Sum > 1]_x`, 'PROPERTY P'],
+    ['the VIEW P', `${NEXT}P == <<x, x[Last]>>`, 'VIEW P'],
+    ['an expression', `${NEXT}P == Assert(x[Last] = 1 => Sum > 1, "alone")`, 'INVARIANT P'],
+  ])('is refused for %s: %s', (part, definitions, lines = '') => {
+    const { verdict, error, trace } = check(definitions, lines);
+
+    expect(verdict).toBe('error');
+    expect(error?.errorClass).toBe('config');
+    expect(error?.message).toMatch(new RegExp(`^SYMMETRY Sym does not hold for .*${part}`));
+    expect(error?.message).toMatch(/permuted \(\w becomes \w, \w becomes \w/);
+    expect(trace?.states.length).toBeGreaterThan(0);
+  });
+
+  it('is refused for an invariant that is false only outside the constraint', () => {
+    const definitions = `${NEXT}Small == \\A n \\in Node : x[n] < 3\nP == x[Last] = 3 => Sum > 3`;
+    const { error } = check(definitions, 'CONSTRAINT Small INVARIANT P');
+    expect(error?.message).toContain('does not hold for the invariant P');
+  });
+
+  it('is refused if only a permuted state is a deadlock', () => {
+    const definitions = `Stay == (Sum = 0 \\/ x[Last] = 0) /\\ UNCHANGED x
+      Next == (Sum = 0 /\\ Count) \\/ Stay`;
+    expect(check(definitions, '').verdict).toBe('ok');
+    expect(check(definitions, '', { checkDeadlock: true }).error?.message).toContain('action Stay');
+  });
+
+  it('is refused with the audit off', () => {
+    const { error } = check(`${NEXT}P == x[Last] < 3`, 'CONSTRAINT P', { audit: 'off' });
+    expect(error?.message).toContain('SYMMETRY Sym does not hold');
+  });
+
+  it('is trusted by a run that follows TLC', () => {
+    const { model } = loaded(...counters(`${NEXT}P == x[Last] < 3`, 'CONSTRAINT P'));
+    model.run.followsTlc = true;
+    expect(checkModel(model).verdict).toBe('ok');
+  });
+
+  it('hides no initial state from a property', () => {
+    const [body, cfg] = counters(
+      `${NEXT}One == \\E m \\in Node : x = [n \\in Node |-> IF n = m THEN 1 ELSE 0]
+       P == x[Last] = 0 /\\ [][TRUE]_x`,
+      'PROPERTY P',
+    );
+    const result = checkModel(loaded(body, cfg.replace('INIT Init', 'INIT One')).model);
+    expect(result).toMatchObject({ verdict: 'safety', property: 'P' });
+  });
+
+  it('does not matter if a temporal property makes the search visit all states', () => {
+    const definitions = `${NEXT}P == x[Last] = 1 => Sum > 1\nLive == []<>(Sum >= 0)`;
+    expect(check(definitions, 'PROPERTY Live CONSTRAINT P').verdict).toBe('ok');
+    expect(check(definitions, 'PROPERTY Live INVARIANT P').verdict).toBe('safety');
+  });
+});
+
+describe('a SYMMETRY that hides nothing', () => {
+  it.each([
+    ['a symmetric specification', NEXT, ''],
+    [
+      'a CHOOSE among values that the state does not tell apart',
+      'Next == Tick(CHOOSE n \\in Node : \\A m \\in Node : x[n] <= x[m])',
+      '',
+    ],
+    [
+      'a CHOOSE whose result is only used for a maximum',
+      'Next == x[CHOOSE n \\in Node : \\A m \\in Node : x[n] >= x[m]] < 3 /\\ Count',
+      '',
+    ],
+    ['a step that changes nothing', 'Next == Count \\/ (x[Last] = 0 /\\ UNCHANGED x)', ''],
+    ['a constraint on the level', `${NEXT}P == TLCGet("level") < 6`, 'CONSTRAINT P'],
+    ['a VIEW that is evaluated', `${NEXT}P == [n \\in Node |-> x[n] % 3]`, 'VIEW P'],
+  ])('passes for %s, with the counts of an untested search', (_, definitions, lines) => {
+    const options = { coverage: true, audit: 'all' } as const;
+    const { generated, distinct, coverage } = check(definitions, lines, {
+      ...options,
+      trustsSymmetry: true,
+    });
+
+    expect(check(definitions, lines, options)).toMatchObject({
+      verdict: 'ok',
+      generated,
+      distinct,
+      coverage,
+      audit: { permuted: distinct },
+    });
+  });
+
+  it('passes if only the initial predicate singles out a value', () => {
+    const [body, cfg] = counters(
+      `${NEXT}One == x = [n \\in Node |-> IF n = Last THEN 1 ELSE 0]`,
+      '',
+    );
+    const result = checkModel(loaded(body, cfg.replace('INIT Init', 'INIT One')).model);
+    expect(result).toMatchObject({ verdict: 'ok', audit: { permuted: result.distinct } });
+  });
+
+  it('is named as untested if the specification makes random choices', () => {
+    const { verdict, audit } = check('Next == Tick(RandomElement(Node))', '');
+    expect(verdict).toBe('ok');
+    expect(audit?.unevaluated.map(({ name }) => name)).toContain('SYMMETRY Sym');
+  });
+});
+
+describe('the sample of a large search', () => {
+  const large = (definitions: string, lines: string, options?: CheckOptions) =>
+    checkModel(loaded(...counters(definitions, lines, 60)).model, options);
+
+  it('is small, and the same in every run', () => {
+    const { distinct, audit } = large(NEXT, '');
+    expect(audit?.permuted).toBeLessThan(distinct / 50);
+    expect(large(NEXT, '').audit).toEqual(audit);
+  });
+
+  it('has the first state in which an action takes a step', () => {
+    const definitions = `Rare == {x[n] : n \\in Node} = {31, 40, 52}
+      Jump == Rare /\\ x' = [x EXCEPT ![Last] = 0]
+      Next == Count \\/ Jump`;
+    expect(large(definitions, '').error?.message).toContain('the action Jump');
+  });
+});
