@@ -15,7 +15,7 @@ export { isOverEmptySet, possibleLabels } from './adapters/model/names.ts';
 export { fieldName, Witnesses } from './adapters/model/witnesses.ts';
 export { isNilName } from './adapters/values/matcher.ts';
 export { requireFields, toJson } from './adapters/values/to-json.ts';
-export { type Limit, type Limited, limitNotes, limitsOf } from './check/limits.ts';
+export { gapsOf, type Limit, type Limited, limitNotes, limitsOf } from './check/limits.ts';
 export { actionText, callText } from './compare/action-text.ts';
 export {
   type Abstraction,
@@ -44,7 +44,7 @@ export { evaluate, type SpecState, StateCollector } from './compare/collector.ts
 export { type Coroutine, finished } from './compare/coroutine.ts';
 export { divergenceOf } from './compare/divergence.ts';
 export type { OnPair } from './compare/exhaustive.ts';
-export { requireParts, unreadParts } from './compare/fit.ts';
+export { requireParts } from './compare/fit.ts';
 export { initialPairs, NOTHING } from './compare/initial.ts';
 export { STUTTER } from './compare/labels.ts';
 export { BindingError, suggestion } from './compare/misfit.ts';
@@ -64,6 +64,7 @@ export type {
   LockstepProgress,
   LockstepResult,
   PathStep,
+  Unchecked,
 } from './compare/result.ts';
 export { NO_STEP, stoppedResult } from './compare/result.ts';
 export { DEFAULT_SEED, type SearchOptions, search } from './compare/search.ts';
@@ -162,6 +163,7 @@ export {
   type Acceptance,
   type Accepted,
   type AcceptedNames,
+  acceptingLines,
   checkedAcceptances,
   GAP_KINDS,
   type GapKind,

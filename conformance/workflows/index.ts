@@ -55,6 +55,7 @@ export {
 } from './conform/model-report.ts';
 export { outdatedLimit } from './conform/outdated.ts';
 export { isExample, sameBug } from './conform/same-bug.ts';
+export { untakenIn } from './conform/untaken.ts';
 export { conformVerdict } from './conform/verdict.ts';
 export { propertyNames } from './conform/verdict-limits.ts';
 export { MAX_LISTED_MODELS, wordOf } from './conform/verdict-models.ts';

@@ -58,6 +58,8 @@ export function basicRaftBinding(
       'conflict',
       'stale',
     ]).map((model) => (model.name === 'again' ? { ...model, name: 'two-terms' } : model)),
+    // The code also takes an `n` beyond its log, and then sends the whole log.
+    accept: { unmatched: ['AppendEntries'] },
     code: (constant) => cluster(code, inputs, constant),
     refinement: (t, constant) => {
       const servers = asNames(constant('Server'));

@@ -10,10 +10,10 @@ import {
   conformVerdict,
   isWide,
   type ModelReport,
-  neverTaken,
   overallVerdict,
   type Replaying,
   type Task,
+  untakenIn,
 } from '../../workflows/index.ts';
 import { conformDocument, conformText } from '../print/conform.ts';
 import type { Host, Io } from '../shared/host.ts';
@@ -149,25 +149,17 @@ function checkCommandOf({ task, flags, argument, models }: Found): string | unde
 export function reportOf(found: Found, command: string): ConformReport {
   const { task, flags, models, notRun } = found;
   // A replay, a single shard or an interrupted run need not take every action.
-  const untaken =
-    task.mode === 'replay' || flags.shard !== undefined || notRun.length > 0
-      ? []
-      : neverTaken(models);
-  // A model that the user named may leave actions out, as long as it takes some step.
-  const isPartial =
-    (flags.model ?? flags.config) !== undefined &&
-    demandOf(flags) === false &&
-    models.every(({ result }) => result.transitions > 0);
-  const [never, outside] = isPartial ? [[], untaken] : [untaken, []];
+  const isWhole = task.mode !== 'replay' && flags.shard === undefined && notRun.length === 0;
+  const isSelection = (flags.model ?? flags.config) !== undefined && demandOf(flags) === false;
+  const untaken = isWhole ? untakenIn(models, isSelection) : undefined;
   const coverage = wantsCoverage(flags)
     ? protocolCoverage(models.filter((m) => !isWide(m)))
     : undefined;
   const report = {
-    ...overallVerdict(models, never, task, flags.shard !== undefined),
+    ...overallVerdict(models, task, flags.shard !== undefined),
     models,
     task,
-    never,
-    outside,
+    untaken,
     coverage,
     command,
     notRun,

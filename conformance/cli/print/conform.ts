@@ -50,7 +50,7 @@ export function conformDocument(report: ConformReport): unknown {
         traces,
         divergence,
         walked,
-        beyond,
+        looksBeyond,
         kit,
         tracesOnly,
         cached,
@@ -70,14 +70,12 @@ export function conformDocument(report: ConformReport): unknown {
         ...(result.oneWay === undefined ? {} : { oneWay: true }),
         live: result.live,
         wide: result.wide,
-        beyond: beyond && { divergence: beyond.divergence ?? null },
+        looksBeyond,
         kit,
         choices: result.choices,
         unproved: result.unproved,
         assumed: result.complete ? result.assumed : undefined,
         sameness: result.sameness,
-        sharedSteps: result.sharedSteps,
-        unmatchedFields: result.unmatchedFields,
         properties: result.properties,
         audit: result.audit,
         violation: result.violation && {
@@ -93,7 +91,10 @@ export function conformDocument(report: ConformReport): unknown {
     ),
     message,
     notRun: report.notRun?.length ? report.notRun : undefined,
-    neverTaken: verdict === 'divergent' ? [] : [...report.never, ...(report.outside ?? [])],
+    neverTaken:
+      verdict === 'divergent'
+        ? []
+        : (report.untaken ?? []).map(({ binding, action }) => `${binding}: ${action}`),
     coverage: report.coverage,
     mode: task.mode,
     ...(task.mode === 'simulate'
@@ -308,7 +309,7 @@ function taken({ models }: Column, name: string): number | undefined {
  * compared.
  */
 function actionTable(report: ConformReport, most: number, colors: Colors): string {
-  const { models, never, task, verdict } = report;
+  const { models, task, verdict } = report;
   // Untaken actions are expected after a divergence and in a replay.
   const quiet = task.mode === 'replay' || verdict === 'divergent';
   const names = [...new Set(models.flatMap((m) => [...m.result.actions.keys()]))];
@@ -334,11 +335,7 @@ function actionTable(report: ConformReport, most: number, colors: Colors): strin
     );
     return [head, ...lines].join('\n');
   });
-  const warning = `${counted(never.length, 'action')} never taken: ${never.join(', ')}. They were not compared.`;
-  return [
-    ...tables,
-    ...(never.length === 0 || quiet ? [] : [`${colors.yellow('Warning')} ${warning}`]),
-  ].join('\n\n');
+  return tables.join('\n\n');
 }
 
 /** The maximum number of sequences in the table. */

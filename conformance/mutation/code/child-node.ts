@@ -142,7 +142,7 @@ async function judgeMutant(
         root: job.root,
         isShipped: options.isShipped,
       },
-      { skips: shadows === undefined ? ['properties', 'choices'] : ['properties'], audit: 'off' },
+      { skips: ['properties'], audit: 'off' },
       { onProgress },
     );
     return { ...findingOf(result), shared: shadows?.reached() };

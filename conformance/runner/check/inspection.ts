@@ -10,25 +10,19 @@ import {
   usesChanceOrClock,
   Visited,
 } from '../../checker/index.ts';
-import type { Action } from '../adapters/contract/contract.ts';
-import { Witnesses } from '../adapters/model/witnesses.ts';
-import { Values } from '../adapters/values/values.ts';
-import type { Relation } from '../compare/binding.ts';
-import { typedAs } from '../compare/cast.ts';
 import { pathStep } from '../compare/divergence.ts';
 import type { Around } from '../compare/exhaustive.ts';
 import { STUTTER } from '../compare/labels.ts';
 import type { LockstepResult, Violation } from '../compare/result.ts';
 import type { CodeSuccessor, Pair, PairPath } from '../compare/sides.ts';
 import { CHANCE_OR_CLOCK } from '../project/claim.ts';
-import { Properties, propertyTitle } from '../project/properties.ts';
+import { Properties, type Property, propertyTitle } from '../project/properties.ts';
+import { stepsWithin } from './inner-steps.ts';
 
 /** What an inspection evaluates. */
 interface Inspected {
   /** The invariants, the action properties and the assumptions. */
   readonly properties: boolean;
-  /** Whether the fields of an action of pure code name the choice that it has made. */
-  readonly choices: boolean;
   readonly audit: Audit | undefined;
 }
 
@@ -39,26 +33,15 @@ interface Agreed<S, A extends Tagged> extends Around<S, A> {
 
 export class Inspection<S, A extends Tagged> {
   private readonly properties: Properties | undefined;
-  private readonly witnesses: Witnesses | undefined;
-  private readonly values: Values;
   private readonly seen: Visited = new Visited();
   private violation: Violation | undefined;
-  private unproved: string | undefined;
-  /** The steps that several actions of pure code are bound to in one state. */
-  private readonly shared: Set<string> = new Set();
-  /** For each field with the name of a choice, whether it ever had one of the choice's values. */
-  private readonly hasMatched: Map<string, boolean> = new Map();
-  /** For each label, the last visit in which the code took it. */
-  private readonly takenIn: number[] = [];
-  private visits = 0;
+  private readonly unproved: string | undefined;
   private readonly audit: Audit | undefined;
   private steps = 0;
 
-  constructor(model: Model, relation: Relation, { properties, choices, audit }: Inspected) {
+  constructor(model: Model, { properties, audit }: Inspected) {
     this.audit = audit;
-    this.properties = properties ? new Properties(model, relation, audit) : undefined;
-    this.witnesses = choices ? new Witnesses(model) : undefined;
-    this.values = new Values(model);
+    this.properties = properties ? new Properties(model, audit) : undefined;
     if (usesChanceOrClock(model)) this.unproved = CHANCE_OR_CLOCK;
   }
 
@@ -68,15 +51,6 @@ export class Inspection<S, A extends Tagged> {
       this.audit !== undefined && at.isRepeat !== true && this.sample(at, this.audit);
     if (this.properties !== undefined)
       this.violation ??= this.violationAt(at, this.properties, isAudited);
-    if (at.sides.running !== undefined) return;
-    this.visits += 1;
-    for (const c of at.successors) {
-      if (c.label < 0) continue;
-      if (this.takenIn[c.label] === this.visits) this.shared.add(c.claim.steps[0]?.name ?? '');
-      this.takenIn[c.label] = this.visits;
-    }
-    if (this.witnesses !== undefined)
-      for (const c of at.successors) this.unproved ??= this.wrongChoice(at, c, this.witnesses);
   }
 
   /** Audits the specification's state if the sample includes it. @returns whether it does */
@@ -109,12 +83,9 @@ export class Inspection<S, A extends Tagged> {
         message,
         ...(violation && { violation }),
       };
-    const unmatched = [...this.hasMatched].flatMap(([field, has]) => (has ? [] : field));
     return {
       ...result,
-      ...(unmatched.length === 0 ? {} : { unmatchedFields: unmatched }),
       ...(properties && { properties: properties.summary }),
-      ...(this.shared.size === 0 ? {} : { sharedSteps: [...this.shared] }),
       ...(unproved === undefined ? {} : { unproved, complete: false }),
     };
   }
@@ -125,60 +96,31 @@ export class Inspection<S, A extends Tagged> {
     properties: Properties,
     isAudited: boolean,
   ): Violation | undefined {
-    const inState = (to: Pair<S>): ReturnType<Properties['violated']> =>
+    const inState = (to: Pair<S>): Property | undefined =>
       this.seen.add(to.fpA, to.fpB, -1) < 0
         ? undefined
         : properties.violated('state', pair, to, isAudited);
-    for (const to of [
-      ...(depth === 1 ? [pair] : []),
-      ...successors.filter(({ label }) => label !== STUTTER),
-    ]) {
-      const found =
-        properties.violated(to === pair ? 'start' : 'step', pair, to, isAudited) ?? inState(to);
-      if (found === undefined) continue;
-      const { kind, name, x } = found;
-      const source = formatLoc(sides.program.model.module.lookup(name)?.loc ?? x.loc);
-      return {
-        kind,
-        name,
-        source,
-        path: [...path(), ...(to === pair ? [] : [to])].map((one) => pathStep(sides, one)),
-      };
+    const inStep = (to: CodeSuccessor<S, A>): Property | undefined => {
+      for (const step of properties.checksSteps ? stepsWithin(sides, pair, to) : []) {
+        const found = properties.violated('step', step.from, step.to, isAudited);
+        if (found !== undefined) return found;
+      }
+      return undefined;
+    };
+    const reported = (found: Property, ...last: readonly Pair<S>[]): Violation => ({
+      kind: found.kind,
+      name: found.name,
+      source: formatLoc(sides.program.model.module.lookup(found.name)?.loc ?? found.x.loc),
+      path: [...path(), ...last].map((one) => pathStep(sides, one)),
+    });
+
+    const atStart =
+      depth === 1 && (properties.violated('start', pair, pair, isAudited) ?? inState(pair));
+    if (atStart) return reported(atStart);
+    for (const to of successors) {
+      const found = to.label === STUTTER ? undefined : (inStep(to) ?? inState(to));
+      if (found !== undefined) return reported(found, to);
     }
     return undefined;
-  }
-
-  /**
-   * Pure code may encode its choices in any way, so a field that contradicts the specification
-   * prevents a proof but is no difference.
-   */
-  private wrongChoice(
-    { sides, pair }: Agreed<S, A>,
-    c: CodeSuccessor<S, A>,
-    witnesses: Witnesses,
-  ): string | undefined {
-    const step = sides.action(c.label);
-    if (step === undefined || !this.shared.has(step.name)) return undefined;
-    const action: Action = typedAs(c.action);
-    const names = Object.keys(action).filter(
-      (name) => name !== 'type' && step.parameters.every((p) => p.name !== name),
-    );
-    const all =
-      (names.length === 0 ? undefined : witnesses.of(pair.values, step.name, names)) ?? [];
-    const { values: reached } = c;
-    const own = all.filter(({ state }) => state.every((value, i) => value === reached[i]));
-    const wrong = names.find((name, i) => {
-      const fits = (value: number | undefined): boolean =>
-        value !== undefined && this.values.fits(action[name], value);
-      const isChoice = all.some(({ values }) => fits(values[i]));
-      const field = `${step.name}.${name}`;
-      if (all.some(({ values }) => values[i] !== undefined))
-        this.hasMatched.set(field, isChoice || this.hasMatched.get(field) === true);
-      return isChoice && own.every(({ values }) => values[i] !== undefined && !fits(values[i]));
-    });
-    return (
-      wrong &&
-      `${sides.actionText(c.action)} has the result that ${step.name} gives for another ${wrong}`
-    );
   }
 }

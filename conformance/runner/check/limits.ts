@@ -1,6 +1,7 @@
-import { groupBy, listOf } from '../../support/index.ts';
-import type { LockstepResult } from '../compare/result.ts';
-import { bound, type Gap, type Note } from '../report/notes.ts';
+import { groupBy } from '../../support/index.ts';
+import type { LockstepResult, Unchecked } from '../compare/result.ts';
+import type { Acceptance } from '../report/gaps.ts';
+import { bound, type Gap, gap, type Note } from '../report/notes.ts';
 
 const LABELS = {
   assumption: 'Assumed',
@@ -14,17 +15,16 @@ export interface Limit {
   readonly text: string;
   /** Whether a search with this limit is only a test. Other limits narrow what it proves. */
   readonly endsProof: boolean;
-  /** The actions whose results were compared as a set. A verdict joins those of all its models. */
-  readonly sharedSteps?: readonly string[];
   /** Set if the limit passes only when the user accepts it. */
   readonly gap?: Gap;
 }
 
-/** A line shows this many actions. The JSON lists them all. */
-const MAX_NAMES = 4;
+export function gapsOf(unchecked: readonly Unchecked[], acceptance: Acceptance): readonly Gap[] {
+  return unchecked.map(({ of, name, text }) => gap(of, name, text, acceptance));
+}
 
 export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly Limit[] {
-  const { complete, unproved, live, assumed = [], oneWay, sharedSteps = [] } = result;
+  const { complete, unproved, live, assumed = [], oneWay, gaps = [] } = result;
   const limits = (
     kind: Limit['kind'],
     ...texts: readonly (string | false | undefined)[]
@@ -38,36 +38,21 @@ export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly L
     ...assumed.map((text) => text.replace(/^the proof assumes that /, '')),
   );
   return [
-    ...(result.gaps ?? []).map(
-      (gap): Limit => ({ kind: 'weakness', text: gap.text, endsProof: false, gap }),
-    ),
+    ...gaps.map((gap): Limit => ({ kind: 'weakness', text: gap.text, endsProof: false, gap })),
     ...(complete ? assumptions : []),
     ...limits('weakness', unproved).map((limit) => ({ ...limit, endsProof: true })),
     ...limits(
       'weakness',
       ...(live?.limits ?? []),
+      result.hasSampledChoices &&
+        'each call was matched with its own choice only in a sample of the states',
       oneWay &&
+        gaps.every(({ of }) => of !== 'skippable') &&
         'the check is one-way: the binding lists no owed steps, so a skipped step is not detected',
-    ),
-    ...comparedAsSets(sharedSteps),
-    ...limits(
-      'weakness',
-      ...(result.unmatchedFields ?? []).map(
-        (field) =>
-          `${field} never had the specification's value, so it cannot show swapped results`,
-      ),
     ),
     ...limits('uncompared', hidden && `${hidden}, which \`read\` leaves out`),
     ...limits('untried', ...(live?.notTried ?? [])),
   ];
-}
-
-function comparedAsSets(sharedSteps: readonly string[]): readonly Limit[] {
-  if (sharedSteps.length === 0) return [];
-  const names =
-    sharedSteps.length > MAX_NAMES ? `${sharedSteps.length} actions` : listOf(sharedSteps);
-  const text = `for ${names}, all results were compared together, and not each choice with its own result`;
-  return [{ kind: 'weakness', text, endsProof: false, sharedSteps }];
 }
 
 /** The limits of one model. */
@@ -83,12 +68,8 @@ export function limitNotes(models: readonly Limited[]): readonly Note[] {
   // The name of a variable does not tell its binding.
   const textOf = (binding: string, { kind, text }: Limit): string =>
     hasSeveral && kind === 'uncompared' ? `${binding}: ${text}` : text;
-  const shared = models.flatMap(({ limits }) => limits.flatMap((one) => one.sharedSteps ?? []));
-  const joined = comparedAsSets([...new Set(shared)].sort());
 
   return models.flatMap(({ binding, limits }) =>
-    limits
-      .flatMap((limit) => (limit.sharedSteps === undefined ? limit : joined))
-      .map((limit) => limit.gap ?? bound(LABELS[limit.kind], textOf(binding, limit))),
+    limits.map((limit) => limit.gap ?? bound(LABELS[limit.kind], textOf(binding, limit))),
   );
 }

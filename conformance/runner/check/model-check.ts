@@ -30,9 +30,11 @@ import type { OnPair } from '../compare/exhaustive.ts';
 import { type LockstepProgress, type LockstepResult, stoppedResult } from '../compare/result.ts';
 import { DEFAULT_SEED, searchWaiting } from '../compare/search.ts';
 import { UnfitValue } from '../compare/sides.ts';
+import { acceptanceOf } from '../project/acceptance.ts';
 import type { Selected } from '../project/catalogue.ts';
 import { testWide, type WideOptions } from '../wide/test-node.ts';
 import { Inspection } from './inspection.ts';
+import { gapsOf } from './limits.ts';
 import { limitOf } from './stops.ts';
 
 /** A model of a binding, ready to run. */
@@ -70,7 +72,7 @@ export interface Budget {
   /** Compares all steps of these actions in the generated states, and a sample of the others. */
   readonly inFull?: readonly string[] | undefined;
   /** The work that the caller does elsewhere, or does not need. */
-  readonly skips?: readonly ('properties' | 'choices')[];
+  readonly skips?: readonly 'properties'[];
   readonly audit?: AuditMode | undefined;
 }
 
@@ -126,8 +128,11 @@ class ModelCheck {
       result: stoppedResult(limitOf(error), this.last),
       paths: undefined,
     }));
+    const { unchecked = [], ...found } = result;
+    const { selected, cwd = process.cwd() } = this.loaded;
     const coverage = this.program?.coverage();
-    return { result: coverage === undefined ? result : { ...result, coverage }, paths };
+    const gaps = unchecked.length > 0 && gapsOf(unchecked, acceptanceOf(selected.binding, cwd));
+    return { result: { ...found, ...(gaps && { gaps }), ...(coverage && { coverage }) }, paths };
   }
 
   private async compare(): Promise<LiveResult> {
@@ -181,9 +186,8 @@ class ModelCheck {
     const { model, isShipped } = this.loaded;
     const { seed, maxStates, ceiling, skips = [], audit } = this.budget;
     this.program = program;
-    const inspection = new Inspection<S, A>(model, binding.relation ?? 'identical', {
+    const inspection = new Inspection<S, A>(model, {
       properties: !isShipped && !skips.includes('properties'),
-      choices: !isShipped && !skips.includes('choices'),
       audit: auditOf(program, audit, false),
     });
     const recorder = isRecorded ? this.observers.record?.<S, A>() : undefined;
@@ -231,9 +235,8 @@ class ModelCheck {
     const { seed = DEFAULT_SEED, only, inFull, skips = [], audit: mode } = this.budget;
     const audit = auditOf(program, mode, false);
     const isInspected = mode === 'all' || !isShipped;
-    const inspection = new Inspection<S, A>(model, binding.relation ?? 'identical', {
+    const inspection = new Inspection<S, A>(model, {
       properties: !skips.includes('properties'),
-      choices: !skips.includes('choices'),
       audit: isInspected ? audit : undefined,
     });
     const recorder = this.observers.record?.<S, A>();

@@ -12,7 +12,7 @@ import {
   type Program,
   successorsOf,
 } from '../../checker/index.ts';
-import { attempt, messageOf } from '../../support/index.ts';
+import { attempt, listOf, messageOf } from '../../support/index.ts';
 import { callText } from './action-text.ts';
 import type { HelperCall } from './binding.ts';
 import { calledDefinitions } from './called.ts';
@@ -117,7 +117,9 @@ function reportOf<S, A extends Tagged>(
   const label = labelOf(sides, pair, m);
   const found = label < 0 ? [] : successorsOf(sides.program, pair.values);
   const allowed =
-    m.kind === 'code-only' ? sides.running?.allowed?.(pair.state, m.successor.action) : undefined;
+    m.kind === 'code-only'
+      ? (m.told?.results ?? sides.running?.allowed?.(pair.state, m.successor.action))
+      : undefined;
   const labelled = found
     .filter((s) => sides.labelOfInstance[s.instance] === label)
     .map((s) => s.values);
@@ -172,7 +174,8 @@ function ownText<S, A extends Tagged>(
 ): string | undefined {
   if (m.kind === 'no-such-step') return m.text;
   const action = actionOf(m);
-  return action === undefined || sides.running === undefined
+  const isTold = m.kind === 'code-only' && m.told !== undefined;
+  return action === undefined || (sides.running === undefined && !isTold)
     ? action?.type
     : sides.actionText(action);
 }
@@ -204,6 +207,8 @@ function mismatchText(
     return `the code took ${step}, which is not a step of the specification`;
   if (m.kind === 'not-a-stutter')
     return `the code's action ${step} is bound to no step of the specification, but changes its variables`;
+  if (m.kind === 'code-only' && m.told !== undefined)
+    return `${step} has the result that the specification gives for another ${listOf(m.told.fields)}`;
   if (code === 0) return `the specification takes ${step} here, the code does not`;
   if (spec === 0) return `the code takes ${step} here, the specification does not`;
   return `${step} leads to different states`;

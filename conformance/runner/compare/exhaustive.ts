@@ -20,7 +20,7 @@ export interface LockstepOptions {
    * it detects unbounded growth.
    */
   readonly maxStates?: number | undefined;
-  /** True for Lockstep's own protocols, which get a smaller sample of equal states. */
+  /** True for Lockstep's own protocols, which get smaller samples of equal states and choices. */
   readonly isShipped?: boolean | undefined;
   readonly onProgress?: (p: LockstepProgress) => void;
   /**
@@ -97,6 +97,7 @@ class Exhaustive<S, A extends Tagged> {
     onPair: OnPair<S, A> | undefined,
   ) {
     this.sides = new Sides(program, binding);
+    if (options.isShipped === true) this.sides.sampleChoices();
     this.options = options;
     this.onPair = onPair;
     this.reached = new Reached(options.isShipped);

@@ -53,11 +53,17 @@ const OPTIONAL: readonly string[] = [
   'accept',
 ];
 
-/** @throws BindingError if a required part is missing or a model has an unknown size */
+/** @throws BindingError if a part is missing or unknown, or a model has an unknown size */
 export function requireParts(binding: object): void {
   const found = asRecord(binding);
   const missing = partsMissing('the binding', found, REQUIRED, []);
-  const wrong = missing.length > 0 ? missing : unknownSizes(found.models);
+  const wrong =
+    missing.length > 0
+      ? missing
+      : [
+          ...unknownSizes(found.models),
+          ...unknownParts('a binding', found, [...Object.keys(REQUIRED), ...OPTIONAL], []),
+        ];
   if (wrong.length > 0) throw new BindingError(String(found.protocol ?? 'the file'), wrong);
 }
 
@@ -76,16 +82,29 @@ function unknownSizes(models: unknown): readonly Misfit[] {
   });
 }
 
-/** Reports unknown properties of a binding, which are probably misspelled. */
-export function unreadParts(binding: object): readonly Misfit[] {
-  const known = [...Object.keys(REQUIRED), ...OPTIONAL];
-  return Object.keys(binding)
+/** A misspelled part, such as `wide` or `properties`, would never be checked. */
+function unknownParts(
+  whole: string,
+  found: object,
+  known: readonly string[],
+  at: readonly string[],
+): readonly Misfit[] {
+  return Object.keys(found)
     .filter((name) => !known.includes(name))
     .map((name) => ({
-      at: [name],
-      text: `${name} is not part of a binding and has no effect${suggestion(name, known)}`,
+      at: [...at, name],
+      text: `${name} is not part of ${whole}${suggestion(name, known)}`,
     }));
 }
+
+const OF_REFINEMENT: readonly string[] = [
+  'variables',
+  'actions',
+  'owed',
+  'properties',
+  'strangers',
+  'helpers',
+] satisfies (keyof Refinement<unknown, Tagged, string>)[];
 
 const RESULTS: Readonly<Record<'code' | 'refinement', Needed>> = {
   code: {
@@ -102,8 +121,12 @@ const RESULTS: Readonly<Record<'code' | 'refinement', Needed>> = {
 /** Validates the result of one of the binding's functions. */
 export function resultMisfits(part: 'code' | 'refinement', given: unknown): readonly Misfit[] {
   const needed = RESULTS[part];
-  if (typeof given === 'object' && given !== null)
-    return partsMissing(`what ${part} returns`, asRecord(given), needed, [part]);
+  if (typeof given === 'object' && given !== null) {
+    const missing = partsMissing(`what ${part} returns`, asRecord(given), needed, [part]);
+    return missing.length > 0 || part === 'code'
+      ? missing
+      : unknownParts('a refinement', given, OF_REFINEMENT, [part]);
+  }
   const names = Object.keys(needed).join(', ');
   return [
     {

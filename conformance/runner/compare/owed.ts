@@ -56,10 +56,9 @@ export class OwedSteps<S, A extends Tagged> {
     // Consecutive steps are often tested in the same state, so its pair is reused.
     let judged = to;
     let last: Due<S> | undefined;
-    for (const due of this.due(
-      sides.refinement.owed?.(action, to.state, from.state) ?? none(),
-      taken,
-    )) {
+    const owed = sides.refinement.owed?.(action, to.state, from.state) ?? none();
+    if (owed.length > 0) sides.skippable?.owing.add(action.type);
+    for (const due of this.due(owed, taken)) {
       if (due.in !== last?.in || due.replacing !== last?.replacing) {
         const state = due.in ?? to.state;
         const wanted = due.replacing === undefined ? state : { ...state, ...due.replacing };

@@ -162,6 +162,9 @@ export interface Violation {
   readonly path: readonly PathStep[];
 }
 
+/** A gap whose acceptance has not been looked up yet. */
+export type Unchecked = Pick<Gap, 'of' | 'name' | 'text'>;
+
 export interface LockstepResult {
   /**
    * `identical` means that no difference was found. It proves that none exists only if `complete`
@@ -201,6 +204,8 @@ export interface LockstepResult {
   readonly levels?: readonly number[];
   readonly live?: LiveSummary;
   readonly wide?: WideSummary;
+  /** They help to read a difference. */
+  readonly notes?: readonly string[];
   readonly choices?: readonly UntakenChoice[];
   /**
    * Set by `conform` and `expectLockstep`, as are the following fields. `lockstep` and `walks`
@@ -209,16 +214,10 @@ export interface LockstepResult {
   readonly properties?: PropertySummary;
   /** With a violation, the verdict is `incomplete`. */
   readonly violation?: Violation;
-  /**
-   * The steps that several actions of pure code are bound to in one state, so that their results
-   * are compared as a set.
-   */
-  readonly sharedSteps?: readonly string[];
-  /**
-   * Fields such as `Receive.m` that have the name of a choice in the specification, but never one
-   * of its values. They cannot show that the code has swapped the results of two choices.
-   */
-  readonly unmatchedFields?: readonly string[];
+  /** Set if calls were matched with the specification's choices in only some of the states. */
+  readonly hasSampledChoices?: true;
+  /** The gaps as a search finds them. `checkBinding` turns them into `gaps`. */
+  readonly unchecked?: readonly Unchecked[];
   /** What the check has noticed and not checked, whether the binding accepts it or not. */
   readonly gaps?: readonly Gap[];
   /** The reason why a search without a difference is no proof. */
@@ -301,11 +300,15 @@ export class Tally<S, A extends Tagged> {
   /** Adds the counts and the elapsed time to a result. */
   result(ending: Ending): LockstepResult {
     const choices = this.sides.choices?.list() ?? [];
+    const unchecked = this.sides.unchecked();
+    const { told } = this.sides;
     return {
       ...ending,
       transitions: this.transitions,
       ...this.counts(),
       ...(choices.length === 0 ? {} : { choices }),
+      ...(unchecked.length === 0 ? {} : { unchecked }),
+      ...(told?.isSample && told.hasMatched ? { hasSampledChoices: true } : {}),
       seconds: this.seconds(),
     };
   }

@@ -44,7 +44,10 @@ import {
 import { BindingError, type Misfit } from './misfit.ts';
 import { Purity } from './purity.ts';
 import { Recent } from './recent.ts';
+import type { Unchecked } from './result.ts';
+import { Skippable } from './skippable.ts';
 import { constantReader, createTla } from './tla.ts';
+import { type ToldChoice, ToldChoices } from './told-choices.ts';
 
 /** An action's fields are truncated to this many characters. */
 const FIELD_LENGTH = 60;
@@ -120,7 +123,12 @@ export type PairPath<S, A> = readonly (Pair<S> | CodeSuccessor<S, A>)[];
 
 /** One way in which the two sides disagree at a pair. */
 export type Mismatch<S, A> =
-  | { readonly kind: 'code-only'; readonly successor: CodeSuccessor<S, A> }
+  | {
+      readonly kind: 'code-only';
+      readonly successor: CodeSuccessor<S, A>;
+      /** Set if the specification has this result only for another choice. */
+      readonly told?: ToldChoice | undefined;
+    }
   | { readonly kind: 'spec-only'; readonly instance: number; readonly values: readonly number[] }
   | { readonly kind: 'not-a-stutter'; readonly successor: CodeSuccessor<S, A> }
   | { readonly kind: 'no-such-step'; readonly action: A; readonly text: string }
@@ -196,6 +204,10 @@ export class Sides<S, A extends Tagged> extends Labels {
   /** Set if the code is a live system. */
   readonly running: Running<S, A> | undefined;
   readonly choices: Choices | undefined;
+  /** Set for pure code. A live model matches its own calls. */
+  readonly told: ToldChoices<S, A> | undefined;
+  /** Set for pure code with the relation `refines`. */
+  readonly skippable: Skippable | undefined;
   readonly relation: Relation;
   /** The types of the actions that have called `notWritten`. */
   readonly unwritten: Set<string> = new Set();
@@ -246,6 +258,9 @@ export class Sides<S, A extends Tagged> extends Labels {
     ]);
     this.abstractions = new Abstractions(program, this.refinement.variables, duplicates);
     this.relation = binding.relation ?? 'identical';
+    const isPure = running === undefined;
+    this.told = isPure ? new ToldChoices(this, binding.accept?.unmatched) : undefined;
+    this.skippable = isPure && this.relation === 'refines' ? new Skippable('owed') : undefined;
     this.labelsOfType = new Map(this.actionTypes.map((type) => [type, new Set()]));
   }
 
@@ -404,6 +419,16 @@ export class Sides<S, A extends Tagged> extends Labels {
     return [...code.actions(state)].filter(
       (action) => this.labelFor(action, state).label === label,
     );
+  }
+
+  /** Matches the choices of pure code in only a sample of the states. */
+  sampleChoices(): void {
+    if (this.told !== undefined) this.told.isSample = true;
+  }
+
+  /** The gaps in the comparisons of pure code so far. */
+  unchecked(): readonly Unchecked[] {
+    return [...(this.told?.unchecked() ?? []), ...(this.skippable?.unchecked() ?? [])];
   }
 
   /** True if the check cannot detect steps that the code skips. */

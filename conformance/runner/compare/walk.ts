@@ -19,7 +19,8 @@ import { Swarm } from './swarm.ts';
 /** Progress is reported after this many steps. */
 const PROGRESS_EVERY = 64;
 
-export interface WalkOptions extends Pick<LockstepOptions, 'onProgress' | 'onWarning'> {
+export interface WalkOptions
+  extends Pick<LockstepOptions, 'onProgress' | 'onWarning' | 'isShipped'> {
   readonly walks: number;
   /** The maximum number of steps in one walk. */
   readonly depth: number;
@@ -42,6 +43,7 @@ export function* walksWaiting<S, A extends Tagged>(
 ): Coroutine<LockstepResult> {
   const { rare = [], onProgress, onWarning } = options;
   const sides = new Sides(program, binding);
+  if (options.isShipped === true) sides.sampleChoices();
   const tally = new Tally(sides);
   const comparison = pairCheck(sides);
   const visited = new Visited();

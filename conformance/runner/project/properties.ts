@@ -16,12 +16,11 @@ import {
   withoutProperties,
   withPlace,
 } from '../../checker/index.ts';
-import type { Relation } from '../compare/binding.ts';
 import type { PropertySummary, Violation } from '../compare/result.ts';
 
 type State = readonly number[];
 
-interface Property {
+export interface Property {
   readonly kind: Violation['kind'];
   readonly name: string;
   /** Where it must hold. A property of whole behaviours needs the model checker. */
@@ -76,15 +75,11 @@ export class Properties {
   private checked: readonly Property[];
   private readonly compiled: Map<Property, () => boolean> = new Map();
 
-  constructor(model: Model, relation: Relation, audit: Audit | undefined) {
+  constructor(model: Model, audit: Audit | undefined) {
     this.audit = audit;
     this.analysis = new Analysis(model);
-    // With `refines`, a step of the code may be several steps, which an action property need not
-    // allow.
     const isChecked = ({ scope, x }: Property): boolean =>
-      scope !== 'behaviour' &&
-      (scope !== 'step' || relation === 'identical') &&
-      !this.analysis.dependsOnRun(x);
+      scope !== 'behaviour' && !this.analysis.dependsOnRun(x);
     this.all = configuredProperties(model);
     this.checked = this.all.filter(isChecked);
     this.program = compileProgram(
@@ -96,6 +91,10 @@ export class Properties {
   get summary(): PropertySummary {
     const others = this.all.filter((property) => !this.checked.includes(property));
     return summaryOf(this.program.model, this.checked, others);
+  }
+
+  get checksSteps(): boolean {
+    return this.checked.some(({ scope }) => scope === 'step');
   }
 
   /** True if a checked property of states or steps reads this variable. */

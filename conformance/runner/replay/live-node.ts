@@ -183,9 +183,10 @@ function* replayed(
   following: ReplayOptions,
 ): Coroutine<ReplayResult> {
   const result = yield* replayer.run([trace], following);
-  const doubts = [model.graph.options.driver.pending, model.uncompared].filter(
-    (doubt) => doubt !== undefined,
-  );
+  const doubts = [
+    model.graph.options.driver.pending,
+    ...[...model.uncompared].map((name) => `the field ${name} was not compared`),
+  ].filter((doubt) => doubt !== undefined);
   const notTried =
     model.graph.options.driver.notTried?.(model.description.concurrency !== undefined) ?? [];
   const live = {

@@ -15,6 +15,9 @@ export const GAP_KINDS = {
 
   // conform
   unmatched: ['binding'],
+  skippable: ['binding'],
+  unawaited: ['binding'],
+  beyond: ['binding'],
 
   // replay
 

@@ -35,7 +35,7 @@ export class Checks {
     this.model = model;
     this.config = config;
     this.overridden = overridden;
-    this.properties = new Properties({ ...model, assumes: [] }, 'identical', undefined);
+    this.properties = new Properties({ ...model, assumes: [] }, undefined);
   }
 
   /** Describes the first property that could not be evaluated. */

@@ -2,6 +2,7 @@
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import { type Program, TlaError, usageError } from '../../checker/index.ts';
 import type { Binding } from '../compare/binding.ts';
+import { satisfiesConstraints } from '../compare/collector.ts';
 import { divergenceAfter } from '../compare/divergence.ts';
 import type { LockstepOptions, OnPair } from '../compare/exhaustive.ts';
 import { BindingError } from '../compare/misfit.ts';
@@ -89,6 +90,19 @@ export class Comparer<S, A extends Tagged> {
     // The assumptions are checked at the depth 1, so only the first state has it.
     this.onPair?.(pair, () => [pair], { sides, successors, depth: Math.min(this.states, 2) });
     return 'same';
+  }
+
+  /** Whether the last comparison has found a step to this state within the constraints. */
+  mayReach(state: S): boolean {
+    const key = this.sides.hash.keyOf(state);
+    return this.comparison.within.some((c) => `${c.keyA},${c.keyB}` === key);
+  }
+
+  isWithin(state: S): boolean {
+    const { program } = this.sides;
+    return (
+      program.constraints.length === 0 || satisfiesConstraints(program, this.sides.abstract(state))
+    );
   }
 
   /** The name of the action in which the last comparison has found a difference. */

@@ -13,7 +13,7 @@
  * run, an earlier wrong step is the likely cause, so the whole run is compared.
  *
  * Invariant: a pass means that every compared step agrees, and that every chosen state could be
- * compared, unless the caller has set `mayGoOn`. It is never a proof.
+ * compared. It is never a proof.
  */
 import type { Tagged } from '../../../src/core/index.ts';
 import { formatLoc, type Program, Random, usageError } from '../../checker/index.ts';
@@ -29,6 +29,7 @@ import { FAR_RUNS, generatedCount, type WideModel } from '../compare/wide.ts';
 import { Comparer, type Outcome } from './comparer.ts';
 import { FarRun, type Run } from './far-run.ts';
 import { type FollowUp, FollowUps } from './follow-up.ts';
+import { Sizes } from './reach.ts';
 import { RunShrinker } from './shrink-run.ts';
 import { Unusual } from './unusual.ts';
 
@@ -42,6 +43,15 @@ const STEPS_PER_COMPARISON = 4;
  */
 const WHOLE_STATE_ONE_IN = 8;
 
+/** It counts steps and sizes, so that the runs are the same on every machine. */
+interface FarBudget {
+  /** The compared steps of all runs. */
+  readonly transitions: number;
+  /** A run ends once a collection, or a number, has grown by this much. */
+  readonly elements: number;
+  readonly number: number;
+}
+
 export interface WideOptions<S, A>
   extends Pick<LockstepOptions, 'onProgress' | 'onWarning' | 'isShipped'>,
     Pick<WideModel, 'far' | 'generated' | 'steps'> {
@@ -49,10 +59,9 @@ export interface WideOptions<S, A>
   readonly seed: number;
   /**
    * Makes the test safe for a binding that has not asked for it, whose states may grow without
-   * limit. This is then asked before each step, and every state is compared at once. A state in
-   * which the specification is undefined only ends its run.
+   * limit. Every state is then compared at once, and a run also ends at a constraint of the model.
    */
-  readonly mayGoOn?: (() => boolean) | undefined;
+  readonly budget?: FarBudget | undefined;
   /**
    * Compares only the specification's actions with these names, except at the end of a far run. It
    * needs the relation `identical`.
@@ -100,8 +109,10 @@ class WideTest<S, A extends Tagged> {
     this.options = options;
     this.comparer = comparer;
     this.unusual = new Unusual(comparer.moves);
+    if (options.isShipped !== true) return;
     // Hashing a large state again after a step is costly.
-    if (options.isShipped === true) comparer.sides.purity.trust();
+    comparer.sides.purity.trust();
+    comparer.sides.sampleChoices();
   }
 
   async run(): Promise<LockstepResult> {
@@ -140,7 +151,7 @@ class WideTest<S, A extends Tagged> {
   private errorText(): string | undefined {
     const { errors } = this.comparer;
     const [first] = errors;
-    if (first === undefined || this.options.mayGoOn !== undefined) return undefined;
+    if (first === undefined) return undefined;
     const place = first.loc === undefined ? '' : ` (${formatLoc(first.loc)})`;
     return `${counted(errors.length, 'state')} could not be compared: ${first.message}${place}`;
   }
@@ -154,11 +165,11 @@ class WideTest<S, A extends Tagged> {
   }
 
   private farRuns(initial: readonly Pair<S>[]): Divergence | undefined {
-    const { far = FAR_RUNS, seed, mayGoOn, onRun, onWarning } = this.options;
+    const { far = FAR_RUNS, seed, budget, onRun, onWarning } = this.options;
     const { comparer } = this;
     const { moves } = comparer;
     const lose = this.binding.wide?.lose;
-    while (this.runs < far.count && mayGoOn?.() !== false) {
+    while (this.runs < far.count) {
       const random = Random.forRun(seed, this.runs++);
       const start = random.pick(initial);
       if (start === undefined) return undefined;
@@ -167,9 +178,9 @@ class WideTest<S, A extends Tagged> {
       );
       const run: GrowingRun<S, A> = { states: [start.state], actions: [] };
       const divergence =
-        mayGoOn === undefined
+        budget === undefined
           ? this.atUnusualSteps(run, steps, random)
-          : this.atEveryStep(run, steps, mayGoOn);
+          : this.atEveryStep(start.state, run, steps, budget);
       this.steps += run.actions.length;
       this.depth = Math.max(this.depth, run.states.length);
       if (divergence !== undefined) return divergence;
@@ -229,16 +240,31 @@ class WideTest<S, A extends Tagged> {
   }
 
   private atEveryStep(
+    start: S,
     run: GrowingRun<S, A>,
     steps: Steps<S, A>,
-    mayGoOn: () => boolean,
+    budget: FarBudget,
   ): Divergence | undefined {
+    const { comparer } = this;
+    const { sides, tally } = comparer;
+    const sizes = new Sizes(sides.program.model);
+    const sizesIn = (state: S): readonly [elements: number, number: number] => {
+      sizes.add(sides.abstract(state));
+      const { set, sequence, number } = sizes.reach;
+      return [Math.max(set?.size ?? 0, sequence?.size ?? 0), number?.size ?? 0];
+    };
+    const [firstElements, firstNumber] = sizesIn(start);
+    const end = tally.transitions + budget.transitions / (this.options.far ?? FAR_RUNS).count;
+
+    let outcome = comparer.test(start);
     for (const { action, state } of steps) {
+      if (outcome !== 'same' || tally.transitions > end || !comparer.mayReach(state)) break;
+      const [elements, number] = sizesIn(state);
+      if (elements > firstElements + budget.elements || number > firstNumber + budget.number) break;
       run.states.push(state);
       run.actions.push(action);
-      const outcome = this.comparer.test(state);
+      outcome = comparer.test(state);
       if (outcome === 'different') return this.shrunk(run, state);
-      if (outcome === 'undefined' || !mayGoOn()) break;
     }
     return undefined;
   }
@@ -250,8 +276,10 @@ class WideTest<S, A extends Tagged> {
   private shrunk(run: Run<S, A>, last: S): Divergence {
     const { comparer } = this;
     this.options.onDifference?.(comparer.differingAction());
-    const shrunk = new RunShrinker(comparer.freshCode(), comparer.moves, (state: S) =>
-      comparer.differsIn(state),
+    const shrunk = new RunShrinker(
+      comparer.freshCode(),
+      comparer.moves,
+      (state: S) => comparer.isWithin(state) && comparer.differsIn(state),
     ).shrunk(run);
     return (shrunk && comparer.firstDifference(shrunk)) ?? comparer.differenceIn(last);
   }

@@ -1,57 +1,97 @@
-/** Tries far runs beyond the constraints of a model that has been proved. */
+/**
+ * Tries far runs beyond the constraints of a model that has been proved, unless the binding has wide
+ * models. A difference there is a finding. Code that is meant only for the states within a constraint
+ * accepts the gap `beyond` for it, and the runs then keep that constraint.
+ */
 import { KeptProgram, type Model } from '../../checker/index.ts';
-import { DEFAULT_SEED, type LockstepResult } from '../../runner/index.ts';
-import { isLive, testWide, unbounded, widened } from '../../runner/index-node.ts';
-import { messageOf } from '../../support/index.ts';
-import type { Beyond } from './model-report.ts';
-import { type Context, explain, type Watcher } from './run.ts';
+import { acceptingLines, DEFAULT_SEED, gap, type LockstepResult } from '../../runner/index.ts';
+import {
+  acceptanceOf,
+  isLive,
+  isOwnCatalogue,
+  testWide,
+  unbounded,
+} from '../../runner/index-node.ts';
+import { messageOf, stopwatch } from '../../support/index.ts';
+import type { Context } from './run.ts';
 
-/**
- * Nobody has chosen these runs, so they are short, and end at a time limit if the states grow
- * quickly.
- */
-const UNASKED = { count: 8, depth: 100, milliseconds: 2000 };
+/** Nobody has chosen these runs, so they are short, and end early if the states grow quickly. */
+const RUNS = { count: 8, depth: 100 };
+const BUDGET = { transitions: 40_000, elements: 200, number: 1 << 27 };
+/** A single step may still be slow. That is a gap, so that the time never decides a pass. */
+const MAX_SECONDS = 60;
 
-/**
- * After a proof, tries far runs beyond the model's constraints, unless the binding has wide models.
- * The code may be meant only for states within the constraints, so nothing that happens here fails
- * the check.
- */
+export interface Beyond {
+  /** The result of the proof, with what the runs have found. */
+  readonly result: LockstepResult;
+  /** The context in which to explain a difference. */
+  readonly context?: Context;
+  readonly hasRun?: true;
+}
+
 export async function lookBeyond(
   context: Context,
   proof: LockstepResult,
-  watcher: Watcher,
 ): Promise<Beyond | undefined> {
-  const { binding } = context.selected;
-  if (
-    !proof.complete ||
-    proof.verdict !== 'identical' ||
-    isLive(binding) ||
-    binding.wide !== undefined
-  )
-    return undefined;
-  if (!hasConstraints(context.model)) return undefined;
-  const model = unbounded(context.model);
-  const end = Date.now() + UNASKED.milliseconds;
-  const options = { far: UNASKED, seed: DEFAULT_SEED, mayGoOn: () => Date.now() < end };
-  try {
-    const result = await KeptProgram.ofValues(model).run((program) =>
-      binding.open((typed) => testWide(program, typed, options)),
+  const { model, selected, catalogue, cwd } = context;
+  const { binding } = selected;
+  const names = [
+    ...new Set([...model.constraints, ...model.actionConstraints].map(({ name }) => name)),
+  ];
+  const isPlain = !isLive(binding) && binding.wide === undefined && !isOwnCatalogue(catalogue);
+  if (!proof.complete || names.length === 0 || !isPlain) return undefined;
+
+  const acceptance = acceptanceOf(binding, cwd);
+  const gapsFor = (constraints: readonly string[], reason: string = '') =>
+    constraints.map((name) =>
+      gap('beyond', name, `the states beyond the constraint ${name}${reason}`, acceptance),
     );
-    const selected = widened(context.selected);
-    const { details, divergence } = explain(
-      { ...context, selected, model, task: { mode: 'wide', seed: DEFAULT_SEED } },
-      result,
-    );
-    return { details, divergence };
-  } catch (error) {
-    watcher.warn(
-      `${context.selected.name} was not tested beyond its constraints: ${messageOf(error)}`,
-    );
-    return undefined;
+  const kept = names.filter((name) => binding.accept?.beyond?.includes(name));
+  const left = names.filter((name) => !kept.includes(name));
+  const gaps = [...(proof.gaps ?? []), ...gapsFor(kept)];
+  if (left.length === 0) return { result: { ...proof, gaps } };
+
+  const wider = keeping(model, kept);
+  const { divergence, message } = await farRuns(context, wider);
+  if (divergence === undefined) {
+    if (message === undefined) return { result: { ...proof, gaps }, hasRun: true };
+    return { result: { ...proof, gaps: [...gaps, ...gapsFor(left, `, because ${message}`)] } };
   }
+
+  const notes = acceptingLines(gapsFor(left)).map(
+    ({ where, lines }) =>
+      `this difference is beyond the constraints. If the code is not meant for such states, add this to ${where}:\n  ${lines.join()}`,
+  );
+  return {
+    result: { ...proof, verdict: 'divergent', complete: false, divergence, notes },
+    context: { ...context, model: wider, task: { mode: 'wide', seed: DEFAULT_SEED } },
+    hasRun: true,
+  };
 }
 
-function hasConstraints({ constraints, actionConstraints }: Model): boolean {
-  return constraints.length + actionConstraints.length > 0;
+function keeping(model: Model, names: readonly string[]): Model {
+  return {
+    ...unbounded(model),
+    constraints: model.constraints.filter(({ name }) => names.includes(name)),
+    actionConstraints: model.actionConstraints.filter(({ name }) => names.includes(name)),
+  };
+}
+
+/** `message` says why the runs could not be compared. */
+async function farRuns(
+  { selected }: Context,
+  model: Model,
+): Promise<Pick<LockstepResult, 'divergence' | 'message'>> {
+  const seconds = stopwatch();
+  const onProgress = (): void => {
+    if (seconds() > MAX_SECONDS) throw new Error(`they took more than ${MAX_SECONDS} seconds`);
+  };
+  const options = { far: RUNS, seed: DEFAULT_SEED, budget: BUDGET, onProgress };
+  try {
+    return await KeptProgram.ofValues(model).run((program) =>
+      selected.binding.open((typed) => testWide(program, typed, options)),
+    );
+  } catch (error) {
+    return { divergence: undefined, message: `the runs failed: ${messageOf(error)}` };
+  }
 }

@@ -18,7 +18,7 @@ import {
   type Report,
   type TraceStep,
 } from '../../runner/index-node.ts';
-import { type ConformReport, DIFFERS_BEYOND, detailsOf, type ModelReport } from './model-report.ts';
+import { type ConformReport, detailsOf, type ModelReport } from './model-report.ts';
 import { isExample, sameBug } from './same-bug.ts';
 import { conformVerdict } from './verdict.ts';
 import { wordOf } from './verdict-models.ts';
@@ -29,7 +29,6 @@ export function conformReport(report: ConformReport, coverageRequired: CoverageD
   const findings = [
     ...report.models.map((model) => sharedFinding(report.models, model)),
     ...report.models.flatMap(warningFindings),
-    ...report.models.flatMap(beyondFindings),
     ...unreadFindings(report),
     ...bindings.flatMap((binding) => actionFindings(report, binding)),
     ...(coverageRequired === false ? [] : coverageFindings(report, coverageRequired)),
@@ -185,18 +184,6 @@ function warningFindings(model: ModelReport): readonly Finding[] {
   );
 }
 
-function beyondFindings(model: ModelReport): readonly Finding[] {
-  const { divergence, details = '' } = model.beyond ?? {};
-  if (divergence === undefined) return [];
-  const of = { suite: model.binding, name: `${model.name}, beyond the constraints`, seconds: 0 };
-  const problem = {
-    message: DIFFERS_BEYOND,
-    details: stripVTControlCharacters(details).trimEnd(),
-    places: placesOf(divergence, specOf(model)),
-  };
-  return [problemFinding(of, 'noted', { rule: 'divergence', ...problem })];
-}
-
 function unreadFindings({ task }: ConformReport): readonly Finding[] {
   const unread = task.mode === 'replay' ? task.leftOut.filter(({ holdsTrace }) => holdsTrace) : [];
   return unread.map(({ path, reason }) =>
@@ -246,29 +233,14 @@ function stepsOf(
   ];
 }
 
-/** Reports the actions that no model took, unless a model of the binding has failed already. */
-function actionFindings(
-  { models, never, outside = [], task }: ConformReport,
-  binding: string,
-): readonly Finding[] {
-  if (
-    task.mode === 'replay' ||
-    models.some((m) => m.binding === binding && m.result.verdict !== 'identical')
-  )
-    return [];
-  // A named model is not required to take every action.
-  if (outside.some((action) => action.startsWith(`${binding}: `))) return [];
-  const of = { suite: binding, name: 'every action is taken', seconds: 0 };
-  const missing = never.filter((action) => action.startsWith(`${binding}: `));
-  if (missing.length === 0) return [{ ...of, verdict: 'passed' }];
-  const places = specOf(models.find((m) => m.binding === binding));
-  return [
-    problemFinding(of, 'error', {
-      rule: 'incomplete',
-      places,
-      message: `never taken, so not compared: ${missing.join(', ')}`,
-    }),
-  ];
+/** Says that every action is taken. An untaken one is reported with the other gaps. */
+function actionFindings({ models, untaken }: ConformReport, binding: string): readonly Finding[] {
+  const isTaken =
+    untaken?.every((one) => one.binding !== binding) === true &&
+    models.every((m) => m.binding !== binding || m.result.verdict === 'identical');
+  return isTaken
+    ? [{ suite: binding, name: 'every action is taken', seconds: 0, verdict: 'passed' }]
+    : [];
 }
 
 function coverageFindings(

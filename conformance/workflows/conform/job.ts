@@ -22,7 +22,6 @@ import {
   type LockstepProgress,
   refuseMisspelledOverrides,
   stoppedResult,
-  unreadParts,
 } from '../../runner/index.ts';
 import {
   type Budget,
@@ -52,6 +51,7 @@ import { unlessOutdated } from './outdated.ts';
 import { runKit } from './raft-kit.ts';
 import { replayFiles } from './replay-job.ts';
 import { explain, reportOf, type TraceDraft, type Watcher } from './run.ts';
+import { originOf } from './untaken.ts';
 
 /** The result of a job. */
 export interface Outcome {
@@ -106,7 +106,7 @@ function defaultWalks({ walks }: BoundModel): Walking | undefined {
 export async function compare(
   catalogue: Catalogue,
   selected: Selected,
-  job: Pick<Job, 'argument' | 'cwd' | 'colors' | 'coverage' | 'exports' | 'looksBeyond'> & {
+  job: Pick<Job, 'argument' | 'cwd' | 'colors' | 'coverage' | 'exports'> & {
     readonly task: Search;
   },
   watcher: Watcher,
@@ -180,25 +180,18 @@ export async function compare(
       );
     throw withPlaces(error, binding, cwd);
   }
-  const { trace, ...explanation } = explain(
-    { cwd, colors, catalogue, selected, model, argument, task },
-    found.result,
-  );
+  const context = { cwd, colors, catalogue, selected, model, argument, task };
+  const beyond = isShipped ? undefined : await lookBeyond(context, found.result);
+  const { result } = beyond ?? found;
+  const { trace, ...explanation } = explain(beyond?.context ?? context, result);
   const report = {
-    ...reportOf(selected, spec, model, found.result),
+    ...reportOf(selected, spec, model, result),
     ...explanation,
     ...(walked && { walked }),
+    ...(beyond?.hasRun && { looksBeyond: beyond.hasRun }),
+    origin: originOf(catalogue, selected, cwd),
   };
-  const beyond =
-    job.looksBeyond === true && !isWide && !isShipped && !isOwnCatalogue(catalogue)
-      ? await lookBeyond({ ...job, catalogue, selected, model }, found.result, watcher)
-      : undefined;
-  return {
-    reports: [{ ...report, ...(beyond && { beyond }) }],
-    trace,
-    paths: found.paths,
-    cut: found.result.message === INTERRUPTED,
-  };
+  return { reports: [report], trace, paths: found.paths, cut: result.message === INTERRUPTED };
 }
 
 /** Loads a model, and reports the likely mistakes in it. @throws TlaError */
@@ -218,7 +211,6 @@ async function load(
   const { model, files } = await loadSpec(cwd, paths.spec, paths, loadSharedModel);
   refuseMisspelledOverrides(model, files.config);
   for (const warning of model.warnings) warn(warning);
-  for (const { text } of selected.binding.open(unreadParts)) warn(text);
   return model;
 }
 

@@ -7,8 +7,10 @@ import { type AuditMode, type Counted, mergeAudits, mergeCoverage } from '../../
 import type { Kit, RaftFinding, RaftWarning } from '../../clusters/index.ts';
 import type { LeftOut } from '../../engines/index-node.ts';
 import type {
+  Acceptance,
   Changes,
   DivergenceDocument,
+  Gap,
   Guard,
   LockstepResult,
   Relation,
@@ -90,8 +92,6 @@ export interface Job {
   readonly coverage: Counted;
   readonly cwd: string;
   readonly colors: boolean;
-  /** Whether to try far runs beyond the constraints of a binding that has no wide models. */
-  readonly looksBeyond?: boolean;
   /** Whether to return the paths for `--export`. */
   readonly exports?: boolean;
 }
@@ -145,11 +145,10 @@ export interface ModelReport {
    * exhaustively.
    */
   readonly walked?: Walking | undefined;
-  /**
-   * What far runs found beyond the constraints of a binding that has no wide models. It never
-   * affects the verdict.
-   */
-  readonly beyond?: Beyond | undefined;
+  /** Set if far runs have left the constraints, because the binding has no wide models. */
+  readonly looksBeyond?: true;
+  /** Absent for the Raft kit, which has no actions. */
+  readonly origin?: Origin;
   /** Set if the code was compared with the states of traces, and no specification was evaluated. */
   readonly tracesOnly?: true;
   /** The nested fields that `read` has returned, although it could have left them out. */
@@ -172,10 +171,20 @@ export interface ModelReport {
   readonly cached?: true | undefined;
 }
 
-export interface Beyond {
-  readonly divergence: DivergenceDocument | undefined;
-  /** The text report of the divergence, or an empty string. */
-  readonly details: string;
+/** What decides whether an action that the models of a binding never take is a gap. */
+export interface Origin {
+  readonly acceptance: Acceptance;
+  /** The names of the binding's default models. */
+  readonly defaults: readonly string[];
+  /** Those that have the files of this model, however the user has named it. */
+  readonly covers: readonly string[];
+}
+
+export interface Untaken {
+  readonly binding: string;
+  readonly action: string;
+  /** Absent if the user has left out a default model, which may take the action. */
+  readonly gap: Gap | undefined;
 }
 
 /** What a binding of the Raft kit adds to its report. */
@@ -203,17 +212,9 @@ export interface PartReport {
   readonly message: string;
 }
 
-/** The warning about a difference beyond the constraints. */
-export const DIFFERS_BEYOND =
-  'specification and code differ beyond the constraints. To fail on that, add a wide model to the binding';
-
-/** The text of each warning of the Raft kit or of far runs. */
-export function warningsOf({ name, kit, beyond }: ModelReport): readonly string[] {
-  const far =
-    beyond?.divergence === undefined ? [] : [{ message: DIFFERS_BEYOND, details: beyond.details }];
-  return [...(kit?.warnings ?? []), ...far].map(
-    ({ message, details }) => `${name}: ${message}.\n${details}`,
-  );
+/** The text of each warning of the Raft kit. */
+export function warningsOf({ name, kit }: ModelReport): readonly string[] {
+  return (kit?.warnings ?? []).map(({ message, details }) => `${name}: ${message}.\n${details}`);
 }
 
 /** The result for one trace. */
@@ -266,12 +267,8 @@ export interface ConformReport {
   readonly message: string | undefined;
   readonly models: readonly ModelReport[];
   readonly task: Task;
-  /** The actions that no model took, in the form `paxos: Learn`. */
-  readonly never: readonly string[];
-  /**
-   * The actions that the model in `--model` does not take. They do not count against the verdict.
-   */
-  readonly outside?: readonly string[];
+  /** The actions that no model took. Absent if the run need not take every action. */
+  readonly untaken?: readonly Untaken[] | undefined;
   /** The coverage of each protocol, if it was counted. */
   readonly coverage: readonly ProtocolCoverage[] | undefined;
   /** The protocols whose guards lack the required coverage. They make a pass incomplete. */
@@ -291,13 +288,12 @@ export interface ConformReport {
 }
 
 /**
- * The verdict for all models together. A run that skipped an action, a trace or the named code is
- * incomplete.
+ * The verdict for all models together. A run that skipped a trace or the named code is incomplete.
+ * Gaps count only in `conformVerdict`.
  * @param isShard whether other shards may have compared the named code
  */
 export function overallVerdict(
   models: readonly ModelReport[],
-  never: readonly string[],
   task?: Task,
   isShard: boolean = false,
 ): { verdict: ConformVerdict; message: string | undefined } {
@@ -321,8 +317,6 @@ export function overallVerdict(
       verdict: 'incomplete',
       message: `no trace belongs to ${subject.path}, so its code was not compared`,
     };
-  if (never.length > 0)
-    return { verdict: 'incomplete', message: `never taken, so not compared: ${never.join(', ')}` };
   return { verdict: 'identical', message: undefined };
 }
 
@@ -343,20 +337,21 @@ export function isWide({ result }: ActionCounts): boolean {
   return result.wide !== undefined;
 }
 
-/**
- * The actions that no model of their binding took. A generated state may be unreachable, so wide
- * models count only if there are no others.
- */
+/** The actions that no model of their binding took, in the form `paxos: Learn`. */
 export function neverTaken(models: readonly ActionCounts[]): readonly string[] {
-  const out: string[] = [];
-  for (const [binding, all] of groupBy(models, (m) => m.binding)) {
-    const own = all.every(isWide) ? all : all.filter((m) => !isWide(m));
-    const names = new Set(own.flatMap((m) => [...m.result.actions.keys()]));
-    for (const name of names)
-      if (own.every((m) => (m.result.actions.get(name) ?? 0) === 0))
-        out.push(`${binding}: ${name}`);
-  }
-  return out;
+  return [...groupBy(models, (m) => m.binding)].flatMap(([binding, own]) =>
+    untakenNames(own).map((name) => `${binding}: ${name}`),
+  );
+}
+
+/**
+ * The actions that none of these models of one binding took. A generated state may be unreachable,
+ * so wide models count only if there are no others.
+ */
+export function untakenNames(models: readonly ActionCounts[]): readonly string[] {
+  const counted = models.every(isWide) ? models : models.filter((m) => !isWide(m));
+  const names = new Set(counted.flatMap((m) => [...m.result.actions.keys()]));
+  return [...names].filter((name) => counted.every((m) => !m.result.actions.get(name)));
 }
 
 /** Merges the reports for each model. Models keep the order in which they first appear. */
@@ -395,8 +390,6 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
   const limits = [...new Set(results.flatMap((r) => r.live?.limits ?? []))];
   // Without a specification, traces may differ in their variables.
   const notCompared = [...new Set(results.flatMap((r) => r.live?.notCompared ?? []))];
-  const sharedSteps = [...new Set(results.flatMap((r) => r.sharedSteps ?? []))];
-  const unmatchedFields = [...new Set(results.flatMap((r) => r.unmatchedFields ?? []))];
   const gaps = results.flatMap((r) => r.gaps ?? []);
   const unsteady = worst.result.verdict === 'identical' ? unsteadyRead(reports) : undefined;
   const result: ModelReport['result'] = {
@@ -415,8 +408,6 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
     ...(violation && { violation }),
     ...(unproved === undefined ? {} : { unproved }),
     ...(choices.length === 0 ? {} : { choices }),
-    ...(sharedSteps.length === 0 ? {} : { sharedSteps }),
-    ...(unmatchedFields.length === 0 ? {} : { unmatchedFields }),
     ...(gaps.length === 0 ? {} : { gaps }),
     ...(coverage.length === 0 ? {} : { coverage: mergeCoverage(coverage) }),
   };

@@ -129,7 +129,7 @@ type Explanation = Pick<ModelReport, 'details' | 'brief' | 'divergence' | 'way'>
  */
 export function explain(
   context: Context,
-  { divergence, live, violation, message = '' }: LockstepResult,
+  { divergence, live, violation, notes = [], message = '' }: LockstepResult,
   codeGuard?: string,
 ): Explanation {
   const { task } = context;
@@ -155,7 +155,7 @@ export function explain(
   const places = {
     code,
     notes: [
-      ...[problem, live?.pending, ...(live?.notes ?? [])].flatMap((note) =>
+      ...[problem, live?.pending, ...(live?.notes ?? []), ...notes].flatMap((note) =>
         note ? `note: ${note}` : [],
       ),
       ...seeText(explorer),

@@ -18,20 +18,19 @@ const MAX_NAMES = 4;
 
 export function leftOutFacts({
   models,
-  outside = [],
+  untaken = [],
   checkCommand,
 }: ConformReport): readonly Note[] {
   return [
     ...liveFacts(models),
-    bound('Never taken', actionNames(outside)),
+    bound('Never taken', actionNames(untaken.flatMap(({ action, gap }) => (gap ? [] : action)))),
     ...limitNotes(models.map(({ binding, result }) => ({ binding, limits: limitsOf(result) }))),
     ...propertyFacts(models, checkCommand),
   ];
 }
 
-/** @param actions in the form `paxos: Learn` */
 export function actionNames(actions: readonly string[]): string {
-  const names = [...new Set(actions.map((action) => action.slice(action.indexOf(': ') + 2)))];
+  const names = [...new Set(actions)];
   const more = names.length - MAX_NAMES;
   return (more > 1 ? [...names.slice(0, MAX_NAMES), `and ${more} more`] : names).join(', ');
 }
@@ -112,16 +111,13 @@ function racesText(all: readonly Races[]): string | undefined {
 /** The facts about one live binding, over all of its models. */
 function bindingFacts(models: readonly ModelReport[]): readonly Fact[] {
   const summaries = models.flatMap(({ result }) => result.live ?? []);
-  const [{ compared = [], neverTaken = [], deviations = {} } = {}] = summaries;
+  const [{ compared = [], deviations = {} } = {}] = summaries;
 
   const choices = models.flatMap(({ result }) => result.choices ?? []);
   const untaken = [...groupBy(choices, ({ action }) => action)].map(([action, own]) => {
     const count = sumOf(own, (choice) => choice.count);
     return `${counted(count, 'result')} of ${action}, such as ${own[0]?.example}`;
   });
-  const never = neverTaken.filter((name) =>
-    summaries.every((one) => one.neverTaken.includes(name)),
-  );
   const deviated = Object.keys(deviations).map(
     (name) => `${name} ${grouped(sumOf(summaries, (one) => one.deviations[name] ?? 0))}`,
   );
@@ -129,7 +125,7 @@ function bindingFacts(models: readonly ModelReport[]): readonly Fact[] {
   return [
     fact('Tested', racesText(summaries.flatMap(({ races }) => races ?? []))),
     fact('Variables', compared.join(', ')),
-    bound('Never taken', never.join(', '), ...untaken),
+    bound('Never taken', ...untaken),
     fact('Deviations', deviated.join(', ')),
   ];
 }

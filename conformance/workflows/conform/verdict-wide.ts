@@ -1,8 +1,8 @@
 /** Says what far runs and generated states have tested. */
 
 import { bound, type Fact, fact, MEASURES, type WideSummary } from '../../runner/index.ts';
-import { counted, grouped, listOf, sumOf } from '../../support/index.ts';
-import { isWide, type ModelReport, neverTaken } from './model-report.ts';
+import { counted, groupBy, grouped, listOf, sumOf } from '../../support/index.ts';
+import { isWide, type ModelReport, untakenNames } from './model-report.ts';
 import { actionNames } from './verdict-limits.ts';
 import { namesOf } from './verdict-models.ts';
 
@@ -20,7 +20,9 @@ export function wideFacts(all: readonly ModelReport[]): readonly Fact[] {
   ];
   const transitions = sumOf(models, ({ result }) => result.transitions);
   const extent = `${kinds.join(' and ')}, ${counted(transitions, 'transition')}`;
-  const untaken = actionNames(neverTaken(models));
+  const untaken = actionNames(
+    [...groupBy(models, ({ binding }) => binding).values()].flatMap(untakenNames),
+  );
 
   return [
     fact('Tested', `${namesOf(models, 'wide model')}: ${extent} (seed ${summaries[0]?.seed})`),
@@ -51,8 +53,6 @@ function sizesText(summaries: readonly WideSummary[]): string {
 
 /** The far runs of bindings without wide models. */
 export function beyondFacts(models: readonly ModelReport[]): readonly Fact[] {
-  if (models.every(({ beyond }) => beyond === undefined)) return [];
-  return models.some(({ beyond }) => beyond?.divergence !== undefined)
-    ? [bound('Warning', 'a far run found a difference beyond the constraints')]
-    : [fact('Tested', 'short runs without the constraints')];
+  const hasLooked = models.some(({ looksBeyond }) => looksBeyond);
+  return [fact('Tested', hasLooked && 'short runs without the constraints')];
 }

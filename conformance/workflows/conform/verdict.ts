@@ -157,6 +157,7 @@ function agreement(report: ConformReport): readonly Note[] {
     ...beyondFacts(models),
     ...models.flatMap((model) => kitFacts(model, models.length > 1)),
     ...leftOutFacts(compared),
+    ...(report.untaken ?? []).flatMap(({ gap }) => gap ?? []),
     bound('Not compared', !isShard && unusedModels(report), ...(report.notSelected ?? [])),
     bound(
       'Not run',

@@ -50,7 +50,7 @@ const useChoices = (live: boolean): string =>
 
 const ONE_MODEL =
   'The configuration is one of the shipped models, and may leave actions out. If the test says that some are never taken, ' +
-  "add models from node_modules/lockstep-consensus/spec, or pass coverage: 'none' to expectLockstep.";
+  'add models from node_modules/lockstep-consensus/spec, or add the line that it prints to the binding.';
 
 /** The skeleton lists the initial states only if there are at most this many. */
 const MAX_INITIAL = 4;

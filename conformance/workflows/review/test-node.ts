@@ -133,7 +133,7 @@ function refutation(job: ModelJob, version: Bound, divergence: Divergence): Part
 /** Thrown to end a test at its first difference, without shrinking it. */
 class FirstDifference extends Error {}
 
-const ONLY_STEPS: Budget = { skips: ['properties', 'choices'], audit: 'off' };
+const ONLY_STEPS: Budget = { skips: ['properties'], audit: 'off' };
 
 class ModelTest {
   /** The number of states that the latest test has reported. */

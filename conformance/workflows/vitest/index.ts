@@ -17,11 +17,11 @@ import {
   type ConformReport,
   isWide,
   type ModelReport,
-  neverTaken,
   overallVerdict,
   type Search,
   warningsOf,
 } from '../conform/model-report.ts';
+import { untakenIn } from '../conform/untaken.ts';
 import { conformVerdict } from '../conform/verdict.ts';
 import { catalogueOf } from './replay.ts';
 
@@ -47,10 +47,9 @@ export interface ExpectOptions {
   readonly root?: string;
   /**
    * The required coverage. `actions` (the default) requires that every action is taken. `guards`
-   * also requires that every guard of the specification is seen both true and false. `none` is for
-   * a model that is known to leave something out.
+   * also requires that every guard of the specification is seen both true and false.
    */
-  readonly coverage?: 'actions' | 'guards' | 'none';
+  readonly coverage?: 'actions' | 'guards';
   /** The check fails if the model has more states than this. */
   readonly maxStates?: number;
   /**
@@ -82,8 +81,8 @@ export interface Compared extends Partial<VerdictFields> {
 /**
  * Expects that code and specification take the same steps in every reachable state of a model.
  * Otherwise it throws an error with the report of `lockstep conform`: a shortest path, the
- * difference, and the locations in both sources. It also throws if an invariant fails, or if a
- * limit ends the check early.
+ * difference, and the locations in both sources. It also throws if an invariant fails, if a
+ * limit ends the check early, or if there is a gap that the binding does not accept.
  * @example
  * import { counter } from './binding.ts';
  *
@@ -95,6 +94,10 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
   options: ExpectOptions = {},
 ): Promise<Compared> {
   const { coverage = 'actions' } = options;
+  if (!['actions', 'guards'].includes(coverage))
+    throw new Error(
+      `coverage must be 'actions' or 'guards', not '${coverage}'. If some actions are never taken, remove the option, and add the line that the check then prints to the binding, such as: accept: { untaken: ['Cancel'] },`,
+    );
   const { bindings, root } = catalogueOf(binding, options.root);
   const catalogue = {
     root,
@@ -125,15 +128,13 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
   } catch (error) {
     throw error instanceof TlaError ? new Error(explained(error, options)) : error;
   }
-  const never = coverage === 'none' ? [] : neverTaken(models);
   const guards =
     coverage === 'guards' ? protocolCoverage(models.filter((m) => !isWide(m))) : undefined;
   const report: ConformReport = {
-    ...overallVerdict(models, never),
+    ...overallVerdict(models),
     models,
     task,
-    never,
-    outside: coverage === 'none' ? neverTaken(models) : [],
+    untaken: untakenIn(models, options.model !== undefined && coverage === 'actions'),
     coverage: guards,
     uncovered: guards?.filter(({ full }) => !full).map(({ protocol }) => protocol),
     command: '',
@@ -167,12 +168,12 @@ function taskOf({ walks, maxStates, depth = DEPTH, seed }: ExpectOptions): Searc
     : { mode: 'simulate', walks, depth, seed: seed ?? anySeed() };
 }
 
-/** The full reports of all problems. */
+/** The full reports of all problems, except the gaps, which the verdict lists. */
 function problemTexts(report: ConformReport): readonly string[] {
   const { task, verdict } = report;
   // A divergence ends the search early, so missing coverage is not reported with it.
   const problems = problemsOf(conformReport(report, verdict !== 'divergent')).filter(
-    ({ isNoted }) => !isNoted,
+    ({ isNoted, problem }) => !isNoted && problem.rule !== 'gap',
   );
   const texts = problems.map(({ names, problem: { rule, message, details } }) => {
     // The report of a divergence or a violation begins with its message.

@@ -366,10 +366,9 @@ function requirePass(reports: readonly ModelReport[], leftOut: readonly LeftOut[
   const task = { mode: 'replay', files: [], leftOut, config: undefined } as const;
   const models = byModel(reports);
   const verdict = conformVerdict({
-    ...overallVerdict(models, [], task),
+    ...overallVerdict(models, task),
     models,
     task,
-    never: [],
     coverage: undefined,
     command: '',
   });

@@ -57,7 +57,7 @@ function project({ block }: typeof live, ...edits: readonly Edit[]): Folder {
 
 async function compare(
   { path: root }: Folder,
-  coverage: 'guards' | 'none' = 'guards',
+  coverage: 'guards' | 'actions' = 'guards',
   file = 'binding.ts',
 ) {
   const [binding]: readonly AnyBinding[] = Object.values(await import(join(root, file)));
@@ -142,12 +142,14 @@ test("the manual's example lock conforms to its specification when the binding m
     'this.holder = this.waiting.shift();',
     '{ this.holder = this.waiting.shift(); this.acquire(client); }',
   ];
-  await expect(compare(project(live, reports, requeues), 'none')).resolves.toMatchObject({
+  await expect(compare(project(live, reports, requeues), 'actions')).resolves.toMatchObject({
     states: 16,
   });
-  await expect(compare(project(live, reports), 'none')).rejects.toThrow('Release(c1); Acquire(c1)');
+  await expect(compare(project(live, reports), 'actions')).rejects.toThrow(
+    'Release(c1); Acquire(c1)',
+  );
   await expect(
-    compare(project(live, reports, requeues, ['lock.ts', /else this.waiting.*/, '']), 'none'),
+    compare(project(live, reports, requeues, ['lock.ts', /else this.waiting.*/, '']), 'actions'),
   ).rejects.toThrow('Acquire(c2)');
 });
 
@@ -158,7 +160,7 @@ test("checking the manual's buggy bank example prints the failure report that th
     'Bank.cfg': races.block('\\* Bank.cfg'),
     'bank.ts': races.block('// bank.ts'),
   });
-  const report = await failure(compare(folder, 'none', 'bank.ts'));
+  const report = await failure(compare(folder, 'actions', 'bank.ts'));
   expectShown(report, races.text);
 });
 
@@ -172,7 +174,7 @@ test("the manual's call with a timeout passes on the virtual clock, and fails if
     'late.ts': code.replace('2000', '2001'),
   });
   await expect(compare(folder, 'guards', 'call.ts')).resolves.toMatchObject({ proved: false });
-  await expect(compare(folder, 'none', 'late.ts')).rejects.toThrow('takes Tick here');
+  await expect(compare(folder, 'actions', 'late.ts')).rejects.toThrow('takes Tick here');
 });
 
 test("the manual's example lock, written as pure functions, conforms to its specification", async () => {
@@ -197,10 +199,14 @@ test('a lock that ignores Acquire requests still refines its specification, unle
     ['lock.ts', /return (\{ holder: s.waiting.*\});/, 'return Acquire($1, c);'],
   ];
   const ignores: Edit = ['lock.ts', '{ ...s, waiting: [...s.waiting, c] }', 'undefined'];
-  await expect(compare(project(pure, ...requeues), 'none')).resolves.toMatchObject({ states: 16 });
-  await expect(compare(project(pure, ...requeues, ignores), 'none')).rejects.toThrow('Acquire(c2)');
+  await expect(compare(project(pure, ...requeues), 'actions')).resolves.toMatchObject({
+    states: 16,
+  });
+  await expect(compare(project(pure, ...requeues, ignores), 'actions')).rejects.toThrow(
+    'Acquire(c2)',
+  );
   const oneWay = project(pure, ...requeues, ignores, ['binding.ts', /^owed: .*$/m, '']);
-  await expect(compare(oneWay, 'none')).resolves.toMatchObject({ states: 4 });
+  await expect(compare(oneWay, 'actions')).resolves.toMatchObject({ states: 4 });
 });
 
 test("the manual's wide model finds a bug that the small model misses, and its generator passes the correct lock", async () => {

@@ -62,7 +62,7 @@ export function liveBinding<S, A extends { readonly type: string } = Action, C =
 ): LiveBinding;
 export function liveBinding(...given: readonly [object, object?]): LiveBinding {
   const [first, second] = given;
-  return bindingOf(typedAs(second === undefined ? first : { omit: [], ...second }));
+  return bindingOf(typedAs(second ?? first));
 }
 
 function bindingOf(options: LiveOptions & (AnyAdapter | Command)): LiveBinding {

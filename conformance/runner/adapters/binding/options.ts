@@ -45,8 +45,8 @@ export interface LiveOptions {
    */
   readonly replay?: 'recorded' | undefined;
   /**
-   * The variables that `read` leaves out. If this is given, it must return all others. A trace
-   * binding may also list fields, such as `accounts[*].history`.
+   * The variables that `read` leaves out. It must return all others. A trace binding may also list
+   * fields, such as `accounts[*].history`.
    */
   readonly omit?: readonly string[] | undefined;
   /** The gaps that do not make a check incomplete. A check prints the names to list. */

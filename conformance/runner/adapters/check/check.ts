@@ -15,11 +15,12 @@ import { stopwatch } from '../../../support/index.ts';
 import type { Binding } from '../../compare/binding.ts';
 import { type Coroutine, finished } from '../../compare/coroutine.ts';
 import { suggestion } from '../../compare/misfit.ts';
-import type { LiveSummary, LockstepResult } from '../../compare/result.ts';
+import type { LiveSummary, LockstepResult, Unchecked } from '../../compare/result.ts';
 import type { LiveBinding } from '../binding/binding.ts';
 import type { Driver } from '../contract/contract.ts';
 import { type Edge, Unfinished } from '../model/graph.ts';
 import { type Description, LiveModel, NeedsTours } from '../model/model.ts';
+import { RACES } from '../pending-work/deferred.ts';
 import { type Toured, type TourOptions, TourStage } from '../tours/stage.ts';
 import { bindingNotes } from './binding-notes.ts';
 import { counterexamplePaths, coveringPaths } from './export.ts';
@@ -218,13 +219,17 @@ function getsNoFurther(second: Checked, first: Checked): boolean {
 }
 
 /**
- * Code may leave out an alternative, which only ends the proof. But code that ignores a name has
+ * Code may leave out an alternative, if the binding accepts that. But code that ignores a name has
  * not been checked for it at all.
  */
 function withLeftOut(checked: Checked, { actions, ignoredHelper }: LeftOut): Checked {
   const never = `the code never took ${actions.join(', ')}`;
+  const untaken = actions.map(
+    (name): Unchecked => ({ of: 'untaken', name, text: `${name}, which the code never took` }),
+  );
   const result = {
     ...checked.result,
+    unchecked: [...(checked.result.unchecked ?? []), ...untaken],
     complete: false,
     unproved: [...reasonsOf(checked.live), never].join(', and '),
   };
@@ -268,7 +273,11 @@ function joined(first: Checked, second: Checked): LockstepResult {
     limits: [...new Set([...single.limits, ...racing.limits])],
     notTried: [...new Set([...(single.notTried ?? []), ...(racing.notTried ?? [])])],
   };
-  return { ...first.result, complete: false, unproved, live };
+  const ofCalls = first.result.unchecked ?? [];
+  // Work in a race has no single action as its cause, and is mostly that of the single calls again.
+  const hasWork = ofCalls.some(({ of }) => of === 'unawaited');
+  const ofRaces = second.result.unchecked?.filter(({ name }) => !(hasWork && name === RACES)) ?? [];
+  return { ...first.result, complete: false, unproved, live, unchecked: [...ofCalls, ...ofRaces] };
 }
 
 function requireDeviations({ description, steps }: LiveModel): void {

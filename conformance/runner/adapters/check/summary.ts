@@ -14,8 +14,8 @@ export function reasonsOf(live: LiveModel): readonly string[] {
   const { driver } = graph.options;
   const neverOverlaps = description.races === undefined && description.concurrency === undefined;
   const reasons = [
-    driver.pending,
-    uncompared,
+    driver.pending && 'the code leaves work behind that no call awaits',
+    uncompared.size > 0 ? 'some fields of the calls were not compared' : undefined,
     driver.isAsync && neverOverlaps ? 'its async calls never overlapped' : undefined,
     ...(live.isRecorded ? [TOURED, driver.gap] : reasonsOfSearch(live)),
   ];
@@ -116,6 +116,7 @@ export function summarized(live: LiveModel, result: LockstepResult): LockstepRes
   const notes = notesOn(live, result);
   const unproved = reasonsOf(live).join(', and ') || undefined;
   const notTried = notTriedBy(live);
+  const unchecked = live.unchecked();
   const isPathLonger = live.isRecorded || apart.length > 0 || live.variants !== undefined;
 
   const summary: LiveSummary = {
@@ -139,6 +140,7 @@ export function summarized(live: LiveModel, result: LockstepResult): LockstepRes
     actions,
     complete: result.complete && unproved === undefined,
     live: summary,
+    ...(unchecked.length === 0 ? {} : { unchecked }),
     ...(unproved === undefined ? {} : { unproved }),
     ...(live.isOneWay ? { oneWay: true } : {}),
   };

@@ -4,6 +4,7 @@
  */
 import type { Json } from '../../../traces/index.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
+import type { Unchecked } from '../../compare/result.ts';
 
 export type { Json } from '../../../traces/index.ts';
 
@@ -168,6 +169,8 @@ export interface Driver {
   readonly isKeyPartial?: boolean;
   /** Describes work that was still running when an action returned. */
   readonly pending?: string | undefined;
+  /** The gaps for all such work, and for timers that never fired. */
+  readonly unawaited?: readonly Unchecked[];
   /** True once the code has left something to run later, so that calls could overlap. */
   readonly isAsync?: boolean;
   /** True once the code has been async or has used the clock, so that no proof is possible. */

@@ -19,10 +19,7 @@ export interface Adapter<S, A extends { readonly type: string }, C> {
    * its result or promise. An exception is a finding.
    */
   readonly handlers: Handlers<S, A>;
-  /**
-   * Returns the specification's variables as plain values. It may leave out variables that the
-   * steps determine.
-   */
+  /** Returns the specification's variables as plain values, except those that `omit` lists. */
   read(system: S): object | Promise<object>;
   /**
    * Returns a value that identifies the whole state, hidden parts included. The default is

@@ -6,6 +6,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { TlaError } from '../../../checker/index.ts';
 import { getOrCompute, oneLine, truncate } from '../../../support/index.ts';
 import { awaited, type Coroutine } from '../../compare/coroutine.ts';
+import type { Unchecked } from '../../compare/result.ts';
 import {
   type Action,
   type Driver,
@@ -52,6 +53,7 @@ interface KeepRequest {
 
 export class ChildDriver implements Driver {
   pending: string | undefined;
+  unawaited: readonly Unchecked[] = [];
   private readonly command: readonly string[];
   private readonly setting: Setting;
   private child: Child | undefined;
@@ -194,8 +196,15 @@ export class ChildDriver implements Driver {
 
   private reply(line: string): Fields {
     const reply = this.parse(line);
-    if (reply.pending)
-      this.pending ??= `the code leaves ${oneLine(truncate(String(reply.pending), 200))} running after an action`;
+    if (!reply.pending) return reply;
+
+    // A reply covers many actions, so the gap has the adapter's name for the work.
+    const name = oneLine(truncate(String(reply.pending), 200));
+    this.pending ??= `the code leaves ${name} running after an action`;
+    if (this.unawaited.every((one) => one.name !== name)) {
+      const text = `${name}, which the code leaves running after an action`;
+      this.unawaited = [...this.unawaited, { of: 'unawaited', name, text }];
+    }
     return reply;
   }
 

@@ -4,6 +4,7 @@ import { Random, TlaError, usageError } from '../../../checker/index.ts';
 import { getOrCompute, groupBy, messageOf, truncate } from '../../../support/index.ts';
 import { messageWithLine } from '../../../support/index-node.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
+import type { Unchecked } from '../../compare/result.ts';
 import {
   type Action,
   CHOICES,
@@ -28,7 +29,7 @@ import {
 import { withoutResult, withResult } from '../contract/returns.ts';
 import { digest, firstDifference, type Snapshot, snapshot, structuralKey } from '../keys/key.ts';
 import { Outside } from '../keys/outside.ts';
-import { Work } from '../pending-work/deferred.ts';
+import { RACES, Work } from '../pending-work/deferred.ts';
 import { isPromise, Stuck, Waiter } from '../pending-work/waiter.ts';
 import type { Context } from '../scheduler/held-calls.ts';
 import { callsOf } from '../scheduler/moves.ts';
@@ -124,6 +125,17 @@ export class InProcess implements Driver, Tourer {
 
   get pending(): string | undefined {
     return this.waiter.tracker.pending;
+  }
+
+  get unawaited(): readonly Unchecked[] {
+    const { adapter, scheduling, seen } = this;
+    // The stage of races fires the timers that single calls leave behind.
+    const isLastStage =
+      scheduling.overlap !== undefined || adapter.copy !== undefined || !seen.isAsync;
+    return [
+      ...this.waiter.tracker.unawaited.values(),
+      ...(isLastStage ? seen.unfired(scheduling) : []),
+    ];
   }
 
   get isAsync(): boolean {
@@ -569,6 +581,7 @@ export class InProcess implements Driver, Tourer {
     }
     around.begin(choose ?? ((_, position) => choicesOf(action)[position] ?? 0));
     if (isVirtual && scheduler.isQuiet) work.traffic.reset();
+    work.cause = overlap === undefined ? action.type : RACES;
     const { taskCount } = work;
     yield* waiter.perform(work, () => scheduler.begin(action, scheduled), 'the handler');
     if (work.taskCount > taskCount) scheduler.noteCallbacks();

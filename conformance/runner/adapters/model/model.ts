@@ -27,6 +27,8 @@ import { getOrCompute, listOf } from '../../../support/index.ts';
 import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../../compare/binding.ts';
 import { tlaValue } from '../../compare/cast.ts';
 import { atOnce, begun, type Coroutine } from '../../compare/coroutine.ts';
+import type { Unchecked } from '../../compare/result.ts';
+import { Skippable } from '../../compare/skippable.ts';
 import {
   type Action,
   BACKGROUND,
@@ -94,7 +96,7 @@ export interface Description {
   readonly lateTimers?: number | undefined;
   readonly neverOverlap?: readonly (readonly string[])[] | undefined;
   readonly returns?: Returns | undefined;
-  /** What `read` leaves out, if the binding declares that. */
+  /** What `read` leaves out. */
   readonly omit?: readonly string[] | undefined;
   /** Undefined for another program. */
   readonly handlers?: HandlerNames | undefined;
@@ -185,7 +187,7 @@ const BATCH = 128;
 const MAX_OPEN_STEPS = 8;
 
 const NAME_IT =
-  "use the specification's names for the action and its fields, or report the step and its values with `world.took`";
+  "Use the specification's names for the action and its fields, or report the step and its values with `world.took`";
 
 const REFUSED: Move = { to: undefined, steps: NO_STEPS };
 
@@ -204,8 +206,9 @@ export class LiveModel implements Running<number, Edge> {
   readonly globals: Global[] = [];
   /** Whether the code has reported steps, and whether it has reported owed steps. */
   readonly reported: { steps: boolean; owed: boolean } = { steps: false, owed: false };
-  /** Describes the first field of an action that was not compared with the specification. */
-  uncompared: string | undefined;
+  /** The fields of actions that were not compared with the specification, such as `Cancel.id`. */
+  readonly uncompared: Set<string> = new Set();
+  private readonly skippable: Skippable = new Skippable('owes');
   /** The actions and parameters that were allowed to match anything. */
   private readonly wildcards: Set<string> = new Set();
   readonly merger: Merger;
@@ -332,6 +335,19 @@ export class LiveModel implements Running<number, Edge> {
     return this.description.relation === 'refines' && this.reported.steps && !this.reported.owed;
   }
 
+  /** The gaps in the moves so far. */
+  unchecked(): readonly Unchecked[] {
+    const fields = [...this.uncompared].map(
+      (name): Unchecked => ({
+        of: 'unmatched',
+        name,
+        text: `the field ${name}, which matches no choice of the specification. ${NAME_IT}`,
+      }),
+    );
+    const work = this.graph.options.driver.unawaited ?? [];
+    return [...fields, ...this.skippable.unchecked(), ...work];
+  }
+
   /** What the comparison takes on trust, as clauses for the verdict. */
   limits(): readonly string[] {
     const { description, variables, wildcards } = this;
@@ -347,11 +363,7 @@ export class LiveModel implements Running<number, Edge> {
       ...(description.concurrency && this.reported.owed
         ? ['a race owes only the steps that all of its calls owe']
         : []),
-      ...(variables.hasNetwork
-        ? [
-            'a reported step may be explained by another message, and is not verified if it changes nothing',
-          ]
-        : []),
+      ...(variables.hasNetwork ? ['a reported step may be explained by another message'] : []),
       ...(description.command === undefined
         ? []
         : ['work that outlives an action is noticed only if the adapter reports it']),
@@ -621,7 +633,10 @@ export class LiveModel implements Running<number, Edge> {
         : [...new Set(edge.sent.filter((message) => !from.messages.includes(message)))];
     const isSame = sent.length === 0 && merged(to) === edge.from;
     // Most deliveries repeat an earlier one. Their owed steps are still tested.
-    if (isSame && this.mayRepeat(edge)) return REFUSED;
+    if (isSame && this.mayRepeat(edge)) {
+      this.noteUnverified(edge);
+      return REFUSED;
+    }
     const stay: Run = { steps: NO_STEPS, state: from.state };
     if (to.seen.isBusy === true) return this.arrive(from, edge, to, sent, stay, from.open);
     const fits = ({ state }: Run): boolean => this.variables.describes(state, from.state, to, sent);
@@ -638,6 +653,14 @@ export class LiveModel implements Running<number, Edge> {
       return this.arrive(from, edge, to, sent, run);
     }
     return this.unexplained(from, edge, { to, sent, allowed, isOwn });
+  }
+
+  /** Only `owes` tells a repeated message from one that the code has wrongly ignored. */
+  private noteUnverified({ type, steps, owed }: Edge): void {
+    if (steps === undefined) return;
+    for (const step of steps)
+      if (!owed?.some((one) => one.type === step.type))
+        this.skippable.unverified.set(step.type, type);
   }
 
   /** The move that lets the runner report an edge whose result the specification does not allow. */
@@ -697,8 +720,11 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   private noteLimits({ action, steps, calls }: Edge, run: Run, results: number): void {
-    this.uncompared ??= run.uncompared && `${run.uncompared} was not compared; ${NAME_IT}`;
+    for (const field of run.uncompared ?? []) this.uncompared.add(field);
     if (run.steps.length === 0) return;
+    const choosesSteps = steps !== undefined || !this.steps.defines(action.type);
+    if (choosesSteps && calls === undefined && this.description.relation === 'refines')
+      this.skippable.stepping.add(action.type);
     if (steps !== undefined && results > 1)
       this.wildcards.add('a reported step may have any result that fits the reported values');
     for (const one of steps ?? calls?.map((call) => call.action) ?? [action]) {
@@ -819,6 +845,7 @@ export class LiveModel implements Running<number, Edge> {
     if (owed === undefined || this.owedTested.has(edge) || this.at(to).open !== undefined)
       return NO_STEPS;
     this.reported.owed = true;
+    if (owed.length > 0) this.skippable.owing.add(edge.type);
     const steps = owed.flatMap((action) => this.steps.reported(action));
     if (!this.variables.hasNetwork) return steps;
     this.owedTested.add(edge);

@@ -38,8 +38,8 @@ export interface Step extends SpecStep {
 export interface Run {
   readonly steps: readonly SpecStep[];
   readonly state: State;
-  /** Describes a field of an action that played no part in finding this run. */
-  readonly uncompared?: string | undefined;
+  /** The fields of actions that played no part in finding this run, in the form `Cancel.id`. */
+  readonly uncompared?: readonly string[] | undefined;
 }
 
 /** Tests a call's result against the states before and after its place in a serial order. */
@@ -229,14 +229,13 @@ export class Steps {
           (name, i) => values[i] === undefined || this.values.fits(action[name], values[i]),
         ),
       );
-    if (fitting === undefined) return all.map((next) => doubted(next, action, choices[0]));
+    if (fitting === undefined) return all.map((next) => doubted(next, action, choices));
     return all.flatMap((next) => {
       const unbound = fitting
         .filter(({ state }) => state.every((value, i) => value === next.state[i]))
-        .map(({ values }) => choices.find((name) => values[names.indexOf(name)] === undefined));
-      return unbound.length === 0
-        ? []
-        : [unbound.includes(undefined) ? next : doubted(next, action, unbound[0])];
+        .map(({ values }) => choices.filter((name) => values[names.indexOf(name)] === undefined));
+      const [fewest] = unbound.sort((a, b) => a.length - b.length);
+      return fewest === undefined ? [] : [doubted(next, action, fewest)];
     });
   }
 
@@ -250,7 +249,7 @@ export class Steps {
       const binds = (name: string): boolean => this.witnesses.binds(action.type, name);
       if (!this.defines(action.type) || !this.choicesOf(action).every(binds)) this.reported(action);
       // The step could then be explained by another value than the one that the code was given.
-      const dropped = ownFields(cause).find((name) => action[name] === undefined && binds(name));
+      const dropped = ownFields(cause).filter((name) => action[name] === undefined && binds(name));
       runs = bounded(runs.flatMap((run) => this.taken(doubted(run, cause, dropped), action)));
     }
     return runs;
@@ -268,7 +267,7 @@ export class Steps {
         action.type === BACKGROUND
           ? this.all.filter(({ name }) => !this.offered.has(name))
           : this.all;
-      return [run, ...this.extend([doubted(run, action, ownFields(action)[0])], free)];
+      return [run, ...this.extend([doubted(run, action, ownFields(action))], free)];
     }
     const own = this.taken({ steps: run.steps, state: run.state }, action);
     // A field that is not compared may stand for a choice that is disabled.
@@ -277,7 +276,7 @@ export class Steps {
       : [];
     return [...own, ...refusal].map((next) => ({
       ...next,
-      uncompared: run.uncompared ?? next.uncompared,
+      uncompared: uncomparedIn(run, next),
     }));
   }
 
@@ -322,15 +321,21 @@ export class Steps {
 /** The run that takes the steps of `first`, and then those of `second`. */
 export function joined(first: Run, second: Run): Run {
   const steps = first.steps.length === 0 ? second.steps : [...first.steps, ...second.steps];
-  return { steps, state: second.state, uncompared: first.uncompared ?? second.uncompared };
+  return { steps, state: second.state, uncompared: uncomparedIn(first, second) };
 }
 
 export function parameterNames({ action }: Step): readonly string[] {
   return Object.keys(action).slice(1);
 }
 
-function doubted(run: Run, { type }: Action, field: string | undefined): Run {
-  return field === undefined ? run : { ...run, uncompared: `the field ${field} of ${type}` };
+function uncomparedIn({ uncompared: first }: Run, { uncompared: second }: Run): Run['uncompared'] {
+  return first && second ? [...first, ...second] : (first ?? second);
+}
+
+function doubted(run: Run, { type }: Action, fields: readonly string[]): Run {
+  if (fields.length === 0) return run;
+  const names = fields.map((field) => `${type}.${field}`);
+  return { ...run, uncompared: [...(run.uncompared ?? []), ...names] };
 }
 
 /** @throws TlaError */

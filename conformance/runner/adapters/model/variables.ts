@@ -22,24 +22,29 @@ interface Declarations {
   readonly network: Network | undefined;
   readonly returns?: Returns | undefined;
   readonly omit?: readonly string[] | undefined;
+  readonly command?: readonly string[] | undefined;
 }
 
 /**
  * Holds `read` to the binding's `omit`.
  * @param absent the variables that `read` has left out
+ * @param isJson whether the line to add needs the syntax of JSON
  * @throws TlaError
  */
 export function requireOmitted(
   omit: readonly string[],
   absent: readonly string[],
   returned: readonly string[],
+  isJson: boolean = false,
 ): void {
   const lost = absent.filter((name) => !omit.includes(name));
-  if (lost.length > 0)
+  if (lost.length > 0) {
+    const names = [...omit, ...lost].map((name) => (isJson ? `"${name}"` : `'${name}'`));
     throw new TlaError(
       'config',
-      `\`read\` leaves out ${lost.join(', ')}, which \`omit\` does not list`,
+      `\`read\` leaves out ${lost.join(', ')}, which \`omit\` does not list. If that is intended, add this to the binding:\n  ${isJson ? '"omit"' : 'omit'}: [${names.join(', ')}],`,
     );
+  }
   const extra = omit.filter((name) => returned.includes(name));
   if (extra.length > 0)
     throw new TlaError(
@@ -53,14 +58,15 @@ export class Variables {
   readonly names: readonly string[];
   /** The names of the nodes. A system without a network is a single node without a name. */
   readonly nodes: readonly (string | undefined)[];
-  /** The names of the variables that `read` returns. The first observation decides. */
+  /** The names of the variables that `read` returns, in its own order. */
   read: readonly string[] = [];
   /** The positions of these variables in a state. */
   private positions: readonly number[] = [];
   /** False if some state had no key. */
   hasKeys = true;
   private readonly values: Values;
-  private readonly omit: readonly string[] | undefined;
+  private readonly omit: readonly string[];
+  private readonly isCommand: boolean;
   private readonly nodeValues: readonly number[];
   /** The position of the network's variable, or -1. */
   private readonly network: number;
@@ -72,15 +78,20 @@ export class Variables {
   readonly result: number;
 
   /** @throws TlaError if the network does not fit the specification */
-  constructor(model: Model, values: Values, { network, returns, omit }: Declarations) {
+  constructor(
+    model: Model,
+    values: Values,
+    { network, returns, omit = [], command }: Declarations,
+  ) {
     const result = returns && resultVariable(returns);
     this.omit = omit;
+    this.isCommand = command !== undefined;
     this.values = values;
     this.names = model.module.variables.map(({ name }) => name);
     this.network =
       network === undefined ? -1 : this.positionOf(network.variable, '`network.variable` is');
     this.result = result === undefined ? -1 : this.positionOf(result, '`returns` names');
-    for (const name of omit ?? []) this.positionOf(name, '`omit` lists');
+    for (const name of omit) this.positionOf(name, '`omit` lists');
     const nodes = network && constantValue(model, network.nodes);
     if (nodes !== undefined && !model.heap.isSet(nodes))
       throw new TlaError('config', `The nodes, ${network?.nodes}, must be a set`);
@@ -130,7 +141,7 @@ export class Variables {
         );
       this.read = names;
       const { compared, notCompared } = this.summary();
-      if (this.omit !== undefined) requireOmitted(this.omit, notCompared, compared);
+      requireOmitted(this.omit, notCompared, compared, this.isCommand);
     }
     if (
       names.length !== this.read.length ||

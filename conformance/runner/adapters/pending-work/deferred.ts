@@ -8,10 +8,13 @@ import {
   createHook,
   executionAsyncResource,
 } from 'node:async_hooks';
+import { clearTimeout } from 'node:timers';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { TlaError } from '../../../checker/index.ts';
 import { messageWithLine, nodeGlobal } from '../../../support/index-node.ts';
+import { typedAs } from '../../compare/cast.ts';
 import { awaited, type Coroutine } from '../../compare/coroutine.ts';
+import type { Unchecked } from '../../compare/result.ts';
 import type { Clock } from '../time/clock.ts';
 import { releaseGlobals, withClock } from '../time/clock-globals.ts';
 import { engineTasks } from './engine-tasks.ts';
@@ -40,6 +43,11 @@ const BUSY_TURNS = 100;
 const POLLING_TURNS = 20;
 /** How long a patient wait lasts, at least. */
 const PATIENT_MS = 200;
+
+/** The name of the gap for work that overlapping calls leave behind. */
+export const RACES = 'races';
+/** A pool opens its sockets in whichever action finds none free, so their gap names no action. */
+const SOCKETS = 'sockets';
 
 /** The scheduler, as a wait under a virtual clock sees it. */
 export interface Mover {
@@ -73,6 +81,8 @@ export class Work {
   readonly clock: Clock | undefined;
   readonly traffic: Traffic = new Traffic();
   mover: Mover | undefined;
+  /** What the system is doing, as the name of the gap for work that it leaves behind. */
+  cause = 'create';
 
   constructor(isPatient: boolean, clock?: Clock) {
     this.clock = clock;
@@ -83,6 +93,8 @@ export class Work {
 export class Tracker {
   /** Describes the first work that outlived its action. */
   pending: string | undefined;
+  /** The gaps for all such work, by their names. */
+  readonly unawaited: Map<string, Unchecked> = new Map();
   private readonly current: AsyncLocalStorage<Work> = new AsyncLocalStorage();
   private readonly hook: AsyncHook = createHook({
     init: (id, type, trigger, object) => {
@@ -233,7 +245,7 @@ export class Tracker {
     // before it.
     const outlived =
       open.find(isSocket) ?? open[0] ?? late.find(({ type }) => type !== 'Immediate');
-    if (work.mover?.isBusy !== true) this.pending ??= outlived && describe(outlived, work);
+    if (outlived !== undefined && work.mover?.isBusy !== true) this.leave(outlived, open, work);
     // What is left must not keep the process alive.
     for (const { object } of open) Reflect.get(object, 'unref')?.call(object);
     const { failure } = work;
@@ -242,6 +254,19 @@ export class Tracker {
     work.late = undefined;
     work.failure = undefined;
     if (failure !== undefined) throw failure.error;
+  }
+
+  private leave(outlived: Resource, open: readonly Resource[], work: Work): void {
+    const name = isSocket(outlived) ? SOCKETS : work.cause;
+    const reason = describe(outlived, work);
+    const what = name === SOCKETS ? 'open sockets' : `the work that outlives ${name}`;
+    this.pending ??= reason;
+    if (!this.unawaited.has(name))
+      this.unawaited.set(name, { of: 'unawaited', name, text: `${what}, because ${reason}` });
+
+    // Otherwise the machine's speed would decide which later step sees a real timer's effect.
+    if (work.clock === undefined || work.isPatient || name === SOCKETS) return;
+    for (const { type, object } of open) if (type === 'Timeout') clearTimeout(typedAs(object));
   }
 
   /** Tracking slows down every promise of the thread, so it must end with the check. */

@@ -2,6 +2,7 @@
  * What the schedulers of one search have seen the code do, and what the verdict must therefore name
  * as not tried.
  */
+import type { Unchecked } from '../../compare/result.ts';
 import type { Scheduling } from '../contract/contract.ts';
 import type { Clock } from '../time/clock.ts';
 import type { Held } from './held-calls.ts';
@@ -82,10 +83,6 @@ export class Seen {
       ticks.size > 0 && `other calls while the time moves in ${namesIn(ticks)}`,
       usesTimers && isTimeFrozen && 'timers with a delay, because no action moved the time',
       firesTimers &&
-        overlap !== undefined &&
-        longestLeft > this.longestFired &&
-        `a timer of ${longestLeft} ms, because shorter timers always came first`,
-      firesTimers &&
         overlap === undefined &&
         !hasOverlap &&
         longestLeft > this.longestFired &&
@@ -101,6 +98,14 @@ export class Seen {
       heldBack.size > 0 &&
         `the calls of ${namesIn(heldBack)} that the binding holds back (\`world.skip\`)`,
     ].filter((text) => text !== false);
+  }
+
+  /** The gap for a timer that the scheduler should have fired, and never has. */
+  unfired({ overlap, firesTimers }: Scheduling): readonly Unchecked[] {
+    if (!firesTimers || this.longestLeft <= this.longestFired) return [];
+    const reason = overlap === undefined ? IDLE_TIMER : 'because shorter timers always came first';
+    const text = `a timer of ${this.longestLeft} ms, ${reason}. An action that calls \`world.advance\` can fire it`;
+    return [{ of: 'unawaited', name: 'timers', text }];
   }
 
   /** The outcomes of calls that the runner has seen, but could not compare. */

@@ -8,10 +8,7 @@ import * as push from '../../../../src/basic/raft.ts';
 import { at } from '../../../../src/core/index.ts';
 
 function checkRaft(model: string, Next: typeof push.Next): Promise<unknown> {
-  return expectLockstep(
-    { ...basicRaftBinding({ ...push, Next }), wide: basicRaftWide },
-    { model, coverage: 'none' },
-  );
+  return expectLockstep({ ...basicRaftBinding({ ...push, Next }), wide: basicRaftWide }, { model });
 }
 
 test('finds that any two votes are taken for a majority', async () => {
@@ -60,7 +57,5 @@ test('finds that all pulled entries get the last term of their source', async ()
     return pull.Next(s, { ...input, m: { ...input.m, body: { ...body, entries } } });
   };
   const binding = { ...basicPullRaftBinding({ ...pull, Next }), wide: basicPullRaftWide };
-  await expect(expectLockstep(binding, { model: 'wide_3', coverage: 'none' })).rejects.toThrow(
-    /AcceptEntries/,
-  );
+  await expect(expectLockstep(binding, { model: 'wide_3' })).rejects.toThrow(/AcceptEntries/);
 });

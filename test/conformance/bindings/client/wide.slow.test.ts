@@ -20,7 +20,7 @@ function check(
       : outcome;
   };
   const binding = clientBinding({ ...client, protocol: { ...client.protocol, step } });
-  return expectLockstep({ ...binding, wide: clientWide }, { model, coverage: 'none' });
+  return expectLockstep({ ...binding, wide: clientWide }, { model });
 }
 
 function inTables(change: (sessions: Sessions) => Sessions): (s: ProcessState) => ProcessState {

@@ -17,7 +17,7 @@ function check(
     { ...paxos, protocol: { ...paxos.protocol, ...changed } },
     majoritiesOf,
   );
-  return expectLockstep({ ...binding, wide: paxosWide }, { model, coverage: 'none' });
+  return expectLockstep({ ...binding, wide: paxosWide }, { model });
 }
 
 test('finds that three of six acceptors are taken for a majority', async () => {

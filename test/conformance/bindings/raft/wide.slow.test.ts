@@ -32,7 +32,7 @@ function withoutRuns(wide: typeof raftWide): typeof raftWide {
 
 function plain(bug: Bug, model: string): Promise<unknown> {
   const binding = raftBinding({ ...code.raft, protocol: protocolWith(bug) });
-  return expectLockstep({ ...binding, wide: withoutRuns(raftWide) }, { model, coverage: 'none' });
+  return expectLockstep({ ...binding, wide: withoutRuns(raftWide) }, { model });
 }
 
 function extended(bug: Bug, model: string): Promise<unknown> {
@@ -40,10 +40,7 @@ function extended(bug: Bug, model: string): Promise<unknown> {
     ...code,
     raftExtended: { ...code.raftExtended, protocol: protocolWith(bug) },
   });
-  return expectLockstep(
-    { ...binding, wide: withoutRuns(raftExtendedWide) },
-    { model, coverage: 'none' },
-  );
+  return expectLockstep({ ...binding, wide: withoutRuns(raftExtendedWide) }, { model });
 }
 
 test('three votes elect a leader among any number of voters', async () => {

@@ -20,9 +20,7 @@ test('finds that a sync of the log file writes only 16 blocks', async () => {
       a,
     );
   const binding = { ...logFileBinding({ ...logFile.logFile, step }), wide: logFileWide };
-  await expect(expectLockstep(binding, { model: 'wide_long', coverage: 'none' })).rejects.toThrow(
-    /Sync/,
-  );
+  await expect(expectLockstep(binding, { model: 'wide_long' })).rejects.toThrow(/Sync/);
 });
 
 test('finds that the page store recovers the transaction that is last as a string', async () => {
@@ -32,9 +30,7 @@ test('finds that the page store recovers the transaction that is last as a strin
     return { ...next, txn: [s.file.disk[0], s.file.disk[1]].toSorted().at(-1) ?? next.txn };
   };
   const binding = { ...pageStoreBinding({ ...pageStore.pageStore, step }), wide: pageStoreWide };
-  await expect(
-    expectLockstep(binding, { model: 'wide_two_syncs', coverage: 'none' }),
-  ).rejects.toThrow(/Recover/);
+  await expect(expectLockstep(binding, { model: 'wide_two_syncs' })).rejects.toThrow(/Recover/);
 });
 
 test('finds that Raft on disk takes three of six servers for a quorum', async () => {
@@ -48,7 +44,7 @@ test('finds that Raft on disk takes three of six servers for a quorum', async ()
     ...raftOnDiskBinding({ ...raftOnDisk.raftOnDisk, step }),
     wide: raftOnDiskWide,
   };
-  await expect(expectLockstep(binding, { model: 'wide_6', coverage: 'none' })).rejects.toThrow(
+  await expect(expectLockstep(binding, { model: 'wide_6' })).rejects.toThrow(
     /The code .*(BecomeLeader|Commit)/,
   );
 });

@@ -193,12 +193,17 @@ export const OF_BINDINGS: readonly Remedy[] = [
     loses: 'calls that `actions` does not list',
   },
   {
-    name: 'no coverage',
+    name: 'an accepted action',
     // `init --from` suggests it.
-    after: run(liveBinding({ ...BASE, spec: 'Idle.tla', handlers: { Add: add, Reset() {} } }), {
-      coverage: 'none',
-    }),
-    loses: 'Never taken: Reset',
+    after: run(
+      liveBinding({
+        ...BASE,
+        spec: 'Idle.tla',
+        handlers: { Add: add, Reset() {} },
+        accept: { untaken: ['Reset'] },
+      }),
+    ),
+    loses: 'Accepted: Reset',
   },
   {
     name: 'a trace binding with actions',

@@ -6,10 +6,10 @@ import { selectModels } from '../../../../conformance/runner/project/catalogue.t
 import { verdictLine } from '../../../../conformance/runner/report/verdict.ts';
 import { compare } from '../../../../conformance/workflows/conform/job.ts';
 import {
-  neverTaken,
   overallVerdict,
   type Search,
 } from '../../../../conformance/workflows/conform/model-report.ts';
+import { untakenIn } from '../../../../conformance/workflows/conform/untaken.ts';
 import { conformVerdict } from '../../../../conformance/workflows/conform/verdict.ts';
 import { Folder } from '../../cli/support.ts';
 
@@ -126,15 +126,22 @@ export async function check<S>(
   });
   const [report] = models;
   if (report === undefined) throw new Error('no report');
-  const never = neverTaken(models);
-  const overall = overallVerdict(models, never);
-  const text = verdictLine(
-    conformVerdict({ ...overall, models, task, never, coverage: undefined, command: '' }),
-  );
+  const overall = overallVerdict(models);
+  const untaken = untakenIn(models, false);
+  const judged = conformVerdict({
+    ...overall,
+    models,
+    task,
+    untaken,
+    coverage: undefined,
+    command: '',
+  });
+  const isOpen = overall.verdict === 'identical' && judged.exitCode !== 0;
   return {
     ...report,
-    verdict: overall.verdict,
-    claim: text,
+    verdict: isOpen ? 'incomplete' : overall.verdict,
+    claim: verdictLine(judged),
+    gaps: judged.gaps.map(({ of, name }) => `${of} ${name}`),
     warnings,
     paths: paths?.map((line) => JSON.parse(line)),
   };

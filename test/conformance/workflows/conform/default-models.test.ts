@@ -29,7 +29,7 @@ describe('default walks', () => {
     walks: { count: 5, depth: 60, rare },
   });
   const check = (models: readonly BoundModel[], plant?: Plant) =>
-    expectLockstep({ ...toyBinding(plant), models }, { root, coverage: 'none' });
+    expectLockstep({ ...toyBinding(plant), models }, { root });
 
   test('`lockstep conform` says "proved" after an exhaustive search, but only "tested" after random walks', async () => {
     const { claim } = await check([...toyBinding().models, walked()]);
@@ -58,10 +58,7 @@ describe('default walks', () => {
         return next(s, a);
       };
       const model = { ...walked(), walks: { count: 30, depth: 8, rare } };
-      await expectLockstep(
-        { ...toyBinding({ next: counting }), models: [model] },
-        { root, coverage: 'none' },
-      );
+      await expectLockstep({ ...toyBinding({ next: counting }), models: [model] }, { root });
       return seen;
     };
     expect(4 * (await statesWithMessages(['Announce']))).toBeLessThan(await statesWithMessages());
@@ -73,7 +70,6 @@ describe('a deep model', () => {
     expectLockstep(withDeepModels(toyBinding(), { full }, [{ name: 'deep', config: 'Deep.cfg' }]), {
       root,
       model: 'deep',
-      coverage: 'none',
     });
 
   test("a conformance check can first run a list of actions on the code to bring it to the specification's initial state", async () => {

@@ -86,7 +86,7 @@ test.each([
     handlers,
     read: () => ({ x: [1] }),
   });
-  const report = await expectLockstep(binding, { root: folder.path, coverage: 'none' }).then(
+  const report = await expectLockstep(binding, { root: folder.path }).then(
     ({ claim }) => claim,
     String,
   );

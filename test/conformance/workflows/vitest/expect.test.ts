@@ -122,9 +122,9 @@ describe('incomplete comparisons', () => {
       expect(await fails({ root: folder.path, coverage: 'guards' }, stays)).toContain(
         'NEVER FIRED',
       );
-      await expect(
-        expectLockstep(stays, { root: folder.path, coverage: 'none' }),
-      ).resolves.toMatchObject({ states: 11 });
+      await expect(expectLockstep(stays, { root: folder.path })).resolves.toMatchObject({
+        states: 11,
+      });
     } finally {
       folder.remove();
     }

@@ -190,11 +190,10 @@ describe.each(['raft', 'multi-paxos'] as const)('%s', (protocol) => {
         handlers: handlersFor<Follower, Action>(types, (follower, action) => follower.act(action)),
         key: ({ history, served }) => [history, [...served].sort()],
         read: (follower) => follower.variables(),
+        // ReadAndCrash is disabled for a server, whose names depend on no write.
+        accept: { untaken: Kind === RawFollower ? [] : ['ReadAndCrash'] },
       });
-      // ReadAndCrash is disabled for a server, whose names depend on no write.
-      expect(
-        await expectLockstep(binding, { coverage: Kind === RawFollower ? 'actions' : 'none' }),
-      ).toMatchObject({ proved: true });
+      expect(await expectLockstep(binding)).toMatchObject({ proved: true });
     },
   );
 });

@@ -1,0 +1,155 @@
+/**
+ * Matches the calls of pure code with the choices of the specification.
+ *
+ * In `Cancel == \E job \in queued : ...`, all calls are bound to one step, and the comparison of a
+ * pair only shows that both sides have the same set of results. Code that cancels the wrong job has
+ * that set too. So a field of a call that has the name of a choice must give that choice's result.
+ * If the fields do not tell the results apart, the action is the gap `unmatched`.
+ *
+ * Matching evaluates the action a second time. A binding that accepts the gap saves that work.
+ */
+import type { Tagged } from '../../../src/core/index.ts';
+import { attempt, getOrCompute, listOf, once } from '../../support/index.ts';
+import { fieldName, type Witnessed, Witnesses } from '../adapters/model/witnesses.ts';
+import { fits } from '../adapters/values/matcher.ts';
+import { toJson } from '../adapters/values/to-json.ts';
+import { isSameState, type SpecState } from './collector.ts';
+import { type Label, type Labels, STUTTER } from './labels.ts';
+import type { Unchecked } from './result.ts';
+import type { CodeSuccessor, Mismatch, Pair } from './sides.ts';
+
+/** The results that the specification has for the fields of one call. */
+export interface ToldChoice {
+  readonly fields: readonly string[];
+  readonly results: readonly (readonly number[])[];
+}
+
+/** What is known about the calls that are bound to one step, or to one sequence of steps. */
+interface Calls {
+  /** Whether each field has the name of a choice. */
+  readonly isChoice: Map<string, boolean>;
+  /** The last list of successors that had such a call, and the different results of the calls. */
+  successors: object | undefined;
+  results: SpecState[];
+}
+
+/** With `isSample`, one in this many pairs is matched. */
+const SAMPLE = 32;
+
+export class ToldChoices<S, A extends Tagged> {
+  /** Set for Lockstep's own protocols, whose many models would take a quarter longer. */
+  isSample = false;
+  /** True once a call has named a choice. */
+  hasMatched = false;
+  private readonly labels: Labels;
+  private readonly accepted: ReadonlySet<string>;
+  private readonly witnesses: () => Witnesses;
+  /** For each type of action whose results could not be told apart, the reason. */
+  private readonly unmatched: Map<string, string> = new Map();
+  private readonly calls: Map<Label, Calls> = new Map();
+
+  constructor(labels: Labels, accepted: readonly string[] = []) {
+    this.labels = labels;
+    this.accepted = new Set(accepted);
+    this.witnesses = once(() => new Witnesses(labels.program.model));
+  }
+
+  unchecked(): readonly Unchecked[] {
+    return [...this.unmatched].map(([name, reason]) => ({
+      of: 'unmatched',
+      name,
+      text: `that each call of ${name} gives the result of its own choice${reason}`,
+    }));
+  }
+
+  /**
+   * @param successors the code's steps from a pair, all of which the specification allows
+   * @returns the first call that has the result of another choice
+   */
+  mismatchIn(
+    from: Pair<S>,
+    successors: readonly CodeSuccessor<S, A>[],
+  ): Mismatch<S, A> | undefined {
+    if (this.isSample && from.fpA % SAMPLE !== 0) return undefined;
+
+    for (const successor of successors) {
+      const calls = this.callsOf(successor.claim);
+      if (calls.successors !== successors) calls.results = [];
+      calls.successors = successors;
+      if (!calls.results.some((one) => isSameState(one, successor))) calls.results.push(successor);
+    }
+
+    for (const successor of successors) {
+      const { action, claim, label } = successor;
+      if (label === STUTTER) continue;
+      const { results } = this.callsOf(claim);
+      if (this.accepted.has(action.type)) {
+        if (results.length > 1) this.unmatched.set(action.type, '');
+        continue;
+      }
+
+      const told = this.toldBy(from, successor);
+      // A value that fits no choice may only be encoded in another way, so it is no difference.
+      if (told?.results.length === 0) this.unmatched.set(action.type, otherForm(told));
+      else if (told !== undefined && !allows(told, successor))
+        return { kind: 'code-only', successor, told };
+      else if (
+        (told === undefined ? results : results.filter((one) => allows(told, one))).length > 1
+      )
+        this.unmatched.set(action.type, NOT_NAMED);
+    }
+    return undefined;
+  }
+
+  private callsOf(claim: Label): Calls {
+    return getOrCompute(this.calls, claim, noCalls);
+  }
+
+  /** Undefined if no field of the call has the name of a choice. */
+  private toldBy(from: Pair<S>, { action, claim }: CodeSuccessor<S, A>): ToldChoice | undefined {
+    const fields = Object.keys(action).filter((name) => this.namesChoice(claim, name));
+    const step = fields.length === 0 ? undefined : this.labels.action(claim.label);
+    if (step === undefined) return undefined;
+
+    this.hasMatched = true;
+    const { heap } = this.labels.program.model;
+    const given = fields.map((name) => attempt(() => toJson(Reflect.get(action, name), name)));
+    const agrees = ({ values }: Witnessed): boolean =>
+      values.every(
+        (value, i) =>
+          value === undefined ||
+          (i < fields.length
+            ? fits(heap, given[i], value)
+            : value === step.parameters[i - fields.length]?.value),
+      );
+    const names = [...fields, ...step.parameters.map(({ name }) => fieldName(name))];
+    const all = this.witnesses().of(from.values, step.name, names);
+    return all && { fields, results: all.filter(agrees).map(({ state }) => state) };
+  }
+
+  /** The label of a step already has its parameters, and a sequence of steps is not matched. */
+  private namesChoice(claim: Label, field: string): boolean {
+    return getOrCompute(this.callsOf(claim).isChoice, field, () => {
+      const step = this.labels.action(claim.label);
+      return (
+        step?.parameters.every(({ name }) => fieldName(name) !== field) === true &&
+        this.witnesses().binds(step.name, field)
+      );
+    });
+  }
+}
+
+function noCalls(): Calls {
+  return { isChoice: new Map([['type', false]]), successors: undefined, results: [] };
+}
+
+const NOT_NAMED =
+  ', because no field tells the calls apart. Give the field the name that \\E has in the specification';
+
+function otherForm({ fields }: ToldChoice): string {
+  return `, because the specification has no choice with the call's ${listOf(fields)}. Give the field the same form as there`;
+}
+
+function allows({ results }: ToldChoice, { values }: SpecState): boolean {
+  return results.some((result) => result.every((value, i) => value === values[i]));
+}

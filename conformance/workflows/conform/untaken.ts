@@ -1,0 +1,64 @@
+/** Finds the actions that no model of a binding has taken, and decides whether they are gaps. */
+
+import { resolve } from 'node:path';
+import { type Acceptance, type Gap, gap, isDefault } from '../../runner/index.ts';
+import { acceptanceOf, type Catalogue, pathsOf, type Selected } from '../../runner/index-node.ts';
+import { groupBy } from '../../support/index.ts';
+import { type ModelReport, type Origin, type Untaken, untakenNames } from './model-report.ts';
+
+export function originOf(catalogue: Catalogue, selected: Selected, cwd: string): Origin {
+  const { binding } = selected;
+  // `--config` has replaced the models that the binding lists.
+  const listed =
+    catalogue.choice?.models === undefined ? binding.models : binding.open(({ models }) => models);
+  const filesOf = (model: Selected['model']): string => {
+    const { spec, config } = pathsOf(catalogue, { ...selected, model }, cwd);
+    return [spec, config].map((path) => resolve(cwd, path)).join('\n');
+  };
+  const own = selected.wide === undefined ? filesOf(selected.model) : undefined;
+  const defaults = listed.filter(isDefault);
+  return {
+    acceptance: acceptanceOf(binding, cwd),
+    defaults: defaults.map(({ name }) => name),
+    covers: defaults.filter((model) => filesOf(model) === own).map(({ name }) => name),
+  };
+}
+
+/**
+ * @param isSelection whether the user has named the models. An action is then no gap if a default
+ *   model that was left out may take it.
+ */
+export function untakenIn(
+  models: readonly ModelReport[],
+  isSelection: boolean,
+): readonly Untaken[] {
+  return [...groupBy(models, ({ binding }) => binding)].flatMap(([binding, own]) => {
+    const { origin } = own[0];
+    const covered = own.flatMap((one) => one.origin?.covers ?? []);
+    const isPartial = isSelection && origin?.defaults.some((name) => !covered.includes(name));
+    const gapOf = (action: string, acceptance: Acceptance): Gap =>
+      gap('untaken', action, `${action}, which no model of ${binding} takes`, acceptance);
+
+    return [...new Set([...untakenNames(own), ...untakenSteps(own)])].map((action) => ({
+      binding,
+      action,
+      gap: origin === undefined || isPartial ? undefined : gapOf(action, origin.acceptance),
+    }));
+  });
+}
+
+/**
+ * With the relation `refines`, a result counts the actions of the code. A live system must also take
+ * the specification's, except for its known deviations.
+ */
+function untakenSteps(models: readonly ModelReport[]): readonly string[] {
+  const summaries = models.flatMap(({ result }) => result.live ?? []);
+  return summaries
+    .flatMap(({ neverTaken }) => neverTaken)
+    .filter((name) =>
+      summaries.every(
+        ({ neverTaken, deviations }) =>
+          neverTaken.includes(name) && !Object.hasOwn(deviations, name),
+      ),
+    );
+}
