@@ -178,6 +178,7 @@ export {
 export { loadModel } from './load-model.ts';
 export { STANDARD_SOURCES } from './modules/index.ts';
 // PlusCal.
+export { hasAlgorithm, isOutdated, translationIn, withoutTranslation } from './pluscal/outdated.ts';
 export { algorithmPlaces } from './pluscal/places.ts';
 export {
   configurationOf,
@@ -201,6 +202,7 @@ export {
   type ResolvedModule,
 } from './semantics/ir.ts';
 export { levelOf, levelOfOperator } from './semantics/levels.ts';
+export { refuseMistakes, refuseOutdated } from './semantics/mistakes.ts';
 export {
   actionProperties,
   buildModel,

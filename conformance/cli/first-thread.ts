@@ -37,6 +37,7 @@ const RESTARTABLE_OPTIONS: ReadonlySet<string> = new Set(
       'require-coverage',
       'require-decisive',
       'fail-on-vacuity',
+      'accept',
       'json',
       'whole-states',
       'quiet',

@@ -15,11 +15,13 @@ export { embeddedEngine, stoppedAnswer } from './embedded/engine.ts';
 export {
   type ModelLoader,
   makeModel,
+  makeTlcModel,
   modelAgain,
   moduleReader,
   remembering,
   translationFaults,
   untranslatedHint,
+  vettedModel,
 } from './embedded/load.ts';
 export { simulateInParallel } from './embedded/simulate.ts';
 export { generateBehaviours } from './launch/behaviours.ts';

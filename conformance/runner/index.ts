@@ -96,17 +96,23 @@ export {
   type WideSummary,
 } from './compare/wide.ts';
 export {
+  checkGaps,
+  ENGINE_TITLES,
+  inAlgorithm,
+  openVacuity,
+  vacuityGaps,
+  vacuityLine,
+  vacuityOf,
+} from './project/check-gaps.ts';
+export {
   auditFact,
   CHANCE_OR_CLOCK,
   checkVerdict,
   covers,
-  ENGINE_TITLES,
   hasLimits,
-  inAlgorithm,
   limitsFact,
   unevaluated,
-  vacuityLine,
-  vacuityOf,
+  verdictWord,
 } from './project/claim.ts';
 export { moduleOfConfig, type Surroundings } from './project/config-module.ts';
 export {
@@ -118,7 +124,7 @@ export {
   type Mark,
 } from './project/expectation.ts';
 export { type Limits, limitsText } from './project/limits.ts';
-export { hasOverrides, type Overrides, refuseMisspelledOverrides } from './project/overrides.ts';
+export { hasOverrides, type Overrides } from './project/overrides.ts';
 export { propertyTitle, uncheckedProperties } from './project/properties.ts';
 export {
   allowsDeadlock,

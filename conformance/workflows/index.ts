@@ -1,12 +1,12 @@
 /** The commands and test helpers that combine the other folders. */
 export {
   type FolderPlan,
-  judgeVacuity,
   planFolder,
   planModels,
   runFolder,
 } from './check/folder.ts';
 export { checkFolderJob, errorRow, type FolderJob, type Row } from './check/folder-job.ts';
+export { judgedRows } from './check/judged-rows.ts';
 export { simulationWords } from './check/limited.ts';
 export { withInnerNames } from './check/names.ts';
 export { type Parsed, parseEach } from './check/parse.ts';
@@ -18,6 +18,7 @@ export {
   TLC_PORT,
 } from './check/question.ts';
 export { checkTask, taskInputs } from './check/task.ts';
+export { untakenGaps } from './check/untaken.ts';
 export { vacuityProblem } from './check/vacuity.ts';
 export { conformReport } from './conform/findings.ts';
 export {

@@ -65,11 +65,12 @@ export interface VacuityWarning {
   readonly property: string;
   readonly message: string;
   readonly loc: Loc;
-  /**
-   * For `premise` and `empty-set`: opaque ids of the untested parts, and whether another part of
-   * the property was tested.
-   */
+  /** For `premise` and `empty-set`: opaque ids of the untested parts. */
   readonly parts?: readonly string[];
+  /**
+   * True if another part of the property was tested, and false if none was. It is absent if the
+   * property follows from the fairness or mentions no variable, because no state could test it.
+   */
   readonly isPartial?: boolean;
 }
 

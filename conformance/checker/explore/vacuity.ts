@@ -9,6 +9,7 @@ import { both, type Formula } from '../compile/program/temporal.ts';
 import { plainLayout } from '../compile/runtime/layout.ts';
 import { attempt } from '../compile/runtime/tentative.ts';
 import { calledBody, type Expr, type Named, subexpressionsOf } from '../semantics/ir.ts';
+import { levelOf } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
 import { Logic } from '../vacuity/logic.ts';
 import { isPartlyTested, partIdIn } from '../vacuity/tested.ts';
@@ -45,8 +46,12 @@ export function vacuityWarnings(model: Model, watch?: Watch): readonly VacuityWa
             trivialKind(g, own(immediate), own(model.liveness), alwaysEnabled(watch, property)),
           )
         : undefined;
-      if (kind === 'constant' || kind === 'fairness')
-        return [{ kind, property, message: TRIVIAL[kind], loc }];
+      if (kind === 'constant' || kind === 'fairness') {
+        const isUntested = kind === 'constant' && own(properties).some((x) => levelOf(x) > 0);
+        return [
+          { kind, property, message: TRIVIAL[kind], loc, ...(isUntested && { isPartial: false }) },
+        ];
+      }
       return watch === undefined ? [] : missingWitnesses(g, watch, property, loc);
     },
   );

@@ -3,7 +3,7 @@
  * into definitions of its own, infix symbols of the language proper are `prim` nodes. The compiler
  * reads only this.
  */
-import { type Loc, TlaError } from '../common/errors.ts';
+import { type Loc, type Source, TlaError } from '../common/errors.ts';
 
 /** A declared CONSTANT of the root module (those of instantiated modules are substituted away). */
 export interface ConstSym {
@@ -297,6 +297,8 @@ export interface ResolvedModule {
   readonly modules: readonly string[];
   /** The modules that came from Lockstep's own specifications. */
   readonly shipped?: readonly string[];
+  /** The files of this module and of all that it imports. */
+  readonly sources?: readonly Source[];
   /** Whether a module, possibly a built-in one, is part of the specification. */
   has(module: string): boolean;
   /** The definition of a name in one of the specification's modules, if it has one. */

@@ -35,6 +35,8 @@ export interface Model {
   readonly modelValues: ReadonlySet<string>;
   /** Warnings about definitions and parts of the configuration that have no effect. */
   readonly warnings: readonly string[];
+  /** An error for each value that has no effect. TLC ignores these values. */
+  readonly ignoredValues?: readonly TlaError[];
   readonly assumes: readonly (Named & { readonly isAxiom?: true })[];
   readonly init: Named | undefined;
   readonly next: Named | undefined;
@@ -116,6 +118,7 @@ function modelOf(written: ResolvedModule, config: Config, heap: Heap): Model {
         ({ name, loc }) => `${formatLoc(loc)}: _PERIODIC ${name} is never evaluated`,
       ),
     ],
+    ignoredValues: overrides.ignored,
     assumes: module.assumes.map(({ name, body, ...keyword }, i) => ({
       ...keyword,
       name: name ?? `assumption ${i + 1}`,

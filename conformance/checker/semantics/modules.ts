@@ -174,6 +174,7 @@ class Loader {
       allDefinitions: this.all,
       modules: this.used,
       shipped: this.used.filter((name) => this.parsed.get(name)?.source.isShipped),
+      sources: [...new Set([...this.parsed.values()].map(({ source }) => source))],
       duplicates: [...this.duplicates.values()],
       has: (name) => this.scopes.has(name) || this.natives.has(name),
       definitionIn: (name, of) => {

@@ -33,6 +33,8 @@ export class Overrides {
   readonly values: Map<ConstSym, number> = new Map();
   readonly modelValues: Set<string> = new Set();
   readonly warnings: string[] = [];
+  /** An error for each value that has no effect. */
+  readonly ignored: TlaError[] = [];
   /** The lines with `<-`, and the tables. */
   readonly replacements: (Line & { readonly sym: ConstSym | OpSym; readonly by: OpSym })[] = [];
   readonly tableRows: TableRow[] = [];
@@ -80,10 +82,14 @@ export class Overrides {
 
   private assign(line: Assignment, config: Config): void {
     const sym = this.named(line);
-    const ignore = (why: string): void =>
-      void this.warnings.push(
-        `${formatLoc(line.loc)}: the configuration gives a value to ${line.name}${why}; it is ignored`,
-      );
+    const ignore = (why: string): void => {
+      const text = `gives a value to ${line.name}${why}`;
+      this.warnings.push(`${formatLoc(line.loc)}: the configuration ${text}; it is ignored`);
+      // A line such as `a1 = a1` may only declare a model value.
+      const isDeclaration =
+        isOwnName(line.name, line.value) && this.module.lookup(line.name) === undefined;
+      if (!isDeclaration) this.ignoreValue(line, text);
+    };
     const isOfRoot = (line.module ?? this.module.name) === this.module.name;
     // As in TLC, a value for an unknown name is ignored.
     if (sym === undefined) {
@@ -99,6 +105,13 @@ export class Overrides {
     else if (!isOfRoot && sym.k === 'op' && sym.native !== undefined)
       ignore(` of module ${line.module}, which is built in: only <- can replace it`);
     else this.set(line, sym, this.constant(line, this.valueOf(line.value)));
+  }
+
+  private ignoreValue({ name, loc }: Line, text: string): void {
+    const hint = (): string =>
+      (this.module.lookup(name) === undefined ? configNameHint(name, this.module) : undefined) ??
+      `Delete this setting of ${name}.`;
+    this.ignored.push(withHint(new TlaError('config', `The configuration ${text}`, loc), hint));
   }
 
   private replace(line: Config['replacements'][number], { replacements }: Config): void {
@@ -127,10 +140,11 @@ export class Overrides {
       return refuse(`replaces ${name} by ${line.by}, which is replaced itself`);
     const by =
       this.ofNode.get(found.k === 'const' ? found : (originOf(found)?.node ?? '')) ?? found;
-    if (sym.k === 'const' && this.values.delete(sym))
-      this.warnings.push(
-        `${formatLoc(loc)}: the configuration replaces ${name}, so the value that it gives to ${name} is ignored`,
-      );
+    if (sym.k === 'const' && this.values.delete(sym)) {
+      const text = `replaces ${name}, so the value that it gives to ${name} is ignored`;
+      this.warnings.push(`${formatLoc(loc)}: the configuration ${text}`);
+      this.ignoreValue(line, text);
+    }
     if (by.k === 'op') return this.set(line, sym, by);
     const value =
       this.values.get(by) ?? refuse(`replaces ${name} by ${line.by}, a constant without a value`);
@@ -295,11 +309,14 @@ function checkSignature({ name, loc }: Line, sym: ConstSym | OpSym, by: OpSym): 
  */
 function declaresModelValue({ name, value }: Assignment, { assignments }: Config): boolean {
   const stem = (text: string): string => text.replace(/\d+$/, '#');
-  const isOwnName = (left: string, v: CfgValue): boolean => v.k === 'model' && v.name === left;
   const uses = (v: CfgValue): boolean =>
     v.k === 'set' ? v.items.some(uses) : v.k === 'model' && stem(v.name) === stem(name);
   return (
     isOwnName(name, value) &&
     assignments.some((a) => !isOwnName(a.name, a.value) && [a.value, ...(a.args ?? [])].some(uses))
   );
+}
+
+function isOwnName(name: string, value: CfgValue): boolean {
+  return value.k === 'model' && value.name === name;
 }

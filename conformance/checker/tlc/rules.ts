@@ -8,6 +8,7 @@ import { judged } from '../explore/check.ts';
 import { evaluated } from '../explore/stepper.ts';
 import type { Expr, OpSym } from '../semantics/ir.ts';
 import { levelOf } from '../semantics/levels.ts';
+import { statePredicatesIn } from '../semantics/mistakes.ts';
 import type { Model } from '../semantics/model.ts';
 import type { CfgName, Config } from '../syntax/ast.ts';
 
@@ -286,15 +287,13 @@ function collectVariables(x: Expr, into: Set<string>): boolean {
 }
 
 /** Warns about properties that show less than they seem to. */
-function checkProperties(model: Model, { specification, properties }: Config, warn: Warn): void {
-  for (const { name } of properties) {
-    const body = bodyNamed(model, name);
-    if (body !== undefined && levelOf(body) === 1)
-      warn(
-        'stateProperty',
-        `The property ${name} is a state predicate, so it covers the initial states only. INVARIANT covers all states`,
-      );
-  }
+function checkProperties(model: Model, config: Config, warn: Warn): void {
+  for (const { name } of statePredicatesIn(model, config))
+    warn(
+      'stateProperty',
+      `The property ${name} is a state predicate, so it covers the initial states only. INVARIANT covers all states`,
+    );
+  const { specification, properties } = config;
   const [property, ...others] = properties;
   const spec = specification && bodyNamed(model, specification.name);
   if (

@@ -60,10 +60,15 @@ export function testedParts(model: Model, watch: Watch): readonly string[] {
   return all.map(partId).filter((id) => !untested.has(id));
 }
 
-/** Whether the search has tested at least one conjunct of the property. */
+/**
+ * Whether the search has tested at least one conjunct of the property. A conjunct that could not be
+ * examined counts as tested, so that it raises no false alarm.
+ */
 export function isPartlyTested(watch: Watch, property: string): boolean {
+  if (watch.witnesses.truncated.has(property)) return true;
+  const isAbsent = (n: number): boolean => watch.status(n) === 'absent';
   const isTested = ({ kind, outer, operands }: Subformula): boolean => {
-    if (kind === 'constant' || !areFound(watch, outer)) return false;
+    if (kind === 'constant' || outer.some(isAbsent)) return false;
     // One vacuous alternative makes the whole choice true.
     if (kind === 'choice')
       return operands.every((operand) => operand.kind === 'constant' || isTested(operand));

@@ -24,7 +24,7 @@ import {
   type FolderPlan,
   firstModels,
   isProtocol,
-  judgeVacuity,
+  judgedRows,
   type NamedModels,
   pickFlags,
   planFolder,
@@ -33,13 +33,7 @@ import {
   runFolder,
   simulationWords,
 } from '../../workflows/index.ts';
-import {
-  type FolderRun,
-  folderDocument,
-  folderExit,
-  folderReport,
-  folderText,
-} from '../print/check-folder.ts';
+import { type FolderRun, folderDocument, folderReport, folderText } from '../print/check-folder.ts';
 import { announceModels, statusLine } from '../print/progress.ts';
 import type { Host } from '../shared/host.ts';
 import type { JsonFlag } from '../shared/options.ts';
@@ -99,7 +93,7 @@ export async function checkAll(
       ...(/^[^.]/.test(relative(folder, dirname(spec))) ? [['check', dirname(spec)]] : []),
       ['check', config],
     ]);
-  return checkPlan(host, { ...plan, folder, smaller }, flags, given, cache);
+  return checkPlan(host, { ...plan, folder, isFolder: true, smaller }, flags, given, cache);
 }
 
 /** Like `checkAll`, for the models that a name stands for. */
@@ -128,7 +122,7 @@ export async function checkSeveral(
     : name;
   return checkPlan(
     host,
-    { ...plan, folder, smaller: [['check', name, ...one]] },
+    { ...plan, folder, isFolder: false, smaller: [['check', name, ...one]] },
     flags,
     given,
     cache,
@@ -138,13 +132,14 @@ export async function checkSeveral(
 interface Plan extends FolderPlan {
   /** The folder, or whatever else contains the models. */
   readonly folder: string;
+  readonly isFolder: boolean;
   /** The arguments of shorter runs. */
   readonly smaller: readonly (readonly string[])[];
 }
 
 async function checkPlan(
   host: Host,
-  { folder, smaller, models, unusable, leftOut, foreign }: Plan,
+  { folder, smaller, models, unusable, leftOut, foreign, ...plan }: Plan,
   flags: CheckFlags,
   given: readonly Option[],
   cache: ResultCache | undefined,
@@ -177,6 +172,7 @@ async function checkPlan(
   ];
   const run = {
     folder,
+    isFolder: plan.isFolder,
     rows,
     leftOut,
     foreign,
@@ -287,11 +283,12 @@ function printRun(
   const sorted = checked.rows.toSorted((a, b) => (a.config < b.config ? -1 : 1));
   const run = {
     ...checked,
-    rows: judgeVacuity(sorted, checked.failOnVacuity),
+    rows: judgedRows(sorted, checked.failOnVacuity),
     command: shellLine(host.argv),
   };
   const style = { ...pageStyle(io), quiet: quiet === true };
   io.out(json === true ? `${JSON.stringify(folderDocument(run))}\n` : folderText(run, style));
-  host.report(folderReport(run));
-  return folderExit(run);
+  const report = folderReport(run);
+  host.report(report);
+  return report.verdict.exitCode;
 }

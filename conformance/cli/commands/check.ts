@@ -6,20 +6,13 @@ import { type Command, Option } from 'commander';
 import {
   demandOf,
   exitCodeOf,
-  meetsDemand,
   type Progress,
   TlaError,
   wantsCoverage,
 } from '../../checker/index.ts';
 import { type Answer, ENGINE_NAMES, EngineFailure } from '../../engines/index.ts';
 import { hasCheckpoint, stoppedAnswer } from '../../engines/index-node.ts';
-import {
-  errorVerdict,
-  hasOverrides,
-  vacuityOf,
-  verdictFields,
-  verdictText,
-} from '../../runner/index.ts';
+import { errorVerdict, hasOverrides, verdictFields, verdictText } from '../../runner/index.ts';
 import {
   fileKindOf,
   hostedExplorer,
@@ -54,6 +47,7 @@ import { answerDocument, answerText, answerVerdict, engineFailed } from '../prin
 import { checkReport, failureReport } from '../print/check-findings.ts';
 import { expectedNote, workersNote } from '../print/check-notes.ts';
 import { progressLine } from '../print/progress.ts';
+import { acceptOption } from '../shared/accept.ts';
 import { cacheOption, RANDOM_SEED, withCache } from '../shared/cache.ts';
 import { EXIT, type Host, type OutputOnAbort } from '../shared/host.ts';
 import { configOption, constantOption, MODEL_NAMES, modelOption } from '../shared/model-options.ts';
@@ -244,8 +238,9 @@ export function registerCheck(program: Command, host: Host): void {
     )
     .option(
       '--fail-on-vacuity',
-      `exit with ${EXIT.incomplete} if a property holds vacuously, such as P => Q where P is never true`,
+      `exit with ${EXIT.incomplete} even if only a part of a property is never tested, such as one conjunct`,
     )
+    .addOption(acceptOption())
     .addOption(auditOption())
     .addOption(
       new Option(
@@ -476,7 +471,7 @@ export function mergeBehaviours(host: Host, shares: Shares, { json }: JsonFlag):
     );
   }
   host.report(report);
-  return bad?.exit ?? EXIT.ok;
+  return report.verdict.exitCode;
 }
 
 /** A link that opens the last state of a counterexample in the explorer. */
@@ -519,10 +514,7 @@ function printAnswer(
   const notes = writeTrace(io.cwd, answer, flags);
   if (flags.json === true) for (const note of notes) io.err(`${note}\n`);
   io.out(outputOf(host, task, answer, flags, notes, explorer));
-  const exit =
-    flags.failOnVacuity === true && vacuityOf(answer, subject).length > 0
-      ? EXIT.incomplete
-      : exitOf(answer, coverageRequired);
+  const exit = answerVerdict(answer, subject, { ...flags, coverageRequired, command }).exitCode;
   if (flags.shard !== undefined) {
     const told = (more: Partial<CheckFlags>): string =>
       outputOf(host, task, answer, { ...flags, ...more }, notes, explorer);
@@ -535,11 +527,6 @@ function printAnswer(
     keepShare(kept);
   }
   return exit;
-}
-
-function exitOf({ verdict, error, search }: Answer, required: ReturnType<typeof demandOf>): number {
-  if (verdict === 'ok' && !meetsDemand(search?.coverage ?? [], required)) return EXIT.incomplete;
-  return verdict === 'error' ? exitCodeOf(error?.errorClass ?? 'evaluation') : EXIT[verdict];
 }
 
 function outputOf(

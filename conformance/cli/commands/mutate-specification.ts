@@ -16,7 +16,7 @@ import {
   type SpecRequest,
   type SpecResult,
 } from '../../mutation/index-node.ts';
-import { type Overrides, refuseMisspelledOverrides } from '../../runner/index.ts';
+import type { Overrides } from '../../runner/index.ts';
 import {
   entriesOf,
   findModel,
@@ -184,7 +184,6 @@ async function setupOf(
     0,
     flags.skipJava,
   );
-  refuseMisspelledOverrides(model, files.config);
   for (const warning of model.warnings) io.err(`Warning: ${warning}\n`);
   const { deadlock = true, allowIo = false, seed = 0 } = flags;
   return { name: name ?? basename(files.config.path, '.cfg'), sources, deadlock, allowIo, seed };

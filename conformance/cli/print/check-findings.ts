@@ -12,11 +12,12 @@ import {
   ENGINE_TITLES,
   errorVerdict,
   hasLimits,
+  openVacuity,
   type SpaceTime,
   type Subject,
   spaceTime,
   unevaluated,
-  vacuityOf,
+  vacuityGaps,
 } from '../../runner/index.ts';
 import {
   colorsFor,
@@ -157,13 +158,14 @@ function searchFindings(
     (item: Item): Finding => ({ ...of(item), verdict: 'undecided', message });
   switch (verdict) {
     case 'ok': {
-      const checked = items.filter((item) =>
-        covers(answer, item === DEADLOCK ? 'deadlock' : item.name),
-      );
-      const passedOver = items.filter((item) => !checked.includes(item));
-      const passed = [search, ...checked].map(
-        (item): Finding => ({ ...of(item, item === search ? seconds : 0), verdict: 'passed' }),
-      );
+      const untested = vacuityGaps(answer, subject).map(({ name }) => name);
+      const findingOf = (item: Item): Finding => {
+        if (!covers(answer, item === DEADLOCK ? 'deadlock' : item.name))
+          return undecided(`${ENGINE_TITLES[answer.engine]} did not check it`)(item);
+        return untested.some((name) => name === item.property)
+          ? undecided('the model never tests it')(item)
+          : { ...of(item), verdict: 'passed' };
+      };
       const doubts = (answer.unsound === undefined ? [] : [answer.unsound]).map((message) =>
         problemFinding({ suite, name: 'the version of the engine', seconds: 0 }, 'noted', {
           rule: 'unsound',
@@ -171,11 +173,7 @@ function searchFindings(
           places: [{ file: subject.spec, line: 1 }],
         }),
       );
-      return [
-        ...passed,
-        ...passedOver.map(undecided(`${ENGINE_TITLES[answer.engine]} did not check it`)),
-        ...doubts,
-      ];
+      return [{ ...of(search, seconds), verdict: 'passed' }, ...items.map(findingOf), ...doubts];
     }
     case 'incomplete': {
       const problem = problemOf(answer, subject);
@@ -349,7 +347,7 @@ function vacuityFindings(
   subject: Subject,
   isFailure: boolean,
 ): readonly Finding[] {
-  return vacuityOf(answer, subject).map((warning) => {
+  return openVacuity(answer, subject).map((warning) => {
     const { property, loc } = warning;
     const name = `vacuity of ${property}${loc === undefined ? '' : ` at ${loc.line}:${loc.col}`}`;
     return problemFinding(

@@ -40,13 +40,15 @@ import {
   roundSeconds,
   sumOf,
 } from '../../support/index.ts';
-import type { FolderPlan, Row } from '../../workflows/index.ts';
+import { type FolderPlan, type Row, untakenGaps } from '../../workflows/index.ts';
 import { EXIT } from '../shared/host.ts';
 import type { PageStyle } from '../shared/page-style.ts';
 import { emptyShareFinding, emptyShareVerdict } from '../shared/shards.ts';
 
 export interface FolderRun extends Pick<FolderPlan, 'leftOut' | 'foreign'> {
   readonly folder: string;
+  /** False for models that the user has selected by name. They may leave actions out. */
+  readonly isFolder: boolean;
   readonly rows: readonly Row[];
   readonly failOnVacuity: boolean;
   /**
@@ -58,20 +60,27 @@ export interface FolderRun extends Pick<FolderPlan, 'leftOut' | 'foreign'> {
   readonly command: string;
 }
 
-/** An unexpected result comes first, then an error, and then a check that showed too little. */
-function folderStatus({ rows, share }: FolderRun): 'ok' | 'unexpected' | 'error' | 'incomplete' {
-  if (rows.some(({ status }) => status === 'unexpected')) return 'unexpected';
-  if (rows.some(({ status }) => status === 'error')) return 'error';
-  return rows.every(({ status }) => status === 'passed') && (rows.length > 0 || share !== undefined)
-    ? 'ok'
-    : 'incomplete';
+/** The field `verdict` of the JSON document. */
+function statusOf({ exitCode, outcome }: Verdict): 'ok' | 'unexpected' | 'error' | 'incomplete' {
+  if (outcome === 'failed') return 'unexpected';
+  if (exitCode === EXIT.ok) return 'ok';
+  return exitCode === EXIT.incomplete ? 'incomplete' : 'error';
 }
 
-export function folderExit(run: FolderRun): number {
-  const error = run.rows.find(({ status }) => status === 'error')?.exit ?? EXIT.internal;
-  return { ok: EXIT.ok, unexpected: EXIT.divergence, error, incomplete: EXIT.incomplete }[
-    folderStatus(run)
-  ];
+/** An edit often changes the counts of many models, and these must not hide what it has broken. */
+const URGENCY: readonly (Row['surprise'] | Row['status'])[] = [
+  'violation',
+  'no violation',
+  'error',
+  'counts',
+];
+
+function mostUrgentFirst(rows: readonly Row[]): readonly Row[] {
+  const rank = ({ status, surprise }: Row): number => {
+    const index = URGENCY.indexOf(surprise ?? status);
+    return index < 0 ? URGENCY.length : index;
+  };
+  return rows.toSorted((a, b) => rank(a) - rank(b));
 }
 
 export interface FolderStyle extends PageStyle {
@@ -87,7 +96,7 @@ const MAX_DETAILED = 5;
 const MAX_WARNINGS = 10;
 
 export function folderText(run: FolderRun, { colors, reading, quiet }: FolderStyle): string {
-  const failed = run.rows.filter((row) => row.problem !== undefined);
+  const failed = mostUrgentFirst(run.rows).filter((row) => row.problem !== undefined);
   const interrupted = failed.filter((row) => row.problem?.message === INTERRUPTED);
   const failures = failed.filter((row) => !interrupted.includes(row));
   const partial = run.rows.filter(({ testedElsewhere = [] }) => testedElsewhere.length > 0).length;
@@ -196,13 +205,21 @@ function folderVerdict(run: FolderRun): Verdict {
     return named(`${grouped(models.length)} ${title}`, models);
   };
   const deadlocks = rows.filter((row) => row.allowsDeadlock).length;
+  const partlyTested = rows.filter((row) =>
+    row.warnings.some(({ parts }) => parts !== undefined),
+  ).length;
   const notChecked = bound(
     'Not checked',
     deadlocks > 0 && `deadlock in ${counted(deadlocks, 'configuration')}`,
     uncheckedText(rows),
     marked('slow', 'slow (add --include slow)'),
     marked('skip', 'skipped (add --include all)'),
+    partlyTested > 0 &&
+      `parts of properties in ${counted(partlyTested, 'configuration')}, which --json lists`,
     share !== undefined && `the other shares; this is share ${share}`,
+    share !== undefined &&
+      run.isFolder &&
+      'whether some model takes each action, which merge decides',
   );
   if (rows.length === 0) {
     const reason = `there is no configuration${leftOut.length === 0 ? '' : ' to run'} in ${folder}`;
@@ -210,9 +227,15 @@ function folderVerdict(run: FolderRun): Verdict {
   }
 
   const notRun = rows.filter((row) => row.notRun);
-  const warnings = sumOf(rows, (row) => row.warnings.length);
+  const violations = rows.filter(({ surprise }) => surprise === 'violation');
   const facts = [
     fact('Checked', ...tallyOf(run)),
+    fact(
+      'Violated',
+      ...[...groupBy(violations, ({ found = '' }) => found)].map(([found, some]) =>
+        named(found.replace(/^violates /, ''), some),
+      ),
+    ),
     bound(
       'Limits',
       named(
@@ -220,12 +243,11 @@ function folderVerdict(run: FolderRun): Verdict {
         rows.filter((row) => row.isSimulated),
       ),
       named(
-        'cut short by a time limit',
+        'cut short at a number of states',
         rows.filter((row) => row.isCutShort),
       ),
       ...[...groupBy(rows, (row) => row.unproved)].map(([why, some]) => why && named(why, some)),
     ),
-    bound('Warning', warnings > 0 && `${counted(warnings, 'warning')} about the models`),
     notChecked,
     bound('Not run', named(counted(notRun.length, 'model'), notRun)),
     auditFact(...rows.map(({ audit }) => audit)),
@@ -233,7 +255,15 @@ function folderVerdict(run: FolderRun): Verdict {
     fact('Time', duration(seconds)),
     commandFact('Repeat', command),
   ];
-  return judge([...facts, failureOf(run)], claimOf(run));
+  const gaps = rows.flatMap((row) => row.gaps ?? []);
+  return judge([...facts, failureOf(run), ...gaps, ...untakenNotes(run)], claimOf(run));
+}
+
+/** Only a whole run without failures shows that no model takes an action. */
+function untakenNotes({ rows, isFolder, share }: FolderRun): readonly Note[] {
+  if (share !== undefined || rows.some(({ problem }) => problem !== undefined)) return [];
+  const gaps = untakenGaps(rows);
+  return isFolder ? gaps : [bound('Never taken', gaps.map(({ name }) => name).join(', '))];
 }
 
 /** Counts the configurations by their results, and their states. */
@@ -251,17 +281,16 @@ function tallyOf({ folder, rows }: FolderRun): readonly string[] {
   ];
 }
 
-function failureOf(run: FolderRun): Note | undefined {
-  const { rows } = run;
-  const status = folderStatus(run);
-  const worst =
-    rows.find((row) => row.status === status) ?? rows.find((row) => row.status !== 'passed');
+function failureOf({ rows }: FolderRun): Note | undefined {
+  const failed = mostUrgentFirst(rows).filter(({ problem }) => problem !== undefined);
+  const worst = failed.find(({ status }) => status === 'unexpected') ?? failed[0];
   if (worst === undefined) return undefined;
 
+  const { status } = worst;
   const isInterrupted = rows.some((row) => row.problem?.message === INTERRUPTED);
   const notRun = rows.filter((row) => row.notRun).length;
   const skipped = notRun === 0 ? '' : `${counted(notRun, 'model')} never ran; `;
-  if (status === 'incomplete' && isInterrupted)
+  if (status !== 'unexpected' && status !== 'error' && isInterrupted)
     return unfinished(`Not proved: ${skipped}${INTERRUPTED}.`);
   // Further sentences of the message are advice, which is printed above.
   const [cause] = (worst.problem?.message ?? worst.status).split(/\.?\n|\. (?=[A-Z])|\.$/);
@@ -329,7 +358,7 @@ export function folderDocument(run: FolderRun): object {
   const notRun = rows.filter((row) => row.notRun).map(({ config }) => config);
   const verdict = folderVerdict(run);
   return {
-    verdict: folderStatus(run),
+    verdict: statusOf(verdict),
     ...verdictFields(verdict),
     folder,
     share,
@@ -343,6 +372,9 @@ export function folderDocument(run: FolderRun): object {
   };
 }
 
+const PASSED = { verdict: 'passed' } as const;
+const HAS_GAP = { verdict: 'undecided', message: 'the model has a gap' } as const;
+
 /** One finding for each configuration, in a suite for each folder. */
 export function folderReport(run: FolderRun): Report {
   const of = (config: string, seconds = 0): Pick<Finding, 'suite' | 'name' | 'seconds'> => ({
@@ -350,10 +382,10 @@ export function folderReport(run: FolderRun): Report {
     name: basename(config),
     seconds,
   });
-  const checked = run.rows.flatMap(
+  const checked = mostUrgentFirst(run.rows).flatMap(
     ({ config, seconds, status, problem, warnings, cached }): readonly Finding[] => [
       problem === undefined
-        ? { ...of(config, seconds), cached, verdict: 'passed' }
+        ? { ...of(config, seconds), cached, ...(status === 'passed' ? PASSED : HAS_GAP) }
         : problemFinding(
             { ...of(config, seconds), cached },
             status === 'unexpected' || status === 'vacuous' ? 'failed' : 'error',

@@ -21,14 +21,16 @@ import {
   errorVerdict,
   inAlgorithm,
   judge,
+  openVacuity,
   type Subject,
   unevaluated,
   unfinished,
   type Verdict,
+  vacuityGaps,
   vacuityLine,
-  vacuityOf,
   verdictFields,
   verdictText,
+  verdictWord,
   withFacts,
 } from '../../runner/index.ts';
 import { type Colors, colorsFor, coverageLine, coverageTable } from '../../runner/index-node.ts';
@@ -151,7 +153,6 @@ export function answerDocument(
   const {
     engine,
     version,
-    verdict,
     property,
     message,
     error,
@@ -164,7 +165,7 @@ export function answerDocument(
     search,
   } = answer;
   return {
-    verdict,
+    verdict: verdictWord(answer, conclusion),
     ...verdictFields(conclusion),
     ...(engine === 'embedded' ? {} : { engine, version }),
     generated: answer.generated ?? null,
@@ -248,8 +249,12 @@ export function answerVerdict(
   if (answer.verdict !== 'ok') return verdict;
 
   const unmet = (demand: string): Verdict =>
-    judge([...verdict.facts, unfinished(`No violation was found, but ${demand}.`)]);
-  if (options.failOnVacuity === true && vacuityOf(answer, subject).length > 0)
+    judge([
+      ...verdict.facts,
+      ...verdict.gaps,
+      unfinished(`No violation was found, but ${demand}.`),
+    ]);
+  if (options.failOnVacuity === true && openVacuity(answer, subject).length > 0)
     return unmet('a property may hold vacuously (--fail-on-vacuity)');
   if (!meetsDemand(answer.search?.coverage ?? [], options.coverageRequired))
     return unmet('the required coverage of actions and guards was not reached');
@@ -277,8 +282,8 @@ export function answerText(answer: Answer, subject: Subject, style: AnswerStyle)
   const isFailure = style.failOnVacuity === true;
   const label = isFailure ? colors.red('Error') : colors.yellow('Warning');
   const vacuity =
-    !quiet || isFailure
-      ? vacuityOf(answer, subject).map((warning) => `${label} ${vacuityLine(warning)}`)
+    !quiet || isFailure || vacuityGaps(answer, subject).some(({ isAccepted }) => !isAccepted)
+      ? openVacuity(answer, subject).map((warning) => `${label} ${vacuityLine(warning)}`)
       : [];
   const verdict = verdictText(answerVerdict(answer, subject, style), style);
   return joinBlocks([...parts, vacuity, notes, verdict]);

@@ -9,7 +9,7 @@ type Groups = Readonly<Record<string, string>>;
 const MODEL =
   'model config init next formula invariant inv property constant no-deadlock library allow-io skip-java';
 
-const COVERAGE = 'coverage require-coverage require-decisive require-pairs fail-on-vacuity';
+const COVERAGE = 'coverage require-coverage require-decisive require-pairs fail-on-vacuity accept';
 
 /** These follow a command's own groups, and take the options that it has not listed. */
 const SHARED_GROUPS: Groups = {

@@ -84,16 +84,17 @@ function nothingChecked(
 ): CheckResult | SimulateResult {
   if (
     result.verdict !== 'ok' ||
-    result.initial > 0 ||
+    result.distinct > 0 ||
     (!hasBehaviour(model) && model.assumes.length > 0)
   )
     return result;
-  const why = whyNoStates(model, runs);
+  const why = whyNoStates(model, result, runs);
   return { ...result, verdict: 'incomplete', message: `nothing was checked: ${why}` };
 }
 
-function whyNoStates(model: Model, runs: number | undefined): string {
+function whyNoStates(model: Model, { generated }: CheckResult, runs: number | undefined): string {
   if (model.init === undefined) return 'there is no specification, no INIT and no assumption';
+  if (generated > 0) return 'no initial state satisfies the constraints';
   return runs === 0
     ? 'no run was made; there may be more shards than runs'
     : 'the initial predicate has no solution';

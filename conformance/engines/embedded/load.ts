@@ -11,7 +11,8 @@ import {
   type Model,
   type ModuleReader,
   orUndefined,
-  parseModule,
+  refuseMistakes,
+  refuseOutdated,
   type Source,
   TlaError,
   translationState,
@@ -28,7 +29,7 @@ import {
   reason,
   shellLine,
 } from '../../support/index-node.ts';
-import type { ModelSources } from '../engine.ts';
+import type { ModelSources, ReadModel } from '../engine.ts';
 import { orShipped } from '../shipped.ts';
 import { withAlgorithmPlaces } from './algorithm-errors.ts';
 
@@ -49,8 +50,31 @@ export function moduleReader(cwd: string, folders: readonly string[]): ModuleRea
 /** Resolves a specification and applies a configuration to it. @throws TlaError */
 export type ModelLoader = (spec: Source, config: Source, read: ModuleReader) => Model;
 
-/** Reads and resolves a specification with its configuration. @throws TlaError */
-export async function makeModel(
+/**
+ * Reads and resolves a specification with its configuration, and rejects the mistakes that would
+ * make a check miss what it should find.
+ * @throws TlaError
+ */
+export async function makeModel(...inputs: Parameters<typeof makeTlcModel>): Promise<ReadModel> {
+  const read = await makeTlcModel(...inputs);
+  refuseMistakes(read.model, read.sources.config, shellLine);
+  return read;
+}
+
+/**
+ * Applies the same rules before TLC or Apalache checks a model. They may accept a model that
+ * Lockstep cannot load, so the result is then undefined.
+ * @throws TlaError
+ */
+export function vettedModel(...[spec, config, read]: Parameters<ModelLoader>): Model | undefined {
+  const model = orUndefined(() => loadModel(spec, config, read));
+  if (model === undefined) refuseOutdated(spec, shellLine);
+  else refuseMistakes(model, config, shellLine);
+  return model;
+}
+
+/** Like `makeModel`, but accepts the mistakes that TLC accepts. @throws TlaError */
+export async function makeTlcModel(
   cwd: string,
   spec: Source,
   config: Source,
@@ -58,7 +82,7 @@ export async function makeModel(
   polynomial = 0,
   skipJava = false,
   load: ModelLoader = loadModel,
-): Promise<{ readonly model: Model; readonly sources: ModelSources }> {
+): Promise<ReadModel> {
   const { sources, read } = remembering(spec, config, reader);
   const loaded = loadOrHint(load, spec, config, read, sources.modules);
   const classes = javaClasses(cwd, [spec, ...sources.modules.values()]);
@@ -67,12 +91,7 @@ export async function makeModel(
   );
   const model: Model = {
     ...loaded,
-    warnings: [
-      ...loaded.warnings,
-      ...olderTranslations(spec, sources.modules),
-      ...translationFaults(sources),
-      ...skipped,
-    ],
+    warnings: [...loaded.warnings, ...translationFaults(loaded), ...skipped],
   };
   const expected = basename(spec.path, '.tla');
   if (model.module.name !== expected.replace(/\.TLA$/, '') && !isPipe(resolve(cwd, spec.path)))
@@ -130,16 +149,8 @@ function loadOrHint(
 }
 
 /** Warns of PlusCal algorithms, in any module, whose translation does not mean what they say. */
-export function translationFaults({
-  spec,
-  modules,
-}: Pick<ModelSources, 'spec' | 'modules'>): readonly string[] {
-  const byPath = new Map(
-    [spec, ...modules.values()].flatMap((one) =>
-      one === undefined ? [] : [[one.path, one] as const],
-    ),
-  );
-  return [...byPath.values()].flatMap((source) => algorithmWarnings(source).map(warningText));
+export function translationFaults({ module: { sources = [] } }: Model): readonly string[] {
+  return sources.flatMap((source) => algorithmWarnings(source).map(warningText));
 }
 
 /**
@@ -150,31 +161,6 @@ export function untranslatedHint({ path, text }: Source): string {
   return translationState(text).isMissing
     ? `. ${path} has a PlusCal algorithm that was never translated: ${shellLine(['pcal', path])}`
     : '';
-}
-
-/**
- * Warns, like TLC, if an algorithm or its translation has changed since it was translated. It
- * checks the module and the modules that it extends.
- */
-function olderTranslations(
-  spec: Source,
-  modules: ReadonlyMap<string, Source | undefined>,
-): readonly string[] {
-  const extended = new Set([spec]);
-  for (const module of extended) {
-    for (const { name } of orUndefined(() => parseModule(module))?.extends ?? []) {
-      const source = modules.get(moduleKey(name, module));
-      if (source !== undefined) extended.add(source);
-    }
-  }
-  return [...extended].flatMap(({ path, text }) => {
-    const { changed } = translationState(text);
-    return changed === undefined
-      ? []
-      : [
-          `In ${path}, ${changed} changed since the last translation; run ${shellLine(['pcal', path])} to update it`,
-        ];
-  });
 }
 
 /** The key of a module in `ModelSources.modules`. */

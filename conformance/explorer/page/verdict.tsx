@@ -35,14 +35,14 @@ function Lines({ text }: { readonly text: string }): JSX.Element {
 export function Verdict({ checked, onModule }: Props): JSX.Element {
   const { verdict, conclusion, error, counts, warnings, printed, translated, withoutTranslation } =
     checked;
+  const accepting = (checked.gaps ?? [])
+    .filter(({ accepted }) => !accepted)
+    .map(({ line }) => line);
   return (
     <>
       {withoutTranslation !== undefined && (
         <div class="notice bad stale">
-          <p>
-            The translation in this module does not match its PlusCal algorithm. This verdict is
-            about the translation.
-          </p>
+          <p>The translation in this module does not match its PlusCal algorithm.</p>
           <button type="button" onClick={() => onModule(withoutTranslation)}>
             Check the algorithm instead
           </button>
@@ -57,6 +57,12 @@ export function Verdict({ checked, onModule }: Props): JSX.Element {
             <strong>{label}:</strong> {items.join('; ')}
           </p>
         ))}
+        {accepting.length > 0 && (
+          <>
+            <p>If that is intended, add this to the configuration:</p>
+            <Lines text={accepting.join('\n')} />
+          </>
+        )}
         {error !== undefined && <Lines text={error} />}
         {verdict === 'deadlock' && (
           <p>

@@ -9,25 +9,29 @@ import {
   checkModel,
   exitCodeOf,
   type Heap,
+  isOutdated,
   isStackOverflow,
+  refuseMistakes,
   TlaError,
   type Trace,
   warningText,
+  withoutTranslation,
 } from '../../checker/index.ts';
 import { type Answer, answerOf, itfTraceOf } from '../../engines/index.ts';
 import {
   checkVerdict,
   errorVerdict,
+  openVacuity,
   subjectOf,
   vacuityLine,
-  vacuityOf,
   verdictFields,
+  verdictWord,
 } from '../../runner/index.ts';
 import { grouped, messageOf } from '../../support/index.ts';
 import { writeItfTrace } from '../../traces/index.ts';
 import { cycleLength } from '../api/cycle.ts';
 import type { Checked, Counterexample, SpecSubject } from '../api/types.ts';
-import { modelOf, type SpecTexts, specTexts, withoutStaleTranslation } from './spec.ts';
+import { modelOf, type SpecTexts, specTexts } from './spec.ts';
 
 /** The maximum number of states in the page. Larger models need the command line. */
 const MAX_STATES = 3_000_000;
@@ -42,7 +46,8 @@ export function check(subject: SpecSubject, progress: (states: number) => void):
   let files: SpecTexts | undefined;
   const plusCal = (): Pick<Checked, 'translated' | 'withoutTranslation'> => ({
     translated: files?.translated,
-    withoutTranslation: files && withoutStaleTranslation(files.spec),
+    withoutTranslation:
+      files && isOutdated(files.spec) ? withoutTranslation(files.spec.text) : undefined,
   });
   try {
     files = specTexts(subject);
@@ -65,6 +70,7 @@ function search(
   progress: (states: number) => void,
 ): Omit<Checked, 'translated' | 'withoutTranslation'> {
   const { model } = modelOf(files);
+  refuseMistakes(model, files.config);
   const printed: string[] = [];
   let prints = 0;
   const result = checkModel(model, {
@@ -78,16 +84,17 @@ function search(
   const answer: Answer = { ...answerOf(result, model), version: '', seconds: result.seconds };
   const subject = subjectOf(model, files, { steps: undefined, deadlock: true });
   const { distinct, generated, depth, trace } = result;
+  const verdict = checkVerdict(answer, subject);
   return {
-    verdict: answer.verdict,
-    ...verdictFields(checkVerdict(answer, subject)),
+    verdict: verdictWord(answer, verdict),
+    ...verdictFields(verdict),
     error: answer.error?.render(),
     counts: generated === 0 ? undefined : { distinct, generated, depth },
     warnings: [
       ...model.warnings,
       ...algorithmWarnings(files.spec).map(warningText),
       ...model.run.warnings.values(),
-      ...vacuityOf(answer, subject).map(vacuityLine),
+      ...openVacuity(answer, subject).map(vacuityLine),
       ...searchWarnings(result),
     ],
     printed:

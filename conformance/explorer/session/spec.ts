@@ -7,14 +7,15 @@ import {
   type Config,
   configurationOf,
   Heap,
+  hasAlgorithm,
   loadModule,
   type Model,
   type ModuleReader,
-  orUndefined,
   parseConfig,
   type Source,
   TlaError,
   translatePlusCal,
+  translationIn,
 } from '../../checker/index.ts';
 import { withAlgorithmPlaces } from '../../engines/index.ts';
 import { folderOf, readerOf, sourceOf, type Texts } from '../api/host.ts';
@@ -28,10 +29,6 @@ export interface SpecTexts {
   readonly read: ModuleReader;
   readonly translated: Translated | undefined;
 }
-
-/** The line that begins a translation, the translation, and the line that ends it. */
-const TRANSLATION = /^(.*BEGIN[ \t]+TRANSLATION.*\r?\n)([\s\S]*?)(^.*END[ \t]+TRANSLATION)/m;
-const ALGORITHM = /--(fair\s+)?algorithm\b/;
 
 /** @throws TlaError if an untranslated algorithm has an error */
 export function specTexts({ files, module, config }: SpecSubject): SpecTexts {
@@ -66,53 +63,6 @@ export function modelOf({ spec, config, read }: SpecTexts): {
   } catch (error) {
     throw error instanceof TlaError ? withAlgorithmPlaces(error, [spec], read) : error;
   }
-}
-
-/**
- * If the module contains a translation that its algorithm does not produce, this returns the module
- * without that translation.
- */
-export function withoutStaleTranslation(spec: Source): string | undefined {
-  if (!hasAlgorithm(spec)) return undefined;
-  // The checksums are not enough: old translations have none, and that of a fair algorithm ignores
-  // the algorithm's text.
-  const fresh = orUndefined(() => translatePlusCal(spec).text) ?? '';
-  return comparable(translationIn(fresh)) === comparable(translationIn(spec.text))
-    ? undefined
-    : spec.text.replace(TRANSLATION, '$1$3');
-}
-
-/**
- * A line comment that only mentions the keyword does not count, and neither does text after the
- * module.
- */
-function hasAlgorithm({ text }: Source): boolean {
-  const start = Math.max(0, text.search(/-{4,}\s*MODULE/));
-  const [module = ''] = text.slice(start).split(/^\s*={4,}/m, 1);
-  return ALGORITHM.test(module.replace(/\\\*.*/g, ''));
-}
-
-/** The translation, or '' if there is none. */
-function translationIn(text: string): string {
-  return TRANSLATION.exec(text)?.[2]?.trim() ?? '';
-}
-
-/**
- * Removes harmless differences between versions of the translator, such as layout, line numbers in
- * assertions and the order of variables.
- */
-function comparable(translation: string): string {
-  return translation
-    .replace(/\\\*.*|\(\*.*?\*\)|line \d+, column \d+/g, '')
-    .replace(/\b(\w+)' = \1$/gm, 'UNCHANGED $1')
-    .replace(/(?<=VARIABLES\s|vars == <<|UNCHANGED <<)\s*\w+(\s*,\s*\w+)*/g, (names) =>
-      names
-        .trim()
-        .split(/[\s,]+/)
-        .sort()
-        .join(),
-    )
-    .replace(/\s/g, '');
 }
 
 function translate(spec: Source, config: Source): Translated {

@@ -3,27 +3,13 @@
  * both use this verdict.
  */
 
-import {
-  type AuditSummary,
-  algorithmPlaces,
-  exitCodeOf,
-  formatLoc,
-  type Loc,
-  mergeAudits,
-  type VacuityWarning,
-} from '../../checker/index.ts';
+import { type AuditSummary, exitCodeOf, mergeAudits } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
 import { counted, EXIT, grouped } from '../../support/index.ts';
 import { bound, type Fact, fact, finding } from '../report/notes.ts';
 import { errorVerdict, judge, stoppedVerdict, type Verdict, withFacts } from '../report/verdict.ts';
+import { checkGaps, ENGINE_TITLES, vacuityGaps, vacuityOf } from './check-gaps.ts';
 import { allowsDeadlock, boundsFact, namesText, type Subject } from './subject.ts';
-
-/** The names of the engines in messages. */
-export const ENGINE_TITLES: Readonly<Record<Answer['engine'], string>> = {
-  embedded: 'Lockstep',
-  tlc: 'TLC',
-  apalache: 'Apalache',
-};
 
 /** Why no search of a model is a proof, if `usesChanceOrClock` holds for it. */
 export const CHANCE_OR_CLOCK = 'the specification uses random choices or the clock';
@@ -33,7 +19,7 @@ export function checkVerdict(answer: Answer, subject: Subject): Verdict {
   const { engine, verdict, search, cached } = answer;
   const result = verdict === 'ok' ? passVerdict(answer, subject) : failureVerdict(answer, subject);
   const by = engine === 'embedded' ? '' : `, checked by ${ENGINE_TITLES[engine]}`;
-  const hasAudit = engine === 'embedded' && result.outcome !== 'incomplete';
+  const hasAudit = engine === 'embedded' && (verdict === 'ok' || result.outcome === 'failed');
   const facts = [
     fact('Model', subject.module + by),
     boundsFact(subject.bounds),
@@ -42,6 +28,11 @@ export function checkVerdict(answer: Answer, subject: Subject): Verdict {
     fact('Cached', cached && 'the result of an earlier run with the same inputs'),
   ];
   return { ...result, facts };
+}
+
+/** The field `verdict` of a JSON document. A search that passes may still leave a gap. */
+export function verdictWord({ verdict }: Answer, { exitCode }: Verdict): Answer['verdict'] {
+  return verdict === 'ok' && exitCode !== EXIT.ok ? 'incomplete' : verdict;
 }
 
 /** A verdict names only this many formulas that were not audited. The JSON has all. */
@@ -68,17 +59,22 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
   const { search, complete, actions = [], unchecked = [] } = answer;
   const isSample = isSimulation(answer, subject);
   const never = actions.filter(({ generated }) => generated === 0).map(({ name }) => name);
-  const skipped = new Set([...unchecked, ...(allowsDeadlock(subject) ? ['deadlock'] : [])]);
-  const unfair = namesText(search?.vacuous, 'property', 'properties');
-  const facts = [
+  const skipped = new Set([
+    ...(isSample ? unchecked : []),
+    ...(allowsDeadlock(subject) ? ['deadlock'] : []),
+  ]);
+  const partial = new Set(
+    vacuityOf(answer, subject).flatMap(({ property, isPartial }) => (isPartial ? property : [])),
+  );
+  const notes = [
+    ...checkGaps(answer, subject),
     fact(isSample ? 'Tested' : 'Checked', checksText(answer, subject), extentText(answer, subject)),
     bound('Never taken', search !== undefined && complete && never.join(', ')),
     limitsFact(answer, subject),
-    bound('Warning', vacuityWarning(answer)),
     bound(
       'Not checked',
       [...skipped].join(', '),
-      ...unfair.map((names) => `${names}, because no fair behaviour stays within the constraint`),
+      partial.size > 0 && `the parts of ${[...partial].join(', ')} that this model never tests`,
       isSample && 'the states that these behaviours did not reach',
       isSample &&
         (subject.wanted?.properties ?? []).length > 0 &&
@@ -88,12 +84,12 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
   ];
 
   const doubt = unprovedSummary(answer, subject);
-  if (doubt !== undefined) return judge(facts, { outcome: 'tested', label: 'OK', summary: doubt });
+  if (doubt !== undefined) return judge(notes, { outcome: 'tested', label: 'OK', summary: doubt });
   const summary =
     subject.wanted?.behaves === false
       ? 'Proved within these bounds: every assumption holds. There is no behaviour to explore.'
       : 'Proved within these bounds: no violation in any reachable state.';
-  return judge(facts, { outcome: 'exhaustive', label: 'OK', summary });
+  return judge(notes, { outcome: 'exhaustive', label: 'OK', summary });
 }
 
 /** Whether the search may miss states. If so, no report may say that it covers all of them. */
@@ -137,7 +133,7 @@ function unprovedSummary(answer: Answer, subject: Subject): string | undefined {
 
   const isPartial = !complete || unchecked.length > 0 || (search?.vacuous ?? []).length > 0;
   if (checksText(answer, subject) === '')
-    return isPartial
+    return isPartial || vacuityGaps(answer, subject).length > 0
       ? 'Nothing was proved, because no property was checked.'
       : 'Nothing was proved, because the configuration names no invariant or property.';
   if (length !== undefined)
@@ -156,9 +152,10 @@ function checksText(answer: Answer, subject: Subject): string {
       ? counted(wanted.assumptions.length, 'assumption')
       : 'its assumptions';
 
+  const untested = vacuityGaps(answer, subject).map(({ name }) => name);
   const passed = (kind: string, names: readonly string[], plural?: string): readonly string[] =>
     namesText(
-      names.filter((name) => covers(answer, `${kind} ${name}`)),
+      names.filter((name) => !untested.includes(name) && covers(answer, `${kind} ${name}`)),
       kind,
       plural,
     );
@@ -168,10 +165,9 @@ function checksText(answer: Answer, subject: Subject): string {
 
   // After a partial search, only the engine's own list tells whether it judged the properties.
   const isJudged = answer.complete || answer.unchecked !== undefined;
-  const properties = wanted.properties.filter((name) => !answer.search?.vacuous?.includes(name));
   return [
     ...invariants,
-    ...(isJudged ? passed('property', properties, 'properties') : []),
+    ...(isJudged ? passed('property', wanted.properties, 'properties') : []),
     ...(deadlock && covers(answer, 'deadlock') ? ['no deadlock'] : []),
     ...(isJudged ? passed('postcondition', wanted.postconditions) : []),
   ].join('; ');
@@ -270,41 +266,4 @@ export function unevaluated(answer: Answer, subject: Subject): string | undefine
   return answer.verdict === 'assumption' && answer.error !== undefined
     ? `${formulaName(answer, subject)} could not be evaluated`
     : undefined;
-}
-
-type Warning = Pick<VacuityWarning, 'property' | 'message' | 'parts' | 'isPartial'> & {
-  readonly loc: Loc | undefined;
-};
-
-const NO_FAIR_BEHAVIOUR = 'no fair behaviour stays within the constraint, so it was never tested';
-
-/**
- * Everything that `--fail-on-vacuity` turns into an error. That includes the properties that hold
- * because there is no fair behaviour.
- */
-export function vacuityOf({ verdict, search }: Answer, subject: Subject): readonly Warning[] {
-  if (verdict !== 'ok') return [];
-  const unfair = [...new Set(search?.vacuous)].map((property) => ({
-    property,
-    message: NO_FAIR_BEHAVIOUR,
-    loc: subject.definitionOf(property),
-  }));
-  return [...(search?.vacuity ?? []).map(inAlgorithm), ...unfair];
-}
-
-/** The user edits a PlusCal algorithm, and not its translation. */
-export function inAlgorithm(warning: VacuityWarning): VacuityWarning {
-  const loc = algorithmPlaces(warning.loc.source)?.(warning.loc);
-  return typeof loc === 'object' ? { ...warning, loc } : warning;
-}
-
-export function vacuityLine({ property, message, loc }: Warning): string {
-  return `${loc === undefined ? '' : `${formatLoc(loc)}: `}${property}: ${message}`;
-}
-
-function vacuityWarning({ search }: Answer): string {
-  const warnings = search?.vacuity ?? [];
-  if (warnings.length === 0) return '';
-  const names = [...new Set(warnings.map(({ property }) => property))];
-  return `${names.join(', ')} may hold vacuously (${counted(warnings.length, 'warning')})`;
 }

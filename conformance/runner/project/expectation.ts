@@ -2,7 +2,15 @@
  * Reads the comments in which a configuration states its expected verdict, its module and its
  * libraries, such as `\* expect: violates Agreement`.
  */
-import { commentLines, type Loc, nearest, type Source, TlaError } from '../../checker/index.ts';
+import {
+  acceptComments,
+  commentLines,
+  type Loc,
+  nearest,
+  type Source,
+  TlaError,
+} from '../../checker/index.ts';
+import type { AcceptedNames } from '../report/gaps.ts';
 import { type Limits, limitsText, parseLimits } from './limits.ts';
 
 export type Violation = 'safety' | 'liveness' | 'assumption';
@@ -36,6 +44,7 @@ export interface Comments {
 
 const EXPECT = /^expect\s*:\s*(.*)$/i;
 const VACUOUS = /^expect\s+vacuous\s*:\s*(.*?)[.,]?$/i;
+const ACCEPT = /^accept\s+[a-z]+\s*:/;
 /** Only a single word counts, because a comment such as "Module: the lock service" is prose. */
 const MODULE = /^module\s*:\s*([\w./-]+?)(?:\.tla)?\.?$/i;
 /** The path must begin with `.` or `..`, because a comment such as "Library: books" is prose. */
@@ -91,6 +100,14 @@ export function libraryComments(
   });
 }
 
+/** The gaps that the comments accept. As for libraries, a wrong `expect` comment is no error here. */
+export function acceptedIn(source: Source): AcceptedNames {
+  const vacuous = commentLines(source).flatMap(
+    ({ text }) => VACUOUS.exec(text)?.[1]?.split(/[\s,]+/) ?? [],
+  );
+  return { ...acceptComments(source), vacuous };
+}
+
 /** Everything that an `expect` comment states, in a canonical form. */
 export function expectText({ expectation, mark, limits }: Expect): string {
   return mark === 'skip'
@@ -99,11 +116,11 @@ export function expectText({ expectation, mark, limits }: Expect): string {
 }
 
 /**
- * Whether the text of a comment is an `expect:`, `expect vacuous:`, `library:` or `module:`
- * comment, and not prose.
+ * Whether the text of a comment is an `expect:`, `expect vacuous:`, `accept KIND:`, `library:` or
+ * `module:` comment, and not prose.
  */
 export function isDirective(text: string): boolean {
-  return [EXPECT, MODULE, VACUOUS, LIBRARY].some((pattern) => pattern.test(text.trim()));
+  return [EXPECT, MODULE, VACUOUS, ACCEPT, LIBRARY].some((pattern) => pattern.test(text.trim()));
 }
 
 /** The expectation as it is written after `expect:`. */
@@ -161,10 +178,10 @@ function parseExpect(value: string, loc: Loc): Expect {
     const items = list?.split(',').map((item) => item.trim()) ?? [];
     const others = items.filter((item) => !/^slow$/i.test(item));
     const limits = parseLimits(others, loc);
-    if (expectation.verdict === 'deadlock' && others.length > 0)
+    if (expectation.verdict === 'deadlock' && (limits.simulate ?? limits.timeLimit) !== undefined)
       throw new TlaError(
         'config',
-        'An expected deadlock needs a search, so only (slow) may follow it',
+        'An expected deadlock needs a search, so only slow and states N may follow it',
         loc,
       );
     return { expectation, mark: others.length < items.length ? 'slow' : undefined, limits };

@@ -6,7 +6,6 @@ import {
   type Config,
   cfgTokens,
   levelOfOperator,
-  type Model,
   nearest,
   parseConfig,
   type ResolvedModule,
@@ -27,6 +26,9 @@ export interface Overrides {
   /** For example, `N=3` or `C <- Op`. */
   readonly constant?: readonly string[] | undefined;
 }
+
+/** The path of a configuration that consists only of options. */
+export const COMMAND_LINE = 'the command line';
 
 export function hasOverrides({
   init,
@@ -73,7 +75,7 @@ export function withOverrides(config: Source, parts: Overrides, isThere: boolean
   // Errors print this path as their location.
   return isThere
     ? { ...config, text: `${rest.replace(/\n?$/, '\n')}${added}` }
-    : { path: 'the command line', text: added };
+    : { path: COMMAND_LINE, text: added };
 }
 
 type Line = readonly [keyword: string, text: string];
@@ -166,9 +168,10 @@ function blankOut(
   }, config.text);
 }
 
-/** An `accept` comment stays, because it belongs to the whole model and not to its section. */
+/** A comment that accepts something stays, because it belongs to the whole model. */
 function blanked(section: string): string {
-  return section.replace(/(\\\*\s*accept\s.*)|[^\n]/g, (_, comment?: string) => comment ?? ' ');
+  const acceptance = /(\\\*\s*(?:accept\s|expect\s+vacuous).*)|[^\n]/g;
+  return section.replace(acceptance, (_, comment?: string) => comment ?? ' ');
 }
 
 /** The definitions to which a configuration can assign a value. */
@@ -199,34 +202,5 @@ export function refuseUnknownConstant(module: ResolvedModule, text: string): voi
         ? suggestion(name, near === undefined ? constants : [near])
         : `; ${name} is a variable`;
     throw usageError(`--constant: module ${within} has no constant ${name}${hint}`);
-  }
-}
-
-/**
- * Like TLC, the engine only warns when a configuration assigns an unknown name, because published
- * models have such leftovers. This function rejects a name that resembles an unassigned definition,
- * because it is probably a typo.
- * @throws TlaError `config`
- */
-export function refuseMisspelledOverrides({ module, warnings }: Model, config: Source): void {
-  if (warnings.length === 0) return;
-  const { assignments, replacements } = parseConfig(config);
-  const given = new Set([...assignments, ...replacements].map(({ name }) => name));
-  const open = constantDefinitions(module).filter((name) => !given.has(name));
-  for (const { name, value, loc, module: within } of assignments) {
-    // `a1 = a1` only declares a model value.
-    if (
-      within !== undefined ||
-      module.lookup(name) !== undefined ||
-      (value.k === 'model' && value.name === name)
-    )
-      continue;
-    const near = nearest(name, open);
-    if (near !== undefined)
-      throw new TlaError(
-        'config',
-        `Module ${module.name} has no constant ${name}; did you mean ${near}?`,
-        loc,
-      );
   }
 }

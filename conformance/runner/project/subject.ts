@@ -1,4 +1,6 @@
 import {
+  type AlgorithmWarning,
+  algorithmWarnings,
   type Config,
   hasBehaviour,
   type Loc,
@@ -11,7 +13,9 @@ import {
   usesChanceOrClock,
 } from '../../checker/index.ts';
 import { truncate } from '../../support/index.ts';
+import type { AcceptedNames } from '../report/gaps.ts';
 import { bound, type Fact } from '../report/notes.ts';
+import { acceptedIn } from './expectation.ts';
 
 export interface SpecificationFiles {
   readonly spec: Source;
@@ -50,6 +54,10 @@ export interface Subject {
    * sentence.
    */
   readonly bounds: string | undefined;
+  /** The gaps that the comments and `--accept` name. */
+  readonly accepted: { readonly inConfig: AcceptedNames; readonly inCommand: AcceptedNames };
+  /** The places where a PlusCal translation does not mean what its algorithm says. */
+  readonly mistranslated: readonly (AlgorithmWarning & { readonly module: string })[];
   /** The location of a definition, if it can be found. */
   definitionOf(name: string | undefined): Loc | undefined;
   /**
@@ -65,13 +73,23 @@ export function allowsDeadlock({ deadlock, wanted }: Subject): boolean {
 }
 
 /** The settings that come from the command line. */
-type Asked = Pick<Subject, 'steps'> & { readonly deadlock: boolean };
+type Asked = Pick<Subject, 'steps'> & {
+  readonly deadlock: boolean;
+  readonly accept?: AcceptedNames | undefined;
+};
+
+function mistranslatedIn(sources: readonly Source[]): Subject['mistranslated'] {
+  return sources.flatMap((source) => {
+    const module = source.path.replace(/^.*[\\/]|\.tla$/gi, '');
+    return algorithmWarnings(source).map((warning) => ({ ...warning, module }));
+  });
+}
 
 /** The subject of a check by the embedded engine. */
 export function subjectOf(
   model: Model,
   files: Pick<SpecificationFiles, 'spec' | 'config'>,
-  { steps, deadlock }: Asked,
+  { steps, deadlock, accept = {} }: Asked,
 ): Subject {
   const { module, init, next, assumes } = model;
   return {
@@ -91,6 +109,8 @@ export function subjectOf(
     steps,
     isRandom: usesChanceOrClock(model),
     bounds: boundsText(model),
+    accepted: { inConfig: acceptedIn(files.config), inCommand: accept },
+    mistranslated: mistranslatedIn(module.sources ?? []),
     definitionOf: (name) => definitionIn(module, name),
     formulaOf: (name) =>
       [init, next, ...assumes].find((formula) => formula !== undefined && formula.name === name)?.x
@@ -109,7 +129,7 @@ export function namedSubject(
   module: string,
   files: SpecificationFiles,
   { config, model }: Understood,
-  { steps, deadlock }: Asked,
+  { steps, deadlock, accept = {} }: Asked,
 ): Subject {
   const resolved = orUndefined(() => loadModule(files.spec, files.read));
   const shipped = resolved === undefined ? '' : shippedText(resolved);
@@ -133,6 +153,8 @@ export function namedSubject(
       limits.length === 0 && shipped === ''
         ? undefined
         : `Bounds: ${['the configured constants', ...limits].join(', ')}.${shipped}`,
+    accepted: { inConfig: acceptedIn(files.config), inCommand: accept },
+    mistranslated: mistranslatedIn(resolved?.sources ?? [files.spec]),
     definitionOf: (name) => definitionIn(resolved, name),
     formulaOf: () => undefined,
     isRandom: model && usesChanceOrClock(model),

@@ -15,6 +15,7 @@ import {
   orUndefined,
   parseConfig,
   type ResolvedModule,
+  refuseMistakes,
 } from '../../checker/index.ts';
 import { configsIn, moduleReader } from '../../engines/index-node.ts';
 import { getOrCompute, once } from '../../support/index.ts';
@@ -31,7 +32,7 @@ import {
   realPath,
 } from '../project/module-models.ts';
 import { namesUsedBy, refuseOtherMeaning } from '../project/other-module.ts';
-import { refuseMisspelledOverrides, withOverrides } from '../project/overrides.ts';
+import { withOverrides } from '../project/overrides.ts';
 import { findSpec, loadSpec, NO_PROPERTIES, type SpecFiles } from '../project/spec-files.ts';
 import { unbounded, wideConfig } from '../wide/models-node.ts';
 import type { Configured } from './model.ts';
@@ -79,7 +80,7 @@ export class Configs {
     const config = this.pathOf(selected.model.config);
     const root = pathsOf(this.catalogue, selected, this.cwd).spec;
     const model = this.modelOf(selected, this.moduleAt(root), this.read(config));
-    refuseMisspelledOverrides(model, this.read(config).source);
+    refuseMistakes(model, this.read(config).source);
     const unused = unusedParts(this.read(config), 'replay');
     return {
       selected,
@@ -225,7 +226,7 @@ export class Configs {
     if (this.catalogue.choice?.module === undefined)
       refuseOtherMeaning(this.cwd, config, path, { ...intact, ...NO_PROPERTIES, ...NO_BEHAVIOUR });
     const model = this.build(module, intact, new Heap());
-    refuseMisspelledOverrides(model, given.source);
+    refuseMistakes(model, given.source);
     const changed =
       root === undefined || changes.length === 0
         ? undefined

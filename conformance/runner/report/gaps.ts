@@ -11,7 +11,10 @@ type Place = 'binding' | 'config' | 'option' | 'own';
 export const GAP_KINDS = {
   // check
   untaken: ['binding', 'config'],
-  vacuous: ['own'],
+  vacuous: ['own', 'option'],
+  mistranslated: ['config', 'option'],
+  unchecked: ['option'],
+  unsound: ['option'],
 
   // conform
   unmatched: ['binding'],

@@ -37,6 +37,7 @@ import {
   orUndefined,
   type Program,
   plainLayout,
+  refuseMistakes,
   setOf,
   usageError,
 } from '../../checker/index.ts';
@@ -137,7 +138,9 @@ export function modelOf({ spec, config, read }: SpecificationFiles, texts: Set<s
     if (found !== undefined) texts.add(found.text);
     return found;
   };
-  return loadModel(spec, config, remembering, heap);
+  const model = loadModel(spec, config, remembering, heap);
+  refuseMistakes(model, config);
+  return model;
 }
 
 export class Specification {

@@ -11,7 +11,7 @@ import {
   type Selected,
   selectModels,
 } from '../project/catalogue.ts';
-import { loadSharedModel } from '../project/modules.ts';
+import { loadSharedModel, loadSharedModule } from '../project/modules.ts';
 import { constantOf, withOverrides } from '../project/overrides.ts';
 import { findSpec } from '../project/spec-files.ts';
 import { validWideModels } from './fit-node.ts';
@@ -105,6 +105,14 @@ export async function loadWide(
     (given) => constantOf(given, 'A constant of a wide model').name,
   );
   const files = findSpec(cwd, spec, { config, constant });
+  const module = loadSharedModule(files.spec, files.read);
+  for (const name of names) {
+    if (module.lookup(name) !== undefined) continue;
+    const known = module.constants.map((constant) => constant.name);
+    throw usageError(
+      `A wide model sets ${name}, but module ${module.name} has no such constant${suggestion(name, known)}`,
+    );
+  }
   const { model } = await makeModel(
     cwd,
     files.spec,
@@ -114,14 +122,6 @@ export async function loadWide(
     false,
     loadSharedModel,
   );
-  const module = model.module.written ?? model.module;
-  for (const name of names) {
-    if (module.lookup(name) !== undefined) continue;
-    const known = module.constants.map((constant) => constant.name);
-    throw usageError(
-      `A wide model sets ${name}, but module ${module.name} has no such constant${suggestion(name, known)}`,
-    );
-  }
   return unbounded(model);
 }
 

@@ -4,13 +4,13 @@ import { basename } from 'node:path';
 import {
   type BlockedAction,
   type Config,
-  loadModel,
   orUndefined,
   parseConfig,
   usageError,
+  warningText,
 } from '../../checker/index.ts';
 import type { Answer, ByName, Engine } from '../../engines/index.ts';
-import { amended, openEngine } from '../../engines/index-node.ts';
+import { amended, openEngine, vettedModel } from '../../engines/index-node.ts';
 import { ENGINE_TITLES, namedSubject, type Overrides } from '../../runner/index.ts';
 import {
   configurationFile,
@@ -56,6 +56,7 @@ export async function externalTask(
   const options = { ...parts, config, library, configOptional };
   const { files, remove } = configurationFile(cwd, findModel(cwd, argv, spec, options), parts);
   try {
+    const model = vettedModel(files.spec, files.config, files.read);
     const opened = await openEngine(flags.engine, process.env, byName);
     if ('why' in opened)
       throw usageError(`${ENGINE_TITLES[flags.engine]} is not available: ${opened.why}`);
@@ -66,9 +67,9 @@ export async function externalTask(
     const { simulate } = question;
     const parsed = orUndefined(() => amended(parseConfig(files.config), flags));
     const said = symbolic && parsed !== undefined ? asApalacheReads(parsed) : parsed;
-    const model = orUndefined(() => loadModel(files.spec, files.config, files.read));
     const module = basename(files.spec.path, '.tla');
-    const settings = { steps: simulate?.depth, deadlock: flags.deadlock };
+    const settings = { steps: simulate?.depth, deadlock: flags.deadlock, accept: flags.accept };
+    const subject = namedSubject(module, files, { config: said, model }, settings);
     return {
       engine: {
         ...engine,
@@ -76,11 +77,14 @@ export async function externalTask(
       },
       question,
       files,
-      subject: namedSubject(module, files, { config: said, model }, settings),
+      subject,
       // Apalache takes no seed.
       command: seededCommand(argv, random.seed, simulate !== undefined && !symbolic),
-      // Neither engine mentions a value for an unknown name. Only TLC evaluates _PERIODIC.
-      warnings: (model?.warnings ?? []).filter((text) => symbolic || !text.includes('_PERIODIC')),
+      // Only TLC evaluates _PERIODIC.
+      warnings: [
+        ...(model?.warnings ?? []).filter((text) => symbolic || !text.includes('_PERIODIC')),
+        ...subject.mistranslated.map(warningText),
+      ],
       close: remove,
     };
   } catch (error) {

@@ -11,7 +11,14 @@ import {
   TlaError,
 } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
-import { allowsDeadlock, checkVerdict, expectationText, limitsFact } from '../../runner/index.ts';
+import {
+  allowsDeadlock,
+  checkGaps,
+  checkVerdict,
+  expectationText,
+  type Gap,
+  limitsFact,
+} from '../../runner/index.ts';
 import {
   briefText,
   type ConfigModel,
@@ -31,9 +38,10 @@ import {
   wrongVerdict,
 } from '../../runner/index-node.ts';
 import { type JobContext, ResultCache, shellLine } from '../../support/index-node.ts';
-import { Deadline, limitFlags } from './limited.ts';
+import { hasSpentBudget, limitFlags } from './limited.ts';
 import type { CheckFlags, CheckTask, Invocation } from './question.ts';
 import { checkTask, taskInputs } from './task.ts';
+import { type ActionUse, actionUses } from './untaken.ts';
 import { vacuityOfModel, type Warning } from './vacuity.ts';
 
 /**
@@ -63,8 +71,12 @@ export interface Row {
   readonly seconds: number;
   /** The exit code for an error in the model. */
   readonly exit?: number;
-  /** The reason why the status is not `passed`. */
+  /** The reason why the status is not `passed`, unless that is a gap. */
   readonly problem?: Problem;
+  /** How an unexpected result differs: by a violation, by a missing one, or only in its counts. */
+  readonly surprise?: 'violation' | 'no violation' | 'counts';
+  readonly gaps?: readonly Gap[] | undefined;
+  readonly actions?: readonly ActionUse[] | undefined;
   readonly warnings: readonly Warning[];
   /**
    * The checks that a passing model did not finish, because its search stopped at the expected
@@ -121,7 +133,7 @@ type Presenter = (
 const FEW_STATES = 4000;
 
 /** Replaces the verdict `holds` if only some states were checked. */
-const NO_VIOLATION = 'no violation';
+export const NO_VIOLATION = 'no violation';
 
 export async function checkFolderJob(
   job: FolderJob,
@@ -133,7 +145,7 @@ export async function checkFolderJob(
     const task = await checkTask(
       job,
       model.spec,
-      { ...flags, ...limitFlags(model), config: model.config },
+      { ...flags, ...limitFlags(model, flags), config: model.config },
       (...files) => ({ ...loadSharedModel(...files), excusesDeadlocks }),
     );
     refuseImpossible(model.expectation, task.subject, model.loc);
@@ -147,27 +159,15 @@ export async function checkFolderJob(
       ...taskInputs(cwd, task),
     );
     if (entry?.found !== undefined) return entry.found;
-    const deadline = new Deadline(model);
     const answer = await task.engine.check({
       ...task.question,
       // Only a model that holds gets vacuity warnings.
       vacuity: task.question.vacuity === true && model.expectation.verdict === 'holds',
       ...((model.counts.distinct ?? FEW_STATES) < FEW_STATES && { layout: 'plain' }),
-      onProgress(now) {
-        deadline.update(now);
-        progress(() => now.distinct);
-      },
-      interrupted: () => deadline.isReached,
+      onProgress: (now) => progress(() => now.distinct),
     });
-    const row = rowOf(
-      job,
-      task,
-      answer,
-      present,
-      deadline.isReached && answer.verdict === 'incomplete',
-    );
-    // The next run may get further in the same time.
-    if (row.status === 'passed' && row.isCutShort !== true) entry?.keep(row);
+    const row = rowOf(job, task, answer, present);
+    if (row.status === 'passed') entry?.keep(row);
     return { ...row, notCached };
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
@@ -249,13 +249,7 @@ function livenessOf({ verdict, property }: Answer, { question }: CheckTask): Pic
 }
 
 // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: most branches are optional fields
-function rowOf(
-  job: FolderJob,
-  task: CheckTask,
-  answer: Answer,
-  present: Presenter,
-  isCutShort: boolean,
-): Row {
+function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Presenter): Row {
   const { subject, command, warnings: before } = task;
   const { expectation, counts: recorded, loc, config } = job.model;
   const comment: Place = loc === undefined ? { file: config, line: 1 } : placeAt(loc);
@@ -268,8 +262,9 @@ function rowOf(
   });
   const found = verdictOf(answer);
   const counts = countsOf(answer);
-  const isSimulated =
-    job.model.limits.simulate !== undefined && (isCutShort || found?.verdict === 'holds');
+  const isCutShort = hasSpentBudget(job.model, answer);
+  const isSimulated = job.model.limits.simulate !== undefined && found?.verdict === 'holds';
+  const claimsToHold = isCutShort || found?.verdict === 'holds';
   const isMissed = isSimulated && expectation.verdict !== 'holds';
   const wrong = isMissed
     ? `expected "${briefText(expectation)}", but no random behaviour shows that`
@@ -290,6 +285,8 @@ function rowOf(
     ...(isSimulated && { isSimulated, found: NO_VIOLATION }),
     ...(found?.verdict === 'holds' && allowsDeadlock(subject) && { allowsDeadlock: true }),
     status: 'passed',
+    gaps: claimsToHold ? checkGaps(answer, subject) : [],
+    actions: actionUses(answer, subject, claimsToHold),
     warnings: [
       ...[...before, ...(answer.warnings ?? [])].map((message) => remark('config', message)),
       ...vacuity,
@@ -308,8 +305,9 @@ function rowOf(
   const failed = { ...row, document, ways: report.exhibits?.().ways ?? [] };
   if (wrong !== undefined) {
     // If only the counts differ, the violation itself is the expected one.
-    const violation =
-      found !== undefined && wrongVerdict(expectation, found) !== undefined ? cause : undefined;
+    const isWrongVerdict = found !== undefined && wrongVerdict(expectation, found) !== undefined;
+    const violation = isWrongVerdict ? cause : undefined;
+    const surprise = found?.verdict === 'holds' ? 'no violation' : 'violation';
     const problem = violation && {
       ...violation,
       ...wordsFor(row, wrong, violation, job.model.isStated),
@@ -320,6 +318,7 @@ function rowOf(
       ...livenessOf(answer, task),
       blocked: answer.blocked,
       status: 'unexpected',
+      surprise: isWrongVerdict ? surprise : 'counts',
       problem: problem ?? remark('unexpected', wrong),
     };
   }

@@ -9,7 +9,7 @@ import {
   modelOfConfig,
   modelsBelow,
 } from '../../runner/index-node.ts';
-import { grouped, INTERRUPTED, stopwatch } from '../../support/index.ts';
+import { INTERRUPTED, stopwatch } from '../../support/index.ts';
 import {
   type Ending,
   MemoryWatchdog,
@@ -20,8 +20,9 @@ import {
 } from '../../support/index-node.ts';
 import type { NamedModel } from '../names/resolve.ts';
 import { about, type FolderJob, type Row } from './folder-job.ts';
-import { checkPastDeadlock, PAST_DEADLOCK } from './past-deadlock.ts';
+import { checkPastDeadlock } from './past-deadlock.ts';
 import type { CheckFlags } from './question.ts';
+import { NO_MEMORY, noTimeText } from './too-large.ts';
 
 /** Without a limit, an infinite model would keep the models behind it from ever starting. */
 const DEFAULT_SECONDS = 600;
@@ -124,7 +125,7 @@ export async function runFolder(
     const ending = await worker.run(job, {
       onMessage: (states) => running.set(job, states),
       limit() {
-        if (elapsed() > seconds) return `${NO_TIME} of ${grouped(seconds)} s (--time-limit)`;
+        if (elapsed() > seconds) return noTimeText(seconds);
         return isOutOfMemory(job) ? NO_MEMORY : undefined;
       },
     });
@@ -133,31 +134,17 @@ export async function runFolder(
     return row;
   };
   await runInPool(jobs, pool, async (worker: FolderWorker, job) => {
-    // A model with its own time limit stops itself, unless an evaluation hangs.
-    const seconds = DEFAULT_SECONDS + (job.model.limits.timeLimit ?? 0);
-    const row = await search(
-      worker,
-      job,
-      job.model.mark === 'slow' ? Number.POSITIVE_INFINITY : seconds,
-    );
+    const { limits, mark } = job.model;
+    const seconds = limits.timeLimit ?? (mark === 'slow' ? Infinity : DEFAULT_SECONDS);
+    const row = await search(worker, job, seconds);
     const isExpectedDeadlock =
       row.status === 'passed' && job.model.expectation.verdict === 'deadlock';
     rows.push(
       isExpectedDeadlock
-        ? await checkPastDeadlock(job, row, (next) => search(worker, next, PAST_DEADLOCK.seconds))
+        ? await checkPastDeadlock(job, row, (next) => search(worker, next, seconds))
         : row,
     );
   });
-}
-
-const NO_MEMORY = 'stopped because the memory ran out';
-const NO_TIME = 'stopped at the time limit';
-
-/** Whether the run's limit of time or memory stopped the model. */
-export function wasTooLarge({ problem }: Row): boolean {
-  return (
-    problem !== undefined && (problem.message === NO_MEMORY || problem.message.startsWith(NO_TIME))
-  );
 }
 
 /** Returns a test that picks the job with the most states once the process uses too much memory. */
@@ -189,33 +176,4 @@ function rowOf(job: FolderJob, ending: Ending<Row>, states: number): Row {
   }
   const message = { interrupted: INTERRUPTED, limit: ending.message, memory: NO_MEMORY }[ending.k];
   return { ...row, status: 'incomplete', problem: { ...problem, rule: 'incomplete', message } };
-}
-
-/**
- * Sets aside the warnings about parts that another model tests. If `isFailure`, any other vacuity
- * warning fails its model.
- */
-export function judgeVacuity(rows: readonly Row[], isFailure: boolean): readonly Row[] {
-  const testers = new Map(
-    rows.flatMap(({ config, testedParts = [] }) => testedParts.map((id) => [id, config] as const)),
-  );
-  return rows.map((row): Row => {
-    const covered = row.warnings.filter(({ parts }) => parts?.every((id) => testers.has(id)));
-    const testedElsewhere = covered.map(({ message, places, parts = [] }) => ({
-      message,
-      places,
-      by: [...new Set(parts.flatMap((id) => testers.get(id) ?? []))],
-    }));
-    const left = row.warnings.filter((warning) => !covered.includes(warning));
-    const problem =
-      isFailure && row.status === 'passed'
-        ? left.find(({ rule }) => rule === 'vacuity')
-        : undefined;
-    const judged = {
-      ...row,
-      testedElsewhere,
-      warnings: left.filter((warning) => warning !== problem),
-    };
-    return problem === undefined ? judged : { ...judged, status: 'vacuous', problem };
-  });
 }

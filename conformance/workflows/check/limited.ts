@@ -1,20 +1,21 @@
 /** Applies the limits in a configuration's `expect` comment to its job. */
 
-import type { Progress } from '../../checker/index.ts';
+import type { Answer } from '../../engines/index.ts';
 import type { ConfigModel } from '../../runner/index-node.ts';
-import { DEPTH, stopwatch } from '../../support/index.ts';
+import { DEPTH } from '../../support/index.ts';
 import type { CheckFlags } from './question.ts';
 
-/**
- * A model that should violate a property is incomplete at its time limit, which the engine reports.
- * For any other, see `Deadline`.
- */
-export function limitFlags({ limits, expectation }: ConfigModel): Partial<CheckFlags> {
-  const { simulate: runs, depth, timeLimit } = limits;
+/** With an expected deadlock, `states` bounds only the search past it. */
+export function limitFlags(
+  { limits, expectation }: ConfigModel,
+  { maxStates = Infinity }: CheckFlags,
+): Partial<CheckFlags> {
+  const { simulate: runs, depth, states } = limits;
+  const isBounded = states !== undefined && expectation.verdict !== 'deadlock';
   return {
     ...(runs !== undefined && { runs }),
     ...(depth !== undefined && { depth }),
-    ...(timeLimit !== undefined && expectation.verdict !== 'holds' && { timeLimit }),
+    ...(isBounded && { maxStates: Math.min(states, maxStates) }),
   };
 }
 
@@ -25,18 +26,15 @@ export function simulationWords({
   return simulate === undefined ? [] : ['--runs', String(simulate), '--depth', String(depth)];
 }
 
-/** The time after which a model that should hold passes. */
-export class Deadline {
-  isReached = false;
-  private readonly seconds: number | undefined;
-  private readonly elapsed: () => number = stopwatch();
-
-  constructor({ limits, expectation }: ConfigModel) {
-    this.seconds = expectation.verdict === 'holds' ? limits.timeLimit : undefined;
-  }
-
-  /** A model that has not taken a step yet must not pass, however long it has run. */
-  update({ depth }: Progress): void {
-    this.isReached = this.seconds !== undefined && depth > 1 && this.elapsed() > this.seconds;
-  }
+/**
+ * Whether a model that should hold has searched as many states as its comment asks for. A model
+ * that has not taken a step yet must not pass, however many initial states it has.
+ */
+export function hasSpentBudget(
+  { limits: { states = Infinity }, expectation }: ConfigModel,
+  { verdict, distinct = 0, depth = 0 }: Answer,
+): boolean {
+  return (
+    expectation.verdict === 'holds' && verdict === 'incomplete' && distinct >= states && depth > 1
+  );
 }

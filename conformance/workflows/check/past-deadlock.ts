@@ -10,12 +10,13 @@
 import type { Problem } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED } from '../../support/index.ts';
 import type { FolderJob, Row } from './folder-job.ts';
+import { wasTooLarge } from './too-large.ts';
 
 /**
- * The default limits of the second search. A model that only has to show a deadlock may well be
+ * The default limit of the second search. A model that only has to show a deadlock may well be
  * infinite.
  */
-export const PAST_DEADLOCK = { states: 1_000_000, seconds: 60 } as const;
+const MAX_STATES = 1_000_000;
 
 /** @param first the row of the search that found the expected deadlock */
 export async function checkPastDeadlock(
@@ -63,12 +64,12 @@ function hasGoneFurther(third: Row, second: Row): boolean {
 function pastDeadlockJob(job: FolderJob): FolderJob {
   return {
     ...job,
-    model: { ...job.model, expectation: { verdict: 'holds' }, counts: {} },
+    model: { ...job.model, expectation: { verdict: 'holds' }, limits: {}, counts: {} },
     flags: {
       ...job.flags,
       deadlock: false,
       workers: 1,
-      maxStates: job.flags.maxStates ?? PAST_DEADLOCK.states,
+      maxStates: job.flags.maxStates ?? job.model.limits.states ?? MAX_STATES,
     },
     argv: [...job.argv, '--no-deadlock'],
   };
@@ -81,16 +82,25 @@ function withPastDeadlock(first: Row, second: Row): Row {
     ...fresh,
     ...(cached && second.cached && { cached }),
     seconds: first.seconds + second.seconds,
+    gaps: second.gaps,
+    actions: second.actions ?? first.actions,
   };
   const { problem, unproved } = second;
-  if (problem === undefined) return { ...row, unchecked: undefined, unproved };
-  if (isLimit(problem)) {
+  if (problem === undefined)
+    return {
+      ...row,
+      unchecked: undefined,
+      unproved,
+      warnings: [...row.warnings, ...reasonsOfGaps(second)],
+    };
+  if (isLimit(problem) && !wasTooLarge(second)) {
     const states = counted(second.counts.distinct ?? 0, 'state');
     const message =
       `the search past the expected deadlock is incomplete, with no violation in ${states}: ${problem.message}. ` +
       `To search without limits: ${second.command}`;
     return {
       ...row,
+      isCutShort: true,
       warnings: [
         ...row.warnings,
         { ...problem, rule: 'incomplete', message, trace: [], details: '' },
@@ -110,7 +120,16 @@ function withPastDeadlock(first: Row, second: Row): Row {
   };
 }
 
-/** An infinite model ends at a limit of the search, or at the largest integer. */
+/** The warnings that say why a property was never tested. */
+function reasonsOfGaps({ gaps = [], warnings }: Row): Row['warnings'] {
+  const open = gaps.filter(({ isAccepted }) => !isAccepted);
+  return warnings.filter(({ message }) => open.some(({ name }) => message.startsWith(`${name}: `)));
+}
+
+/**
+ * An infinite model ends at a limit of the search, or at the largest integer. Both are the same on
+ * every machine, unlike the limits of time and memory.
+ */
 function isLimit({ rule, message }: Problem): boolean {
   return rule === 'incomplete' ? message !== INTERRUPTED : /\bOverflow: /.test(message);
 }

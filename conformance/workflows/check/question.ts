@@ -2,7 +2,7 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import type { ByName, Engine, EngineName, Question } from '../../engines/index.ts';
-import type { Overrides, Subject } from '../../runner/index.ts';
+import type { AcceptedNames, Overrides, Subject } from '../../runner/index.ts';
 import type { SpecFiles, SpecOptions } from '../../runner/index-node.ts';
 import { DEPTH } from '../../support/index.ts';
 import { type Shard, shellLine } from '../../support/index-node.ts';
@@ -47,6 +47,7 @@ export interface CheckFlags
   readonly requireCoverage?: boolean;
   readonly requireDecisive?: boolean;
   readonly failOnVacuity?: boolean;
+  readonly accept?: AcceptedNames;
   readonly cache?: string;
   readonly json?: boolean;
   readonly wholeStates?: boolean;

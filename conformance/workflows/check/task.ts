@@ -10,7 +10,7 @@ import {
   whyInMemory,
   whyInOrder,
 } from '../../engines/index-node.ts';
-import { refuseMisspelledOverrides, subjectOf } from '../../runner/index.ts';
+import { subjectOf } from '../../runner/index.ts';
 import { findModel, modelInputs, recordedStates } from '../../runner/index-node.ts';
 import {
   buildInputs,
@@ -58,7 +58,6 @@ export async function checkTask(
     load,
   );
   const { model } = read;
-  refuseMisspelledOverrides(model, files.config);
   if (flags.allowIo === true) allowEffects(model, cwd);
   const question = questionOf(cwd, files, flags, random);
   const isSearch = flags.runs === undefined;
@@ -72,7 +71,11 @@ export async function checkTask(
       vacuity: true,
     },
     files,
-    subject: subjectOf(model, files, { steps: question.simulate?.depth, deadlock: flags.deadlock }),
+    subject: subjectOf(model, files, {
+      steps: question.simulate?.depth,
+      deadlock: flags.deadlock,
+      accept: flags.accept,
+    }),
     command: seededCommand(argv, random.seed, !isSearch || usesChance(model)),
     warnings: [
       ...model.warnings,

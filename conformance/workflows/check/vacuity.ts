@@ -5,7 +5,11 @@ import type { Answer } from '../../engines/index.ts';
 import { type Subject, vacuityOf } from '../../runner/index.ts';
 import { type ConfigModel, type Problem, placeAt } from '../../runner/index-node.ts';
 
-export type Warning = Problem & { readonly parts?: VacuityWarning['parts'] };
+export type Warning = Problem & {
+  readonly parts?: VacuityWarning['parts'];
+  /** Set if the whole property is untested, and a comment expects that. */
+  readonly isExpected?: boolean;
+};
 
 /**
  * A warning keeps its `parts` only if another model may make up for it. An `expect vacuous` comment
@@ -29,6 +33,7 @@ export function vacuityOfModel(
     ...found.map((warning) => ({
       ...vacuityProblem(warning, subject),
       parts: warning.isPartial === true || isExpected(warning.property) ? warning.parts : undefined,
+      isExpected: warning.isPartial === false && isExpected(warning.property),
     })),
     ...wrong.map((comment) => vacuityProblem({ ...comment, message }, subject)),
   ];

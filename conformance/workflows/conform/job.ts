@@ -20,7 +20,6 @@ import {
   type BoundModel,
   DEFAULT_SEED,
   type LockstepProgress,
-  refuseMisspelledOverrides,
   stoppedResult,
 } from '../../runner/index.ts';
 import {
@@ -208,8 +207,7 @@ async function load(
     return model;
   }
 
-  const { model, files } = await loadSpec(cwd, paths.spec, paths, loadSharedModel);
-  refuseMisspelledOverrides(model, files.config);
+  const { model } = await loadSpec(cwd, paths.spec, paths, loadSharedModel);
   for (const warning of model.warnings) warn(warning);
   return model;
 }

@@ -7,7 +7,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
 import { ENGINE_NAMES, type Engine, EngineFailure, type EngineName } from '../../engines/index.ts';
-import { openEngine } from '../../engines/index-node.ts';
+import { openEngine, vettedModel } from '../../engines/index-node.ts';
 import {
   type ConfigModel,
   configModel,
@@ -113,6 +113,7 @@ function ofProtocol(protocol: string, size: Size | undefined): readonly Subject[
 function ofSpec(cwd: string, path: string, options: ModelOptions): Subject {
   const files = findSpec(cwd, path, options);
   for (const source of [files.spec, files.config]) refusePipe(cwd, source);
+  vettedModel(files.spec, files.config, files.read);
   const spec = resolve(cwd, files.spec.path);
   const config = resolve(cwd, files.config.path);
   const folder = dirname(spec);

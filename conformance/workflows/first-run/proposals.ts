@@ -15,7 +15,7 @@ export const PROPOSAL_KINDS = [
   'deadlock',
   'violation',
   'simulate',
-  'time-limit',
+  'states',
   'skip',
   'parse',
 ] as const;
@@ -46,11 +46,15 @@ export interface TrialContext extends Repository {
 }
 
 const BEHAVIOURS = 1000;
+const MIN_STATES = 1000;
 const MAX_ALTERNATIVES = 4;
 
-/** The time limit to propose: a minute, with the default length of a trial. */
-export function proposedSeconds({ seconds }: TrialContext): number {
-  return 6 * seconds;
+/**
+ * The number of states to propose, from those of a brief trial. A search slows down as it grows, so
+ * this takes about a minute with the default length of a trial.
+ */
+function proposedStates({ counts: { distinct = 0 } }: Row): number {
+  return Math.max(MIN_STATES, Number((4 * distinct).toPrecision(1)));
 }
 
 export function libraryObstacle(
@@ -101,7 +105,7 @@ export function errorObstacle(
 /** For a model that is too large for its trial. */
 export function sizeObstacle(
   context: TrialContext,
-  { config, expectation, limits }: ConfigModel,
+  { config, expectation }: ConfigModel,
   row: Row,
 ): Obstacle {
   const states = counted(row.counts.distinct ?? 0, 'state');
@@ -111,11 +115,11 @@ export function sizeObstacle(
   };
   const leaveOut = skip('it is too large for CI');
   if (expectation.verdict !== 'holds') return { ...about, proposals: [leaveOut] };
-  const seconds = proposedSeconds(context);
-  const timeLimit: Proposal = {
-    kind: 'time-limit',
-    line: expectLine('holds', { ...limits, timeLimit: seconds }),
-    effect: `Passes after ${seconds} s without a violation, so it misses the bugs that take longer to find. A model that ends sooner gets no limit.`,
+  const budget = proposedStates(row);
+  const bounded: Proposal = {
+    kind: 'states',
+    line: expectLine('holds', { states: budget }),
+    effect: `Passes after ${counted(budget, 'state')} without a violation, so it misses the bugs in later states. A model with fewer states gets no limit.`,
   };
   const simulate: Proposal = {
     kind: 'simulate',
@@ -125,7 +129,7 @@ export function sizeObstacle(
   return {
     ...about,
     proposals: [
-      ...(context.tools.mentionsSimulate ? [simulate, timeLimit] : [timeLimit, simulate]),
+      ...(context.tools.mentionsSimulate ? [simulate, bounded] : [bounded, simulate]),
       leaveOut,
     ],
   };

@@ -5,19 +5,21 @@
 import { orUndefined, type Source, TlaError } from '../../checker/index.ts';
 import { limitsText } from '../../runner/index.ts';
 import { type ConfigModel, configModel, recordedFor } from '../../runner/index-node.ts';
-import { wasTooLarge } from '../check/folder.ts';
 import { errorRow, type FolderJob, type Row } from '../check/folder-job.ts';
+import { wasTooLarge } from '../check/too-large.ts';
 import { withLine } from './config-edits.ts';
 import {
   errorObstacle,
   libraryObstacle,
   type Obstacle,
   type Proposal,
-  proposedSeconds,
   sizeObstacle,
   type TrialContext,
   verdictObstacle,
 } from './proposals.ts';
+
+/** A trial with a new limit may take this many times as long as a brief one. */
+const LONG_TRIAL = 12;
 
 export interface TrialHost {
   /** Runs the jobs as `check FOLDER` does, and stops each one after the given time. */
@@ -60,7 +62,7 @@ export async function tryModels(
     const rows =
       jobs.length === 0
         ? []
-        : await host.run(jobs, isLong ? 2 * proposedSeconds(context) : context.seconds);
+        : await host.run(jobs, isLong ? LONG_TRIAL * context.seconds : context.seconds);
     for (const { index, trial, start } of round) {
       const row = rows.find(({ config }) => config === trial.original.path);
       const obstacle =
@@ -85,7 +87,7 @@ function draftOf(trial: Trial): Source {
 }
 
 function isLimit({ kind }: Proposal): boolean {
-  return kind === 'simulate' || kind === 'time-limit';
+  return kind === 'simulate' || kind === 'states';
 }
 
 /**
@@ -149,12 +151,12 @@ function obstacleIn(
 }
 
 /**
- * Drops a time limit that the model did not reach, because it would only weaken the check on a
- * slower machine.
+ * Drops a limit that the model did not reach, because it would only weaken the check once the model
+ * grows.
  */
 function finished(trial: Trial, row: Row | undefined): Trial {
   const confirmed = trial.confirmed.filter(
-    ({ kind }) => kind !== 'time-limit' || row?.isCutShort === true,
+    ({ kind }) => kind !== 'states' || row?.isCutShort === true,
   );
   return { ...trial, confirmed, isDone: true };
 }
@@ -174,9 +176,9 @@ async function answered(trial: Trial, found: Obstacle, host: TrialHost): Promise
       first !== undefined && ['module', 'library', 'no-deadlock'].includes(first.kind);
     const goesOn =
       host.looksAhead && hidesMore && !trial.confirmed.some(({ kind }) => kind === 'deadlock');
-    // With the time limit saved, the next run would make only a brief trial, and would not meet
+    // With the limit saved, the next run would make only a brief trial, and would not meet
     // this obstacle again.
-    const confirmed = trial.confirmed.filter(({ kind }) => kind !== 'time-limit');
+    const confirmed = trial.confirmed.filter(({ kind }) => kind !== 'states');
     return { ...trial, confirmed, open: [...trial.open, obstacle], isDone: !goesOn };
   }
   // A violation needs no further trial, because the same search has just found it.

@@ -18,7 +18,7 @@ import {
 import type { ModelSources, ReadModel } from '../../engines/index.ts';
 import {
   allowEffects,
-  makeModel,
+  makeTlcModel,
   remembering,
   translationFaults,
 } from '../../engines/index-node.ts';
@@ -41,7 +41,7 @@ export async function readForTlc(
     const read = await parse(cwd, command, source, messages);
     allowEffects(read.model, cwd);
     read.model.run.properties = command.properties;
-    for (const fault of translationFaults(read.sources)) messages.warn(CODE.general, `${fault}.`);
+    for (const fault of translationFaults(read.model)) messages.warn(CODE.general, `${fault}.`);
     for (const { name } of config.periodic)
       messages.warn(CODE.general, `_PERIODIC ${name} has no effect: it is never evaluated.`);
     drawConstants(read.model, onPrint, 'without chance');
@@ -86,7 +86,7 @@ async function parse(
   let read: ReadModel | TlaError;
   try {
     found = filesOf(cwd, command, config);
-    read = await makeModel(cwd, found.spec, found.config, found.read, command.fingerprint);
+    read = await makeTlcModel(cwd, found.spec, found.config, found.read, command.fingerprint);
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
     read = error;

@@ -26,8 +26,10 @@ afterEach(() => {
   folder.remove();
 });
 
+const COMMAND = ['check', 'Lift', '--engine', 'apalache', '--length', '4'];
+
 const check = (...flags: readonly string[]) =>
-  folder.run(['check', 'Lift', '--engine', 'apalache', '--length', '4', ...flags]);
+  folder.run([...COMMAND, '--accept', 'unchecked=deadlock', ...flags]);
 
 /** The options of the last call that are about the model. */
 function asked(): readonly string[] {
@@ -45,7 +47,8 @@ it.for([
   'check warns of possibly wrong verdicts only for Apalache before 0.59 (version %s, warning: %s)',
   async ([version, isWarned]) => {
     vi.stubEnv('PLAYED_VERSION', version);
-    const { err, out } = await check('--inv', 'Safe');
+    const { code, err, out } = await check('--inv', 'Safe');
+    expect(code).toBe(isWarned ? 21 : 0);
     expect(err.includes(`Warning: Apalache ${version} can give a wrong verdict`)).toBe(isWarned);
     expect(out.includes('this version of Apalache can miss violations')).toBe(isWarned);
   },
@@ -81,9 +84,17 @@ it('with Apalache, `check` prints that assertions were not checked for a specifi
   folder.write({
     'Lift.tla': '---- MODULE Lift ----\nEXTENDS TLC\nNext == Assert(FALSE, "stuck")\n====\n',
   });
-  expect((await check('--inv', 'Safe', '--no-deadlock')).out).toMatch(
-    /^Not checked +assertions, deadlock$/m,
-  );
+  const { code, out } = await check('--inv', 'Safe', '--no-deadlock');
+  expect([code, out]).toEqual([21, expect.stringMatching(/^Gaps +assertions, which Apalache/m)]);
+});
+
+it('is incomplete until the printed options accept what Apalache did not check', async () => {
+  folder.write({ 'Lift.cfg': 'INIT A NEXT B INVARIANT I PROPERTY P' });
+  const options = '--accept unchecked=P --accept unchecked=deadlock';
+  const { code, out } = await folder.run(COMMAND);
+  expect([code, out]).toEqual([21, expect.stringContaining(` ${options}\n`)]);
+  expect((await check()).code).toBe(21);
+  expect((await folder.run([...COMMAND, ...options.split(' ')])).code).toBe(0);
 });
 
 describe('model options on the command line', () => {
@@ -104,7 +115,7 @@ describe('model options on the command line', () => {
       '--length=4',
     ]);
     expect(unwrapped(ran.out)).toMatch(
-      /Lift, checked by Apalache\nChecked invariants TypeOK, V!Safe all .*\nNot checked deadlock longer behaviours\n.*\nOK No violation within 4 steps\. This is not a proof\.\n$/s,
+      /Lift, checked by Apalache\nChecked invariants TypeOK, V!Safe all .*\nNot checked longer behaviours\n.*\nAccepted deadlock, .*\nOK No violation within 4 steps\. This is not a proof\.\n$/s,
     );
   });
 
@@ -115,7 +126,7 @@ describe('model options on the command line', () => {
     expect(calls().map(({ config }) => config)).toEqual(['INIT Start\nNEXT B\nCONSTANT Top = 3\n']);
     expect(asked()).toContain('--inv=K');
     expect(unwrapped(ran.out)).toMatch(
-      /by Apalache\nChecked invariant K all .*\nNot checked deadlock/,
+      /by Apalache\nChecked invariant K all .*\nAccepted deadlock/s,
     );
   });
 

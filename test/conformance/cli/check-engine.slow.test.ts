@@ -192,9 +192,15 @@ describe('a TLC whose version is recent, but whose help is that of an older sour
   const doubt = 'this version of TLC can miss violations';
 
   it.each([['live'], ['live', '--quiet'], ['Constant'], ['simulate', '--runs', '5']])(
-    'its pass is never called a proof (%s %s)',
+    'is incomplete until the printed option accepts it, and is never called a proof (%s %s)',
     async (name, ...flags) => {
-      const { code, out, err } = await checkOld(name, ...flags);
+      const open = await checkOld(name, ...flags);
+      expect([open.code, open.out]).toEqual([
+        21,
+        expect.stringContaining(' --accept unsound=tlc\n'),
+      ]);
+
+      const { code, out, err } = await checkOld(name, ...flags, '--accept', 'unsound=tlc');
       expect(code).toBe(0);
       expect(err).toContain(`Warning: ${warning}`);
       expect(out).toMatch(/\nOK .* This is not a proof/);

@@ -164,11 +164,11 @@ describe('lockstep check FOLDER', () => {
     ]);
   });
 
-  it('checking a folder warns of a vacuously true invariant, and fails on it only with --fail-on-vacuity', async () => {
+  it('a vacuously true invariant makes a folder incomplete, and a warning says why', async () => {
     folder.write({ 'M.cfg': config('', 'INVARIANT Idle') });
     expect(await folder.run(['check', '.'])).toMatchObject({
-      code: 0,
-      out: matching(/^Warning M.cfg: M.tla:\d+: Idle: .*1 warning about/ms),
+      code: 21,
+      out: matching(/^Warning M.cfg: M.tla:\d+: Idle: .*Idle, which M.cfg never tests/ms),
     });
     expect(await check('--fail-on-vacuity')).toEqual([
       21,

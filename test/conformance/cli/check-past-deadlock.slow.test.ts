@@ -108,7 +108,7 @@ it('an expected deadlock keeps the counts of its manifest, and hides no violatio
     }),
   });
   const passed = await check(
-    `${EXPECTED}SPECIFICATION Spec INVARIANT Natural Idle`,
+    `${EXPECTED}SPECIFICATION Spec INVARIANT Natural`,
     '--fail-on-vacuity',
   );
   expect(passed).toMatchObject({ code: 0, out: expect.not.stringMatching(/Not checked|Warning/) });
@@ -132,6 +132,22 @@ it.each([
     expect(code).toBe(0);
   },
 );
+
+it('stops the search past an expected deadlock at the states of its comment', async () => {
+  const config = (states: number): string =>
+    `\\* expect: deadlock (states ${states})\nINIT Init NEXT Endless INVARIANT Small`;
+  expect(await check(config(3))).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('cut short'),
+  });
+  expect((await check(config(99))).code).toBe(20);
+});
+
+it('is incomplete if time runs out in the search past an expected deadlock', async () => {
+  const config = `\\* expect: deadlock (states 9999999999)\nINIT Init NEXT Endless INVARIANT Natural`;
+  const { code, out } = await check(config, '--time-limit', '2');
+  expect([code, out]).toEqual([21, expect.stringContaining('stopped at the time limit')]);
+});
 
 it('an expected violation names the checks that it cuts short', async () => {
   const { out } = await check(

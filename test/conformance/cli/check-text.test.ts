@@ -107,12 +107,16 @@ describe('text output', () => {
   it('`check` says that a liveness property is not proved if the CONSTRAINT excludes every fair behaviour', async () => {
     const body =
       "Init == x = 0\nNext == x' = x + 1\nSpec == Init /\\ [][Next]_x /\\ WF_x(Next)\nAgain == []<>(x = 0)\nFew == x < 4\n";
-    folder.write(spec('S', body, 'SPECIFICATION Spec\nPROPERTY Again\nCONSTRAINT Few\n'));
+    folder.write(
+      spec(
+        'S',
+        body,
+        'SPECIFICATION Spec\nPROPERTY Again\nCONSTRAINT Few\n\\* expect vacuous: Again\n',
+      ),
+    );
     const { code, out } = await folder.run(['check', 'S.tla', '--quiet']);
     expect(code).toBe(0);
-    expect(out).toMatch(
-      /^Not checked +property Again, because no fair behaviour stays within the constraint$/m,
-    );
+    expect(out).toMatch(/^Accepted +Again, which S.cfg never tests$/m);
     expect(out).toMatch(/^Checked +no deadlock$.*^OK .* This is not a proof/ms);
   });
 

@@ -10,12 +10,17 @@ Leads == (x = 7) ~> (x = 8)
 Wraps == (x = 2) ~> (x = 0)
 Low == x < 2
 Same == x = x
-Again == []<>(x = 0)`;
+Again == []<>(x = 0)
+Half == x < 3 /\ Never
+Sum == 1 + 1 = 2
+Moves == []<><<Next>>_x
+Unsure == (x = 7 => FALSE) /\ (TLCGet("level") > 0 => x < 3)`;
 
 const folder = new Folder();
 folder.write({
   ...spec('Light', LIGHT, 'SPECIFICATION Spec\nINVARIANT Never\nPROPERTY Leads\n'),
   'Tested.cfg': 'SPECIFICATION Spec\nPROPERTY Wraps\n',
+  'Expected.cfg': 'SPECIFICATION Spec\nINVARIANT Never\n\\* expect vacuous: Never\n',
   'Cut.cfg': 'SPECIFICATION Spec\nPROPERTY Again\nCONSTRAINT Low\n',
 });
 afterAll(() => folder.remove());
@@ -28,31 +33,47 @@ const LEADS =
   'Light.tla:8:11: Leads: `x = 7` is false in every checked state, so the right side of ~> was never tested';
 
 describe('check', () => {
-  it.each([[[]], [['--coverage']]])(
-    'check warns of vacuity if the left side of => or ~> is never true (options %j)',
+  it.each([[[]], [['--coverage']], [['--quiet']], [['--workers', '2']]])(
+    'is incomplete if the left side of => or ~> is never true, and says why (options %j)',
     async (args) => {
       const { code, out } = await check(...args);
-      expect(code).toBe(0);
-      expect(out).toContain(`\nWarning ${NEVER}\nWarning ${LEADS}\n`);
+      expect(code).toBe(21);
+      expect(out).toContain(`Warning ${NEVER}\nWarning ${LEADS}\n`);
+      expect(out).toMatch(/\nChecked +no deadlock\n/);
       expect(out).toMatch(
-        /\nWarning +Never, Leads may hold vacuously \(2 warnings\)\nAudited +\d+ states.* could not evaluate Leads \(a temporal property\)\n.*\nOK +Proved/s,
+        /Light.cfg:\n +\\\* expect vacuous: Never\n +\\\* expect vacuous: Leads\n/,
       );
     },
   );
 
-  it('a vacuously true property fails the check under --fail-on-vacuity, and the cause is printed even with --quiet', async () => {
-    const { code, out } = await check('--fail-on-vacuity', '--quiet');
+  it('is incomplete if the constraint excludes every fair behaviour', async () => {
+    const { code, out } = await check('--config', 'Cut.cfg');
     expect(code).toBe(21);
-    expect(out).toContain(`Error ${NEVER}\nError ${LEADS}\n`);
-    expect((await check('--fail-on-vacuity', '--config', 'Tested.cfg')).code).toBe(0);
+    expect(out).toContain('Light.tla:12:1: Again: no fair behaviour stays within the constraint');
   });
 
-  it('`check --fail-on-vacuity` fails if a liveness property holds only because the CONSTRAINT excludes every fair behaviour', async () => {
-    const { code, out } = await check('--fail-on-vacuity', '--config', 'Cut.cfg');
-    expect(code).toBe(21);
-    expect(out).toContain(
-      'Error Light.tla:12:1: Again: no fair behaviour stays within the constraint',
-    );
+  it('accepts only the properties that the comment names, even if options replace the line above it', async () => {
+    const expected = ['--config', 'Expected.cfg'];
+    const { code, out } = await check(...expected, '--invariant', 'Never');
+    expect([code, out]).toEqual([0, expect.stringMatching(/\nAccepted +Never, which/)]);
+    expect((await check(...expected, '--inv', 'Never,Same')).code).toBe(21);
+  });
+
+  it.each([
+    ['has a conjunct that was tested', '--invariant', 'Half'],
+    ['has a conjunct that cannot be examined', '--invariant', 'Unsure'],
+    ['mentions no variable', '--invariant', 'Sum'],
+    ['follows from the fairness', '--property', 'Moves'],
+  ])('fails only with --fail-on-vacuity if the property %s', async (_, ...args) => {
+    const passed = await check('--config', 'Tested.cfg', ...args);
+    expect([passed.code, passed.out]).toEqual([0, expect.stringContaining('\nWarning Light.tla')]);
+
+    const strict = await check('--config', 'Tested.cfg', ...args, '--fail-on-vacuity', '--quiet');
+    expect([strict.code, strict.out]).toEqual([21, expect.stringContaining('Error Light.tla')]);
+  });
+
+  it('passes --fail-on-vacuity if every part was tested', async () => {
+    expect((await check('--fail-on-vacuity', '--config', 'Tested.cfg')).code).toBe(0);
   });
 
   it('a vacuity warning points into the PlusCal algorithm, not into its translation', async () => {
@@ -66,7 +87,9 @@ describe('check', () => {
   });
 
   it('--json lists the vacuity warnings with their locations', async () => {
-    expect(JSON.parse((await check('--json')).out).vacuity).toMatchObject([
+    const { verdict, vacuity } = JSON.parse((await check('--json')).out);
+    expect(verdict).toBe('incomplete');
+    expect(vacuity).toMatchObject([
       { kind: 'premise', property: 'Never', file: 'Light.tla', line: 7, col: 10 },
       { kind: 'premise', property: 'Leads', file: 'Light.tla', line: 8, col: 11 },
     ]);
@@ -82,6 +105,7 @@ describe('check', () => {
       const result = { ruleId: 'vacuity', level };
       expect(JSON.parse(folder.read('out.sarif')).runs[0].results).toMatchObject([result, result]);
       expect(folder.read('out.xml')).toContain('vacuity of Never');
+      expect(folder.read('out.xml')).toMatch(/name="invariant Never"[^>]*>\s*<skipped/);
       expect(folder.read('out.xml').split('<failure').length - 1).toBe(failures);
     },
   );

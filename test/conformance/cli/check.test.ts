@@ -250,13 +250,6 @@ describe('errors in the specification or configuration', () => {
     expect(ran.code).toBe(75);
   });
 
-  it('an undeclared constant in the configuration is ignored with a warning', async () => {
-    folder.write(spec('M', `${init}Next == x' = x`, 'INIT Init\nNEXT Next\nCONSTANT N = 3\n'));
-    const ran = await folder.run(['check', 'M.tla']);
-    expect(ran.code).toBe(0);
-    expect(ran.err).toMatch(/^Warning: M\.cfg:3:10: .*\bN\b.*ignored/);
-  });
-
   it("check rejects a file whose name differs from its module's name", async () => {
     const files = spec('M', `${init}Next == x' = x`);
     folder.write({ 'Other.tla': files['M.tla'] ?? '', 'Other.cfg': files['M.cfg'] ?? '' });

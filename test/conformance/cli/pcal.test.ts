@@ -99,30 +99,6 @@ describe('lockstep pcal', () => {
 });
 
 describe('lockstep check', () => {
-  it('check warns of a stale or edited translation, even in an extended module', async () => {
-    await folder.run(['pcal', 'Count.tla']);
-    folder.write({
-      'Root.tla': '---- MODULE Root ----\nEXTENDS Count\n====\n',
-      'Root.cfg': 'SPECIFICATION Spec\n',
-    });
-    expect((await folder.run(['check', 'Root.tla'])).err).toBe('');
-    const current = folder.read('Count.tla');
-    const end = 'changed since the last translation; run lockstep pcal Count.tla to update it\n';
-    folder.write({ 'Count.tla': current.replace('x := x + 1', 'x := x + 2') });
-    expect(await folder.run(['check', 'Count.tla'])).toMatchObject({
-      code: 0,
-      err: `Warning: In Count.tla, the algorithm ${end}`,
-    });
-    expect(await folder.run(['check', 'Root.tla'])).toMatchObject({
-      code: 0,
-      err: `Warning: In Count.tla, the algorithm ${end}`,
-    });
-    folder.write({ 'Count.tla': current.replace("x' = x + 1", "x' = x + 2") });
-    expect((await folder.run(['check', 'Count.tla'])).err).toBe(
-      `Warning: In Count.tla, the translation ${end}`,
-    );
-  });
-
   it('check suggests lockstep pcal if the algorithm was never translated', async () => {
     const hint =
       'Count.tla has a PlusCal algorithm that was never translated: lockstep pcal Count.tla\n';
@@ -157,9 +133,10 @@ describe('an algorithm with a misleading translation', () => {
     ]);
     const checked = await folder.run(['check', 'Root.tla', '--json']);
     expect([checked.code, checked.err]).toEqual([
-      0,
+      21,
       expect.stringContaining(`Warning: ${warning}`),
     ]);
+    expect(JSON.parse(checked.out).gaps).toMatchObject([{ kind: 'mistranslated', name: 'Count' }]);
     expect(JSON.parse(checked.out).warnings).toEqual([expect.stringContaining(warning)]);
     expect((await folder.run(['tlc', 'Count.tla'])).out).toContain(`Warning: ${warning}`);
   });

@@ -51,7 +51,14 @@ const STALE = translated(algorithm(2)).replace('while x < 2', 'while x < 4');
 const CASES: readonly (readonly [string, string, string, string, boolean?])[] = [
   ['properties that hold', COUNTER, 'SPECIFICATION Spec\nINVARIANT Small\nPROPERTY Back', 'ok'],
   ['no property', COUNTER, 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE', 'ok'],
-  ['a vacuous invariant', COUNTER, 'SPECIFICATION Spec\nINVARIANT Idle', 'ok'],
+  ['a vacuous invariant', COUNTER, 'SPECIFICATION Spec\nINVARIANT Idle', 'incomplete'],
+  [
+    'an accepted vacuous invariant',
+    COUNTER,
+    'SPECIFICATION Spec\nINVARIANT Idle\n\\* expect vacuous: Idle',
+    'ok',
+  ],
+  ['a state predicate under PROPERTY', COUNTER, 'SPECIFICATION Spec\nPROPERTY Idle', 'error'],
   ['a false invariant', COUNTER, 'SPECIFICATION Spec\nINVARIANT Two', 'safety'],
   ['a false action property', COUNTER, 'SPECIFICATION Spec\nPROPERTY Grows', 'safety'],
   ['a deadlock', COUNTER, 'INIT Init\nNEXT Stop', 'deadlock'],
@@ -80,7 +87,7 @@ const CASES: readonly (readonly [string, string, string, string, boolean?])[] = 
     true,
   ],
   ['translated PlusCal', translated(algorithm(3)), FULL, 'safety'],
-  ['a stale translation', STALE, FULL, 'ok'],
+  ['a stale translation', STALE, FULL, 'error'],
 ];
 
 describe('the playground agrees with lockstep check', () => {
@@ -98,7 +105,7 @@ describe('the playground agrees with lockstep check', () => {
       // The command prints no last line if it cannot load the model.
       if (out === '') expect(err).toContain(page.error);
       else
-        expect(unwrapped(out.replace(/^(See it|Repeat) .*\n/gm, ''))).toContain(
+        expect(unwrapped(out.replace(/^(See it|Repeat|To accept .*\n) .*\n/gm, ''))).toContain(
           unwrapped(
             verdictText({ ...page.conclusion, outcome: page.outcome, exitCode: 0, gaps: [] }),
           ),
@@ -127,7 +134,7 @@ describe('the playground', () => {
       const { verdict, withoutTranslation = '' } = checked(module, FULL);
       const again = checked(withoutTranslation, FULL);
       expect([verdict, again.verdict, again.withoutTranslation]).toEqual([
-        'ok',
+        'error',
         'safety',
         undefined,
       ]);

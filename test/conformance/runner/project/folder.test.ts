@@ -103,19 +103,10 @@ describe('a name that does not exist', () => {
       const ran = await doorProject(['Door.cfg', 'INIT', 'Retrys = 5\nINIT']).run(argv);
       expect(ran).toMatchObject({
         code: 151,
-        err: expect.stringContaining('did you mean Retries?'),
+        err: expect.stringContaining('Did you mean Retries?'),
       });
     },
   );
-
-  test('an undeclared constant in the configuration is only a warning, which --json includes', async () => {
-    const { code, out } = await doorProject(['Door.cfg', 'INIT', 'Windows = 5\nINIT']).run([
-      'check',
-      'Door.tla',
-      '--json',
-    ]);
-    expect([code, JSON.parse(out).warnings]).toEqual([0, [expect.stringContaining('Windows')]]);
-  });
 
   test('conform rejects a binding whose model has the misspelled size "defualt", instead of skipping that model', async () => {
     const { code, err } = await doorProject(['binding.mjs', "'small'", "'defualt'"]).run([

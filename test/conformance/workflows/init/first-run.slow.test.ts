@@ -130,17 +130,17 @@ describe('proposals', () => {
 
 describe('settings', () => {
   it.each([
-    ['simulate 3, depth 20', 'only simulated: M.cfg', true],
-    ['time limit 1 s', 'cut short by a time limit: M.cfg', undefined],
+    ['simulate 3, depth 20', 'only simulated: M.cfg'],
+    ['states 50', 'cut short at a number of states: M.cfg'],
   ])(
     'names a model with (%s) in the verdict, also from the cache and from shards',
-    async (limit, claim, cached) => {
+    async (limit, claim) => {
       folder.write(endless('x >= 0', `\\* expect: holds (${limit})\n`));
       await check('--cache', '.cache');
       const { message, models } = JSON.parse((await check('--cache', '.cache', '--json')).out);
       expect([message, models[0].cached, models[0].found]).toEqual([
         expect.stringContaining(claim),
-        cached,
+        true,
         'no violation',
       ]);
       for (const shard of ['1/2', '2/2']) await check('--shard', shard);
@@ -153,7 +153,10 @@ describe('settings', () => {
 
   it.each([
     ['x < 9', 'holds (simulate 3)', 20],
-    ['x < 9', 'holds (time limit 600)', 20],
+    ['x < 9', 'holds (states 600)', 20],
+    ['x >= 0', 'holds (time limit 1)', 21],
+    ['x >= 0', 'violates Safe (states 9)', 21],
+    ['x < 9', 'holds (states 9, simulate 3)', 151],
     ['x < 9', 'violates Safe (simulate 3)', 0],
     ['x < 9', 'violates Safe (simulate 3, depth 2)', 20],
     ['x >= 0', 'violates Safe (time limit 1)', 21],
@@ -168,8 +171,8 @@ describe('settings', () => {
     expect((await check()).code).toBe(code);
   });
 
-  it('does not take another limit for the time limit', async () => {
-    folder.write(endless('x >= 0', '\\* expect: holds (time limit 600)\n'));
+  it('does not take another limit for that of the comment', async () => {
+    folder.write(endless('x >= 0', '\\* expect: holds (states 600)\n'));
     expect((await check('--max-states', '5')).code).toBe(21);
   });
 });

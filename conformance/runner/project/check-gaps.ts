@@ -1,0 +1,127 @@
+/** Finds what the check of one model has not checked, although it found no violation. */
+import { algorithmPlaces, formatLoc, type Loc, type VacuityWarning } from '../../checker/index.ts';
+import type { Answer } from '../../engines/index.ts';
+import { type Acceptance, isAccepted } from '../report/gaps.ts';
+import { type Gap, gap } from '../report/notes.ts';
+import { COMMAND_LINE } from './overrides.ts';
+import type { Subject } from './subject.ts';
+
+/** The names of the engines in messages. */
+export const ENGINE_TITLES: Readonly<Record<Answer['engine'], string>> = {
+  embedded: 'Lockstep',
+  tlc: 'TLC',
+  apalache: 'Apalache',
+};
+
+export function checkGaps(answer: Answer, subject: Subject): readonly Gap[] {
+  return [
+    ...vacuityGaps(answer, subject),
+    ...translationGaps(subject),
+    ...engineGaps(answer, subject),
+  ];
+}
+
+type Warning = Pick<VacuityWarning, 'property' | 'message' | 'parts' | 'isPartial'> & {
+  readonly loc: Loc | undefined;
+};
+
+const NO_FAIR_BEHAVIOUR = 'no fair behaviour stays within the constraint, so it was never tested';
+
+/** All signs of vacuity, including the properties that hold because there is no fair behaviour. */
+export function vacuityOf({ verdict, search }: Answer, subject: Subject): readonly Warning[] {
+  if (verdict !== 'ok') return [];
+  const unfair = [...new Set(search?.vacuous)].map((property) => ({
+    property,
+    message: NO_FAIR_BEHAVIOUR,
+    loc: subject.definitionOf(property),
+    isPartial: false,
+  }));
+  return [...unfair, ...(search?.vacuity ?? []).map(inAlgorithm)];
+}
+
+/** The signs of vacuity that the user has not accepted. They explain the open gaps. */
+export function openVacuity(answer: Answer, subject: Subject): readonly Warning[] {
+  const accepted = vacuityGaps(answer, subject).filter((one) => one.isAccepted);
+  return vacuityOf(answer, subject).filter(({ property }) =>
+    accepted.every(({ name }) => name !== property),
+  );
+}
+
+/** The user edits a PlusCal algorithm, and not its translation. */
+export function inAlgorithm(warning: VacuityWarning): VacuityWarning {
+  const loc = algorithmPlaces(warning.loc.source)?.(warning.loc);
+  return typeof loc === 'object' ? { ...warning, loc } : warning;
+}
+
+export function vacuityLine({ property, message, loc }: Warning): string {
+  return `${loc === undefined ? '' : `${formatLoc(loc)}: `}${property}: ${message}`;
+}
+
+/** A gap for each property of which no part was tested. */
+export function vacuityGaps(answer: Answer, subject: Subject): readonly Gap[] {
+  const untested = vacuityOf(answer, subject).filter(({ isPartial }) => isPartial === false);
+  const model = subject.config === COMMAND_LINE ? 'the model' : subject.config;
+  return [...new Set(untested.map(({ property }) => property))].map((name) =>
+    gap(
+      'vacuous',
+      name,
+      `${name}, which ${model} never tests`,
+      optionFor(subject, 'vacuous', name) ?? {
+        syntax: 'own line',
+        where: subject.config,
+        line: `\\* expect vacuous: ${name}`,
+        isPresent: subject.accepted.inConfig.vacuous?.includes(name) === true,
+      },
+    ),
+  );
+}
+
+function translationGaps(subject: Subject): readonly Gap[] {
+  return subject.mistranslated.map(({ module }) =>
+    gap(
+      'mistranslated',
+      module,
+      `the algorithm of ${module}, because its translation means something else`,
+      optionFor(subject, 'mistranslated', module) ?? {
+        syntax: 'config',
+        where: subject.config,
+        accepted: subject.accepted.inConfig,
+      },
+    ),
+  );
+}
+
+/** The engine is chosen in the command, so the command also accepts its gaps. */
+function engineGaps({ engine, unsound, unchecked = [] }: Answer, subject: Subject): readonly Gap[] {
+  const title = ENGINE_TITLES[engine];
+  const acceptance = inCommand(subject);
+  // Random behaviours are a sample, whichever checks the engine applies to them.
+  const skipped = subject.steps === undefined ? unchecked : [];
+  const gaps = skipped.map((check) =>
+    gap(
+      'unchecked',
+      check.replace(/^\S+ /, ''),
+      `${check}, which ${title} cannot decide`,
+      acceptance,
+    ),
+  );
+  if (subject.wanted === undefined) {
+    const text = `what ${title} has left out, because Lockstep cannot parse the configuration`;
+    gaps.push(gap('unchecked', 'configuration', text, acceptance));
+  }
+  if (unsound !== undefined)
+    gaps.push(
+      gap('unsound', engine, `the violations that this version of ${title} misses`, acceptance),
+    );
+  return gaps;
+}
+
+function inCommand({ accepted }: Subject): Acceptance {
+  return { syntax: 'option', where: 'the command', accepted: accepted.inCommand };
+}
+
+/** Returns undefined if a comment should accept the gap. That needs a configuration file. */
+function optionFor(subject: Subject, kind: Gap['of'], name: string): Acceptance | undefined {
+  const option = inCommand(subject);
+  return subject.config === COMMAND_LINE || isAccepted(option, kind, name) ? option : undefined;
+}

@@ -1,0 +1,150 @@
+/** What `lockstep check FOLDER` concludes from all its models together. */
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { Folder, spec } from './support.ts';
+
+let folder: Folder;
+beforeEach(() => {
+  folder = new Folder();
+});
+afterEach(() => folder.remove());
+
+const check = (...args: readonly string[]): ReturnType<Folder['run']> =>
+  folder.run(['check', ...args, '--workers', '1']);
+
+/** Only a model with `Top` of at least 3 takes `Spill`. */
+const TANK = String.raw`CONSTANT Top
+Init == x = 0
+Fill == x' = (x + 1) % (Top + 1)
+Spill == x = 3 /\ x' = 0
+Next == Fill \/ Spill
+Low == x < 4
+Small == x < 5
+Quiet == x = 3 => x > 0`;
+
+const tank = (top: number, more = ''): string =>
+  `INIT Init NEXT Next\nCONSTANT Top = ${top}\n${more}\n`;
+
+function writeTanks(other: string): void {
+  folder.write({ ...spec('Tank', TANK, tank(1)), 'Tank_other.cfg': other });
+}
+
+describe('an action that one model does not take', () => {
+  it.each([
+    ['another model takes it', tank(3)],
+    [
+      'a model with an expected violation takes it',
+      tank(5, 'INVARIANT Small \\* expect: violates Small'),
+    ],
+    ['a simulated model takes it', tank(3, '\\* expect: holds (simulate 9)')],
+    ['another configuration accepts it', tank(2, '\\* accept untaken: Other, Spill')],
+  ])('is no gap if %s', async (_, other) => {
+    writeTanks(other);
+    const { code, out } = await check('.');
+    expect(code, out).toBe(0);
+  });
+
+  it.each([
+    ['no other model takes it', tank(2)],
+    ['the model that takes it is left out', tank(3, '\\* expect: holds (slow)')],
+    ['the comment names another action', tank(2, '\\* accept untaken: Fill')],
+  ])('is a gap if %s', async (_, other) => {
+    writeTanks(other);
+    const { code, out } = await check('.', '--json');
+    expect([code, JSON.parse(out)]).toMatchObject([
+      21,
+      { verdict: 'incomplete', gaps: [{ name: 'Spill', where: 'Tank.cfg', accepted: false }] },
+    ]);
+  });
+
+  it('is a gap although another module takes or accepts an action of the same name', async () => {
+    writeTanks(tank(2));
+    folder.write(spec('Vat', TANK, tank(3, '\\* accept untaken: Spill')));
+    expect((await check('.')).code).toBe(21);
+  });
+
+  it('is no gap if a module that extends its module takes it', async () => {
+    writeTanks(tank(2));
+    folder.write({ 'MC.tla': '---- MODULE MC ----\nEXTENDS Tank\n====\n', 'MC.cfg': tank(3) });
+    expect((await check('.')).code).toBe(0);
+  });
+
+  it.each([[['Tank.tla']], [['Tank.tla', '--model', 'other,more']]])(
+    'is only stated for models that the user names (%j)',
+    async (args) => {
+      writeTanks(tank(2));
+      folder.write({ 'Tank_more.cfg': tank(0) });
+      const { code, out } = await check(...args);
+      expect([code, out]).toEqual([0, expect.stringMatching(/\nNever taken +Spill\n/)]);
+    },
+  );
+
+  it.each([
+    [3, 0],
+    [2, 21],
+  ])('is judged by merge, and not by a shard (Top = %i)', async (top, code) => {
+    writeTanks(tank(top));
+    for (const shard of ['1/2', '2/2']) expect((await check('.', '--shard', shard)).code).toBe(0);
+    expect((await folder.run(['merge'])).code).toBe(code);
+  });
+
+  it('is no gap if the only search stops at an expected violation', async () => {
+    folder.write(
+      spec(
+        'Tank',
+        `${TANK}\nEmpty == x = 0`,
+        tank(3, 'INVARIANT Empty \\* expect: violates Empty'),
+      ),
+    );
+    expect((await check('.')).code).toBe(0);
+  });
+
+  it("is no gap if it is PlusCal's Terminating", async () => {
+    const algorithm = '--algorithm A { variable x = 0; { a: while (x < 2) { x := 1 - x } } }';
+    folder.write({ 'A.tla': `---- MODULE A ----\nEXTENDS Naturals\n(* ${algorithm} *)\n====\n` });
+    await folder.run(['pcal', 'A.tla']);
+    expect((await check('A.tla')).out).toMatch(/\nNever taken +Terminating\n/);
+    expect((await check('.')).code).toBe(0);
+  });
+});
+
+describe('a property that a model never tests', () => {
+  it('is a gap of that model in its row, in its shard and after merge', async () => {
+    folder.write({ ...spec('Tank', TANK, tank(1, 'INVARIANT Quiet')), 'Tank_3.cfg': tank(3) });
+    const shards = [await check('.', '--shard', '1/2'), await check('.', '--shard', '2/2')];
+    expect(shards.map(({ code }) => code).sort()).toEqual([0, 21]);
+
+    const { code, out } = await folder.run(['merge']);
+    expect([code, out]).toEqual([
+      21,
+      expect.stringMatching(/VACUOUS +Tank.cfg +Tank +no violation/),
+    ]);
+  });
+
+  it('is a gap in the search past an expected deadlock', async () => {
+    const body = "Init == x = 0\nNext == x < 2 /\\ x' = x + 1\nNever == x = 7 => FALSE";
+    folder.write(spec('M', body, 'INIT Init NEXT Next INVARIANT Never \\* expect: deadlock'));
+    const { code, out } = await check('.');
+    expect([code, out]).toEqual([
+      21,
+      expect.stringMatching(/`x = 7` is false.*expect vacuous: Never/s),
+    ]);
+  });
+});
+
+it('a violation outranks changed counts in the verdict, the details and the reports', async () => {
+  const counted = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) => `Tank_${name}.cfg`);
+  folder.write({
+    ...spec('Tank', TANK, tank(3)),
+    ...Object.fromEntries(counted.map((config) => [config, tank(1)])),
+    'Tank_z.cfg': tank(4, 'INVARIANT Low'),
+    'manifest.json': JSON.stringify({ models: counted.map((config) => ({ config, distinct: 9 })) }),
+  });
+  const { code, out } = await check('.', '--reporter', 'sarif=out.sarif');
+  expect(code).toBe(20);
+  expect(/^UNEXPECTED (\S+): /m.exec(out)?.[1]).toBe('Tank_z.cfg');
+  expect(out).toContain('State 5');
+  expect(out).toMatch(
+    /\nViolated +Low: Tank_z.cfg\n.*\nUNEXPECTED +Tank_z.cfg: .*violates Low"\.\n$/s,
+  );
+  expect(JSON.parse(folder.read('out.sarif')).runs[0].results[0].ruleId).toBe('safety');
+});

@@ -1,0 +1,163 @@
+/** The models that every command but `lockstep tlc` refuses, because a pass would mislead. */
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { Folder, spec } from './support.ts';
+
+let folder: Folder;
+beforeEach(() => {
+  folder = new Folder();
+});
+afterEach(() => folder.remove());
+
+const CLOCK = String.raw`Top == 3
+Init == x = 0
+Tick == x' = (x + 1) % Top
+Next == Tick
+Low == x < 1
+AlwaysLow == []Low
+Late == x > 5`;
+
+function writeClock(settings: string): void {
+  folder.write({
+    ...spec('Clock', CLOCK, `INIT Init\nNEXT Next\n${settings}\n`),
+    'ticks.ndjson': '{"action":"Tick"}\n',
+  });
+}
+
+describe.each([
+  ['a state predicate under PROPERTY', 'PROPERTY Low', 'Write INVARIANT Low in its place'],
+  ['a value for an unknown constant', 'CONSTANT Max = 9', 'Delete this setting of Max.'],
+  ['a value for a variable', 'CONSTANT x = x', 'Delete this setting of x.'],
+])('%s', (_, settings, hint) => {
+  it.each([
+    [['check', 'Clock.tla']],
+    [['check', 'Clock.tla', '--runs', '1']],
+    [['check', 'Clock.tla', '--engine', 'tlc']],
+    [['crosscheck', 'Clock.tla']],
+    [['mutate', 'Clock.tla']],
+    [['validate', 'ticks.ndjson', '--spec', 'Clock.tla']],
+  ])('is an error in %j', async (command) => {
+    writeClock(settings);
+    const { code, out, err } = await folder.run(command);
+    expect([code, out + err]).toEqual([151, expect.stringContaining(hint)]);
+  });
+
+  it('passes in lockstep tlc, as in TLC', async () => {
+    writeClock(settings);
+    expect((await folder.run(['tlc', 'Clock.tla'])).code).toBe(0);
+  });
+});
+
+describe('a configuration', () => {
+  it('may list an invariant with [] under PROPERTY', async () => {
+    writeClock('PROPERTY AlwaysLow');
+    expect((await folder.run(['check', 'Clock.tla'])).code).toBe(12);
+  });
+
+  it('may declare a model value that the module does not know', async () => {
+    writeClock('CONSTANT a1 = a1');
+    expect((await folder.run(['check', 'Clock.tla'])).code).toBe(0);
+  });
+
+  it('must not both set and replace a constant', async () => {
+    const config = 'INIT Init NEXT Next CONSTANTS N = 9 N <- Top';
+    folder.write(spec('Clock', `CONSTANT N\n${CLOCK}`, config));
+    const { code, err } = await folder.run(['check', 'Clock.tla']);
+    expect([code, err]).toEqual([151, expect.stringContaining('replaces N, so the value')]);
+  });
+
+  it('must not check an invariant that two modules define', async () => {
+    const module = (name: string, body: string) => ({
+      [`${name}.tla`]: `---- MODULE ${name} ----\n${body}\n====\n`,
+    });
+    folder.write({
+      ...spec('Clock', CLOCK),
+      ...module('Weak', 'EXTENDS Clock\nSafe == x < 9'),
+      ...module('Strong', 'EXTENDS Clock\nSafe == x < 1'),
+      ...module('Both', 'EXTENDS Weak, Strong'),
+      'Both.cfg': 'INIT Init NEXT Next INVARIANT Safe',
+    });
+    const { code, err } = await folder.run(['check', 'Both.tla']);
+    expect([code, err]).toEqual([151, expect.stringContaining('Safe a second time')]);
+  });
+
+  it.each([[[]], [['--workers', '2']], [['--runs', '2']]])(
+    'checks nothing if its constraint excludes every initial state (options %j)',
+    async (options) => {
+      writeClock('CONSTRAINT Late');
+      const { code, out } = await folder.run(['check', 'Clock.tla', ...options]);
+      expect([code, out]).toEqual([21, expect.stringContaining('no initial state satisfies the')]);
+    },
+  );
+});
+
+describe('a PlusCal translation', () => {
+  const COUNT = String.raw`---- MODULE Count ----
+EXTENDS Naturals
+(* --algorithm Count
+variable x = 0;
+fair process p = 1
+begin A: x := x + 1;
+end process;
+end algorithm *)
+====
+`;
+  const FAIR = COUNT.replace('--algorithm', '--fair algorithm');
+  const unsigned = (text: string): string => text.replace(/ \(chksum.*/, '');
+  const edited = (text: string): string => text.replace('x := x + 1', 'x := x + 2');
+
+  async function translate(
+    text: string,
+    edit: (text: string) => string,
+    ...options: readonly string[]
+  ): Promise<void> {
+    folder.write({ 'Count.tla': text });
+    expect((await folder.run(['pcal', 'Count.tla', ...options])).code).toBe(0);
+    folder.write({ 'Count.tla': edit(folder.read('Count.tla')) });
+  }
+
+  it.each<[string, string, (text: string) => string]>([
+    ['the algorithm', COUNT, edited],
+    ['a fair algorithm', FAIR, edited],
+    ['an algorithm without checksums', COUNT, (text) => edited(unsigned(text))],
+    ['fairness, without checksums', COUNT, (text) => unsigned(text).replace('fair pro', 'pro')],
+    ['the translation', COUNT, (text) => text.replace("x' = x + 1", "x' = x + 2")],
+  ])('is refused after an edit of %s, until pcal has run again', async (_, text, edit) => {
+    await translate(text, edit);
+    const { code, err } = await folder.run(['check', 'Count.tla']);
+    expect([code, err]).toEqual([150, expect.stringContaining('lockstep pcal Count.tla\n')]);
+    expect((await folder.run(['tlc', 'Count.tla'])).code).toBe(0);
+
+    await folder.run(['pcal', 'Count.tla']);
+    expect((await folder.run(['check', 'Count.tla'])).code).toBe(0);
+  });
+
+  it.each([
+    'EXTENDS Count',
+    'VARIABLES pc, x\nINSTANCE Count',
+    'VARIABLES pc, x\nC == INSTANCE Count\nSpec == C!Spec',
+  ])('is refused in a module that another imports with %j', async (line) => {
+    await translate(COUNT, edited);
+    folder.write({
+      'Root.tla': `---- MODULE Root ----\n${line}\n====\n`,
+      'Root.cfg': 'SPECIFICATION Spec\n',
+    });
+    const { code, err } = await folder.run(['check', 'Root.tla']);
+    expect([code, err]).toEqual([150, expect.stringContaining('lockstep pcal Count.tla\n')]);
+  });
+
+  it.each<[string, string, (text: string) => string, readonly string[]]>([
+    ['other white space', COUNT, (text) => text.replace("x' = x + 1", "x' = x + 1  "), []],
+    ['no checksums', COUNT, unsigned, []],
+    ['options on the command line', FAIR.replace('fair pro', 'pro'), String, ['--sf']],
+    ['labels that pcal has added', COUNT.replace('A: ', ''), String, ['--label']],
+    [
+      'no markers, after an edit',
+      COUNT,
+      (text) => edited(text).replace(/.*TRANSLATION.*/g, ''),
+      [],
+    ],
+  ])('is accepted with %s', async (_, text, edit, options) => {
+    await translate(text, edit, ...options);
+    expect(await folder.run(['check', 'Count.tla'])).toMatchObject({ code: 0, err: '' });
+  });
+});
