@@ -5,15 +5,17 @@ export { type Cluster, type ClusterOptions, startCluster } from './local/start.t
 export { isReady, isServing, look, type Row } from './local/watch.ts';
 export { isRaftBinding, type Kit, raftBinding, withSchedule } from './raft-kit/binding.ts';
 export type { Nodes as RaftNodes } from './raft-kit/nodes.ts';
-export { findingOf, findingText, type Ingredient, type RaftFinding } from './raft-kit/report.ts';
-export { isLiveness, isStepRule } from './raft-kit/rules.ts';
-export { explorerLink } from './raft-kit/run-module.ts';
-export { Search as RaftSearch } from './raft-kit/search.ts';
 export {
-  conditionalWarnings,
-  type RaftWarning,
-  refusalWarnings,
-} from './raft-kit/warnings.ts';
+  findingOf,
+  findingText,
+  type Ingredient,
+  isUndecided,
+  type RaftFinding,
+} from './raft-kit/report.ts';
+export { isLiveness, isStepRule, isTimed } from './raft-kit/rules.ts';
+export { explorerLink } from './raft-kit/run-module.ts';
+export { scheduleText, stepText } from './raft-kit/schedule.ts';
+export { Search as RaftSearch } from './raft-kit/search.ts';
 export { SITUATIONS } from './simulation/checks/findings.ts';
 export { emptyTally, missingPairs, type Tally, unreached } from './simulation/index.ts';
 export { requiredPairs } from './simulation/pairs.ts';

@@ -56,7 +56,10 @@ it.each(releasesSince('443e568f'))(
   },
 );
 
-/** Prints the message of each schedule's failure, as a JSON array. */
+/**
+ * Prints the message of each schedule's failure, as a JSON array. Without the fault, a schedule
+ * passes once the steps that only the fault allows are marked.
+ */
 const RUN_SCHEDULES = `
 import { readFileSync } from 'node:fs';
 import { expectLockstep } from 'lockstep-consensus/vitest';
@@ -64,7 +67,11 @@ import { kit } from './kit.mjs';
 
 const messages = [];
 for (const { fault, schedule } of JSON.parse(readFileSync('schedules.json', 'utf8'))) {
-  await expectLockstep(kit(), { schedule });
+  await expectLockstep(kit(), { schedule }).catch((error) => {
+    const [, marked] = /schedule: '(.* if possible.*)',/.exec(error.message) ?? [];
+    if (marked === undefined) throw error;
+    return expectLockstep(kit(), { schedule: marked });
+  });
   await expectLockstep(kit(fault), { schedule }).catch((error) => messages.push(error.message));
 }
 console.log(JSON.stringify(messages));

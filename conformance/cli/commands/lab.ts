@@ -24,6 +24,7 @@ import {
   serviceFor,
   sourcesIn,
 } from '../../workflows/index.ts';
+import { type AcceptFlag, acceptOption } from '../shared/accept.ts';
 import type { Host, Io } from '../shared/host.ts';
 import { jsonOption, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
@@ -35,7 +36,8 @@ type Binding = Parameters<typeof raftBinding>[0];
 
 interface LabFlags
   extends Pick<ConformFlags, 'seed' | 'verbose' | 'json' | 'report'>,
-    Pick<Binding, 'level' | 'accept'>,
+    Pick<Binding, 'level'>,
+    AcceptFlag,
     Scope {
   readonly runs?: number;
   readonly schedule?: string;
@@ -83,11 +85,7 @@ export function registerLab(program: Command, host: Host): void {
         'steps also checks each step, and needs a reader (default: safety)',
       ).choices(['safety', 'steps']),
     )
-    .option(
-      '--accept <rules>',
-      'rules that are counted but do not fail the check, with commas between them',
-      (text: string, earlier: readonly string[] = []) => [...earlier, ...text.split(',')],
-    )
+    .addOption(acceptOption())
     .option('--verbose', 'also print how often each kind of step was taken')
     .addOption(jsonOption())
     .addOption(reporterOption())
@@ -172,10 +170,11 @@ function bindingOf(
     ...(restarts ? [] : ['--no-restarts']),
     ...(reader === undefined ? [] : ['--reader', reader]),
     ...(level === undefined ? [] : ['--level', level]),
-    ...(accept === undefined ? [] : ['--accept', Object.values(accept).join()]),
+    ...Object.entries(accept ?? {}).flatMap(([kind, names]) =>
+      names.flatMap((name) => ['--accept', `${kind}=${name}`]),
+    ),
   ]);
   const search = schedule === undefined ? { runs } : { runs: 0, schedules: [schedule] };
-  const faults = { duplicates: false, overlaps: true, sharedClock: true, restarts };
   return {
     protocol: 'lab',
     command: ['go'],
@@ -183,7 +182,8 @@ function bindingOf(
     level,
     accept,
     commands,
-    ...faults,
+    restarts,
+    duplicates: false,
     ...search,
   };
 }

@@ -51,8 +51,8 @@ export interface RaftAdapter<N, M> {
   /** If the message came from `world.call`, the result is the reply. */
   deliver(node: N, message: M, from: string): unknown;
   /**
-   * Gives a leader a command. It may throw, reject or never settle, and so may `query`, `transfer`,
-   * `compact` and `reconfigure`.
+   * Gives a leader a command. It may throw or reject with a plain Error, or never settle, and so
+   * may `query`, `transfer`, `compact` and `reconfigure`.
    */
   submit(node: N, command: string): unknown;
   /**

@@ -5,6 +5,7 @@ import {
   type AnyBinding,
   anyBinding,
   BindingError,
+  checkedAcceptances,
   suggestion,
 } from '../../runner/index.ts';
 import {
@@ -35,8 +36,8 @@ export interface RaftOptions {
    * log-level specification.
    */
   readonly level?: 'safety' | 'steps' | undefined;
-  /** Rules that are counted but do not fail the check, or the gaps that the binding accepts. */
-  readonly accept?: readonly RaftRule[] | Accepted | undefined;
+  /** The gaps that do not make a check incomplete. The rules in `broken` are only counted. */
+  readonly accept?: Accepted | undefined;
   /**
    * `lossy` (the default) loses, delays, reorders and duplicates messages. `ordered` only loses and
    * delays them, as reconnecting TCP does.
@@ -48,14 +49,12 @@ export interface RaftOptions {
   readonly restarts?: boolean | undefined;
   /**
    * Whether an async handler may start before the previous one has finished. Set it to false if
-   * your transport awaits each handler. If it is not set, a violation that needs an overlap is only
-   * a warning.
+   * your transport awaits each handler. The default is true.
    */
   readonly overlaps?: boolean | undefined;
   /**
    * Whether the nodes' own timers must bring progress and keep a leader, when all run on one clock
-   * (`RecoversInTime` and `LeaderStays`). If it is not set, a violation of these rules is only a
-   * warning.
+   * (`RecoversInTime` and `LeaderStays`). The default is true.
    */
   readonly sharedClock?: boolean | undefined;
   /** The sizes of the clusters. The default is 3, 4 and 5. */
@@ -85,13 +84,15 @@ export interface Kit {
   readonly level: 'safety' | 'steps';
   readonly accept: readonly RaftRule[];
   readonly faults: Faults;
-  /** Set if the binding does not say whether its handlers can overlap. */
-  readonly warnsOfOverlaps?: boolean;
+  /** Set if the nodes cannot restart, and the binding does not turn restarts off. */
+  readonly lacksRestart?: boolean;
   readonly electsOnly?: boolean;
   readonly sharedClock?: boolean | undefined;
   readonly longRatio?: number | undefined;
   readonly sizes: readonly number[];
   readonly schedules: readonly Schedule[];
+  /** Set if the only schedule comes from the options of a test, and not from the binding. */
+  readonly isScheduleOfTest?: boolean;
   readonly isChild: boolean;
   readonly command?: readonly string[];
   readonly commandLine?: string | undefined;
@@ -128,14 +129,12 @@ const SIZES: readonly number[] = [3, 3, 5, 3, 4, 5];
 export function raftBinding<N, M = unknown>(
   options: RaftOptions & (RaftAdapter<N, M> | Command),
 ): RaftBinding {
-  const {
-    protocol = 'my-raft',
-    level = 'safety',
-    accept: given = [],
-    network,
-    timeout = 10,
-  } = options;
-  const [accept, gaps] = isList(given) ? [given, undefined] : [[], given];
+  const { protocol = 'my-raft', level = 'safety', accept, network, timeout = 10 } = options;
+  const { overlaps = true, sharedClock = true } = options;
+  if (Array.isArray(accept))
+    throw usageError(
+      `accept lists names for each kind of gap. For rules, write "accept": ${JSON.stringify({ broken: accept })}`,
+    );
   const isChild = 'command' in options;
   const misfits = fieldMisfits(
     options,
@@ -143,29 +142,23 @@ export function raftBinding<N, M = unknown>(
     isChild ? ['command'] : ['create', 'deliver', 'submit', 'read'],
   );
   if (misfits.length > 0) throw new BindingError(String(protocol), misfits);
-  for (const name of accept)
-    if (!RULES.includes(name))
-      throw usageError(
-        `accept names ${name}, which is not a rule of the Raft kit${suggestion(String(name), RULES)}`,
-      );
   const canRestart = isChild || options.restart !== undefined;
   if (options.restarts === true && !canRestart)
     throw usageError('restarts needs the function `restart` in the binding');
   if (options.duplicates === true && network === 'ordered')
     throw usageError("duplicates needs network: 'lossy'");
-  const warnsOfOverlaps = options.overlaps === undefined;
   const kit: Kit = {
     level,
-    accept,
+    accept: acceptedRules(protocol, accept),
     faults: {
       isOrdered: network === 'ordered',
       duplicates: options.duplicates ?? network !== 'ordered',
       restarts: options.restarts ?? canRestart,
-      overlaps: options.overlaps ?? true,
+      overlaps,
     },
-    warnsOfOverlaps,
+    lacksRestart: !canRestart && options.restarts !== false,
     electsOnly: options.commands === false,
-    sharedClock: options.sharedClock,
+    sharedClock,
     longRatio: options.longRatio,
     sizes: options.nodes ?? SIZES,
     schedules: (options.schedules ?? []).map(parseSchedule),
@@ -181,9 +174,9 @@ export function raftBinding<N, M = unknown>(
               root,
               timeout,
             }),
-            options.overlaps === true,
+            overlaps,
           )
-        : new InProcessNodes(options, timeout, warnsOfOverlaps),
+        : new InProcessNodes(options, timeout),
   };
   const refuse = (): never => {
     throw usageError(
@@ -201,7 +194,7 @@ export function raftBinding<N, M = unknown>(
       protocol,
       spec: specPath(),
       models: [model],
-      accept: gaps,
+      accept,
       code: refuse,
       refinement: refuse,
       source: refuse,
@@ -210,8 +203,20 @@ export function raftBinding<N, M = unknown>(
   };
 }
 
-function isList(x: readonly RaftRule[] | Accepted): x is readonly RaftRule[] {
-  return Array.isArray(x);
+/** @throws TlaError */
+function acceptedRules(protocol: string, accept: Accepted | undefined): readonly RaftRule[] {
+  const { broken = [] } = checkedAcceptances(
+    accept,
+    'binding',
+    `\`accept\` of the binding ${protocol}`,
+  );
+  return broken.map((name) => {
+    const rule = RULES.find((known) => known === name);
+    if (rule !== undefined) return rule;
+    throw usageError(
+      `accept names ${name}, which is not a rule of the Raft kit${suggestion(name, RULES)}`,
+    );
+  });
 }
 
 export function isRaftBinding(binding: AnyBinding): binding is RaftBinding {
@@ -222,7 +227,11 @@ export function isRaftBinding(binding: AnyBinding): binding is RaftBinding {
 export function withSchedule(binding: AnyBinding, schedule: string): RaftBinding {
   if (!isRaftBinding(binding)) throw usageError('`schedule` needs a binding from raftBinding');
   const models = binding.models.map((model) => ({ ...model, walks: { count: 0, depth: STEPS } }));
-  return { ...binding, models, kit: { ...binding.kit, schedules: [parseSchedule(schedule)] } };
+  return {
+    ...binding,
+    models,
+    kit: { ...binding.kit, schedules: [parseSchedule(schedule)], isScheduleOfTest: true },
+  };
 }
 
 const oneOf = (...values: readonly unknown[]): FieldRule => [

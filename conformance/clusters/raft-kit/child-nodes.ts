@@ -54,7 +54,7 @@ function jsonProtocol(driver: ChildDriver): Protocol {
 }
 
 /** @param stallsHandlers whether a handler may be stalled, so that later inputs overlap with it */
-export function childNodes(driver: ChildDriver, stallsHandlers = false): Nodes {
+export function childNodes(driver: ChildDriver, stallsHandlers: boolean): Nodes {
   const due = new Map<string, boolean>();
   let protocol = jsonProtocol(driver);
   const mode: Mode = { isTracing: false, isLate: false };

@@ -11,7 +11,7 @@ import { deliveredBy, prepare } from './inputs.ts';
 import { Monitor, type Observation } from './monitor.ts';
 import type { Feature, Input, Nodes, Output } from './nodes.ts';
 import { isInvariant, isStepRule, PROPERTIES, type RaftRule, WITHOUT_LOGS } from './rules.ts';
-import { hasOverlap, positionOf, type Step } from './schedule.ts';
+import { positionOf, type Step } from './schedule.ts';
 import { Tracked } from './tracked.ts';
 import { type Entry, isUpToDate, type View, ViewReader } from './view.ts';
 
@@ -30,10 +30,6 @@ export interface Setup {
   readonly features: Set<Feature>;
   /** The nodes' election timeout in milliseconds, roughly. */
   readonly timeout: number;
-  /**
-   * Whether an error of the binding after an overlap fails only its step, and not the whole check.
-   */
-  readonly excusesOverlaps: boolean;
   /** Whether a wait becomes one step for each timer that it fires. */
   readonly splitsWaits?: boolean;
   /** Whether the nodes get no commands, so that a leader is all the progress that they owe. */
@@ -192,28 +188,21 @@ export class Cluster {
     const input = step.hold === undefined ? plain : this.withHold(plain, step);
     this.node(node).isOverlapping = input.overlaps === true;
     this.setup.onStep();
-    try {
-      for (let ticks = type === 'timer' && !this.supports('clock') ? MAX_TICKS : 1; ; ticks--) {
-        const event = this.conclude(
-          step,
-          input,
-          yield* this.setup.nodes.step(node, input),
-          ticks > 1,
-        );
-        if (event !== undefined) return event;
-      }
-    } catch (error) {
-      return this.conclude(step, input, this.excuse(error), false);
+    for (let ticks = type === 'timer' && !this.supports('clock') ? MAX_TICKS : 1; ; ticks--) {
+      const event = this.conclude(
+        step,
+        input,
+        yield* this.setup.nodes.step(node, input),
+        ticks > 1,
+      );
+      if (event !== undefined) return event;
     }
   }
 
   /** Like `take` for each step, in as few round trips to an adapter as possible. */
   *takeAll(steps: readonly Step[]): Coroutine<readonly Event[]> {
     const first = this.events.length;
-    const mayBatch =
-      this.setup.nodes.stepAll !== undefined &&
-      !this.setup.excusesOverlaps &&
-      !this.setup.splitsWaits;
+    const mayBatch = this.setup.nodes.stepAll !== undefined && !this.setup.splitsWaits;
     const batch: Step[] = [];
     for (const step of steps) {
       if (batch.length > 0 && !this.canJoin(step, batch)) yield* this.takeBatch(batch.splice(0));
@@ -296,17 +285,6 @@ export class Cluster {
       last = yield* this.take({ ...wait, after });
     }
     return last && { ...last, sent: this.messages.slice(count) };
-  }
-
-  /**
-   * Code that does not expect an overlap may then show a state that the kit cannot read.
-   * @throws any other error
-   */
-  private excuse(error: unknown): Failure {
-    if (!(error instanceof TlaError && error.errorClass === 'config')) throw error;
-    if (!this.setup.excusesOverlaps || !hasOverlap(this.events.map((event) => event.step)))
-      throw error;
-    return { error: error.message };
   }
 
   private withHold(input: Input, { node, hold }: Step): Input {

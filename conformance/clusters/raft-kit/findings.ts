@@ -1,13 +1,11 @@
-/**
- * Keeps one short run for each broken rule, and decides whether it fails the check or only warns.
- */
+/** Keeps one short run for each broken rule. */
 
 import type { Coroutine } from '../../runner/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { Event } from './events.ts';
 import type { Harness } from './harness.ts';
 import { isLiveness, isStepRule, isTimed, type RaftRule } from './rules.ts';
-import { hasOverlap, type Schedule, withoutOverlaps } from './schedule.ts';
+import type { Schedule } from './schedule.ts';
 import { eventsUpTo, shrink } from './shrink.ts';
 import type { Tally } from './tally.ts';
 
@@ -39,8 +37,8 @@ export function scheduleOf(run: Cluster, rule: RaftRule): Schedule {
   };
 }
 
-/** Each repetition of a stuck step would take another time limit. */
-function isStuck({ failure }: Cluster): boolean {
+/** Whether a step has reached the time limit. Each repetition would take that time again. */
+export function isStuck({ failure }: Cluster): boolean {
   return failure !== undefined && / within [\d.]+ s/.test(failure.error);
 }
 
@@ -54,13 +52,8 @@ function endAlike(events: readonly Event[], run: Cluster): boolean {
 
 export class Findings {
   readonly found: Map<RaftRule, Found> = new Map();
-  /**
-   * The violations that were seen only with overlaps, if the binding does not say whether its
-   * handlers can overlap.
-   */
-  readonly foundWithOverlaps: Map<RaftRule, Found> = new Map();
-  /** The violations of the rules about time, if the binding has not asked for these rules. */
-  readonly foundOnClock: Map<RaftRule, Found> = new Map();
+  /** The broken rules that are accepted, or are above the binding's level. */
+  readonly unreported: Set<RaftRule> = new Set();
   private readonly harness: Harness;
   private readonly tally: Tally;
   private lastFinding = Number.POSITIVE_INFINITY;
@@ -82,26 +75,17 @@ export class Findings {
    * again.
    */
   isOpen(rule: RaftRule): boolean {
-    const isFound =
-      this.found.has(rule) || this.foundWithOverlaps.has(rule) || this.foundOnClock.has(rule);
-    return !isFound && !this.tally.counts.has(`accepted ${rule}`);
+    return !this.found.has(rule) && !this.unreported.has(rule);
   }
 
-  *record(whole: Cluster, kind: 'saved' | 'planned' | 'long'): Coroutine<void> {
-    const { tally } = this;
-    const { kit } = this.harness;
-    tally.add(whole, kind === 'long');
+  *record(whole: Cluster, kind: 'planned' | 'long'): Coroutine<void> {
+    this.tally.add(whole, kind === 'long');
     for (const rule of whole.broken.keys()) {
       const run = this.needsCloserLook(whole, rule) ? yield* this.lookCloser(whole, rule) : whole;
-      if (!run.broken.has(rule) || this.foundOnClock.has(rule)) continue;
-      if (kit.accept.includes(rule)) tally.count(`accepted ${rule}`);
-      else if (!this.harness.isReported(rule)) tally.count(`unreported ${rule}`);
+      if (!run.broken.has(rule)) continue;
+      if (!this.harness.isReported(rule)) this.unreported.add(rule);
       else if (this.found.has(rule)) yield* this.improve(run, rule);
-      else if (isTimed(rule) && kit.sharedClock !== true && kind !== 'saved')
-        yield* this.keep(this.foundOnClock, run, rule);
-      else if (this.harness.overlaps === 'excused' && hasOverlap(scheduleOf(run, rule).steps))
-        yield* this.excuse(run, rule);
-      else yield* this.keep(this.found, run, rule);
+      else yield* this.keep(run, rule);
     }
   }
 
@@ -110,9 +94,8 @@ export class Findings {
    * violation is repeated timer by timer.
    */
   private needsCloserLook(run: Cluster, rule: RaftRule): boolean {
-    const isFirst = this.isOpen(rule) && !this.tally.counts.has(`unreported ${rule}`);
     return (
-      isFirst &&
+      this.isOpen(rule) &&
       isStepRule(rule) &&
       this.harness.isDeterministic &&
       eventsUpTo(run, rule).some(({ step }) => step.after !== undefined)
@@ -148,44 +131,18 @@ export class Findings {
     const known = eventsUpTo(this.found.get(rule)?.run ?? run, rule).length;
     const { length } = eventsUpTo(run, rule);
     const isPromising = known > READABLE_STEPS && 1.5 * length < (this.fullLengths.get(rule) ?? 0);
-    if (!isPromising || this.harness.overlaps === 'excused' || isStuck(run)) return;
+    if (!isPromising || isStuck(run)) return;
     const short = yield* this.shortened(run, rule);
     if (short.isRepeatable && eventsUpTo(short.run, rule).length < known)
       this.found.set(rule, short);
   }
 
-  /**
-   * Keeps a violation as a warning, unless it also occurs without the overlaps. Every run is tried,
-   * because two bugs may break one rule.
-   */
-  private *excuse(run: Cluster, rule: RaftRule): Coroutine<void> {
-    const { found, foundWithOverlaps } = this;
-    yield* this.recordWithoutOverlaps(run, rule);
-    if (!found.has(rule) && !foundWithOverlaps.has(rule)) {
-      const short = yield* this.keep(foundWithOverlaps, run, rule);
-      if (!hasOverlap(scheduleOf(short.run, rule).steps)) found.set(rule, short);
-      else if (short.run !== run) yield* this.recordWithoutOverlaps(short.run, rule);
-    }
-  }
-
-  private *recordWithoutOverlaps(run: Cluster, rule: RaftRule): Coroutine<void> {
-    yield* this.record(
-      yield* this.harness.replay(withoutOverlaps(scheduleOf(run, rule))),
-      'planned',
-    );
-  }
-
-  private *keep(findings: Map<RaftRule, Found>, run: Cluster, rule: RaftRule): Coroutine<Found> {
-    const whole = { run, isRepeatable: true };
+  private *keep(run: Cluster, rule: RaftRule): Coroutine<void> {
     this.harness.confirm(run, false);
     // An interruption while shrinking must not lose the finding.
-    findings.set(rule, whole);
-    // A warning about time must not cut short the search for violations.
-    if (findings !== this.foundOnClock)
-      this.lastFinding = isStuck(run) ? Number.NEGATIVE_INFINITY : this.tally.runs;
-    const short = isStuck(run) ? whole : yield* this.shortened(run, rule);
-    findings.set(rule, short);
-    return short;
+    this.found.set(rule, { run, isRepeatable: true });
+    this.lastFinding = isStuck(run) ? Number.NEGATIVE_INFINITY : this.tally.runs;
+    if (!isStuck(run)) this.found.set(rule, yield* this.shortened(run, rule));
   }
 
   /** A schedule mentions late timers only if it needs them. */

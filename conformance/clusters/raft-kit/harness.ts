@@ -27,8 +27,6 @@ export class Harness {
   readonly features: Set<Feature> = new Set();
   /** The nodes' election timeout, once it has been measured. */
   timeout: number | undefined;
-  /** How the current part of the search treats overlaps. */
-  overlaps: 'as bound' | 'none' | 'excused' = 'as bound';
   isDeterministic = true;
   private readonly nodes: Nodes;
   private readonly audit: AuditMode | undefined;
@@ -71,17 +69,13 @@ export class Harness {
     const { nodes, onStep, features, timeout = USUAL_TIMEOUT } = this;
     const endsAt = (rule: RaftRule): boolean =>
       goal === undefined ? this.isReported(rule) && !isStepRule(rule) : rule === goal;
-    const faults =
-      this.overlaps === 'none' ? { ...this.kit.faults, overlaps: false } : this.kit.faults;
-    const excusesOverlaps = this.overlaps === 'excused';
     const splitsWaits = goal !== undefined && isStepRule(goal);
     const run = new Cluster({
       names: namesOf(size),
       nodes,
       features,
-      faults,
+      faults: this.kit.faults,
       timeout,
-      excusesOverlaps,
       splitsWaits,
       lateTimers,
       electsOnly: this.kit.electsOnly === true,
@@ -91,7 +85,7 @@ export class Harness {
     nodes.setTracing?.(isTraced);
     nodes.setLateTimers?.(lateTimers);
     yield* run.start();
-    if ((this.kit.sharedClock || isOnClock) && !run.supports('time'))
+    if (isOnClock && !run.supports('time'))
       throw usageError(
         'The shared clock needs nodes with their own timers: JavaScript without `tick`, or the current library for Go or Python',
       );

@@ -60,39 +60,28 @@ function fireTimer(clock: Clock): void {
   if (timer !== undefined) clock.fire(timer);
 }
 
-function looksLikeBug(error: unknown): error is Error {
-  const isOfLanguage = [TypeError, ReferenceError, RangeError, SyntaxError].some((kind) =>
-    isAnyError(error, kind),
-  );
+/** The errors with which a hook cannot refuse a request, because a mistake in code raises them. */
+function isBug(error: unknown): error is Error {
   return (
-    isOfLanguage ||
-    error instanceof TlaError ||
+    [TypeError, ReferenceError, RangeError, SyntaxError].some((kind) => isAnyError(error, kind)) ||
     (isAnyError(error) && error.name === 'AssertionError')
   );
 }
 
 export class InProcessNodes<N, M> implements Nodes {
   readonly refusals: Map<Input['type'], string> = new Map();
-  readonly suspectRefusals: Map<Input['type'], Error> = new Map();
   isSlow: boolean;
   private readonly adapter: RaftAdapter<N, M>;
   private readonly seconds: number;
   private readonly tracker: Tracker = new Tracker();
   private readonly lives: Map<string, Life<N>> = new Map();
   private supports: Status['supports'];
-  private readonly excusesOverlaps: boolean;
-  /**
-   * The nodes whose teardown may fail, because an overlap that they did not expect may have left
-   * work unfinished.
-   */
-  private readonly excused: WeakSet<Life<N>> = new WeakSet();
   private calls = 0;
   private adapterError: TlaError | undefined;
   /** The pauses of the current step so far, and the number of the pause to hold. */
   private readonly pauses = { reached: 0, held: 0 };
 
-  constructor(adapter: RaftAdapter<N, M>, seconds: number, excusesOverlaps: boolean) {
-    this.excusesOverlaps = excusesOverlaps;
+  constructor(adapter: RaftAdapter<N, M>, seconds: number) {
     this.adapter = adapter;
     this.isSlow = adapter.teardown !== undefined;
     this.seconds = seconds;
@@ -126,7 +115,6 @@ export class InProcessNodes<N, M> implements Nodes {
       if (input.type === 'Restart') return yield* this.observe(yield* this.restart(name, life));
       if (input.overlaps) {
         overlapping.push(input);
-        if (this.excusesOverlaps) this.excused.add(life);
         return yield* this.observe(life);
       }
       if (overlapping.length > 0)
@@ -168,7 +156,6 @@ export class InProcessNodes<N, M> implements Nodes {
       if (life !== undefined && this.adapter.teardown)
         yield* this.finish(life.work, 'teardown', () => this.adapter.teardown?.(life.node));
     } catch (error) {
-      if (life !== undefined && this.excused.has(life)) return;
       throw new TlaError('config', `The teardown of ${name} fails: ${messageOf(error)}`);
     }
   }
@@ -274,19 +261,19 @@ export class InProcessNodes<N, M> implements Nodes {
     if (adapterError !== undefined) throw adapterError;
   }
 
-  /**
-   * Calls a hook that may refuse. Its promise may reject with any error, because `fetch` reports a
-   * network failure as a TypeError.
-   */
+  /** Calls a hook that may refuse, with an exception or with a rejection. */
   private request(
     { type }: Input,
     hook: () => unknown,
     onResult: (result: unknown) => unknown = () => {},
   ): unknown {
     const onError = (error: unknown): void => {
+      if (error instanceof TlaError) throw error;
+      if (isBug(error)) {
+        const message = `${error.name} in \`${type.toLowerCase()}\`: ${error.message}\nTo refuse a request, use a plain Error.`;
+        throw Object.assign(new Error(message), { stack: error.stack });
+      }
       this.refusals.set(type, messageOf(error));
-      if (looksLikeBug(error) && !this.suspectRefusals.has(type))
-        this.suspectRefusals.set(type, error);
     };
     try {
       const result = hook();
@@ -295,12 +282,6 @@ export class InProcessNodes<N, M> implements Nodes {
         ? Promise.resolve(result).then(onResult, onError)
         : onResult(result);
     } catch (error) {
-      if (
-        isAnyError(error, TypeError) ||
-        error instanceof ReferenceError ||
-        error instanceof TlaError
-      )
-        throw error;
       return onError(error);
     }
   }

@@ -126,8 +126,6 @@ export interface Nodes {
   readonly isSlow?: boolean;
   /** The last error with which a node refused each type of input. */
   readonly refusals?: ReadonlyMap<Input['type'], string>;
-  /** For each type of input, the first refusal whose error looks like a bug. */
-  readonly suspectRefusals?: ReadonlyMap<Input['type'], Error>;
   /** Says whether the steps of the next clusters should have a trace, which is slow. */
   setTracing?(isOn: boolean): void;
   /** Whether `setLateTimers` has an effect. */

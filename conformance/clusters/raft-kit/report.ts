@@ -2,7 +2,7 @@
 import { counted, isAnyError, oneLine } from '../../support/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { Event } from './events.ts';
-import { type Found, scheduleOf } from './findings.ts';
+import { type Found, isStuck, scheduleOf } from './findings.ts';
 import { definitionOf } from './judge.ts';
 import { isLiveness, type RaftRule } from './rules.ts';
 import { scheduleText } from './schedule.ts';
@@ -73,6 +73,11 @@ export function findingOf(
   };
 }
 
+/** A step that reaches the time limit may hang, but it may also be slow on this host. */
+export function isUndecided(rule: RaftRule, run: Cluster): boolean {
+  return rule === 'NoExceptions' && isStuck(run);
+}
+
 function involvedIn(events: readonly Event[]): readonly Ingredient[] {
   const has: Record<Ingredient, (event: Event) => boolean> = {
     commands: ({ step }) => step.type === 'submit',
@@ -98,7 +103,7 @@ export function findingText(
 
   const paragraphs = [
     [
-      `${rule} is violated after ${counted(events.length, 'step')}${isLiveness(rule) ? ' with faults' : ''}.`,
+      `${rule} ${isUndecided(rule, run) ? 'is undecided' : 'is violated'} after ${counted(events.length, 'step')}${isLiveness(rule) ? ' with faults' : ''}.`,
       statement,
     ],
     [
@@ -176,14 +181,10 @@ function repeatText(schedule: string, isChild: boolean, commandLine: string | un
   return `To repeat it in a test:\n  await expectLockstep(binding, { schedule: '${schedule}' });`;
 }
 
+/** The error, followed by the top of its stack. */
 function failureText({ failure }: Cluster): string {
-  return errorText(`The step fails: ${failure?.error}`, failure?.cause);
-}
-
-/** A message, followed by the top of an error's stack. */
-export function errorText(message: string, error: unknown): string {
-  const frames = isAnyError(error)
-    ? (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line))
-    : [];
+  const stack = isAnyError(failure?.cause) ? (failure.cause.stack ?? '') : '';
+  const frames = stack.split('\n').filter((line) => /^\s+at /.test(line));
+  const message = `The step fails: ${failure?.error}`;
   return [...message.split('\n'), ...frames.slice(0, 4)].map(oneLine).join('\n  ');
 }

@@ -21,6 +21,8 @@ export type Step = {
    * where a thread can be delayed, and `overlap` starts it together with the node's next step.
    */
   readonly hold?: number | { readonly stall: number } | 'overlap' | undefined;
+  /** Set if the user expects that the step cannot be taken, because a fix prevents it. */
+  readonly isOptional?: true;
 } & (
   | { readonly type: (typeof OF_ONE_NODE)[number] }
   | { readonly type: (typeof OF_TWO_NODES)[number]; readonly other: string }
@@ -49,6 +51,7 @@ export interface Schedule {
 }
 
 const LATE_TIMERS = 'late timers';
+const IF_POSSIBLE = ' if possible';
 
 /** Many implementations need numbers as ids, and these names are easy to convert. */
 const NAMES: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7'];
@@ -66,23 +69,6 @@ export function positionOf(name: string): number {
   return name.charCodeAt(1) - CODE_OF_1;
 }
 
-export function hasOverlap(steps: readonly Step[]): boolean {
-  return steps.some(({ hold }) => hold === 'overlap');
-}
-
-/**
- * The same schedule, with one handler after the other. A delivery that a restart prevented from
- * starting becomes a lost message.
- */
-export function withoutOverlaps(schedule: Schedule): Schedule {
-  const steps = schedule.steps.flatMap((step, at, all) => {
-    if (step.hold !== 'overlap') return [step];
-    const next = all.slice(at).find(({ node, hold }) => node === step.node && hold !== 'overlap');
-    return next?.type === 'restart' ? [] : [{ ...step, hold: undefined }];
-  });
-  return { ...schedule, steps };
-}
-
 export function stepText(step: Step): string {
   const { type, node, hold, after } = step;
   const nodes =
@@ -92,7 +78,7 @@ export function stepText(step: Step): string {
         ? `${node} ${step.other}`
         : node;
   const time = after === undefined ? '' : ` ${type === 'wait' ? 'for' : 'after'} ${after}`;
-  return `${type} ${nodes}${time}${holdText(hold)}`;
+  return `${type} ${nodes}${time}${holdText(hold)}${step.isOptional ? IF_POSSIBLE : ''}`;
 }
 
 function holdText(hold: Step['hold']): string {
@@ -160,6 +146,8 @@ function parseTiming(text: string): Pick<Step, 'hold' | 'after'> & { readonly pl
 }
 
 function parseStep(text: string, names: readonly string[]): Step {
+  if (text.endsWith(IF_POSSIBLE))
+    return { ...parseStep(text.slice(0, -IF_POSSIBLE.length), names), isOptional: true };
   const { plain, hold, after } = parseTiming(text);
   const [, from = '', to = '', number] = /^deliver (\w+) ?> ?(\w+) ([1-9]\d*)$/.exec(plain) ?? [];
   if (names.includes(from) && names.includes(to))

@@ -21,7 +21,7 @@ import { LongRun } from './long-run.ts';
 import { withFewerCopies } from './near-miss.ts';
 import type { Nodes } from './nodes.ts';
 import type { RaftRule } from './rules.ts';
-import type { Step } from './schedule.ts';
+import type { Schedule, Step } from './schedule.ts';
 import { repeat } from './shrink.ts';
 import { Tally } from './tally.ts';
 import { healOnClock, measureTimeout, USUAL_TIMEOUT } from './timing.ts';
@@ -46,11 +46,6 @@ const FOLLOW_UP_EVERY = 4;
 /** A long run has this many times the steps of a planned one. */
 const LONG_DEPTH = 6;
 
-/** A pause that the code no longer reaches counts as a step that was not taken. */
-function sizeOf(steps: readonly Step[]): number {
-  return steps.length + steps.filter(({ hold }) => hold !== undefined).length;
-}
-
 /** After a removal, a cluster may need any node, and the removed node may disturb it for ever. */
 function hasRemoval(run: Cluster): boolean {
   return run.supports('reconfigure') && run.events.some(({ step }) => step.type === 'remove');
@@ -68,8 +63,8 @@ export class Search {
   readonly tally: Tally = new Tally();
   readonly harness: Harness;
   readonly findings: Findings;
-  /** The steps of saved schedules that were not possible. */
-  skipped = 0;
+  /** The steps of saved schedules that could not be taken as they are written. */
+  readonly skipped: Set<Step> = new Set();
   private readonly kit: Kit;
   private readonly budget: Budget;
   private followUps = 0;
@@ -88,36 +83,20 @@ export class Search {
   }
 
   *run(): Coroutine<void> {
-    const { kit } = this;
-    // An overlap in a saved schedule is never excused, because the user has asked for it.
-    for (const schedule of kit.schedules) {
-      if (schedule.isOnClock) yield* this.measure();
-      // A saved schedule runs to its end, because it may break another rule before the one that it
-      // was saved for.
-      const run = yield* this.harness.replay(schedule, 'NoExceptions');
-      this.confirmSample(run, true);
-      if (!run.isOver)
-        this.skipped +=
-          sizeOf(schedule.steps) -
-          sizeOf(run.events.slice(0, run.healedAt).map(({ step }) => step));
-      yield* this.findings.record(run, 'saved');
-    }
-    // Overlaps may end most runs early, so the runs that decide the verdict get the whole budget
-    // without them.
-    if (kit.warnsOfOverlaps) this.harness.overlaps = 'none';
+    for (const schedule of this.kit.schedules) yield* this.savedRun(schedule);
     yield* this.generate();
-    if (
-      !kit.warnsOfOverlaps ||
-      this.found.size > 0 ||
-      !this.harness.features.has('overlap') ||
-      this.budget.walks === 0
-    )
-      return;
-    this.harness.overlaps = 'excused';
-    // The known features steer the plans. Without them, this search starts with the same plans as
-    // that of `overlaps: true`.
-    this.harness.features.clear();
-    yield* this.generate();
+  }
+
+  private *savedRun(schedule: Schedule): Coroutine<void> {
+    if (schedule.isOnClock) yield* this.measure();
+    // A saved schedule runs to its end, because it may break another rule before the one that it
+    // was saved for.
+    const run = yield* this.harness.replay(schedule, 'NoExceptions');
+    this.confirmSample(run, true);
+    // An event has a copy of its step if the step has lost its pause, its overlap or its delay.
+    const taken = new Set(run.events.map(({ step }) => step));
+    for (const step of schedule.steps) if (!taken.has(step)) this.skipped.add(step);
+    yield* this.findings.record(run, 'planned');
   }
 
   private *generate(): Coroutine<void> {
@@ -128,8 +107,6 @@ export class Search {
       yield* this.plannedRun(n, leads);
       // A cluster that has never taken a command cannot show more.
       if (this.found.has('Progress') && !tally.showsCommands) return;
-      // Long runs have no overlaps of their own, so a second search would repeat them.
-      if (this.harness.overlaps === 'excused') continue;
       if (n === 0) yield* this.coldStarts();
       const ratio = this.kit.longRatio ?? this.harness.pace / LONG_DEPTH;
       while (longRuns < (n + 1) * ratio && !findings.areEnough)
@@ -214,10 +191,7 @@ export class Search {
    * without a clock.
    */
   private hasClock(run: Cluster): boolean {
-    const isWanted =
-      this.kit.sharedClock !== false &&
-      this.harness.overlaps !== 'excused' &&
-      !this.found.has('Progress');
+    const isWanted = this.kit.sharedClock !== false && !this.found.has('Progress');
     return isWanted && run.supports('time') && !hasRemoval(run);
   }
 

@@ -27,6 +27,12 @@ export const GAP_KINDS = {
   // validate
 
   // The Raft kit and the lab
+  broken: ['binding', 'option'],
+  impossible: ['own'],
+  missing: ['own'],
+  pending: ['binding', 'option'],
+  undecided: ['binding', 'option'],
+  unrepeatable: ['binding', 'option'],
 
   // review
 

@@ -28,7 +28,6 @@ export function conformReport(report: ConformReport, coverageRequired: CoverageD
   const bindings = [...new Set(report.models.map((m) => m.binding))];
   const findings = [
     ...report.models.map((model) => sharedFinding(report.models, model)),
-    ...report.models.flatMap(warningFindings),
     ...unreadFindings(report),
     ...bindings.flatMap((binding) => actionFindings(report, binding)),
     ...(coverageRequired === false ? [] : coverageFindings(report, coverageRequired)),
@@ -167,21 +166,6 @@ function modelFinding(model: ModelReport): Finding {
     explorer: divergence.explorer,
   };
   return problemFinding(of, 'failed', { rule: 'divergence', message, details, ...more });
-}
-
-function warningFindings(model: ModelReport): readonly Finding[] {
-  return (model.kit?.warnings ?? []).map(({ message, details, finding }, i) =>
-    problemFinding(
-      { suite: model.binding, name: `${model.name}, warning ${i + 1}`, seconds: 0 },
-      'noted',
-      {
-        rule: 'safety',
-        message,
-        details,
-        places: finding === undefined ? specOf(model) : [parsePlace(finding.source)],
-      },
-    ),
-  );
 }
 
 function unreadFindings({ task }: ConformReport): readonly Finding[] {

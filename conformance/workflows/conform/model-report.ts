@@ -4,7 +4,7 @@
  */
 
 import { type AuditMode, type Counted, mergeAudits, mergeCoverage } from '../../checker/index.ts';
-import type { Kit, RaftFinding, RaftWarning } from '../../clusters/index.ts';
+import type { Kit, RaftFinding } from '../../clusters/index.ts';
 import type { LeftOut } from '../../engines/index-node.ts';
 import type {
   Acceptance,
@@ -195,9 +195,6 @@ export interface KitReport {
   /** Set if the nodes do not show their logs. */
   readonly hasHiddenLogs?: boolean | undefined;
   readonly limits: readonly string[];
-  readonly warnings: readonly RaftWarning[];
-  /** Set if the code violates a rule without this assumption. */
-  readonly assumption?: string | undefined;
   /** Set if the nodes got no commands. */
   readonly electsOnly?: boolean | undefined;
   /** Set by `lockstep lab`. */
@@ -210,11 +207,6 @@ export interface PartReport {
   readonly subject: string;
   readonly verdict: 'passed' | 'failed' | 'missing' | 'skipped' | 'undecided';
   readonly message: string;
-}
-
-/** The text of each warning of the Raft kit. */
-export function warningsOf({ name, kit }: ModelReport): readonly string[] {
-  return (kit?.warnings ?? []).map(({ message, details }) => `${name}: ${message}.\n${details}`);
 }
 
 /** The result for one trace. */
@@ -376,7 +368,7 @@ export function worstOf(reports: readonly ModelReport[]): ModelReport | undefine
 function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelReport {
   const [first] = reports;
   if (reports.length === 1) return first;
-  const worst = worstOf(reports) ?? reports.find((r) => r.kit?.assumption !== undefined) ?? first;
+  const worst = worstOf(reports) ?? first;
   const results = reports.map((r) => r.result);
   const coverage = results.flatMap((r) => (r.coverage === undefined ? [] : [r.coverage]));
   const actions = new Map<string, number>();
@@ -443,15 +435,9 @@ export function unsteadyRead(reports: readonly ModelReport[]): string | undefine
   return path && `\`read\` returns ${path} in only some traces, but it must always return the same`;
 }
 
-/** A warning or a limit may occur in only one shard. */
+/** A limit may occur in only one shard. */
 function mergeKits(worst: KitReport, kits: readonly KitReport[]): KitReport {
-  const warnings = kits.flatMap((kit) => kit.warnings);
-  return {
-    ...worst,
-    limits: [...new Set(kits.flatMap((kit) => kit.limits))],
-    warnings: [...groupBy(warnings, ({ message }) => message).values()].map(([first]) => first),
-    assumption: kits.find((kit) => kit.assumption !== undefined)?.assumption,
-  };
+  return { ...worst, limits: [...new Set(kits.flatMap((kit) => kit.limits))] };
 }
 
 /** The planned models that have no report. Two models may have the same name. */

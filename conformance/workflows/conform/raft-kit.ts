@@ -1,15 +1,16 @@
 /** Runs a binding of the Raft kit as a job of `lockstep conform`. */
 import {
-  conditionalWarnings,
   explorerLink,
   findingOf,
   findingText,
   isLiveness,
   isStepRule,
+  isTimed,
+  isUndecided,
   type Kit,
+  type RaftFinding,
   type RaftNodes,
   RaftSearch,
-  refusalWarnings,
 } from '../../clusters/index.ts';
 import {
   type Coroutine,
@@ -20,6 +21,7 @@ import {
 import type { Selected } from '../../runner/index-node.ts';
 import { limitOf } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED, oneLine, stopwatch } from '../../support/index.ts';
+import { kitGaps } from './kit-gaps.ts';
 import type { ModelReport, Walking } from './model-report.ts';
 import { emptyReport, type Watcher } from './run.ts';
 
@@ -39,7 +41,7 @@ export async function runKit(
     binding: binding.protocol,
     spec: binding.spec,
     bounds: boundsOf(kit, new Set(), false),
-    kit: { level: kit.level, seed: task.seed, findings: [], limits: [], warnings: [] },
+    kit: { level: kit.level, seed: task.seed, findings: [], limits: [] },
   };
   const progress = (): LockstepProgress => ({
     states: search.tally.changes,
@@ -71,7 +73,6 @@ export async function runKit(
   const stopped = await finished(run())
     .then(() => undefined, limitOf)
     .finally(() => finished(nodes.close()));
-  const gap = stopped ?? gapOf(search, nodes, task) ?? timingGapOf(search, kit);
   // A cluster that shows no command cannot show progress, and the likely cause is the binding.
   const showsProgress =
     search.tally.showsCommands ||
@@ -82,52 +83,48 @@ export async function runKit(
     ...found,
     finding: findingOf(rule, found, explorerLink(found.run, rule, cwd)),
   }));
-  const findings = reports.map(({ finding }) => finding);
+  const findings = reports.flatMap(({ finding, run }) =>
+    isUndecided(finding.rule, run) ? [] : finding,
+  );
+  const earlyEnd = stopped ?? (findings.length < reports.length ? slowStepText(kit) : undefined);
   const texts = reports.map(({ finding, run }) => {
     const twin = findings.find(({ schedule }) => schedule === finding.schedule) ?? finding;
-    return twin === finding
+    return twin === finding || !findings.includes(finding)
       ? findingText(finding, run, kit.isChild, kit.commandLine)
       : `${finding.rule} is violated by the same steps as ${twin.rule}.\n${finding.statement}`;
   });
   const [first] = findings;
   const message =
-    first === undefined ? gap : `the code violates ${findings.map(({ rule }) => rule).join(', ')}`;
-  const limits = limitsOf(search, nodes);
-  const advice = findings.some(({ rule }) => isStepRule(rule))
-    ? [
-        `If a difference is harmless in your design, add its name to ${kit.commandLine ? '--accept' : "the binding's `accept`"}.`,
-      ]
-    : [];
-  const notes = first === undefined ? [] : limits.map((limit) => `note: ${limit}`);
-  const ofOverlaps = conditionalWarnings('overlaps', search.findings, kit.isChild, cwd);
-  const assumption = ofOverlaps.length === 0 ? undefined : 'handlers never overlap';
+    first === undefined
+      ? (earlyEnd ?? lackOf(search, nodes, task))
+      : `the code violates ${findings.map(({ rule }) => rule).join(', ')}`;
+  const gaps = earlyEnd === undefined ? kitGaps(search, nodes, binding, cwd, task.walks > 0) : [];
+  // A failed verdict lists no gaps, but these two may explain the violation.
+  const notes = gaps.filter(
+    ({ of }) => first !== undefined && (of === 'unrepeatable' || of === 'pending'),
+  );
   return {
     ...base,
-    bounds: boundsOf(
-      kit,
-      search.harness.features,
-      search.tally.hasOverlapped && assumption === undefined,
-    ),
+    bounds: boundsOf(kit, search.harness.features, search.tally.hasOverlapped),
     kit: {
       ...base.kit,
       findings,
       electsOnly: kit.electsOnly || undefined,
       hasHiddenLogs: search.harness.features.has('hiddenLog') || undefined,
-      limits,
-      warnings: [
-        ...ofOverlaps,
-        ...conditionalWarnings('sharedClock', search.findings, kit.isChild, cwd),
-        ...refusalWarnings(nodes),
-      ],
-      assumption,
+      limits: limitsOf(search),
     },
-    details: [...texts, ...advice, ...notes].join('\n\n'),
+    details: [
+      ...texts,
+      ...adviceOf(findings, kit),
+      ...notes.map(({ text }) => `Not checked: ${text}.`),
+    ].join('\n\n'),
     result: {
       ...stoppedResult('', progress()),
       verdict: message === undefined ? 'identical' : 'incomplete',
       message,
       actions: new Map([...search.tally.counts].sort()),
       unproved: 'only some schedules were tried',
+      gaps,
       ...(first && {
         violation: { kind: 'property', name: first.rule, source: first.source, path: [] },
       }),
@@ -145,6 +142,29 @@ function cutShort({ found }: RaftSearch): string {
     : `${INTERRUPTED} after the code had violated ${violations.join(', and ')}`;
 }
 
+function slowStepText({ commandLine }: Kit): string {
+  const remedy = commandLine === undefined ? '. If it is only slow, raise `timeout`' : '';
+  return `a step reached the time limit, so the code probably hangs${remedy}`;
+}
+
+/** The settings for a violation that is no bug in the user's design. */
+function adviceOf(findings: readonly RaftFinding[], { commandLine }: Kit): readonly string[] {
+  const isLab = commandLine !== undefined;
+  const accepting = isLab
+    ? 'add --accept broken=RULE'
+    : "add its rule to the binding's `accept: { broken: [...] }`";
+  return [
+    findings.some(({ rule }) => isStepRule(rule)) &&
+      `If a difference is harmless in your design, ${accepting}.`,
+    !isLab &&
+      findings.some(({ schedule }) => / overlap\b/.test(schedule)) &&
+      'If your transport awaits each handler before it starts the next, set `overlaps: false` in the binding.',
+    !isLab &&
+      findings.some(({ rule }) => isTimed(rule)) &&
+      'If the binding uses other timeouts than your servers, set `sharedClock: false` in it.',
+  ].filter((text) => text !== false);
+}
+
 /** A hook, its input, and the count that shows that it has worked. */
 const EFFECTS = [
   ['acknowledges', 'Submit', 'commands acknowledged'],
@@ -154,7 +174,7 @@ const EFFECTS = [
 ] as const;
 
 /** The reason why a run without a finding shows nothing, or less than the binding asks for. */
-function gapOf(
+function lackOf(
   { tally: { counts, steps, showsCommands }, found, harness: { features, kit } }: RaftSearch,
   { refusals }: RaftNodes,
   { walks }: Walking,
@@ -176,24 +196,10 @@ function gapOf(
   return `no log showed a submitted command${cause('Submit')}. In \`read\`, an entry's \`command\` must be the string that was submitted`;
 }
 
-/** A binding that asks for the rules about time must not pass if they were never decided. */
-function timingGapOf(
-  { tally: { counts } }: RaftSearch,
-  { sharedClock, accept }: Kit,
-): string | undefined {
-  const isUndecided =
-    counts.has('schedules with undecided timing') &&
-    !counts.has('held LeaderStays') &&
-    !accept.includes('LeaderStays');
-  return sharedClock && isUndecided
-    ? 'the nodes send or poll so often that LeaderStays could not be judged'
-    : undefined;
-}
-
-function limitsOf(
-  { skipped, harness: { isDeterministic, features, kit }, tally: { counts } }: RaftSearch,
-  { pending }: RaftNodes,
-): readonly string[] {
+function limitsOf({
+  harness: { features, kit },
+  tally: { counts },
+}: RaftSearch): readonly string[] {
   const unchecked = counts.get('schedules with unchecked reads');
   const remedy = kit.commandLine === undefined ? '' : ' (--reader adds them)';
   const undecided = counts.get('schedules with undecided timing');
@@ -209,15 +215,6 @@ function limitsOf(
     ...(unchecked === undefined
       ? []
       : [`in ${counted(unchecked, 'schedule')}, too many commands overlapped to check all reads`]),
-    ...(skipped === 0
-      ? []
-      : [
-          `${counted(skipped, 'step')} of the given schedules could not be taken, because the code or the options have changed`,
-        ]),
-    ...(isDeterministic
-      ? []
-      : ['the same schedule gave different results, so runs cannot be repeated exactly']),
-    ...(pending === undefined ? [] : [pending]),
   ];
 }
 

@@ -21,19 +21,21 @@ export function schedulesOf(models: readonly ModelReport[]): number {
   return sumOf(counts, ([key, count]) => (/^(long )?schedules$/.test(key) ? count : 0));
 }
 
+/** The rules that the code breaks without failing the check. */
+export function brokenRules({ result: { gaps = [] } }: ModelReport): readonly string[] {
+  return [...new Set(gaps.flatMap(({ of, name }) => (of === 'broken' ? name : [])))];
+}
+
 export function kitSummary(models: readonly ModelReport[]): string {
-  const counts = models.flatMap(({ result }) => [...result.actions]);
   const schedules = schedulesOf(models);
-  const accepted = counts.filter(([key]) => key.startsWith('accepted ')).length;
-  const warnings = sumOf(models, ({ kit }) => kit?.warnings.length ?? 0);
+  const accepted = sumOf(models, (model) => brokenRules(model).length);
 
   const except = accepted === 0 ? '' : ` except for ${counted(accepted, 'rule')}`;
-  const despite = warnings === 0 ? '' : `, with ${counted(warnings, 'warning')}`;
   const parts = models.flatMap(({ kit }) => kit?.parts ?? []);
   const passed = parts.filter(({ verdict }) => verdict === 'passed');
   if (passed.length < parts.length)
     return `Only ${partsText(passed)} passed ${counted(schedules, 'schedule')}${except}. The other parts were not tested.`;
-  return `The Raft passed ${counted(schedules, 'schedule')}${except}${despite}. This is not a proof.`;
+  return `The Raft passed ${counted(schedules, 'schedule')}${except}. This is not a proof.`;
 }
 
 /** For example, `parts A and B`. */
@@ -50,19 +52,13 @@ export function partFacts({ kit }: ModelReport): readonly Fact[] {
 }
 
 /** @param hasSeveral whether the run has several models, so that each line must name its own */
-export function kitFacts({ name, kit, result }: ModelReport, hasSeveral: boolean): readonly Fact[] {
+export function kitFacts(model: ModelReport, hasSeveral: boolean): readonly Fact[] {
+  const { name, kit, result } = model;
   if (kit === undefined) return [];
 
   const { actions, transitions } = result;
   const count = (key: string, noun = 'schedule'): string => counted(actions.get(key) ?? 0, noun);
-  const broken = (prefix: string): string =>
-    [...actions.keys()]
-      .filter((key) => key.startsWith(prefix))
-      .map((key) => `${key.slice(prefix.length)} in ${count(key)}`)
-      .join(', ');
-
-  const accepted = broken('accepted ');
-  const unreported = broken('unreported ');
+  const except = brokenRules(model).join(', ');
   const long = actions.has('long schedules') ? ` and ${count('long schedules', 'long one')}` : '';
   const events = Object.entries(EVENTS)
     .filter(([key]) => actions.has(key))
@@ -76,7 +72,7 @@ export function kitFacts({ name, kit, result }: ModelReport, hasSeveral: boolean
     ),
     fact(
       'Checked',
-      `no violation of ${rulesOf(kit)}${accepted && ', except as accepted'}`,
+      `no violation of ${rulesOf(kit)}${except && `, except of ${except}`}`,
       `progress after the faults, in ${count('recoveries')}`,
       actions.has('held RecoversInTime') &&
         `on one clock, RecoversInTime in ${count('held RecoversInTime')} and LeaderStays in ${grouped(actions.get('held LeaderStays') ?? 0)}`,
@@ -85,18 +81,13 @@ export function kitFacts({ name, kit, result }: ModelReport, hasSeveral: boolean
       'Audited',
       `the specification confirmed the search's checks in ${count('schedules judged by the specification')}`,
     ),
-    bound('Assumed', kit.assumption),
     bound(
       'Limits',
-      accepted && `accepted violations: ${accepted}`,
-      unreported &&
-        `the code broke rules for steps, which \`level: 'steps'\` reports: ${unreported}`,
       kit.level === 'steps' &&
         actions.has('schedules with races') &&
         'the rules for steps were checked only up to the first race of a schedule',
       ...kit.limits,
     ),
-    bound('Warning', ...kit.warnings.map(({ message }) => message)),
     bound('Not checked', 'all other schedules'),
   ];
   return hasSeveral ? namedFacts(name, facts) : facts;

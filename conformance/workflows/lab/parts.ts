@@ -7,9 +7,10 @@
  * pass, because commands can hide that a leader sends no heartbeats.
  */
 import type { Ingredient, RaftFinding } from '../../clusters/index.ts';
+import { type Gap, gap } from '../../runner/index.ts';
 import { counted } from '../../support/index.ts';
 import type { ModelReport, PartReport } from '../conform/model-report.ts';
-import { partsText, schedulesOf } from '../conform/verdict-kit.ts';
+import { brokenRules, schedulesOf } from '../conform/verdict-kit.ts';
 
 /** Which of the parts after A a search tests. */
 export type Scope = Readonly<Record<Ingredient, boolean>>;
@@ -109,12 +110,20 @@ export function labReport(
     ...report,
     ...(report.kit && { kit: { ...report.kit, findings, parts } }),
     details:
-      shown.length === 0 ? report.details : shown.map((one) => one.report.details).join('\n\n'),
+      shown.length === 0
+        ? (stages.find((one) => one.report.details !== '') ?? stages[0]).report.details
+        : shown.map((one) => one.report.details).join('\n\n'),
   };
-  const message = findings.length > 0 ? violationText(findings) : gapText(parts, stages);
-  return message === undefined
-    ? merged
-    : { ...merged, result: { ...report.result, verdict: 'incomplete', message } };
+  const gaps = [
+    ...missingParts(asked, written),
+    ...stages.flatMap((one) => one.report.result.gaps ?? []),
+  ];
+  const result = { ...report.result, gaps };
+  const message = findings.length > 0 ? violationText(findings) : earlyEnd(stages);
+  return {
+    ...merged,
+    result: message === undefined ? result : { ...result, verdict: 'incomplete', message },
+  };
 }
 
 interface Evidence {
@@ -146,17 +155,17 @@ function judge(
     ({ scope, report }) => isEvidence(scope) && report.result.verdict === 'identical',
   );
   if (pass === undefined) {
-    const gap = stages.findLast(({ scope }) => isEvidence(scope))?.report.result.message;
-    const isOwnGap = findings.length === 0 && gap !== undefined;
-    const reason = isOwnGap ? `, because ${gap}` : ' until the other parts work';
+    const lack = stages.findLast(({ scope }) => isEvidence(scope))?.report.result.message;
+    const isOwnLack = findings.length === 0 && lack !== undefined;
+    const reason = isOwnLack ? `, because ${lack}` : ' until the other parts work';
     return { verdict: 'undecided', message: `no verdict${reason}` };
   }
   const { scope, report } = pass;
-  const accepts = [...report.result.actions.keys()].some((key) => key.startsWith('accepted '));
+  const except = brokenRules(report).join(', ');
   const count = counted(schedulesOf([report]), 'schedule');
   if (part !== ELECTIONS && !scope.commands)
     return { verdict: 'undecided', message: `no violation in ${count}, but these had no log` };
-  return { verdict: 'passed', message: `passed ${count}${accepts ? ', except as accepted' : ''}` };
+  return { verdict: 'passed', message: `passed ${count}${except && `, except for ${except}`}` };
 }
 
 function rulesText(findings: readonly RaftFinding[]): string {
@@ -167,17 +176,23 @@ function violationText(findings: readonly RaftFinding[]): string {
   return `the code violates ${rulesText(findings)}`;
 }
 
-/**
- * A solution without part D does not fail, because older labs have none, and its verdict says that
- * only the other parts passed.
- */
-function gapText(parts: readonly PartReport[], stages: readonly Stage[]): string | undefined {
+/** The reason why a search has not come to its end, or has not begun. */
+function earlyEnd(stages: readonly Stage[]): string | undefined {
   const unfinished = stages.find(({ report }) => report.result.verdict !== 'identical');
   if (unfinished !== undefined) return unfinished.report.result.message;
+  return stages.some(({ scope }) => !scope.commands)
+    ? undefined
+    : 'part A was not searched on its own';
+}
 
-  const missing = parts.filter(({ verdict }) => verdict === 'missing');
-  if (missing.every(({ part }) => part === 'D')) return undefined;
-  const passed = parts.filter(({ verdict }) => verdict === 'passed');
-  const verb = missing.length === 1 ? 'is' : 'are';
-  return `${partsText(passed)} passed, but ${partsText(missing)} ${verb} not written`;
+function missingParts(asked: Scope, written: Scope): readonly Gap[] {
+  return PARTS.filter((part) => includes(asked, part) && !includes(written, part)).map(
+    ({ part, needs, absence }) =>
+      gap('missing', `part ${part}`, `part ${part}, which is not written (${absence})`, {
+        syntax: 'own option',
+        where: 'the command',
+        line: `--no-${needs}`,
+        isPresent: false,
+      }),
+  );
 }

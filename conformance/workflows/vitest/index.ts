@@ -149,10 +149,7 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
         verdictText(verdict),
       ].join('\n\n'),
     );
-  // Few tests read the claim, so a possible bug or a saved schedule that no longer applies would go
-  // unnoticed.
-  for (const text of [...ofKit, ...models.flatMap(({ kit }) => kit?.limits ?? [])])
-    process.emitWarning(text, 'Lockstep');
+  for (const text of ofKit) process.emitWarning(text, 'Lockstep');
   return {
     states: sumOf(models, (m) => m.result.states),
     transitions: sumOf(models, (m) => m.result.transitions),

@@ -6,7 +6,7 @@ import memdown from 'memdown';
 // There is no `restart`, because liferaft stores neither its term nor its vote.
 export const binding = raftBinding({
   protocol: 'liferaft',
-  overlaps: true,
+  restarts: false,
   create(world) {
     const raft = new Raft(world.node, { Log, adapter: memdown });
     for (const peer of world.peers) raft.join(peer, (packet) => world.send(peer, packet));

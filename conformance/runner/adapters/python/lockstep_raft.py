@@ -271,7 +271,8 @@ class _Host:
             may_refuse = True
             result = await _call(lambda: result)
         except Exception as error:
-            if may_refuse and not isinstance(error, NameError | AttributeError | TypeError):
+            is_bug = isinstance(error, NameError | AttributeError | TypeError | AssertionError)
+            if may_refuse and not is_bug:
                 return
             raise
         if step["type"] == "Query":

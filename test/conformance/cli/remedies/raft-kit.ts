@@ -4,13 +4,7 @@ import type {
   Raft,
 } from '../../../../conformance/workflows/init/templates/raft/src/raft.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
-import {
-  BUGS,
-  bindingOf,
-  type Edits,
-  type Options,
-  reportOf,
-} from '../../clusters/raft-kit/planted.ts';
+import { BUGS, bindingOf, type Edits, type Options } from '../../clusters/raft-kit/planted.ts';
 import { type Check, outcomeOf, type Remedy } from './remedy.ts';
 
 const SMALL = { nodes: [3], runs: 12 } as const;
@@ -28,13 +22,6 @@ function run(edits: Edits, options: Options, maxStates?: number): Check {
   return () => outcomeOf(assertion());
 }
 
-function warnings(options: Options, edits: Edits = {}): Check {
-  return async () => {
-    const report = await reportOf(bindingOf(edits, { ...SMALL, ...options }));
-    return { passed: true, text: report.warnings.map(({ details }) => details).join('\n') };
-  };
-}
-
 const busy = new WeakSet<Raft>();
 
 async function failOnOverlap(node: Raft, message: Message, from: string): Promise<void> {
@@ -49,27 +36,27 @@ export const OF_RAFT_KIT: readonly Remedy[] = [
   {
     name: 'accept',
     before: run(LOSES_ENTRY, { level: 'steps' }),
-    advice: "add its name to the binding's `accept`",
-    after: run(LOSES_ENTRY, { level: 'steps', accept: ['RestartKeepsLog'] }),
+    advice: "add its rule to the binding's `accept",
+    after: run(LOSES_ENTRY, { level: 'steps', accept: { broken: ['RestartKeepsLog'] } }),
     finds: 'LeaderCompleteness is violated',
   },
   {
     name: 'accept, if no other rule notices the bug',
     before: run(FIGURE_8, { level: 'steps' }),
-    advice: "add its name to the binding's `accept`",
-    after: run(FIGURE_8, { level: 'steps', longRatio: 0, accept: ['CommitsOwnTerm'] }),
-    loses: 'accepted violations: CommitsOwnTerm',
+    advice: "add its rule to the binding's `accept",
+    after: run(FIGURE_8, { level: 'steps', longRatio: 0, accept: { broken: ['CommitsOwnTerm'] } }),
+    loses: 'the code breaks CommitsOwnTerm',
   },
   {
     name: 'overlaps: false',
-    before: warnings({ deliver: failOnOverlap }),
+    before: run({}, { deliver: failOnOverlap }),
     advice: 'set `overlaps: false`',
     after: run({}, { deliver: failOnOverlap, overlaps: false }),
     loses: 'one handler at a time',
   },
   {
     name: 'sharedClock: false',
-    before: warnings({}, IGNORES_HEARTBEATS),
+    before: run(IGNORES_HEARTBEATS, {}),
     advice: 'set `sharedClock: false`',
     after: run(IGNORES_HEARTBEATS, { sharedClock: false }),
     loses: 'no rules about time',
@@ -89,7 +76,7 @@ export const OF_RAFT_KIT: readonly Remedy[] = [
   },
   {
     name: 'a plain Error for a refusal',
-    before: warnings({ submit: () => Promise.reject(new TypeError('a typo')) }),
+    before: run({}, { submit: () => Promise.reject(new TypeError('a typo')) }),
     advice: 'use a plain Error',
     after: run({}, { submit: () => Promise.reject(new Error('a typo')) }),
     finds: 'the last one was rejected: a typo',

@@ -21,28 +21,28 @@ it('a passing schedule counts as tested, not proved', async () => {
   });
 });
 
-it('a rule for steps fails the check only at the second level, and only if it is not accepted', async () => {
+it('a broken rule for steps is a gap at the first level and a violation at the second, unless it is accepted', async () => {
   const schedule = `${ELECTION}; submit n1; restart n1`;
-  expect((await run(schedule, {}, FORGETS_LOG)).claim).toContain(
-    'reports: RestartKeepsLog in 1 schedule',
+  await expect(run(schedule, {}, FORGETS_LOG)).rejects.toThrow(
+    /broken: \['RestartKeepsLog'\].*INCOMPLETE/s,
   );
   await expect(run(schedule, { level: 'steps' }, FORGETS_LOG)).rejects.toThrow(
     `{ schedule: '${schedule}' }`,
   );
   const { claim } = await run(
     schedule,
-    { level: 'steps', accept: ['RestartKeepsLog'] },
+    { level: 'steps', accept: { broken: ['RestartKeepsLog'] } },
     FORGETS_LOG,
   );
   expect(claim).toContain('passed 1 schedule except for 1 rule');
-  expect(claim).toContain('accepted violations: RestartKeepsLog in 1 schedule');
+  expect(claim).toContain('the code breaks RestartKeepsLog');
 });
 
-it('an ordered network does not deliver a message after a later one, and the result counts the skipped step', async () => {
+it('an ordered network does not deliver a message after a later one', async () => {
   const schedule = 'nodes 3; timer n1; timer n1; deliver n1>n2 2; deliver n1>n2 1';
-  expect((await run(schedule)).claim).not.toContain('could not be taken');
-  expect((await run(schedule, { network: 'ordered' })).claim).toContain(
-    '1 step of the given schedules could not be taken',
+  expect(await run(schedule)).not.toHaveProperty('gaps');
+  await expect(run(schedule, { network: 'ordered' })).rejects.toThrow(
+    'step 4 of the saved schedule',
   );
 });
 
@@ -116,7 +116,8 @@ it.each<[string, Options]>([
   ['the last one was rejected: busy', { submit: () => Promise.reject(new Error('busy')) }],
   ['The step fails: broken', { deliver: () => Promise.reject(new Error('broken')) }],
   ['nodes must be a list of numbers from 2 to 7', { nodes: [1] }],
-  ['accept names Logmatching, which is not a rule', JSON.parse('{ "accept": ["Logmatching"] }')],
+  ['accept names Logmatching, which is not a rule', { accept: { broken: ['Logmatching'] } }],
+  ['write "accept": {"broken":["LogMatching"]}', JSON.parse('{ "accept": ["LogMatching"] }')],
 ])('a faulty binding fails with a message that names the cause: %s', async (message, options) => {
   await expect(run(`${ELECTION}; heal`, options)).rejects.toThrow(message);
 });

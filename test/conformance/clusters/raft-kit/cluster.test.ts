@@ -38,7 +38,6 @@ async function brokenBySnapshotOf(command: string) {
     faults: { isOrdered: false, duplicates: false, restarts: false, overlaps: false },
     features: new Set(),
     timeout: 300,
-    excusesOverlaps: false,
     endsAt: () => false,
     onStep() {},
   });

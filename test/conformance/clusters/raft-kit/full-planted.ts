@@ -33,7 +33,7 @@ export function fullAdapter(edits: Edits = {}) {
 }
 
 export const fullBinding = (edits: Edits, options: FullOptions = {}) =>
-  raftBinding<Raft, Message>({ ...fullAdapter(edits), overlaps: true, ...options });
+  raftBinding<Raft, Message>({ ...fullAdapter(edits), ...options });
 
 const sendsEarly = (type: string): Edits => ({
   'this.effects.push(() => this.world.send': `if (body.type === '${type}') this.world.send(to, message); else this.effects.push(() => this.world.send`,

@@ -111,7 +111,7 @@ it('a crash loses only the unsynced writes, even if one sync has overtaken anoth
 });
 
 it('a goroutine stalls before a lock or a send, unless it holds a lock', async () => {
-  const probe = await new Probe(COMMAND, { overlaps: true }).create();
+  const probe = await new Probe().create();
   expect((await probe.step(submit('synchronize'))).status).toMatchObject({
     stalls: 7,
     pauses: 0,
@@ -124,8 +124,8 @@ it('a goroutine stalls before a lock or a send, unless it holds a lock', async (
   }
 });
 
-it('without `overlaps: true` only other goroutines than handlers stall, and with NoStalls none does', async () => {
-  const probe = await new Probe().create();
+it('with `overlaps: false` only other goroutines than handlers stall, and with NoStalls none does', async () => {
+  const probe = await new Probe(COMMAND, { overlaps: false }).create();
   expect((await probe.step(submit('synchronize', { stall: 1 }))).status.paused).toBe(0);
   expect((await probe.step(submit('background', { stall: 1 }))).status.paused).toBe(1);
   const exempt = await new Probe([...COMMAND, 'no-stalls']).create();
@@ -164,7 +164,6 @@ it('overlapping handlers both start before the goroutines of the first, and a cr
   const probe = await new Probe().create();
   const a: Input = {
     ...deliverLast('n2', await probe.step(submit('send a'), 'n2')),
-    overlaps: true,
   };
   const b = deliverLast('n2', await probe.step(submit('send b'), 'n2'));
   expect(await probe.told(a, b, a, RESTART, TICK)).toEqual(['a', 'b', 'after a', 'after b']);

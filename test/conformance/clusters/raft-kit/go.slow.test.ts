@@ -19,7 +19,6 @@ const lab = (bugs: readonly string[], runs: number, schedules: readonly string[]
       command: ['go', '-C', FOLDER, 'run', './lab', ...bugs],
       level: 'steps',
       timeout: 120,
-      overlaps: true,
       runs,
       schedules,
     }),
@@ -50,7 +49,7 @@ it('a Raft that polls, blocks in calls and persists under its mutex passes, with
   const first = await lab([], 10, schedules);
   const second = await lab([], 10, schedules);
   expect(first.rules).toEqual([]);
-  expect(first.limits.join()).not.toContain('different results');
+  expect(first.result.gaps?.filter(({ of }) => of !== 'impossible')).toEqual([]);
   expect(second.result.actions).toEqual(first.result.actions);
 });
 

@@ -39,7 +39,7 @@ it.each(FULL_BUGS)('the search finds a Raft that %s, by the rule %s', async (_, 
   const binding = fullBinding(edits, {
     level: 'steps',
     nodes: [rule === 'OneChangeAtATime' ? 4 : 3],
-    accept: RULES.filter((other) => other !== rule),
+    accept: { broken: RULES.filter((other) => other !== rule) },
   });
   const { findings } = await reportOf(withSchedule(binding, await firstSchedule(binding, rule)));
   expect(findings).toMatchObject([
@@ -74,13 +74,12 @@ it.each(fc.sample(combinations, { seed: 1, numRuns: 6 }))(
         ...Object.fromEntries(without.map((hook) => [hook, undefined])),
         read: isReadLocked ? (node) => node.queue.then(() => read(node)) : read,
         level: 'steps',
-        sharedClock: true,
         runs: 25,
         network,
       },
     );
     const { details, limits, result } = await reportOf(binding, seed);
-    expect([details, limits, result.message]).toEqual(['', [], undefined]);
+    expect([details, limits, result.gaps, result.message]).toEqual(['', [], [], undefined]);
     expect(result.actions.get('resume')).toBeGreaterThan(0);
   },
 );
@@ -130,7 +129,7 @@ it.each<[string, FullOptions]>([
     { submit: throwing(new Error('busy')), nodes: [2] },
   ],
   ['led to no snapshots', { compact() {} }],
-  ['The step fails: a typo', { compact: throwing(new TypeError('a typo')) }],
+  ['TypeError in `compact`: a typo', { compact: throwing(new TypeError('a typo')) }],
   ['`query` must return the last applied command', { query: () => 'OK' }],
   [
     'members must be the list of voters',

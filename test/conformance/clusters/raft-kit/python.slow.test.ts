@@ -275,7 +275,6 @@ function search(edits: Edits, options: RaftOptions) {
       command: ['python3', script(text)],
       level: 'steps',
       nodes: [3],
-      overlaps: true,
       ...options,
     }),
   );
@@ -294,17 +293,14 @@ const VOTE_RACE = {
   'self.vote = sender': 'await self.world.pause(); self.vote = sender',
 };
 
-it('an exception that needs an overlap is a warning unless the binding sets `overlaps`', async () => {
+it('an exception that needs an overlap fails unless the binding sets `overlaps: false`', async () => {
   const lock = 'async with self.lock:  # one request at a time';
   const edits = {
     [lock]: `assert not self.lock.locked()\n        ${lock}\n            await asyncio.sleep(0)`,
     'await self.world.disk.sync()': 'pass',
   };
   const options = { runs: 12, restarts: false };
-  expect(await search(edits, { ...options, overlaps: undefined })).toMatchObject({
-    rules: [],
-    warnings: [{ finding: { rule: 'NoExceptions' } }],
-  });
+  expect((await search(edits, { ...options, overlaps: false })).rules).toEqual([]);
   expect((await search(edits, options)).rules).toEqual(['NoExceptions']);
 });
 

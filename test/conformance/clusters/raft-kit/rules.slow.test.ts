@@ -48,10 +48,9 @@ it.each(Object.entries(BREAKS))(
   async (rule, edits) => {
     const options = {
       level: 'steps',
-      accept: RULES.filter((other) => other !== rule),
+      accept: { broken: RULES.filter((other) => other !== rule) },
       nodes: [3],
       runs: 25,
-      sharedClock: true,
     } as const;
     const { findings } = await reportOf(bindingOf(edits, options));
     expect(findings).toMatchObject([
@@ -179,10 +178,10 @@ describe('legal variations', () => {
   it.each(Object.entries(VARIATIONS))(
     'neither level reports a correct Raft that %s',
     async (_, [edits, options]) => {
-      const { details, limits, warnings, result } = await reportOf(
+      const { details, limits, result } = await reportOf(
         bindingOf(edits, { level: 'steps', runs: 20, ...options }),
       );
-      expect([details, limits, warnings, result.verdict]).toEqual(['', [], [], 'identical']);
+      expect([details, limits, result.gaps, result.verdict]).toEqual(['', [], [], 'identical']);
       expect(result.actions.get('recoveries')).toBeGreaterThanOrEqual(4);
     },
   );

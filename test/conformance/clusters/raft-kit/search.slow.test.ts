@@ -11,14 +11,13 @@ const IGNORES_HEARTBEATS = BUGS['ignores empty heartbeats when it resets its tim
 
 describe('the rules about time', () => {
   it.each([
-    [true, ['LeaderStays'], []],
-    [undefined, [], ['LeaderStays']],
-    [false, [], []],
-  ])('with sharedClock: %s, fail with %j and warn of %j', async (sharedClock, failed, warned) => {
-    const { rules, warnings } = await reportOf(
+    [undefined, ['LeaderStays']],
+    [false, []],
+  ])('with sharedClock: %s, fail with %j', async (sharedClock, failed) => {
+    const { rules } = await reportOf(
       bindingOf(IGNORES_HEARTBEATS, { runs: 2, nodes: [3], sharedClock }),
     );
-    expect([rules, warnings.map(({ finding }) => finding?.rule)]).toEqual([failed, warned]);
+    expect(rules).toEqual(failed);
   });
 
   it.each([
@@ -35,8 +34,7 @@ describe('the rules about time', () => {
     async (least) => {
       const edits = { ...IGNORES_HEARTBEATS, ', 50)': ', 100)', '150 + 150 *': `${least} + 100 *` };
       expect(
-        (await reportOf(bindingOf(edits, { runs: 1, longRatio: 0, nodes: [3], sharedClock: true })))
-          .rules,
+        (await reportOf(bindingOf(edits, { runs: 1, longRatio: 0, nodes: [3] }))).rules,
       ).toEqual(['LeaderStays']);
     },
   );
@@ -48,10 +46,10 @@ describe('the rules about time', () => {
     expect(claim).toContain('RecoversInTime in 1 schedule and LeaderStays in 1.');
   });
 
-  it('are refused for nodes without timers of their own', async () => {
-    await expect(expectLockstep(bindingOf({}, { sharedClock: true, tick() {} }))).rejects.toThrow(
-      'needs nodes with their own timers',
-    );
+  it('are refused in a saved schedule for nodes without timers of their own', async () => {
+    await expect(
+      expectLockstep(bindingOf({}, { tick() {} }), { schedule: 'nodes 3; heal on one clock' }),
+    ).rejects.toThrow('needs nodes with their own timers');
   });
 });
 
@@ -75,10 +73,10 @@ it('a wait that fires several timers is not taken for one wrong step', async () 
   const elects =
     'nodes 3; timer n1; deliver n1>n2 1; deliver n1>n3 1; wait n2; wait n3; deliver n2>n1 1; wait n1';
   const schedule = `${elects}; submit n1; timer n3; deliver n1>n2 3; deliver n3>n2 1; wait n2 for 8`;
-  const { rules, limits } = await reportOf(
+  const { rules, result } = await reportOf(
     withSchedule(bindingOf({}, { deliver: queued, level: 'steps' }), schedule),
   );
-  expect([rules, limits]).toEqual([[], []]);
+  expect([rules, result.gaps]).toEqual([[], []]);
 });
 
 it('a wrong step is reported even if the code does not repeat it', async () => {

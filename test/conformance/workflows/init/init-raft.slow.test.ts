@@ -29,7 +29,6 @@ it.for(LANGUAGES)(
       err: '',
     });
     const options = JSON.parse(folder.read('binding.json'));
-    expect(options.overlaps).toBe(true);
 
     folder.write({
       'binding.json': JSON.stringify({
@@ -64,7 +63,6 @@ it('a new Raft project is in TypeScript by default, and loses a committed entry 
   mkdirSync(join(folder.path, 'node_modules'));
   symlinkSync(packageRoot(), join(folder.path, 'node_modules/lockstep-consensus'), 'junction');
   const { binding } = await import(join(folder.path, 'binding.ts'));
-  expect(binding.kit).toMatchObject({ faults: { overlaps: true }, warnsOfOverlaps: false });
   await expect(expectLockstep(binding, { schedule: FIGURE_8 })).rejects.toThrow(
     'LeaderCompleteness is violated',
   );

@@ -71,8 +71,7 @@ it.for(Object.entries(LAYOUTS))(
     folder.write(files);
     const before = folder.list();
     const { code, out } = await folder.run(['lab', '--runs', '6', '--json']);
-    expect(JSON.parse(out)).toMatchObject({ models: [{ kit: { findings: [], warnings: [] } }] });
-    expect(out).not.toContain('different results');
+    expect(JSON.parse(out)).toMatchObject({ models: [{ kit: { findings: [] } }] });
     expect(code).toBe(0);
     expect(folder.list()).toEqual(before);
     for (const [name, text] of Object.entries(files)) expect(folder.read(name)).toBe(text);
@@ -148,12 +147,12 @@ it('a reader adds the rules about logs, and the verdict names an accepted rule',
     `${ELECTION}; submit n1; restart n1`,
   ];
   expect((await folder.run(argv)).out).toMatch(
-    /RestartKeepsLog is violated[\s\S]*add its name to --accept/,
+    /RestartKeepsLog is violated[\s\S]*add --accept broken=RULE/,
   );
-  const accepted = await folder.run([...argv, '--accept', 'RestartKeepsLog']);
+  const accepted = await folder.run([...argv, '--accept', 'broken=RestartKeepsLog']);
   expect(accepted).toMatchObject({
     code: 0,
-    out: expect.stringContaining('accepted violations: RestartKeepsLog'),
+    out: expect.stringContaining('the code breaks RestartKeepsLog'),
   });
 });
 

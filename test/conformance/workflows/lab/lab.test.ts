@@ -33,7 +33,7 @@ it.for([
   ['one --level steps', 'needs --reader'],
   ['one --reader one/src/go.mod', 'has no method LockstepLog'],
   ['one --prints out.txt', 'needs --schedule'],
-  ['one --accept Progres', 'not a rule'],
+  ['one --accept broken=Progres', 'not a rule'],
 ] as const)('lab %s is refused', async ([words, message]) => {
   expect(await folder.run(['lab', ...words.split(' ')])).toMatchObject({
     code: 1,

@@ -168,7 +168,9 @@ describe('a correct Raft passes', () => {
     const more = `import ("sync"; "time")
       var timers = sync.Pool{New: func() any { return time.NewTimer(time.Hour) }}
       func nap() { t := timers.Get().(*time.Timer); defer timers.Put(t); t.Reset(1); <-t.C }`;
-    expect(await lab([inHandler('nap()')], ['--runs', '3'], more)).toMatchObject({ code: 0 });
+    expect(await lab([inHandler('nap()')], ['--runs', '3', '--no-snapshots'], more)).toMatchObject({
+      code: 0,
+    });
   });
 
   it('if a call waits for a lock of an unreachable peer', async () => {
@@ -233,7 +235,7 @@ describe('each part gets a verdict', () => {
   ];
 
   it.for<readonly [string, readonly Edit[], string, number]>([
-    ['parts A to C', [], 'passed passed passed missing', 0],
+    ['parts A to C', [], 'passed passed passed missing', 21],
     ['parts A and B', [NO_PERSIST], 'passed passed missing missing', 21],
     ['part A', [NO_START, NO_PERSIST], 'passed missing missing missing', 21],
     ['a wrong part A', [NO_START, NO_POSTPONING], 'failed missing undecided missing', 12],
@@ -256,8 +258,14 @@ if index%10 == 9 { panic(len(data)) }
     expect(out).toMatch(/Part B .*: passed.*\nPart C .*: passed.*\nPart D .*: violates NoExc/);
   });
 
-  it('a pass names its parts, and the options leave parts out', async () => {
-    const { code, out } = await lab([NO_PERSIST], ['--runs', '3', '--no-restarts']);
+  it('a missing part needs the option that leaves it out, and the pass names its parts', async () => {
+    expect((await lab([NO_PERSIST], ['--runs', '3'])).out).toMatch(
+      /add this to the command:\n +--no-restarts --no-snapshots\n/,
+    );
+    const { code, out } = await lab(
+      [NO_PERSIST],
+      ['--runs', '3', '--no-restarts', '--no-snapshots'],
+    );
     expect(out).toMatch(/Part C +persistence: not tested.*TESTED +Only parts A and B passed/s);
     expect(code).toBe(0);
   });

@@ -13,6 +13,4 @@ export const binding = raftBinding<Raft, Message>({
     commitIndex,
     applied,
   }),
-  overlaps: true, // false if your transport awaits each async handler before it starts the next
-  sharedClock: true, // remove this if the node has no timers of its own
 });
