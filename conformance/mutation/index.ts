@@ -26,8 +26,5 @@ export {
 export {
   type MutantReport,
   MutationSetupError,
-  type MutationVerdict,
-  overall,
   scoreOf,
-  verdictByScore,
 } from './verdict.ts';

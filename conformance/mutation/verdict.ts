@@ -104,41 +104,16 @@ export function changeHash(seen: Map<string, number>, description: readonly stri
 }
 
 /**
- * - `ok`: every bug was caught or is a known survivor, and every control was found identical.
- * - `survived`: a bug was not caught, and is not a known survivor.
- * - `false-alarm`: a control was reported as different.
- * - `incomplete`: a mutant is undecided, or no mutant ran.
- */
-export type MutationVerdict = 'ok' | 'survived' | 'false-alarm' | 'incomplete';
-
-const isFalseAlarm = (r: MutantReport): boolean => r.verdict === 'killed' && r.control;
-
-/** Returns the worst verdict of the reports. A run without reports is incomplete. */
-export function overall(reports: readonly MutantReport[]): MutationVerdict {
-  if (reports.some((r) => r.verdict === 'survived' && r.reason === undefined)) return 'survived';
-  if (reports.some(isFalseAlarm)) return 'false-alarm';
-  return reports.length === 0 || reports.some((r) => r.verdict === 'incomplete')
-    ? 'incomplete'
-    : 'ok';
-}
-
-/**
  * The percentage of killed mutants among all that are not equivalent, rounded down. An undecided
  * mutant counts as not killed.
+ * @param untried the number of further mutants, which no model has run
  * @returns undefined if there is no such mutant
  */
-export function scoreOf(reports: readonly Pick<MutantReport, 'verdict'>[]): number | undefined {
-  const scored = reports.filter((r) => r.verdict !== 'equivalent');
-  return scored.length === 0
-    ? undefined
-    : Math.floor((100 * scored.filter((r) => r.verdict === 'killed').length) / scored.length);
-}
-
-/** The verdict if a score of `minScore` is enough. No score excuses a false alarm. */
-export function verdictByScore(
-  reports: readonly MutantReport[],
-  minScore: number,
-): MutationVerdict {
-  if (reports.some(isFalseAlarm)) return 'false-alarm';
-  return (scoreOf(reports) ?? 0) >= minScore ? 'ok' : 'survived';
+export function scoreOf(
+  reports: readonly Pick<MutantReport, 'verdict'>[],
+  untried = 0,
+): number | undefined {
+  const total = reports.filter((r) => r.verdict !== 'equivalent').length + untried;
+  const killed = reports.filter((r) => r.verdict === 'killed').length;
+  return total === 0 ? undefined : Math.floor((100 * killed) / total);
 }

@@ -20,8 +20,9 @@ import {
   usualModels,
   type Watcher,
 } from '../../mutation/index-node.ts';
-import { type AnyBinding, titleOf } from '../../runner/index.ts';
+import { type AnyBinding, type Limit, titleOf } from '../../runner/index.ts';
 import {
+  acceptanceOf,
   hostedExplorer,
   isBindingFile,
   isChild,
@@ -221,17 +222,29 @@ async function runBindingFile(
   };
   const files = request.files?.map((one) => resolve(realpathSync(cwd), one));
   const result = await runGenerated([target], { ...request, files, choice }, JUDGE, watcher);
-  const skipped = foreign.map(
-    (binding) =>
-      `Left out: the binding ${titleOf(binding)}, which runs its code as another program.`,
-  );
   const outdated = outdatedLimit(cwd);
   // The mutants run in copies, whose times say nothing.
   const limited = (result.limited ?? []).map((one) => ({
     ...one,
-    limits: one.limits.concat(outdated ?? []),
+    limits: one.limits
+      .map((limit) =>
+        atBinding(
+          limit,
+          native.find((binding) => titleOf(binding) === one.binding),
+          cwd,
+        ),
+      )
+      .concat(outdated ?? []),
   }));
-  return { ...result, limited, files: request.files, notes: [...skipped, ...(result.notes ?? [])] };
+  return { ...result, limited, files: request.files, foreign: foreign.map(titleOf) };
+}
+
+/** The check ran in a copy, but a gap must be accepted in the user's own file. */
+function atBinding(limit: Limit, binding: AnyBinding | undefined, cwd: string): Limit {
+  const { gap } = limit;
+  if (gap === undefined || binding === undefined) return limit;
+  const { where } = acceptanceOf(binding, cwd);
+  return { ...limit, gap: { ...gap, acceptance: { ...gap.acceptance, where } } };
 }
 
 /**

@@ -6,7 +6,6 @@
 import { type Command, Option } from 'commander';
 import { catalogues } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
-import { type MutationVerdict, overall, scoreOf, verdictByScore } from '../../mutation/index.ts';
 import {
   BINDING_FILES,
   bindingFileIn,
@@ -25,6 +24,7 @@ import {
   mutationText,
 } from '../print/mutation.ts';
 import { specDocument, specReport, specText } from '../print/spec-mutation.ts';
+import { type AcceptFlag, acceptOption } from '../shared/accept.ts';
 import { cacheOption, withCache } from '../shared/cache.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { configOption, constantOption, MODEL_NAMES, modelOption } from '../shared/model-options.ts';
@@ -49,6 +49,7 @@ import {
 
 type MutateFlags = CodeFlags &
   SpecFlags &
+  AcceptFlag &
   JsonFlag & { readonly specification?: boolean; readonly minScore?: number };
 
 export function registerMutate(program: Command, host: Host): void {
@@ -101,9 +102,10 @@ export function registerMutate(program: Command, host: Host): void {
     )
     .option(
       '--min-score <percent>',
-      `exit with 0 if at least this share of the mutants is killed, and with ${EXIT.survived} otherwise; equivalent mutants are not counted, and undecided mutants count as not killed`,
+      `exit with 0 if at least this share of the mutants is killed, and with ${EXIT.survived} otherwise; equivalent mutants are not counted, and mutants that are undecided or that no model runs count as not killed`,
       percentage('--min-score'),
     )
+    .addOption(acceptOption())
     .option(
       '--workers <n>',
       'number of mutants to check in parallel (default: one per CPU core)',
@@ -159,18 +161,13 @@ function ids(text: string): readonly string[] {
   return found;
 }
 
-const CODES: Readonly<Record<MutationVerdict, number>> = {
-  ok: EXIT.ok,
-  survived: EXIT.survived,
-  'false-alarm': EXIT.divergence,
-  incomplete: EXIT.incomplete,
-};
-
 /** The result of a run, or of one shard of it. */
-type Found = (CodeResult | SpecificationResult) & {
-  readonly seconds: number;
-  readonly minScore: number | undefined;
-};
+type Found = (CodeResult | SpecificationResult) &
+  AcceptFlag & {
+    readonly isInterrupted?: boolean;
+    readonly seconds: number;
+    readonly minScore: number | undefined;
+  };
 
 /**
  * In a user's project the default is never Lockstep's own code, because its verdict could be
@@ -200,7 +197,8 @@ async function defaultTarget(
 }
 
 async function mutate(host: Host, target: string, flags: MutateFlags): Promise<number> {
-  const { shard, minScore } = flags;
+  const { shard, minScore, accept } = flags;
+
   const elapsed = stopwatch();
   const job =
     flags.specification === true
@@ -210,13 +208,12 @@ async function mutate(host: Host, target: string, flags: MutateFlags): Promise<n
   const { result, divided } = await job.run((soFar: CodeResult | SpecificationResult) => {
     const { text } = outputOf(
       host,
-      { ...soFar, seconds: elapsed(), minScore: undefined },
+      { ...soFar, seconds: elapsed(), minScore, isInterrupted: true },
       flags,
-      'incomplete',
     );
     host.io.setOutputOnAbort({ stdout: text, stderr: '', exitCode: EXIT.incomplete });
   });
-  const found = { ...result, seconds: elapsed(), minScore };
+  const found = { ...result, seconds: elapsed(), minScore, accept };
   keepShare(found, { of: 'mutants', items: divided });
   if (shard !== undefined && found.reports.length === 0 && !isInterrupted(found))
     return reportEmptyShare(host, shard);
@@ -233,6 +230,7 @@ export function mergeMutation(host: Host, shares: Shares, flags: JsonFlag): numb
   const found = {
     ...whole,
     minScore: all[0].minScore,
+    accept: all[0].accept,
     seconds: Math.max(...all.map(({ seconds }) => seconds)),
   };
   return print(host, found, { ...flags, wholeStates: host.argv.includes('--whole-states') });
@@ -244,58 +242,39 @@ function isInterrupted(found: Found): boolean {
     : found.isInterrupted === true;
 }
 
-/** The verdict that decides the exit code. */
-function verdictOf(found: Found): MutationVerdict {
-  const reports = found.reports.filter((r) => r.unloadable !== true);
-  const verdict =
-    found.minScore === undefined ? overall(reports) : verdictByScore(reports, found.minScore);
-  if (verdict === 'false-alarm' || (found.kind !== 'specification' && found.minScore === undefined))
-    return verdict;
-  return scoreOf(reports) === undefined || isInterrupted(found) ? 'incomplete' : verdict;
-}
-
 type Style = Pick<MutateFlags, 'json' | 'wholeStates' | 'shard'>;
 
-/** @param forced replaces the verdict of the mutants */
 function outputOf(
   { io, argv }: Host,
   found: Found,
   flags: Style,
-  forced?: MutationVerdict,
 ): { readonly text: string; report(): Report } {
   const style = { ...pageStyle(io), wholeStates: flags.wholeStates === true };
-  const decision = forced ?? verdictOf(found);
-  const judged = { command: shellLine(argv), shard: flags.shard, decision };
+  const judged = { command: shellLine(argv), shard: flags.shard };
   const shown = <Run>(
     run: Run,
     asJson: (run: Run) => object,
     asText: (run: Run, page: typeof style) => string,
   ): string => (flags.json === true ? `${JSON.stringify(asJson(run))}\n` : asText(run, style));
   if (found.kind === 'specification') {
-    const run = { ...found, ...judged, verdict: decision };
+    const run = { ...found, ...judged };
     return { text: shown(run, specDocument, specText), report: () => specReport(run) };
   }
-  const programs = found.reports.filter((r) => r.unloadable !== true);
-  // A bug of a catalogue is listed even if it does not load.
-  const reports = found.kind === 'known' ? found.reports : programs;
-  const run = {
-    ...found,
-    ...judged,
-    reports,
-    noProgram: found.reports.length - reports.length,
-    verdict: forced ?? overall(programs),
-  };
+  // A bug of a catalogue that does not load is a mistake in the catalogue, so it stays undecided.
+  const reports = found.reports.filter((r) => found.kind === 'known' || r.unloadable !== true);
+  const run = { ...found, ...judged, reports, noProgram: found.reports.length - reports.length };
   const text =
     found.kind === 'known'
       ? shown(run, mutationDocument, mutationText)
       : shown(run, generatedDocument, generatedText);
-  return { text, report: () => mutationReport({ ...run, reports: programs }) };
+  return { text, report: () => mutationReport(run) };
 }
 
 /** Prints the result, and returns the exit code. */
 function print(host: Host, found: Found, style: Style): number {
   const { text, report } = outputOf(host, found, style);
   host.io.out(text);
-  host.report(report());
-  return CODES[verdictOf(found)];
+  const judged = report();
+  host.report(judged);
+  return judged.verdict.exitCode;
 }

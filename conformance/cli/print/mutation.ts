@@ -1,8 +1,8 @@
 /** Prints the result of `lockstep mutate` as text and as JSON, and converts it into findings. */
 
-import { type MutantReport, overall, scoreOf } from '../../mutation/index.ts';
+import type { MutantReport } from '../../mutation/index.ts';
 import type { GeneratedMutant, MutationResult } from '../../mutation/index-node.ts';
-import { fact, limitNotes, type Verdict, verdictFields, verdictText } from '../../runner/index.ts';
+import { bound, fact, limitNotes, type Verdict, verdictText } from '../../runner/index.ts';
 import {
   type Colors,
   type Finding,
@@ -14,15 +14,23 @@ import {
 import {
   alignColumns,
   counted,
+  EXIT,
   groupBy,
   INTERRUPTED,
   joinBlocks,
   roundSeconds,
-  sumOf,
 } from '../../support/index.ts';
 import type { PageStyle } from '../shared/page-style.ts';
 import { paragraph } from './layout.ts';
-import { type Judged, mutationVerdict } from './mutation-verdict.ts';
+import {
+  type Assessed,
+  isFalseAlarm,
+  isMissed,
+  type Judged,
+  judgedFields,
+  mutationVerdict,
+  type Untried,
+} from './mutation-verdict.ts';
 
 /**
  * A run on code. Its reports leave out the generated mutants that cannot be loaded, which
@@ -68,14 +76,12 @@ export function mutantDocument(report: MutantReport): object {
 }
 
 export function mutationDocument(run: CodeRun): object {
-  const { verdict, reports, seconds, command, minScore } = run;
+  const { reports, seconds, command, minScore } = run;
   const mutants = reports.map(mutantDocument);
   return {
-    verdict,
-    ...verdictFields(codeVerdict(run)),
+    ...judgedFields(assessed(run)),
     mutants,
     notes: run.notes?.length ? run.notes : undefined,
-    score: scoreOf(reports) ?? null,
     minScore,
     seconds: roundSeconds(seconds),
     command,
@@ -142,7 +148,7 @@ export function paintedTable(
   const painted = reports.map((report, i) => {
     const row = rows[i] ?? '';
     if (report.verdict === 'incomplete') return colors.yellow(row);
-    return overall([report]) === 'ok' ? row : colors.red(row);
+    return isMissed(report) || isFalseAlarm(report) ? colors.red(row) : row;
   });
   return [colors.bold(head), ...painted];
 }
@@ -155,28 +161,52 @@ function remark(r: MutantReport): readonly string[] {
     return [
       `${r.id} survived: the mutated code still takes the same steps as the specification in ${r.models.join(', ')}`,
     ];
-  if (r.control && r.verdict === 'killed')
+  if (isFalseAlarm(r))
     return [`${r.id} is a harmless control, but the check failed: ${r.message ?? ''}`];
   return [];
 }
 
 function codeVerdict(run: CodeRun): Verdict {
+  return mutationVerdict(assessed(run));
+}
+
+function assessed(run: CodeRun): Assessed {
   const { reports, generated, noProgram } = run;
   const models = new Set(reports.flatMap((r) => r.models));
-  const survivors = reports.filter((r) => r.verdict === 'survived' && r.reason === undefined);
   // Generated mutants include harmless changes, so a survivor is not called a bug.
-  const noun = generated.length === 0 ? 'planted bug' : 'change';
-  const notRun = sumOf(functionsNotRun(run), (f) => f.mutants);
-  return mutationVerdict(run, {
+  const survivors = counted(
+    reports.filter(isMissed).length,
+    generated.length === 0 ? 'planted bug' : 'change',
+  );
+  return {
+    ...run,
+    untried: untriedOf(run),
     models: [fact('Model', [...models].join(', '))],
-    limits: limitNotes(run.limited ?? []),
-    notChecked: [
-      run.files !== undefined && `code outside ${run.files.join(', ')}`,
-      noProgram > 0 && `${counted(noProgram, 'mutant')} that cannot be loaded`,
-      notRun > 0 && `${counted(notRun, 'mutant')} in functions that no search or walk runs`,
+    limits: [
+      ...limitNotes(run.limited ?? []),
+      bound(
+        'Not checked',
+        run.files !== undefined && `code outside ${run.files.join(', ')}`,
+        noProgram > 0 && `${counted(noProgram, 'mutant')} that cannot be loaded`,
+      ),
     ],
-    survived: `The check misses ${counted(survivors.length, noun)} in the code, within the bounds of these models.`,
-  });
+    allowsOnlyControls: true,
+    survived: `The check misses ${survivors} in the code, within the bounds of these models.`,
+  };
+}
+
+function untriedOf(run: CodeRun): readonly Untried[] {
+  return [
+    ...functionsNotRun(run).map(({ file, function: within, mutants }) => ({
+      name: `${file}:${within}`,
+      text: `${counted(mutants, 'mutant')} of ${within} in ${file}, which no model runs`,
+      mutants,
+    })),
+    ...(run.foreign ?? []).map((name) => ({
+      name,
+      text: `the binding ${name}, which runs its code as another program`,
+    })),
+  ];
 }
 
 function generatedById({ generated }: CodeRun): ReadonlyMap<string, GeneratedMutant> {
@@ -208,12 +238,7 @@ export function generatedText(run: CodeRun, style: PageStyle): string {
   const remarks = run.reports
     .filter((r) => r.message !== INTERRUPTED)
     .flatMap((r) => generatedRemark(r, byId.get(r.id), style.colors));
-  return joinBlocks([
-    notRunLines(run),
-    run.notes ?? [],
-    remarks,
-    verdictText(codeVerdict(run), style),
-  ]);
+  return joinBlocks([run.notes ?? [], remarks, verdictText(codeVerdict(run), style)]);
 }
 
 /** The remark on a generated mutant whose verdict is unexpected. */
@@ -250,19 +275,12 @@ function functionsNotRun(
   }));
 }
 
-function notRunLines(run: CodeRun): readonly string[] {
-  const files = groupBy(functionsNotRun(run), ({ file }) => file);
-  const lines = [...files].map(
-    ([file, own]) => `  ${file}: ${own.map((f) => f.function).join(', ')}`,
-  );
-  return lines.length === 0 ? [] : ['Functions that no search or walk runs:', ...lines];
-}
-
 /** A bug passes if it is killed, and a control passes if it is not. */
 export function mutationReport(run: CodeRun): Report {
   const places = new Map(run.places);
+  const verdict = codeVerdict(run);
   const finding = (report: MutantReport): Finding => {
-    const { id, title, control, seconds, explorer } = report;
+    const { id, title, seconds, explorer } = report;
     const of = { suite: 'mutants', name: `${id}: ${title}`, seconds, cached: report.cached };
     const place = places.get(id);
     const problem = {
@@ -271,20 +289,48 @@ export function mutationReport(run: CodeRun): Report {
       explorer,
     };
     if (report.verdict === 'incomplete')
-      return problemFinding(of, 'error', { rule: 'incomplete', ...problem });
+      return problemFinding(of, severityOf(report, run, verdict), {
+        rule: 'incomplete',
+        ...problem,
+      });
     if (report.verdict === 'survived')
-      return problemFinding(of, 'failed', { rule: 'mutant-survived', ...problem });
-    if (control && report.verdict === 'killed')
+      return problemFinding(of, severityOf(report, run, verdict), {
+        rule: 'mutant-survived',
+        ...problem,
+      });
+    if (isFalseAlarm(report))
       return problemFinding(of, 'failed', { rule: 'false-alarm', ...problem });
     return { ...of, verdict: 'passed' };
   };
-  return reportWith(run, run.reports.map(finding), codeVerdict(run));
+  return reportWith(run, run.reports.map(finding), verdict);
+}
+
+/**
+ * A mutant that is not killed is only a remark if it is a listed survivor, if the score allows it,
+ * or if its gap has an entry of its own.
+ */
+export function severityOf(
+  report: MutantReport,
+  { minScore }: Judged,
+  { exitCode, gaps }: Verdict,
+): 'noted' | 'failed' | 'error' {
+  if (report.verdict === 'incomplete')
+    return exitCode === EXIT.ok || gaps.some(({ name }) => name === report.id) ? 'noted' : 'error';
+  return isMissed(report) && (minScore === undefined || exitCode === EXIT.survived)
+    ? 'failed'
+    : 'noted';
 }
 
 export function reportWith(
-  { reports, command }: Pick<CodeRun, 'reports' | 'command'>,
-  findings: readonly Finding[],
+  { reports, command, minScore }: Pick<CodeRun, 'reports' | 'command' | 'minScore'>,
+  ofMutants: readonly Finding[],
   verdict: Verdict,
 ): Report {
+  const below = problemFinding({ suite: 'mutants', name: 'score', seconds: 0 }, 'failed', {
+    rule: 'mutant-survived',
+    message: verdict.summary,
+  });
+  const isBelow = minScore !== undefined && verdict.exitCode === EXIT.survived;
+  const findings = isBelow ? [...ofMutants, below] : ofMutants;
   return { findings, verdict, command, exhibits: () => ({ ...NO_EXHIBITS, mutants: reports }) };
 }

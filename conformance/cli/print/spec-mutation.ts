@@ -6,18 +6,10 @@ import {
   type PropertyWork,
   type SpecMutant,
   type SpecReport,
-  scoreOf,
   workOf,
 } from '../../mutation/index.ts';
 import type { SpecResult } from '../../mutation/index-node.ts';
-import {
-  bound,
-  boundsFact,
-  fact,
-  type Verdict,
-  verdictFields,
-  verdictText,
-} from '../../runner/index.ts';
+import { bound, boundsFact, fact, verdictText } from '../../runner/index.ts';
 import { type Colors, type Finding, problemFinding, type Report } from '../../runner/index-node.ts';
 import {
   alignColumns,
@@ -30,8 +22,14 @@ import {
 } from '../../support/index.ts';
 import type { PageStyle } from '../shared/page-style.ts';
 import { paragraph } from './layout.ts';
-import { mutantDocument, paintedTable, reportWith } from './mutation.ts';
-import { type Judged, mutationVerdict } from './mutation-verdict.ts';
+import { mutantDocument, paintedTable, reportWith, severityOf } from './mutation.ts';
+import {
+  type Assessed,
+  isMissed,
+  type Judged,
+  judgedFields,
+  mutationVerdict,
+} from './mutation-verdict.ts';
 
 type SpecRun = SpecResult & Judged;
 
@@ -52,7 +50,7 @@ function rowsOf({ mutants, reports }: SpecResult): readonly Row[] {
 }
 
 export function specDocument(run: SpecRun): object {
-  const { verdict, reports, models, properties, hasTable, notes, seconds, command } = run;
+  const { reports, models, properties, hasTable, notes, seconds, command } = run;
   const mutants = rowsOf(run).map(([{ kind, text, file, line, column }, report]) => {
     const { noticedBy, isExhaustive, path = null } = report;
     const guard = kind === 'guard' ? text : undefined;
@@ -70,15 +68,13 @@ export function specDocument(run: SpecRun): object {
     };
   });
   const summary = {
-    score: scoreOf(reports) ?? null,
     hasTable,
     properties: workOf(properties, reports),
     leftOut: leftOut(run),
     notes,
   };
   return {
-    verdict,
-    ...verdictFields(specVerdict(run)),
+    ...judgedFields(assessed(run)),
     ...summary,
     models,
     mutants,
@@ -98,7 +94,7 @@ export function specText(run: SpecRun, style: SpecStyle): string {
     ...rows.map((row) => remark(row, style, colors)),
     rows.length === 0 ? [] : propertyTable(work, run.hasTable, colors),
     sentences([...idleText(run, work), ...run.notes, ...leftOut(run)]),
-    verdictText(specVerdict(run), style),
+    verdictText(mutationVerdict(assessed(run)), style),
   ]);
 }
 
@@ -269,13 +265,16 @@ function leftOut(run: SpecRun): readonly string[] {
   ];
 }
 
-function specVerdict(run: SpecRun): Verdict {
+function assessed(run: SpecRun): Assessed {
   const { reports, models } = run;
-  const survivors = reports.filter((r) => r.verdict === 'survived' && r.reason === undefined);
+  const survivors = reports.filter(isMissed);
   const where = survivors.some((r) => r.isExhaustive) ? '' : ' in the states that were searched';
   const [only] = models.length === 1 ? models : [];
   const limits = new Set(models.flatMap(({ unproved }) => unproved ?? []));
-  return mutationVerdict(run, {
+  return {
+    ...run,
+    isInterrupted: run.isInterrupted === true || run.stop?.k === 'interrupted',
+    isStopped: run.stop !== undefined,
     models: [
       fact('Model', only?.name ?? counted(models.length, 'model')),
       boundsFact(only?.bounds),
@@ -287,15 +286,12 @@ function specVerdict(run: SpecRun): Verdict {
       ),
     ],
     survived: `No property notices ${counted(survivors.length, 'change')} to the specification${where}.`,
-  });
+  };
 }
 
-/**
- * A mutant passes if it is killed or equivalent. A survivor is only a remark if it is accepted, or
- * if the required score is reached.
- */
+/** A mutant passes if it is killed or equivalent. */
 export function specReport(run: SpecRun): Report {
-  const isAllowed = run.minScore !== undefined && run.verdict === 'ok';
+  const verdict = mutationVerdict(assessed(run));
   const findings = rowsOf(run).map(
     ([{ id, title, module, file, line, column }, report]): Finding => {
       const of = {
@@ -306,7 +302,7 @@ export function specReport(run: SpecRun): Report {
       };
       const places = [{ file, line, column }];
       if (report.verdict === 'incomplete')
-        return problemFinding(of, isAllowed ? 'noted' : 'error', {
+        return problemFinding(of, severityOf(report, run, verdict), {
           rule: 'incomplete',
           message: `${title} is undecided: ${report.message}`,
           places,
@@ -317,17 +313,11 @@ export function specReport(run: SpecRun): Report {
         places,
         details: survivorLines(report, false).join('\n'),
       };
-      return problemFinding(of, isAllowed || report.reason !== undefined ? 'noted' : 'failed', {
+      return problemFinding(of, severityOf(report, run, verdict), {
         rule: 'mutant-survived',
         ...problem,
       });
     },
   );
-  const verdict = specVerdict(run);
-  const below = problemFinding({ suite: 'mutants', name: 'score', seconds: 0 }, 'failed', {
-    rule: 'mutant-survived',
-    message: verdict.summary,
-  });
-  const score = run.minScore !== undefined && run.verdict === 'survived' ? [below] : [];
-  return reportWith(run, [...findings, ...score], verdict);
+  return reportWith(run, findings, verdict);
 }

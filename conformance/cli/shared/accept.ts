@@ -4,7 +4,7 @@ import { usageError } from '../../checker/index.ts';
 import { type AcceptedNames, checkedAcceptances } from '../../runner/index.ts';
 
 export interface AcceptFlag {
-  readonly accept?: AcceptedNames;
+  readonly accept?: AcceptedNames | undefined;
 }
 
 export function acceptOption(): Option {

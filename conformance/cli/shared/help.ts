@@ -54,7 +54,7 @@ const GROUPS: Readonly<Record<string, Groups>> = {
   },
   mutate: {
     'What to mutate': 'only files generated specification since',
-    'How to judge': 'model config constant trust-known verdicts-only min-score',
+    'How to judge': 'model config constant trust-known verdicts-only min-score accept',
     'For a specification': `${MODEL} kinds modules max-states time-limit whole-states seed`,
   },
   review: { 'What to review': 'binding model quick' },

@@ -122,7 +122,9 @@ async function runMutant(
       ...reportOf(mutant, findings, seconds(), failure, together !== undefined),
       ...(together && { silence, limits: findings.flatMap((one) => one.limits ?? []) }),
     };
-    // A timeout or a crash depends on the host, so it is not stored even if it kills the mutant.
+    if (TIMED_OUT.test(report.message ?? ''))
+      return { ...report, verdict: 'incomplete', by: undefined };
+    // A crash depends on the host, so it is not stored even if it kills the mutant.
     if (failure === undefined && report.verdict !== 'incomplete') entry?.keep(report);
     if (fault === 'unloadable') return { ...report, unloadable: true };
     if (!isGenerated || signal.aborted) return report;
@@ -144,11 +146,13 @@ async function runMutant(
   }
 }
 
+/** The message of a call that has reached the binding's `timeout`, which a slow host can cause. */
+const TIMED_OUT = /did not return within the binding's `timeout`/;
+
 /** The failures that kill a generated mutant. */
 const FAULTS = {
   refused: 'lockstep: the states of the code cannot be read',
   crashed: 'the code crashes the process',
-  hung: 'timeout: the code does not return',
 } as const;
 
 /** A request to the child process. */
@@ -196,7 +200,7 @@ type Child = PoolWorker<Job, ChildMessage, ChildAnswer>;
 interface ChildLimits {
   readonly seconds: number;
   readonly megabytes: number;
-  /** The code counts as hung after this many seconds without progress. */
+  /** The mutant is undecided after this many seconds without progress. */
   readonly silence?: number;
 }
 
@@ -251,8 +255,7 @@ async function runJob(
     return { findings, silence, failure, fault };
   }
   const lost = { findings, silence, failure: ending.message };
-  if (ending.k !== 'crash' && ending.k !== 'memory')
-    return { ...lost, fault: silence > maxSilence ? 'hung' : undefined };
+  if (ending.k !== 'crash' && ending.k !== 'memory') return { ...lost, fault: undefined };
   // A timer of an earlier mutant may have caused the crash, so a new process must confirm it.
   if (child.jobs > 1) return runJob(child, job, limits, onProgress);
   return { ...lost, fault: quiet === undefined ? undefined : 'crashed' };

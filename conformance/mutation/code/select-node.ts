@@ -64,6 +64,8 @@ export interface MutationResult {
   readonly selected?: readonly string[];
   /** The files that the user limited the mutants to. */
   readonly files?: readonly string[] | undefined;
+  /** The titles of the bindings that run another program, whose code has no mutants. */
+  readonly foreign?: readonly string[];
   /** Names the code that could not be mutated. */
   readonly notes?: readonly string[];
   /** The limits of the original code's check, if the mutants were generated. */

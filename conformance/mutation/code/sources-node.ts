@@ -17,6 +17,7 @@ import {
 import { decodeText, getOrCompute, messageOf, once } from '../../support/index.ts';
 import { type Edits, filesOf, mutate, StaleMutant } from '../edit.ts';
 import { MutationSetupError } from '../verdict.ts';
+import { withLoopLimits } from './loop-limits.ts';
 
 export { type Compiler, loadCompiler };
 
@@ -36,13 +37,18 @@ export interface Entry {
   readonly entry: string;
   /** Compiles a TypeScript file to an ES module, if the caller has a faster way than the loader. */
   readonly stripTypes?: ((path: string, text: string) => string) | undefined;
+  /** Whether an endless loop throws. */
+  readonly limitsLoops?: boolean;
 }
 
 /**
  * Reads and compiles everything that an entry module imports at run time, except packages.
  * @throws MutationSetupError
  */
-export async function readSources(folder: string, { entry, stripTypes }: Entry): Promise<Sources> {
+export async function readSources(
+  folder: string,
+  { entry, stripTypes, limitsLoops }: Entry,
+): Promise<Sources> {
   const root = realpathSync(folder);
   const ts = loadCompiler();
   const emitter = new Emitter(root);
@@ -67,7 +73,8 @@ export async function readSources(folder: string, { entry, stripTypes }: Entry):
     const own = getOrCompute(names, path, () =>
       path.replaceAll('../', '_parent/').replace(/\.\w+$/, suffix),
     );
-    return relocated(ts, join(root, path), code, locate, (file) => {
+    const limited = limitsLoops ? withLoopLimits(ts, code) : code;
+    return relocated(ts, join(root, path), limited, locate, (file) => {
       const name = visit(relative(root, file).replaceAll('\\', '/'));
       return `./${posix.relative(posix.dirname(own), name)}`;
     });

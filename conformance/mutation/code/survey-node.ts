@@ -52,7 +52,7 @@ export interface Generated {
 
 /** Generates all mutants of a project. @throws MutationSetupError */
 export async function generateAll(project: Project): Promise<Generated> {
-  const sources = await readSources(project.root, project);
+  const sources = await readSources(project.root, { ...project, limitsLoops: true });
   const compiler = loadCompiler();
   return { project, sources, compiler, mutants: generate(compiler, sources, project) };
 }
@@ -87,11 +87,11 @@ interface SurveyOptions
 }
 
 /**
- * The limits of one mutant. Each is a number of seconds, plus a multiple of what the original code
- * needed.
+ * The limits after which a mutant is undecided. Each is a number of seconds, plus a multiple of what
+ * the original code needed.
  */
 const DURATION = { seconds: 20, times: 5 };
-const SILENCE = { seconds: 2, times: 5 };
+const SILENCE = { seconds: 10, times: 5 };
 const MEGABYTES = 3072;
 
 /**

@@ -200,13 +200,14 @@ class Judge {
     );
     if (outcome.k === 'fails') trial.verdict = 'killed';
     if (outcome.k === 'unsupported') trial.verdict = 'undecidable';
-    // A search that slows down after it has passed the size of the original is bounded like any
-    // other.
-    const isBounded =
-      outcome.k === 'limit'
-        ? round.isLast
-        : outcome.k === 'costly' && outcome.states > distinct && !hasSameStates;
-    if (outcome.k !== 'holds' && !isBounded) return;
+    // More time would seldom help a search that slows down after it has passed the size of the
+    // original.
+    if (outcome.k === 'costly' && outcome.states > distinct && !hasSameStates) {
+      trial.verdict = 'undecidable';
+      trial.search = 'ended';
+      trial.message = `no property noticed it in the first ${counted(outcome.states, 'state')}, and then the search became too slow. A lower --max-states ends it in time`;
+    }
+    if (outcome.k !== 'holds' && !(outcome.k === 'limit' && round.isLast)) return;
     const found = isSame
       ? 'same'
       : this.original(round).explain(

@@ -37,6 +37,7 @@ export const GAP_KINDS = {
   // review
 
   // mutate
+  untried: ['option'],
 } as const;
 
 export type GapKind = keyof typeof GAP_KINDS;

@@ -516,7 +516,7 @@ describe('mutants', () => {
       seconds: 0,
       command: 'lockstep mutate',
     };
-    const { findings } = mutationReport({ ...run, verdict: 'survived' });
+    const { findings } = mutationReport(run);
     expect(
       findings.map((f) =>
         f.verdict === 'failed' || f.verdict === 'error'
@@ -526,7 +526,7 @@ describe('mutants', () => {
     ).toEqual([
       ['X1: a bug', 'passed'],
       ['X2: a bug', 'failed', 'mutant-survived', 'X2.ts'],
-      ['X3: a bug', 'error', 'incomplete', 'X3.ts'],
+      ['X3: a bug', 'noted'],
       ['C1: a bug', 'passed'],
       ['C2: a bug', 'failed', 'false-alarm', 'C2.ts'],
     ]);

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { transformSync } from 'esbuild';
 import { type GapExample, HERE } from './example.ts';
 
 const RAFT = readFileSync(
@@ -25,7 +26,7 @@ function example(
   const binding = `
     import { watch } from 'node:fs';
     import { raftBinding } from 'lockstep-consensus/raft-kit';
-    import { Raft } from './raft.ts';
+    import { Raft } from './raft.mjs';
 
     let calls = 0;
     export const binding = raftBinding({
@@ -42,7 +43,7 @@ function example(
   return {
     kind,
     title,
-    files: { 'package.json': '{ "type": "module" }', 'raft.ts': raft, 'binding.mjs': binding },
+    files: { 'raft.mjs': transformSync(raft, { loader: 'ts' }).code, 'binding.mjs': binding },
     command: ['conform', '--workers', '1'],
     assertion: `
       import { expectLockstep } from 'lockstep-consensus/vitest';
@@ -73,12 +74,9 @@ export const OF_KIT: readonly GapExample[] = [
       node.submit(command);
     },`,
   }),
-  example('undecided', 'of nodes that poll too often', {
-    fields: `runs: 1, longRatio: 0, create(world) {
-      setInterval(() => {}, 1);
-      return new Raft(world.node, world.peers, world.send);
-    },`,
-    raft: RAFT.replace('150 + 150 *', '1500 + 1500 *'),
+  example('undecided', 'of a leader that sends 3,000 heartbeats in an election timeout', {
+    fields: 'runs: 1, longRatio: 0,',
+    raft: RAFT.replace('150 + 150 *', '150000 + 150000 *'),
   }),
   example('unrepeatable', 'of code that counts in a global variable', {
     fields: 'submit: (node, command) => ++calls > 1 && node.submit(command),',

@@ -14,7 +14,6 @@ import {
   generateAll,
   projectOf,
 } from '../../../../conformance/mutation/code/survey-node.ts';
-import { overall } from '../../../../conformance/mutation/verdict.ts';
 import { colorsFor } from '../../../../conformance/runner/report/colors.ts';
 import { Folder } from '../../cli/support.ts';
 import { mutantsOf } from './mutants-of.ts';
@@ -208,7 +207,6 @@ describe('lockstep mutate --generated', () => {
       message: undefined,
     };
     const report = reportOf(control ?? first, [{ ...found, verdict: 'killed' }], 1, undefined);
-    expect(overall([report])).toBe('false-alarm');
     const selection = {
       catalogue: paxosMutants,
       mutants: [],
@@ -217,10 +215,8 @@ describe('lockstep mutate --generated', () => {
       all: control ? [control] : [],
       elsewhere: [],
     };
-    const text = generatedText(
-      { ...RUN, verdict: 'false-alarm', reports: [report], generated: [selection] },
-      STYLE,
-    );
+    const text = generatedText({ ...RUN, reports: [report], generated: [selection] }, STYLE);
+    expect(text).toMatch(/^FAILED /m);
     expect(text).toMatch(
       /^not equivalent .* step.ts:2\n.*\n {2}lockstep: Step\n {2}listed as equivalent: So it seemed\./,
     );
@@ -246,7 +242,6 @@ describe('lockstep mutate --generated', () => {
     } as const;
     const run = {
       ...RUN,
-      verdict: 'ok',
       reports: [report],
       generated: [{ all, elsewhere: [] }],
     } as const;

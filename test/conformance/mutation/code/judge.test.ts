@@ -2,15 +2,15 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { KeptProgram } from '../../../../conformance/checker/index.ts';
 import { loadModel } from '../../../../conformance/checker/published.ts';
+import {
+  type Assessed,
+  mutationVerdict,
+} from '../../../../conformance/cli/print/mutation-verdict.ts';
 import { anySubject, type Properties } from '../../../../conformance/mutation/catalogue.ts';
 import { consequence } from '../../../../conformance/mutation/code/consequence.ts';
 import { type Finding, judge } from '../../../../conformance/mutation/code/judge.ts';
 import { reportOf } from '../../../../conformance/mutation/code/run-node.ts';
-import {
-  type MutantReport,
-  overall,
-  verdictByScore,
-} from '../../../../conformance/mutation/verdict.ts';
+import type { MutantReport } from '../../../../conformance/mutation/verdict.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
 
 /** All mutants share one compiled program, as in a real run. */
@@ -305,22 +305,37 @@ describe('the verdict', () => {
     },
   );
 
-  it('a mutation run fails if even one mutant survives, is undecided, or is killed although it is declared harmless', () => {
-    const killed = of(bug, ['identical', 'killed']);
-    const survived = of(bug, ['identical']);
-    const equivalent = of(control, ['identical']);
-    const undecided = of(bug, []);
-    expect(overall([killed, equivalent])).toBe('ok');
-    expect(overall([killed, undecided, equivalent])).toBe('incomplete');
-    expect(overall([])).toBe('incomplete');
-    expect(overall([of(control, ['killed']), undecided, killed])).toBe('false-alarm');
-    expect(overall([survived, undecided, of(control, ['killed'])])).toBe('survived');
-  });
+  const killed = of(bug, ['identical', 'killed']);
+  const survived = of(bug, ['identical']);
+  const equivalent = of(control, ['identical']);
+  const falseAlarm = of(control, ['killed']);
+  const undecided = of(bug, []);
+  const untried = [{ name: 'a.ts:f', text: 'f', mutants: 1 }];
 
-  it('a sufficient score excuses a survivor, but not a false alarm beside it', () => {
-    const half = [of(bug, ['killed']), of(bug, ['identical'])];
-    expect(verdictByScore(half, 50)).toBe('ok');
-    expect(verdictByScore(half, 51)).toBe('survived');
-    expect(verdictByScore([...half, of(control, ['killed'])], 50)).toBe('false-alarm');
+  it.each<[string, readonly MutantReport[], Partial<Assessed>, number]>([
+    ['only kills and controls', [killed, equivalent], {}, 0],
+    ['no mutant', [], {}, 21],
+    ['an undecided mutant', [killed, undecided], {}, 21],
+    ['an accepted undecided mutant', [killed, undecided], { accept: { undecided: ['B'] } }, 0],
+    ['an undecided mutant that is a listed survivor', [{ ...undecided, reason: 'Slow.' }], {}, 0],
+    ['a false alarm', [falseAlarm, undecided, killed], {}, 20],
+    ['a survivor', [survived, undecided, falseAlarm], {}, 22],
+    ['a function that no model runs', [killed], { untried }, 21],
+    ['a sufficient score', [killed, survived], { minScore: 50 }, 0],
+    ['a lower score', [killed, survived], { minScore: 51 }, 22],
+    ['a false alarm beside a sufficient score', [killed, falseAlarm], { minScore: 50 }, 20],
+    ['a score that an undecided mutant decides', [killed, undecided], { minScore: 51 }, 21],
+    ['a score that is reached without it', [killed, undecided], { minScore: 50 }, 0],
+    ['a score that an unused function lowers', [killed], { untried, minScore: 51 }, 22],
+    [
+      'a score without an excluded function',
+      [killed],
+      { untried, minScore: 100, accept: { untried: ['a.ts:f'] } },
+      0,
+    ],
+    ['an interruption', [killed], { isInterrupted: true, minScore: 0 }, 21],
+  ])('a run with %s gets its exit code', (_, reports, more, exitCode) => {
+    const run = { reports, models: [], survived: 'Missed.', seconds: 0, command: '', ...more };
+    expect(mutationVerdict(run).exitCode).toBe(exitCode);
   });
 });

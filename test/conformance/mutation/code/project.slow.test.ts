@@ -111,7 +111,7 @@ test('mutation testing tries mutants of every file that the binding imports, wit
   const killers = Object.fromEntries(mutants.map(({ title, by }) => [title, by]));
   expect(killers).toMatchObject({
     'Counter.add: done() becomes nothing': 'lockstep: spec-only Add',
-    'Counter.reset: this.x-- becomes nothing': 'timeout: the code does not return',
+    'Counter.reset: this.x-- becomes nothing': expect.stringContaining('a loop has not ended'),
     'Counter.reset: this.x < 0 becomes true': 'the code crashes the process',
     'Counter.add: this.x++ becomes nothing': 'lockstep: spec-only Add',
   });

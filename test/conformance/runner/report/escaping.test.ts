@@ -170,7 +170,6 @@ describe('report formats', () => {
         } as const;
         const places = [[mutant.id, { file: text }]] as const;
         const found = {
-          verdict: 'survived',
           reports: [mutant],
           places,
           generated: [],
