@@ -51,7 +51,6 @@ export {
   type Task,
   type TraceReport,
   violationOf,
-  warningsOf,
   withoutReport,
 } from './conform/model-report.ts';
 export { outdatedLimit } from './conform/outdated.ts';

@@ -26,7 +26,6 @@ import {
   sameBug,
   type Task,
   type TraceReport,
-  warningsOf,
   wordOf,
 } from '../../workflows/index.ts';
 import type { PageStyle } from '../shared/page-style.ts';
@@ -148,7 +147,6 @@ export function conformText(
     verbose && models.length > MAX_LISTED_MODELS
       ? models.map((m) => paragraph(`${m.name}: ${m.bounds}`, reading)).join('\n')
       : '',
-    ...models.flatMap(warningsOf).map((text) => `${colors.bold(colors.yellow('WARNING'))} ${text}`),
     ...failureTexts(models, { colors, reading, verbose }),
     verdictText(conformVerdict(report), { colors, reading }),
   ]);

@@ -65,8 +65,8 @@ export function childNodes(driver: ChildDriver, stallsHandlers: boolean): Nodes 
     return result;
   }
   return {
-    get pending() {
-      return driver.pending;
+    get unawaited() {
+      return driver.unawaited;
     },
     setTracing(isOn) {
       mode.isTracing = isOn;

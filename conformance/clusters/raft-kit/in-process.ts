@@ -1,6 +1,12 @@
 /** Runs JavaScript nodes in this thread, each with a virtual clock of its own. */
 import { Random, TlaError } from '../../checker/index.ts';
-import { type Coroutine, type Failure, type Fields, typedAs } from '../../runner/index.ts';
+import {
+  type Coroutine,
+  type Failure,
+  type Fields,
+  typedAs,
+  type Unchecked,
+} from '../../runner/index.ts';
 import { Clock, Tracker, Work } from '../../runner/index-node.ts';
 import { isAnyError, isAnyPromise, messageOf } from '../../support/index.ts';
 import type { RaftAdapter, RaftWorld } from './adapter.ts';
@@ -89,8 +95,8 @@ export class InProcessNodes<N, M> implements Nodes {
     if (!adapter.tick) this.supports = [...this.supports, 'time'];
   }
 
-  get pending(): string | undefined {
-    return this.tracker.pending;
+  get unawaited(): readonly Unchecked[] {
+    return [...this.tracker.unawaited.values()];
   }
 
   *create(name: string, names: readonly string[]): Coroutine<Output | Failure> {
@@ -109,6 +115,7 @@ export class InProcessNodes<N, M> implements Nodes {
     const life = this.lives.get(name);
     if (life === undefined) throw new Error(`internal: there is no node ${name}`);
     const { work, clock, overlapping } = life;
+    work.cause = input.type;
     this.pauses.reached = 0;
     this.pauses.held = input.pause ?? 0;
     try {

@@ -8,6 +8,7 @@ import {
   isFields,
   isList,
   type Json,
+  type Unchecked,
 } from '../../runner/index.ts';
 import { truncate } from '../../support/index.ts';
 
@@ -117,8 +118,8 @@ export interface Output {
 
 /** Runs the nodes of one cluster at a time. */
 export interface Nodes {
-  /** Describes work that was still running when a step ended. */
-  readonly pending: string | undefined;
+  /** The work that was still running when a step ended. */
+  readonly unawaited: readonly Unchecked[];
   /**
    * Whether the steps in this thread are probably costly, because the nodes use promises or hold
    * resources such as files.

@@ -30,7 +30,6 @@ export const GAP_KINDS = {
   broken: ['binding', 'option'],
   impossible: ['own'],
   missing: ['own'],
-  pending: ['binding', 'option'],
   undecided: ['binding', 'option'],
   unrepeatable: ['binding', 'option'],
 

@@ -6,14 +6,14 @@ import {
   scheduleText,
   stepText,
 } from '../../clusters/index.ts';
-import { type Acceptance, type AnyBinding, type Gap, gap } from '../../runner/index.ts';
+import { type Acceptance, type AnyBinding, type Gap, gap, gapsOf } from '../../runner/index.ts';
 import { acceptanceOf } from '../../runner/index-node.ts';
 import { shellWords } from '../../support/index.ts';
 
 /** @param isGenerated whether the search has generated schedules, besides the saved ones */
 export function kitGaps(
   search: RaftSearch,
-  { pending }: RaftNodes,
+  { unawaited }: RaftNodes,
   binding: AnyBinding,
   cwd: string,
   isGenerated: boolean,
@@ -32,7 +32,7 @@ export function kitGaps(
     ...brokenRules(search, place),
     ...(isGenerated ? [...missingParts(search, place), ...undecidedTiming(search, place)] : []),
     ...(isDeterministic ? [] : [gap('unrepeatable', protocol, unrepeatable, place)]),
-    ...(pending === undefined ? [] : [gap('pending', protocol, pending, place)]),
+    ...gapsOf(unawaited, place),
   ];
 }
 

@@ -101,7 +101,7 @@ export async function runKit(
   const gaps = earlyEnd === undefined ? kitGaps(search, nodes, binding, cwd, task.walks > 0) : [];
   // A failed verdict lists no gaps, but these two may explain the violation.
   const notes = gaps.filter(
-    ({ of }) => first !== undefined && (of === 'unrepeatable' || of === 'pending'),
+    ({ of }) => first !== undefined && (of === 'unrepeatable' || of === 'unawaited'),
   );
   return {
     ...base,

@@ -19,7 +19,6 @@ import {
   type ModelReport,
   overallVerdict,
   type Search,
-  warningsOf,
 } from '../conform/model-report.ts';
 import { untakenIn } from '../conform/untaken.ts';
 import { conformVerdict } from '../conform/verdict.ts';
@@ -140,16 +139,14 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
     command: '',
   };
   const verdict = conformVerdict(report);
-  const ofKit = models.flatMap(warningsOf);
   if (verdict.exitCode !== 0)
     throw new Error(
       [
         ...problemTexts(report),
-        ...[...warnings, ...ofKit].map((text) => `Warning: ${text}`),
+        ...[...warnings].map((text) => `Warning: ${text}`),
         verdictText(verdict),
       ].join('\n\n'),
     );
-  for (const text of ofKit) process.emitWarning(text, 'Lockstep');
   return {
     states: sumOf(models, (m) => m.result.states),
     transitions: sumOf(models, (m) => m.result.transitions),

@@ -68,7 +68,7 @@ export const OF_KIT: readonly GapExample[] = [
       '$& later(f: () => void) { Object.assign(this, { onTimer: f }); }',
     ),
   }),
-  example('pending', 'of work that the kit cannot wait for', {
+  example('unawaited', 'of work that the kit cannot wait for', {
     fields: `submit(node, command) {
       if (calls++ === 0) watch('.');
       node.submit(command);

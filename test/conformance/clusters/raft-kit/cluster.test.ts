@@ -28,7 +28,7 @@ async function brokenBySnapshotOf(command: string) {
   const cluster = new Cluster({
     names: ['n1', 'n2', 'n3'],
     nodes: {
-      pending: undefined,
+      unawaited: [],
       create: next,
       step: next,
       isDue: () => false,
