@@ -4,8 +4,8 @@
  * The search expands one state of each class, and takes it to stand for all its permutations. That
  * is wrong if the specification treats a value differently, as `CHOOSE n \in Node : TRUE` may. So
  * the search's own program also evaluates some permutations of a sampled state. Each must satisfy
- * the same invariants and constraints, have the same VIEW, and lead to the same classes of states by
- * steps that satisfy the same action properties.
+ * the same invariants and constraints, have the same VIEW, and lead to the same classes of states
+ * by steps that satisfy the same action properties.
  *
  * Only a difference that can hide a state is refused:
  *
@@ -251,7 +251,8 @@ class OutlookSink implements Sink {
     const { program } = this;
     program.assign(values);
     program.hash();
-    const [a, b] = [program.hashA(), program.hashB()];
+    const a = program.hashA();
+    const b = program.hashB();
     this.judge('constraint', program.constraints);
     this.judge('invariant', program.invariants);
     this.outlook.identity = this.classOfNext();

@@ -1,4 +1,4 @@
-/** Reads the comments of a configuration. TLC ignores them, so they can hold Lockstep's settings. */
+/** Reads the comments of a configuration. TLC ignores them, so they can hold our settings. */
 import type { Loc, Source } from '../common/errors.ts';
 
 const ACCEPT = /^accept\s+([a-z]+)\s*:\s*(.*?)[.,]?$/;

@@ -1,7 +1,7 @@
 /**
- * Handles `[f EXCEPT ![k] = e]` where k is outside the domain of f. TLA+ defines the result as f, so
- * a misspelled field makes an action do nothing, and hides the states behind it. That is therefore
- * an evaluation error, unless the configuration accepts it for the enclosing definition.
+ * Handles `[f EXCEPT ![k] = e]` where k is outside the domain of f. TLA+ defines the result as f,
+ * so a misspelled field makes an action do nothing, and hides the states behind it. That is
+ * therefore an evaluation error, unless the configuration accepts it for the enclosing definition.
  */
 import { nth } from '../../common/cast.ts';
 import { formatLoc, type Loc, TlaError, withHint } from '../../common/errors.ts';
