@@ -172,6 +172,7 @@ export {
   isLast,
   type Run,
   Transcript,
+  temporalViolation,
   Walker,
   type WalkOptions,
 } from './explore/walker.ts';

@@ -42,6 +42,7 @@ export {
 } from './tools/locate.ts';
 export {
   findTraces,
+  isUnread,
   type LeftOut,
   readTraceFile,
   readTraces,

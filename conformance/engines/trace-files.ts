@@ -1,10 +1,10 @@
 /**
- * Finds and reads the traces in files and folders. A file in a folder is read exactly as a named
- * file is, or it is listed as left out.
+ * Finds and reads the traces in files and folders. A file below a folder is read exactly as a
+ * named file is, or it is listed as left out.
  */
 
-import { readdirSync, statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { readdirSync, realpathSync, statSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { TlaError } from '../checker/index.ts';
 import { keepPipe, orUsageError, readText } from '../support/index-node.ts';
@@ -27,8 +27,8 @@ export interface TraceInFile {
 }
 
 /**
- * Reads all traces of files and folders, in any format that `openTraces` reads. Subfolders are not
- * searched.
+ * Reads all traces of files and folders, in any format that `openTraces` reads. A folder means
+ * everything below it.
  * @param cwd the folder in which relative paths start
  * @returns the traces, and each entry of a folder that was left out, with the reason
  * @throws TlaError `usage` if there is no trace, if a named file is not a trace, or if a trace is
@@ -67,15 +67,15 @@ export function findTraces(
   const others = new Map<string, LeftOut>();
   for (const named of paths) {
     const inFolder = isNamedFolder(cwd, named);
-    for (const path of inFolder ? entriesOf(cwd, named) : [named]) {
+    for (const path of inFolder ? filesBelow(cwd, named, new Set()) : [named]) {
       const why = inFolder ? whyLeftOut(cwd, path) : undefined;
       const key = resolve(cwd, path);
       if (why !== undefined) others.set(key, { path, ...why });
       else if (!files.has(key)) files.set(key, path);
     }
   }
-  // A subfolder that was named too is not left out.
-  const read = new Set([...files.keys(), ...paths.map((path) => resolve(cwd, path))]);
+  // A file that was named too is not left out.
+  const read = new Set(files.keys());
   const leftOut = [...others].flatMap(([key, entry]) =>
     read.has(key) ? [] : [isCopy(key, read) ? { ...entry, ...COPY } : entry],
   );
@@ -88,6 +88,17 @@ const COPY: NoTrace = {
   reason: 'this is a binary copy of the trace in the .tla file of the same name',
   holdsTrace: false,
 };
+
+/**
+ * The files that are kept beside traces: hidden files, notes, models, and Apalache's logs. Any other
+ * file may be a trace that is damaged beyond recognition.
+ */
+const COMPANION = /^\.|\.(md|tla|cfg|qnt|smt)$|^(detailed\.log|run\.txt)$/;
+
+/** Whether a file that was left out may have been meant as a trace. */
+export function isUnread({ path, reason, holdsTrace }: LeftOut): boolean {
+  return holdsTrace || !(reason === COPY.reason || COMPANION.test(basename(path)));
+}
 
 /** By default, TLC writes each counterexample to two files. */
 function isCopy(path: string, read: ReadonlySet<string>): boolean {
@@ -102,17 +113,23 @@ function isNamedFolder(cwd: string, path: string): boolean {
   });
 }
 
-function entriesOf(cwd: string, folder: string): readonly string[] {
-  const names = orUsageError('The folder', folder, () => readdirSync(resolve(cwd, folder)));
-  return names
-    .sort(new Intl.Collator('en', { numeric: true }).compare)
-    .map((name) => join(folder, name));
+/** @param seen the real paths of the folders so far, because a link may lead back to one */
+function filesBelow(cwd: string, folder: string, seen: Set<string>): readonly string[] {
+  const real = realpathSync(resolve(cwd, folder));
+  if (seen.has(real)) return [];
+  seen.add(real);
+
+  const names = orUsageError('The folder', folder, () => readdirSync(real));
+  return names.sort(new Intl.Collator('en', { numeric: true }).compare).flatMap((name) => {
+    const path = join(folder, name);
+    if (!orUsageError('The trace', path, () => statSync(resolve(cwd, path))).isDirectory())
+      return path;
+    return name === '.git' || name === 'node_modules' ? [] : filesBelow(cwd, path, seen);
+  });
 }
 
 function whyLeftOut(cwd: string, path: string): NoTrace | undefined {
   const found = orUsageError('The trace', path, () => statSync(resolve(cwd, path)));
-  if (found.isDirectory())
-    return { reason: 'this is a folder; name it to replay its traces', holdsTrace: false };
   // Reading a pipe that nobody writes to would never end.
   if (!found.isFile())
     return { reason: 'this is not a regular file; name it to read it', holdsTrace: false };

@@ -138,7 +138,6 @@ export {
   type Unlisted,
   unlistedModels,
 } from './project/unlisted.ts';
-export { blindSpots } from './replay/blind-spots-node.ts';
 export { guardAt, returnTaken } from './replay/code-guard-node.ts';
 export {
   type Generating,

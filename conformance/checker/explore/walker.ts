@@ -477,7 +477,10 @@ export class Walker implements Sink {
  * represents the infinite behaviours that repeat one of its cycles or stutter in one of its states.
  * Being cut off is not a violation.
  */
-function temporalViolation(program: Program, behaviour: Behaviour): End | undefined {
+export function temporalViolation(
+  program: Program,
+  behaviour: Pick<Run, 'instances' | 'states'>,
+): End | undefined {
   const { temporal } = program;
   if (temporal === undefined || behaviour.states.length === 0) return undefined;
   const nodes = nodesOf(labelled(program, behaviour));

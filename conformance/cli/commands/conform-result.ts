@@ -13,9 +13,11 @@ import {
   overallVerdict,
   type Replaying,
   type Task,
+  untakenByTraces,
   untakenIn,
 } from '../../workflows/index.ts';
 import { conformDocument, conformText } from '../print/conform.ts';
+import type { AcceptFlag } from '../shared/accept.ts';
 import type { Host, Io } from '../shared/host.ts';
 import type { JsonFlag } from '../shared/options.ts';
 import { pageStyle } from '../shared/page-style.ts';
@@ -35,6 +37,7 @@ type SharedFlags =
 
 export interface ConformFlags
   extends ModelOptions,
+    AcceptFlag,
     Pick<CheckFlags, SharedFlags | 'coverage' | 'requireCoverage' | 'requireDecisive'> {
   /** The origin of the traces, if `lockstep replay` generated them. */
   readonly generated?: Replaying['generated'];
@@ -148,10 +151,12 @@ function checkCommandOf({ task, flags, argument, models }: Found): string | unde
 
 export function reportOf(found: Found, command: string): ConformReport {
   const { task, flags, models, notRun } = found;
-  // A replay, a single shard or an interrupted run need not take every action.
-  const isWhole = task.mode !== 'replay' && flags.shard === undefined && notRun.length === 0;
+  // A single shard or an interrupted run need not take every action.
+  const isWhole = flags.shard === undefined && notRun.length === 0;
   const isSelection = (flags.model ?? flags.config) !== undefined && demandOf(flags) === false;
-  const untaken = isWhole ? untakenIn(models, isSelection) : undefined;
+  const inAll =
+    task.mode === 'replay' ? untakenByTraces(models, task) : untakenIn(models, isSelection);
+  const untaken = isWhole ? inAll : undefined;
   const coverage = wantsCoverage(flags)
     ? protocolCoverage(models.filter((m) => !isWide(m)))
     : undefined;

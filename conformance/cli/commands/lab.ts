@@ -153,7 +153,7 @@ async function searchLab(
   const binding = { ...bindingOf(folder, flags), kit: 'raft', command: [built.program] };
   writeFileSync(file, JSON.stringify(binding));
   // The binding has the runs already. As an option, they ask for random runs alone.
-  const { runs = RUNS, ...others } = flags;
+  const { runs = RUNS, accept: _, ...others } = flags;
   return compare(host, file, flags.seed === undefined ? others : { ...others, runs });
 }
 

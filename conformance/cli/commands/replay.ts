@@ -28,6 +28,7 @@ import {
 } from '../../workflows/index.ts';
 import { engineFailed } from '../print/check.ts';
 import { statusLine } from '../print/progress.ts';
+import { acceptOption } from '../shared/accept.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { configOption, constantOption, MODEL_NAMES, modelOption } from '../shared/model-options.ts';
 import { jsonOption, positiveInteger } from '../shared/options.ts';
@@ -47,8 +48,9 @@ Examples:
 
 Exit codes:
   0   both the specification and the code allow every trace
+  12  a trace violates an invariant or a property
   20  the code differs from the specification, or both reject a trace
-  21  incomplete: a trace has no step, was not replayed or takes a choice that the code does not, or the run was interrupted
+  21  incomplete: there is a gap, a trace has no step or takes a choice that the code does not, or the run was interrupted
   1   wrong usage, or a file cannot be read`;
 
 export function registerReplay(program: Command, host: Host): void {
@@ -97,6 +99,7 @@ export function registerReplay(program: Command, host: Host): void {
     )
     .option('--coverage', 'print how often each guard of the specification was true and false')
     .option('--verbose', 'also print the bounds of each model, and how often each action was taken')
+    .addOption(acceptOption())
     .addOption(jsonOption())
     .addOption(reporterOption())
     .addOption(reportOption())
@@ -159,8 +162,8 @@ async function replay(host: Host, args: readonly string[], typed: ReplayFlags): 
       code = await conform(repeating, argument, { ...common, ...pinned });
       return code;
     } finally {
-      // The report of a divergence refers to the traces.
-      if (code !== EXIT.divergence) remove();
+      // The report of a finding refers to the traces.
+      if (code !== EXIT.divergence && code !== EXIT.safety && code !== EXIT.liveness) remove();
     }
   } catch (error) {
     if (!(error instanceof EngineFailure)) throw error;

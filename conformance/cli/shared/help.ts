@@ -46,10 +46,10 @@ const GROUPS: Readonly<Record<string, Groups>> = {
   conform: {
     'What to compare': 'model config constant mode audit',
     'Random runs': 'runs depth seed',
-    'Recorded traces': 'traces',
+    'Recorded traces': 'traces accept',
   },
   replay: {
-    'What to compare': 'model config constant',
+    'What to compare': 'model config constant accept',
     'Generating traces': 'engine runs depth seed trace-out',
   },
   mutate: {

@@ -24,6 +24,8 @@ export interface BehaviourRequest
   readonly depth: number;
   /** Apalache takes no seed, so its behaviours differ from run to run. */
   readonly seed: number;
+  /** The actions that the embedded engine takes seldom. */
+  readonly rare?: readonly string[] | undefined;
   /** The absolute path of a new or empty folder for the files. */
   readonly folder: string;
   /** Tells where TLC, Apalache and Java are. */
@@ -53,7 +55,7 @@ const TITLES: Readonly<Record<EngineName, string>> = {
  *   EngineFailure if it crashes
  */
 export async function generateBehaviours(request: BehaviourRequest): Promise<Behaviours> {
-  const { engine: name, runs, depth, seed, folder, env, ...model } = request;
+  const { engine: name, runs, depth, seed, rare, folder, env, ...model } = request;
   const opened = await openEngine(name, env);
   if ('why' in opened)
     throw new TlaError('usage', `${TITLES[name]} is not available: ${opened.why}`);
@@ -63,7 +65,7 @@ export async function generateBehaviours(request: BehaviourRequest): Promise<Beh
     checkDeadlock: false,
     // The replay audits states of these behaviours, and reports only its own audit.
     audit: 'off',
-    simulate: { runs, depth, seed, folder },
+    simulate: { runs, depth, seed, folder, ...(name === 'embedded' && { rare }) },
   };
   const answer = await ask(opened.engine, question);
   if (answer.error !== undefined)

@@ -1,7 +1,7 @@
 /**
  * Reads any configuration for a binding. The code is always compared with the binding's own
- * specification, so only the constants of the configuration are used. Other replacements, such as a
- * broken action, are recorded as changes.
+ * specification, so the constants and properties of the configuration are used. Other
+ * replacements, such as a broken action, are recorded as changes.
  */
 
 import { readdirSync } from 'node:fs';
@@ -125,7 +125,10 @@ export class Configs {
       return unbounded(
         this.build(
           module,
-          parseConfig(wideConfig(config.source, wide, this.catalogue.choice?.constant)),
+          {
+            ...parseConfig(wideConfig(config.source, wide, this.catalogue.choice?.constant)),
+            ...NO_PROPERTIES,
+          },
           new Heap(),
         ),
       );
@@ -210,6 +213,8 @@ export class Configs {
       replacements: given.replacements.filter(({ name }) => this.isSetting(module, name)),
       constraints: given.constraints.filter(isKnown),
       actionConstraints: given.actionConstraints.filter(isKnown),
+      invariants: given.invariants.filter(isKnown),
+      properties: given.properties.filter(isKnown),
       symmetry: [],
       view: undefined,
     };
@@ -220,6 +225,9 @@ export class Configs {
       ...given.replacements
         .filter((r) => !intact.replacements.includes(r))
         .map(({ name, by }) => `${name} <- ${by}`),
+      ...[...given.invariants, ...given.properties]
+        .filter((one) => !isKnown(one))
+        .map(({ name }) => name),
     ];
     const spec = this.files.spec.path;
     const path = this.paths.get(module) ?? spec;
@@ -230,7 +238,7 @@ export class Configs {
     const changed =
       root === undefined || changes.length === 0
         ? undefined
-        : orUndefined(() => this.build(root, given, model.heap));
+        : orUndefined(() => this.build(root, { ...given, ...NO_PROPERTIES }, model.heap));
     const bound = {
       name: basename(config),
       config: relative(resolve(this.cwd, dirname(spec)), resolve(this.cwd, config)),
@@ -306,7 +314,8 @@ export class Configs {
   }
 
   private build(module: ResolvedModule, config: Config, heap: Heap): Model {
-    const model = buildModel(module, { ...config, ...NO_PROPERTIES }, heap);
+    const { invariants, properties } = config;
+    const model = buildModel(module, { ...config, ...NO_PROPERTIES, invariants, properties }, heap);
     model.run.outside = this.base.run.outside;
     return model;
   }

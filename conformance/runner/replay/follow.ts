@@ -20,7 +20,7 @@ export interface Fit {
    * state and repeated states.
    */
   readonly steps: readonly (ActionLabel | undefined)[];
-  /** The values of these states, in the specification's order. */
+  /** The values of these states, in the specification's order. A lasso ends where it returns. */
   readonly states: readonly Values[];
   /** True if the specification reaches every state of the trace. */
   readonly isWhole: boolean;
@@ -46,7 +46,9 @@ export function follow(start: Program, stepping: () => Program, trace: RecordedT
   const steps: (ActionLabel | undefined)[] = [];
   const states: Values[] = [];
   let isWithin = true;
-  for (const { values: recorded } of trace.states) {
+  const back = trace.states[trace.loop ?? -1];
+  const targets = back === undefined ? trace.states : [...trace.states, back];
+  for (const { values: recorded } of targets) {
     const from = states.at(-1);
     const isAt = (values: Values): boolean =>
       order.every((i, v) => matches(recorded[i] ?? -1, values[v] ?? -1));
@@ -64,5 +66,5 @@ export function follow(start: Program, stepping: () => Program, trace: RecordedT
     steps.push(next.label);
     states.push(next.values);
   }
-  return { steps, states, isWhole: steps.length === trace.states.length, isWithin };
+  return { steps, states, isWhole: steps.length === targets.length, isWithin };
 }

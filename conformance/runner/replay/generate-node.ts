@@ -6,10 +6,12 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
 import type { EngineName } from '../../engines/index.ts';
 import { generateBehaviours } from '../../engines/index-node.ts';
-import { counted, uniqueBy } from '../../support/index.ts';
+import { counted, groupBy, uniqueBy } from '../../support/index.ts';
 import { checkFolder, Interrupted, outputNames } from '../../support/index-node.ts';
+import { isDefault } from '../compare/binding.ts';
 import {
   type Catalogue,
+  isOwnCatalogue,
   modelsOf,
   pathsOf,
   type Selected,
@@ -18,6 +20,8 @@ import {
 import { refuseOtherMeaning } from '../project/other-module.ts';
 import { configurationFile, findSpec } from '../project/spec-files.ts';
 import { Configs } from './configs-node.ts';
+import { MissedActions } from './missed-actions-node.ts';
+import { type Configured, ReplayModel } from './model.ts';
 import { isReplayed } from './session-node.ts';
 
 export interface Generating {
@@ -49,13 +53,22 @@ export interface TraceOrigin {
   readonly version: string;
   readonly seed: number | undefined;
   readonly depth: number;
-  /** With several sources, the model or protocol to which each numbered folder belongs. */
-  readonly owners?: readonly (string | undefined)[] | undefined;
+  /** Set if the model checker stopped at a violation. */
+  readonly violation?:
+    | { readonly exit: 'safety' | 'liveness'; readonly message: string }
+    | undefined;
+  /** The number of traces that a search for the missed actions has added, if there was one. */
+  readonly added: number | undefined;
+  /** Whether default models were left out, which may take the actions that are still missed. */
+  readonly isSelection: boolean;
+  /** The model of the traces in each folder, by the folder's name. */
+  readonly owners: Readonly<Record<string, string>>;
 }
 
-/** Finds the owner by the trace's folder, because specifications may have the same variables. */
+/** Finds the model by the trace's folder, because models may have the same variables. */
 export function ownerOfTrace(origin: TraceOrigin | undefined, file: string): string | undefined {
-  return origin?.owners?.[Number.parseInt(basename(dirname(file)), 10) - 1];
+  const folder = basename(dirname(file));
+  return origin && Object.hasOwn(origin.owners, folder) ? origin.owners[folder] : undefined;
 }
 
 interface Listener {
@@ -65,22 +78,25 @@ interface Listener {
   interrupted(): boolean;
 }
 
-/** A module and its configuration. `model` is the name of the binding's model, if it is one. */
+/** A model to generate traces from. */
 interface Source {
   readonly spec: string;
   readonly config: string;
-  readonly model?: string;
-  readonly owner?: string;
+  readonly selected: Selected;
+  /** Set if `--config` has named the model. */
+  readonly named?: Configured;
 }
+
+type Flags = Generating & { readonly seed: number };
 
 /** Generates traces for the models that `sourcesOf` chooses. @throws TlaError, EngineFailure */
 export async function generateTraces(
   catalogue: Catalogue,
   cwd: string,
-  flags: Generating & { readonly seed: number },
+  flags: Flags,
   listener: Listener,
 ): Promise<Generated> {
-  const { engine = 'embedded', runs = RUNS[engine], depth = STEPS[engine], seed, traceOut } = flags;
+  const { traceOut } = flags;
   const sources = await sourcesOf(catalogue, cwd, flags);
   if (traceOut !== undefined) refuseUsed(cwd, traceOut);
   const top =
@@ -89,49 +105,154 @@ export async function generateTraces(
     if (traceOut === undefined) rmSync(top, { recursive: true, force: true });
   };
   try {
-    const traces: string[] = [];
-    let version = '';
-    for (const [i, { spec, config }] of sources.entries()) {
-      const overrides = { constant: catalogue.choice?.constant };
-      const found = findSpec(cwd, spec, { config, ...overrides });
-      const written = configurationFile(cwd, found, overrides);
-      const libraries = found.libraries.map((library) => resolve(cwd, library));
-      const folder = sources.length === 1 ? top : join(top, `${i + 1}-${basename(config, '.cfg')}`);
-      const paths = {
-        spec: resolve(cwd, spec),
-        config: resolve(cwd, written.files.config.path),
-        libraries,
-        folder,
-      };
-      const request = { ...paths, engine, runs, depth, seed, env: process.env };
-      const { files, answer } = await listener.showing(
-        `${engine} generates ${counted(runs, 'behaviour')} of ${basename(config)}`,
-        () =>
-          generateBehaviours({ ...request, interrupted: () => listener.interrupted() }).finally(
-            written.remove,
-          ),
-      );
-      if (listener.interrupted()) throw new Interrupted();
-      traces.push(...files.map((file) => (traceOut === undefined ? file : relative(cwd, file))));
-      version = answer.version;
-      if (i === 0 && answer.unsound !== undefined) listener.warn(answer.unsound);
-      if (answer.trace !== undefined)
-        listener.warn(
-          `${engine} stopped at a violation of ${answer.property ?? answer.verdict} in ${config}`,
-        );
-    }
-    const model = sources.length === 1 ? sources[0]?.model : undefined;
-    const generated = {
-      engine,
-      version,
-      seed: engine === 'apalache' ? undefined : seed,
-      depth,
-      owners: sources.length > 1 ? sources.map(({ owner }) => owner) : undefined,
-    };
-    return { traces, generated, ...(model === undefined ? {} : { model }), remove };
+    const generator = new Generator(catalogue, cwd, flags, listener, top);
+    return { ...(await generator.run(sources)), remove };
   } catch (error) {
     remove();
     throw error;
+  }
+}
+
+/** The traces of one model. */
+interface Batch {
+  readonly source: Source;
+  /** Absolute paths. */
+  readonly folder: string;
+  readonly files: string[];
+}
+
+class Generator {
+  private readonly catalogue: Catalogue;
+  private readonly cwd: string;
+  private readonly flags: Flags;
+  private readonly listener: Listener;
+  private readonly top: string;
+  private readonly batches: Batch[] = [];
+  private version = '';
+  private violation: TraceOrigin['violation'];
+  private added = 0;
+
+  constructor(catalogue: Catalogue, cwd: string, flags: Flags, listener: Listener, top: string) {
+    this.catalogue = catalogue;
+    this.cwd = cwd;
+    this.flags = flags;
+    this.listener = listener;
+    this.top = top;
+  }
+
+  async run(sources: readonly Source[]): Promise<Omit<Generated, 'remove'>> {
+    const { cwd, flags } = this;
+    const { engine = 'embedded', depth = STEPS[engine], seed, model, config } = flags;
+    for (const source of sources)
+      await this.generate(source, sources.length === 1 ? this.top : this.folderFor(source));
+
+    // Our protocols have too many models to search them all. CI shows that they take every action.
+    const isOwn = isOwnCatalogue(this.catalogue);
+    const isSelection = isOwn || (model ?? config) !== undefined;
+    const hasBudget = (flags.engine ?? flags.runs ?? flags.depth) !== undefined;
+    const isSearched = this.violation === undefined && !(isOwn && hasBudget);
+    if (isSearched)
+      for (const own of groupBy(this.batches, ({ source }) => source.selected.binding).values())
+        await this.addMissedActions(own, isSelection);
+
+    const batches = this.batches.filter(({ files }) => files.length > 0);
+    const listed = batches.filter(({ source }) => source.named === undefined);
+    const owners = listed.map(({ folder, source }) => [basename(folder), source.selected.name]);
+    const traces = batches
+      .flatMap(({ files }) => files)
+      .map((file) => (flags.traceOut === undefined ? file : relative(cwd, file)));
+    const generated = {
+      engine,
+      version: this.version,
+      seed: engine === 'apalache' ? undefined : seed,
+      depth,
+      violation: this.violation,
+      added: isSearched ? this.added : undefined,
+      isSelection,
+      owners: Object.fromEntries(owners),
+    };
+    const names = listed.map(({ source }) => source.selected.name).join(',');
+    return { traces, generated, ...(names !== '' && { model: names }) };
+  }
+
+  private folderFor({ config }: Source): string {
+    return join(this.top, `${this.batches.length + 1}-${basename(config, '.cfg')}`);
+  }
+
+  private async generate(source: Source, folder: string): Promise<void> {
+    const { cwd, listener } = this;
+    const { engine = 'embedded', runs = RUNS[engine], depth = STEPS[engine], seed } = this.flags;
+    const { spec, config, selected } = source;
+    const overrides = { constant: this.catalogue.choice?.constant };
+    const found = findSpec(cwd, spec, { config, ...overrides });
+    const written = configurationFile(cwd, found, overrides);
+    const request = {
+      spec: resolve(cwd, spec),
+      config: resolve(cwd, written.files.config.path),
+      libraries: found.libraries.map((library) => resolve(cwd, library)),
+      folder,
+      engine,
+      runs,
+      depth,
+      seed,
+      rare: selected.model.walks?.rare,
+      env: process.env,
+      interrupted: () => listener.interrupted(),
+    };
+    const { files, answer } = await listener.showing(
+      `${engine} generates ${counted(runs, 'behaviour')} of ${basename(config)}`,
+      () => generateBehaviours(request).finally(written.remove),
+    );
+    if (listener.interrupted()) throw new Interrupted();
+
+    if (this.batches.length === 0 && answer.unsound !== undefined) listener.warn(answer.unsound);
+    this.batches.push({ source, folder, files: [...files] });
+    this.version = answer.version;
+    if (answer.trace !== undefined)
+      this.violation ??= {
+        exit: answer.verdict === 'liveness' ? 'liveness' : 'safety',
+        message: `${engine} stopped at a violation of ${answer.property ?? answer.verdict} in ${config}.`,
+      };
+  }
+
+  /**
+   * Searches the models of one binding that have random traces, and then its other default models.
+   * @param isSelection true to leave out those other models
+   */
+  private async addMissedActions(
+    batches: readonly [Batch, ...Batch[]],
+    isSelection: boolean,
+  ): Promise<void> {
+    const { catalogue, cwd } = this;
+    const { selected: first, named } = batches[0].source;
+    const configs =
+      named === undefined ? await Configs.open(catalogue, first, cwd) : { listed: () => named };
+    const load = ({ selected }: Source): ReplayModel =>
+      new ReplayModel(configs.listed(selected), false, catalogue.root);
+    const missed = new MissedActions();
+    const search = async (on: ReplayModel, { folder, files }: Batch): Promise<void> => {
+      const text = `Searching ${on.about.selected.name} for the actions that no trace takes`;
+      const found = await this.listener.showing(text, async () => missed.reachIn(on, folder));
+      if (this.listener.interrupted()) throw new Interrupted();
+      files.push(...found);
+      this.added += found.length;
+    };
+
+    const loaded = batches.map((batch) => ({ on: load(batch.source), batch }));
+    for (const { on, batch } of loaded) missed.note(on, batch.files);
+    for (const { on, batch } of loaded) await search(on, batch);
+
+    const others = modelsOf(catalogue).filter(
+      ({ binding, model }) =>
+        binding === first.binding && model !== first.model && isDefault(model),
+    );
+    for (const selected of isSelection ? [] : others) {
+      if (missed.isEmpty) return;
+      const source = { ...pathsOf(catalogue, selected, cwd), selected };
+      const batch = { source, folder: this.folderFor(source), files: [] };
+      this.batches.push(batch);
+      await search(load(source), batch);
+    }
   }
 }
 
@@ -164,8 +285,7 @@ async function sourcesOf(
   if (config === undefined)
     return uniqueBy(replayed, ownerOf).map((one) => ({
       ...pathsOf(catalogue, one, cwd),
-      model: one.name,
-      owner: ownerOf(one),
+      selected: one,
     }));
   const opened = await Promise.all(
     uniqueBy(replayed, (one) => one.binding).map((one) => Configs.open(catalogue, one, cwd)),
@@ -180,5 +300,5 @@ async function sourcesOf(
   const isListed = found.selected.binding.models.includes(found.selected.model);
   if (!isListed && catalogue.choice?.module === undefined)
     refuseOtherMeaning(cwd, found.config, found.root);
-  return [{ spec: found.root, config: found.config }];
+  return [{ spec: found.root, config: found.config, selected: found.selected, named: found }];
 }

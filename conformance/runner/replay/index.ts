@@ -23,7 +23,7 @@ import { type Initial, initialPairs } from '../compare/initial.ts';
 import { STUTTER } from '../compare/labels.ts';
 import { type PairCheck, pairCheck } from '../compare/pair.ts';
 import { pairKey } from '../compare/reached.ts';
-import type { Divergence, LockstepResult, PathStep } from '../compare/result.ts';
+import type { Divergence, LockstepResult, PathStep, Unchecked } from '../compare/result.ts';
 import { type CodeSuccessor, type Pair, Sides } from '../compare/sides.ts';
 import { stateDifferences } from '../report/diff.ts';
 
@@ -131,6 +131,8 @@ export class Replayer<S, A extends Tagged> {
   readonly sides: Sides<S, A>;
   /** After a failed comparison, this holds the mismatches. */
   readonly check: PairCheck<S, A>;
+  /** The actions by which the code followed the last trace that it could follow. */
+  lastActions: readonly A[] = [];
   private initial: Initial<S> | undefined;
   private readonly known: Map<string, readonly CodeSuccessor<S, A>[]> = new Map();
   private cachedCount = 0;
@@ -165,7 +167,8 @@ export class Replayer<S, A extends Tagged> {
       results.push({ name: trace.name, ...outcome });
     }
     const limits = sides.isOneWay ? ({ oneWay: true } as const) : {};
-    return { ...summary(results), ...limits, actions: taken, seconds: seconds() };
+    const unchecked = withoutSkippable(sides.unchecked());
+    return { ...summary(results), ...limits, unchecked, actions: taken, seconds: seconds() };
   }
 
   /**
@@ -188,6 +191,11 @@ export class Replayer<S, A extends Tagged> {
     this.cachedCount += successors.length;
     return successors;
   }
+}
+
+/** A trace names the steps that the code must take, and is too short to show what is never owed. */
+export function withoutSkippable(unchecked: readonly Unchecked[]): readonly Unchecked[] {
+  return unchecked.filter(({ of }) => of !== 'skippable');
 }
 
 function startsApart(divergence: Divergence): TraceOutcome {
@@ -317,6 +325,9 @@ class Replay<S, A extends Tagged> {
     if ('outcome' in last) return last.outcome;
     if (this.steps === 0)
       return this.outcome('incomplete', 'the trace has no step, so nothing was compared');
+    this.replayer.lastActions = pairsTo(this.at).flatMap((pair) =>
+      'action' in pair ? [pair.action] : [],
+    );
     return this.outcome('identical', undefined);
   }
 
@@ -438,9 +449,7 @@ class Replay<S, A extends Tagged> {
   }
 
   private pathTo(end: Reached<S, A> | undefined): readonly PathStep[] {
-    const path: PathStep[] = [];
-    for (let at = end; at !== undefined; at = at.from) path.push(pathStep(this.sides, at.pair));
-    return path.reverse();
+    return pairsTo(end).map((pair) => pathStep(this.sides, pair));
   }
 
   /** Returns true if a state matches the trace's state. */
@@ -561,22 +570,12 @@ class Replay<S, A extends Tagged> {
     return `the step to ${state} is ${step}; ${this.sides.program.model.module.name} has no such action`;
   }
 
-  /** Names a state in a message, with its 1-based number and its location in the file. */
   private stateText(position: number): string {
-    const { trace, isItf } = this.named;
-    const { line } = this.tracePosition(position);
-    const index = isItf === true ? trace.states[position]?.index : undefined;
-    const places = [
-      ...(line === undefined ? [] : [`line ${line}`]),
-      ...(index === undefined ? [] : [`ITF index ${index}`]),
-    ];
-    return `state ${position + 1} of the trace${places.length === 0 ? '' : ` (${places.join(', ')})`}`;
+    return stateText(this.named, position);
   }
 
   private tracePosition(position: number): Pick<TraceOutcome, 'stateNumber' | 'line'> {
-    const { lines, loop } = this.named.trace;
-    const line = lines?.[position] ?? lines?.[loop ?? -1];
-    return { stateNumber: position + 1, ...(line === undefined ? {} : { line }) };
+    return tracePosition(this.named, position);
   }
 
   private stepText({ name, parameters }: ItfAction): string {
@@ -633,6 +632,31 @@ class Replay<S, A extends Tagged> {
   private notChosen(message: string, failure: ReplayFailure): TraceOutcome {
     return { ...this.failed(message, { ...failure, isChoice: true }), verdict: 'incomplete' };
   }
+}
+
+/** Names a state in a message, with its 1-based number and its location in the file. */
+export function stateText(named: NamedTrace, position: number): string {
+  const { line } = tracePosition(named, position);
+  const index = named.isItf === true ? named.trace.states[position]?.index : undefined;
+  const places = [
+    ...(line === undefined ? [] : [`line ${line}`]),
+    ...(index === undefined ? [] : [`ITF index ${index}`]),
+  ];
+  return `state ${position + 1} of the trace${places.length === 0 ? '' : ` (${places.join(', ')})`}`;
+}
+
+export function tracePosition(
+  { trace: { lines, loop } }: NamedTrace,
+  position: number,
+): Pick<TraceOutcome, 'stateNumber' | 'line'> {
+  const line = lines?.[position] ?? lines?.[loop ?? -1];
+  return { stateNumber: position + 1, ...(line === undefined ? {} : { line }) };
+}
+
+function pairsTo<S, A>(end: Reached<S, A> | undefined): readonly Reached<S, A>['pair'][] {
+  const pairs: Reached<S, A>['pair'][] = [];
+  for (let at = end; at !== undefined; at = at.from) pairs.push(at.pair);
+  return pairs.reverse();
 }
 
 function distinct<S, A>(all: readonly Reached<S, A>[]): readonly Reached<S, A>[] {

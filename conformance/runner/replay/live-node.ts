@@ -4,7 +4,7 @@
  * await, are added only if the code cannot follow the trace without them.
  */
 
-import type { Program } from '../../checker/index.ts';
+import { uniqueBy } from '../../support/index.ts';
 import { type LiveBinding, startedBinding } from '../adapters/binding/binding.ts';
 import { uncalledActions } from '../adapters/check/uncalled.ts';
 import { confirm, unconfirmed } from '../adapters/confirm/confirm.ts';
@@ -16,11 +16,13 @@ import {
   type Request,
 } from '../adapters/contract/contract.ts';
 import { digest } from '../adapters/keys/key.ts';
-import { type Edge, Unfinished } from '../adapters/model/graph.ts';
+import { type Edge, edgesFrom, routeTo, Unfinished } from '../adapters/model/graph.ts';
 import { type Description, LiveModel } from '../adapters/model/model.ts';
 import { IN_A_RACE } from '../adapters/model/race-report.ts';
 import { isAboutAllPaths } from '../adapters/model/stuck.ts';
+import { IDLE_TIMER } from '../adapters/scheduler/seen.ts';
 import { type Coroutine, finished } from '../compare/coroutine.ts';
+import { NO_STEP, type Unchecked } from '../compare/result.ts';
 import {
   DEFAULT_OPTIONS,
   type NamedTrace,
@@ -28,8 +30,10 @@ import {
   type ReplayOptions,
   type ReplayResult,
   summary,
+  withoutSkippable,
 } from './index.ts';
-import { replayRace } from './race-node.ts';
+import { type LiveSetting, replayRace, resultFor, toured } from './tours-node.ts';
+import { endlessWait, endWait, fireTimers, type Wait } from './unfinished-work.ts';
 
 /**
  * A trace does not name its hidden steps, so each one multiplies the paths to run. Races have many
@@ -39,9 +43,10 @@ const MAX_PATHS = 2_000;
 const MAX_RACING_PATHS = 100;
 
 export class LiveReplayer {
-  private readonly program: Program;
+  private readonly setting: LiveSetting;
   private readonly binding: LiveBinding;
-  private readonly root: string;
+  /** The types of the calls that have waited for a later call, and have then returned. */
+  private readonly mayWait: Set<string> = new Set();
   /** All traces share one driver, and so one child process. */
   private driver: Driver | undefined;
   /** The states that traces have reached so far, merged by their keys. */
@@ -49,15 +54,15 @@ export class LiveReplayer {
   /** Replay the same system with races, and with the names of a helper's callers. */
   private readonly others: Partial<Record<'races' | 'callers', LiveReplayer>> = {};
 
-  constructor(program: Program, binding: LiveBinding, root: string) {
-    this.program = program;
+  constructor(setting: LiveSetting, binding: LiveBinding) {
+    this.setting = setting;
     this.binding = binding;
-    this.root = root;
   }
 
   /** @throws TlaError */
   async run(trace: NamedTrace): Promise<ReplayResult> {
-    const { races } = this.binding.live;
+    const { setting, binding } = this;
+    const { races, concurrency } = binding.live;
     const description = trace.trace.description ?? '';
     if (isAboutAllPaths(description))
       return incomplete(
@@ -66,11 +71,16 @@ export class LiveReplayer {
       );
     const isRace = trace.trace.moves !== undefined || description.startsWith(IN_A_RACE);
     if (races !== undefined && isRace) return this.other('races', races).run(trace);
+    if (isRace && concurrency === undefined)
+      return incomplete(
+        trace,
+        'the trace is of a race, but the calls of this binding never overlap',
+      );
     try {
-      const { program, binding, root } = this;
-      const hasMoves = trace.trace.moves !== undefined && binding.live.concurrency !== undefined;
       return await finished(
-        hasMoves ? replayRace(program, binding, root, trace) : this.attempts(trace),
+        trace.trace.moves === undefined
+          ? this.attempts(trace)
+          : replayRace(setting, binding, trace),
       );
     } catch (error) {
       this.merged = undefined;
@@ -86,7 +96,7 @@ export class LiveReplayer {
   }
 
   private other(kind: 'races' | 'callers', live: Description): LiveReplayer {
-    this.others[kind] ??= new LiveReplayer(this.program, { ...this.binding, live }, this.root);
+    this.others[kind] ??= new LiveReplayer(this.setting, { ...this.binding, live });
     return this.others[kind];
   }
 
@@ -97,7 +107,8 @@ export class LiveReplayer {
       isExact: true,
       limit: hasRaces ? MAX_RACING_PATHS : MAX_PATHS,
     });
-    if (result.verdict !== 'identical' && uncalledActions(this.program, alone.model).length > 0) {
+    const { program } = this.setting;
+    if (result.verdict !== 'identical' && uncalledActions(program, alone.model).length > 0) {
       const renamed = yield* this.other('callers', {
         ...this.binding.live,
         namesCallers: true,
@@ -107,7 +118,7 @@ export class LiveReplayer {
     // A call that awaits is judged only after its hidden steps. Without a key, there are no hidden
     // states to search.
     const isOpen = hasRaces ? result.divergence === undefined : result.verdict === 'incomplete';
-    if (!isOpen || !alone.hasKey()) return result;
+    if (!isOpen || !alone.hasKey()) return yield* this.withWorkFinished(trace, alone, result);
     this.merged ??= this.start(true);
     const { merged } = this;
     // The trace of a race lists every step. Following it exactly finds the same divergence, and not
@@ -115,7 +126,7 @@ export class LiveReplayer {
     const exact = yield* replayed(merged, trace, { ...DEFAULT_OPTIONS, isExact: true });
     const last =
       exact.divergence === undefined ? yield* replayed(merged, trace, DEFAULT_OPTIONS) : exact;
-    if (last.divergence === undefined) return last;
+    if (last.divergence === undefined) return yield* this.withWorkFinished(trace, merged, last);
     // A model tests owed steps only once, so the next trace would miss this divergence.
     this.merged = undefined;
     if ((yield* confirm(merged.model, last.divergence)) !== undefined)
@@ -123,8 +134,59 @@ export class LiveReplayer {
     return last;
   }
 
+  /** Fires the timers that the calls of a passed trace have left, and tries to end their waits. */
+  private *withWorkFinished(
+    trace: NamedTrace,
+    { model, replayer }: Started,
+    passed: ReplayResult,
+  ): Coroutine<ReplayResult> {
+    if (passed.verdict !== 'identical' || passed.live === undefined) return passed;
+    const { setting, binding, mayWait } = this;
+    const { races } = binding.live;
+    const waits = this.waitsIn(model);
+    const uncheckedWith = (more: readonly Unchecked[]): readonly Unchecked[] => [
+      ...(passed.unchecked ?? []),
+      ...more,
+      ...waits.flatMap(({ type }) => (mayWait.has(type) ? [] : endlessWait(type))),
+    ];
+    if (races === undefined || this.driver?.isAsync !== true)
+      return { ...passed, unchecked: uncheckedWith([]) };
+
+    const calls = replayer.lastActions.map(({ action }) => action);
+    const { result, resumed } = yield* toured(
+      setting,
+      { ...binding, live: races },
+      function* (traveller) {
+        yield* fireTimers(traveller, calls);
+        for (const wait of waits) yield* endWait(traveller, wait);
+      },
+    );
+    // The tours take no step if the trace starts outside the model's constraints.
+    if (result.verdict !== 'identical' && result.message !== NO_STEP)
+      return resultFor(trace, result);
+
+    for (const type of resumed) mayWait.add(type);
+    const notTried = [
+      ...(passed.live.notTried ?? []).filter((text) => !text.endsWith(IDLE_TIMER)),
+      ...(result.live?.notTried ?? []),
+    ];
+    const unchecked = uncheckedWith(result.unchecked ?? []);
+    return { ...passed, unchecked, live: { ...passed.live, notTried: [...new Set(notTried)] } };
+  }
+
+  /** The first wait of each type of call that has not been seen to return after one. */
+  private waitsIn({ graph }: LiveModel): readonly Wait[] {
+    const edges = graph.expanded.flatMap(edgesFrom);
+    for (const { type } of edges.flatMap(({ resumes = [] }) => resumes)) this.mayWait.add(type);
+    const waits = edges.flatMap((edge) => (edge.waits ?? []).map(({ type }) => ({ type, edge })));
+    return uniqueBy(waits, ({ type }) => type)
+      .filter(({ type }) => !this.mayWait.has(type))
+      .map(({ type, edge }) => ({ type, calls: [...routeTo(edge.from).path, edge.action] }));
+  }
+
   private start(isMerged: boolean): Started {
-    const { program, binding, root } = this;
+    const { binding } = this;
+    const { program, root } = this.setting;
     let hasKey = false;
     const driver: LiveBinding['live']['driver'] = (setting) => {
       this.driver ??= binding.live.driver(setting);
@@ -141,6 +203,9 @@ export class LiveReplayer {
         },
         get pending() {
           return shared.pending;
+        },
+        get unawaited() {
+          return shared.unawaited ?? [];
         },
         get isUnprovable() {
           return shared.isUnprovable === true;
@@ -183,20 +248,21 @@ function* replayed(
   following: ReplayOptions,
 ): Coroutine<ReplayResult> {
   const result = yield* replayer.run([trace], following);
-  const doubts = [
-    model.graph.options.driver.pending,
-    ...[...model.uncompared].map((name) => `the field ${name} was not compared`),
-  ].filter((doubt) => doubt !== undefined);
   const notTried =
     model.graph.options.driver.notTried?.(model.description.concurrency !== undefined) ?? [];
   const live = {
     ...model.variables.summary(),
     notTried,
-    limits: [...doubts, ...model.limits()],
+    limits: model.limits(),
     neverTaken: [],
     deviations: {},
   };
-  return { ...result, live, ...(model.isOneWay ? { oneWay: true } : {}) };
+  return {
+    ...result,
+    live,
+    unchecked: withoutSkippable(model.unchecked()),
+    ...(model.isOneWay ? { oneWay: true } : {}),
+  };
 }
 
 /**

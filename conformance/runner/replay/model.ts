@@ -6,6 +6,7 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import {
   type ActionCoverage,
+  type ActionLabel,
   type Audit,
   type AuditMode,
   auditOf,
@@ -33,6 +34,7 @@ import type { Selected } from '../project/catalogue.ts';
 import { type Fit, follow } from './follow.ts';
 import { type NamedTrace, Replayer, type ReplayResult } from './index.ts';
 import { LiveReplayer } from './live-node.ts';
+import { TraceProperties } from './properties.ts';
 
 export interface Configured {
   readonly selected: Selected;
@@ -46,9 +48,9 @@ export interface Configured {
    * that extends it.
    */
   readonly root: string;
-  /** The binding's specification with the constants of the configuration. */
+  /** The binding's specification with the constants and properties of the configuration. */
   readonly model: Model;
-  /** The configuration's properties, such as `invariant TypeOK`. A replay checks none of them. */
+  /** The parts of the configuration that only a search can check, such as a postcondition. */
   readonly unused: readonly string[];
   /**
    * The changes that the configuration makes to the specification, such as
@@ -84,6 +86,7 @@ export class ReplayModel {
    */
   readonly follow: (trace: RecordedTrace) => Fit;
   readonly followChanged: ((trace: RecordedTrace) => Fit) | undefined;
+  readonly properties: () => TraceProperties;
   private readonly compared: () => Program;
   private readonly replayer: () => Pick<Replayer<unknown, Tagged>, 'run'>;
   private live: LiveReplayer | undefined;
@@ -100,6 +103,7 @@ export class ReplayModel {
     const { model, changed, selected } = about;
     this.about = about;
     this.program = once(() => plainProgram(model));
+    this.properties = once(() => new TraceProperties(model));
     this.follow = follower(model, this.program);
     const changedProgram = once(() => plainProgram(changed ?? model));
     this.followChanged = changed && follower(changed, changedProgram);
@@ -123,6 +127,12 @@ export class ReplayModel {
     return trace.decode(this.reading);
   }
 
+  /** The name and parameters of each action instance, as the binding knows them. */
+  labels(): readonly ActionLabel[] {
+    const { binding } = this.about.selected;
+    return isLive(binding) ? labelsFor(this.program(), binding.live) : this.program().instances;
+  }
+
   /**
    * Converts a trace that fits the model to plain values. The specification supplies the names and
    * parameters that the trace lacks.
@@ -130,8 +140,7 @@ export class ReplayModel {
   plain(trace: RecordedTrace, { steps, states }: Fit): PlainTrace | undefined {
     const program = this.program();
     const { model, instances } = program;
-    const { binding } = this.about.selected;
-    const labels = isLive(binding) ? labelsFor(program, binding.live) : instances;
+    const labels = this.labels();
     const examples = new Map(labels.map(({ name, parameters }) => [name, parameters]));
     const named = states.map((values, index) => {
       const own = trace.states[index]?.action;
@@ -166,7 +175,7 @@ export class ReplayModel {
     });
     const vars = model.module.variables.map(({ name }) => name);
     return openTraces(
-      writeItfTrace({ vars, states: named, loop: trace.loop, description: undefined }, model.heap),
+      writeItfTrace({ vars, states: named, loop: undefined, description: undefined }, model.heap),
       'trace',
     )[0]?.plain?.();
   }
@@ -175,7 +184,10 @@ export class ReplayModel {
     const { model, selected } = this.about;
     model.run.restore();
     if (isLive(selected.binding))
-      this.live ??= new LiveReplayer(this.compared(), selected.binding, this.root);
+      this.live ??= new LiveReplayer(
+        { program: this.compared(), model, root: this.root },
+        selected.binding,
+      );
     const result = await (this.live?.run(trace) ?? finished(this.replayer().run([trace])));
     const audit = this.audit();
     if (audit === undefined) return result;

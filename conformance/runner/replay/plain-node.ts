@@ -3,10 +3,10 @@
  * takes the steps as long as each has only one possible action. Any other step is a search, which
  * replays the path on a new system for each action.
  */
-import { usageError } from '../../checker/index.ts';
+import { TlaError, usageError } from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
 import { stopwatch, uniqueBy } from '../../support/index.ts';
-import type { PlainState, PlainTrace } from '../../traces/index.ts';
+import type { PlainState } from '../../traces/index.ts';
 import type { LiveBinding } from '../adapters/binding/binding.ts';
 import {
   type Action,
@@ -17,12 +17,15 @@ import {
   type Reply,
 } from '../adapters/contract/contract.ts';
 import { Stuck } from '../adapters/pending-work/waiter.ts';
+import { IDLE_TIMER } from '../adapters/scheduler/seen.ts';
 import { finished } from '../compare/coroutine.ts';
-import type { LiveSummary } from '../compare/result.ts';
+import type { LiveSummary, PropertySummary, Unchecked } from '../compare/result.ts';
+import type { Selected } from '../project/catalogue.ts';
 import type { TraceOutcome } from './index.ts';
-import { Omissions } from './omissions.ts';
+import { Omitted } from './omit.ts';
 import { differences, jsonText, type PlainDifference } from './plain-values.ts';
 import { type Declared, fieldsOf, RecordedActions } from './recorded-actions-node.ts';
+import { endlessWait, FIRE, MAX_TIMERS } from './unfinished-work.ts';
 
 /** How a replay ended. */
 interface Ending extends Pick<TraceOutcome, 'verdict' | 'message' | 'stateNumber' | 'line'> {
@@ -44,11 +47,21 @@ export interface PlainReplayed extends Ending {
   /** The type of the action in each step. */
   readonly taken: readonly string[];
   readonly live: LiveSummary;
-  /** The nested fields that `read` has returned, if the binding has no `omit`. */
-  readonly shownFields: readonly string[];
-  /** True if a specification has followed the trace. */
-  readonly isFollowed: boolean;
+  readonly unchecked: readonly Unchecked[];
+  /** Set if a specification has followed the trace. */
+  readonly followed?: Followed;
   readonly seconds: number;
+}
+
+/** What a specification has shown about a trace whose recorded steps were run. */
+interface Followed {
+  /** The models that allow the trace. The first one has supplied the constants. */
+  readonly models: readonly Selected[];
+  /** The names of the specification's actions. */
+  readonly actions: readonly string[];
+  readonly properties: PropertySummary;
+  /** The lines of the configuration that were not applied. */
+  readonly changes: readonly string[];
 }
 
 export interface PlainSetting {
@@ -86,20 +99,24 @@ const MAX_MATCHES = 200;
 /** The first search after this many steps causes a warning. */
 const LONG_PATH = 200;
 
-export const INFERRED =
-  'the trace does not identify some steps, so any listed action with the right result was accepted';
 const ANEW = 'The code must be deterministic, and `create` must make all state anew';
 
 export class PlainReplay {
   private readonly binding: LiveBinding;
   private readonly file: TraceInFile;
-  private readonly trace: PlainTrace;
   /** The states of the trace, and for a lasso the state that it returns to. */
   private readonly targets: readonly PlainState[];
   private readonly setting: PlainSetting;
   private readonly driver: Driver;
   private readonly actions: RecordedActions;
-  private readonly omissions: Omissions;
+  private readonly omitted: Omitted;
+  private readonly unchecked: Unchecked[] = [];
+  /** The types of the calls that have waited for a later call, and those that have returned. */
+  private readonly waits: Readonly<Record<'begun' | 'ended', Set<string>>> = {
+    begun: new Set<string>(),
+    ended: new Set<string>(),
+  };
+  private hasIdleTimers = false;
   private readonly taken: string[] = [];
   private readonly limits: Set<string> = new Set();
   /** The last step of the system that the driver keeps. */
@@ -119,15 +136,16 @@ export class PlainReplay {
       );
     this.binding = binding;
     this.file = file;
-    this.trace = trace;
     this.setting = setting;
     const { states, loop } = trace;
     const first = states[0];
     const back = states[loop ?? -1];
     this.targets =
       back === undefined ? states : [...states, { ...back, action: undefined, picks: {} }];
-    this.actions = new RecordedActions(binding, file, this.targets, setting);
-    this.omissions = new Omissions(trace, file.name, binding.live.omit, declared === undefined);
+    this.actions = new RecordedActions(binding, file, this.targets, declared);
+    this.omitted = new Omitted(trace, file.name, binding.live.omit ?? []);
+    if (declared !== undefined && this.omitted.hasFields)
+      throw new TlaError('config', '`omit` may list nested fields only in a trace binding');
     const constants =
       declared?.constants ?? fieldsOf({ ...first?.picks, ...trace.constants, ...first?.variables });
     this.driver = binding.live.driver({
@@ -145,26 +163,27 @@ export class PlainReplay {
       .then((found) => this.withNotes(found))
       .finally(() => this.release(true).finally(() => this.driver.close()));
     const { binding, file, taken, driver } = this;
-    const { compared, notCompared, shownFields } = this.omissions;
-    if (this.actions.hasInferred) this.limits.add(INFERRED);
-    const limits = [...this.limits, driver.pending].filter((limit) => limit !== undefined);
+    const { notCompared } = this.omitted;
+    const compared = this.omitted.compared.toSorted();
+    const limits = [...this.limits];
     const live = {
       compared,
       notCompared,
       limits,
-      notTried: driver.notTried?.(false) ?? [],
+      notTried: (driver.notTried?.(false) ?? []).filter((text) => !text.endsWith(IDLE_TIMER)),
       neverTaken: [],
       deviations: {},
     };
-    const isFollowed = this.setting.declared?.followed !== undefined;
     return {
       ...ending,
       binding,
       name: file.name,
       taken,
       live,
-      shownFields,
-      isFollowed,
+      unchecked: uniqueBy(
+        [...this.unchecked, ...(driver.unawaited ?? [])],
+        ({ of, name }) => `${of} ${name}`,
+      ),
       seconds: this.seconds(),
     };
   }
@@ -209,24 +228,71 @@ export class PlainReplay {
       if (matches.length > MAX_MATCHES)
         return this.endAt(i, 'incomplete', `more than ${MAX_MATCHES} states of the code match`);
       const action = matches[0]?.step.action;
-      if (action !== undefined && unmoved.length === 0) this.taken.push(action.type);
+      if (action !== undefined && unmoved.length === 0) this.noteStep(action, matches[0]?.seen, i);
     }
     return this.finish(matches[0]?.step ?? CREATE, hasChanged);
   }
 
+  private noteStep({ type }: Action, seen: Observation | undefined, i: number): void {
+    this.taken.push(type);
+    for (const call of seen?.waits ?? []) this.waits.begun.add(call.type);
+    for (const call of seen?.resumes ?? []) this.waits.ended.add(call.type);
+    if (!this.actions.inferred.has(i)) return;
+
+    const remedy = this.setting.declared === undefined ? '. `actionOf` can name them' : '';
+    const text = `that each call of ${type} is the one that the trace means, because it lacks the name or the arguments${remedy}`;
+    this.unchecked.push({ of: 'unmatched', name: type, text });
+  }
+
   /** Ends a trace whose states have all matched. It passes only if something was compared. */
   private async finish(last: Step, hasChanged: boolean): Promise<Ending> {
-    if (this.taken.length === 0 || (!hasChanged && this.omissions.omittedFields.length > 0))
+    if (this.taken.length === 0 || (!hasChanged && this.omitted.hasFields))
       return {
         verdict: 'incomplete',
         message: 'the trace has no step that changes what `read` returns, so nothing was compared',
       };
     if (!hasChanged) this.limits.add('in some traces, no step changes what `read` returns');
 
-    return (
-      (await this.repeat(last)) ??
-      (await this.repeatUnread(last)) ?? { verdict: 'identical', message: undefined }
-    );
+    const surprise = (await this.repeat(last)) ?? (await this.repeatUnread(last));
+    if (surprise !== undefined) return surprise;
+
+    const { begun, ended } = this.waits;
+    for (const type of begun) if (!ended.has(type)) this.unchecked.push(endlessWait(type));
+    if (this.hasIdleTimers) await this.tryTimers(last);
+    return { verdict: 'identical', message: undefined };
+  }
+
+  /**
+   * Fires the timers right after each call, and on another system only at the end. A timer that
+   * changes a result may stand for an action that this trace does not take, so it is only a gap.
+   */
+  private async tryTimers(last: Step): Promise<void> {
+    const culprit =
+      (await this.upsetByTimers(last, () => true)) ??
+      (await this.upsetByTimers(last, (step) => step === last));
+    if (culprit === undefined) return;
+    const text = `a timer of ${culprit}, which changes the state without a step of the trace. If an action stands for it, call \`world.advance\` there and set \`clock: 'virtual'\``;
+    this.unchecked.push({ of: 'unawaited', name: culprit, text });
+  }
+
+  /** @returns the action that started the timers, if the system no longer follows the trace */
+  private async upsetByTimers(
+    last: Step,
+    firesAfter: (step: Step) => boolean,
+  ): Promise<string | undefined> {
+    const { driver } = this;
+    let starter: string | undefined;
+    for (const step of stepsTo(last)) {
+      const isUpset = (seen: Reply['state'] | undefined): boolean =>
+        seen !== undefined && (isFailure(seen) || this.compare(seen, step.target).length > 0);
+      const hadTimer = step !== CREATE && driver.hasIdleTimer;
+      if (isUpset(await this.advance(step))) return starter ?? 'create';
+      if (!hadTimer && driver.hasIdleTimer) starter = step.action?.type ?? 'create';
+
+      for (let left = MAX_TIMERS; left > 0 && firesAfter(step) && driver.hasIdleTimer; left--)
+        if (isUpset(await this.advance({ ...step, action: FIRE }))) return starter;
+    }
+    return undefined;
   }
 
   /**
@@ -258,6 +324,7 @@ export class PlainReplay {
   private async advance(step: Step): Promise<Reply['state'] | undefined> {
     const seen = this.driver.advance && (await finished(this.driver.advance(step.action)));
     this.kept = seen && step;
+    this.hasIdleTimers ||= this.driver.hasIdleTimer === true;
     return seen;
   }
 
@@ -319,11 +386,13 @@ export class PlainReplay {
 
   /** @throws TlaError if `read` returns other variables than it should */
   private compare({ variables }: Observation, i: number): readonly PlainDifference[] {
-    const { omissions } = this;
-    omissions.requireVariables(variables);
-    return omissions.compared.flatMap((name) =>
-      differences(this.targets[i]?.variables[name], variables[name], name, omissions),
-    );
+    const { omitted } = this;
+    omitted.requireVariables(variables);
+    return Object.keys(variables)
+      .sort()
+      .flatMap((name) =>
+        differences(this.targets[i]?.variables[name], variables[name], name, omitted),
+      );
   }
 
   private failed(step: Step, { error, cause }: Failure): Ending {
@@ -353,7 +422,7 @@ export class PlainReplay {
 
   private endAt(i: number, verdict: Ending['verdict'], cause: string): Ending {
     const { lines, isItf } = this.file.trace;
-    const index = i < lines.length ? i : (this.trace.loop ?? 0);
+    const index = i < lines.length ? i : (this.file.trace.plain?.().loop ?? 0);
     const line = lines[index] ?? 1;
     const place = `line ${line}${isItf === true ? `, ITF index ${index}` : ''}`;
     return {

@@ -25,10 +25,8 @@ type Differences = readonly PlainDifference[];
 
 /** Where the JSON may differ in form from the trace. */
 export interface Leniency {
-  /** True if the JSON, which has other fields of the record, may lack this field and does. */
+  /** True if the JSON may lack this field of the record, and does. */
   omits?(record: ItfRecord, field: string, json: Fields): boolean;
-  /** True if the JSON may lack all fields of a record, because the binding has listed them. */
-  mayOmitAll?(): boolean;
 }
 
 const MAX_TEXT = 200;
@@ -91,11 +89,7 @@ function ofRecord(
   json: Collection,
   { path, leniency }: Place,
 ): Differences | undefined {
-  const isEmpty = itemsIn(json)?.length === 0;
-  if (isEmpty && leniency.mayOmitAll?.() !== true)
-    return ofParts(Object.entries(expected), {}, path, leniency);
-
-  const fields = isEmpty ? {} : fieldsOf(json);
+  const fields = itemsIn(json)?.length === 0 ? {} : fieldsOf(json);
   if (fields === undefined) return undefined;
   const shown = Object.entries(expected).filter(
     ([field]) => leniency.omits?.(expected, field, fields) !== true,

@@ -18,7 +18,7 @@ import { differences, isSequence } from './plain-values.ts';
 export interface Declared {
   readonly constants: Fields;
   readonly actions: readonly Action[];
-  /** Set if the specification has followed the trace, and has named its steps. */
+  /** The trace, with the names that the specification gives to its steps. */
   readonly followed: PlainTrace | undefined;
 }
 
@@ -30,15 +30,13 @@ interface Known {
 }
 
 export class RecordedActions {
-  /** True once some step was left to any listed action with the right result. */
-  hasInferred = false;
+  /** The positions of the steps that were left to any listed action with the right result. */
+  readonly inferred: Set<number> = new Set();
   private readonly binding: LiveBinding;
   private readonly own: TraceBinding | undefined;
   private readonly file: TraceInFile;
   private readonly targets: readonly PlainState[];
   private readonly declared: Declared | undefined;
-  private readonly warn: (text: string) => void;
-  private hasWarned = false;
   /** By the position of the state that the step leads to. */
   private readonly known: readonly (Known | undefined)[];
 
@@ -47,14 +45,13 @@ export class RecordedActions {
     binding: LiveBinding,
     file: TraceInFile,
     targets: readonly PlainState[],
-    { declared, warn }: { readonly declared?: Declared; warn(text: string): void },
+    declared: Declared | undefined,
   ) {
     this.binding = binding;
     this.own = isTraceBinding(binding) ? binding : undefined;
     this.file = file;
     this.targets = targets;
     this.declared = declared;
-    this.warn = warn;
     this.known = targets.map((target, i) => {
       const previous = targets[i - 1];
       return previous && (this.fromBinding(target, previous, i) ?? this.fromTrace(target, i));
@@ -87,7 +84,7 @@ export class RecordedActions {
     if (listed === undefined) throw this.unnamed(i, known);
 
     const instances = known === undefined ? listed : this.instancesOf(known.action, picks, listed);
-    if (known === undefined || instances.length !== 1) this.hasInferred = true;
+    if (known === undefined || instances.length !== 1) this.inferred.add(i);
     if (declared === undefined) return instances.map((action) => withPicks(action, picks));
     if (instances.length > 0) return instances;
     // An action that the specification does not list may take any step.
@@ -107,12 +104,12 @@ export class RecordedActions {
       const recorded = action.type === name ? this.namedArguments(name, picks) : {};
       return { action: withPicks(withPicks(action, recorded), picks), isComplete: true };
     } catch (error) {
-      const text = `${this.file.name}: \`actionOf\` fails for state ${i + 1}: ${messageWithLine(error)}`;
-      if (name === undefined) throw new TlaError('config', text);
-      // `actionOf` may be written only for the steps that the trace does not name.
-      if (!this.hasWarned) this.warn(`${text}. The trace's own names are used where it fails`);
-      this.hasWarned = true;
-      return undefined;
+      const advice =
+        name === undefined ? '' : `. To use the trace's name ${name}, return undefined instead`;
+      throw new TlaError(
+        'config',
+        `${this.file.name}: \`actionOf\` fails for state ${i + 1}: ${messageWithLine(error)}${advice}`,
+      );
     }
   }
 

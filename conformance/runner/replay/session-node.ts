@@ -15,22 +15,30 @@ import {
 } from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
 import { getOrCompute, once } from '../../support/index.ts';
-import type { OpenTrace, PlainTrace, RecordedTrace } from '../../traces/index.ts';
+import type { OpenTrace, RecordedTrace } from '../../traces/index.ts';
 import { isLive, type LiveBinding } from '../adapters/binding/binding.ts';
 import { isTraceBinding } from '../adapters/binding/trace-binding.ts';
-import { labelsFor } from '../adapters/model/model.ts';
 import { IN_A_RACE } from '../adapters/model/race-report.ts';
 import { Steps } from '../adapters/model/steps.ts';
 import { isAboutAllPaths } from '../adapters/model/stuck.ts';
 import { Values } from '../adapters/values/values.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
+import { type LockstepResult, stoppedResult } from '../compare/result.ts';
 import { withPlaces } from '../project/binding-errors.ts';
 import { type Catalogue, isOwnCatalogue, modelsOf, type Selected } from '../project/catalogue.ts';
+import { modelOfConfig } from '../project/module-models.ts';
 import { settingsOf } from '../project/subject.ts';
 import { selectWithWide } from '../wide/models-node.ts';
 import { Configs } from './configs-node.ts';
 import type { Fit } from './follow.ts';
-import type { NamedTrace, ReplayResult } from './index.ts';
+import {
+  type NamedTrace,
+  type ReplayResult,
+  stateText,
+  summary,
+  type TraceResult,
+  tracePosition,
+} from './index.ts';
 import { type Configured, ReplayModel } from './model.ts';
 import { PlainReplay, type PlainReplayed } from './plain-node.ts';
 import { exceeds32Bits } from './plain-values.ts';
@@ -49,6 +57,13 @@ export interface Wanted {
 export interface Replayed {
   readonly on: ReplayModel;
   readonly result: ReplayResult;
+  /** Set if a property is false along the trace, or cannot be evaluated. */
+  readonly failsProperty?: true;
+  /**
+   * For a refused trace, whether the broken specification that wrote it still allows all of it.
+   * Undefined if no such specification is known.
+   */
+  readonly fitsBroken?: boolean | undefined;
   /** How many models were tried, if none of them fits and this one is the nearest. */
   readonly tried?: number;
   /** A configuration of a known bug that the trace fits. It is only used if the user names it. */
@@ -58,7 +73,7 @@ export interface Replayed {
 /** The models of one binding. `others` is only loaded if no model in `listed` fits. */
 interface Candidates {
   readonly configs: Configs;
-  /** The names of its protocol and its selected models. */
+  /** The names of its selected models. */
   readonly names: readonly string[];
   readonly listed: () => readonly ReplayModel[];
   readonly others: () => readonly ReplayModel[];
@@ -111,7 +126,7 @@ export class Session {
 
   /**
    * Replays a trace with each binding that has its variables.
-   * @param owner the protocol or model for which the trace was generated
+   * @param owner the model for which the trace was generated
    * @throws TlaError
    */
   async replay(file: TraceInFile, owner?: string): Promise<readonly (Replayed | PlainReplayed)[]> {
@@ -130,7 +145,7 @@ export class Session {
         `No specification here has the variables of the trace ${file.name}: ${file.trace.vars.join(', ')}`,
       );
     return [
-      ...(await inTurn(fitting, (candidates) => this.replayWith(candidates, file))).flat(),
+      ...(await inTurn(fitting, (candidates) => this.replayWith(candidates, file, owner))).flat(),
       ...(await inTurn(plain, (binding) =>
         new PlainReplay(binding, file, { root: catalogue.root, warn: this.warn }).run(),
       )),
@@ -162,21 +177,27 @@ export class Session {
     });
     this.bindings.push({
       configs,
-      names: own.flatMap(({ name, binding }) => [name, binding.protocol]),
+      names: own.map(({ name }) => name),
       listed,
       others: once(() => ((model ?? config) === undefined ? configs.others().map(load) : [])),
     });
   }
 
   private async replayWith(
-    { configs, listed, others }: Candidates,
+    { configs, listed: all, others }: Candidates,
     file: TraceInFile,
+    owner: string | undefined,
   ): Promise<Replayed | PlainReplayed | readonly Replayed[]> {
+    const listed = all().filter(
+      ({ about }) => owner === undefined || about.selected.name === owner,
+    );
     const run = (one: Decoded): Promise<Replayed> => this.run(configs, one, file);
-    const own = decodedFor(listed(), file);
+    const own = decodedFor(listed, file);
     if (own.length === 0 && hasVariables(configs.base, file.trace) && hasLargeInteger(file.trace))
-      return this.runLarge(listed(), file);
-    const binding = listed()[0]?.about.selected.binding;
+      throw usageError(
+        `${file.name} has an integer that does not fit into 32 bits, TLC's range. To replay it without the specification, use traceBinding from lockstep-consensus/live`,
+      );
+    const binding = listed[0]?.about.selected.binding;
     // The recorded steps alone do not reproduce these findings.
     const finding = own[0]?.trace.description ?? '';
     const needsSearch = finding.startsWith(IN_A_RACE) || isAboutAllPaths(finding);
@@ -186,26 +207,30 @@ export class Session {
       binding.live.replay === 'recorded' &&
       !needsSearch
     ) {
-      if (own.length === 0) throw unreadable(listed(), file, undefined);
+      if (own.length === 0) throw unreadable(listed, file, undefined);
       return this.runRecorded(binding, own, file);
     }
     const isOnlyChoice =
-      ((this.wanted.model ?? this.wanted.config) !== undefined && listed().length === 1) ||
+      ((this.wanted.model ?? this.wanted.config) !== undefined && listed.length === 1) ||
       !hasVariables(configs.base, file.trace);
     const fitting = isOnlyChoice ? own.slice(0, 1) : fittingOf(own);
     const rest = fitting.length > 0 ? [] : decodedFor(others(), file);
-    const bugs = rest.filter(({ on }) => isBug(on));
-    const good = rest.filter(({ on }) => !isBug(on));
+    const bugs = rest.filter(({ on }) => isBug(on, this.wanted.cwd));
+    const good = rest.filter((one) => !bugs.includes(one));
     // Every model that fits is compared, because a difference may show in only one of them.
     const results = await inTurn([...fitting, ...fittingOf(good)], run);
+    const isPass = ({ result }: Replayed): boolean => result.verdict === 'identical';
     const worst =
       results.find(({ result }) => result.divergence !== undefined) ??
-      results.find(({ result }) => result.verdict === 'identical') ??
+      results.find(({ result }) => result.violation !== undefined) ??
+      results.find(({ failsProperty }) => failsProperty) ??
+      results.find(isPass) ??
       results[0];
     // Each model that the user has named gets a report.
-    if (this.wanted.model !== undefined && worst?.result.verdict === 'identical')
-      return results.filter(({ result }) => result.verdict === 'identical');
-    if (worst !== undefined) return worst;
+    if (this.wanted.model !== undefined && worst !== undefined && isPass(worst))
+      return results.filter(isPass);
+    const unchecked = results.flatMap(({ result }) => result.unchecked ?? []);
+    if (worst !== undefined) return { ...worst, result: { ...worst.result, unchecked } };
     const broken = rest.find(
       ({ on, trace, match }) => on.followChanged?.(trace).isWhole === true && !match().isWhole,
     );
@@ -213,74 +238,51 @@ export class Session {
     const tried = [...own, ...good];
     const [nearest] = tried.toSorted((a, b) => b.match().steps.length - a.match().steps.length);
     const fitsBug = fittingOf(bugs)[0]?.on.about.config;
-    if (nearest === undefined) throw unreadable(listed(), file, fitsBug);
-    return { ...(await run(nearest)), tried: tried.length, fitsBug };
+    if (nearest === undefined) throw unreadable(listed, file, fitsBug);
+    const refused = await run(nearest);
+    return { ...refused, tried: tried.length, fitsBug, ...(fitsBug && { fitsBroken: true }) };
   }
 
-  /**
-   * Replays a trace that the evaluator cannot hold. The model supplies only the constants and the
-   * actions.
-   */
-  private runLarge([on, other]: readonly ReplayModel[], file: TraceInFile): Promise<PlainReplayed> {
-    const cause = `${file.name} has an integer that does not fit into 32 bits, TLC's range`;
-    const binding = on?.about.selected.binding;
-    if (
-      on === undefined ||
-      binding === undefined ||
-      !isLive(binding) ||
-      binding.relation === 'refines'
-    )
-      throw usageError(
-        `${cause}. To replay it without the specification, use traceBinding from lockstep-consensus/live`,
-      );
-    if (other !== undefined)
-      throw usageError(
-        `${cause}, so its model cannot be inferred; name it with --model or --config`,
-      );
-    this.warn(
-      `${cause}, so the code is compared with the trace alone, and not with ${on.about.spec}`,
-    );
-    return this.runPlain(binding, on, file, undefined);
-  }
-
-  /** Runs only the steps of a trace, on the first model that allows it. */
-  private runRecorded(
+  /** Runs only the steps of a trace, with the constants of the first model that allows it. */
+  private async runRecorded(
     binding: LiveBinding,
     models: readonly Decoded[],
     file: TraceInFile,
-  ): Promise<PlainReplayed> {
-    const [one] = fittingOf(models.filter(({ on }) => hasVariables(on.about.model, file.trace)));
-    if (one !== undefined)
-      return this.runPlain(binding, one.on, file, one.on.plain(one.trace, one.match()));
-    const state = Math.max(...models.map(({ match }) => match().steps.length)) + 1;
-    throw usageError(
-      `${file.name} does not fit the specification at state ${state}. Name its configuration with --config, or remove \`replay: 'recorded'\` to see why`,
-    );
-  }
+  ): Promise<Replayed | PlainReplayed> {
+    const fitting = fittingOf(models.filter(({ on }) => hasVariables(on.about.model, file.trace)));
+    const [first] = fitting;
+    if (first === undefined) {
+      const state = Math.max(...models.map(({ match }) => match().steps.length)) + 1;
+      throw usageError(
+        `${file.name} does not fit the specification at state ${state}. Name its configuration with --config, or remove \`replay: 'recorded'\` to see why`,
+      );
+    }
 
-  private runPlain(
-    binding: LiveBinding,
-    on: ReplayModel,
-    file: TraceInFile,
-    followed: PlainTrace | undefined,
-  ): Promise<PlainReplayed> {
+    const { on, trace, match } = first;
     const values = new Values(on.about.model);
-    const actions = new Steps(on.program(), values, labelsFor(on.program(), binding.live)).all.map(
-      ({ action }) => action,
-    );
-    const declared = { constants: values.constants(), actions, followed };
-    return new PlainReplay(binding, file, {
+    const actions = new Steps(on.program(), values, on.labels()).all.map(({ action }) => action);
+    const declared = { constants: values.constants(), actions, followed: on.plain(trace, match()) };
+    const ran = await new PlainReplay(binding, file, {
       root: this.wanted.catalogue.root,
-      declared,
       warn: this.warn,
+      declared,
     }).run();
+    if (ran.verdict === 'divergent') return ran;
+
+    const [fault] = fitting.flatMap(
+      (one) => propertyFault(one, namedTrace(file, one.trace), stoppedResult('')) ?? [],
+    );
+    const followed = {
+      models: fitting.map((one) => one.on.about.selected),
+      actions: actions.map(({ type }) => type),
+      properties: on.properties().summary,
+      changes: on.about.changes,
+    };
+    return fault ?? { ...ran, followed };
   }
 
-  private async run(
-    configs: Configs,
-    { on, trace }: Decoded,
-    file: TraceInFile,
-  ): Promise<Replayed> {
+  private async run(configs: Configs, decoded: Decoded, file: TraceInFile): Promise<Replayed> {
+    const { on, trace } = decoded;
     const { selected, config, changed } = on.about;
     const actions = once(() => new Set(on.program().instances.map(({ name }) => name)));
     const actionFor = (name: string): string | undefined => {
@@ -300,19 +302,49 @@ export class Session {
         .sort((a, b) => b.length - a.length);
       return { ...step, name: actionFor(step.name) ?? prefix ?? step.name };
     };
-    const named: NamedTrace = {
-      name: file.name,
-      trace,
-      isItf: file.trace.isItf === true,
-      actionFor: cached(actionFor),
-      stepTo,
-    };
+    const named = { ...namedTrace(file, trace), actionFor: cached(actionFor), stepTo };
     try {
-      return { on, result: await on.replay(named) };
+      const result = await on.replay(named);
+      const isRefused = result.traces[0]?.failure !== undefined;
+      const fitsBroken = isRefused ? on.followChanged?.(trace).isWhole : undefined;
+      const fault =
+        result.divergence === undefined ? propertyFault(decoded, named, result) : undefined;
+      return fault ?? { on, result, fitsBroken };
     } catch (error) {
       throw withPlaces(error, selected.binding, this.wanted.cwd);
     }
   }
+}
+
+function namedTrace(file: TraceInFile, trace: RecordedTrace): NamedTrace {
+  return { name: file.name, trace, isItf: file.trace.isItf === true };
+}
+
+/**
+ * The result of a trace along which a property fails.
+ * @param compared the result of comparing the code
+ */
+function propertyFault(
+  { on, match }: Decoded,
+  named: NamedTrace,
+  compared: LockstepResult,
+): Replayed | undefined {
+  const fault = on.properties().faultIn(match());
+  if (fault === undefined) return undefined;
+
+  const { position, violation } = fault;
+  const where = position === undefined ? 'the loop of the trace' : stateText(named, position);
+  const outcome: TraceResult = {
+    name: named.name,
+    verdict: 'incomplete',
+    steps: position ?? match().states.length - 1,
+    message: `${fault.message} in ${where}`,
+    failure: undefined,
+    divergence: undefined,
+    ...(position !== undefined && tracePosition(named, position)),
+  };
+  const result = { ...compared, ...summary([outcome]), ...(violation && { violation }) };
+  return { on, result, failsProperty: true };
 }
 
 async function inTurn<T, R>(
@@ -380,8 +412,12 @@ function fittingOf(models: readonly Decoded[]): readonly Decoded[] {
  * Whether a model describes a known bug. Such a model is never chosen automatically, because a
  * trace that shows the bug would pass in it.
  */
-function isBug({ about }: ReplayModel): boolean {
-  return isPlantedBug(about.config) || about.changes.some((change) => change.includes(' <- '));
+function isBug({ about }: ReplayModel, cwd: string): boolean {
+  return (
+    isPlantedBug(about.config) ||
+    about.changes.some((change) => change.includes(' <- ')) ||
+    orUndefined(() => modelOfConfig(cwd, about.config).expectation.verdict) === 'violates'
+  );
 }
 
 /** Whether the name of a configuration says that it has a bug. */

@@ -23,6 +23,8 @@ export const GAP_KINDS = {
   beyond: ['binding'],
 
   // replay
+  unused: ['option'],
+  waiting: ['binding'],
 
   // validate
 

@@ -4,7 +4,7 @@
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { formatLoc, GuardCounter, type Model, withoutProperties } from '../../checker/index.ts';
+import { formatLoc, GuardCounter, type Model } from '../../checker/index.ts';
 import {
   type Binding,
   type Changes,
@@ -13,6 +13,7 @@ import {
   constantsIn,
   failureText,
   type Guard,
+  gapsOf,
   guardText,
   type ReplayFailure,
   reportModel,
@@ -21,10 +22,11 @@ import {
   settingsOf,
   stepsBefore,
   type TraceResult,
+  titleOf,
   typedAs,
-  uncheckedProperties,
 } from '../../runner/index.ts';
 import {
+  acceptanceOf,
   guardAt,
   isLive,
   type PlainReplayed,
@@ -35,10 +37,10 @@ import {
   shownPath,
   sourceReader,
 } from '../../runner/index-node.ts';
-import { groupBy } from '../../support/index.ts';
 import { frameText, userFrames } from '../../support/index-node.ts';
 import type { ModelReport, TraceFailureDocument, TraceReport } from './model-report.ts';
 import { type Context, emptyReport, explain, explorerOf, reportOf, styleFor } from './run.ts';
+import { originOf } from './untaken.ts';
 
 /**
  * The report of one trace on one model.
@@ -49,21 +51,27 @@ export function traceReport(
   replayed: Replayed | PlainReplayed,
   inFull: boolean,
 ): ModelReport {
-  if (!('on' in replayed)) return plainReport(replayed, run.cwd);
+  if (!('on' in replayed)) return plainReport(replayed, run);
   const { on } = replayed;
   const { selected, spec, model } = on.about;
   const context = { ...run, selected, model };
-  const { traces, ...result } = replayed.result;
-  // Only the configuration lists all properties, because most models are built without them.
-  const { notChecked } = uncheckedProperties({ ...withoutProperties(model), postconditions: [] });
-  const properties = { checked: [], notChecked: [...on.about.unused, ...notChecked] };
+  const { traces, unchecked = [], ...compared } = replayed.result;
+  const origin = originOf(run.catalogue, selected, run.cwd);
+  const result = { ...compared, gaps: gapsOf(unchecked, origin.acceptance) };
+  const { checked, notChecked } = on.properties().summary;
+  const properties = { checked, notChecked: [...on.about.unused, ...notChecked] };
   const report = {
     ...reportOf(selected, spec, model, { ...result, properties }),
+    origin,
     ...(on.about.changes.length > 0 && { unapplied: on.about.changes }),
-    traces: traces.map((one) => oneTrace(context, replayed, one, inFull)),
+    traces: traces.map((one) => ({
+      ...oneTrace(context, replayed, one, inFull),
+      ...(replayed.fitsBroken !== undefined && { fitsBroken: replayed.fitsBroken }),
+    })),
   };
   const { divergence } = result;
-  if (divergence === undefined || !inFull) return report;
+  if (!inFull) return report;
+  if (divergence === undefined) return { ...report, details: explain(context, result).details };
   const { kind, code, step, codeState } = divergence;
   const refusal =
     kind === 'spec-only' && code.length === 0 && step?.action !== undefined
@@ -79,9 +87,12 @@ export function traceReport(
 
 const MAX_DIFFERENCES = 20;
 
-function plainReport(replayed: PlainReplayed, cwd: string): ModelReport {
-  const { binding, taken, live, seconds, nearest, isFollowed, error, ...rest } = replayed;
-  const { path = [], notes = [], shownFields, ...outcome } = rest;
+function plainReport(
+  replayed: PlainReplayed,
+  { catalogue, cwd }: Pick<Context, 'catalogue' | 'cwd'>,
+): ModelReport {
+  const { binding, taken, live, seconds, nearest, followed, error, ...rest } = replayed;
+  const { path = [], notes = [], unchecked, ...outcome } = rest;
   const { name, verdict, stateNumber = 0 } = outcome;
   const { step, differences = [] } = nearest ?? {};
   const message = outcome.message && `${name}: ${outcome.message}`;
@@ -111,15 +122,16 @@ function plainReport(replayed: PlainReplayed, cwd: string): ModelReport {
     changes,
     ...(step && { step }),
   };
-  const actions = new Map(
-    [...groupBy(taken, (type) => type)].map(([type, own]) => [type, own.length]),
-  );
+  const actions = new Map(followed?.actions.map((type) => [type, 0]));
+  for (const type of taken) actions.set(type, (actions.get(type) ?? 0) + 1);
+  const [selected] = followed?.models ?? [];
   const steps = taken.length;
   return {
     ...emptyReport(`${binding.protocol} (traces only)`, ''),
     tracesOnly: true,
-    shownFields,
-    bounds: isFollowed
+    ...(selected && { binding: titleOf(binding), origin: originOf(catalogue, selected, cwd) }),
+    ...(followed !== undefined && { unapplied: followed.changes }),
+    bounds: followed
       ? "Only the recorded steps were run, because of `replay: 'recorded'`."
       : 'No specification was evaluated.',
     result: {
@@ -132,11 +144,14 @@ function plainReport(replayed: PlainReplayed, cwd: string): ModelReport {
       actions,
       seconds,
       live,
+      gaps: gapsOf(unchecked, acceptanceOf(binding, cwd)),
+      ...(followed && { properties: followed.properties }),
     },
     traces: [
       {
         ...outcome,
         ...(stack.length > 0 && { stack }),
+        ...(followed && { followedIn: followed.models.map((one) => one.name) }),
         steps,
         failure,
         details: message === undefined ? '' : `${lines.join('\n')}\n`,

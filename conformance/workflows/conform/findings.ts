@@ -28,7 +28,6 @@ export function conformReport(report: ConformReport, coverageRequired: CoverageD
   const bindings = [...new Set(report.models.map((m) => m.binding))];
   const findings = [
     ...report.models.map((model) => sharedFinding(report.models, model)),
-    ...unreadFindings(report),
     ...bindings.flatMap((binding) => actionFindings(report, binding)),
     ...(coverageRequired === false ? [] : coverageFindings(report, coverageRequired)),
   ];
@@ -168,17 +167,6 @@ function modelFinding(model: ModelReport): Finding {
   return problemFinding(of, 'failed', { rule: 'divergence', message, details, ...more });
 }
 
-function unreadFindings({ task }: ConformReport): readonly Finding[] {
-  const unread = task.mode === 'replay' ? task.leftOut.filter(({ holdsTrace }) => holdsTrace) : [];
-  return unread.map(({ path, reason }) =>
-    problemFinding({ suite: 'traces', name: path, seconds: 0 }, 'error', {
-      rule: 'incomplete',
-      message: reason,
-      places: [{ file: path }],
-    }),
-  );
-}
-
 /** The first line of the specification, as the location of a problem that has no better one. */
 function specOf(model: ModelReport | undefined): readonly Place[] {
   return model === undefined || model.spec === '' ? [] : [{ file: model.spec, line: 1 }];
@@ -221,7 +209,9 @@ function stepsOf(
 function actionFindings({ models, untaken }: ConformReport, binding: string): readonly Finding[] {
   const isTaken =
     untaken?.every((one) => one.binding !== binding) === true &&
-    models.every((m) => m.binding !== binding || m.result.verdict === 'identical');
+    models.every(
+      (m) => m.binding !== binding || (m.result.verdict === 'identical' && !m.tracesOnly),
+    );
   return isTaken
     ? [{ suite: binding, name: 'every action is taken', seconds: 0, verdict: 'passed' }]
     : [];

@@ -61,11 +61,13 @@ export interface Replaying extends Audited {
   /** The model checker that wrote the traces for this run. */
   readonly generated?: TraceOrigin | undefined;
   readonly named?: NamedInReplay | undefined;
+  /** Where the gaps of the run are accepted. The binding accepts those of its code. */
+  readonly acceptance?: Acceptance | undefined;
 }
 
 /** The names on the command line of a replay. */
 export interface NamedInReplay {
-  /** The models of `--model`. They are only candidates, so a pass may leave some of them out. */
+  /** The models of `--model`. A model that no trace fits is a gap. */
   readonly models: readonly string[];
   /**
    * A module or a configuration, and the positions of its bindings in the catalogue. A pass needs a
@@ -151,8 +153,6 @@ export interface ModelReport {
   readonly origin?: Origin;
   /** Set if the code was compared with the states of traces, and no specification was evaluated. */
   readonly tracesOnly?: true;
-  /** The nested fields that `read` has returned, although it could have left them out. */
-  readonly shownFields?: readonly string[];
   /** The lines of the configuration that a replay has not applied, such as `Put <- PutEagerly`. */
   readonly unapplied?: readonly string[];
   /** A sentence that lists the bounds of the model. */
@@ -215,6 +215,10 @@ export interface TraceReport
   readonly failure: TraceFailureDocument | undefined;
   /** Set if the code belongs to the module or the configuration that the user has named. */
   readonly isOfSubject?: true;
+  /** With `replay: 'recorded'`, the models that allow the trace. */
+  readonly followedIn?: readonly string[];
+  /** For a refused trace, whether its broken specification allows all of it, if that is known. */
+  readonly fitsBroken?: boolean;
   /** The user's frames, if the code threw in a replay without a specification. */
   readonly stack?: readonly string[];
   /** The text report of a failure. Only the first few failures of a model have one. */
@@ -298,10 +302,6 @@ export function overallVerdict(
       message: `${name}: ${result.message ?? divergence?.message}`,
     };
   }
-  const unread =
-    task?.mode === 'replay' ? task.leftOut.find(({ holdsTrace }) => holdsTrace) : undefined;
-  if (unread !== undefined)
-    return { verdict: 'incomplete', message: `the trace ${unread.path} was not replayed` };
   if (models.length === 0) return { verdict: 'incomplete', message: 'no model was checked' };
   const subject = task?.mode === 'replay' && !isShard ? task.named?.subject : undefined;
   if (subject && !models.some(({ traces }) => traces.some(({ isOfSubject }) => isOfSubject)))
@@ -383,10 +383,9 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
   // Without a specification, traces may differ in their variables.
   const notCompared = [...new Set(results.flatMap((r) => r.live?.notCompared ?? []))];
   const gaps = results.flatMap((r) => r.gaps ?? []);
-  const unsteady = worst.result.verdict === 'identical' ? unsteadyRead(reports) : undefined;
   const result: ModelReport['result'] = {
-    verdict: unsteady === undefined ? worst.result.verdict : 'incomplete',
-    message: unsteady ?? worst.result.message,
+    verdict: worst.result.verdict,
+    message: worst.result.message,
     complete: false,
     states: sumOf(results, (r) => r.states),
     transitions: sumOf(results, (r) => r.transitions),
@@ -408,31 +407,10 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
   return {
     ...worst,
     ...(kit && { kit }),
-    ...(first.shownFields && {
-      shownFields: [...new Set(reports.flatMap((r) => r.shownFields ?? []))],
-    }),
     cached: reports.find((r) => r.cached)?.cached,
     result,
     traces: reports.flatMap((r) => r.traces),
   };
-}
-
-/**
- * Without `omit`, each trace compares what `read` returns in it. Code that loses an account in only
- * some traces would then pass all of them.
- */
-export function unsteadyRead(reports: readonly ModelReport[]): string | undefined {
-  const plain = reports.filter(({ tracesOnly }) => tracesOnly);
-  const shown = new Set(
-    plain.flatMap(({ result, shownFields = [] }) => [
-      ...(result.live?.compared ?? []),
-      ...shownFields,
-    ]),
-  );
-  const path = plain
-    .flatMap(({ result }) => result.live?.notCompared ?? [])
-    .find((x) => shown.has(x));
-  return path && `\`read\` returns ${path} in only some traces, but it must always return the same`;
 }
 
 /** A limit may occur in only one shard. */

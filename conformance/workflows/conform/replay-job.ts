@@ -1,5 +1,6 @@
 /** Replays the files of one job. */
 
+import { resolve } from 'node:path';
 import { readTraceFile } from '../../engines/index-node.ts';
 import type { LockstepProgress } from '../../runner/index.ts';
 import {
@@ -60,7 +61,10 @@ export async function replayFiles(
     for (const file of task.files) {
       for (const trace of readTraceFile(cwd, file)) {
         watcher.progress(NO_PROGRESS, () => emptyReport(job.name, INTERRUPTED));
-        for (const replayed of await session.replay(trace, ownerOfTrace(task.generated, file))) {
+        for (const replayed of await session.replay(
+          trace,
+          ownerOfTrace(task.generated, resolve(cwd, file)),
+        )) {
           if (!('on' in replayed)) {
             reports.push(reportOf(replayed, true));
             continue;

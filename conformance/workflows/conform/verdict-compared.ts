@@ -54,8 +54,11 @@ function tracesText(models: readonly ModelReport[], { generated, leftOut }: Repl
   const seed = generated?.seed === undefined ? '' : ` (seed ${generated.seed})`;
   const from =
     generated === undefined ? '' : ` from ${generated.engine} ${generated.version}${seed}`;
+  const added = generated?.added
+    ? `, ${generated.added} of them from a search for missed actions`
+    : '';
   const left = leftOut.length === 0 ? '' : ` (${counted(leftOut.length, 'other file')} left out)`;
-  return `${counted(traces, 'trace')}${from}, ${counted(steps, 'step')}${left}`;
+  return `${counted(traces, 'trace')}${from}${added}, ${counted(steps, 'step')}${left}`;
 }
 
 /** What the comparison demands, if that is less than the same steps on both sides. */

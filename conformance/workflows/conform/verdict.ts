@@ -20,7 +20,6 @@ import {
   type ModelReport,
   type TraceReport,
   violationOf,
-  withoutReport,
   worstOf,
 } from './model-report.ts';
 import { comparedFacts } from './verdict-compared.ts';
@@ -34,6 +33,7 @@ import {
   namesOf,
   wordOf,
 } from './verdict-models.ts';
+import { replayNotes } from './verdict-replay.ts';
 import { beyondFacts, wideFacts } from './verdict-wide.ts';
 
 /** First what was done, and then what was not. */
@@ -66,6 +66,7 @@ export function conformVerdict(report: ConformReport): Verdict {
     [
       ...(failure(report) ?? earlyEnd(report) ?? agreement(report)),
       ...models.flatMap(({ result }) => result.gaps ?? []),
+      ...replayNotes(report),
       ...models.flatMap(partFacts),
       bound('Not run', notRun.length > 0 && notRunText(notRun)),
       cachedFact(models, 'model'),
@@ -158,13 +159,12 @@ function agreement(report: ConformReport): readonly Note[] {
     ...models.flatMap((model) => kitFacts(model, models.length > 1)),
     ...leftOutFacts(compared),
     ...(report.untaken ?? []).flatMap(({ gap }) => gap ?? []),
-    bound('Not compared', !isShard && unusedModels(report), ...(report.notSelected ?? [])),
+    bound('Not compared', ...(report.notSelected ?? [])),
     bound(
       'Not run',
       !!report.tooLarge?.length &&
         `${notRunText(report.tooLarge)}, marked as too large; --model runs one`,
     ),
-    bound('Limits', ...models.map(unappliedText)),
     bound('Not checked', isShard && 'the other shards, and that every action is taken'),
     commandFact('To check', isShard ? shellLine(['merge', SHARDS]) : undefined),
   ];
@@ -184,20 +184,6 @@ function claimOf(report: ConformReport): Claim {
     label: isExhaustive ? proofLabel : 'TESTED',
     summary: isExhaustive ? proofSummary(models, refines) : testSummary(report),
   };
-}
-
-function unappliedText({ name, unapplied }: ModelReport): string | undefined {
-  return (
-    unapplied &&
-    `${name} ran without ${unapplied.join(', ')}. To apply that, list the model in the binding`
-  );
-}
-
-function unusedModels({ task, models }: ConformReport): string | undefined {
-  // A replay of only the recorded steps is reported for its binding, without a model.
-  if (task.mode !== 'replay' || models.some(({ tracesOnly }) => tracesOnly)) return undefined;
-  const unused = withoutReport(task.named?.models ?? [], models);
-  return unused.length === 0 ? undefined : `${unused.join(', ')}, which no trace fits`;
 }
 
 function proofSummary(models: readonly ModelReport[], refines: boolean): string {

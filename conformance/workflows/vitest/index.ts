@@ -26,10 +26,11 @@ import { catalogueOf } from './replay.ts';
 
 export { type LeftOut, readTraces, type TraceInFile } from '../../engines/index-node.ts';
 export type { Guard } from '../../runner/index.ts';
+export type { Refusal } from './refusal.ts';
 export {
   expectRefusal,
   expectReplay,
-  type Refusal,
+  type RefusalOptions,
   type ReplayOptions,
   replayTests,
   type TracesReplayed,

@@ -9,6 +9,7 @@ import type { Tagged } from '../../../src/core/index.ts';
 import { TlaError } from '../../checker/index.ts';
 import {
   findTraces,
+  isUnread,
   type LeftOut,
   readTraceFile,
   readTraces,
@@ -18,14 +19,15 @@ import {
   type AnyBinding,
   anyBinding,
   type Binding,
-  type Guard,
+  checkedAcceptances,
+  judge,
   requireParts,
   typedAs,
   type Verdict,
   verdictLine,
   verdictText,
 } from '../../runner/index.ts';
-import { blindSpots, type Catalogue, Session } from '../../runner/index-node.ts';
+import { type Catalogue, Session } from '../../runner/index-node.ts';
 import { getOrCompute, once } from '../../support/index.ts';
 import { traceReport } from '../conform/explain-trace.ts';
 import { catalogueFor } from '../conform/load.ts';
@@ -35,10 +37,13 @@ import {
   likeAnother,
   type ModelReport,
   overallVerdict,
-  unsteadyRead,
+  type Replaying,
 } from '../conform/model-report.ts';
 import { replayFaultOf } from '../conform/same-bug.ts';
 import { conformVerdict } from '../conform/verdict.ts';
+import { replayNotes } from '../conform/verdict-replay.ts';
+import { namedInReplay } from '../names/replayed.ts';
+import { type Refusal, refusalOf } from './refusal.ts';
 import { rootOf } from './root.ts';
 
 /** A binding, or the name of one of Lockstep's protocols, such as `raft`. */
@@ -60,6 +65,16 @@ export interface ReplayOptions {
    * file, unless the paths fit the working directory.
    */
   readonly root?: string;
+  /** The files, models and lines of the configuration that the replay need not use. */
+  readonly accept?: { readonly unused?: readonly string[] };
+}
+
+export interface RefusalOptions extends ReplayOptions {
+  /**
+   * The number of the state that must be unreachable, counted from 1. The default is the last one,
+   * or any if the broken specification in `config` allows the whole trace.
+   */
+  readonly stateNumber?: number;
 }
 
 export interface TracesReplayed {
@@ -78,38 +93,10 @@ export interface TracesReplayed {
   readonly claim?: string;
 }
 
-/** The step of a trace that neither the specification nor the code takes. */
-export interface Refusal {
-  /**
-   * The number of the unreachable state, counted from 1 as in TLC. `line` is its line in the file.
-   */
-  readonly stateNumber: number;
-  readonly line: number | undefined;
-  /**
-   * The step as the specification calls it, such as `Phase2b(a1, 1, v1)`. Undefined if the trace
-   * does not tell which step it is.
-   */
-  readonly step: string | undefined;
-  /**
-   * The guards that refuse the step. They are undefined if the step is enabled and leads to another
-   * state.
-   */
-  readonly specGuard: Guard | undefined;
-  readonly codeGuard: Guard | undefined;
-  /** How the state of the trace differs from the state that the step leads to. */
-  readonly differences: readonly {
-    readonly path: string;
-    readonly trace: string | null;
-    readonly code: string | null;
-  }[];
-  /** The report that `lockstep replay` would print. */
-  readonly report: string;
-}
-
 /**
  * Expects that every trace is a behaviour of specification and code, and that both allow the same
  * steps in each of its states. Otherwise it throws an error with the report of `lockstep replay`.
- * It also throws if there is no trace, or if a trace cannot be read.
+ * It also throws if a trace violates a property, if there is no trace, or if there is an open gap.
  * @example
  * import { counter } from './binding.ts';
  *
@@ -124,8 +111,9 @@ export function expectReplay<S, A extends Tagged, V extends string>(
 ): Promise<TracesReplayed> {
   return plainErrors(async () => {
     const { traces, leftOut } = readTraces(paths);
-    const reports = await (await replayerFor(binding, options))(traces);
-    const verdict = requirePass(reports, leftOut);
+    const { replay, task } = await replayerFor(binding, options);
+    const reports = await replay(traces);
+    const verdict = requirePass(reports, { ...task, leftOut });
     return {
       traces: reports.flatMap((report) =>
         report.traces.map(({ name, steps }) => ({ name, model: report.name, steps })),
@@ -140,8 +128,8 @@ export function expectReplay<S, A extends Tagged, V extends string>(
 
 /**
  * Expects that the code refuses a trace, such as the counterexample of a broken specification. It
- * throws if the code takes the whole trace, or if the code and the binding's specification differ
- * on the way.
+ * throws if the code takes the whole trace, if the code and the binding's specification differ on
+ * the way, or if the trace no longer reaches the step that should be refused.
  * @returns the step and the guards, for the test to assert
  * @example
  * import { counter } from './binding.ts';
@@ -153,42 +141,20 @@ export function expectReplay<S, A extends Tagged, V extends string>(
 export function expectRefusal<S, A extends Tagged, V extends string>(
   binding: Subject<S, A, V>,
   file: string | URL,
-  options: ReplayOptions = {},
+  options: RefusalOptions = {},
 ): Promise<Refusal> {
   return plainErrors(async () => {
     const { traces } = readTraces(file);
     const [only, ...others] = traces;
     if (only === undefined || others.length > 0)
       throw new Error(`expectRefusal takes one trace, but ${pathOf(file)} has ${traces.length}`);
-    const [first, ...more] = (await (await replayerFor(binding, options))([only])).map(refusalOf);
+    const { replay } = await replayerFor(binding, options);
+    const expected = { length: only.trace.lines.length, stateNumber: options.stateNumber };
+    const [first, ...more] = (await replay([only])).map((report) => refusalOf(report, expected));
     if (first === undefined || more.length > 0)
       throw new Error(`${only.name} fits ${more.length + 1} bindings, but expectRefusal takes one`);
     return first;
   });
-}
-
-function refusalOf(report: ModelReport): Refusal {
-  const [trace] = report.traces;
-  if (report.tracesOnly === true)
-    throw new Error(
-      `${trace?.name} was replayed without a specification's guards, which expectRefusal needs to tell a refusal from a bug in the code`,
-    );
-  if (trace?.verdict === 'identical')
-    throw new Error(
-      `${trace.name} was not refused: the code takes all its ${trace.steps} steps in ${report.name}`,
-    );
-  if (trace?.failure === undefined || trace.verdict === 'incomplete')
-    throw new Error(detailsOf(report));
-  const { state, step, specGuard, codeGuard, differences } = trace.failure;
-  return {
-    stateNumber: state + 1,
-    line: trace.line,
-    step,
-    specGuard,
-    codeGuard,
-    differences: differences.map(({ path, trace, nearest }) => ({ path, trace, code: nearest })),
-    report: detailsOf(report),
-  };
 }
 
 /** The `test` function of vitest or of `node:test`. */
@@ -222,8 +188,8 @@ const TIMEOUT = 120_000;
 
 /**
  * Defines a test for each trace in files and folders, which passes as `expectReplay` does. If there
- * is no trace, or a trace cannot be read, a test fails. Other files of a folder are listed as
- * skipped tests.
+ * is no trace, or a trace cannot be read, a test fails. Files that are kept beside the traces,
+ * such as notes, are listed as skipped tests.
  * @example
  * import { counter } from './binding.ts';
  *
@@ -259,16 +225,28 @@ export function replayTests<S, A extends Tagged, V extends string>(
       reading(file, () => {
         for (const trace of readTraceFile(process.cwd(), file))
           define(trace.name, async () => {
-            earlier.requirePass(await (await replayer())([trace]));
+            const { replay, task } = await replayer();
+            // Other traces may be for the other named models.
+            earlier.requirePass(await replay([trace]), { ...task, named: undefined });
           });
       });
     }
-    for (const entry of leftOut)
-      define(
-        leftOutText(entry),
-        () => Promise.reject(new Error(leftOutText(entry))),
-        !entry.holdsTrace,
-      );
+    for (const entry of leftOut) {
+      const isExcused = !isUnread(entry) || options.accept?.unused?.includes(entry.path) === true;
+      const unread = async (): Promise<void> => {
+        const { task } = await replayer();
+        const notes = replayNotes({
+          task: { ...task, named: undefined, leftOut: [entry] },
+          models: [],
+        });
+        throw new Error(verdictText(judge(notes)));
+      };
+      define(leftOutText(entry), unread, isExcused);
+    }
+    if (options.model?.includes(','))
+      define(`each model of ${options.model} has a trace`, async () => {
+        await expectReplay(binding, files, options);
+      });
   });
 }
 
@@ -276,20 +254,13 @@ export function replayTests<S, A extends Tagged, V extends string>(
 class EarlierTests {
   /** For each fault, the trace whose test has printed its report. */
   private readonly reported: Map<string, string> = new Map();
-  /** Only what they have compared is kept of the traces that passed. */
-  private passed: readonly ModelReport[] = [];
 
-  requirePass(reports: readonly ModelReport[]): void {
+  requirePass(reports: readonly ModelReport[], task: Replaying): void {
     const failed = reports.filter(({ result }) => result.verdict !== 'identical');
     const repeats = failed.flatMap((report) => this.repeatOf(report) ?? []);
     if (failed.length > 0 && repeats.length === failed.length)
       throw new Error(repeats.join('').trimEnd());
-    requirePass(reports);
-
-    const all = [...this.passed, ...reports.map((report) => ({ ...report, traces: [] }))];
-    const unsteady = unsteadyRead(all);
-    if (unsteady !== undefined) throw new Error(unsteady);
-    this.passed = byModel(all);
+    requirePass(reports, task);
   }
 
   private repeatOf(report: ModelReport): string | undefined {
@@ -301,10 +272,15 @@ class EarlierTests {
   }
 }
 
+interface Replayer {
+  replay(traces: readonly TraceInFile[]): Promise<readonly ModelReport[]>;
+  readonly task: Replaying;
+}
+
 async function replayerFor<S, A extends Tagged, V extends string>(
   subject: Subject<S, A, V>,
   options: ReplayOptions,
-): Promise<(traces: readonly TraceInFile[]) => Promise<readonly ModelReport[]>> {
+): Promise<Replayer> {
   const cwd = process.cwd();
   const catalogue =
     typeof subject === 'string'
@@ -315,29 +291,31 @@ async function replayerFor<S, A extends Tagged, V extends string>(
     { catalogue, cwd, model: options.model, config, coverage: false },
     (text) => process.emitWarning(text),
   );
-  const task = { mode: 'replay', files: [], leftOut: [], config } as const;
-  const warned = new Set<string>();
+  const accepted = checkedAcceptances(options.accept, 'option', 'The option `accept`');
+  const task: Replaying = {
+    mode: 'replay',
+    files: [],
+    leftOut: [],
+    config,
+    named: namedInReplay(cwd, catalogue, { model: options.model }),
+    acceptance: { syntax: 'binding', where: "the options of the test's replay", accepted },
+  };
+  const run = { cwd, colors: false, catalogue, argument: '', task };
   const replayAll = async (traces: readonly TraceInFile[]): Promise<readonly ModelReport[]> => {
     const reports: ModelReport[] = [];
     for (const trace of traces)
-      for (const replayed of await session.replay(trace)) {
-        const run = { cwd, colors: false, catalogue, argument: '', task };
-        const report = traceReport(run, replayed, true);
-        const { binding } = 'on' in replayed ? replayed.on.about.selected : replayed;
-        const { verdict, live } = report.result;
-        for (const text of verdict === 'identical' ? blindSpots(binding, live) : [])
-          if (warned.size < warned.add(text).size) process.emitWarning(text);
-        reports.push(report);
-      }
+      for (const replayed of await session.replay(trace))
+        reports.push(traceReport(run, replayed, true));
     return reports;
   };
   // Concurrent tests take turns, because they share the session.
   let previous: Promise<unknown> = Promise.resolve();
-  return (traces) => {
+  const replay: Replayer['replay'] = (traces) => {
     const reports = previous.then(() => replayAll(traces)).finally(() => session.close());
     previous = reports.catch(() => undefined);
     return reports;
   };
+  return { replay, task };
 }
 
 export function catalogueOf<S, A extends Tagged, V extends string>(
@@ -361,9 +339,8 @@ function leftOutText({ path, reason }: LeftOut): string {
   return `${path} is left out: ${reason}`;
 }
 
-/** @throws the reports of the failed and unread traces, followed by the verdict */
-function requirePass(reports: readonly ModelReport[], leftOut: readonly LeftOut[] = []): Verdict {
-  const task = { mode: 'replay', files: [], leftOut, config: undefined } as const;
+/** @throws the reports of the failed traces, followed by the verdict */
+function requirePass(reports: readonly ModelReport[], task: Replaying): Verdict {
   const models = byModel(reports);
   const verdict = conformVerdict({
     ...overallVerdict(models, task),
@@ -373,12 +350,9 @@ function requirePass(reports: readonly ModelReport[], leftOut: readonly LeftOut[
     command: '',
   });
 
-  const unread = leftOut.filter(({ holdsTrace }) => holdsTrace).map(leftOutText);
-  const problems = [...models.map(detailsOf), unsteadyRead(reports) ?? '', ...unread].filter(
-    (problem) => problem !== '',
-  );
-  if (problems.length === 0) return verdict;
-  throw new Error(`${problems.join('\n').trimEnd()}\n\n${verdictText(verdict)}`);
+  if (verdict.exitCode === 0) return verdict;
+  const details = models.map(detailsOf).filter((text) => text !== '');
+  throw new Error(`${details.join('\n').trimEnd()}\n\n${verdictText(verdict)}`.trimStart());
 }
 
 /**

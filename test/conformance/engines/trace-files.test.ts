@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
-import { findTraces, readTraces } from '../../../conformance/engines/trace-files.ts';
+import { findTraces, isUnread, readTraces } from '../../../conformance/engines/trace-files.ts';
 import { recorded } from '../traces/support.ts';
 
 const TRACE = recorded('lasso.txt');
@@ -62,9 +62,27 @@ test('searching a folder for traces lists each skipped file with the reason for 
     ['t/a.out.gz', expect.stringContaining('compressed'), true],
     ['t/b.bin', expect.stringContaining('-dumpTrace tlc'), true],
     ['t/M_TTrace_1.bin', expect.stringContaining('copy'), false],
-    ['t/more', expect.stringContaining('folder'), false],
     ['t/passed.out', expect.stringContaining('no behaviour'), false],
   ]);
+});
+
+test('a folder means everything below it, and a link back to it ends the search', () => {
+  const cwd = folderWith({ 'a.out': TRACE, 'more/deep/b.out': TRACE, '.git/c.out': TRACE });
+  symlinkSync('..', join(cwd, 't/more/up'));
+  expect(findTraces(cwd, ['t'])).toEqual({ files: ['t/a.out', 't/more/deep/b.out'], leftOut: [] });
+});
+
+test('a file without a trace counts as unread, unless its name shows that it is no trace', () => {
+  const others = ['.gitkeep', 'README.md', 'M.cfg', 'M.tla', 'detailed.log', 'damaged.out'];
+  const cwd = folderWith({
+    ...Object.fromEntries(others.map((name) => [name, 'some text'])),
+    'M_TTrace_1.bin': BINARY,
+    'M_TTrace_1.tla': recorded('lasso-ttrace.tla'),
+    'passed.out': 'TLC2 Version 2\nFinished in 1s\n',
+    'packed.md': gzipSync(TRACE),
+  });
+  const unread = findTraces(cwd, ['t']).leftOut.filter(isUnread);
+  expect(unread.map(({ path }) => path)).toEqual(['t/damaged.out', 't/packed.md', 't/passed.out']);
 });
 
 test('the search for trace files lists a file only once if both the file and its folder are given as arguments', () => {

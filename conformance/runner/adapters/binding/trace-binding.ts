@@ -82,7 +82,7 @@ export function traceBinding<S, A extends { readonly type: string } = Action, V 
 ): TraceBinding;
 export function traceBinding(...given: readonly [object, object?]): TraceBinding {
   const [first, second] = given;
-  const typed = second && { omit: [], parameters: asRecord(first).parameters, ...second };
+  const typed = second && { parameters: asRecord(first).parameters, ...second };
   return bindingOf(typedAs(typed ?? first));
 }
 
@@ -100,7 +100,7 @@ function bindingOf(options: TraceOptions<Action, Fields> & Command): TraceBindin
       text: "parameters must have a list of names for each action, such as { Send: ['i', 'j'] }",
     });
   const ofKeys = isTexts(options.omit)
-    ? options.omit?.find((path) => path.endsWith(']'))
+    ? options.omit?.find((path) => /\]\??$/.test(path))
     : undefined;
   if (ofKeys !== undefined)
     misfits.push({

@@ -35,7 +35,7 @@ type VariableOf<T extends SpecTypes> = keyof T['read'] & string;
 /** A variable, or a part of one. */
 type PathOf<T extends SpecTypes> = `${VariableOf<T>}${'' | `.${string}` | `[*]${string}`}`;
 
-type VariableIn<Path> = Path extends `${infer Start}${'.' | '['}${string}`
+type VariableIn<Path> = Path extends `${infer Start}${'.' | '[' | '?'}${string}`
   ? VariableIn<Start>
   : Path;
 
@@ -144,7 +144,7 @@ export type TypedTraceOptions<T extends SpecTypes, S, Omitted, Result> = Shared<
   T['action'],
   Omitted,
   Result,
-  PathOf<T>
+  `${PathOf<T>}${'' | '?'}`
 > & {
   readonly handlers: LateHandlers<S, T['action']>;
   read(system: S): Awaitable<NoInfer<Read<T, Omitted | Result>>>;

@@ -177,6 +177,8 @@ export interface Driver {
   readonly isUnprovable?: boolean;
   /** Helps to read a difference. Each line is a remark of its own. */
   readonly note?: string | undefined;
+  /** True if the kept system has a timer that no call awaits, and no action fires. */
+  readonly hasIdleTimer?: boolean;
   /** Set if the system runs in this process. */
   readonly tourer?: Tourer;
   /**

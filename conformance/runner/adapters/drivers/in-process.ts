@@ -151,6 +151,10 @@ export class InProcess implements Driver, Tourer {
     return this.isUnprovable || this.adapter.clock !== undefined;
   }
 
+  get hasIdleTimer(): boolean {
+    return this.scheduling.firesTimers && (this.alive[0]?.scheduler.clock.timers.size ?? 0) > 0;
+  }
+
   get ticks(): ReadonlySet<string> {
     return this.seen.ticks;
   }

@@ -37,7 +37,6 @@ import { LiveModel } from '../model/model.ts';
 import { MAY_WAIT } from '../model/stuck.ts';
 import { type Leg, legsOf, movesOf, type Place, type Way } from './atlas.ts';
 import { Judge } from './judge.ts';
-import { repeatRaces } from './repeat.ts';
 import { RACE_SHARE, type RaceCoverage, RaceRounds, tourSingleCalls } from './rounds.ts';
 import { Shrinker } from './shrink.ts';
 import { Halt, Traveller } from './traveller.ts';
@@ -47,8 +46,8 @@ export interface TourOptions {
   readonly seed: number;
   /** If set, these random tours replace all others. */
   readonly walks: BoundModel['walks'];
-  /** If set, only the tour with these legs runs, with all schedules of its races. */
-  readonly repeats?: readonly (readonly Action[])[];
+  /** If set, only these tours run. A replay repeats the calls of its trace in them. */
+  readonly route?: (traveller: Traveller) => Coroutine<void>;
   /** The user's limit on states, which replaces the budget for races. */
   readonly maxStates: number | undefined;
   /** A limit on states that the user has not chosen. */
@@ -218,9 +217,9 @@ export class TourStage {
   }
 
   private *travel(traveller: Traveller): Coroutine<void> {
-    const { walks, maxStates, repeats } = this.options;
+    const { walks, maxStates, route } = this.options;
     const isOfRaces = this.binding.live.concurrency !== undefined;
-    if (repeats !== undefined) yield* repeatRaces(traveller, repeats);
+    if (route !== undefined) yield* route(traveller);
     else if (walks !== undefined)
       for (let left = walks.count; left > 0; left--)
         yield* traveller.wander(walks.depth, isOfRaces ? RACE_SHARE : 0);
@@ -236,8 +235,8 @@ export class TourStage {
     mayWait: ReadonlySet<string> | undefined,
     why: string,
   ): (call: Action) => string | undefined {
-    const { walks, repeats } = this.options;
-    const isTested = (walks ?? repeats) === undefined;
+    const { walks, route } = this.options;
+    const isTested = (walks ?? route) === undefined;
     return (call) =>
       isTested && mayWait?.has(call.type) === false
         ? `${this.recorded.actionText(call)} does not return, ${why}. ${MAY_WAIT}`

@@ -270,7 +270,7 @@ export class Traveller implements Terrain {
     return undefined;
   }
 
-  private *randomLegs(tour: Tour, length: number, raceShare: number): Coroutine<void> {
+  *randomLegs(tour: Tour, length: number, raceShare: number): Coroutine<void> {
     const { random } = this.options;
     // Tours differ in how often they make calls that should do nothing.
     const refusals = random.pick([1, 3, 6]) ?? 1;

@@ -3,7 +3,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import {
   liveBinding,
   traceBinding,
@@ -37,6 +37,8 @@ describe('one binding of a lift', () => {
     read: (s: object) => s,
     omit: [],
   });
+  /** Apalache does not name its steps. */
+  const accept = { unmatched: ['Up', 'Down'] };
 
   beforeAll(async () => {
     const apalache = (run: string) =>
@@ -62,7 +64,7 @@ describe('one binding of a lift', () => {
 
   describe.each([
     ['with', (code: ReturnType<typeof lift>) => liveBinding({ spec: 'Lift.tla', ...code })],
-    ['without', (code: ReturnType<typeof lift>) => traceBinding(code)],
+    ['without', (code: ReturnType<typeof lift>) => traceBinding({ ...code, accept })],
   ])('%s the specification', (_, bind) => {
     test.each(['Lockstep', 'TLC', 'Apalache', 'Quint'])(
       'replays a trace of %s, and catches a planted bug',
@@ -77,7 +79,9 @@ describe('one binding of a lift', () => {
   });
 
   test("need not list Apalache's own variables in omit", async () => {
-    expect((await expectReplay(traceBinding(lift()), at('lasso'))).traces).toHaveLength(1);
+    expect(
+      (await expectReplay(traceBinding({ ...lift(), accept }), at('lasso'))).traces,
+    ).toHaveLength(1);
   });
 });
 
@@ -128,8 +132,11 @@ describe("the arguments in TLC's trace", () => {
       'does not record the arguments of Add',
     );
     const actions = () => [1, 2].map((k) => ({ type: 'Add', k }));
-    const { claim } = await expectReplay(traceBinding({ ...adder(), parameters, actions }), trace);
-    expect(claim).toContain('any listed action');
+    const code = { ...adder(), parameters, actions };
+    await expect(expectReplay(traceBinding(code), trace)).rejects.toThrow(
+      "accept: { unmatched: ['Add'] },",
+    );
+    await expectReplay(traceBinding({ ...code, accept: { unmatched: ['Add'] } }), trace);
   });
 
   test('are named in a note if a handler reads one that it did not get', async () => {
@@ -167,11 +174,6 @@ describe('a step that Quint calls step', () => {
       ['step', { x: 2 }],
       ['Add', { x: 3 }, { k: 1 }],
     ]);
-  const warnings = () => {
-    const spy = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-    onTestFinished(() => spy.mockRestore());
-    return spy;
-  };
 
   test("is named by actionOf, and the trace's name applies where that returns nothing", async () => {
     const actionOf = (_: object, __: object, ___: object, name?: string) =>
@@ -189,50 +191,15 @@ describe('a step that Quint calls step', () => {
     await expectReplay(liveBinding({ spec: 'Sum.tla', ...adder() }), trace(), options);
   });
 
-  test('keeps its name, with a warning, if actionOf throws', async () => {
-    const warned = warnings();
+  test('does not hide an exception in actionOf', async () => {
     const binding = traceBinding({
       create: () => ({ x: 0 }),
       handlers: { step: (s) => Object.assign(s, { x: 2 }), Add: (s) => Object.assign(s, { x: 3 }) },
       actionOf: () => expect.unreachable(),
       read: (s) => s,
     });
-    await expectReplay(binding, trace());
-    expect(warned.mock.calls).toEqual([[expect.stringContaining('`actionOf` fails')]]);
+    await expect(expectReplay(binding, trace())).rejects.toThrow('`actionOf` fails for state 2');
   });
-});
-
-test('a passing test warns of a call that has not returned, and of inferred steps', async () => {
-  const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-  onTestFinished(() => warned.mockRestore());
-  const binding = traceBinding({
-    create: () => ({ x: 0 }),
-    handlers: { Add: (s) => new Promise(() => s.x++) },
-    actions: () => [{ type: 'Add' }],
-    read: (s) => s,
-  });
-  await expectReplay(binding, tlcTrace(['Next', 1]));
-  expect(warned.mock.calls).toEqual([
-    [expect.stringContaining('Swapped actions or arguments would pass')],
-    [expect.stringContaining('A call that never returns would pass')],
-  ]);
-});
-
-test('a passing test warns of a timer that has never fired', async () => {
-  const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-  onTestFinished(() => warned.mockRestore());
-  const binding = traceBinding({
-    create: () => ({ x: 0 }),
-    handlers: {
-      Add(s) {
-        s.x++;
-        setTimeout(() => s.x--, 5);
-      },
-    },
-    read: (s) => s,
-  });
-  await expectReplay(binding, tlcTrace(['Add', 1]));
-  expect(warned.mock.calls).toEqual([[expect.stringContaining('not tried: a timer of 5 ms')]]);
 });
 
 test.each([new Error('ENOENT'), new WeakMap(), /a/, new DOMException('no')])(

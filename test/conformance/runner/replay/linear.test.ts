@@ -165,6 +165,7 @@ describe('a trace binding', () => {
       ...code,
       handlers: { ...code.handlers, Jump: code.handlers.Add },
       actions: () => [{ type: 'Jump' }, { type: 'Add' }],
+      accept: { unmatched: ['Add'] },
     });
     const warning = new Promise((resolve) => process.once('warning', resolve));
     await expectReplay(binding, quintTrace(folder, upTo(1000).with(300, ['', { x: 300 }])));
@@ -240,6 +241,7 @@ describe('a trace binding', () => {
           handlers: { Add: stepWith(wrong), Get: stepWith(wrong) },
           read: (s) => ({ s }),
           omit: ['s.note'],
+          ...(!hasActionOf && { accept: { unmatched: ['Add', 'Get'] } }),
           returns: { variable: 's.reply', initial: 'no reply' },
           ...(hasActionOf
             ? { actionOf: (_state, _previous, picks) => ({ type: 'n' in picks ? 'Add' : 'Get' }) }
@@ -277,7 +279,8 @@ describe("Quint's picks", () => {
   });
 
   test('become fields of a listed action', async () => {
-    await expectReplay(traceBinding({ ...code, actions: () => [{ type: 'Add' }] }), trace());
+    const listing = { actions: () => [{ type: 'Add' }], accept: { unmatched: ['Add'] } };
+    await expectReplay(traceBinding({ ...code, ...listing }), trace());
   });
 
   test('are not advised for a trace without them, which may come from quint test', async () => {
@@ -388,10 +391,11 @@ Next == (\\E m \\in [to : {{"b", "a"}}, n : 1 .. 2] : Send(m)) \\/ \\E m \\in ms
         ...all.map((m) => ({ type: 'Send', m })),
         ...msgs.map((m) => ({ type: 'Handle', m })),
       ],
+      accept: { unmatched: ['Handle'] },
       read: (s) => s,
     });
     expect((await expectReplay(binding, join(root, 'inbox.ndjson'), { root })).claim).toMatch(
-      /3 steps.*any listed action/,
+      /3 steps.*Accepted: that each call of Handle/,
     );
   });
 
@@ -425,9 +429,9 @@ Next == (\\E m \\in [to : {{"b", "a"}}, n : 1 .. 2] : Send(m)) \\/ \\E m \\in ms
     const read = ({ past }: { past: { count: number } }): object => ({
       past: { count: past.count },
     });
-    await expect(expectReplay(lock({ read }).binding, turns(2), { root })).rejects.toThrow(
-      'past.who: the trace has [], the code has nothing',
-    );
+    await expect(
+      expectReplay(lock({ read, omit: ['holder'] }).binding, turns(2), { root }),
+    ).rejects.toThrow('past.who: the trace has [], the code has nothing');
   });
 
   test('cannot serve expectRefusal, or code that reports its steps', async () => {

@@ -181,6 +181,36 @@ test.each([
   });
 });
 
+test('the trace of a race does not pass if it leaves the model before one of its calls', async () => {
+  await modelOf('conform', 'race.mjs', '--trace-out', 'long.itf.json');
+  const written = JSON.parse(folder.read('long.itf.json'));
+  const [[pair]] = JSON.parse(written['#meta'].moves);
+  const moves = JSON.stringify(pair['#pair'].map((call: object) => [call]));
+  folder.write({
+    'long.itf.json': JSON.stringify({ ...written, '#meta': { ...written['#meta'], moves } }),
+    'narrow/Bank.tla': folder.read('Bank.tla').replace('Next ==', 'Empty == balance = 0\nNext =='),
+    'narrow/Bank.cfg': `${folder.read('Bank.cfg')}CONSTRAINT Empty`,
+    'narrow/race.mjs': folder.read('race.mjs'),
+  });
+  expect(await modelOf('replay', 'narrow/race.mjs', 'long.itf.json')).toMatchObject({
+    code: 21,
+    message: expect.stringContaining('the model or the binding excludes the trace before Deposit'),
+  });
+});
+
+test('the trace of a race does not pass if the calls of the binding never overlap', async () => {
+  await modelOf('conform', 'race.mjs', '--trace-out', 'copied.itf.json');
+  folder.write({
+    'copied.mjs': `import { liveBinding } from ${LIVE};
+export default liveBinding({ spec: 'Bank.tla', create: () => ({ balance: 0 }), copy: (s) => ({ ...s }),
+  handlers: { Deposit: (s) => void (s.balance < 2 && s.balance++) }, read: (s) => s });`,
+  });
+  expect(await modelOf('replay', 'copied.mjs', 'copied.itf.json')).toMatchObject({
+    code: 21,
+    message: expect.stringContaining('the calls of this binding never overlap'),
+  });
+});
+
 test('the calls of a race are replayed one after the other if they can no longer overlap', async () => {
   await modelOf('conform', 'race.mjs', '--trace-out', 'serial.itf.json');
   expect(await modelOf('replay', 'serial.mjs', 'serial.itf.json')).toMatchObject({

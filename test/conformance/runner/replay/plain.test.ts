@@ -35,6 +35,8 @@ const bank = (convert: (amount: Integer) => bigint = BigInt) => ({
     },
   },
   read: (system: Bank) => system,
+  omit: ['last', 'log'],
+  accept: { unmatched: ['deposit', 'reset'] },
 });
 const rounding = bank((amount) => BigInt(Number(amount)));
 
@@ -48,6 +50,7 @@ const counter = (by = 1) => ({
   },
   read: (c: Counter): object => c,
   actions: () => [{ type: 'Add' }],
+  accept: { unmatched: ['Add'] },
 });
 
 function counts(values: readonly unknown[], more: object = {}): string {
@@ -85,7 +88,7 @@ test('a trace without action names is replayed only if the binding lists actions
   ).rejects.toThrow('Add `actionOf` or `actions`');
   expect(
     (await expectReplay(traceBinding({ ...bank(), actions }), recorded('bank'))).claim,
-  ).toMatch(/3 steps.*any listed action/);
+  ).toMatch(/3 steps.*Accepted: that each call of/);
   await expect(
     expectReplay(traceBinding({ ...rounding, actions }), recorded('bank')),
   ).rejects.toThrow('no action of the code leads');
@@ -100,6 +103,7 @@ test("a Quint instance replays with short variable names, init's pick and an ano
     },
     read: (c) => c,
     actions: (): { type: string; type_?: number }[] => [{ type: 'negate' }],
+    accept: { unmatched: ['negate'] },
   });
   expect((await expectReplay(binding, recorded('inst'))).traces).toMatchObject([{ steps: 4 }]);
 });
@@ -115,6 +119,7 @@ test("Apalache's trace replays with its constants, its initial state and actions
         Object.assign(held, { [who]: BigInt(held[who] ?? 0) + BigInt(n) * Unit }),
     },
     read: ({ held }) => ({ held }),
+    omit: ['last'],
   });
   expect((await expectReplay(binding, recorded('vault'))).traces).toMatchObject([{ steps: 4 }]);
 });
@@ -184,24 +189,24 @@ test('expectLockstep and expectRefusal reject a trace binding', async () => {
   );
 });
 
-test('a live binding is compared with the trace alone if an integer exceeds 32 bits', async () => {
+test('a binding with a specification rejects an integer beyond 32 bits', async () => {
   folder.write(
     module('Wallet', "VARIABLE x\nInit == x = 0\nAdd == x' = x + 2000000000\nNext == Add"),
   );
   const { actions: _, ...code } = counter(2e9);
-  const replay = (last: number) =>
-    expectReplay(liveBinding({ spec: 'Wallet.tla', ...code }), counts([0, 2e9, last]), {
-      root: folder.path,
-    });
-  expect((await replay(4e9)).claim).toContain('No specification was evaluated');
-  await expect(replay(4e9 + 1)).rejects.toThrow(
-    'the trace has 4000000001, the code has 4000000000',
+  const binding = liveBinding({ spec: 'Wallet.tla', ...code });
+  await expect(expectReplay(binding, counts([0, 2e9, 4e9]), { root: folder.path })).rejects.toThrow(
+    /does not fit into 32 bits.*use traceBinding/,
   );
 });
 
 test('the command replays a child process whose binding.json has no specification', async () => {
   folder.write({
-    'binding.json': JSON.stringify({ spec: null, command: [process.execPath, 'adapter.cjs'] }),
+    'binding.json': JSON.stringify({
+      spec: null,
+      command: [process.execPath, 'adapter.cjs'],
+      accept: { unmatched: ['Add'] },
+    }),
     'adapter.cjs': `const at = (n) => ({ variables: { x: { '#bigint': String(BigInt(n) * ${LARGE}n) } }, actions: [{ type: 'Add' }] });
 require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
   const { path = [], next = [] } = JSON.parse(line);

@@ -1,19 +1,14 @@
 /** A trace binding whose `read` leaves out nested fields. */
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { liveBinding, traceBinding } from '../../../../conformance/runner/adapters/index.ts';
 import { toJson } from '../../../../conformance/runner/adapters/values/to-json.ts';
 import { differences } from '../../../../conformance/runner/replay/plain-values.ts';
 import { moduleAddress } from '../../../../conformance/support/threads.ts';
-import {
-  expectLockstep,
-  expectReplay,
-  replayTests,
-} from '../../../../conformance/workflows/vitest/index.ts';
+import { expectLockstep, expectReplay } from '../../../../conformance/workflows/vitest/index.ts';
 import { module, project } from '../adapters/support.ts';
 import { quintTrace } from './itf.ts';
 
 const folder = project();
-const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
 const map = (...pairs: readonly unknown[]): object => ({ '#map': pairs });
 const set = (...elements: readonly unknown[]): object => ({ '#set': elements });
 const trace = (values: readonly unknown[]): string =>
@@ -61,18 +56,14 @@ test.each<[string, unknown[], unknown[], string]>([
     'v.value.b',
   ],
 ])(
-  'read may leave out a field of %s, and the verdict names it',
+  'read may leave out a field of %s only if omit lists it, and the verdict names it',
   async (_, recorded, shown, name) => {
-    expect((await replay(recorded, shown)).claim).toContain(
-      `Not compared: ${name}, which \`read\` leaves out.`,
-    );
     expect((await replay(recorded, shown, [name])).claim).toContain(`Not compared: ${name},`);
-    await expect(replay(recorded, shown, [])).rejects.toThrow('DIVERGENT');
+    await expect(replay(recorded, shown)).rejects.toThrow('DIVERGENT');
   },
 );
 
 test.each<[string, unknown[], unknown[], string]>([
-  ['another field is wrong', [ab0, ab1], [a0, a2], 'v.a: the trace has 1, the code has 2'],
   ['a field disappears', [ab0, ab1], [ab0, a1], 'v.b: the trace has 1, the code has nothing'],
   [
     'a field becomes undefined',
@@ -86,7 +77,7 @@ test.each<[string, unknown[], unknown[], string]>([
     [0, 1].map((a) => ({ a, b: undefined })),
     'v.b: the trace has 0, the code has null',
   ],
-  ['a field appears later', [ab0, ab1], [a0, ab1], 'returns v.b only sometimes'],
+  ['a field appears later', [ab0, ab1], [a0, ab1], 'v.b: the trace has 0, the code has nothing'],
   [
     'only some elements have a field',
     [[], [ab1, ab2]],
@@ -131,7 +122,6 @@ test.each<[string, unknown[], unknown[], string]>([
     [0, 1].map((a) => ({ a, r: {} })),
     'v.r.a: the trace has 0',
   ],
-  ['only the omitted field changes', [ab0, { a: 0, b: 1 }], [a0, a0], 'nothing was compared'],
 ])('a replay does not pass if %s', async (_, recorded, shown, message) => {
   await expect(replay(recorded, shown)).rejects.toThrow(message);
 });
@@ -146,7 +136,7 @@ test('the JSON names the fields that were left out', async () => {
   );
   folder.write({
     'binding.mjs': `import { traceBinding } from ${JSON.stringify(live)};
-export default traceBinding({ create: () => ({ a: 0 }), handlers: { Step: (v) => v.a++ }, read: (v) => ({ v }) });`,
+export default traceBinding({ create: () => ({ a: 0 }), handlers: { Step: (v) => v.a++ }, read: (v) => ({ v }), omit: ['v.b'] });`,
   });
   const { code, out } = await folder.run([
     'replay',
@@ -183,6 +173,37 @@ describe('with omit', () => {
     expect((await replay(accounts, shown, ['v[*].b'])).claim).toContain('Not compared: v[*].b,');
   });
 
+  test('the other fields are compared', async () => {
+    await expect(replay([ab0, ab1], [a0, a2], ['v.b'])).rejects.toThrow(
+      'v.a: the trace has 1, the code has 2',
+    );
+  });
+
+  test('a trace in which only the omitted field changes does not pass', async () => {
+    await expect(replay([ab0, { a: 0, b: 1 }], [a0, a0], ['v.b'])).rejects.toThrow(
+      'nothing was compared',
+    );
+  });
+
+  test.each(['w', 'v.c', 'v.ann.c', 'v[*].c', 'v[*].a.b', 'v[ann].b'])(
+    'the misspelled entry %s is an error, although read returns everything',
+    async (path) => {
+      await expect(replay(accounts, accounts, [path])).rejects.toThrow(
+        `\`omit\` lists ${path}, which the trace does not have`,
+      );
+    },
+  );
+
+  test('an entry may name the fields of a collection that stays empty', async () => {
+    const states = [0, 1].map((a) => ({ a, list: [] }));
+    expect((await replay(states, states, ['v.list[*].b'])).traces).toHaveLength(1);
+  });
+
+  test('an entry with a question mark applies to the traces that have it', async () => {
+    expect((await replay([a0, a1], [a0, a1], ['v.b?', 'w?'])).claim).not.toContain('Not compared');
+    expect((await replay([ab0, ab1], [a0, a1], ['v.b?'])).claim).toContain('Not compared: v.b,');
+  });
+
   test('a lost account is a difference', async () => {
     const lost = shown.map(({ ann }) => ({ ann }));
     await expect(replay(accounts, lost, ['v[*].b'])).rejects.toThrow('v.bob: the trace has');
@@ -196,7 +217,9 @@ describe('with omit', () => {
     await expect(replay([ab0, ab1], [ab0, ab1], ['v.b'])).rejects.toThrow('although `omit` lists');
   });
 
-  test.each<[string[], string | undefined]>([
+  test.each<[string[] | undefined, string | undefined]>([
+    [undefined, '`read` leaves out y, which `omit` does not list'],
+    [['y', 'z'], '`omit` lists z'],
     [['y'], undefined],
     [[], '`read` leaves out y, which `omit` does not list'],
     [['x', 'y'], '`omit` lists x, but the binding supplies that'],
@@ -223,42 +246,5 @@ describe('with omit', () => {
       expect(await run().then(() => undefined, String)).toEqual(
         error && expect.stringContaining(error),
       );
-  });
-});
-
-describe('without omit', () => {
-  /** The code loses b if the trace starts with 0. */
-  const binding = traceBinding<{ a: number; b?: number }, { type: string }, { v: { a: number } }>({
-    create: ({ v }) => (v.a === 0 ? { a: 0 } : v),
-    handlers: { Step: (v) => Object.assign(v, { a: v.a + 1 }) },
-    read: (v) => ({ v }),
-  });
-  const paths = (...starts: number[]) =>
-    starts.map((a, n) => {
-      trace([a, a + 1].map((a) => ({ a, b: 7 })));
-      folder.write({ [`${n}.itf.json`]: folder.read('quint.itf.json') });
-      return `${folder.path}/${n}.itf.json`;
-    });
-  const outcomes = async (files: string[]) => {
-    const tests: (() => Promise<void>)[] = [];
-    replayTests((_name, _options, body) => tests.push(body), binding, files);
-    const found = [];
-    for (const body of tests) found.push(await body().catch(String));
-    return found;
-  };
-
-  test('the tests show once what was left out', async () => {
-    warned.mockClear();
-    expect(await outcomes(paths(0, 0))).toEqual([undefined, undefined]);
-    expect(warned.mock.calls).toEqual([[expect.stringContaining('add `omit: ["v.b"]`')]]);
-  });
-
-  test.each([
-    [0, 5],
-    [5, 0],
-  ])('a field that only some traces show gets no pass', async (...starts) => {
-    const message = 'returns v.b in only some traces';
-    expect(await outcomes(paths(...starts))).toEqual([undefined, expect.stringContaining(message)]);
-    await expect(expectReplay(binding, paths(...starts))).rejects.toThrow(message);
   });
 });

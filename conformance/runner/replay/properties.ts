@@ -1,0 +1,88 @@
+/**
+ * Checks the configuration's properties along a trace, because code that follows a counterexample
+ * has the design's bug. The specification supplies the states, so the check is the same for every
+ * kind of binding.
+ */
+import { formatLoc, KeptProgram, type Model, temporalViolation } from '../../checker/index.ts';
+import { once } from '../../support/index.ts';
+import { actionText } from '../compare/action-text.ts';
+import type { PathStep, PropertySummary, Violation } from '../compare/result.ts';
+import { Properties, propertyTitle } from '../project/properties.ts';
+import type { Fit } from './follow.ts';
+
+/** A property that is false, or cannot be evaluated. */
+export interface PropertyFault {
+  readonly message: string;
+  /** The position of the state in the trace, unless the fault is in its loop. */
+  readonly position: number | undefined;
+  readonly violation: Violation | undefined;
+}
+
+export class TraceProperties {
+  private readonly model: Model;
+  private properties: Properties;
+  private readonly temporal: () => KeptProgram;
+
+  constructor(model: Model) {
+    this.model = { ...model, postconditions: [] };
+    this.properties = new Properties(this.model, undefined);
+    this.temporal = once(() => KeptProgram.ofValues(this.model, { temporal: 'walks' }));
+  }
+
+  get summary(): PropertySummary {
+    return this.properties.summary;
+  }
+
+  faultIn({ states, steps }: Fit): PropertyFault | undefined {
+    const { heap } = this.model;
+    const path = states.map((values, i): PathStep => {
+      const action = steps[i];
+      return { action, label: action && actionText(heap, action), values };
+    });
+    return this.safetyFault(path) ?? this.livenessFault(path);
+  }
+
+  private safetyFault(path: readonly PathStep[]): PropertyFault | undefined {
+    const { properties } = this;
+    for (const [position, to] of path.entries()) {
+      const from = path[position - 1] ?? to;
+      const found =
+        properties.violated(position === 0 ? 'start' : 'step', from, to, false) ??
+        properties.violated('state', from, to, false);
+      if (found !== undefined)
+        return { ...this.fault(found, path.slice(0, position + 1)), position };
+      if (properties.error === undefined) continue;
+
+      // After an error, `Properties` evaluates nothing more.
+      this.properties = new Properties(this.model, undefined);
+      return { message: properties.error, position, violation: undefined };
+    }
+    return undefined;
+  }
+
+  /** Only a lasso, which ends in one of its earlier states, is meant to go on for ever. */
+  private livenessFault(path: readonly PathStep[]): PropertyFault | undefined {
+    const { liveness } = this.model;
+    const keys = path.map(({ values }) => values.join());
+    if (liveness.length === 0 || keys.indexOf(keys.at(-1) ?? '') === keys.length - 1)
+      return undefined;
+
+    const states = path.map(({ values }) => values);
+    const end = this.temporal().run((program) =>
+      temporalViolation(program, { states, instances: [] }),
+    );
+    const found = liveness.find(({ name }) => name === end?.property);
+    return found && { ...this.fault({ ...found, kind: 'property' }, path), position: undefined };
+  }
+
+  private fault(
+    { kind, name, x }: Pick<Violation, 'kind' | 'name'> & Pick<Model['invariants'][number], 'x'>,
+    path: readonly PathStep[],
+  ): Omit<PropertyFault, 'position'> {
+    const source = formatLoc(this.model.module.lookup(name)?.loc ?? x.loc);
+    return {
+      message: `${propertyTitle({ kind, name })} does not hold`,
+      violation: { kind, name, source, path },
+    };
+  }
+}

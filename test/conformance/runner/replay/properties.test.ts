@@ -1,0 +1,119 @@
+/** A replay checks the configuration's properties along each trace. */
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
+import { expectRefusal, expectReplay } from '../../../../conformance/workflows/vitest/index.ts';
+import { counter, module, project } from '../adapters/support.ts';
+
+const folder = project();
+const root = folder.path;
+
+const RING = `CONSTANT Top
+VARIABLE x
+Init == x = 0
+Add == x < Top /\\ x' = x + 1
+Reset == x = Top /\\ x' = 0
+Next == Add \\/ Reset
+Spec == Init /\\ [][Next]_x /\\ WF_x(Next)
+Low == x < 2
+Grows == [][x' > x]_x
+Ends == <>[](x = Top)
+Returns == []<>(x = 0)
+Broken == <<1>>[x + 1] = 1
+Skip == x < Top /\\ x' = Top`;
+folder.write(module('Ring', RING, 'Top = 3'));
+
+function counts(values: readonly number[], loop?: number): string {
+  const states = values.map((x) => ({ x }));
+  folder.write({ 'ring.itf.json': JSON.stringify({ vars: ['x'], states, loop }) });
+  return join(root, 'ring.itf.json');
+}
+
+function ring(line: string, more: object = {}) {
+  folder.write({ 'Ring.cfg': `CONSTANT Top = 3\nSPECIFICATION Spec\n${line}` });
+  return liveBinding({ ...counter, spec: 'Ring.tla', ...more });
+}
+
+describe.each([
+  ['tries every action', {}],
+  ['runs only the recorded steps', { replay: 'recorded' }],
+  ['refines the specification', { relation: 'refines' }],
+])('a binding that %s', (_, kind) => {
+  test.each([
+    ['INVARIANT Low', [0, 1, 2, 3], undefined, 'invariant Low does not hold in state 3'],
+    ['PROPERTY Grows', [0, 1, 2, 3, 0], undefined, 'property Grows does not hold in state 5'],
+    ['PROPERTY Grows', [0, 1, 2, 3], 0, 'property Grows does not hold in state 5'],
+    ['PROPERTY Ends', [0, 1, 2, 3], 0, 'property Ends does not hold in the loop'],
+    ['PROPERTY Ends', [0, 1, 2, 3, 0], undefined, 'property Ends does not hold in the loop'],
+  ])('fails %s on the trace %j with the loop %s', async (line, values, loop, message) => {
+    const error = await expectReplay(ring(line, kind), counts(values, loop), { root }).catch(
+      String,
+    );
+    expect(error).toContain(message);
+    expect(error).toContain('VIOLATED');
+  });
+
+  test('passes a trace along which the properties hold', async () => {
+    const binding = ring('INVARIANT Low\nPROPERTY Grows Ends', kind);
+    expect((await expectReplay(binding, counts([0, 1]), { root })).traces).toHaveLength(1);
+    const lasso = counts([0, 1, 2, 3], 0);
+    expect(
+      (await expectReplay(ring('PROPERTY Returns', kind), lasso, { root })).traces,
+    ).toHaveLength(1);
+  });
+
+  test('does not pass if an invariant cannot be evaluated', async () => {
+    await expect(
+      expectReplay(ring('INVARIANT Broken', kind), counts([0, 1]), { root }),
+    ).rejects.toThrow(/invariant Broken could not be evaluated.*INCOMPLETE/s);
+  });
+});
+
+test('a violation in any model that allows the trace fails', async () => {
+  folder.write({ 'Strict.cfg': 'CONSTANT Top = 3\nSPECIFICATION Spec\nINVARIANT Low' });
+  const models = ['Ring', 'Strict'].map((name) => ({ name, config: `${name}.cfg` }));
+  await expect(expectReplay(ring('', { models }), counts([0, 1, 2]), { root })).rejects.toThrow(
+    'invariant Low does not hold',
+  );
+});
+
+test('the invariants of a configuration that the binding does not list are checked', async () => {
+  folder.write({ 'Strict.cfg': 'CONSTANT Top = 3\nSPECIFICATION Spec\nINVARIANT Low' });
+  const options = { root, config: join(root, 'Strict.cfg') };
+  await expect(expectReplay(ring(''), counts([0, 1, 2]), options)).rejects.toThrow('VIOLATED');
+});
+
+describe('expectRefusal', () => {
+  const broken = { root, config: join(root, 'Ring_bug.cfg') };
+  folder.write({ 'Ring_bug.cfg': 'CONSTANTS Top = 3 Add <- Skip\nSPECIFICATION Spec' });
+
+  test('passes a refusal of the last step, or of any step that the broken specification takes', async () => {
+    expect((await expectRefusal(ring(''), counts([0, 1, 7]), { root })).stateNumber).toBe(3);
+    expect((await expectRefusal(ring(''), counts([0, 3, 0]), broken)).stateNumber).toBe(2);
+  });
+
+  test.each([[[5]], [[5, 6]]])('fails if the first state of %j is not initial', async (values) => {
+    await expect(expectRefusal(ring(''), counts(values), { root })).rejects.toThrow(
+      'does not start in an initial state',
+    );
+  });
+
+  test('fails if the broken specification no longer allows the trace', async () => {
+    await expect(expectRefusal(ring(''), counts([0, 3, 7]), broken)).rejects.toThrow(
+      'no longer fits the broken specification',
+    );
+  });
+
+  test('needs the number of an earlier state if no broken specification is known', async () => {
+    const refusal = (more: object) => expectRefusal(ring(''), counts([0, 7, 8]), { root, ...more });
+    await expect(refusal({})).rejects.toThrow('stateNumber: 2,');
+    await expect(refusal({ stateNumber: 3 })).rejects.toThrow('is refused at state 2, but');
+    expect((await refusal({ stateNumber: 2 })).stateNumber).toBe(2);
+  });
+
+  test('fails if an invariant is violated before the refusal', async () => {
+    await expect(
+      expectRefusal(ring('INVARIANT Low'), counts([0, 1, 2, 7]), { root }),
+    ).rejects.toThrow('invariant Low does not hold');
+  });
+});
