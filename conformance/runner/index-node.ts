@@ -188,6 +188,7 @@ export {
   type LogsResult,
   validateLogs,
 } from './validate/files-node.ts';
+export type { Acceptances } from './validate/gaps.ts';
 export type { OrdinaryOptions } from './validate/ordinary.ts';
 export { MAX_CANDIDATES } from './validate/pass.ts';
 export {

@@ -15,6 +15,9 @@ VARIABLES
 
 etcdVars == <<received, disk, phase, positions, conf>>
 
+\* etcd starts without voters, and adds them with its first entries.  So InitVoters has no effect.
+EtcdNoSnapshot == Snapshot(0, 0, Configuration({}, {}), <<>>)
+
 Durable(i) ==
     [currentTerm |-> currentTerm[i], votedFor |-> votedFor[i], log |-> log[i], snapshot |-> snapshot[i], commitIndex |-> commitIndex[i]]
 

@@ -1,30 +1,28 @@
 /** `lockstep validate` checks that logs are a behaviour of the specification. */
 
 import { availableParallelism } from 'node:os';
-import type { Command } from 'commander';
+import { resolve } from 'node:path';
+import { type Command, Option } from 'commander';
 import {
   foreignFormats,
   plainTraceSpecifications,
   traceSpecifications,
 } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
-import type { ValidationResult } from '../../runner/index.ts';
 import {
+  type Acceptances,
   type LogsRequest,
   MAX_CANDIDATES,
   type OrdinaryOptions,
   validateLogs,
 } from '../../runner/index-node.ts';
 import { counted, grouped, stopwatch, sumOf } from '../../support/index.ts';
-import { shellLine } from '../../support/index-node.ts';
+import { readTextFile, reason, shellLine } from '../../support/index-node.ts';
 import { statusLine } from '../print/progress.ts';
-import {
-  firstUnexplained,
-  validateDocument,
-  validateReport,
-  validateText,
-} from '../print/validate.ts';
-import { EXIT, type Host } from '../shared/host.ts';
+import { validateDocument, validateReport, validateText } from '../print/validate.ts';
+import { validateVerdict } from '../print/validate-verdict.ts';
+import { acceptOption } from '../shared/accept.ts';
+import type { Host } from '../shared/host.ts';
 import {
   jsonOption,
   libraryOption,
@@ -38,6 +36,7 @@ import { reporterOption, reportOption } from '../shared/reporting.ts';
 
 interface ValidateFlags
   extends Pick<LogsRequest, 'from' | 'spec' | 'config' | 'library' | 'merge'>,
+    Acceptances,
     Omit<OrdinaryOptions, 'unlogged' | 'unloggedBefore'> {
   /** By action. The key '' stands for every line. */
   readonly unlogged?: ReadonlyMap<string, number>;
@@ -85,7 +84,7 @@ export function registerValidate(program: Command, host: Host): void {
     )
     .argument(
       '<logs...>',
-      'ordinary logs, one per run unless --merge is given, or trace logs, one per server, or a folder of them',
+      'ordinary logs, or trace logs, one per server, or a folder with everything below it',
     )
     .option(
       '--from <format>',
@@ -111,12 +110,29 @@ export function registerValidate(program: Command, host: Host): void {
     )
     .option(
       '--ignore <path>',
-      'ordinary logs: never compare this field; repeatable',
+      'ordinary logs: do not compare this field, or with ACTION:PATH only in the lines of that action; repeatable',
       repeated(String),
     )
     .option(
-      '--skip-other-messages',
-      'ordinary logs: skip and count the lines whose action field names no action',
+      '--skip <message>',
+      'ordinary logs: the lines with this message are no events; # stands for a number, and * for words; repeatable',
+      repeated(String),
+    )
+    .option('--skip-list <file>', 'ordinary logs: a file with one message to skip in each line')
+    .option(
+      '--exclude <path>',
+      'do not read this file or subfolder of a folder; repeatable',
+      repeated(String),
+    )
+    .addOption(acceptOption())
+    .addOption(
+      new Option('--separate', 'ordinary logs: each file is a run of its own').conflicts([
+        'merge',
+        'skew',
+        'time',
+        'server',
+        'zone',
+      ]),
     )
     .option(
       '--merge',
@@ -142,7 +158,7 @@ export function registerValidate(program: Command, host: Host): void {
     )
     .option(
       '--one-behaviour',
-      'ordinary logs: check the properties in only one of the behaviours that explain the logs',
+      'check the properties in only one of the behaviours that explain the logs',
     )
     .option(
       '--unlogged <[action=]n>',
@@ -168,18 +184,25 @@ export function registerValidate(program: Command, host: Host): void {
     );
 }
 
-const CODES: Readonly<Record<ValidationResult['verdict'], number>> = {
-  explained: EXIT.ok,
-  unexplained: EXIT.divergence,
-  incomplete: EXIT.incomplete,
-};
+/** @throws TlaError `usage` */
+function linesOf(cwd: string, file: string): readonly string[] {
+  try {
+    return readTextFile(resolve(cwd, file))
+      .split('\n')
+      .filter((line) => line.trim() !== '');
+  } catch (error) {
+    throw usageError(`The list ${file} cannot be read: ${reason(error)}`);
+  }
+}
 
-function ordinaryOptions(flags: ValidateFlags): OrdinaryOptions {
-  const { field, action, ignore, maxStates, skipOtherMessages, oneBehaviour } = flags;
+function ordinaryOptions(cwd: string, flags: ValidateFlags): OrdinaryOptions {
+  const { field, action, ignore, maxStates, skipList, oneBehaviour } = flags;
+  const skip =
+    skipList === undefined ? flags.skip : [...(flags.skip ?? []), ...linesOf(cwd, skipList)];
   const { skew, time, server, zone } = flags;
   const named = [...(flags.unlogged ?? [])].filter(([name]) => name !== '');
   return {
-    ...{ field, action, ignore, maxStates, skipOtherMessages, oneBehaviour },
+    ...{ field, action, ignore, maxStates, skip, oneBehaviour },
     ...{ skew, time, server, zone },
     unlogged: flags.unlogged?.get(''),
     unloggedBefore: named.length === 0 ? undefined : new Map(named),
@@ -202,10 +225,12 @@ async function validate(
     const total = sumOf(explained, Number);
     return [counted(total, 'action'), `${grouped(total / Math.max(seconds(), 0.001))}/s`];
   });
-  const ordinary = ordinaryOptions(flags);
+  const ordinary = ordinaryOptions(io.cwd, flags);
+  const { accept, exclude, skipList, separate, oneBehaviour, time } = flags;
   const result = await validateLogs({
     ...flags,
     ordinary,
+    acceptances: { accept, exclude, skipList, separate, oneBehaviour, time },
     cwd: io.cwd,
     paths,
     traceSpecifications:
@@ -219,7 +244,9 @@ async function validate(
     interrupted: () => io.interrupted(),
   }).finally(line.end);
   const isShown =
-    result.verdict === 'unexplained' && flags.spec === undefined && flags.from === undefined;
+    result.groups.some(({ at }) => at !== undefined) &&
+    flags.spec === undefined &&
+    flags.from === undefined;
   const explorer = isShown ? shellLine(['explore', ...paths, '--open']) : undefined;
   const events = sumOf(result.groups, (g) => g.events);
   const report = {
@@ -231,13 +258,11 @@ async function validate(
     explorer,
     command: shellLine(host.argv),
   };
-  for (const text of new Set(result.groups.flatMap(({ warnings }) => warnings)))
-    io.err(`Warning: ${text}\n`);
   host.report(validateReport(report));
   io.out(
     flags.json === true
       ? `${JSON.stringify(validateDocument(report))}\n`
       : validateText(report, pageStyle(io)),
   );
-  return firstUnexplained(report)?.violated === undefined ? CODES[report.verdict] : EXIT.safety;
+  return validateVerdict(report).exitCode;
 }

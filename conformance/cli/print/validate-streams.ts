@@ -1,7 +1,7 @@
 /** Prints the streams of a merged run, and what the order of its lines rests on. */
 
 import type { StreamSummary } from '../../runner/index.ts';
-import type { Colors, GroupReport } from '../../runner/index-node.ts';
+import type { Colors } from '../../runner/index-node.ts';
 import { alignColumns, grouped, oneLine } from '../../support/index.ts';
 
 const UNITS = [
@@ -35,13 +35,13 @@ export function streamTable(streams: readonly StreamSummary[], colors: Colors): 
 
 export function orderAssumptions(
   streams: readonly StreamSummary[],
-  skew: number,
+  given: number | undefined,
 ): readonly string[] {
+  const skew = given ?? 0;
   const namesOf = (some: readonly StreamSummary[]): string =>
     oneLine(some.map(({ name }) => name).join(', '));
   const idle = streams.filter(({ lines }) => lines === 0);
   const timed = streams.filter(({ clock }) => clock !== undefined);
-  const local = timed.filter(({ clock }) => clock?.isAbsolute === false);
   const coarsest = Math.max(...timed.map(({ clock }) => clock?.precision ?? 0));
   const all = [];
   if (timed.length > 1) {
@@ -50,29 +50,8 @@ export function orderAssumptions(
       all.push(
         `so may those within a clock's precision, which is up to ${precisionText(coarsest)}`,
       );
-    if (local.length === timed.length) all.push('all times count from one start, in one zone');
-    else if (local.length > 0)
-      all.push(`the times of ${namesOf(local)} are in UTC, because no --zone names theirs`);
-  }
+  } else if (given !== undefined && timed[0]?.name === timed[0]?.files[0])
+    all.push("all lines are one server's, so none were swapped (--server names several)");
   if (idle.length > 0) all.push(`no step was taken in ${namesOf(idle)}`);
   return all;
-}
-
-/** Says if a log was checked in the order of its file, although that may not be what was meant. */
-export function orderWarning(
-  { omissions, streams }: GroupReport,
-  file: string | undefined,
-  skew: number | undefined,
-): string | undefined {
-  const line = omissions?.timeGoesBackAt;
-  if (line !== undefined)
-    return `the time goes back at ${oneLine(file ?? '')}:${line}, but the lines were checked in the order of the file; if several servers write to it, add --server`;
-  const active = streams?.filter(({ lines }) => lines > 0);
-  const apart = active?.find(({ clock }) => clock?.isApart);
-  if (apart !== undefined)
-    return `the times of ${oneLine(apart.name)} are far from all others; if its server ran with them, its clock or zone is wrong`;
-  const [only, other] = active ?? [];
-  const isOneFile = only !== undefined && other === undefined && only.files[0] === only.name;
-  if (skew === undefined || !isOneFile) return undefined;
-  return "no lines were swapped (--skew), because all count as one server's; if they are not, add --server";
 }

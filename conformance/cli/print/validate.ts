@@ -1,19 +1,8 @@
 /** Prints the result of `lockstep validate` as text, as JSON and as findings. */
 
-import { basename } from 'node:path';
 import {
-  bound,
-  type ConfiguredChecks,
-  commandFact,
-  type Fact,
-  fact,
-  finding,
-  judge,
-  type Note,
-  propertyTitle,
   type Unexplained,
-  unfinished,
-  type Verdict,
+  type ValidationResult,
   verdictFields,
   verdictText,
   WIDEST_VALUE,
@@ -23,7 +12,6 @@ import {
   colorsFor,
   type Finding,
   type GroupReport,
-  type LogsResult,
   NO_EXHIBITS,
   type Place,
   parsePlace,
@@ -32,45 +20,38 @@ import {
 } from '../../runner/index-node.ts';
 import {
   counted,
-  duration,
+  EXIT,
   grouped,
   joinBlocks,
   oneLine,
   roundSeconds,
-  sumOf,
   truncate,
 } from '../../support/index.ts';
 import type { PageStyle } from '../shared/page-style.ts';
-import { orderAssumptions, orderWarning, streamTable } from './validate-streams.ts';
+import { streamTable } from './validate-streams.ts';
+import {
+  checksOf,
+  firstUnexplained,
+  notesOf,
+  type ValidateReport,
+  validateVerdict,
+} from './validate-verdict.ts';
 
-export interface ValidateReport extends LogsResult {
-  /** The number of explained actions in all groups. */
-  readonly events: number;
-  readonly seconds: number;
-  /** The number of unlogged steps that were allowed before each line. */
-  readonly unlogged: number;
-  /** In milliseconds, if the option was given. */
-  readonly skew: number | undefined;
-  /**
-   * The command that opens the first unexplained line in the explorer. Undefined if the explorer
-   * cannot read these logs.
-   */
-  readonly explorer: string | undefined;
-  /** The command that repeats the run. */
-  readonly command: string;
+/** The word of the JSON for the verdict of a whole run, or of one group. */
+function verdictWord(report: ValidateReport): ValidationResult['verdict'] {
+  const { outcome } = validateVerdict(report);
+  if (outcome === 'failed') return 'unexplained';
+  return outcome === 'incomplete' ? 'incomplete' : 'explained';
 }
 
-export function firstUnexplained({ groups }: ValidateReport): Unexplained | undefined {
-  return groups.find(({ at }) => at !== undefined)?.at;
-}
-
-function notesOf({ groups, notes = [] }: ValidateReport): readonly string[] {
-  return [...notes, ...new Set(groups.flatMap((group) => group.notes))];
+/** The report as if one group were all that was checked. */
+function alone(report: ValidateReport, group: GroupReport): ValidateReport {
+  return { ...report, groups: [group], message: group.message, gaps: [] };
 }
 
 export function validateDocument(report: ValidateReport): unknown {
-  const { verdict, message, protocol, processes, spec, groups, seconds, command, explorer } =
-    report;
+  const { protocol, processes, spec, groups, seconds, command, explorer } = report;
+  const verdict = verdictWord(report);
   const at = firstUnexplained(report);
   const unknown = groups.find((g) => g.unknown !== undefined)?.unknown;
   const notes = notesOf(report);
@@ -79,7 +60,7 @@ export function validateDocument(report: ValidateReport): unknown {
     ...verdictFields(validateVerdict(report)),
     events: report.events,
     seconds: roundSeconds(seconds),
-    message,
+    message: at === undefined ? report.message : undefined,
     at,
     unknown,
     properties: verdict === 'explained' ? checksOf(report) : undefined,
@@ -89,18 +70,20 @@ export function validateDocument(report: ValidateReport): unknown {
     spec,
     groups: groups.map((g) => ({
       group: g.group,
-      verdict: g.verdict,
+      verdict: verdictWord(alone(report, g)),
       events: g.events,
       seconds: roundSeconds(g.seconds),
       message: g.message,
       at: g.at,
       actions: Object.fromEntries(g.actions),
-      ...(g.omissions && {
+      ...(g.remainder && {
         file: report.runs?.[g.group]?.[0],
         files: report.runs?.[g.group],
         streams: g.streams,
         skew: report.skew ?? 0,
         unlogged: report.unlogged,
+        skippedLines: g.remainder.skippedLines,
+        timeGoesBackAt: g.remainder.timeGoesBackAt,
         ...g.omissions,
       }),
     })),
@@ -158,139 +141,33 @@ function actionTable({ groups }: ValidateReport, colors: Colors): string {
   ].join('\n');
 }
 
-/** A property counts as checked only if every group has checked it. */
-function checksOf({ groups }: ValidateReport): ConfiguredChecks {
-  const all = groups.flatMap(({ properties }) => properties ?? []);
-  const union = (key: Exclude<keyof ConfiguredChecks, 'isOnlyBehaviour'>): readonly string[] => [
-    ...new Set(all.flatMap((one) => one[key])),
-  ];
-  const notChecked = union('notChecked');
-  const checked = union('checked').filter((title) => !notChecked.includes(title));
-  return {
-    checked,
-    notChecked,
-    notApplied: union('notApplied'),
-    falseAssumptions: union('falseAssumptions'),
-    isOnlyBehaviour: all.every((one) => one.isOnlyBehaviour),
-  };
-}
-
 function list(title: string, items: readonly string[] = []): string {
   return items.length === 0 ? '' : ` ${title}: ${oneLine(items.join(', '))}.`;
 }
 
 /** States what an ordinary log has left uncompared. Returns '' if there is nothing to state. */
-function omissionsText({ omissions, verdict, at, unknown }: GroupReport): string {
+function omissionsText({ omissions, remainder, verdict, at, unknown }: GroupReport): string {
   if (omissions === undefined) return '';
-  const { skippedLines, ignoredFields, unseenVariables, untakenActions } = omissions;
-  const kind = omissions.skippedMessages?.length
-    ? 'without an action of the specification'
-    : 'with neither an action nor a variable';
-  const skipped = skippedLines === 0 ? '' : ` Skipped: ${counted(skippedLines, 'line')} ${kind}.`;
+  const { unseenVariables, untakenActions } = omissions;
+  const { skippedLines = 0 } = remainder ?? {};
+  const skipped =
+    skippedLines === 0 ? '' : ` Skipped: ${counted(skippedLines, 'line')} without an event.`;
   const soFar = verdict === 'explained' || (at ?? unknown) === undefined ? '' : ' so far';
-  const messages = omissions.skippedMessages?.map((text) =>
-    text === '...' ? 'and others' : JSON.stringify(text),
-  );
   const lists = [
-    list('Skipped messages', messages),
-    list('Ignored fields', ignoredFields),
-    list('Also explained with', omissions.possibleArguments),
     list('Variables shown in part', omissions.partialVariables),
     list(`Variables that no line showed${soFar}`, unseenVariables),
     list(`Parameters that no line showed${soFar}`, omissions.unseenParameters),
-    list('Compared only in the branches that choose them', omissions.optionalChoices),
     list(`Actions that no line took${soFar}`, untakenActions),
   ];
   return `${skipped}${lists.join('')}`.trimStart();
 }
 
-/** What the logs of a pass have shown about the properties of the configuration. */
-function propertyFacts(checks: ConfiguredChecks): readonly Fact[] {
-  const listed = (names: readonly string[], remark: string): string =>
-    names.length === 0 ? '' : `${names.join(', ')}${remark}`;
-  const where = checks.isOnlyBehaviour
-    ? ' in the states of the logs'
-    : ' in one behaviour, but not in others that may explain the logs too';
-  return [
-    fact('Checked', listed(checks.checked, where)),
-    bound('Warning', listed(checks.falseAssumptions, ': false for the constants of the logs')),
-    bound('Not applied', checks.notApplied.join(', ')),
-    bound('Not checked', checks.notChecked.join(', '), 'anything that the logs do not record'),
-  ];
-}
-
-function validateVerdict(report: ValidateReport): Verdict {
-  const { verdict, processes, spec, groups, unlogged, skew } = report;
-  const of = processes.length === 0 ? '' : ` of ${processes.join(', ')}`;
-  const unit = report.ordinary === undefined ? 'action' : 'line';
-  const parts = report.ordinary === undefined ? 'groups' : 'separate runs';
-  const size = `${counted(report.events, unit)}${of}${groups.length < 2 ? '' : ` in ${groups.length} ${parts}`}`;
-  const unseen = [...new Set(groups.flatMap((g) => g.omissions?.unseenVariables ?? []))];
-  const unseenArguments = [...new Set(groups.flatMap((g) => g.omissions?.unseenParameters ?? []))];
-  const afterCrash = Object.entries(groups[0]?.omissions?.unloggedBefore ?? {})
-    .filter(
-      ([action]) => verdict === 'unexplained' || groups.some(({ actions }) => actions.has(action)),
-    )
-    .map(
-      ([action, steps]) =>
-        `a crash may have lost the lines of up to ${counted(steps, 'step')} before each ${action}`,
-    );
-  const skipped = notesOf(report).length + sumOf(groups, (g) => g.omissions?.skippedLines ?? 0);
-
-  const facts = [
-    fact('Model', spec),
-    fact('Compared', verdict === 'explained' ? size : `${size} without a difference`),
-    bound(
-      'Assumed',
-      ...orderAssumptions(verdict === 'incomplete' ? [] : (groups[0]?.streams ?? []), skew ?? 0),
-      unlogged > 0 && `up to ${counted(unlogged, 'unlogged step')} may precede each line`,
-      ...afterCrash,
-      verdict === 'unexplained' &&
-        afterCrash.length > 0 &&
-        'no missing step is needed earlier than a line shows it (flush each line to be sure)',
-    ),
-    bound('Warning', ...groups.map((g) => orderWarning(g, report.runs?.[g.group]?.[0], skew))),
-    bound(
-      'Not compared',
-      verdict === 'explained' &&
-        unseen.length > 0 &&
-        `${unseen.join(', ')}, which no line of a log showed`,
-      verdict === 'explained' &&
-        unseenArguments.length > 0 &&
-        `${unseenArguments.join(', ')}, so any argument was allowed (--field names one)`,
-    ),
-    bound('Limits', skipped > 0 && 'some input was skipped'),
-    ...(verdict === 'explained' ? propertyFacts(checksOf(report)) : []),
-    fact('Time', duration(report.seconds)),
-    commandFact('See it', report.explorer),
-    commandFact('Repeat', report.command),
-  ];
-  return judge([...facts, failureOf(report)], {
-    outcome: 'tested',
-    label: 'EXPLAINED',
-    summary: 'The logs are a behaviour of the specification. This is not a proof for other runs.',
-  });
-}
-
-function failureOf(report: ValidateReport): Note | undefined {
-  const { verdict, message = 'the check is incomplete' } = report;
-  if (verdict === 'explained') return undefined;
-  if (verdict === 'incomplete') return unfinished(`Not fully checked: ${message}.`);
-
-  const at = firstUnexplained(report);
-  // The report above has the whole path, which could push the cause out of the last line.
-  const line = `${basename(at?.file ?? '')}:${at?.line}`;
-  if (at?.violated === undefined) {
-    const summary = `No behaviour of the specification explains ${line}.`;
-    return finding('UNEXPLAINED', 'divergence', summary);
-  }
-  const summary = `The logs fit up to ${line}, where ${propertyTitle(at.violated)} does not hold.`;
-  return finding('VIOLATED', 'safety', summary);
-}
-
 /** A longer reason for an incomplete check does not fit into the last line. */
 const MAX_REASON = 68;
 const SEE_ABOVE = ' (see above)';
+
+const HOW_TO_MAP =
+  '--field NAME=FIELD compares a field, and --action MESSAGE=NAME reads a message as an action.';
 
 export function validateText(report: ValidateReport, { colors, reading }: PageStyle): string {
   const unexplained = report.groups.flatMap(({ at }) =>
@@ -303,25 +180,29 @@ export function validateText(report: ValidateReport, { colors, reading }: PageSt
 
   // A long reason often contains options to copy, so it is printed without wrapping.
   const { message = '' } = report;
-  const isLong = report.verdict === 'incomplete' && message.length > MAX_REASON;
+  const isLong = unexplained.length === 0 && message.length > MAX_REASON;
   const told = isLong
     ? { ...report, message: `${truncate(message, MAX_REASON - SEE_ABOVE.length)}${SEE_ABOVE}` }
     : report;
-  const verdict = verdictText(validateVerdict(told), { colors, reading });
+  const verdict = validateVerdict(told);
+  const isUnmapped = verdict.gaps.some(
+    ({ of, isAccepted }) => !isAccepted && (of === 'field' || of === 'message'),
+  );
   return joinBlocks([
     actionTable(report, colors),
     ...report.groups.map(({ streams = [] }) => streamTable(streams, colors)),
     [...omitted, ...notes],
     ...unexplained,
     isLong ? message : '',
-    verdict,
+    isUnmapped && verdict.outcome === 'incomplete' ? HOW_TO_MAP : '',
+    verdictText(verdict, { colors, reading }),
   ]);
 }
 
 export function validateReport(report: ValidateReport): Report {
   return {
     findings: report.groups.flatMap((g) => [
-      groupFinding(report, g),
+      ...groupFindings(report, g),
       ...omissionsFinding(report, g),
     ]),
     verdict: validateVerdict(report),
@@ -363,27 +244,29 @@ function omissionsFinding({ spec, runs }: ValidateReport, group: GroupReport): r
   ];
 }
 
-function groupFinding(
-  { protocol, spec, explorer, ordinary }: ValidateReport,
-  report: GroupReport,
-): Finding {
-  const { group, verdict, message, at, unknown, seconds } = report;
+function groupFindings(whole: ValidateReport, report: GroupReport): readonly Finding[] {
+  const { protocol, spec, explorer, ordinary } = whole;
+  const { group, message, at, unknown, seconds } = report;
+  const { exitCode, summary } = validateVerdict(alone(whole, report));
   const file = ordinary?.[group];
   const of =
     file === undefined
       ? { suite: `logs of ${protocol}`, name: `group ${group}`, seconds }
       : { suite: spec, name: file, seconds };
-  if (verdict === 'explained') return { ...of, verdict: 'passed', output: omissionsText(report) };
-  if (at === undefined)
-    return problemFinding(of, 'error', {
-      rule: 'incomplete',
-      message: message ?? 'the check is incomplete',
-      places: [
-        unknown === undefined
-          ? { file: spec, line: 1 }
-          : { file: unknown.file, line: unknown.line, role: 'log' },
-      ],
-    });
+  if (exitCode === EXIT.ok) return [{ ...of, verdict: 'passed', output: omissionsText(report) }];
+  if (exitCode === EXIT.assumption) {
+    const places = [{ file: spec, line: 1 }];
+    return [problemFinding(of, 'failed', { rule: 'assumption', message: summary, places })];
+  }
+  if (at === undefined) {
+    // Each open gap gets an entry of its own.
+    if (message === undefined) return [];
+    const place: Place =
+      unknown === undefined
+        ? { file: spec, line: 1 }
+        : { file: unknown.file, line: unknown.line, role: 'log' };
+    return [problemFinding(of, 'error', { rule: 'incomplete', message, places: [place] })];
+  }
   const places: readonly Place[] = [
     { file: at.file, line: at.line, role: 'log' },
     ...at.guards.map((g) => ({ ...parsePlace(g.at), role: 'specification' })),
@@ -392,11 +275,13 @@ function groupFinding(
     `${at.action}: ${at.message}`,
     ...at.guards.map(({ text }) => `false here: ${text}`),
   ].join('; ');
-  return problemFinding(of, 'failed', {
-    rule: at.violated === undefined ? 'divergence' : 'safety',
-    message: at.earlierRule === undefined ? reasons : `${reasons}. ${at.earlierRule}`,
-    places,
-    details: unexplainedText(at, colorsFor(false)),
-    explorer,
-  });
+  return [
+    problemFinding(of, 'failed', {
+      rule: at.violated === undefined ? 'divergence' : 'safety',
+      message: at.earlierRule === undefined ? reasons : `${reasons}. ${at.earlierRule}`,
+      places,
+      details: unexplainedText(at, colorsFor(false)),
+      explorer,
+    }),
+  ];
 }

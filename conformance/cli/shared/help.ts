@@ -69,8 +69,9 @@ const GROUPS: Readonly<Record<string, Groups>> = {
   },
   validate: {
     'The specification': 'spec config library one-behaviour unlogged',
-    'Reading the logs': 'from field action ignore skip-other-messages',
-    'Several logs of one run': 'merge skew time server zone',
+    'Reading the logs': 'from field action',
+    'What to leave out': 'ignore skip skip-list exclude accept',
+    'Several logs': 'separate merge skew time server zone',
   },
   lab: {
     Schedules: 'runs seed schedule no-snapshots no-restarts no-commands',

@@ -27,6 +27,11 @@ export const GAP_KINDS = {
   waiting: ['binding'],
 
   // validate
+  field: ['own', 'option'],
+  message: ['own'],
+  file: ['own'],
+  order: ['own', 'option'],
+  property: ['own', 'option'],
 
   // The Raft kit and the lab
   broken: ['binding', 'option'],

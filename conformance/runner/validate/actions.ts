@@ -89,8 +89,7 @@ export class Actions {
   private readonly primed: Map<Branch, ReturnType<typeof primedIn>> = new Map();
   private readonly programs: Map<string, Program> = new Map();
 
-  /** @param unrelated receives the logged names that were not compared */
-  constructor(model: Model, unrelated: Set<string>) {
+  constructor(model: Model) {
     const { next } = model;
     if (next === undefined)
       throw usageError('The configuration needs SPECIFICATION, or INIT and NEXT, to explain a log');
@@ -101,12 +100,7 @@ export class Actions {
     this.loc = x.loc;
     this.analysis = new Analysis(model);
     this.mark = { k: 'var', name: '$call', index: model.module.variables.length, loc: x.loc };
-    this.choices = new Choices(
-      model,
-      this.analysis,
-      { k: 'ref', sym: this.mark, loc: x.loc },
-      unrelated,
-    );
+    this.choices = new Choices(model, this.analysis, { k: 'ref', sym: this.mark, loc: x.loc });
     this.branches = branchesOf(
       x.k === 'call' ? x : { k: 'call', op: root, args: [], loc: x.loc },
       hidden,
@@ -180,58 +174,6 @@ export class Actions {
     const program = getOrCompute(this.programs, key, () => this.compile(call, false, []));
     this.choices.shown = shown;
     return this.stepsOf(program, call, state);
-  }
-
-  /**
-   * The values of a parameter in the enabled steps, and those of the suspects that Next could pass
-   * if the action were enabled.
-   */
-  argumentsOf(
-    action: string | undefined,
-    name: string,
-    state: State,
-    suspects: readonly Json[],
-  ): readonly number[] {
-    const { heap, modelValues } = this.model;
-    const sets = new Set<number>();
-    this.choices.onRestricted = (_field, _guard, _isEmpty, set) => void sets.add(set);
-    const steps =
-      orUndefined(() =>
-        this.steps({ action, parameters: { [name]: null }, chosen: {} }, state, {}),
-      ) ?? [];
-    this.choices.onRestricted = undefined;
-    const isPassed = (value: number): boolean =>
-      [...sets].some((set) => orUndefined(() => heap.has(set, value)));
-    return [
-      ...steps.flatMap(({ args }) => args),
-      ...suspects.map((x) => fromJson(heap, x, modelValues)).filter(isPassed),
-    ];
-  }
-
-  /** The values among which a call's omitted parameter or chosen value is picked in a state. */
-  domainOf(call: Call, name: string, state: State): ReadonlySet<number> {
-    const { heap } = this.model;
-    const { action = '', parameters, chosen } = call;
-    const signature = this.signatures.get(action);
-    const isParameter = signature?.parameters.includes(name) === true;
-    const values = new Set<number>();
-    if (!isParameter && signature?.choices.has(name) !== true) return values;
-
-    this.choices.onRestricted = (field, _guard, _isEmpty, set, position) => {
-      if (field !== name || !heap.isEnumerable(set)) return;
-      heap.forEachElem(set, (element) => {
-        values.add(position === undefined ? element : heap.at(element, position));
-        return false;
-      });
-    };
-    const asking = isParameter
-      ? { ...call, parameters: { [name]: null, ...parameters } }
-      : { ...call, chosen: { [name]: null, ...chosen } };
-    const steps = orUndefined(() => this.steps(asking, state, { ...parameters, ...chosen })) ?? [];
-    this.choices.onRestricted = undefined;
-    // A computed argument comes from no set.
-    const passed = isParameter ? steps.flatMap(({ args }) => args.slice(0, 1)) : [];
-    return new Set([...values, ...passed]);
   }
 
   /** The innermost actions that may change one of these variables. */
@@ -319,12 +261,7 @@ export class Actions {
     };
   }
 
-  private stepsOf(
-    program: Program,
-    { parameters, chosen }: Call,
-    state: State,
-  ): readonly CallStep[] {
-    this.choices.chosen = chosen;
+  private stepsOf(program: Program, { parameters }: Call, state: State): readonly CallStep[] {
     const { heap } = this.model;
     const found: CallStep[] = [];
     const take = (): void => {

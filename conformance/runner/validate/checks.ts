@@ -3,6 +3,7 @@
  * explain the logs.
  */
 import {
+  type Expr,
   evaluated,
   type Model,
   orUndefined,
@@ -67,14 +68,7 @@ export class Checks {
   summary(): Omit<ConfiguredChecks, 'isOnlyBehaviour'> {
     const config = parseConfig(this.config);
     const { checked, notChecked } = this.current().summary;
-    // `holds` is undefined if the evaluation fails, for example because a constant is infinite.
-    const assumptions = this.model.assumes.map(({ name, x }) => {
-      const value = evaluated(this.model, x);
-      return {
-        name,
-        holds: value === undefined ? undefined : orUndefined(() => this.model.heap.boolVal(value)),
-      };
-    });
+    const assumptions = this.model.assumes.map(({ name, x }) => ({ name, holds: this.holds(x) }));
     const titles = (value: boolean | undefined): readonly string[] =>
       assumptions
         .filter(({ holds }) => holds === value)
@@ -82,14 +76,28 @@ export class Checks {
     return {
       checked,
       falseAssumptions: titles(false),
+      unknownAssumptions: titles(undefined),
       // A log may end anywhere, so deadlock is only worth a mention if the configuration asks for
       // it.
-      notChecked: [
-        ...titles(undefined),
-        ...notChecked.filter((title) => title !== 'deadlock' || config.checkDeadlock === true),
-      ],
+      notChecked: notChecked.filter(
+        (title) => title !== 'deadlock' || config.checkDeadlock === true,
+      ),
       notApplied: unusedParts(config, 'validate'),
     };
+  }
+
+  /**
+   * Undefined if the evaluation fails, for example because a constant is infinite. Such a conjunct
+   * must not hide a false one.
+   */
+  private holds(x: Expr): boolean | undefined {
+    if (x.k === 'prim' && x.op === '/\\') {
+      const all = x.args.map((conjunct) => this.holds(conjunct));
+      if (all.includes(false)) return false;
+      return all.includes(undefined) ? undefined : true;
+    }
+    const value = evaluated(this.model, x);
+    return value === undefined ? undefined : orUndefined(() => this.model.heap.boolVal(value));
   }
 
   /**

@@ -16,7 +16,6 @@ import {
   setOf,
   writtenText,
 } from '../../checker/index.ts';
-import { scalarOf } from '../../traces/index.ts';
 import type { Fields, Json } from '../adapters/contract/contract.ts';
 import { onEachBranch } from '../compare/called.ts';
 import { fromJson, matches } from './json.ts';
@@ -56,27 +55,17 @@ function namesBoundBy(x: Expr): readonly BoundName[] {
 export class Choices {
   /** The values that the current line shows. The compiled actions read them. */
   shown: Fields = {};
-  /** Those of them that are not arguments, and so may have their names by chance. */
-  chosen: Fields = {};
-  /** Receives each set before it is restricted, and whether nothing is left of it. */
-  onRestricted:
-    | ((field: string, guard: FalseGuard, isEmpty: boolean, set: number, position?: number) => void)
-    | undefined;
-  /**
-   * The fields that were not compared, because their kind shows that they mean something else: a
-   * job's id for a chosen job, or a word for a number.
-   */
-  readonly unrelated: Set<string>;
+  /** Receives each restricted set, and whether nothing is left of it. */
+  onRestricted: ((field: string, guard: FalseGuard, isEmpty: boolean) => void) | undefined;
   private readonly model: Model;
   private readonly analysis: Analysis;
   /** Mentioning a variable keeps the compiler from evaluating a restricted set only once. */
   private readonly variable: Expr;
 
-  constructor(model: Model, analysis: Analysis, variable: Expr, unrelated: Set<string>) {
+  constructor(model: Model, analysis: Analysis, variable: Expr) {
     this.model = model;
     this.analysis = analysis;
     this.variable = variable;
-    this.unrelated = unrelated;
   }
 
   /**
@@ -110,8 +99,8 @@ export class Choices {
     };
     const host = (all: number): number => {
       const json = this.shown[field];
-      const left = json === undefined ? undefined : this.fitting(all, field, json, position);
-      this.onRestricted?.(field, guard, left?.length === 0, all, position);
+      const left = json === undefined ? undefined : this.fitting(all, json, position);
+      this.onRestricted?.(field, guard, left?.length === 0);
       return left === undefined ? all : setOf(this.model.heap, left);
     };
     const params = ['set', 'variable'].map(
@@ -128,7 +117,6 @@ export class Choices {
   /** The elements that the JSON may stand for. Undefined if the set stays as it is. */
   private fitting(
     set: number,
-    field: string,
     json: Json,
     position: number | undefined,
   ): readonly number[] | undefined {
@@ -144,18 +132,12 @@ export class Choices {
     }
     if (!isListed) return undefined;
     const found: number[] = [];
-    const isWord = typeof json === 'string' && Number.isNaN(Number(json)) && !modelValues.has(json);
-    let isRelated: boolean | undefined;
     heap.forEachElem(set, (element) => {
       const value = position === undefined ? element : heap.at(element, position);
-      isRelated ||=
-        !isScalar || (scalarOf(heap, value) !== undefined && !(isWord && heap.isInt(value)));
       if (matches(heap, json, value)) found.push(element);
       return false;
     });
-    if (isRelated !== false || !Object.hasOwn(this.chosen, field)) return found;
-    this.unrelated.add(field);
-    return undefined;
+    return found;
   }
 }
 

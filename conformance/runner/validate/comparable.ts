@@ -46,34 +46,13 @@ function otherStart([first, ...others]: readonly Timed[]): string | undefined {
   return `the clocks of ${a} and ${b} cannot be compared; log a full date with a zone, or name its field with --time`;
 }
 
-/**
- * Nothing in a time without a zone says which zone its host had. But another zone would move the
- * whole stream by a quarter of an hour or more. So streams that begin or end together are taken to
- * be in one zone, and the verdict states that. Asking for both would refuse every run in which a
- * server starts late or dies early.
- */
+/** Nothing in a time without a zone says which zone its host had. */
 function unknownZone(streams: readonly Timed[]): string | undefined {
-  const known = streams.filter(({ times }) => isAbsolute(times.clock));
-  const local = streams.filter(
+  const local = streams.find(
     ({ times: { clock } }) => !isAbsolute(clock) && clock.form !== COUNTER,
   );
-  const placed = new Set(known.length > 0 ? known : local.slice(0, 1));
-  // The loop also visits the streams that it adds.
-  for (const other of placed)
-    for (const stream of local) if (areTogether(stream.times, other.times)) placed.add(stream);
-
-  const stream = local.find((one) => !placed.has(one));
-  if (stream === undefined) return undefined;
-  const [other] = placed;
-  const option = shellWords(['--zone', `${stream.parts[0]?.server || stream.name}=ZONE`]);
-  return `the times of ${stream.name} have no zone, and it neither begins nor ends with ${other?.name}; give its zone with ${option}, or that of all hosts with --zone ZONE, where ZONE is UTC, +02:00, Europe/Berlin or the like`;
-}
-
-/** Within half of the least offset, this zone fits better than any other. */
-function areTogether(a: Times, b: Times): boolean {
-  const isClose = (difference: bigint): boolean =>
-    -LEAST_OFFSET / 2n < difference && difference < LEAST_OFFSET / 2n;
-  return isClose(a.first - b.first) || isClose(a.last - b.last);
+  if (local === undefined || streams.length < 2) return undefined;
+  return `the times of ${local.name} have no zone; if all hosts have the same one, add --zone UTC, and otherwise give each its own, as in ${shellWords(['--zone', `${local.name}=+02:00`])}`;
 }
 
 /** True if no other stream comes near, which a wrong zone or unit would explain. */
@@ -97,7 +76,6 @@ export function summariesOf(run: Streams): readonly StreamSummary[] {
         field: times.clock.source,
         form: formText(times.clock),
         zone: times.clock.zone?.name,
-        isAbsolute: isAbsolute(times.clock),
         precision: millisecondsOf(times.clock.precision),
         first: timeText(times.clock, times.first),
         last: timeText(times.clock, times.last),

@@ -6,11 +6,9 @@ import { K_SET, TlaError, unpackValues, ValuePacker } from '../../checker/index.
 import { getOrCompute } from '../../support/index.ts';
 import { Actions, type CallStep, type Signature } from './actions.ts';
 import { Checks, type Violated } from './checks.ts';
-import { Domain } from './domain.ts';
 import { type Entry, unknownAt } from './entry.ts';
-import { matches, toJson } from './json.ts';
+import { matches } from './json.ts';
 import { Mapping, type MappingOptions } from './mapping.ts';
-import type { Reading } from './reading.ts';
 import { Restarts } from './restarts.ts';
 import type { Omissions } from './result.ts';
 import { type Mismatch, ShownValues } from './shown.ts';
@@ -40,8 +38,6 @@ export class Evaluator {
   readonly initName: string;
   /** The variables and chosen values of the lines that have fitted. */
   readonly fitted: Set<string> = new Set();
-  /** See `Choices.unrelated`. */
-  readonly unrelated: Set<string> = new Set();
   actions: Actions;
   checks: Checks;
   private readonly options: EvaluatorOptions;
@@ -58,7 +54,7 @@ export class Evaluator {
   private renewAtBytes: number = GARBAGE_BYTES;
 
   /** @throws TlaError if the specification or an option is invalid */
-  constructor(files: SpecificationFiles, options: EvaluatorOptions, reading?: Reading) {
+  constructor(files: SpecificationFiles, options: EvaluatorOptions) {
     this.files = files;
     this.options = options;
     [this.actions, this.checks] = this.load();
@@ -73,7 +69,6 @@ export class Evaluator {
       this.variables,
       new Map([[this.initName, start], ...signatures]),
       this.actions.hidden,
-      reading,
     );
     this.restarts = new Restarts(this.actions, options.unloggedBefore);
     this.renewAt = model.heap.count + (options.garbage ?? LIMITS.garbage);
@@ -196,40 +191,10 @@ export class Evaluator {
     return all.filter(({ log, value }) => !matches(this.actions.model.heap, log, value));
   }
 
-  /**
-   * Tells the mapping which arguments a line may have omitted, so that it can recognize them in
-   * ignored fields.
-   */
-  sampleArguments({ action, doubtful }: Entry, state: State): void {
-    const { actions, mapping } = this;
-    for (const name of doubtful)
-      for (const value of actions.argumentsOf(action, name, state, mapping.doubts.sampled(name)))
-        mapping.doubts.possibleArgument(name, toJson(actions.model.heap, value));
-  }
-
-  /** Records the values that a line's omitted arguments could take, if they have suspects. */
-  sampleDomains({ action, parameters, chosen }: Entry, state: State): void {
-    const { actions, mapping } = this;
-    if (action === undefined) return;
-    for (const [name, domains] of mapping.doubts.domains) {
-      if (Object.hasOwn(parameters, name) || Object.hasOwn(chosen, name)) continue;
-      const domain = getOrCompute(domains, action, () => new Domain());
-      for (const value of actions.domainOf({ action, parameters, chosen }, name, state))
-        domain.add(actions.model.heap, value);
-    }
-  }
-
-  omissions(): Omit<Omissions, 'skippedLines'> {
+  omissions(): Omissions {
     const { mapping, shown } = this;
-    const own = mapping.omissions();
     return {
-      ...own,
-      ignoredFields: [
-        ...new Set([
-          ...own.ignoredFields,
-          ...[...this.unrelated].map((name) => mapping.pathOf(name)),
-        ]),
-      ],
+      ...mapping.omissions(),
       partialVariables: this.variables.filter((_, i) => shown.partial.has(i)),
       unloggedBefore: Object.fromEntries(this.restarts.limits),
       untakenActions: this.actions.except(this.taken),
@@ -266,6 +231,6 @@ export class Evaluator {
     const model = modelOf(this.files, new Set());
     // Every heap must order names alike, because values move between them.
     model.heap.sealNames();
-    return [new Actions(model, this.unrelated), new Checks(model, this.files.config)];
+    return [new Actions(model), new Checks(model, this.files.config)];
   }
 }

@@ -1,13 +1,13 @@
-/** Reads the lines of a file that have something to compare, and counts the others. */
+/** Reads the lines of a file that have something to compare, and passes over the others. */
 import { usageError } from '../../checker/index.ts';
-import { suggestion } from '../compare/misfit.ts';
 import { unknownAt } from './entry.ts';
 import type { Evaluator } from './evaluator.ts';
+import type { Inventory } from './inventory.ts';
 import type { Observation } from './mapping.ts';
-import { FIRST_WORD, firstWord } from './prefixes.ts';
 import { isCollection } from './shown.ts';
 import type { LogSource } from './text/lines.ts';
 import { type LoggerLine, loggerLines } from './text/logger-lines.ts';
+import { FIRST_WORD, firstWord } from './text/prefixes.ts';
 import { valueAt } from './text/times.ts';
 import { TornLines } from './torn-lines.ts';
 
@@ -20,12 +20,17 @@ export interface LogEvent {
   readonly isStart: boolean;
 }
 
+const HIDDEN =
+  'which a line cannot name, because Next also uses it below \\A or =>, in a recursive operator, or as an argument';
+
 export class EventReader {
-  skippedLines = 0;
   private readonly evaluator: Evaluator;
   private readonly serverPath: string | undefined;
+  private readonly inventory: Inventory | undefined;
 
-  constructor(evaluator: Evaluator, serverPath: string | undefined) {
+  /** @param inventory receives whatever is not compared */
+  constructor(evaluator: Evaluator, serverPath: string | undefined, inventory?: Inventory) {
+    this.inventory = inventory;
     this.evaluator = evaluator;
     this.serverPath = serverPath;
   }
@@ -40,20 +45,25 @@ export class EventReader {
       const { action, seen, problem } = observed;
       if (problem !== undefined) throw unknownAt(place, problem);
 
-      const server = this.serverOf(line);
-      const isStart = action === initName && !signatures.has(action) && !begun.has(server);
-      if ((action === undefined || isStart) && seen.length === 0) {
-        this.skippedLines += 1;
+      const isInit = action === initName && !signatures.has(action);
+      if (action !== undefined && mapping.isHidden(action) && !signatures.has(action))
+        throw unknownAt(place, `has the action ${JSON.stringify(action)}, ${HIDDEN}`, action);
+      if (!isInit && !signatures.has(action ?? '') && seen.length === 0) {
+        this.inventory?.addOtherLine(log.name, line, observed);
         continue;
       }
-      if (action !== undefined && !isStart && !signatures.has(action))
-        throw unknownAt(place, this.unknownAction(action), action);
+      this.inventory?.addEvent(log.name, line, observed);
+
+      const server = this.serverOf(line);
+      if (isInit && begun.has(server))
+        throw unknownAt(place, 'shows the initial state after other steps', action);
+      if (isInit && seen.length === 0) continue;
       if (server === undefined)
         throw usageError(
           `${log.name}:${line.line}: --server ${this.serverPath} names no server here`,
         );
       begun.add(server);
-      yield { line, observed, server, isStart };
+      yield { line, observed, server, isStart: isInit };
     }
   }
 
@@ -61,7 +71,10 @@ export class EventReader {
   private *wholeLines(log: LogSource): Generator<LoggerLine, void, void> {
     const { mapping, restarts, signatures } = this.evaluator;
     const torn = new TornLines(log, this.serverPath !== undefined);
-    for (const line of loggerLines(log, mapping.mayBeEvent, restarts.limits.size > 0)) {
+    const hasCrashes = restarts.limits.size > 0;
+    const onTorn = (line: number): void => this.inventory?.addCutOff(log.name, line);
+    const source = hasCrashes ? log : { name: log.name, lines: log.lines, onTorn };
+    for (const line of loggerLines(source, mapping.mayBeEvent, hasCrashes)) {
       if (line.isTorn === true) torn.add(line.line, this.serverOf({ ...line, data: {} }));
 
       const action = torn.isEmpty ? undefined : mapping.actionIn(line);
@@ -83,14 +96,5 @@ export class EventReader {
       if (name !== '' && !isCollection(name)) return String(name);
     }
     return undefined;
-  }
-
-  private unknownAction(action: string): string {
-    const { signatures, files, mapping } = this.evaluator;
-    if (mapping.isHidden(action))
-      return `has the action ${JSON.stringify(action)}, which a line cannot name, because Next also uses it below \\A or =>, in a recursive operator, or as an argument`;
-    const meant = suggestion(action, [...signatures.keys()].slice(1));
-    const advice = '--action maps other names, and --skip-other-messages skips such lines';
-    return `has the action ${JSON.stringify(action)}, which ${files.spec.path} does not know${meant} (${advice})`;
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import { join, resolve } from 'node:path';
-import { loadModule, usageError } from '../../checker/index.ts';
+import { loadModule, TlaError, usageError } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
 import {
   answerOf,
@@ -17,9 +17,16 @@ import {
 import type { Fields } from '../adapters/contract/contract.ts';
 import { packageRoot, typedPath } from '../project/folder.ts';
 import { findSpec } from '../project/spec-files.ts';
-import { Evaluator } from './evaluator.ts';
-import { filesLikeTraceLogs, findOrdinaryLogs, findTraceLogs, identityOf } from './folders-node.ts';
+import type { Gap } from '../report/notes.ts';
+import {
+  type Files,
+  filesOf,
+  findOrdinaryLogs,
+  findTraceLogs,
+  identityOf,
+} from './folders-node.ts';
 import { foreignConstants, processesIn } from './foreign.ts';
+import { type Acceptances, fileGaps, gapsOf, separateRunsGap } from './gaps.ts';
 import { commonHeader, isHeader, type Log, ProcessLog } from './log.ts';
 import { OrdinaryLog, type OrdinaryOptions } from './ordinary.ts';
 import type { ValidationResult } from './result.ts';
@@ -61,6 +68,7 @@ export interface GroupJob {
   readonly foreign?: readonly string[];
   /** Set for ordinary logs, where each run is a group. */
   readonly ordinary?: OrdinaryOptions;
+  readonly acceptances: Acceptances;
 }
 
 export interface GroupReport extends ValidationResult {
@@ -68,8 +76,7 @@ export interface GroupReport extends ValidationResult {
   readonly seconds: number;
   /** A note for each skipped line, with the reason. */
   readonly notes: readonly string[];
-  /** Warnings about parts of the configuration that have no effect. */
-  readonly warnings: readonly string[];
+  readonly gaps: readonly Gap[];
 }
 
 /** Validates one group, in this thread or in another one. @throws TlaError */
@@ -95,7 +102,12 @@ export async function work(
     progress(() => events);
     return isStopped();
   });
-  return { ...result, group, notes: [...notes], warnings: validator.warnings, seconds: seconds() };
+  // The logs would be checked against another model than the configuration describes.
+  const [ineffective] = validator.warnings;
+  if (ineffective !== undefined)
+    throw new TlaError('config', `${ineffective}; correct or delete that line`);
+  const gaps = gapsOf(result, logs, job.acceptances);
+  return { ...result, group, notes: [...notes], gaps, seconds: seconds() };
 }
 
 /**
@@ -125,8 +137,7 @@ function traceValidator(
 }
 
 export interface LogsResult {
-  readonly verdict: ValidationResult['verdict'];
-  /** The reason why the result is incomplete. */
+  /** The reason why the check has ended early. */
   readonly message: string | undefined;
   readonly protocol: string;
   readonly processes: readonly string[];
@@ -135,22 +146,19 @@ export interface LogsResult {
   /** For ordinary logs, the files of each group, separated by commas. */
   readonly ordinary?: readonly string[];
   readonly runs?: readonly (readonly string[])[];
-  /** A note for each skipped file. Skipped lines are noted in their group. */
-  readonly notes?: readonly string[];
+  /** The gaps that belong to no single group. */
+  readonly gaps: readonly Gap[];
 }
 
-/** The verdict for all groups together. */
-function overall(
+function whyUnfinished(
   groups: readonly GroupReport[],
   files?: readonly string[],
-): Pick<LogsResult, 'verdict' | 'message'> {
-  if (groups.some(({ verdict }) => verdict === 'unexplained'))
-    return { verdict: 'unexplained', message: undefined };
+): string | undefined {
   const incomplete = groups.find(({ verdict }) => verdict === 'incomplete');
-  if (incomplete === undefined) return { verdict: 'explained', message: undefined };
+  if (incomplete === undefined) return undefined;
   const of =
     groups.length === 1 ? '' : `${files?.[incomplete.group] ?? `group ${incomplete.group}`}: `;
-  return { verdict: 'incomplete', message: `${of}${incomplete.message}` };
+  return `${of}${incomplete.message}`;
 }
 
 export interface LogsRequest {
@@ -167,6 +175,7 @@ export interface LogsRequest {
   readonly ordinary?: OrdinaryOptions;
   /** True if the ordinary logs are one run. */
   readonly merge?: boolean | undefined;
+  readonly acceptances: Acceptances;
   /** The specifications in this package, by protocol and by foreign format. */
   readonly traceSpecifications: Readonly<Record<string, string>>;
   readonly foreignFormats: Readonly<Record<string, string>>;
@@ -176,23 +185,25 @@ export interface LogsRequest {
 }
 
 export async function validateLogs(request: LogsRequest): Promise<LogsResult> {
-  const { cwd, paths, from, config, library } = request;
-  const hasHeader = filesLikeTraceLogs(cwd, paths).some((path) =>
-    isHeader(parsed(firstLine(cwd, path) ?? '') ?? {}),
-  );
+  const { cwd, paths, from, config, library, acceptances } = request;
+  const files = filesOf(cwd, paths, acceptances.exclude ?? []);
+  const { logs, unread } = findTraceLogs(files);
+  const hasHeader = logs.some((path) => isHeader(parsed(firstLine(cwd, path) ?? '') ?? {}));
   const own = from === undefined && !hasHeader ? request.spec : undefined;
   if (own !== undefined && !isTraceModule(findSpec(cwd, own, { library, config })))
-    return validateOrdinary(request, own);
+    return validateOrdinary(request, own, files);
 
-  const { logs, notes } = findTraceLogs(cwd, paths);
+  requireLogs(paths, logs, '*.ndjson');
+  const gaps = fileGaps(unread, files.excluded);
   // A server that has written nothing has not started yet.
   const empty = logs.find((path) => firstLine(cwd, path) === undefined);
   if (empty !== undefined) return notChecked(request, `${empty} is empty`);
-  if (Object.values(request.ordinary ?? {}).some((value) => value !== undefined))
+  const { oneBehaviour: _, ...ordinary } = request.ordinary ?? {};
+  if (Object.values(ordinary).some((value) => value !== undefined))
     throw usageError(
       'Options such as --field, --skew and --unlogged need an ordinary log and --spec, not a trace log or --from',
     );
-  if (from !== undefined) return validateForeign(request, logs, from);
+  if (from !== undefined) return { ...(await validateForeign(request, logs, from)), gaps };
   const { protocol, groups, processes } = commonHeader(
     logs.map((path) => new ProcessLog(openLog(cwd, path), 0)),
   );
@@ -212,39 +223,33 @@ export async function validateLogs(request: LogsRequest): Promise<LogsResult> {
     library,
     group,
     constants,
+    acceptances,
   }));
   const reports = await validateAll(jobs, request);
-  return {
-    ...overall(reports),
-    protocol,
-    processes,
-    spec,
-    groups: reports,
-    notes,
-  };
+  return { message: whyUnfinished(reports), protocol, processes, spec, groups: reports, gaps };
+}
+
+function requireLogs(paths: readonly string[], logs: readonly string[], names: string): void {
+  if (logs.length === 0) throw usageError(`The folder ${paths.join(', ')} has no files ${names}`);
 }
 
 function notChecked({ spec = '' }: LogsRequest, message: string): LogsResult {
-  return { verdict: 'incomplete', message, protocol: '', processes: [], spec, groups: [] };
+  return { message, protocol: '', processes: [], spec, groups: [], gaps: [] };
 }
 
 /** Validates the logs as one run, or each as a run of its own. */
-async function validateOrdinary(request: LogsRequest, spec: string): Promise<LogsResult> {
-  const { cwd, paths, config, library, ordinary: given = {} } = request;
+async function validateOrdinary(
+  request: LogsRequest,
+  spec: string,
+  found: Files,
+): Promise<LogsResult> {
+  const { cwd, paths, config, library, acceptances, ordinary: given = {} } = request;
   const isOneRun =
     request.merge === true ||
     [given.skew, given.time, given.server, given.zone].some((option) => option !== undefined);
   const ordinary = { ...given, merge: isOneRun };
-  let evaluator: Evaluator | undefined;
-  const { logs, notes, unread } = findOrdinaryLogs(cwd, paths, () => {
-    evaluator ??= new Evaluator(findSpec(cwd, spec, { library, config }), ordinary);
-    return evaluator.mapping;
-  });
-  if (unread[0] !== undefined)
-    return notChecked(
-      request,
-      `${unread[0]} may have events, but was not read because of its name; name the logs instead of their folder`,
-    );
+  const { logs, unread } = findOrdinaryLogs(found);
+  requireLogs(paths, logs, '*.ndjson, *.jsonl, *.json or *.log');
   const empty = logs.filter((path) => firstLine(cwd, path) === undefined);
   if (empty.length > 0 && (!isOneRun || empty.length === logs.length))
     return notChecked(request, `${empty[0]} is empty`);
@@ -264,17 +269,21 @@ async function validateOrdinary(request: LogsRequest, spec: string): Promise<Log
     group,
     constants: {},
     ordinary,
+    acceptances,
   }));
   const groups = await validateAll(jobs, request);
   return {
-    ...overall(groups, names),
+    message: whyUnfinished(groups, names),
     protocol: '',
     processes: [],
     spec,
     groups,
     ordinary: names,
     runs,
-    notes,
+    gaps: [
+      ...(runs.length > 1 ? [separateRunsGap(logs, acceptances)] : []),
+      ...fileGaps(unread, found.excluded),
+    ],
   };
 }
 
@@ -283,7 +292,7 @@ async function validateForeign(
   request: LogsRequest,
   logs: readonly string[],
   format: string,
-): Promise<LogsResult> {
+): Promise<Omit<LogsResult, 'gaps'>> {
   const { cwd, config, library } = request;
   const [log, ...others] = logs;
   if (log === undefined || others.length > 0)
@@ -307,9 +316,10 @@ async function validateForeign(
     group: 0,
     constants: foreignConstants(processes),
     foreign: processes,
+    acceptances: request.acceptances,
   };
   const groups = await validateAll([job], request);
-  return { ...overall(groups), protocol: format, processes, spec, groups };
+  return { message: whyUnfinished(groups), protocol: format, processes, spec, groups };
 }
 
 /** A file of this package, as the user would type it. */

@@ -1,18 +1,22 @@
-/**
- * Finds the action, its arguments and the variables in the lines of an ordinary log, and keeps
- * account of everything else.
- */
+/** Finds the action, its arguments and the variables in the lines of an ordinary log. */
 import { usageError } from '../../checker/index.ts';
-import { getOrCompute, truncate } from '../../support/index.ts';
+import { getOrCompute } from '../../support/index.ts';
 import type { Fields, Json } from '../adapters/contract/contract.ts';
 import { suggestion } from '../compare/misfit.ts';
 import type { Call, Signature } from './actions.ts';
-import { ACTION, Doubts, isLoggersOwn, spellingKey } from './doubts.ts';
-import { FIRST_WORD, firstWord, Prefixes } from './prefixes.ts';
-import type { Reading } from './reading.ts';
+import { isLoggersOwn } from './loggers.ts';
 import type { Omissions } from './result.ts';
 import { isCollection, type Shown } from './shown.ts';
 import type { LoggerLine } from './text/logger-lines.ts';
+import {
+  FIRST_WORD,
+  firstWord,
+  LEAD,
+  lastWord,
+  ownWords,
+  PREFIX,
+  withoutFirstWord,
+} from './text/prefixes.ts';
 
 export interface MappingOptions {
   /**
@@ -22,12 +26,12 @@ export interface MappingOptions {
   readonly field?: ReadonlyMap<string, string> | undefined;
   /** For a logged name: the action of the specification, or '' if it names no action. */
   readonly action?: ReadonlyMap<string, string> | undefined;
-  /** The paths of the fields that are never compared. */
+  /** The paths of the fields that are not compared, in all lines or as `ACTION:PATH`. */
   readonly ignore?: readonly string[] | undefined;
-  /** The path of the field with a line's server. It may be an omitted argument too. */
+  /** The path of the field with a line's server. */
   readonly server?: string | undefined;
-  /** Skips the lines whose action field names no action. */
-  readonly skipOtherMessages?: boolean | undefined;
+  /** The path of the field with a line's time, or several paths with `|` between them. */
+  readonly time?: string | undefined;
 }
 
 /** The meaning of a line. Its action may be unknown to the specification. */
@@ -36,42 +40,62 @@ export interface Observation extends Call {
   readonly seen: readonly Shown[];
   /** The action's arguments, up to the first one that the line omits. */
   readonly owners: readonly Json[];
-  /** The omitted parameters that an ignored field may hold. */
-  readonly doubtful: readonly string[];
+}
+
+/** An observation, with the rest of its line. */
+export interface MappedLine extends Observation {
+  /** The field of the action, if the line has it. */
+  readonly logged: { readonly path: string; readonly name: string } | undefined;
+  /** The fields that are not compared, by their paths. */
+  readonly left: ReadonlyMap<string, Json>;
+  /** The action's parameters that the line does not show. */
+  readonly omitted: readonly string[];
   /** Set if the line cannot be understood. */
   readonly problem?: string;
 }
 
-/** No more than this are listed, because a log may have new keys and messages in every line. */
-const MAX_IGNORED = 100;
-const MAX_MESSAGES = 5;
+const ACTION = 'action';
 
 /** A part of a variable, such as `servers[i].term`. */
 const PART = /^(\w+)(?:\[[^[\]]+\]|\.\w+)+$/;
 const SELECTOR = /\[([^[\]]+)\]|\.(\w+)/g;
 
-/** The path of the last word before the JSON, where some loggers put the message. */
-const PREFIX = '@prefix';
-
-const NOTHING: Observation = {
+const NOTHING: MappedLine = {
   action: undefined,
   parameters: {},
   chosen: {},
   seen: [],
   owners: [],
-  doubtful: [],
+  logged: undefined,
+  left: new Map(),
+  omitted: [],
 };
 
+/** `start_job`, `START-JOB` and `StartJob` have the same key. */
+function spellingKey(name: string): string {
+  return name.toLowerCase().replace(/[\s_.:!-]/g, '');
+}
+
+/** How `--ignore` names a field of one action, or of the lines without an action. */
+export function scoped(action: string | undefined, path: string): string {
+  return `${action ?? ''}:${path}`;
+}
+
 export class Mapping {
-  readonly doubts: Doubts;
+  /** The actions, without Init and Next. */
+  readonly actionNames: readonly string[];
   private readonly options: MappingOptions;
-  private readonly reading: Reading | undefined;
   private readonly variables: readonly string[];
   private readonly actions: ReadonlyMap<string, Signature>;
   private readonly names: readonly string[];
   private readonly mapped: ReadonlyMap<string, readonly string[]>;
   private readonly paths: readonly string[];
-  private readonly prefixes: Prefixes;
+  private readonly actionPaths: readonly string[];
+  private readonly serverPaths: readonly string[];
+  /** The paths that options name inside other fields. */
+  private readonly nested: readonly string[];
+  private readonly actionKeys: ReadonlySet<string>;
+  private readonly ignored: ReadonlySet<string>;
   private readonly hasFirstWord: boolean;
   private readonly hiddenKeys: readonly string[];
   /** The parts of variables that `field` maps. */
@@ -87,12 +111,9 @@ export class Mapping {
    * shown.
    */
   private readonly given: Map<string, Set<string>> = new Map();
-  private readonly ignored: Set<string> = new Set();
-  private readonly messages: Set<string> = new Set();
 
   /**
    * @param hidden the actions that a line cannot name
-   * @param reading supplies omitted arguments from ignored fields
    * @throws TlaError `usage` if an option names something that does not exist
    */
   constructor(
@@ -100,7 +121,6 @@ export class Mapping {
     variables: readonly string[],
     actions: ReadonlyMap<string, Signature>,
     hidden: readonly string[],
-    reading?: Reading,
   ) {
     const signatures = [...actions.values()];
     const expected = [
@@ -109,14 +129,21 @@ export class Mapping {
     const names = [...expected, ...signatures.flatMap(({ choices }) => [...choices.keys()])];
     const mapped = [...(options.field?.keys() ?? [])];
     this.options = options;
-    this.reading = reading;
     this.variables = variables;
     this.actions = actions;
     this.names = names;
     this.mapped = new Map(mapped.map((name) => [name, this.pathOf(name).split('|')]));
     this.paths = [...this.mapped.values()].flat();
-    this.prefixes = new Prefixes(this.mapped.get(ACTION)?.includes(PREFIX) === true);
-    this.hasFirstWord = [...this.paths, ...(options.server?.split('|') ?? [])].includes(FIRST_WORD);
+    this.actionPaths = this.mapped.get(ACTION) ?? [ACTION];
+    this.serverPaths = options.server?.split('|') ?? [];
+    this.hasFirstWord = [...this.paths, ...this.serverPaths].includes(FIRST_WORD);
+    this.nested = [...this.paths, ...this.serverPaths, ...(options.time?.split('|') ?? [])].filter(
+      (path) => path.includes('.'),
+    );
+    this.ignored = new Set(options.ignore);
+    this.actionNames = [...actions].flatMap(([name, { isWhole }]) => (isWhole ? [] : name));
+    const aliases = [...(options.action ?? [])].flatMap(([logged, name]) => (name ? logged : []));
+    this.actionKeys = new Set([...this.actionNames, ...aliases].map(spellingKey));
     this.hiddenKeys = hidden.map(spellingKey);
     this.parts = mapped.filter((name) => this.isPart(name));
     this.wholes = variables.filter(
@@ -136,17 +163,6 @@ export class Mapping {
       (name) => this.pathOf(name).match(/[\p{L}\w]+/gu) ?? [],
     );
     this.eventKey = new RegExp(String.raw`(?<!\w)(?:${keys.join('|')})(?:\[|["']?\s*[:=])`);
-    this.doubts = new Doubts({
-      variables,
-      actions: [...actions].flatMap(([name, { isWhole }]) => (isWhole ? [] : [name])),
-      unmapped: expected.filter((name) => !mapped.includes(name)),
-      aliases: [...(options.action ?? [])].flatMap(([logged, name]) =>
-        name === '' ? [] : [logged],
-      ),
-      paths: this.paths,
-      pathsInUse: (name) => (this.mapped.get(name) ?? [name]).filter((path) => this.used.has(path)),
-      ignore: options.ignore ?? [],
-    });
   }
 
   /** True if text that is not valid JSON has the action's field or a variable as a key. */
@@ -157,79 +173,86 @@ export class Mapping {
     return this.hiddenKeys.includes(spellingKey(action));
   }
 
+  /** True for the name of an action, and for a name that `--action` maps to one. */
+  isAction(text: string): boolean {
+    return this.actionKeys.has(spellingKey(text));
+  }
+
   /** True if a word of the text names an action. */
   readonly mentionsAction = (text: string): boolean =>
-    text.split(/[^\w.-]+/).some((word) => this.doubts.isAction(word));
+    [...text.split(/[^\w.-]+/), ...text.split(/\W+/)].some((word) => this.isAction(word));
+
+  isActionPath(path: string): boolean {
+    return path === ACTION || this.actionPaths.includes(path);
+  }
+
+  /** True if this field is compared in the lines of some action. */
+  isRead(path: string): boolean {
+    return this.paths.includes(path) || (this.names.includes(path) && !this.mapped.has(path));
+  }
+
+  /** True if this field has the name of a value that the action chooses. */
+  chooses(action: string | undefined, path: string): boolean {
+    return this.actions.get(action ?? '')?.choices.has(path) === true && !this.mapped.has(path);
+  }
+
+  /** The entry of `--ignore` that excludes a field from the lines of an action. */
+  entryIgnoring(action: string | undefined, path: string): string | undefined {
+    if (this.ignored.size === 0) return undefined;
+    return [path, scoped(action, path)].find((entry) => this.ignored.has(entry));
+  }
 
   /** The action that a line names. Unlike `read`, this keeps no account of the line. */
   actionIn(line: LoggerLine): string | undefined {
-    const fields = this.fieldsOf(line);
-    const path = (this.mapped.get(ACTION) ?? [ACTION]).find((one) => fields?.has(one));
-    return this.actionOf(fields?.get(path ?? '') ?? null);
+    return this.actionOf(this.loggedIn(this.fieldsOf(line))?.name);
   }
 
   showsVariable(line: LoggerLine): boolean {
     const fields = this.fieldsOf(line);
     const paths = [...this.wholes, ...this.parts].flatMap((name) => this.mapped.get(name) ?? name);
-    return paths.some((path) => fields?.has(path) && !this.options.ignore?.includes(path));
+    return paths.some((path) => fields.has(path) && !this.entryIgnoring(undefined, path));
   }
 
-  /** The fields of a line by their paths. Undefined for plain text. */
-  private fieldsOf({ data, prefix }: LoggerLine): Map<string, Json> | undefined {
-    const message = this.prefixes.lastWord(prefix);
-    const isAction = message !== undefined && this.doubts.isAction(message);
-    if (data === undefined && !(isAction && this.prefixes.isEvent(prefix))) return undefined;
+  /** The fields of a line by their paths. Plain text has none, unless it is a bare action. */
+  private fieldsOf({ data, prefix }: LoggerLine): ReadonlyMap<string, Json> {
     const fields = new Map<string, Json>();
-    this.flatten(data ?? {}, '', fields);
-    if (message !== undefined && (isAction || this.paths.includes(PREFIX)))
-      fields.set(PREFIX, message);
+    const words = ownWords(this.hasFirstWord ? withoutFirstWord(prefix) : prefix);
+    const text = words.join(' ');
+    if (data !== undefined) {
+      this.flatten(data, '', fields);
+      if (text !== '') fields.set(PREFIX, lastWord(prefix) ?? text);
+      if (words.length > 1 && this.paths.includes(PREFIX)) fields.set(LEAD, text);
+    } else if (this.actionPaths.includes(PREFIX) && this.isAction(text)) fields.set(PREFIX, text);
+    else return fields;
+
     const first = this.hasFirstWord ? firstWord(prefix) : undefined;
     if (first !== undefined) fields.set(FIRST_WORD, first);
     return fields;
   }
 
-  /** Keeps a message that names no action, so that the verdict can list it. */
-  private skipMessage(action: string): void {
-    // A message that mentions an action is the likeliest to be a lost event.
-    const room = action.split(/\W+/).some((one) => this.doubts.isAction(one))
-      ? 2 * MAX_MESSAGES
-      : MAX_MESSAGES;
-    this.messages.add(
-      this.messages.size < room || this.messages.has(action) ? truncate(action, 40) : '...',
-    );
-    this.doubts.skipped(action);
+  private loggedIn(fields: ReadonlyMap<string, Json>): MappedLine['logged'] {
+    const path = this.actionPaths.find((one) => fields.has(one)) ?? '';
+    const x = fields.get(path) ?? null;
+    if (x === null || this.ignored.has(path)) return undefined;
+    return { path, name: typeof x === 'string' ? x : JSON.stringify(x) };
   }
 
-  read(line: LoggerLine): Observation {
+  read(line: LoggerLine): MappedLine {
     const fields = this.fieldsOf(line);
-    if (fields === undefined) {
-      this.doubts.inText(line.prefix, this.pathOf(ACTION));
-      return NOTHING;
-    }
-    if (line.data !== undefined) this.prefixes.learn(line.prefix);
+    const logged = this.loggedIn(fields);
+    const action = this.actionOf(logged?.name);
+    const signature = this.actions.get(action ?? '');
+    if (action !== undefined && signature === undefined) return { ...NOTHING, action, logged };
+
     const left = new Map(fields);
     const take = (name: string): Json | undefined => {
-      const path = this.mapped.has(name)
-        ? this.mapped.get(name)?.find((one) => fields.has(one))
-        : name;
-      if (path === undefined || !fields.has(path) || this.options.ignore?.includes(path) === true)
-        return undefined;
+      const path = this.pathIn(fields, name);
+      if (path === undefined || this.entryIgnoring(action, path) !== undefined) return undefined;
       left.delete(path);
       this.used.add(path);
       return fields.get(path);
     };
-    const action = this.actionOf(take(ACTION) ?? null);
-    const signature = this.actions.get(action ?? '');
-    if (
-      action !== undefined &&
-      signature === undefined &&
-      this.options.skipOtherMessages &&
-      !this.isHidden(action)
-    ) {
-      this.skipMessage(action);
-      this.doubts.withoutAction(left, this.pathOf(ACTION));
-      return NOTHING;
-    }
+    take(ACTION);
     const expected = signature?.parameters ?? [];
     const parameters = picked(expected, take);
     const parts = [
@@ -242,16 +265,17 @@ export class Mapping {
     const choices = [...(signature?.choices.keys() ?? [])];
     const chosen = picked(choices, (name) => (this.isChoice(name, left) ? take(name) : undefined));
     const omitted = expected.filter((name) => !Object.hasOwn(parameters, name));
-    for (const [path, x] of left) if (this.isOpened(path, x)) left.delete(path);
-    // A field that is only an index may still be the omitted argument.
-    const doubtful = this.doubts.withoutArguments(omitted, left, parameters) ? omitted : [];
-    for (const name of choices)
-      if (!Object.hasOwn(chosen, name)) this.doubts.withoutChoice(name, left);
-    const allParameters = this.completed(action, expected, parameters, left);
-    const allChosen = this.completed(action, choices, chosen, left);
+    const indexes = [...this.serverPaths];
+    const index = (name: string): Json | undefined => {
+      const path = this.pathIn(fields, name);
+      if (path === undefined) return undefined;
+      indexes.push(path);
+      this.used.add(path);
+      return fields.get(path);
+    };
     const seen: Shown[] = [];
     for (const [name, value] of values) {
-      const keys = this.keysOf(name, take);
+      const keys = this.keysOf(name, index);
       if (typeof keys === 'string')
         return { ...NOTHING, problem: `shows ${name}, but has no field ${this.pathOf(keys)}` };
       const variable = this.variables.indexOf(PART.exec(name)?.[1] ?? name);
@@ -262,39 +286,26 @@ export class Mapping {
       const given = getOrCompute(this.given, action, () => new Set());
       for (const name of [...Object.keys(parameters), ...Object.keys(chosen)]) given.add(name);
     }
-    this.ignore(left);
-    if (action === undefined) this.doubts.withoutAction(left, this.pathOf(ACTION));
-    const gap = expected.findIndex((name) => !Object.hasOwn(allParameters, name));
-    const owners = expected
-      .slice(0, gap < 0 ? undefined : gap)
-      .map((name) => allParameters[name] ?? null);
-    return { action, parameters: allParameters, chosen: allChosen, seen, owners, doubtful };
+    for (const [path, x] of left) if (this.isOpened(path, x)) left.delete(path);
+    // A field that names the server or an index may also be an omitted argument.
+    if (omitted.length === 0) for (const path of indexes) left.delete(path);
+
+    const gap = expected.findIndex((name) => !Object.hasOwn(parameters, name));
+    const owners = expected.slice(0, gap < 0 ? undefined : gap).map((n) => parameters[n] ?? null);
+    return { action, parameters, chosen, seen, owners, logged, left, omitted };
   }
 
-  /**
-   * At the end of the log: a reason to think that a field that should have been compared was not.
-   */
-  doubt(unrelated: ReadonlySet<string>): string | undefined {
-    const misfit = [...unrelated].find((name) => this.mapped.has(name));
-    if (misfit !== undefined)
-      return `--field names ${this.pathOf(misfit)}, but its value is of another kind than ${misfit}`;
-    const uncompared = [...(this.reading?.used ?? [])].find(({ name }) => unrelated.has(name));
-    if (uncompared !== undefined) return uncompared.advice();
-    const missing = this.paths.find((path) => !this.used.has(path));
-    return missing === undefined
-      ? (this.prefixes.doubt() ?? this.doubts.lasting())
-      : `--field names ${missing}, but no line has that field where it would be compared`;
+  private pathIn(fields: ReadonlyMap<string, Json>, name: string): string | undefined {
+    if (this.mapped.has(name)) return this.mapped.get(name)?.find((path) => fields.has(path));
+    return fields.has(name) ? name : undefined;
   }
 
-  /** What may help if a log has no line that could be compared. */
-  adviceWithoutEvents(): string {
-    return this.doubts.first() ?? '--field maps other field names';
+  /** At the end of the logs: a path that `--field` names, but that was never compared. */
+  unusedPath(): string | undefined {
+    return this.paths.find((path) => !this.used.has(path));
   }
 
-  omissions(): Pick<
-    Omissions,
-    'ignoredFields' | 'unseenVariables' | 'unseenParameters' | 'optionalChoices' | 'skippedMessages'
-  > {
+  omissions(): Pick<Omissions, 'unseenVariables' | 'unseenParameters' | 'optionalChoices'> {
     const ofActions = (
       select: (signature: Signature, given: ReadonlySet<string>) => readonly string[],
     ): readonly string[] =>
@@ -305,7 +316,6 @@ export class Mapping {
           : select(signature, given).map((name) => `${name} of ${action}`);
       });
     return {
-      ignoredFields: [...this.ignored],
       unseenVariables: this.variables.filter((_, i) => !this.seen.has(i)),
       unseenParameters: ofActions(({ parameters }, given) =>
         parameters.filter((name) => !given.has(name)),
@@ -313,27 +323,11 @@ export class Mapping {
       optionalChoices: ofActions(({ choices }, given) =>
         [...given].filter((name) => choices.get(name) === false),
       ),
-      skippedMessages: [...this.messages].sort((a, b) => Number(a === '...') - Number(b === '...')),
     };
   }
 
   pathOf(name: string): string {
     return this.options.field?.get(name) ?? name;
-  }
-
-  /** Adds the arguments that the reading finds in the ignored fields. */
-  private completed(
-    action: string | undefined,
-    names: readonly string[],
-    shown: Fields,
-    left: ReadonlyMap<string, Json>,
-  ): Fields {
-    const { reading } = this;
-    if (reading === undefined || action === undefined) return shown;
-    const ignored = new Map(this.doubts.inside(left));
-    return picked(names, (name) =>
-      Object.hasOwn(shown, name) ? shown[name] : reading.argument(action, name, ignored),
-    );
   }
 
   private isPart(name: string): boolean {
@@ -352,11 +346,14 @@ export class Mapping {
    * In `f[k]`, k is a field of the line, or else a literal key, which an option must quote.
    * @returns the keys, or the name of a field that the line lacks
    */
-  private keysOf(part: string, take: (name: string) => Json | undefined): readonly Json[] | string {
+  private keysOf(
+    part: string,
+    valueAt: (name: string) => Json | undefined,
+  ): readonly Json[] | string {
     const keys: Json[] = [];
     if (!PART.test(part)) return keys;
     for (const [, index = '', field] of part.matchAll(SELECTOR)) {
-      const key = field ?? take(index);
+      const key = field ?? valueAt(index);
       const isField =
         this.names.includes(index) || (this.mapped.has(part) && literal(index) === index);
       if (key === undefined && isField) return index;
@@ -369,7 +366,7 @@ export class Mapping {
   private isOpened(path: string, x: Json): x is Fields | readonly Json[] {
     if (!isCollection(x)) return false;
     return (
-      this.paths.some((mapped) => mapped.startsWith(`${path}.`)) ||
+      this.nested.some((mapped) => mapped.startsWith(`${path}.`)) ||
       this.parts.some((part) => part.includes(`[${path}.`))
     );
   }
@@ -382,25 +379,14 @@ export class Mapping {
     }
   }
 
-  private actionOf(x: Json): string | undefined {
-    if (x === null) return undefined;
-    const logged = typeof x === 'string' ? x : JSON.stringify(x);
+  private actionOf(logged: string | undefined): string | undefined {
+    if (logged === undefined) return undefined;
     const name = this.options.action?.get(logged) ?? logged;
     if (name === '') return undefined;
     if (this.actions.has(name)) return name;
     const key = spellingKey(name);
     const alike = [...this.actions.keys()].filter((action) => spellingKey(action) === key);
     return alike.length === 1 ? alike[0] : name;
-  }
-
-  private ignore(left: ReadonlyMap<string, Json>): void {
-    for (const [path, x] of left) {
-      if (this.ignored.has(path)) this.doubts.ignoredAgain(path, x);
-      else {
-        this.ignored.add(this.ignored.size < MAX_IGNORED ? path : '...');
-        this.doubts.ignored(path, x);
-      }
-    }
   }
 }
 

@@ -4,10 +4,12 @@
  * can only accept, and a search of each server apart can only reject. docs/adr/0017 has the
  * argument.
  */
-import { getOrCompute } from '../../support/index.ts';
+import { grouped } from '../../support/index.ts';
 import { ServersApart } from './apart.ts';
 import { summariesOf, whyNotComparable } from './comparable.ts';
 import { Evaluator } from './evaluator.ts';
+import { EventReader } from './events.ts';
+import { Inventory, type InventoryOptions, MAX_UNCOMPARED } from './inventory.ts';
 import {
   INTERRUPTED_CHECK,
   MAX_CANDIDATES,
@@ -15,21 +17,22 @@ import {
   type PassOptions,
   type PassResult,
 } from './pass.ts';
-import { Reading, type Suspect, suspectText } from './reading.ts';
-import type { ValidationResult } from './result.ts';
+import type { Uncompared, ValidationResult } from './result.ts';
 import { type Beam, Search } from './search.ts';
 import type { SpecificationFiles } from './specification.ts';
 import { OutOfBounds, outcomeOf } from './stops.ts';
-import { inFileOrder, type Streams, surveyOf, whyNotIdle } from './survey.ts';
+import { inFileOrder, type Streams, surveyOf } from './survey.ts';
 import type { LogSource } from './text/lines.ts';
 
-export interface OrdinaryOptions extends PassOptions {
+export interface OrdinaryOptions extends PassOptions, InventoryOptions {
   /**
    * Accepts logs if one behaviour explains them and satisfies the properties, although others may
    * violate them.
    */
   readonly oneBehaviour?: boolean | undefined;
 }
+
+const TOO_MANY = `more than ${grouped(MAX_UNCOMPARED)} different fields and messages are not compared; in --skip, * stands for the words that change`;
 
 const WIDTHS = [10, 100, 1000];
 
@@ -42,10 +45,6 @@ export class OrdinaryLog {
   private readonly group: number;
   private readonly options: OrdinaryOptions;
   private onProgress: (events: number) => boolean = () => false;
-  /** The suspects of the passes that explained all lines, by their text. */
-  private readonly suspects: Map<string, Suspect> = new Map();
-  /** The reading that new passes use. */
-  private reading: Reading | undefined;
 
   /** @param logs the files of one run; their lines may be read several times */
   constructor(
@@ -68,92 +67,37 @@ export class OrdinaryLog {
    */
   run(onProgress: (events: number) => boolean = () => false): ValidationResult {
     this.onProgress = onProgress;
-    const [only, ...others] = this.logs;
-    const isMerged = only === undefined || others.length > 0 || this.options.merge === true;
-    if (!isMerged) this.streams = inFileOrder(only);
-    const refused = isMerged ? this.survey() : undefined;
-    const { at, ...result } = refused ?? this.withSuspects(this.decide());
-    const doubt = this.streams.hasOtherClocks ? this.otherClockDoubt(result.verdict) : undefined;
-    if (doubt !== undefined)
-      return { ...result, verdict: 'incomplete', message: doubt, at: undefined };
+    const { files, logs, options } = this;
+    const [only, ...others] = logs;
+    const isMerged = only === undefined || others.length > 0 || options.merge === true;
+    const evaluator = new Evaluator(files, options);
+    this.warnings = evaluator.actions.model.warnings;
+
+    const inventory = new Inventory(evaluator.mapping, options);
+    const reader = new EventReader(evaluator, options.server, inventory);
+    const onLine = (): void => {
+      if (onProgress(0)) throw new OutOfBounds(INTERRUPTED_CHECK);
+    };
+    const surveyed = outcomeOf(() => {
+      this.streams = isMerged
+        ? surveyOf(logs, reader, options, onLine)
+        : inFileOrder(only, reader, onLine);
+      this.isSurveyed = true;
+      const why = inventory.isFull ? TOO_MANY : whyNotComparable(this.streams, options);
+      if (why !== undefined) throw new OutOfBounds(why);
+    });
+
+    const { skippedLines, uncompared } = inventory;
+    const { at, ...result } =
+      surveyed.verdict === 'explained'
+        ? afterSkipped(this.decide(), uncompared, isMerged)
+        : { ...surveyed, events: 0, actions: new Map() };
     return {
       ...result,
       at: at && { ...at, group: this.group },
+      remainder: { skippedLines, uncompared, timeGoesBackAt: this.streams.timeGoesBackAt },
       ...(isMerged && this.isSurveyed && { streams: summariesOf(this.streams) }),
     };
-  }
-
-  /** Finds the streams of a merged run. Returns a result if they cannot be checked. */
-  private survey(): ValidationResult | undefined {
-    const { logs, options } = this;
-    const evaluator = new Evaluator(this.files, options);
-    this.warnings = evaluator.actions.model.warnings;
-    const outcome = outcomeOf(() => {
-      this.streams = surveyOf(logs, evaluator, options, () => {
-        if (this.onProgress(0)) throw new OutOfBounds(INTERRUPTED_CHECK);
-      });
-      this.isSurveyed = true;
-      const why = whyNotComparable(this.streams, options) ?? whyNotIdle(this.streams, evaluator);
-      if (why !== undefined) throw new OutOfBounds(why);
-    });
-    if (outcome.verdict === 'explained') return undefined;
-    const omissions = {
-      skippedLines: 0,
-      ignoredFields: [],
-      unseenVariables: [],
-      untakenActions: [],
-    };
-    return { ...outcome, events: 0, actions: new Map(), omissions };
-  }
-
-  /** A small number may be a duration, so it decides only if the dates give the same verdict. */
-  private otherClockDoubt(verdict: ValidationResult['verdict']): string | undefined {
-    if (verdict === 'incomplete') return undefined;
-    const options = { ...this.options, skipsCounters: true };
-    const other = new OrdinaryLog(this.files, this.logs, this.group, options).run(this.onProgress);
-    if (other.verdict === verdict) return undefined;
-    const fields = [summariesOf(this.streams), other.streams].map((all) => all?.[0]?.clock?.field);
-    return `the lines have two times, ${fields.join(' and ')}, which give different verdicts; name the right one with --time`;
-  }
-
-  /** A pass stands only if the logs are also explained with the suspects as arguments. */
-  private withSuspects(result: ValidationResult): ValidationResult {
-    const suspects = [...this.suspects.values()];
-    const [suspect] = suspects;
-    const { verdict, message, omissions } = result;
-    if (suspect === undefined || verdict === 'unexplained') return result;
-    if (verdict === 'incomplete') return { ...result, message: `${message}; ${suspect.advice()}` };
-
-    const first = new Reading(suspects);
-    const refused = (why?: string): ValidationResult => {
-      const [used = suspect] = first.used;
-      const advice = (first.mixed ?? used).advice();
-      return {
-        ...result,
-        verdict: 'incomplete',
-        message: why === INTERRUPTED_CHECK ? why : advice,
-      };
-    };
-    const strict = this.decideWith(first);
-    const others = first.others();
-    if (strict.verdict !== 'explained' || first.mixed !== undefined || others === undefined)
-      return refused(strict.message);
-    for (const reading of others) {
-      const other = this.decideWith(reading);
-      if (other.verdict !== 'explained') return refused(other.message);
-    }
-    // A reading reaches other states, in which a further field may resemble an argument.
-    if (this.suspects.size > suspects.length) return this.withSuspects(result);
-
-    const possibleArguments = [...first.used].map(suspectText);
-    return { ...result, ...(omissions && { omissions: { ...omissions, possibleArguments } }) };
-  }
-
-  private decideWith(reading: Reading): ValidationResult {
-    this.reading = reading;
-    const result = this.decide();
-    this.reading = undefined;
-    return result;
   }
 
   private decide(): ValidationResult {
@@ -203,12 +147,30 @@ export class OrdinaryLog {
   }
 
   private passOf(search: (pass: Pass) => void): PassResult {
-    const pass = new Pass(this.files, this.streams, this.options, this.onProgress, this.reading);
-    this.warnings = pass.evaluator.actions.model.warnings;
-    const result = pass.resultOf(() => search(pass));
-    if (result.verdict === 'explained')
-      for (const suspect of pass.evaluator.mapping.doubts.suspects())
-        getOrCompute(this.suspects, suspectText(suspect), () => suspect);
-    return result;
+    const pass = new Pass(this.files, this.streams, this.options, this.onProgress);
+    return pass.resultOf(() => search(pass));
   }
+}
+
+/** A step may be missing from a rejected run, because its line was not recognized. */
+function afterSkipped(
+  result: ValidationResult,
+  uncompared: readonly Uncompared[],
+  isMerged: boolean,
+): ValidationResult {
+  const { at } = result;
+  if (at === undefined) return result;
+  const earlier = uncompared.filter(
+    ({ kind, isExcluded, line }) =>
+      kind === 'message' && !isExcluded && (isMerged || line < at.line),
+  );
+
+  const first = earlier.find(({ remark }) => remark !== undefined) ?? earlier[0];
+  if (first === undefined) return result;
+  if (earlier.some(({ action }) => action !== undefined)) {
+    const message = `${at.file}:${at.line} fails, but lines with unknown actions were skipped`;
+    return { ...result, verdict: 'incomplete', message, at: undefined };
+  }
+  const advice = `lines such as ${first.file}:${first.line} were skipped; if they are events, --field maps their fields`;
+  return { ...result, at: { advice, ...at } };
 }

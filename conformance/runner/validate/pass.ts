@@ -2,7 +2,6 @@
 import type { Entry } from './entry.ts';
 import { Evaluator, type EvaluatorOptions } from './evaluator.ts';
 import { MissingSteps } from './missing-steps.ts';
-import type { Reading } from './reading.ts';
 import type { ValidationResult } from './result.ts';
 import type { SpecificationFiles, State } from './specification.ts';
 import { OutOfBounds, outcomeOf, Undecided } from './stops.ts';
@@ -42,8 +41,7 @@ export class Pass {
   widest = 0;
   private readonly onProgress: (events: number) => boolean;
   private readonly counts: Map<string, number> = new Map();
-  /** The last line of each stream that has been tried, and that has fitted. */
-  private readonly tried: Map<number, number> = new Map();
+  /** The last line of each stream that has fitted. */
   private readonly fitted: Map<number, number> = new Map();
 
   constructor(
@@ -51,9 +49,8 @@ export class Pass {
     streams: Streams,
     options: PassOptions,
     onProgress: (events: number) => boolean,
-    reading?: Reading,
   ) {
-    this.evaluator = new Evaluator(files, options, reading);
+    this.evaluator = new Evaluator(files, options);
     this.missingSteps = new MissingSteps(this.evaluator);
     this.timeline = new Timeline(streams, this.evaluator, options);
     this.unlogged = options.unlogged ?? 0;
@@ -73,8 +70,6 @@ export class Pass {
     const { action = '(not named)' } = entry;
     const states = this.evaluator.after(entry, state);
     const isFirstFit = states.length > 0 && advanced(this.fitted, entry);
-    if (advanced(this.tried, entry) || isFirstFit) this.evaluator.sampleArguments(entry, state);
-    if (isFirstFit) this.evaluator.sampleDomains(entry, state);
     if (isFirstFit) this.counts.set(action, (this.counts.get(action) ?? 0) + 1);
     return states;
   }
@@ -85,41 +80,37 @@ export class Pass {
     const outcome = outcomeOf(() => {
       try {
         search();
-        timeline.finish();
+        // The survey has fixed the lines of one file, so its program may go on writing.
+        if (this.isMerged) timeline.finish();
       } catch (error) {
         isUndecided = error instanceof Undecided;
         throw error;
       } finally {
         timeline.close();
       }
-      this.requireNoDoubt();
+      this.requireComparison();
     });
-    const doubt = evaluator.mapping.doubts.first();
     return {
       ...outcome,
-      at: outcome.at && doubt !== undefined ? { ...outcome.at, advice: doubt } : outcome.at,
       isUndecided,
       widest: this.widest,
       events: this.events,
       actions: this.counts,
-      omissions: {
-        ...evaluator.omissions(),
-        skippedLines: timeline.skippedLines,
-        timeGoesBackAt: timeline.timeGoesBackAt,
-      },
+      omissions: evaluator.omissions(),
       properties: { ...evaluator.checks.summary(), isOnlyBehaviour: true },
     };
   }
 
-  private requireNoDoubt(): void {
-    const { mapping, unrelated } = this.evaluator;
-    if (this.events === 0) {
+  private requireComparison(): void {
+    if (this.events === 0)
       throw new OutOfBounds(
-        `nothing was compared, because no line has an action or a variable; ${mapping.adviceWithoutEvents()}`,
+        'nothing was compared, because no line has an action or a variable; --field maps other field names',
       );
-    }
-    const doubt = mapping.doubt(unrelated);
-    if (doubt !== undefined) throw new OutOfBounds(doubt);
+    const path = this.evaluator.mapping.unusedPath();
+    if (path !== undefined)
+      throw new OutOfBounds(
+        `--field names ${path}, but no line has that field where it would be compared`,
+      );
   }
 }
 

@@ -7,6 +7,7 @@ import type { Entry } from './entry.ts';
 import type { Evaluator } from './evaluator.ts';
 import { differenceOf } from './first-difference.ts';
 import { equals } from './json.ts';
+import { scoped } from './mapping.ts';
 import type { Pass } from './pass.ts';
 import type { Unexplained } from './result.ts';
 import type { Mismatch } from './shown.ts';
@@ -123,7 +124,7 @@ function clashAdvice(
   if (name === undefined) return {};
   const meaning = action === undefined ? 'the variable' : `the value that ${action} chooses`;
   return {
-    advice: `if the field ${name} does not mean ${meaning}, add ${shellWords(['--ignore', name])}`,
+    advice: `if the field ${name} does not mean ${meaning}, add ${shellWords(['--ignore', scoped(action, name)])}`,
   };
 }
 

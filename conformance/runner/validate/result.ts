@@ -56,7 +56,7 @@ export interface Unexplained {
    * either.
    */
   readonly others?: readonly Unexplained[];
-  /** Set if the cause may be an ignored field. It names the option to use. */
+  /** Set if the cause may be a field or a line that was misread. It names the option to use. */
   readonly advice?: string;
 }
 
@@ -75,11 +75,9 @@ export interface UnknownEvent {
  * The parts of the configuration that a validation has checked, and the parts that it has left out.
  */
 export interface ConfiguredChecks extends PropertySummary {
-  /**
-   * These do not fail a validation, because a trace module may go beyond the bounds that the
-   * specification assumes.
-   */
   readonly falseAssumptions: readonly string[];
+  /** The assumptions that cannot be evaluated, for example because a constant is infinite. */
+  readonly unknownAssumptions: readonly string[];
   /** Entries such as `constraint Small`. */
   readonly notApplied: readonly string[];
   /**
@@ -89,16 +87,31 @@ export interface ConfiguredChecks extends PropertySummary {
   readonly isOnlyBehaviour: boolean;
 }
 
-/**
- * The parts of an ordinary log and of the specification that were not compared, up to the line
- * where the validation ended.
- */
-export interface Omissions {
-  /** The lines with neither an action nor a variable. */
+/** A field of an event, or the message of other lines, with the first line that has it. */
+export interface Uncompared {
+  readonly kind: 'field' | 'message';
+  /** As `--ignore` or `--skip` names it. */
+  readonly name: string;
+  readonly isExcluded: boolean;
+  readonly file: string;
+  readonly line: number;
+  /** A reason to look at it, such as `which may mean Borrow`. */
+  readonly remark: string | undefined;
+  /** Set if the line names an action that the specification does not know. */
+  readonly action?: string;
+}
+
+/** What ordinary logs contain, from their first line to their last, besides the compared values. */
+export interface Remainder {
+  /** The number of lines that are no events. */
   readonly skippedLines: number;
-  readonly ignoredFields: readonly string[];
-  /** Entries such as `user as client`, for ignored fields that would also fit as an argument. */
-  readonly possibleArguments?: readonly string[];
+  readonly uncompared: readonly Uncompared[];
+  /** In a file that is not merged, the first line that is older than an earlier one. */
+  readonly timeGoesBackAt: number | undefined;
+}
+
+/** What an ordinary log has not shown of the specification, up to where the validation ended. */
+export interface Omissions {
   readonly unseenVariables: readonly string[];
   /** The variables of which some line showed only a part. */
   readonly partialVariables?: readonly string[];
@@ -109,12 +122,8 @@ export interface Omissions {
    * value.
    */
   readonly optionalChoices?: readonly string[];
-  /** The first few messages that were skipped because they name no action. */
-  readonly skippedMessages?: readonly string[];
   /** For each action that follows a crash, the most steps that may be missing before it. */
   readonly unloggedBefore?: Readonly<Record<string, number>>;
-  /** In a file that is not merged, the first line that is older than the one before it. */
-  readonly timeGoesBackAt?: number | undefined;
   /** A line without an action counts for each action that fits it. */
   readonly untakenActions: readonly string[];
 }
@@ -131,8 +140,6 @@ export interface StreamSummary {
         readonly form: string;
         /** The zone that `--zone` has given. */
         readonly zone: string | undefined;
-        /** False if the times are comparable only on the assumption that the hosts agree. */
-        readonly isAbsolute: boolean;
         /** The milliseconds that the last digit stands for. */
         readonly precision: number;
         readonly first: string;
@@ -155,5 +162,6 @@ export interface ValidationResult {
   readonly unknown?: UnknownEvent;
   readonly properties?: ConfiguredChecks;
   readonly omissions?: Omissions;
+  readonly remainder?: Remainder;
   readonly streams?: readonly StreamSummary[];
 }

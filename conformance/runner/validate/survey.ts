@@ -9,8 +9,7 @@
 import { usageError } from '../../checker/index.ts';
 import { getOrCompute, groupBy } from '../../support/index.ts';
 import { type Clock, formText, readClock } from './clock.ts';
-import type { Evaluator } from './evaluator.ts';
-import { EventReader } from './events.ts';
+import type { EventReader } from './events.ts';
 import type { LogSource } from './text/lines.ts';
 import type { LoggerLine } from './text/logger-lines.ts';
 import { COUNTER, timeOf, USUAL_SOURCES } from './text/times.ts';
@@ -21,8 +20,6 @@ export interface TimeOptions {
   readonly merge?: boolean | undefined;
   /** The most milliseconds by which the clocks of two servers differ. */
   readonly skew?: number | undefined;
-  /** Takes a small number for a duration, and not for a time. */
-  readonly skipsCounters?: boolean;
   /** The path of the field with a line's time, or several paths with `|` between them. */
   readonly time?: string | undefined;
   /** The path of the field with a line's server. */
@@ -58,14 +55,31 @@ export interface Stream {
 export interface Streams {
   readonly logs: readonly LogSource[];
   readonly streams: readonly Stream[];
-  /** True if a small number was chosen as the time, although every stream has a date too. */
-  readonly hasOtherClocks?: boolean;
+  /** In a file that is not merged, the first line that is older than an earlier one. */
+  readonly timeGoesBackAt?: number | undefined;
 }
 
-/** The streams of a run that is one file in the order of its steps. */
-export function inFileOrder(log: LogSource): Streams {
-  const part = { log, server: '', lines: Number.POSITIVE_INFINITY };
-  return { logs: [log], streams: [{ name: log.name, parts: [part], times: undefined }] };
+/**
+ * Reads a run that is one file in the order of its steps.
+ * @throws Unknown, TlaError `usage`
+ */
+export function inFileOrder(log: LogSource, reader: EventReader, onLine: () => void): Streams {
+  const latest = new Map<string, bigint>();
+  let lines = 0;
+  let timeGoesBackAt: number | undefined;
+  for (const { line } of reader.eventsOf(log)) {
+    for (const source of USUAL_SOURCES) {
+      const time = timeOf(line, source);
+      if (time === undefined) continue;
+      const before = latest.get(source) ?? time.nanoseconds;
+      if (time.nanoseconds + time.precision <= before) timeGoesBackAt ??= line.line;
+      if (time.nanoseconds >= before) latest.set(source, time.nanoseconds);
+    }
+    lines += 1;
+    onLine();
+  }
+  const parts = [{ log, server: '', lines }];
+  return { logs: [log], streams: [{ name: log.name, parts, times: undefined }], timeGoesBackAt };
 }
 
 /** Each line is compared with the next line of every stream. */
@@ -118,12 +132,15 @@ class PartSurvey implements Part {
   }
 
   private clocksOf(line: LoggerLine): readonly Clock[] {
-    return (this.options.time?.split('|') ?? USUAL_SOURCES).flatMap((source) => {
+    const clocks = (this.options.time?.split('|') ?? USUAL_SOURCES).flatMap((source) => {
       const time = timeOf(line, source);
-      if (time === undefined || (time.form === COUNTER && this.options.skipsCounters)) return [];
+      if (time === undefined) return [];
       const { form, hasZone, precision } = time;
       return { source, form, hasZone, precision, zone: hasZone ? undefined : this.zone };
     });
+    if (this.options.time !== undefined) return clocks;
+    // A small number may be a duration, so any date comes first.
+    return clocks.toSorted((a, b) => Number(a.form === COUNTER) - Number(b.form === COUNTER));
   }
 
   private problemAt(line: LoggerLine, clock: Clock | undefined): string {
@@ -144,12 +161,11 @@ class PartSurvey implements Part {
  */
 export function surveyOf(
   logs: readonly LogSource[],
-  evaluator: Evaluator,
+  reader: EventReader,
   options: TimeOptions,
   onLine: () => void,
 ): Streams {
   const zones = new Map([...(options.zone ?? [])].map(([of, name]) => [of, zoneNamed(name)]));
-  const reader = new EventReader(evaluator, options.server);
   const servers = new Set<string>();
   const parts = logs.flatMap((log) => {
     const own = new Map<string, PartSurvey>();
@@ -177,28 +193,7 @@ export function surveyOf(
 
   const streams = [...groupBy(parts, nameOf).values()].flatMap(streamOf);
   requireUsed(zones, { logs, streams });
-  const isCounter = (times: Times | undefined): boolean => times?.clock.form === COUNTER;
-  const hasOtherClocks =
-    options.time === undefined &&
-    parts.some(({ clocks }) => isCounter(clocks[0])) &&
-    parts.every(({ clocks }) => !clocks.every(isCounter));
-  return { logs, streams, hasOtherClocks };
-}
-
-/**
- * A file without events is that of an idle server, unless its text names an action. It may then be
- * in a format that was not understood.
- */
-export function whyNotIdle(run: Streams, { mapping }: Evaluator): string | undefined {
-  for (const { name, lines } of idleLogs(run)) {
-    let line = 0;
-    for (const text of lines) {
-      line += 1;
-      if (!mapping.mentionsAction(text)) continue;
-      return `nothing was compared in ${name}, although its line ${line} names an action; ${mapping.adviceWithoutEvents()}, or leave the file out if its server was idle`;
-    }
-  }
-  return undefined;
+  return { logs, streams };
 }
 
 export function idleLogs({ logs, streams }: Streams): readonly LogSource[] {

@@ -11,7 +11,6 @@ import type { Evaluator } from './evaluator.ts';
 import { EventReader, type LogEvent } from './events.ts';
 import type { Part, Stream, Streams, TimeOptions } from './survey.ts';
 import type { LogSource } from './text/lines.ts';
-import { type Time, timeOf, USUAL_SOURCES } from './text/times.ts';
 
 /**
  * A position in a stream. Lines are read on demand, and freed once no search holds an earlier
@@ -97,32 +96,24 @@ export class Timeline {
   readonly streams: readonly Stream[];
   /** No line may overtake one that is older by more than this. */
   readonly window: bigint;
-  /** In a run that is not merged, the first line whose time is before that of the previous one. */
-  timeGoesBackAt: number | undefined;
   /** For each stream, how much younger a line may be that overtakes one of it. */
   private readonly slack: readonly bigint[];
-  private readonly reader: EventReader;
   private readonly files: ReadonlyMap<LogSource, SharedFile>;
-  private watched: { readonly source: string | undefined; time: Time | undefined } | undefined;
 
   constructor({ logs, streams }: Streams, evaluator: Evaluator, options: TimeOptions) {
     this.logs = logs;
     this.streams = streams;
     this.slack = streams.map(({ times }) => skewOf(options) + (times?.clock.precision ?? 1n) - 1n);
     this.window = this.slack.toSorted((a, b) => Number(b - a))[0] ?? 0n;
-    this.reader = new EventReader(evaluator, options.server);
-    this.files = new Map(logs.map((log) => [log, new SharedFile(this.reader.eventsOf(log))]));
-  }
-
-  get skippedLines(): number {
-    return this.reader.skippedLines;
+    const reader = new EventReader(evaluator, options.server);
+    this.files = new Map(logs.map((log) => [log, new SharedFile(reader.eventsOf(log))]));
   }
 
   start(): Cut {
     return this.streams.map((stream, n) => new Cursor(this.entriesOf(stream, n), 0));
   }
 
-  /** Reads the text after the last events, which may hide an event too. @throws Unknown */
+  /** @throws Unknown if a file has gained events since the survey */
   finish(): void {
     for (const [{ name }, file] of this.files) {
       const event = file.unread();
@@ -170,20 +161,18 @@ export class Timeline {
       const file = part.log.name;
       for (const { line, observed, isStart } of this.eventsOf(part)) {
         const time = times && readClock(times.clock, file, line);
-        if (times === undefined) this.watchTime(line);
-        else if (time === undefined) throw changed(file, line.line);
+        if (times !== undefined && time === undefined) throw changed(file, line.line);
         if (isStart && index > 0)
           throw unknownAt({ file, line: line.line }, 'shows the initial state after other steps');
 
         // Spreading `observed` would take a large part of a line's time.
-        const { action, parameters, chosen, seen, owners, doubtful } = observed;
+        const { action, parameters, chosen, seen, owners } = observed;
         yield {
           action,
           parameters,
           chosen,
           seen,
           owners,
-          doubtful,
           file,
           line: line.line,
           stream,
@@ -198,21 +187,9 @@ export class Timeline {
   private *eventsOf({ log, server, lines }: Part): Generator<LogEvent, void, void> {
     for (let n = 0; n < lines; n++) {
       const event = this.files.get(log)?.next(server);
-      if (event !== undefined) yield event;
-      else if (Number.isFinite(lines)) throw changed(log.name, 1);
-      else return;
+      if (event === undefined) throw changed(log.name, 1);
+      yield event;
     }
-  }
-
-  /** Several logs in one file show as a time that goes back. */
-  private watchTime(line: LogEvent['line']): void {
-    this.watched ??= { source: USUAL_SOURCES.find((one) => timeOf(line, one)), time: undefined };
-    const { source, time: before } = this.watched;
-    if (source === undefined || this.timeGoesBackAt !== undefined) return;
-    const time = timeOf(line, source);
-    if (time && before && time.nanoseconds + time.precision <= before.nanoseconds)
-      this.timeGoesBackAt = line.line;
-    this.watched.time = time ?? before;
   }
 }
 

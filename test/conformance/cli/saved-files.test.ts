@@ -135,10 +135,13 @@ describe('a log', () => {
     },
   );
 
-  it('`validate` tells the user that it skips a rotated log file such as q.ndjson.1', async () => {
+  it('`validate` gives no pass while a rotated log file such as q.ndjson.1 is not read', async () => {
     folder.write({ 'logs/p.ndjson': LOG, 'logs/q.ndjson.1': header('q'), 'logs/README': '' });
     const { out } = await folder.run(['validate', 'logs', '--spec', 'TraceLamp.tla', '--json']);
-    expect(JSON.parse(out).notes).toEqual([expect.stringContaining('q.ndjson.1 is skipped')]);
+    expect(JSON.parse(out)).toMatchObject({
+      verdict: 'incomplete',
+      gaps: [{ kind: 'file', name: 'logs/q.ndjson.1' }],
+    });
   });
 
   it.each(['', ',"taken":false', ',"m":{"from":"q"}'])(

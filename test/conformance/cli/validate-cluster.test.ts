@@ -94,7 +94,7 @@ it.each<[string, readonly object[], string, number, string]>([
     [{ ...send, n: 10 }],
     '',
     20,
-    'the value that Send chooses, add --ignore n',
+    'the value that Send chooses, add --ignore Send:n',
   ],
   ['a chosen record in part', [send, { ...receive, msg: { n: 2 } }], '', 0, ''],
   [
@@ -108,22 +108,22 @@ it.each<[string, readonly object[], string, number, string]>([
     "a logger's field with a bound name",
     [send, { ...receive, msg: 'hello' }],
     '',
-    0,
-    'Ignored fields: msg.',
+    21,
+    '--ignore Receive:msg\n',
   ],
   [
     'the action in another field',
     [promote, { event: { type: 'promote' } }],
     '',
     21,
-    "add --field 'action=action|event.type' or",
+    '--skip event.type=promote\n',
   ],
   [
     'an argument in another field',
     [promote, { action: 'Demote', node: 'b' }],
     '',
     21,
-    "add --field 'i=i|node' or --ignore node",
+    'the field node (0.log:2), in a line without i',
   ],
   [
     'an argument in a list',
@@ -133,21 +133,21 @@ it.each<[string, readonly object[], string, number, string]>([
     ],
     '',
     21,
-    'add --field i=args.0 or',
+    '--ignore args\n',
   ],
   [
     'an impossible argument in an object',
     [{ action: 'Promote', params: { i: 'z' } }],
     '',
     21,
-    'add --field i=params.i or',
+    '--ignore params\n',
   ],
   [
     'a field that fits as an argument',
     [{ action: 'Promote', node: 'b' }],
     '',
-    0,
-    'Also explained with: node as i.',
+    21,
+    '--ignore node\n',
   ],
   [
     'an ignored argument',
@@ -161,7 +161,7 @@ it.each<[string, readonly object[], string, number, string]>([
     [{ action: 'Promote', node: 'a', leads: false }],
     '--field leads[node]=leads',
     21,
-    'i=node',
+    'the field node (0.log:1), in a line without i',
   ],
   [
     'an argument under two names',
@@ -175,30 +175,36 @@ it.each<[string, readonly object[], string, number, string]>([
     [promote, { event: 'won' }],
     '--action won=Promote',
     21,
-    'holds the action "won"',
+    'which names an action',
   ],
-  ['an action in a namespace', [promote, { event: 'lease.promote' }], '', 21, 'holds the action'],
+  [
+    'an action in a namespace',
+    [promote, { event: 'lease.promote' }],
+    '',
+    21,
+    'which names an action',
+  ],
   [
     'an event inside a string',
     [promote, { message: JSON.stringify(promote) }],
     '',
     21,
-    'seems to be an event',
+    'which names an action',
   ],
-  ['a choice in an object', [{ ...send, params: { n: 10 } }], '', 21, 'add --field n=params.n or'],
+  ['a choice in an object', [{ ...send, params: { n: 10 } }], '', 21, '--ignore params\n'],
   [
     'a word in a field with the name of a chosen number',
     [{ ...send, n: 'first' }],
     '',
-    0,
-    'Ignored fields: n.',
+    20,
+    'add --ignore Send:n',
   ],
   [
     'a mapped choice of another kind',
     [send, { ...receive, id: 1 }],
     '--field msg=id',
-    21,
-    'of another kind than msg',
+    20,
+    'false here: msg \\in msgs',
   ],
   [
     'a part without its server',
@@ -209,17 +215,17 @@ it.each<[string, readonly object[], string, number, string]>([
   ],
   [
     'other messages',
-    [{ action: 'up in 4 ms' }, promote],
-    '--skip-other-messages',
+    [{ action: 'listening' }, promote],
+    '--skip listening',
     0,
-    'Skipped messages: "up in 4 ms".',
+    'the message "listening"',
   ],
   [
     'a misspelt action among them',
-    [promote, { action: 'promoted' }],
-    '--skip-other-messages',
+    [{ action: 'listening' }, promote, { action: 'promoted' }],
+    '--skip listening',
     21,
-    'add --action promoted=Promote or',
+    'which may mean Promote',
   ],
   ['too many states', [send, send], '--max-states 10', 0, ''],
   [
@@ -252,19 +258,22 @@ const first = [
 const second = { action: 'Promote', i: 'b', time: '2026-05-01T11:00:02.000+02:00' };
 
 it.each<[object, string, number, string]>([
-  [second, '', 0, 'in 2 separate runs'],
+  [second, '', 21, '0.log and 1.log as one run'],
+  [second, '--separate', 0, 'in 2 separate runs'],
+  [second, '--separate --skew 5', 1, 'cannot be used with'],
   [second, '--merge', 20, 'explains 1.log:1'],
   [second, '--skew 4', 20, 'explains 1.log:1'],
   [second, '--skew 5', 0, 'at most 5 ms apart'],
   [second, '--skew 5s', 1, '--skew takes milliseconds'],
   [second, '--merge ./1.log', 1, 'is named twice'],
   [promote, '--merge', 1, '1.log:1: the files cannot be merged'],
-  [{ text: 'hello' }, '--merge', 0, 'no step was taken in 1.log'],
-  [{ text: 'will promote b' }, '--merge', 21, 'nothing was compared in 1.log'],
+  [{ text: 'hello' }, '--merge --skip text=hello', 0, 'no step was taken in 1.log'],
+  [{ text: 'will promote b' }, '--merge', 21, '(1.log:1), which names an action'],
   [{ ...second, time: '2026-05-01T11:00:02+02:00' }, '--merge', 0, 'which is up to 1 s'],
-  [{ ...second, time: '2026-05-01 11:00:02.000' }, '--merge', 21, '--zone 1.log=ZONE'],
+  [{ ...second, time: '2026-05-01 11:00:02.000' }, '--merge', 21, '--zone 1.log=+02:00'],
   [{ ...second, time: '2026-05-01 11:00:02.000' }, '--zone Europe/Berlin', 20, '09:00:02.000Z'],
-  [{ ...second, time: '2026-05-01 09:00:03.000' }, '--merge', 0, 'times of 1.log are in UTC'],
+  [{ ...second, time: '2026-05-01 09:00:03.000' }, '--merge', 21, 'have no zone'],
+  [{ ...second, time: '2026-05-01 09:00:03.000' }, '--zone UTC', 0, ''],
   [{ ...second, time: '2026-10-25 02:30:00' }, '--zone Europe/Berlin', 21, 'skips or repeats'],
   [{ ...second, time: '09:00:03' }, '--merge', 21, 'cannot be compared'],
   [second, '--zone UTC', 1, 'all times already have a zone'],
@@ -275,14 +284,9 @@ it.each<[object, string, number, string]>([
   expectResult([first, [line]], options, code, text),
 );
 
-it.each<[string, string[], string[], number]>([
-  ['dies early', ['09:00', '10:00'], ['09:01', '09:20'], 0],
-  ['starts late', ['09:00', '10:00'], ['09:40', '09:59'], 0],
-  ['may be an hour ahead', ['09:00', '11:00'], ['10:00', '12:00'], 21],
-  ['runs only in between', ['09:00', '11:00'], ['10:00', '10:01'], 21],
-])('times without a zone of a server that %s', (_, a, b, code) => {
-  const lines = (times: string[]) =>
-    times.map((time) => ({ time: `2026-05-01 ${time}:00`, action: 'Send', i: 'b' }));
-  const text = code === 0 ? 'in one zone' : 'neither begins nor ends with';
-  return expectResult([lines(a), lines(b)], '--merge', code, text);
+it('times without a zone need one, even if the servers begin together', async () => {
+  const log = [{ time: '2026-05-01 09:00:00', action: 'Send', i: 'b' }];
+  await expectResult([log, log], '--merge', 21, 'add --zone UTC');
+  await expectResult([log, log], '--zone UTC', 0, '2 lines');
+  await expectResult([log], '--merge', 0, '1 line');
 });

@@ -62,7 +62,8 @@ describe('the properties of the configuration', () => {
     ['P == [](x < 2)', 'PROPERTY P', 12, 'a.ndjson:3, where invariant P'],
     ["P == [][x' > x]_x", 'PROPERTY P', 12, 'a.ndjson:4, where property P'],
     ['P == x = 1', 'PROPERTY P', 12, 'a.ndjson:1, where property P'],
-    ['ASSUME P == Header # <<>>', '', 0, 'assumption P: false for the constants of the logs'],
+    ['ASSUME P == Header # <<>>', '', 10, 'The assumption P is false'],
+    ['ASSUME P == (\\A n \\in Nat : n >= 0) /\\ FALSE', '', 10, 'The assumption P is false'],
     [
       'P == 1 \\div (2 - x) >= 0',
       'INVARIANT P',
@@ -70,8 +71,8 @@ describe('the properties of the configuration', () => {
       'at a.ndjson:3, invariant P could not be evaluated',
     ],
     ['P == x < 3', 'INVARIANT P', 0, 'invariant P in the states of the logs'],
-    ['P == x >= 0 /\\ <>(x = 9)', 'PROPERTY P', 0, 'Not checked  property P\n'],
-    ['P == TLCGet("level") < 2', 'INVARIANT P', 0, 'Not checked  invariant P\n'],
+    ['P == x >= 0 /\\ <>(x = 9)', 'PROPERTY P', 21, '--accept property=P\n'],
+    ['P == TLCGet("level") < 2', 'INVARIANT P', 21, '--accept property=P\n'],
     ['ASSUME \\A n \\in Nat : n >= 0', '', 0, 'Not checked  assumption 1\n'],
   ])('%s with "%s" exits with %i', async (formula, config, code, claim) => {
     expect(await counter(formula, config)).toMatchObject({
@@ -102,9 +103,10 @@ describe('the properties of the configuration', () => {
       expect(await validate({ body, config: 'INVARIANT P', logs: { a: add(1) } })).toMatchObject({
         code: 12,
       });
-      expect((await validate({ body, config: 'INVARIANT Q', logs: { a: add(1) } })).out).toContain(
-        'but not in others',
-      );
+      expect(await validate({ body, config: 'INVARIANT Q', logs: { a: add(1) } })).toMatchObject({
+        code: 21,
+        out: expect.stringContaining('--one-behaviour'),
+      });
     },
   );
 
@@ -119,25 +121,27 @@ describe('the properties of the configuration', () => {
     expect(out).toContain('invariant P in the states of the logs');
   });
 
-  it('with several logs, an invariant is checked in one order of their lines, and a pass says so', async () => {
+  it('with several logs, an invariant is checked in one order of their lines, which the user must accept', async () => {
     const logs = { a: add(1), b: add(1) };
     expect(
       await validate({ body: `${COUNTER}P == x < 2`, config: 'INVARIANT P', logs }),
     ).toMatchObject({ code: 12 });
-    const { out } = await validate({ body: `${COUNTER}P == x < 3`, config: 'INVARIANT P', logs });
-    expect(out).toContain('invariant P in one behaviour, but not in others that may explain');
+    const right = { body: `${COUNTER}P == x < 3`, config: 'INVARIANT P', logs };
+    expect(await validate(right)).toMatchObject({ code: 21 });
+    expect(await validate(right, '--one-behaviour')).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('invariant P in one behaviour, but not in others that may'),
+    });
   });
 
-  it('an invariant is named as not checked if it reads a variable that TraceGiven overrides', async () => {
+  it('an invariant is a gap if it reads a variable that TraceGiven overrides', async () => {
     const { code, out } = await counter(
       'TraceGiven(line) == [y |-> 0]\nP == y < 2\nQ == x < 3',
       'INVARIANTS P Q',
     );
     expect({ code, out }).toMatchObject({
-      code: 0,
-      out: expect.stringContaining(
-        'invariant Q in the states of the logs\nNot checked  invariant P\n',
-      ),
+      code: 21,
+      out: expect.stringMatching(/invariant Q in the states of the logs\n.*--accept property=P\n/s),
     });
   });
 });

@@ -21,12 +21,23 @@ Short == \\A i \\in Node : Len(disk[i]) < 2
   'Short.cfg': 'INIT Init NEXT Next CONSTANTS Node = {a, b} Value <- Nat INVARIANT Short',
 };
 
-async function validate(files: Record<string, string | Uint8Array>, line: string, link?: string) {
+async function validate(
+  files: Record<string, string | Uint8Array>,
+  line: string | readonly string[],
+  link?: string,
+) {
   const folder = new Folder();
   onTestFinished(() => folder.remove());
   folder.write({ ...SPEC, ...files } as Record<string, string>);
   if (link !== undefined) symlinkSync('a.log', join(folder.path, link));
-  const words = ['validate', ...line.split(' '), '--spec', 'M.tla', '--workers', '1'];
+  const words = [
+    'validate',
+    ...(typeof line === 'string' ? line.split(' ') : line),
+    '--spec',
+    'M.tla',
+    '--workers',
+    '1',
+  ];
   const { code, out, err } = await folder.run(words);
   return { code, text: (out + err).replace(/\s+/g, ' ') };
 }
@@ -71,7 +82,7 @@ describe('a step whose line a crash has lost', () => {
 
   it('is also allowed by the search of each server apart', async () => {
     const files = { a: log(write(1), restart([1, 7]), restart([1, 7, 8])), b: log(write(2, 'b')) };
-    const line = 'a b --merge --unlogged Restart=1';
+    const line = 'a b --time time --unlogged Restart=1';
     expect(await validate(files, line)).toEqual(result(0));
     const lost = { ...files, b: log(write(2, 'b'), restart([], 'b')) };
     expect(await validate(lost, line)).toEqual(result(20, 'b:2: Restart'));
@@ -113,7 +124,7 @@ Next == \\E i \\in Node : Vote(i) \\/ Win(i) \\/ Restart(i)
       b: log(...b),
       c: log(at(50, 'Win', 'c')),
     };
-    const line = `a b c --merge --unlogged Restart=${limit}`;
+    const line = `a b c --time time --unlogged Restart=${limit}`;
     expect(await validate(files, line)).toEqual(result(code));
   });
 
@@ -125,7 +136,7 @@ Next == \\E i \\in Node : Vote(i) \\/ Win(i) \\/ Restart(i)
         a: log(...a),
         b: log(...b),
       },
-      `a b --merge --unlogged Restart=${limit}`,
+      `a b --time time --unlogged Restart=${limit}`,
     );
 
   it.each([
@@ -166,7 +177,7 @@ One == ~(own["a"] /\\ own["b"])`;
       b: log(...voted, back('b', { time: 200, voted: false })),
       c: log(at(50, 'Win', 'c')),
     };
-    expect(await validate(files, 'a b c --merge --unlogged Restart=1')).toEqual(
+    expect(await validate(files, 'a b c --time time --unlogged Restart=1')).toEqual(
       result(20, 'explains b:2'),
     );
   });
@@ -181,9 +192,9 @@ describe('a torn line', () => {
     async (rest) => {
       const cuts = Array.from({ length: event.length - 1 }, (_, n) => event.slice(0, n + 1));
       const text = cuts.map((torn, n) => `${torn}${rest}${restart(Array(n + 1).fill(7))}\n`);
-      expect(await validate({ log: text.join('') }, line)).toEqual(
-        result(0, 'this line is skipped, because it was cut off'),
-      );
+      expect(
+        await validate({ log: text.join('') }, `${line} --skip starting --skip {starting`),
+      ).toEqual(result(0, 'this line is skipped, because it was cut off'));
     },
   );
 
@@ -206,7 +217,7 @@ describe('a torn line', () => {
 
   it('waits for the restart of its own server in a shared file', async () => {
     const lines = [`a | ${event.slice(0, 20)}`, `b | ${write(2, 'b')}`, `a | ${restart([7])}`];
-    const shared = `${line} --server @first-word`;
+    const shared = `${line} --server @first-word --time time`;
     expect(await validate({ log: log(...lines) }, shared)).toEqual(result(0));
     expect(await validate({ log: log(...lines) }, line)).toEqual(result(1, 'with --server'));
     const wrong = lines.with(1, `a | ${write(2)}`);
@@ -232,18 +243,21 @@ describe('a folder', () => {
   const good = log(write(1));
   const bad = log(restart([5], 'b'));
 
-  it.each(['b.json', 'b.jsonl', 'b.log', 'B.LOG'])('has the log %s', async (name) => {
-    const files = { 'run/a.ndjson': good, [`run/${name}`]: bad };
-    expect(await validate(files, 'run --merge')).toEqual(result(20, name));
-  });
+  it.each(['b.json', 'b.jsonl', 'b.log', 'B.LOG', 'b.log.1', 'old/b.log'])(
+    'has the log %s',
+    async (name) => {
+      const files = { 'run/a.ndjson': good, [`run/${name}`]: bad };
+      expect(await validate(files, 'run --merge')).toEqual(result(20, name));
+    },
+  );
 
   it.each<[string, string | Uint8Array]>([
-    ['b.log.1', bad],
     ['b.txt', bad],
     ['b.log.gz', gzipSync(bad)],
   ])('gets no pass while %s is not read', async (name, content) => {
     const files = { 'run/a.log': good, [`run/${name}`]: content };
-    expect(await validate(files, 'run --merge')).toEqual(result(21, `${name} may have events`));
+    expect(await validate(files, 'run --merge')).toEqual(result(21, `--exclude run/${name}`));
+    expect(await validate(files, `run --merge --exclude run/${name}`)).toEqual(result(0));
   });
 
   it('gets no pass if a log is compressed under its plain name', async () => {
@@ -251,15 +265,25 @@ describe('a folder', () => {
     expect(await validate(files, 'run --merge')).toEqual(result(1, 'is compressed'));
   });
 
+  it('is refused if it is empty, even beside a log', async () => {
+    const files = { 'a.log': good, 'run/.gitkeep': '' };
+    expect(await validate(files, 'a.log run --merge')).toEqual(result(1, 'run has no files'));
+  });
+
   it('has each log once, although a link leads to it', async () => {
     const files = { 'run/a.log': log(write(1), restart([1])) };
     expect(await validate(files, 'run --merge', 'run/current.log')).toEqual(result(0, '2 lines'));
   });
 
-  it('may have other files, which are named', async () => {
-    const files = { 'a.log': good, 'idle.ndjson': '', 'package.json': '{\n  "name": "x"\n}\n' };
-    const found = await validate(files, '. --merge');
-    expect(found).toEqual(result(0, 'not read as logs: package.json, M.cfg, M.tla, Short.cfg'));
+  it('may have the specification, and files and subfolders that are excluded', async () => {
+    const files = {
+      'a.log': good,
+      'idle.ndjson': '',
+      'package.json': '{"name":"x"}',
+      'old/b.log': bad,
+    };
+    expect(await validate(files, '. --merge --exclude old')).toEqual(result(21, 'package.json:1'));
+    const found = await validate(files, '. --merge --exclude old/ --exclude ./package.json');
     expect(found).toEqual(result(0, 'no step was taken in idle.ndjson'));
   });
 });
@@ -270,20 +294,31 @@ describe('with the action in the prefix', () => {
   it.each<[string[], number]>([
     [['12:00:01\tINFO\tClose', write('12:00:02\tINFO\t')], 20],
     [['warn close', write('info ')], 20],
-    [[write('pool '), 'pool Close', write('pool ')], 20],
-    [['pool Close', write('pool ')], 21],
-    [['INFO about to close', write('INFO ')], 0],
+    [['pool Close', write('')], 21],
+    [['INFO about to close', write('INFO ')], 21],
+    [[write('INFO failed to ')], 21],
+    [[write('INFO ')], 0],
   ])('%j exits with %i', async (lines, code) => {
     const found = await validate({ log: log(...lines) }, 'log --field action=@prefix');
     expect(found).toEqual(result(code));
   });
+
+  it('a line of text with further words is an event once --action maps it', async () => {
+    const line = 'log --field action=@prefix --ignore @lead';
+    const files = { log: log(write('pool '), 'INFO pool Close', write('pool ')) };
+    const mapped = await validate(files, [...line.split(' '), '--action', 'pool Close=Close']);
+    expect(mapped).toEqual(result(20, 'explains log:3'));
+  });
 });
 
-it('warns if the time goes back in a file that is checked in its own order', async () => {
+it('a time that goes back is a gap in a file that is checked in its own order', async () => {
   const files = { log: log(write(1, 'a', 5), write(1, 'b', 3)) };
-  expect(await validate(files, 'log')).toEqual(result(0, 'the time goes back at log:2'));
+  const untimed = { log: log('{"action":"Restart","i":"a"}') + files.log };
+  expect(await validate(untimed, 'log')).toEqual(result(21, 'goes back at line 3'));
+  expect(await validate(files, 'log')).toEqual(result(21, 'goes back at line 2'));
+  expect(await validate(files, 'log --accept order=log')).toEqual(result(0));
   expect(await validate(files, 'log --merge')).toEqual(result(21, '2 ms older'));
-  expect(await validate(files, 'log --skew 2')).toEqual(result(0, 'no lines were swapped'));
+  expect(await validate(files, 'log --skew 2')).toEqual(result(0, 'none were swapped'));
 });
 
 describe('in a merged run', () => {
@@ -291,12 +326,12 @@ describe('in a merged run', () => {
     JSON.stringify({ timestamp: `2026-06-01T09:00:0${second}.000Z`, ...fields });
   const late = { action: 'Write', i: 'b', v: 1 };
 
-  it('a duration does not order the lines alone', async () => {
+  it('a duration does not order lines that have a date', async () => {
     const files = {
       a: log(at(1, { time: 9, action: 'Close' })),
       b: log(at(2, { ...late, time: 3 })),
     };
-    expect(await validate(files, 'a b --merge')).toEqual(result(21, 'time and timestamp'));
+    expect(await validate(files, 'a b --merge')).toEqual(result(20));
     expect(await validate(files, 'a b --time ts|timestamp')).toEqual(result(20));
   });
 
@@ -313,12 +348,12 @@ describe('in a merged run', () => {
       ),
     };
     const line = 'log --server @first-word';
-    expect(await validate(files, line)).toEqual(result(21, "--field 'i=i|@first-word'"));
+    expect(await validate(files, line)).toEqual(result(21, 'the field @first-word (log:1)'));
     expect(await validate(files, `${line} --field i=i|@first-word`)).toEqual(result(20));
   });
 
-  it('a stream that is far from the others gets a warning', async () => {
+  it('a stream that is far from the others is a gap', async () => {
     const files = { a: log(at(1, late)), b: log(at(2, late).replace('T09', 'T11')) };
-    expect(await validate(files, 'a b --merge')).toEqual(result(0, 'far from all others'));
+    expect(await validate(files, 'a b --merge')).toEqual(result(21, 'far from all others'));
   });
 });

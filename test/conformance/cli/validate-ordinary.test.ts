@@ -47,24 +47,25 @@ describe('the report', () => {
   const good = [{ message: 'listening' }, { ...ask, ts: 1.7e18, trace: 'f00d' }, { owner: 'a' }];
   const bad = [...good, { action: 'Release', client: 'b' }];
 
-  it('a pass names the skipped lines, the ignored fields, and the variables and actions that the log lacks', async () => {
-    const omitted = {
-      skippedLines: 1,
-      ignoredFields: ['message', 'ts', 'trace'],
-      unseenVariables: ['waiters'],
-      untakenActions: ['Release'],
-    };
-    expect(JSON.parse((await validate({ log: good }, '--json')).out)).toMatchObject({
+  it('a pass names the skipped lines, and the variables and actions that the log lacks', async () => {
+    const accepting = ['--skip', 'listening', '--ignore', 'trace'];
+    const omitted = { skippedLines: 1, unseenVariables: ['waiters'], untakenActions: ['Release'] };
+    expect(JSON.parse((await validate({ log: good }, ...accepting, '--json')).out)).toMatchObject({
       verdict: 'explained',
       events: 2,
+      gaps: [
+        { kind: 'field', name: 'trace', accepted: true },
+        { kind: 'message', name: 'listening', accepted: true },
+      ],
       groups: [omitted],
     });
     const text =
-      'Skipped: 1 line with neither an action nor a variable. Ignored fields: message, ts, trace. Variables that no line showed: waiters. Actions that no line took: Release.';
-    await expectResult(validate({ log: good }), 0, text);
+      'Skipped: 1 line without an event. Variables that no line showed: waiters. Actions that no line took: Release.';
+    await expectResult(validate({ log: good }, ...accepting), 0, text);
     await expectResult(
       validate(
         { log: good },
+        ...accepting,
         '--reporter',
         'github',
         '--reporter',
@@ -141,27 +142,27 @@ describe('names and fields', () => {
       [ask, { action: 'GrantLok' }],
       '',
       21,
-      'log.jsonl:2 has the action "GrantLok", which M.tla does not know; did you mean GrantLock?',
+      'the message "GrantLok" (log.jsonl:2), which may mean GrantLock',
     ],
     [[ask, { action: 7 }], '--action 7=GrantLock', 0, 'GrantLock'],
     [[ask, { action: 'ping' }], '--action ping=', 0, 'Skipped: 1 line'],
     [[{ action: 'ping', owner: 'b' }], '--action ping=', 20, 'owner'],
-    [[ask, { ...grant, ownr: 'b' }], '', 21, 'add --field owner=ownr or --ignore ownr'],
+    [[ask, { ...grant, ownr: 'b' }], '', 21, '--ignore ownr\n'],
+    [[{ ...ask, state: { owner: 'b' } }], '', 21, '--ignore state\n'],
     [
-      [{ ...ask, state: { owner: 'b' } }],
+      [{ action: 'Ask', clint: 'c' }],
       '',
       21,
-      'add --field owner=state.owner or --ignore state',
+      'the field clint (log.jsonl:1), in a line without client',
     ],
-    [[{ action: 'Ask', clint: 'c' }], '', 21, 'resembles client'],
-    [[{ Action: 'Release', owner: null }], '', 21, 'resembles action'],
-    [[ask, { ...grant, ownr: 'b' }], '--ignore ownr', 0, 'Ignored fields: ownr.'],
-    [[{ ...ask, owner: 'root' }], '--ignore owner', 0, 'Ignored fields: owner.'],
+    [[{ Action: 'Release', owner: null }], '', 21, '--ignore Action\n'],
+    [[ask, { ...grant, ownr: 'b' }], '--ignore ownr', 0, 'the field ownr\n'],
+    [[{ ...ask, owner: 'root' }], '--ignore owner', 0, 'the field owner\n'],
     [
       [{ e: { op: 'Ask', args: ['a'], id: 1 } }],
       '--field action=e.op --field client=e.args.0',
-      0,
-      'Ignored fields: e.id.',
+      21,
+      '  --ignore e.id\n',
     ],
     [
       [{ e: { op: 'Ask', args: ['c'] } }],
@@ -178,7 +179,7 @@ describe('names and fields', () => {
     [[{ action: 'Init', waiters: ['a'] }], '--unlogged 1', 20, 'waiters'],
     [[{ action: 'Init' }], '', 21, 'nothing was compared'],
     [[{ message: 'listening', client: 'a' }], '', 21, 'nothing was compared'],
-    [[{ ...ask, trace: 1, groups: [] }], '', 0, 'Ignored fields: trace, groups.'],
+    [[{ ...ask, trace: 1, groups: [] }], '', 21, '--ignore trace --ignore groups'],
     [[grant], '', 20, ''],
     [[grant], '--unlogged 1', 0, 'up to 1 unlogged step may precede each line'],
     [
@@ -226,8 +227,8 @@ describe('the file', () => {
     [
       'a truncated last line',
       `${first}\n${second.slice(0, 12)}`,
-      0,
-      'log.jsonl:2: this line is skipped, because it was cut off',
+      21,
+      'the message "cut-off line" (log.jsonl:2)',
     ],
     [
       'a truncated line in the middle',
@@ -235,15 +236,15 @@ describe('the file', () => {
       1,
       'log.jsonl:1: this line is not a JSON object',
     ],
-    ['a line of text', `starting\n${first}\n`, 0, 'Skipped: 1 line'],
+    ['a line of text', `starting\n${first}\n`, 21, '--skip starting\n'],
     ['text before an event', `${first}\nINFO ${second}\n`, 0, '2 lines'],
     [
       'the action before the JSON',
       `${first}\nINFO Release {"client":"b"}\n`,
       21,
-      'the field @prefix was ignored',
+      `--skip 'INFO Release client=b'`,
     ],
-    ['an event in logfmt', `${first}\naction=Release client=b\n`, 21, 'seems to be an event'],
+    ['an event in logfmt', `${first}\naction=Release client=b\n`, 21, 'which names an action'],
     ['no lines', '\n', 21, 'is empty'],
   ])('a log with %s', (_, log, code, text) => expectResult(validate({ log }), code, text));
 
@@ -292,7 +293,8 @@ describe('the specification', () => {
     ['Next == I!Up(1) \\/ I!Up(2)', { n: 2, x: 2 }, 0],
     ['Up(k) == I!Up(2 * k)\nNext == Up(1)', { k: 2, x: 2 }, 20],
     ['Up(k) == I!Up(2 * k)\nNext == Up(1)', { k: 1, x: 2 }, 0],
-    ["Up == x' = 7\nNext == Up \\/ I!Up(1)", { n: 1, x: 7 }, 0],
+    ["Up == x' = 7\nNext == Up \\/ I!Up(1)", { x: 7 }, 0],
+    ["Up == x' = 7\nNext == Up \\/ I!Up(1)", { n: 1, x: 7 }, 21],
   ])(
     'an action of an instance has its own name: with %j, Up with %j exits with %i',
     (next, line, code) => {
@@ -311,7 +313,7 @@ describe('the specification', () => {
     ["y' = y /\\ Add(RandomElement({1, 2}))", 'random operators'],
   ])('a line is not judged if the steps of %s cannot be listed', (next, text) =>
     expectResult(
-      validate({ body: `${COUNTER}Next == ${next}`, log: [add(2, 2)] }, '--skip-other-messages'),
+      validate({ body: `${COUNTER}Next == ${next}`, log: [add(2, 2)] }, '--skip', 'Add'),
       21,
       text,
     ),
@@ -337,7 +339,7 @@ describe('the specification', () => {
     ['y = 0', 'PROPERTY P', [{ y: 1 }], 12, 'property P'],
     ["[][x' > x]_x", 'PROPERTY P', [add(1, 1), add(-1, 0)], 12, 'log.jsonl:2, where property P'],
     ['1 \\div (1 - x) > 0', 'INVARIANT P', [add(1, 1)], 21, 'invariant P could not be evaluated'],
-    ['<>(x = 9)', 'PROPERTY P', [add(1, 1)], 0, 'Not checked   property P\n'],
+    ['<>(x = 9)', 'PROPERTY P', [add(1, 1)], 21, '--accept property=P\n'],
     ['x < 1', 'CONSTRAINT P', [add(1, 1), add(1, 2)], 0, 'Not applied   constraint P\n'],
   ])('P == %s with "%s" and the log %j exits with %i', (formula, config, log, code, text) =>
     expectResult(

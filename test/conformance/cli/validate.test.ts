@@ -33,6 +33,7 @@ beforeAll(() => {
   const [, , talk = ''] = blocks('json');
   folder.write({
     'TraceTalk.tla': blocks('tla')[2] ?? '',
+    'notes/README': 'The logs are elsewhere.',
     'TraceTalk.cfg': blocks('cfg')[1] ?? '',
   });
   folder.write({
@@ -237,7 +238,7 @@ describe('lockstep validate', () => {
       /line\/b\.ndjson is not a trace log/,
     ],
     ['a missing file', ['none.ndjson'], /none\.ndjson cannot be read/],
-    ['a folder without logs', ['.'], /has no files/],
+    ['a folder without logs', ['notes'], /has no files/],
   ])(
     '`validate` exits with code 1 and an explanation if the trace logs are missing or malformed (case: %s)',
     async (_, args, message) => {

@@ -21,7 +21,8 @@ const OPTIONS = [
   '5',
   '--field',
   'action=msg',
-  '--skip-other-messages',
+  '--skip',
+  'listening',
 ];
 
 /**

@@ -17,6 +17,8 @@ export interface LogSource {
   readonly lines: Iterable<string>;
   /** Receives a note for each skipped line. */
   readonly onNote?: ((note: string) => void) | undefined;
+  /** Receives the number of each line that was cut off. */
+  readonly onTorn?: (line: number) => void;
 }
 
 export interface ObjectLine {
@@ -41,7 +43,8 @@ export function refusal({ name }: LogSource, line: number, why: string): TlaErro
   return usageError(`${name}:${line}: this line ${why}`);
 }
 
-export function noteTorn({ name, onNote }: LogSource, line: number): void {
+export function noteTorn({ name, onNote, onTorn }: LogSource, line: number): void {
+  onTorn?.(line);
   onNote?.(`${name}:${line}: this line is skipped, because it was cut off, probably by a crash`);
 }
 

@@ -187,7 +187,7 @@ class TextReader {
 }
 
 /** Python's tracebacks quote a line of the program, indented under its position. */
-function isSourceLine(text: string, previous: string): boolean {
+export function isSourceLine(text: string, previous: string): boolean {
   const column = previous.search(/ {2}File "[^"]*", line \d/);
   return column >= 0 && text.startsWith('    ', column);
 }

@@ -65,6 +65,10 @@ export function timeOf({ data, prefix }: LoggerLine, source: string): Time | und
   return source === IN_PREFIX ? timeOfPrefix(prefix) : timeOfValue(valueAt(data, source));
 }
 
+export function withoutTimes(text: string): string {
+  return text.replace(EPOCH_PREFIX, '').replace(TIME_IN_TEXT, '');
+}
+
 /** The value at a dotted path. A key may itself contain dots. */
 export function valueAt(x: Json | undefined, path: string): Json | undefined {
   if (isFields(x) && Object.hasOwn(x, path)) return x[path];

@@ -7,6 +7,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ServersApart } from '../../../../conformance/runner/validate/apart.ts';
 import { Evaluator } from '../../../../conformance/runner/validate/evaluator.ts';
+import { EventReader } from '../../../../conformance/runner/validate/events.ts';
 import { OrdinaryLog } from '../../../../conformance/runner/validate/ordinary.ts';
 import { Pass } from '../../../../conformance/runner/validate/pass.ts';
 import { Search } from '../../../../conformance/runner/validate/search.ts';
@@ -176,7 +177,12 @@ it('no search accepts or rejects wrongly, and together they decide as a search o
       const verdictOf = (search: (pass: Pass) => { run(): void }) => {
         const pass = new Pass(
           files,
-          surveyOf(logs, new Evaluator(files, options), options, () => {}),
+          surveyOf(
+            logs,
+            new EventReader(new Evaluator(files, options), undefined),
+            options,
+            () => {},
+          ),
           options,
           () => false,
         );
@@ -223,9 +229,11 @@ it('a beam search keeps few messages in its states, and still finds the oldest o
   const lines = [...rounds.flat(), { action: 'Take', i: 'c', x: 1 }].map((line) =>
     JSON.stringify(line),
   );
+  const files = filesOf('x[i] > 0', false);
+  const reader = new EventReader(new Evaluator(files, {}), undefined);
   const pass = new Pass(
-    filesOf('x[i] > 0', false),
-    inFileOrder({ name: 'log', lines }),
+    files,
+    inFileOrder({ name: 'log', lines }, reader, () => {}),
     {},
     () => false,
   );
