@@ -86,6 +86,7 @@ export {
   plainLayout,
   widened,
 } from './compile/runtime/layout.ts';
+export { OUTSIDE_DOMAIN, refuseOutsideDomain } from './compile/runtime/outside-domain.ts';
 // The parts of a search and of a random walk.
 export { BehaviourGraph, type GraphPiece } from './explore/behaviour-graph.ts';
 export {

@@ -178,6 +178,7 @@ export type SearchDetails = Pick<
   | 'coverage'
   | 'levels'
   | 'vacuous'
+  | 'merged'
   | 'vacuity'
   | 'testedParts'
   | 'audit'

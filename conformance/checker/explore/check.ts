@@ -197,10 +197,11 @@ function* withAllStates(model: Model, options: Settings): InParts<CheckResult> {
     view: view === undefined ? model.view : undefined,
   };
   let all = yield* explored(apart, { ...again, maxStates: limit });
-  if (all.verdict === 'incomplete' && limit < maxStates) {
+  const isMerged = all.verdict === 'incomplete' && limit < maxStates;
+  if (isMerged) {
     run.warn(
       'view',
-      `Temporal properties were judged on states that are the same to VIEW ${view?.name}: there is no end of the others`,
+      `Temporal properties were judged on the states that VIEW ${view?.name} merges, because there are over ${limit} states without it`,
     );
     all = yield* amongViews(explored(plain, again));
   } else if (isMet && all.verdict === 'ok') {
@@ -211,6 +212,7 @@ function* withAllStates(model: Model, options: Settings): InParts<CheckResult> {
   const more = {
     ...(vacuous === undefined ? {} : { vacuous }),
     ...(properties === undefined ? {} : { properties }),
+    ...(isMerged && { merged: [...new Set(liveness.map(({ name }) => name))] }),
   };
   run.statistics = statistics;
   return { ...joined, verdict, property, message, error, trace, complete, ...more };

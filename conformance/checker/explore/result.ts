@@ -137,6 +137,8 @@ export interface CheckResult {
    * The temporal properties that hold only because no fair behaviour stays within the constraints.
    */
   readonly vacuous?: readonly string[];
+  /** The temporal properties that were judged only on the states that a VIEW has merged. */
+  readonly merged?: readonly string[];
   /** The vacuity warnings, if they were requested and the verdict is `ok`. */
   readonly vacuity?: readonly VacuityWarning[];
   /** With `vacuity`: the ids of the parts that the search has tested. */

@@ -16,6 +16,7 @@ import { type Cause, causeOf } from '../cause.ts';
 import { type Answer, EngineFailure, type Question } from '../engine.ts';
 import type { Ended } from '../process/guarded.ts';
 import { moduleReader, sourceOf } from '../sources.ts';
+import { falseSymmetryIn, outsideDomainIn } from './tolerated.ts';
 import { readTrace } from './trace.ts';
 import { CLASS, CODE, isRelease17, type Message, type Transcript } from './transcript.ts';
 import { uncheckedByTlc } from './unchecked.ts';
@@ -67,14 +68,19 @@ export function answerOf(
   };
   const invariant = (name: string): Loc | undefined =>
     model?.invariants.find((formula) => formula.name === name)?.x.loc;
-  const found = conclude(t, ended.exit ?? -1, question.simulate !== undefined, {
-    config: sourceOf(question.config),
-    module,
-    invariant,
-  });
+  const texts = { config: sourceOf(question.config), module, invariant };
+  const found = conclude(t, ended.exit ?? -1, question.simulate !== undefined, texts);
   if ('nonsense' in found) return fail(found.nonsense);
   const config = configIn(question.config);
   const conclusion = somethingChecked(config, model, t, named(found, model, config));
+  if (conclusion.verdict === 'ok' && model !== undefined) {
+    const places = t.outsideDomain.flatMap((text) => placeIn(text, texts) ?? []);
+    // A simulation ignores the symmetry.
+    const { error, trace } =
+      outsideDomainIn(model, places) ?? (question.simulate ? {} : falseSymmetryIn(model)) ?? {};
+    const refused = { verdict: 'error', message: error?.message, error } as const;
+    if (error !== undefined) return assembled(question, run, version, refused, trace);
+  }
   const gap =
     conclusion.verdict === 'ok'
       ? config && uncheckedByTlc(config, model, question.simulate !== undefined)

@@ -68,6 +68,8 @@ export class Transcript implements Listener {
   /** Messages of the classes error and bug, in order. */
   readonly problems: Message[] = [];
   readonly warnings: string[] = [];
+  /** The warnings about an EXCEPT whose key is not in the domain. */
+  readonly outsideDomain: string[] = [];
   readonly states: PrintedState[] = [];
   /** The parser's output, without its routine lines. */
   readonly parser: string[] = [];
@@ -119,6 +121,7 @@ export class Transcript implements Listener {
     this.codes.add(message.code);
     this.take(message);
     if (message.kind === CLASS.warning) this.warnings.push(message.text.trim());
+    if (message.code === CODE.outsideDomain) this.outsideDomain.push(message.text);
     if (message.kind !== CLASS.error && message.kind !== CLASS.bug) return;
     if (message.code !== CODE.behaviour && message.code !== CODE.counterexample)
       this.problems.push(message);
@@ -253,6 +256,7 @@ function integer(text: string): number {
  * kept as text.
  */
 export const CODE = {
+  outsideDomain: 2144,
   general: 1000,
   outOfMemory: 1001,
   outOfMemoryInitial: 1002,

@@ -17,6 +17,7 @@ export function checkGaps(answer: Answer, subject: Subject): readonly Gap[] {
   return [
     ...vacuityGaps(answer, subject),
     ...translationGaps(subject),
+    ...viewGaps(answer, subject),
     ...engineGaps(answer, subject),
   ];
 }
@@ -82,11 +83,19 @@ function translationGaps(subject: Subject): readonly Gap[] {
       'mistranslated',
       module,
       `the algorithm of ${module}, because its translation means something else`,
-      optionFor(subject, 'mistranslated', module) ?? {
-        syntax: 'config',
-        where: subject.config,
-        accepted: subject.accepted.inConfig,
-      },
+      inConfig(subject, 'mistranslated', module),
+    ),
+  );
+}
+
+/** A VIEW can hide the behaviour that violates a temporal property. */
+function viewGaps({ search }: Answer, subject: Subject): readonly Gap[] {
+  return (search?.merged ?? []).map((name) =>
+    gap(
+      'merged',
+      name,
+      `${name} without the VIEW, which hides too many states`,
+      inConfig(subject, 'merged', name),
     ),
   );
 }
@@ -114,6 +123,11 @@ function engineGaps({ engine, unsound, unchecked = [] }: Answer, subject: Subjec
       gap('unsound', engine, `the violations that this version of ${title} misses`, acceptance),
     );
   return gaps;
+}
+
+function inConfig(subject: Subject, kind: Gap['of'], name: string): Acceptance {
+  const { config: where, accepted } = subject;
+  return optionFor(subject, kind, name) ?? { syntax: 'config', where, accepted: accepted.inConfig };
 }
 
 function inCommand({ accepted }: Subject): Acceptance {

@@ -13,6 +13,7 @@ export const GAP_KINDS = {
   untaken: ['binding', 'config'],
   vacuous: ['own', 'option'],
   mistranslated: ['config', 'option'],
+  merged: ['config', 'option'],
   unchecked: ['option'],
   unsound: ['option'],
 

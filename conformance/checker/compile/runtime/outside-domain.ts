@@ -14,9 +14,10 @@ export const OUTSIDE_DOMAIN = 'EXCEPT changes nothing here';
 
 /** Returns the function that generated code calls with the key, and the index of its location. */
 export function outsideDomain(
-  { heap, run, acceptedOutside = [] }: Model,
+  model: Model,
   locs: readonly Loc[],
 ): (key: number, loc: number) => void {
+  const { heap, run } = model;
   const tolerated = new Set<number>();
   return (key, index) => {
     if (tolerated.has(index)) return;
@@ -24,14 +25,23 @@ export function outsideDomain(
     const message = `${OUTSIDE_DOMAIN}, as ${heap.toText(key)} is not in the domain`;
 
     if (run.followsTlc) run.warn(formatLoc(loc), `${formatLoc(loc)}: ${message}`);
-    else if (!acceptedOutside.includes(definitionAt(loc)))
-      throw withHint(
-        new TlaError('evaluation', message, loc),
-        () =>
-          `If that is intended, add this line to the configuration: \\* accept outside: ${definitionAt(loc)}`,
-      );
+    else refuseOutsideDomain(model, message, loc);
     tolerated.add(index);
   };
+}
+
+/** @throws TlaError `evaluation` unless the configuration accepts the EXCEPT at this location */
+export function refuseOutsideDomain(
+  { acceptedOutside = [] }: Pick<Model, 'acceptedOutside'>,
+  message: string,
+  loc: Loc,
+): void {
+  const name = definitionAt(loc);
+  if (acceptedOutside.includes(name)) return;
+  throw withHint(
+    new TlaError('evaluation', message, loc),
+    () => `If that is intended, add this line to the configuration: \\* accept outside: ${name}`,
+  );
 }
 
 const definitions = new WeakMap<Loc, string>();

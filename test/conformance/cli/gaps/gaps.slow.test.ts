@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { LOCKSTEP } from '../../../processes.ts';
 import { Folder } from '../support.ts';
 import { OF_CHECK } from './check.ts';
+import { OF_CHECKER } from './checker.ts';
 import { OF_CONFORM } from './conform.ts';
 import { type GapExample, HERE } from './example.ts';
 import { OF_KIT } from './kit.ts';
@@ -16,6 +17,7 @@ import { OF_VALIDATE } from './validate.ts';
 
 const EXAMPLES = [
   ...OF_CHECK,
+  ...OF_CHECKER,
   ...OF_CONFORM,
   ...OF_REPLAY,
   ...OF_VALIDATE,
