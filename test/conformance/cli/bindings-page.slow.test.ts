@@ -192,7 +192,7 @@ test('misspelled action and variable names in a binding produce the error report
   );
 });
 
-test('a lock that ignores Acquire requests still refines its specification, unless the binding says that the code must take that step', async () => {
+test('a lock that ignores Acquire requests fails if the step is owed, and is a gap otherwise', async () => {
   const requeues: readonly Edit[] = [
     ['binding.ts', /^ {4}actions: \{\n.*?^ {4}\},\n/ms, pure.block('// binding.ts, in refinement')],
     ['binding.ts', "protocol: 'lock',", "protocol: 'lock', relation: 'refines',"],
@@ -205,8 +205,8 @@ test('a lock that ignores Acquire requests still refines its specification, unle
   await expect(compare(project(pure, ...requeues, ignores), 'actions')).rejects.toThrow(
     'Acquire(c2)',
   );
-  const oneWay = project(pure, ...requeues, ignores, ['binding.ts', /^owed: .*$/m, '']);
-  await expect(compare(oneWay, 'actions')).resolves.toMatchObject({ states: 4 });
+  const oneWay = project(pure, ...requeues, ignores, ['binding.ts', /^owed: .*?^\},$/ms, '']);
+  await expect(compare(oneWay, 'actions')).rejects.toThrow("skippable: ['Acquire', 'Release']");
 });
 
 test("the manual's wide model finds a bug that the small model misses, and its generator passes the correct lock", async () => {

@@ -82,21 +82,19 @@ test('guards are counted only in the models that are searched', async () => {
   expect((await project('{}', WIDE)('--mode', 'wide', '--require-coverage')).code).toBe(1);
 });
 
-test('a binding without wide models keeps its exit code, and is warned of a difference beyond its constraints', async () => {
+test('a binding without wide models fails for a difference beyond its constraints', async () => {
   const conform = project(FROM_ROUND_FOUR);
   const { code, out } = await conform();
-  expect(code).toBe(0);
-  expect(out).toMatch(
-    /WARNING mail\/default: specification and code differ beyond the constraints.*The path there, 15 steps/s,
-  );
-  expect(out).toMatch(
-    /Warning +a far run found a difference beyond the constraints.*\nIDENTICAL /s,
-  );
-  expect(JSON.parse((await conform('--json')).out).models[0].beyond.divergence.step).toBe('Close');
+  expect(code).toBe(20);
+  expect(out).toMatch(/The path there, 15 steps.*note: this difference is beyond the constraints/s);
+  expect(JSON.parse((await conform('--json')).out)).toMatchObject({
+    verdict: 'divergent',
+    models: [{ looksBeyond: true, divergence: { step: 'Close' } }],
+  });
   expect((await conform('--mode', 'wide')).code).toBe(20);
 });
 
-test('correct code gets no warning', async () => {
+test('correct code passes the runs beyond its constraints', async () => {
   const { code, out, err } = await project('{}')();
   expect([code, err]).toEqual([0, '']);
   expect(out).toMatch(/^Tested +short runs without the constraints$/m);

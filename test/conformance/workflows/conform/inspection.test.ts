@@ -84,38 +84,29 @@ test('a conformance test reports that code and specification differ, even if an 
   ).rejects.toThrow('Add leads to different states');
 });
 
-test('the verdict is "tested", not "proved", if the code reaches the right next states but swaps the effects of Add(1) and Add(2)', async () => {
-  write('');
-  const { claim } = await expectLockstep(
-    pure((x, n) => x + 3 - n),
-    { root },
-  );
-  expect(claim).toMatch(
-    /^TESTED .* Add\(1\) has the result that Add gives for another n.* Add, all results were compared together/,
-  );
-});
-
-test('the verdict says that swapped results would pass if a field never has the value of its choice', async () => {
-  write('');
-  const limit = "Add.n never had the specification's value";
-  const encoded = anyBinding<number, { type: 'Add'; n: string }>({
+test('an action property must hold for each step of the specification within a step of the code', async () => {
+  const twice = anyBinding<number, { type: 'Add' }>({
     protocol: 'M',
     spec: 'M.tla',
+    relation: 'refines',
+    accept: { skippable: ['Add'] },
     models: [{ name: 'default', config: 'M.cfg', size: 'default' }],
     code: () => ({
       init: () => [0],
-      actions: () => ['0x1', '0x2'].map((n) => ({ type: 'Add', n })),
-      next: (x, { n }) => (x < 2 ? x + 3 - Number(n) : undefined),
+      actions: () => [{ type: 'Add' }],
+      next: (x) => (x === 0 ? 2 : undefined),
     }),
     refinement: (t) => ({
       variables: { x: (x) => t.int(x) },
-      actions: { Add: () => [{ name: 'Add', parameters: [] }] },
+      actions: { Add: () => ['Add', 'Add'].map((name) => ({ name, parameters: [] })) },
     }),
     source: (name) => ({ file: '', name }),
   });
-  expect((await expectLockstep(encoded, { root })).claim).toContain(limit);
-  const plain = pure((x, n) => x + n);
-  expect((await expectLockstep(plain, { root })).claim).not.toContain(limit);
+  // Neither the code's whole step nor the specification's other steps count.
+  write('PROPERTY Slow');
+  expect((await expectLockstep(twice, { root })).claim).toContain('Checked: property Slow');
+  write('PROPERTY SkipsOne', 'SkipsOne == [][x # 1]_x');
+  await expect(expectLockstep(twice, { root })).rejects.toThrow('Property SkipsOne does not hold');
 });
 
 test('`lockstep conform` exits with 12 for a violated invariant and with 10 for a false ASSUME', async () => {
