@@ -207,7 +207,7 @@ function mismatchText(
     return `the code took ${step}, which is not a step of the specification`;
   if (m.kind === 'not-a-stutter')
     return `the code's action ${step} is bound to no step of the specification, but changes its variables`;
-  if (m.kind === 'code-only' && m.told !== undefined)
+  if (m.kind === 'code-only' && m.told !== undefined && spec > 0)
     return `${step} has the result that the specification gives for another ${listOf(m.told.fields)}`;
   if (code === 0) return `the specification takes ${step} here, the code does not`;
   if (spec === 0) return `the code takes ${step} here, the specification does not`;

@@ -31,7 +31,13 @@ interface Calls {
   /** The last list of successors that had such a call, and the different results of the calls. */
   successors: object | undefined;
   results: SpecState[];
+  /** The last such list in which a call has matched its choice. */
+  matchedIn?: object;
 }
+
+type Told<S, A> = Extract<Mismatch<S, A>, { readonly kind: 'code-only' }> & {
+  readonly told: ToldChoice;
+};
 
 /** With `isSample`, one in this many pairs is matched. */
 const SAMPLE = 32;
@@ -72,33 +78,49 @@ export class ToldChoices<S, A extends Tagged> {
   ): Mismatch<S, A> | undefined {
     if (this.isSample && from.fpA % SAMPLE !== 0) return undefined;
 
+    this.collectResults(successors);
+
+    const strays: Told<S, A>[] = [];
+    for (const successor of successors) {
+      const { action, claim, label } = successor;
+      const calls = this.callsOf(claim);
+      const isAccepted = this.accepted.has(action.type);
+      const told = isAccepted || label === STUTTER ? undefined : this.toldBy(from, successor);
+      if (told?.results.length === 0) strays.push({ kind: 'code-only', successor, told });
+      else if (told !== undefined && !allows(told, successor))
+        return { kind: 'code-only', successor, told };
+      else {
+        if (told !== undefined) calls.matchedIn = successors;
+        const possible = told ? calls.results.filter((one) => allows(told, one)) : calls.results;
+        if (possible.length > 1) this.unmatched.set(action.type, isAccepted ? '' : NOT_NAMED);
+      }
+    }
+    return strays.find((stray) => this.isWrong(stray, successors));
+  }
+
+  private collectResults(successors: readonly CodeSuccessor<S, A>[]): void {
     for (const successor of successors) {
       const calls = this.callsOf(successor.claim);
       if (calls.successors !== successors) calls.results = [];
       calls.successors = successors;
       if (!calls.results.some((one) => isSameState(one, successor))) calls.results.push(successor);
     }
+  }
 
-    for (const successor of successors) {
-      const { action, claim, label } = successor;
-      if (label === STUTTER) continue;
-      const { results } = this.callsOf(claim);
-      if (this.accepted.has(action.type)) {
-        if (results.length > 1) this.unmatched.set(action.type, '');
-        continue;
-      }
+  /**
+   * Judges a call whose fields fit no choice. They may only have another form, as when a message has
+   * a further field. That cannot be so for a name or a number if other calls have matched.
+   */
+  private isWrong({ successor, told }: Told<S, A>, successors: object): boolean {
+    const { action, claim } = successor;
+    const { matchedIn, results } = this.callsOf(claim);
+    const isScalar = told.fields.every((name) => typeof Reflect.get(action, name) !== 'object');
+    if (isScalar && matchedIn === successors) return true;
 
-      const told = this.toldBy(from, successor);
-      // A value that fits no choice may only be encoded in another way, so it is no difference.
-      if (told?.results.length === 0) this.unmatched.set(action.type, otherForm(told));
-      else if (told !== undefined && !allows(told, successor))
-        return { kind: 'code-only', successor, told };
-      else if (
-        (told === undefined ? results : results.filter((one) => allows(told, one))).length > 1
-      )
-        this.unmatched.set(action.type, NOT_NAMED);
-    }
-    return undefined;
+    // A step with a single result has nothing to swap.
+    if (results.length > 1 || matchedIn !== undefined)
+      this.unmatched.set(action.type, otherForm(told));
+    return false;
   }
 
   private callsOf(claim: Label): Calls {

@@ -23,6 +23,7 @@ function quota(limit: number) {
     create,
     handlers: { Use: (q: Quota) => q.use() },
     read: (q: Quota) => ({ full: q.isFull() }),
+    omit: ['used'],
   };
 }
 

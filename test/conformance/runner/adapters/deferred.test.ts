@@ -50,20 +50,20 @@ test.each<[string, Parameters<typeof checked>[0], RegExp]>([
     (add) => () => setImmediate().then(setImmediate).then(setImmediate).then(add),
     NOTHING_LEFT,
   ],
-  ['a timer without delay', (add) => () => setTimeout(0).then(add), /^TESTED .* a real timer/],
-  ['a file read', (add) => () => read(file).then(add), /^TESTED .* a file operation/],
+  ['a timer without delay', (add) => () => setTimeout(0).then(add), /^INCOMPLETE .* a real timer/],
+  ['a file read', (add) => () => read(file).then(add), /^INCOMPLETE .* a file operation/],
   [
     'a file read with a callback',
     (add) => () => readFile(file, add),
-    /^TESTED .* a file operation/,
+    /^INCOMPLETE .* a file operation/,
   ],
-  ['cryptography', (add) => () => pbkdf2('a', 'b', 1000, 8, 'sha1', add), /^TESTED .*PBKDF2/],
+  ['cryptography', (add) => () => pbkdf2('a', 'b', 1000, 8, 'sha1', add), /^INCOMPLETE .*PBKDF2/],
   [
     'WebCrypto',
     (add) => () => crypto.subtle.digest('SHA-256', new Uint8Array(1)).then(add),
-    /^TESTED .*HASH/,
+    /^INCOMPLETE .*HASH/,
   ],
-  ['compression', (add) => () => gzip('a', add), /^TESTED .*ZLIB/],
+  ['compression', (add) => () => gzip('a', add), /^INCOMPLETE .*ZLIB/],
 ])(
   "async work that an action does not await finishes before the code's state is read (work: %s)",
   async (_, prepare, claim) => {
@@ -90,16 +90,13 @@ test.each<[string, () => unknown]>([
 test.each<[string, () => unknown]>([
   ['a real timer', () => setTimeout(1e6)],
   ['MESSAGEPORT', () => new MessageChannel().port1.unref()],
-])(
-  'code is reported as "tested" instead of "proved" if an action leaves a resource open (%s)',
-  async (name, work) => {
-    expect((await checked((add) => () => void [add(), work()])).claim).toMatch(
-      new RegExp(`^TESTED .*${name}`),
-    );
-  },
-);
+])('the check is incomplete if an action leaves a resource open (%s)', async (name, work) => {
+  expect((await checked((add) => () => void [add(), work()])).claim).toMatch(
+    new RegExp(`^INCOMPLETE .*${name}`),
+  );
+});
 
-test('the verdict is "tested", not "proved", if an action returns while a file read that it queued in the background is still pending', async () => {
+test('the check is incomplete if an action returns while a file read that it queued in the background is still pending', async () => {
   let submit = (_: () => void) => {};
   void (async () => {
     for (;;) {
@@ -109,7 +106,30 @@ test('the verdict is "tested", not "proved", if an action returns while a file r
       readFile(file, job);
     }
   })();
-  expect((await checked((add) => () => submit(add))).claim).toMatch(/^TESTED .* a file operation/);
+  expect((await checked((add) => () => submit(add))).claim).toMatch(
+    /^INCOMPLETE .* a file operation/,
+  );
+});
+
+test('a real timer that the binding accepts never fires, so that its delay cannot decide the result', async () => {
+  const later = globalThis.setTimeout;
+  const fired: object[] = [];
+  const { claim, gaps } = await check(folder, {
+    spec: 'Once.tla',
+    timeout: 1e5,
+    accept: { unawaited: ['Set'] },
+    create: () => ({ x: 0 }),
+    handlers: {
+      async Set(s) {
+        s.x = 1;
+        later(() => fired.push(s), 200);
+      },
+    },
+    read: (s) => s,
+  });
+  expect([claim.split(' ')[0], gaps]).toEqual(['TESTED', ['unawaited Set']]);
+  await setTimeout(250);
+  expect(fired).toEqual([]);
 });
 
 test('an unhandled promise rejection is reported as a divergence', async () => {
@@ -117,12 +137,12 @@ test('an unhandled promise rejection is reported as a divergence', async () => {
   expect(divergence?.message).toBe('the code raised an error in Set: disk full');
 });
 
-test('code is not reported as proved if a timer changes its state 50 ms after an action has returned', async () => {
+test('the check is incomplete if a timer changes its state 50 ms after an action has returned', async () => {
   const { claim } = await checked((add) => () => void setTimeout(50).then(add));
-  expect(claim).toMatch(/^(INCOMPLETE|TESTED) /);
+  expect(claim).toMatch(/^INCOMPLETE /);
 });
 
-test('conformance counts as tested, not proved, if the child process under test reports that a background task is still running', async () => {
+test('the check is incomplete if the child process under test reports that a background task is still running', async () => {
   const script = `require('readline').createInterface(process.stdin).on('line', (line) => {
     const { path = [], next = [] } = JSON.parse(line), seen = (x) => ({ variables: { x }, key: '' });
     console.log(JSON.stringify({ lockstep: 1, state: seen(Math.min(path.length, 1)), next: next.map(() => seen(1)), pending: 'a fiber' }));
@@ -132,7 +152,7 @@ test('conformance counts as tested, not proved, if the child process under test 
     timeout: 1e5,
     command: [process.execPath, '-e', script],
   });
-  expect(claim).toMatch(/^TESTED .* leaves a fiber running/);
+  expect(claim).toMatch(/^INCOMPLETE .* a fiber, which the code leaves running/);
 });
 
 test('an exception in a nextTick callback is reported as a divergence', async () => {

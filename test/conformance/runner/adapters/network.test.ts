@@ -21,6 +21,7 @@ function ballot(bug?: Bug) {
     spec: 'Ballot.tla',
     network: { nodes: 'Node', variable: 'msgs' },
     deviations: ['Answer'],
+    accept: { skippable: ['Ask'] },
   };
   return {
     ...options,
@@ -61,6 +62,23 @@ test('checking correct voting code over a simulated network visits as many state
   expect(claim).toMatch(
     /^REFINES Proved .* no owed step is skipped.* Variables: vote, msgs. Deviations: Answer \d+\./,
   );
+});
+
+test('a reported step that changes nothing is a gap, unless it is owed too', async () => {
+  const binding = ballot();
+  // The handler still owes something, so only the step shows the gap.
+  const owingAsk = (world: World): World => ({
+    ...world,
+    owes: () => world.owes({ type: 'Ask', i: world.node }),
+  });
+  const { gaps } = await check(folder, {
+    ...binding,
+    handlers: {
+      ...binding.handlers,
+      Receive: (s, a, world) => binding.handlers.Receive(s, a, owingAsk(world)),
+    },
+  });
+  expect(gaps).toEqual(['skippable Ask', 'skippable Answer']);
 });
 
 test('random walks over a network find a node that votes twice', async () => {
@@ -111,9 +129,10 @@ test('a node that votes twice fails the check even if its code never says which 
       actions: (s) => (s.vote ? [] : [{ type: 'Ask' }]),
     });
   };
-  expect((await silent(undefined)).claim).toMatch(
-    /^TESTED .* the field message of Receive was not compared.* the check is one-way/,
-  );
+  expect(await silent(undefined)).toMatchObject({
+    verdict: 'incomplete',
+    gaps: ['unmatched Receive.message', 'skippable Receive'],
+  });
   expect((await silent('votes twice')).verdict).toBe('divergent');
 });
 

@@ -302,6 +302,7 @@ describe("the specification's choices", () => {
   ) =>
     check(folder, {
       spec: 'Pick.tla',
+      omit: ['picks'],
       create: () => ({ x: 0, n: 0 }),
       handlers: {
         Pick(s, _, world) {
@@ -349,12 +350,18 @@ describe("the specification's choices", () => {
         spec: 'Pick.tla',
         handlers: { Pick() {}, Drop() {} },
         read: () => ({ picks: 0 }),
+        omit: ['x'],
       }),
     ).rejects.toThrow('After Init, the specification allows several values of x');
   });
 });
 
 test.each<[object, string]>([
+  [
+    { spec: 'Pick.tla', handlers: { Pick() {}, Drop() {} } },
+    "`read` leaves out picks, which `omit` does not list. If that is intended, add this to the binding:\n  omit: ['picks'],",
+  ],
+  [{ omit: ['y'] }, '`omit` lists y, which is not a variable of the specification'],
   [
     { read: () => ({ y: 0 }) },
     '`read` returns y, which is not a variable of the specification; there is x',

@@ -139,7 +139,7 @@ describe.each(Object.entries({ ...PROMPT, ...BACKGROUND }))('%s', (name, work) =
       const checked = (isWrong: boolean) =>
         check(folder, { ...real, handlers: { Set: action(work, isAwaited, isWrong) } });
       expect((await checked(false)).claim).toMatch(
-        isAwaited || name in PROMPT ? NOTHING_LEFT : /^TESTED .* the code leaves /,
+        isAwaited || name in PROMPT ? NOTHING_LEFT : /^INCOMPLETE .* the code leaves /,
       );
       expect((await checked(true)).divergence?.differences).toMatchObject(WRONG);
     },
@@ -172,19 +172,19 @@ test('a write to a zlib stream that `create` has opened is pending work', async 
           action(() => new Promise((done) => s.stream.write('a', done)), false, isWrong)(s),
       },
     });
-  expect((await checked(false)).claim).toMatch(/^TESTED .*ZLIB/);
+  expect((await checked(false)).claim).toMatch(/^INCOMPLETE .*ZLIB/);
   expect((await checked(true)).divergence?.differences).toMatchObject(WRONG);
 });
 
 test.each<[string, () => unknown, RegExp]>([
-  ['an interval', () => setInterval(ignore, 1e6), /^TESTED .* a real timer/],
+  ['an interval', () => setInterval(ignore, 1e6), /^INCOMPLETE .* a real timer/],
   [
     'a wait for shared memory',
     () => Reflect.get(Atomics, 'waitAsync')(new Int32Array(new SharedArrayBuffer(4)), 0, 0),
-    /^TESTED .*Atomics.waitAsync/,
+    /^INCOMPLETE .*Atomics.waitAsync/,
   ],
-  ['an open port', () => new MessageChannel(), /^TESTED .*MESSAGEPORT/],
-  ['an open watcher', () => fs.watch(file), /^TESTED .*FSEVENTWRAP/],
+  ['an open port', () => new MessageChannel(), /^INCOMPLETE .*MESSAGEPORT/],
+  ['an open watcher', () => fs.watch(file), /^INCOMPLETE .*FSEVENTWRAP/],
   ['a closed watcher', () => fs.watch(file).close(), NOTHING_LEFT],
 ])('only a resource that stays open is reported as pending (%s)', async (_, open, claim) => {
   const handlers = { Set: action(async () => open(), false, false) };

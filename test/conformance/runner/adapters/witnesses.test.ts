@@ -86,18 +86,18 @@ test.each<[string, (drop: Drop) => ReturnType<typeof checked>]>([
 );
 
 test.each([
-  [{ field: 'id' }, 'id of Drop'],
-  [{ type: 'drop' }, 't of drop'],
+  [{ field: 'id' }, 'Drop.id'],
+  [{ type: 'drop' }, 'drop.t'],
 ])(
-  'the verdict is only "tested" if an action\'s argument cannot be compared because code and specification use different names (%o)',
+  "it is a gap if an action's argument cannot be compared because code and specification use different names (%o)",
   async (more, field) => {
     expect((await checked(PLAIN, neighbour, more)).claim).toMatch(
-      new RegExp(`^TESTED .* the field ${field} was not compared`),
+      new RegExp(`^INCOMPLETE .* the field ${field}, which matches no choice`),
     );
   },
 );
 
-test('the verdict is only "tested" if the code says which TLA+ action it took but omits the argument, which then cannot be compared', async () => {
+test('it is a gap if the code says which TLA+ action it took but omits the argument, which then cannot be compared', async () => {
   const reporting = (drop: Drop, isNamed: boolean) =>
     checked(
       PLAIN,
@@ -105,9 +105,10 @@ test('the verdict is only "tested" if the code says which TLA+ action it took bu
         drop(open, t, world) && world.took({ type: 'Drop', ...(isNamed && { t }) }),
       {
         relation: 'refines',
+        accept: { skippable: ['Drop'] },
       },
     );
   expect((await reporting(right, true)).claim).toMatch(/^REFINES Proved/);
   expect((await reporting(neighbour, true)).verdict).toBe('divergent');
-  expect((await reporting(neighbour, false)).claim).toMatch(/^TESTED .* the field t of Drop/);
+  expect((await reporting(neighbour, false)).claim).toMatch(/^INCOMPLETE .* the field Drop.t,/);
 });

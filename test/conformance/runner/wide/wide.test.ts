@@ -92,9 +92,10 @@ describe('far runs', () => {
     );
   });
 
-  test('a wide model alone fails if it never takes an action', async () => {
-    expect(await report(check({}, { models: [model({ far: { count: 1, depth: 2 } })] }))).toMatch(
-      /never taken.*Close/,
+  test('a binding with only a wide model is incomplete if that never takes an action', async () => {
+    const binding = mail({}, { models: [model({ far: { count: 1, depth: 2 } })] });
+    expect(await report(expectLockstep({ ...binding, models: [] }, { root }))).toMatch(
+      /untaken: .*Close/,
     );
   });
 
@@ -199,21 +200,19 @@ describe('steps from generated states', () => {
   };
 
   test('a bug that needs a repeated message is found only with enough steps', async () => {
-    expect(await report(check(REFUSES_REPEAT, fresh(1)))).toContain('without a difference');
+    expect(await report(check(REFUSES_REPEAT, fresh(1)))).toBe('passed');
     expect(await report(check(REFUSES_REPEAT, fresh(2)))).toMatch(
       /The specification takes Count.*which may be unreachable.*generated state, after: .*; Count\(/s,
     );
   });
 
   test('correct code passes, and the states are counted', async () => {
-    expect(await report(check({}, fresh(3)))).toMatch(/ 80 states .* without a difference/);
+    expect((await check({}, fresh(3))).states).toBe(80);
   });
 
   test('no step leads to a state that the binding calls impossible', async () => {
     const isPossible = (s: State): boolean => s.counted.length === 0;
-    expect(await report(check(REFUSES_REPEAT, fresh(3, { isPossible })))).toContain(
-      'without a difference',
-    );
+    expect(await report(check(REFUSES_REPEAT, fresh(3, { isPossible })))).toBe('passed');
   });
 
   test.each([

@@ -21,8 +21,9 @@ function check(
   fields: (n: number, m: number) => object,
   add: (n: number, m: number) => number,
   accept?: Accepted,
+  amounts = [1, 2],
 ) {
-  const calls = [1, 2].flatMap((n) =>
+  const calls = amounts.flatMap((n) =>
     [0, 10].map((m) => ({ type: 'Add' as const, ...fields(n, m), amount: add(n, m) })),
   );
   const binding = anyBinding<number, (typeof calls)[number]>({
@@ -56,6 +57,13 @@ test('calls whose fields name their choices are proved without a gap', async () 
 test('a call that has the result of another choice is a difference', async () => {
   await expect(check(named, swapped)).rejects.toThrow(
     /DIVERGENT +Add\(1, 0, 2\) has the result that the specification gives for another n and m/,
+  );
+});
+
+test('a call that the specification refuses is a difference, even if its result is allowed', async () => {
+  const clamped = (n: number, m: number) => Math.min(n, 2) + m;
+  await expect(check(named, clamped, undefined, [1, 2, 3])).rejects.toThrow(
+    /DIVERGENT +The code takes Add\(3, 0, 2\), but the specification does not/,
   );
 });
 

@@ -21,6 +21,9 @@ DeepInit == count = [n \\in Node |-> IF n = n1 THEN 2 ELSE 0] /\\ msgs = {}
 });
 const root = folder.path;
 
+/** The toy lists Tick only on request. */
+const accept = { untaken: ['Tick'] };
+
 describe('default walks', () => {
   const walked = (rare?: readonly string[]): BoundModel => ({
     name: 'w',
@@ -29,7 +32,7 @@ describe('default walks', () => {
     walks: { count: 5, depth: 60, rare },
   });
   const check = (models: readonly BoundModel[], plant?: Plant) =>
-    expectLockstep({ ...toyBinding(plant), models }, { root });
+    expectLockstep({ ...toyBinding(plant), models, accept }, { root });
 
   test('`lockstep conform` says "proved" after an exhaustive search, but only "tested" after random walks', async () => {
     const { claim } = await check([...toyBinding().models, walked()]);
@@ -58,7 +61,10 @@ describe('default walks', () => {
         return next(s, a);
       };
       const model = { ...walked(), walks: { count: 30, depth: 8, rare } };
-      await expectLockstep({ ...toyBinding({ next: counting }), models: [model] }, { root });
+      await expectLockstep(
+        { ...toyBinding({ next: counting }), models: [model], accept },
+        { root },
+      );
       return seen;
     };
     expect(4 * (await statesWithMessages(['Announce']))).toBeLessThan(await statesWithMessages());

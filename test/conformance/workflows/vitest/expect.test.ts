@@ -115,14 +115,15 @@ describe('incomplete comparisons', () => {
     const stays = binding({
       code: () => ({ ...code, next: (s, a) => (a.type === 'Add' ? Add(10, s, a.k) : undefined) }),
     });
+    const accepting = { ...stays, accept: { untaken: ['Remove'] } };
     try {
       expect(await fails({ root: folder.path }, stays)).toContain(
-        'never taken, so not compared: counter: Remove',
+        "accept: { untaken: ['Remove'] },",
       );
       expect(await fails({ root: folder.path, coverage: 'guards' }, stays)).toContain(
         'NEVER FIRED',
       );
-      await expect(expectLockstep(stays, { root: folder.path })).resolves.toMatchObject({
+      await expect(expectLockstep(accepting, { root: folder.path })).resolves.toMatchObject({
         states: 11,
       });
     } finally {
