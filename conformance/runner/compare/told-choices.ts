@@ -92,7 +92,7 @@ export class ToldChoices<S, A extends Tagged> {
       else {
         if (told !== undefined) calls.matchedIn = successors;
         const possible = told ? calls.results.filter((one) => allows(told, one)) : calls.results;
-        if (possible.length > 1) this.unmatched.set(action.type, isAccepted ? '' : NOT_NAMED);
+        if (possible.length > 1) this.unmatched.set(action.type, isAccepted ? '' : unnamed(claim));
       }
     }
     return strays.find((stray) => this.isWrong(stray, successors));
@@ -165,8 +165,11 @@ function noCalls(): Calls {
   return { isChoice: new Map([['type', false]]), successors: undefined, results: [] };
 }
 
-const NOT_NAMED =
-  ', because no field tells the calls apart. Give the field the name that \\E has in the specification';
+function unnamed({ steps }: Label): string {
+  return steps.length > 1
+    ? ', because calls with different results are bound to the same sequence of steps'
+    : ', because no field tells the calls apart. Give the field the name that \\E has in the specification';
+}
 
 function otherForm({ fields }: ToldChoice): string {
   return `, because the specification has no choice with the call's ${listOf(fields)}. Give the field the same form as there`;

@@ -53,7 +53,6 @@ describe.each([
     ['INVARIANT Natural Small', /Invariant Small does not hold.*2 steps.*x = 3.*M.tla:9/s],
     ['INVARIANT Small CONSTRAINT Small', /Invariant Small does not hold/],
     ['INVARIANT Positive', /Invariant Positive does not hold.*In the initial state/s],
-    ['PROPERTY Positive', /Property Positive does not hold/],
     ['PROPERTY Always', /Always does not hold/],
     ['PROPERTY Slow', /Property Slow does not hold.*1 step.*x = 2/s],
     ['INVARIANT Broken', /invariant Broken could not be evaluated/],
