@@ -115,6 +115,13 @@ export const OF_COMMANDS: readonly Remedy[] = [
     loses: 'only simulated: M.cfg',
   },
   {
+    name: 'expect: holds (states N)',
+    before: run(FOLDER, `\\* expect: holds (briefly)\n${SMALL}`),
+    advice: 'states N',
+    after: run(FOLDER, `\\* expect: holds (states 4)\n${SMALL}`),
+    loses: 'cut short at a number of states: M.cfg',
+  },
+  {
     name: 'expect vacuous',
     before: run(FOLDER, `\\* expect vacuous:\nINVARIANT Guarded ${MAY_STOP}`),
     advice: 'write the names of properties',
