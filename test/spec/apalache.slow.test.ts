@@ -93,7 +93,7 @@ describe.each(withRuns)('spec/%s under Apalache', (folder) => {
           args.inv.join(','),
         ],
         ...(args.features === undefined ? [] : ['--features', args.features.join(',')]),
-        ...(args.noDeadlock === true ? ['--no-deadlock'] : []),
+        ...(args.noDeadlock === true ? ['--no-deadlock'] : ['--accept', 'unchecked=deadlock']),
       ]);
       const {
         verdict,
@@ -135,7 +135,11 @@ it.for([
     '2',
     '--json',
   ]);
-  expect(JSON.parse(out)).toMatchObject({ verdict: 'ok', bound: 2 });
+  // What Apalache leaves unchecked makes the verdict incomplete.
+  expect(JSON.parse(out)).toMatchObject({
+    message: expect.stringMatching(/^no violation/),
+    bound: 2,
+  });
 });
 
 describe('an inductive invariant', () => {

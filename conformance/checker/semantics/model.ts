@@ -1,5 +1,5 @@
 /** A model is a resolved module with its configuration applied. It is the input of the compiler. */
-import { formatLoc, TlaError, withHint, withinStack } from '../common/errors.ts';
+import { formatLoc, type Source, TlaError, withHint, withinStack } from '../common/errors.ts';
 import type { CfgName, CfgValue, Config } from '../syntax/ast.ts';
 import { keywordHint } from '../syntax/config.ts';
 import { acceptComments } from '../syntax/config-comments.ts';
@@ -32,6 +32,8 @@ export interface Model {
    * constant too.
    */
   readonly values: ReadonlyMap<ConstSym, number>;
+  /** The file of the configuration, whose comments may hold settings. */
+  readonly configSource?: Source;
   readonly modelValues: ReadonlySet<string>;
   /** Warnings about definitions and parts of the configuration that have no effect. */
   readonly warnings: readonly string[];
@@ -107,6 +109,7 @@ function modelOf(written: ResolvedModule, config: Config, heap: Heap): Model {
     heap,
     run: new Run(),
     values: overrides.values,
+    configSource: config.source,
     modelValues: overrides.modelValues,
     warnings: [
       ...(module.duplicates ?? []).map(

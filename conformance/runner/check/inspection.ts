@@ -41,7 +41,7 @@ export class Inspection<S, A extends Tagged> {
 
   constructor(model: Model, { properties, audit }: Inspected) {
     this.audit = audit;
-    this.properties = properties ? new Properties(model, audit) : undefined;
+    this.properties = properties ? new Properties(model, audit, true) : undefined;
     if (usesChanceOrClock(model)) this.unproved = CHANCE_OR_CLOCK;
   }
 
@@ -85,7 +85,9 @@ export class Inspection<S, A extends Tagged> {
       };
     return {
       ...result,
-      ...(properties && { properties: properties.summary }),
+      ...(properties && {
+        properties: found.complete ? properties.finalSummary : properties.summary,
+      }),
       ...(unproved === undefined ? {} : { unproved, complete: false }),
     };
   }

@@ -36,6 +36,7 @@ import { testWide, type WideOptions } from '../wide/test-node.ts';
 import { Inspection } from './inspection.ts';
 import { gapsOf } from './limits.ts';
 import { limitOf } from './stops.ts';
+import { untestedGaps } from './untested-gaps.ts';
 
 /** A model of a binding, ready to run. */
 export interface LoadedModel {
@@ -131,8 +132,17 @@ class ModelCheck {
     const { unchecked = [], ...found } = result;
     const { selected, cwd = process.cwd() } = this.loaded;
     const coverage = this.program?.coverage();
-    const gaps = unchecked.length > 0 && gapsOf(unchecked, acceptanceOf(selected.binding, cwd));
-    return { result: { ...found, ...(gaps && { gaps }), ...(coverage && { coverage }) }, paths };
+    const gaps = [
+      ...(unchecked.length > 0 ? gapsOf(unchecked, acceptanceOf(selected.binding, cwd)) : []),
+      // With the relation `refines`, a state that only the specification reaches may test it.
+      ...(selected.binding.relation === 'refines'
+        ? []
+        : untestedGaps(found.properties, this.loaded.model, cwd)),
+    ];
+    return {
+      result: { ...found, ...(gaps.length > 0 && { gaps }), ...(coverage && { coverage }) },
+      paths,
+    };
   }
 
   private async compare(): Promise<LiveResult> {

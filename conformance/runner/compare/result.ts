@@ -153,6 +153,11 @@ export interface PropertySummary {
   readonly notChecked: readonly string[];
 }
 
+export interface SearchedProperties extends PropertySummary {
+  /** The names of the properties that hold only vacuously. They are in neither list. */
+  readonly untested?: readonly string[];
+}
+
 /** A property that is false at the end of a path that both sides take. */
 export interface Violation {
   readonly kind: 'assumption' | 'invariant' | 'property';
@@ -211,7 +216,7 @@ export interface LockstepResult {
    * Set by `conform` and `expectLockstep`, as are the following fields. `lockstep` and `walks`
    * check no properties.
    */
-  readonly properties?: PropertySummary;
+  readonly properties?: SearchedProperties;
   /** With a violation, the verdict is `incomplete`. */
   readonly violation?: Violation;
   /** Set if calls were matched with the specification's choices in only some of the states. */

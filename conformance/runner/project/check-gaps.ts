@@ -1,7 +1,7 @@
 /** Finds what the check of one model has not checked, although it found no violation. */
 import { algorithmPlaces, formatLoc, type Loc, type VacuityWarning } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
-import { type Acceptance, isAccepted } from '../report/gaps.ts';
+import { type Acceptance, type AcceptedNames, isAccepted } from '../report/gaps.ts';
 import { type Gap, gap } from '../report/notes.ts';
 import { COMMAND_LINE } from './overrides.ts';
 import type { Subject } from './subject.ts';
@@ -61,20 +61,31 @@ export function vacuityLine({ property, message, loc }: Warning): string {
 /** A gap for each property of which no part was tested. */
 export function vacuityGaps(answer: Answer, subject: Subject): readonly Gap[] {
   const untested = vacuityOf(answer, subject).filter(({ isPartial }) => isPartial === false);
-  const model = subject.config === COMMAND_LINE ? 'the model' : subject.config;
   return [...new Set(untested.map(({ property }) => property))].map((name) =>
-    gap(
-      'vacuous',
+    vacuityGap(
       name,
-      `${name}, which ${model} never tests`,
-      optionFor(subject, 'vacuous', name) ?? {
-        syntax: 'own line',
-        where: subject.config,
-        line: `\\* expect vacuous: ${name}`,
-        isPresent: subject.accepted.inConfig.vacuous?.includes(name) === true,
-      },
+      subject.config,
+      subject.accepted.inConfig,
+      optionFor(subject, 'vacuous', name),
     ),
   );
+}
+
+/** @param option accepts the gap in place of a comment in the configuration */
+export function vacuityGap(
+  name: string,
+  config: string,
+  inConfig: AcceptedNames,
+  option?: Acceptance,
+): Gap {
+  const comment: Acceptance = {
+    syntax: 'own line',
+    where: config,
+    line: `\\* expect vacuous: ${name}`,
+    isPresent: inConfig.vacuous?.includes(name) === true,
+  };
+  const model = config === COMMAND_LINE ? 'the model' : config;
+  return gap('vacuous', name, `${name}, which ${model} never tests`, option ?? comment);
 }
 
 function translationGaps(subject: Subject): readonly Gap[] {

@@ -16,7 +16,8 @@ import {
   withoutProperties,
   withPlace,
 } from '../../checker/index.ts';
-import type { PropertySummary, Violation } from '../compare/result.ts';
+import type { PropertySummary, SearchedProperties, Violation } from '../compare/result.ts';
+import { Untested } from './untested.ts';
 
 type State = readonly number[];
 
@@ -73,9 +74,11 @@ export class Properties {
   private readonly analysis: Analysis;
   private readonly all: readonly Property[];
   private checked: readonly Property[];
+  private readonly untested: Untested | undefined;
   private readonly compiled: Map<Property, () => boolean> = new Map();
 
-  constructor(model: Model, audit: Audit | undefined) {
+  /** @param watchesVacuity whether `finalSummary` names the properties that were never tested */
+  constructor(model: Model, audit: Audit | undefined, watchesVacuity = false) {
     this.audit = audit;
     this.analysis = new Analysis(model);
     const isChecked = ({ scope, x }: Property): boolean =>
@@ -86,6 +89,22 @@ export class Properties {
       { ...withoutProperties(model), init: undefined, next: undefined },
       plainLayout(model.module),
     );
+    this.untested = watchesVacuity ? new Untested(model, this.program) : undefined;
+  }
+
+  /** The summary after all reachable states, in which a property that none has tested is unchecked. */
+  get finalSummary(): SearchedProperties {
+    const { summary, untested } = this;
+    const names = (untested?.names ?? []).filter((name) =>
+      this.all.every((property) => property.name !== name || this.checked.includes(property)),
+    );
+    if (names.length === 0) return summary;
+    const isUntested = (title: string): boolean => names.includes(title.replace(/^\w+ /, ''));
+    return {
+      ...summary,
+      checked: summary.checked.filter((title) => !isUntested(title)),
+      untested: names,
+    };
   }
 
   get summary(): PropertySummary {
@@ -123,6 +142,7 @@ export class Properties {
     if (own.length === 0 || this.error !== undefined) return undefined;
     loadValues(this.program, from.values);
     this.program.assign(to.values);
+    this.untested?.observe(scope === 'step');
     return own.find((property) => {
       const isFalse = this.isFalse(property);
       if ((isFalse || isAudited) && this.error === undefined)

@@ -317,6 +317,8 @@ Low == x[1] + x[2] < 12\nSmall == x[3] < 5\nDefined == 1 \\div (5 - x[1]) < 2`;
           '--config',
           'M.cfg',
           '--json',
+          '--accept',
+          'unsound=tlc',
           ...flags,
         ]);
         const { verdict, property, generated, distinct, trace } = JSON.parse(out);

@@ -1,5 +1,5 @@
 /** How `lockstep check` reports properties that hold vacuously. */
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Folder, spec } from './support.ts';
 
 const LIGHT = String.raw`Init == x = 0
@@ -118,5 +118,39 @@ describe('check', () => {
       1,
       expect.stringContaining('--fail-on-vacuity needs a search'),
     ]);
+  });
+});
+
+describe('conform', () => {
+  const LIVE = new URL('../../../conformance/runner/adapters/index.ts', import.meta.url);
+  const DIAL = String.raw`Init == x = 0
+Turn == x' = (x + 1) % 3
+Next == Turn
+Never == x = 7 => FALSE
+NeverSteps == [][x' = 7 => FALSE]_x
+Last == x = 2 => x > 0
+LastStep == [][x' = 0 => x = 2]_x`;
+
+  it('has a gap for each property that no state or step tests, and lists only the others as checked', async () => {
+    const project = new Folder();
+    onTestFinished(() => project.remove());
+    project.write({
+      ...spec(
+        'Dial',
+        DIAL,
+        'INIT Init NEXT Next INVARIANTS Never Last PROPERTIES NeverSteps LastStep',
+      ),
+      'binding.mjs': `import { liveBinding } from ${JSON.stringify(LIVE.href)};
+        export const dial = liveBinding({
+          spec: 'Dial.tla',
+          create: () => ({ x: 0 }),
+          handlers: { Turn(dial) { dial.x = (dial.x + 1) % 3; } },
+          read: ({ x }) => ({ x }),
+        });`,
+    });
+    const { code, out } = await project.run(['conform', '--workers', '1']);
+    expect(code).toBe(21);
+    expect(out.match(/(?<=expect vacuous: )\w+/g)).toEqual(['Never', 'NeverSteps']);
+    expect(out).toMatch(/\nChecked +invariant Last, property LastStep, in the compared/);
   });
 });

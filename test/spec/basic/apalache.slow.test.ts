@@ -68,7 +68,11 @@ describe.each([
       '1',
       '--json',
     ]);
-    expect(JSON.parse(out)).toMatchObject({ verdict: 'ok', bound: 1 });
+    // Apalache leaves the model's temporal properties unchecked.
+    expect(JSON.parse(out)).toMatchObject({
+      message: expect.stringMatching(/^no violation/),
+      bound: 1,
+    });
   });
 
   it('two servers commit an entry, which takes every type of message', async (ctx) => {

@@ -14,6 +14,14 @@ Never == x = 7 => FALSE
 
 const CONFIG = 'INIT Init\nNEXT Next\n';
 
+const BINDING = `import { liveBinding } from 'lockstep-consensus/live';
+export const light = liveBinding({
+  spec: 'Light.tla',
+  create: () => ({ x: 0 }),
+  handlers: { Count(light) { light.x = (light.x + 1) % 3; } },
+  read: ({ x }) => ({ x }),
+});`;
+
 const STALE_READ = String.raw`---- MODULE Count ----
 (* --algorithm Count
 variable x = 0;
@@ -50,6 +58,19 @@ export const OF_CHECK: readonly GapExample[] = [
       'Light.cfg': `${CONFIG}INVARIANT Never\n\\* accept untaken: Reset\n`,
     },
     command: ['check', '.', '--cache', '.cache'],
+  },
+  {
+    kind: 'vacuous',
+    title: 'in conform',
+    files: {
+      'Light.tla': LIGHT.replace(' \\/ Reset', ''),
+      'Light.cfg': `${CONFIG}INVARIANT Never\n`,
+      'binding.mjs': BINDING,
+    },
+    command: ['conform'],
+    assertion: `import { expectLockstep } from 'lockstep-consensus/vitest';
+      import { light } from './binding.mjs';
+      await expectLockstep(light);`,
   },
   {
     kind: 'untaken',
