@@ -14,7 +14,7 @@ export const GAP_KINDS = {
   vacuous: ['own', 'option'],
   mistranslated: ['config', 'option'],
   merged: ['config', 'option'],
-  unchecked: ['option'],
+  unchecked: ['own', 'option'],
   unsound: ['option'],
 
   // conform
@@ -32,7 +32,6 @@ export const GAP_KINDS = {
   message: ['own'],
   file: ['own'],
   order: ['own', 'option'],
-  property: ['own', 'option'],
 
   // The Raft kit and the lab
   broken: ['binding', 'option'],

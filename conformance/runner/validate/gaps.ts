@@ -92,12 +92,12 @@ function propertyGaps(checks: ConfiguredChecks, given: Acceptances): readonly Ga
   const unchecked = checks.notChecked
     .filter((title) => title !== 'deadlock')
     .map((title) =>
-      namedGap('property', nameOf(title), `${title}, which these logs cannot decide`, given),
+      namedGap('unchecked', nameOf(title), `${title}, which these logs cannot decide`, given),
     );
   const sampled = (checks.isOnlyBehaviour ? [] : checks.checked).map((title) => {
     const text = `${title} in the other behaviours that may explain the logs`;
     const acceptance = option(given.oneBehaviour === true, '--one-behaviour');
-    return gap('property', nameOf(title), text, acceptance);
+    return gap('unchecked', nameOf(title), text, acceptance);
   });
   return [...unchecked, ...sampled];
 }

@@ -233,8 +233,8 @@ export class Mapping {
   private loggedIn(fields: ReadonlyMap<string, Json>): MappedLine['logged'] {
     const path = this.actionPaths.find((one) => fields.has(one)) ?? '';
     const x = fields.get(path) ?? null;
-    if (x === null || this.ignored.has(path)) return undefined;
-    return { path, name: typeof x === 'string' ? x : JSON.stringify(x) };
+    const name = typeof x === 'string' ? x : JSON.stringify(x);
+    return x === null || name.trim() === '' || this.ignored.has(path) ? undefined : { path, name };
   }
 
   read(line: LoggerLine): MappedLine {

@@ -17,7 +17,7 @@ const STACK_TRACE = 'stack trace';
 
 /** A frame of JavaScript, Java, Python or Go. */
 const FRAME =
-  /(?: {2}|\t)(?:at .*(?:\)|:\d+)(?: \{| ~?\[.*\])?|File ".*", line \d.*|\S+\.go:\d+(?: \+0x\w+)?)$/;
+  /(?:(?: {4}|\t)at .*(?:\)|:\d+)(?: \{| ~?\[.*\])?| {2}File ".*", line \d.*|\t\S+\.go:\d+(?: \+0x\w+)?)$/;
 
 const WILDCARD = '*';
 const NUMBER = '#';
@@ -56,8 +56,11 @@ export class MessageNames {
     const pairs = data === undefined ? logfmtFields(prefix) : undefined;
     const fields = [...leavesOf(data ?? pairs ?? {})];
     if (logged === undefined || logged.path === PREFIX) {
-      const text = pairs === undefined && ownWords(prefix).length > 0 ? prefix : '';
-      const message = fields.find(([path]) => MESSAGE_FIELDS.includes(path));
+      const isText = data === undefined ? pairs === undefined : ownWords(prefix).length > 0;
+      const text = isText ? prefix : '';
+      const message = fields.find(
+        ([path, value]) => MESSAGE_FIELDS.includes(path) && /\p{L}/u.test(generalized(value)),
+      );
       const hasMessage = message !== undefined || logged !== undefined;
       const words = [text, message?.[1] ?? '', ...this.shown(fields, hasMessage, message?.[0])];
       return literal(generalized(words.join(' ')));
@@ -68,6 +71,7 @@ export class MessageNames {
     return literal([action, ...others].join(' '));
   }
 
+  /** Python quotes the source of a frame, and underlines a part of it. */
   private isUnderFrame(text: string): boolean {
     return isSourceLine(text, this.previous) || /^\s+[~^]+$/.test(text);
   }
@@ -81,9 +85,10 @@ export class MessageNames {
     const { mapping } = this;
     return fields.flatMap(([path, value]) => {
       if (path === messagePath) return [];
+      const namesAction = mapping.isAction(value) || mapping.mentionsAction(path);
       const isShown = isLoggersOwn(path)
-        ? MESSAGE_FIELDS.includes(path) && mapping.isAction(value)
-        : !hasMessage || mapping.isActionPath(path) || mapping.isAction(value);
+        ? MESSAGE_FIELDS.includes(path) && (namesAction || (!hasMessage && value !== ''))
+        : namesAction || !hasMessage || mapping.isActionPath(path);
       return isShown ? `${path}=${value}` : [];
     });
   }
@@ -100,8 +105,9 @@ function* leavesOf(x: Fields | readonly Json[], start = ''): Generator<Leaf, voi
   for (const [key, y] of Object.entries(x)) {
     // The length of a list must not change the name.
     const path = isList(x) ? start : `${start}${start && '.'}${key}`;
-    if (isCollection(y)) yield* leavesOf(y, path);
-    else yield [path, String(y)];
+    if (!isCollection(y)) yield [path, String(y ?? '')];
+    else if (Object.keys(y).length === 0) yield [path, ''];
+    else yield* leavesOf(y, path);
   }
 }
 

@@ -71,8 +71,8 @@ describe('the properties of the configuration', () => {
       'at a.ndjson:3, invariant P could not be evaluated',
     ],
     ['P == x < 3', 'INVARIANT P', 0, 'invariant P in the states of the logs'],
-    ['P == x >= 0 /\\ <>(x = 9)', 'PROPERTY P', 21, '--accept property=P\n'],
-    ['P == TLCGet("level") < 2', 'INVARIANT P', 21, '--accept property=P\n'],
+    ['P == x >= 0 /\\ <>(x = 9)', 'PROPERTY P', 21, '--accept unchecked=P\n'],
+    ['P == TLCGet("level") < 2', 'INVARIANT P', 21, '--accept unchecked=P\n'],
     ['ASSUME \\A n \\in Nat : n >= 0', '', 0, 'Not checked  assumption 1\n'],
   ])('%s with "%s" exits with %i', async (formula, config, code, claim) => {
     expect(await counter(formula, config)).toMatchObject({
@@ -141,7 +141,9 @@ describe('the properties of the configuration', () => {
     );
     expect({ code, out }).toMatchObject({
       code: 21,
-      out: expect.stringMatching(/invariant Q in the states of the logs\n.*--accept property=P\n/s),
+      out: expect.stringMatching(
+        /invariant Q in the states of the logs\n.*--accept unchecked=P\n/s,
+      ),
     });
   });
 });

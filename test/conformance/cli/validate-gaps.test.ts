@@ -1,4 +1,4 @@
-/** Each field and line of an ordinary log is compared, is a logger's own, or is excluded by name. */
+/** Each field and line of a log is compared, is a logger's own, or is excluded by name. */
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { isLoggersOwn } from '../../../conformance/runner/validate/loggers.ts';
@@ -95,6 +95,11 @@ describe('a line that is no event', () => {
     [{ level: 30, msg: 'request done', user: 'eve' }, 'request done'],
     [{ msg: 'request done', next: { step: 'leave' } }, 'request done next.step=leave'],
     [{ level: 30, event: 'admit', guest: 'bob' }, 'event=admit guest=bob'],
+    [{ msg: '', event: 'admit' }, 'event=admit'],
+    [{ action: '', event: 'admit' }, 'action= event=admit'],
+    [{ Evict: {} }, 'Evict='],
+    [{ msg: 'step', Leave: { guest: 'bob' } }, 'step Leave.guest=bob'],
+    ['evicted ann  at door:2', 'evicted ann at door:#'],
     [{ action: 'Phase3', user: 'eve' }, 'Phase3'],
     ['time=2026-05-01T09:00:00Z level=INFO msg="request done" user=eve', 'request done'],
     ['level=INFO msg=step action=Evict', 'step action=Evict'],

@@ -339,7 +339,7 @@ describe('the specification', () => {
     ['y = 0', 'PROPERTY P', [{ y: 1 }], 12, 'property P'],
     ["[][x' > x]_x", 'PROPERTY P', [add(1, 1), add(-1, 0)], 12, 'log.jsonl:2, where property P'],
     ['1 \\div (1 - x) > 0', 'INVARIANT P', [add(1, 1)], 21, 'invariant P could not be evaluated'],
-    ['<>(x = 9)', 'PROPERTY P', [add(1, 1)], 21, '--accept property=P\n'],
+    ['<>(x = 9)', 'PROPERTY P', [add(1, 1)], 21, '--accept unchecked=P\n'],
     ['x < 1', 'CONSTRAINT P', [add(1, 1), add(1, 2)], 0, 'Not applied   constraint P\n'],
   ])('P == %s with "%s" and the log %j exits with %i', (formula, config, log, code, text) =>
     expectResult(

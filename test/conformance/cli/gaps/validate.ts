@@ -29,7 +29,8 @@ function offAt(...times: readonly (string | number)[]): string {
   return times.map((time) => `${JSON.stringify({ time, action: 'Off' })}\n`).join('');
 }
 
-const [NINE, TEN] = ['2026-05-01T09:00:00Z', '2026-05-01T10:00:00Z'];
+const NINE = '2026-05-01T09:00:00Z';
+const TEN = '2026-05-01T10:00:00Z';
 
 export const OF_VALIDATE: readonly GapExample[] = [
   example('field', 'a field of an event', { 'a.log': '{"action":"Off","room name":"hall"}\n' }),
@@ -52,7 +53,7 @@ export const OF_VALIDATE: readonly GapExample[] = [
     { 'a.log': offAt(1), 'b.log': offAt(2) },
     'a.log b.log --merge',
   ),
-  example('property', 'a temporal property', {
+  example('unchecked', 'a temporal property', {
     'a.log': OFF,
     'Lamp.cfg': 'INIT Init NEXT Next PROPERTY Lit',
   }),
