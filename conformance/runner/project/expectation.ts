@@ -100,7 +100,7 @@ export function libraryComments(
   });
 }
 
-/** The gaps that the comments accept. As for libraries, a wrong `expect` comment is no error here. */
+/** The gaps that the comments accept. A wrong `expect` comment is no error here. */
 export function acceptedIn(source: Source): AcceptedNames {
   const vacuous = commentLines(source).flatMap(
     ({ text }) => VACUOUS.exec(text)?.[1]?.split(/[\s,]+/) ?? [],

@@ -92,7 +92,7 @@ export class Properties {
     this.untested = watchesVacuity ? new Untested(model, this.program) : undefined;
   }
 
-  /** The summary after all reachable states, in which a property that none has tested is unchecked. */
+  /** The summary after a complete search, which shows the properties that no state tests. */
   get finalSummary(): SearchedProperties {
     const { summary, untested } = this;
     const names = (untested?.names ?? []).filter((name) =>
