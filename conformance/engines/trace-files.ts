@@ -90,8 +90,8 @@ const COPY: NoTrace = {
 };
 
 /**
- * The files that are kept beside traces: hidden files, notes, models, and Apalache's logs. Any other
- * file may be a trace that is damaged beyond recognition.
+ * The files that are kept beside traces: hidden files, notes, models, and Apalache's logs. Any
+ * other file may be a trace that is damaged beyond recognition.
  */
 const COMPANION = /^\.|\.(md|tla|cfg|qnt|smt)$|^(detailed\.log|run\.txt)$/;
 

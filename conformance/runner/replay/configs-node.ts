@@ -9,6 +9,8 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import {
   buildModel,
   type Config,
+  type Expr,
+  formatLoc,
   Heap,
   loadModule,
   type Model,
@@ -202,9 +204,11 @@ export class Configs {
     const given = this.read(config);
     const isKnown = ({ name }: { readonly name: string }): boolean =>
       module.lookup(name) !== undefined;
-    const { specification, init, next } =
+    const usual =
       this.own().find((own) => behaviourOf(own) === behaviourOf(given)) ??
       this.read(this.files.config.path);
+    const keepsBehaviour = this.takesSameSteps(module, given, usual);
+    const { specification, init, next } = keepsBehaviour ? given : usual;
     const intact: Config = {
       ...given,
       specification,
@@ -219,9 +223,7 @@ export class Configs {
       view: undefined,
     };
     const changes = [
-      ...(behaviourOf(given) === behaviourOf(intact) || behaviourOf(given) === ''
-        ? []
-        : [behaviourOf(given)]),
+      ...(keepsBehaviour || behaviourOf(given) === '' ? [] : [behaviourOf(given)]),
       ...given.replacements
         .filter((r) => !intact.replacements.includes(r))
         .map(({ name, by }) => `${name} <- ${by}`),
@@ -233,7 +235,9 @@ export class Configs {
     const path = this.paths.get(module) ?? spec;
     if (this.catalogue.choice?.module === undefined)
       refuseOtherMeaning(this.cwd, config, path, { ...intact, ...NO_PROPERTIES, ...NO_BEHAVIOUR });
-    const model = this.build(module, intact, new Heap());
+    const built = this.build(module, intact, new Heap());
+    // A temporal property may need the fairness of the behaviour that was left out.
+    const model = keepsBehaviour ? built : { ...built, liveness: [] };
     refuseMistakes(model, given.source);
     const changed =
       root === undefined || changes.length === 0
@@ -254,6 +258,19 @@ export class Configs {
       changes,
       changed,
     };
+  }
+
+  /** True if two configurations differ at most in their fairness. */
+  private takesSameSteps(module: ResolvedModule, given: Config, usual: Config): boolean {
+    if (behaviourOf(given) === behaviourOf(usual)) return true;
+    const placesOf = ({ specification, init, next }: Config): string | undefined =>
+      orUndefined(() => {
+        const config = { ...given, ...NO_PROPERTIES, specification, init, next };
+        const model = this.build(module, config, new Heap());
+        return [model.init, model.next].map((part) => part && placeOf(part.x)).join();
+      });
+    const places = placesOf(given);
+    return places !== undefined && places === placesOf(usual);
   }
 
   /**
@@ -332,6 +349,12 @@ export class Configs {
   private pathOf(config: string): string {
     return join(dirname(this.files.spec.path), config);
   }
+}
+
+/** The location of a formula, or of the definition that it only names. */
+function placeOf(x: Expr): string {
+  const body = x.k === 'call' && x.args.length === 0 && x.op.k === 'op' ? x.op.body : undefined;
+  return body === undefined ? formatLoc(x.loc) : placeOf(body);
 }
 
 function behaviourOf({ specification, init, next }: Config): string {

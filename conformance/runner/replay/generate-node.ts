@@ -146,11 +146,12 @@ class Generator {
     for (const source of sources)
       await this.generate(source, sources.length === 1 ? this.top : this.folderFor(source));
 
-    // Our protocols have too many models to search them all. CI shows that they take every action.
+    // Our protocols have too many models to search them all. CI shows that they take every action,
+    // so a run with options gets just what they ask for.
     const isOwn = isOwnCatalogue(this.catalogue);
     const isSelection = isOwn || (model ?? config) !== undefined;
-    const hasBudget = (flags.engine ?? flags.runs ?? flags.depth) !== undefined;
-    const isSearched = this.violation === undefined && !(isOwn && hasBudget);
+    const hasOptions = (model ?? config ?? flags.engine ?? flags.runs ?? flags.depth) !== undefined;
+    const isSearched = this.violation === undefined && !(isOwn && hasOptions);
     if (isSearched)
       for (const own of groupBy(this.batches, ({ source }) => source.selected.binding).values())
         await this.addMissedActions(own, isSelection);

@@ -1,4 +1,4 @@
-/** Adds traces for the actions that random traces have missed, so that no seed decides a verdict. */
+/** Adds traces for the actions that random ones have missed, so that no seed decides a gap. */
 
 import { join } from 'node:path';
 import { readTraceFile } from '../../engines/index-node.ts';

@@ -25,7 +25,7 @@ import type { TraceOutcome } from './index.ts';
 import { Omitted } from './omit.ts';
 import { differences, jsonText, type PlainDifference } from './plain-values.ts';
 import { type Declared, fieldsOf, RecordedActions } from './recorded-actions-node.ts';
-import { endlessWait, FIRE, MAX_TIMERS } from './unfinished-work.ts';
+import { endlessWait, timerThatUpsets } from './unfinished-work.ts';
 
 /** How a replay ended. */
 interface Ending extends Pick<TraceOutcome, 'verdict' | 'message' | 'stateNumber' | 'line'> {
@@ -262,37 +262,13 @@ export class PlainReplay {
     return { verdict: 'identical', message: undefined };
   }
 
-  /**
-   * Fires the timers right after each call, and on another system only at the end. A timer that
-   * changes a result may stand for an action that this trace does not take, so it is only a gap.
-   */
   private async tryTimers(last: Step): Promise<void> {
-    const culprit =
-      (await this.upsetByTimers(last, () => true)) ??
-      (await this.upsetByTimers(last, (step) => step === last));
-    if (culprit === undefined) return;
-    const text = `a timer of ${culprit}, which changes the state without a step of the trace. If an action stands for it, call \`world.advance\` there and set \`clock: 'virtual'\``;
-    this.unchecked.push({ of: 'unawaited', name: culprit, text });
-  }
-
-  /** @returns the action that started the timers, if the system no longer follows the trace */
-  private async upsetByTimers(
-    last: Step,
-    firesAfter: (step: Step) => boolean,
-  ): Promise<string | undefined> {
-    const { driver } = this;
-    let starter: string | undefined;
-    for (const step of stepsTo(last)) {
-      const isUpset = (seen: Reply['state'] | undefined): boolean =>
-        seen !== undefined && (isFailure(seen) || this.compare(seen, step.target).length > 0);
-      const hadTimer = step !== CREATE && driver.hasIdleTimer;
-      if (isUpset(await this.advance(step))) return starter ?? 'create';
-      if (!hadTimer && driver.hasIdleTimer) starter = step.action?.type ?? 'create';
-
-      for (let left = MAX_TIMERS; left > 0 && firesAfter(step) && driver.hasIdleTimer; left--)
-        if (isUpset(await this.advance({ ...step, action: FIRE }))) return starter;
-    }
-    return undefined;
+    const steps = stepsTo(last);
+    const found = await timerThatUpsets(this.driver, steps, async (step) => {
+      const seen = await this.advance(step);
+      return seen !== undefined && (isFailure(seen) || this.compare(seen, step.target).length > 0);
+    });
+    if (found !== undefined) this.unchecked.push(found);
   }
 
   /**

@@ -9,9 +9,10 @@ import { actionText } from '../compare/action-text.ts';
 import type { PathStep, PropertySummary, Violation } from '../compare/result.ts';
 import { Properties, propertyTitle } from '../project/properties.ts';
 import type { Fit } from './follow.ts';
+import { type NamedTrace, stateText, summary, type TraceResult, tracePosition } from './index.ts';
 
 /** A property that is false, or cannot be evaluated. */
-export interface PropertyFault {
+interface PropertyFault {
   readonly message: string;
   /** The position of the state in the trace, unless the fault is in its loop. */
   readonly position: number | undefined;
@@ -33,13 +34,28 @@ export class TraceProperties {
     return this.properties.summary;
   }
 
-  faultIn({ states, steps }: Fit): PropertyFault | undefined {
+  /** The result of a trace along which a property is false, or cannot be evaluated. */
+  failure(named: NamedTrace, { states, steps }: Fit): ReturnType<typeof summary> | undefined {
     const { heap } = this.model;
     const path = states.map((values, i): PathStep => {
       const action = steps[i];
       return { action, label: action && actionText(heap, action), values };
     });
-    return this.safetyFault(path) ?? this.livenessFault(path);
+    const fault = this.safetyFault(path) ?? this.livenessFault(path);
+    if (fault === undefined) return undefined;
+
+    const { position, violation } = fault;
+    const where = position === undefined ? 'the loop of the trace' : stateText(named, position);
+    const outcome: TraceResult = {
+      name: named.name,
+      verdict: 'incomplete',
+      steps: position ?? path.length - 1,
+      message: `${fault.message} in ${where}`,
+      failure: undefined,
+      divergence: undefined,
+      ...(position !== undefined && tracePosition(named, position)),
+    };
+    return { ...summary([outcome]), ...(violation && { violation }) };
   }
 
   private safetyFault(path: readonly PathStep[]): PropertyFault | undefined {

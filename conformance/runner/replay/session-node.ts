@@ -31,14 +31,7 @@ import { settingsOf } from '../project/subject.ts';
 import { selectWithWide } from '../wide/models-node.ts';
 import { Configs } from './configs-node.ts';
 import type { Fit } from './follow.ts';
-import {
-  type NamedTrace,
-  type ReplayResult,
-  stateText,
-  summary,
-  type TraceResult,
-  tracePosition,
-} from './index.ts';
+import type { NamedTrace, ReplayResult } from './index.ts';
 import { type Configured, ReplayModel } from './model.ts';
 import { PlainReplay, type PlainReplayed } from './plain-node.ts';
 import { exceeds32Bits } from './plain-values.ts';
@@ -320,31 +313,14 @@ function namedTrace(file: TraceInFile, trace: RecordedTrace): NamedTrace {
   return { name: file.name, trace, isItf: file.trace.isItf === true };
 }
 
-/**
- * The result of a trace along which a property fails.
- * @param compared the result of comparing the code
- */
+/** @param compared the result of comparing the code */
 function propertyFault(
   { on, match }: Decoded,
   named: NamedTrace,
   compared: LockstepResult,
 ): Replayed | undefined {
-  const fault = on.properties().faultIn(match());
-  if (fault === undefined) return undefined;
-
-  const { position, violation } = fault;
-  const where = position === undefined ? 'the loop of the trace' : stateText(named, position);
-  const outcome: TraceResult = {
-    name: named.name,
-    verdict: 'incomplete',
-    steps: position ?? match().states.length - 1,
-    message: `${fault.message} in ${where}`,
-    failure: undefined,
-    divergence: undefined,
-    ...(position !== undefined && tracePosition(named, position)),
-  };
-  const result = { ...compared, ...summary([outcome]), ...(violation && { violation }) };
-  return { on, result, failsProperty: true };
+  const result = on.properties().failure(named, match());
+  return result && { on, result: { ...compared, ...result }, failsProperty: true };
 }
 
 async function inTurn<T, R>(

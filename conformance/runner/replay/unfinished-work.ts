@@ -3,7 +3,7 @@
  * tours repeat its calls, fire the timers, and try to end each wait. The tours' judge compares all
  * of that with the specification, as in `conform`.
  */
-import { type Action, BACKGROUND } from '../adapters/contract/contract.ts';
+import { type Action, BACKGROUND, type Driver } from '../adapters/contract/contract.ts';
 import { PENDING, PHASE } from '../adapters/scheduler/moves.ts';
 import { repeated } from '../adapters/tours/schedules.ts';
 import type { Tour } from '../adapters/tours/tour.ts';
@@ -12,10 +12,10 @@ import type { Coroutine } from '../compare/coroutine.ts';
 import type { Unchecked } from '../compare/result.ts';
 
 /** The move that fires the next timer. */
-export const FIRE: Action = { type: BACKGROUND, [PENDING]: 0, [PHASE]: 'fire' };
+const FIRE: Action = { type: BACKGROUND, [PENDING]: 0, [PHASE]: 'fire' };
 
 /** An interval never ends, so at most this many timers fire in a row. */
-export const MAX_TIMERS = 16;
+const MAX_TIMERS = 16;
 /** The most states of one trace at which the timers of all earlier calls fire. */
 const MAX_STOPS = 50;
 /** The random tours that look for the end of a wait, if no single call ends it. */
@@ -49,6 +49,41 @@ function* fireAll(tour: Tour): Coroutine<boolean> {
     fired += 1;
   }
   return fired > 0;
+}
+
+/**
+ * Fires the timers in a replay of only the recorded steps: right after each call, and on another
+ * system at the end. A timer that changes the state may stand for an action that this trace does
+ * not take, so it is only a gap.
+ * @param steps the first one has no action, and makes a new system
+ * @param isUpsetBy takes a step, and returns true unless the system is in that step's state
+ */
+export async function timerThatUpsets<Step extends { readonly action: Action | undefined }>(
+  driver: Driver,
+  steps: readonly Step[],
+  isUpsetBy: (step: Step) => Promise<boolean>,
+): Promise<Unchecked | undefined> {
+  const isUpsetByTimers = async (step: Step): Promise<boolean> => {
+    for (let left = MAX_TIMERS; left > 0 && driver.hasIdleTimer; left--)
+      if (await isUpsetBy({ ...step, action: FIRE })) return true;
+    return false;
+  };
+  for (const isEager of [true, false]) {
+    let starter = 'create';
+    for (const step of steps) {
+      const hadTimer = driver.hasIdleTimer;
+      if (await isUpsetBy(step)) return upsettingTimer(starter);
+      if (!hadTimer && driver.hasIdleTimer) starter = step.action?.type ?? starter;
+      if ((isEager || step === steps.at(-1)) && (await isUpsetByTimers(step)))
+        return upsettingTimer(starter);
+    }
+  }
+  return undefined;
+}
+
+function upsettingTimer(starter: string): Unchecked {
+  const text = `a timer of ${starter}, which changes the state without a step of the trace. If an action stands for it, call \`world.advance\` there and set \`clock: 'virtual'\``;
+  return { of: 'unawaited', name: starter, text };
 }
 
 /** A type of call, and calls that leave it waiting. */

@@ -20,7 +20,8 @@ Grows == [][x' > x]_x
 Ends == <>[](x = Top)
 Returns == []<>(x = 0)
 Broken == <<1>>[x + 1] = 1
-Skip == x < Top /\\ x' = Top`;
+Skip == x < Top /\\ x' = Top
+Jumping == Init /\\ [][Next \\/ Skip]_x /\\ WF_x(Next)`;
 folder.write(module('Ring', RING, 'Top = 3'));
 
 function counts(values: readonly number[], loop?: number): string {
@@ -81,6 +82,19 @@ test('the invariants of a configuration that the binding does not list are check
   folder.write({ 'Strict.cfg': 'CONSTANT Top = 3\nSPECIFICATION Spec\nINVARIANT Low' });
   const options = { root, config: join(root, 'Strict.cfg') };
   await expect(expectReplay(ring(''), counts([0, 1, 2]), options)).rejects.toThrow('VIOLATED');
+});
+
+test('a configuration that only adds fairness is applied whole', async () => {
+  const binding = ring('');
+  folder.write({
+    'Ring.cfg': 'CONSTANT Top = 3\nINIT Init\nNEXT Next',
+    'Fair.cfg': 'CONSTANT Top = 3\nSPECIFICATION Spec\nPROPERTY Returns',
+    'Other.cfg': 'CONSTANT Top = 3\nSPECIFICATION Jumping\nPROPERTY Returns',
+  });
+  const replay = (config: string) =>
+    expectReplay(binding, counts([0, 1, 2, 3], 0), { root, config: join(root, config) });
+  expect((await replay('Fair.cfg')).traces).toHaveLength(1);
+  await expect(replay('Other.cfg')).rejects.toThrow("unused: ['SPECIFICATION Jumping']");
 });
 
 describe('expectRefusal', () => {
