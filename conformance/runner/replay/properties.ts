@@ -55,7 +55,7 @@ export class TraceProperties {
       divergence: undefined,
       ...(position !== undefined && tracePosition(named, position)),
     };
-    return { ...summary([outcome]), ...(violation && { violation }) };
+    return { ...summary([outcome]), ...(violation && { violation, message: fault.message }) };
   }
 
   private safetyFault(path: readonly PathStep[]): PropertyFault | undefined {
