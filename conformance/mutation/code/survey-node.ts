@@ -87,8 +87,8 @@ interface SurveyOptions
 }
 
 /**
- * The limits after which a mutant is undecided. Each is a number of seconds, plus a multiple of what
- * the original code needed.
+ * The limits after which a mutant is undecided. Each is a number of seconds, plus a multiple of
+ * what the original code needed.
  */
 const DURATION = { seconds: 20, times: 5 };
 const SILENCE = { seconds: 10, times: 5 };

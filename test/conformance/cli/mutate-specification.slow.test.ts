@@ -133,6 +133,26 @@ describe('lockstep mutate SPEC.tla', () => {
     expect(code).toBe(21);
   });
 
+  it('a mutant whose search becomes too slow is undecided, and no survivor', async () => {
+    folder.write(
+      spec(
+        'Slow',
+        "Init == x = 0\nNext == x < 1 /\\ x' = x + 1\nInv == x < 900 /\\ \\A a, b, c \\in 1..x : a + b + c > 0",
+        'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE',
+      ),
+    );
+    const { out, code } = await folder.run([
+      'mutate',
+      'Slow',
+      '--kinds',
+      'guard',
+      '--time-limit',
+      '200',
+    ]);
+    expect(out).toMatch(/became too slow.*--accept undecided=Next-/s);
+    expect(code).toBe(21);
+  });
+
   it('`mutate` exits with code 21 instead of passing if it is interrupted or generates no mutants', async () => {
     const interrupted = await folder.run(['mutate', 'Lease.tla', '--min-score', '0'], {
       interrupted: () => true,
