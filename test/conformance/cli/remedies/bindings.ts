@@ -210,7 +210,12 @@ export const OF_BINDINGS: readonly Remedy[] = [
     before: replay(traceBinding({ ...BASE, handlers: { Add: lacksGuard } }), 'up.itf.json'),
     advice: 'Add `actionOf` or `actions`',
     after: replay(
-      traceBinding({ ...BASE, handlers: { Add: lacksGuard }, actions: () => [{ type: 'Add' }] }),
+      traceBinding({
+        ...BASE,
+        handlers: { Add: lacksGuard },
+        actions: () => [{ type: 'Add' }],
+        accept: { unmatched: ['Add'] },
+      }),
       'up.itf.json',
     ),
     loses: 'whether the code refuses the steps that the model forbids',
