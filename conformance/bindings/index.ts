@@ -6,6 +6,7 @@ import { basicPullRaftOnServers, basicRaftOnServers } from './basic/server.ts';
 import { basicPullRaftWide, basicRaftWide } from './basic/wide.ts';
 import { clientBinding } from './client/binding.ts';
 import { clientOnServers } from './client/server.ts';
+import { sharedReadsBinding } from './client/shared-reads.ts';
 import { clientWide } from './client/wide.ts';
 import { multiPaxosBinding } from './multi-paxos/binding.ts';
 import { multiPaxosExtendedBinding } from './multi-paxos/extended.ts';
@@ -58,6 +59,7 @@ import {
   raftWide,
 } from './raft/wide.ts';
 import { logFileBinding, pageStoreBinding, raftOnDiskBinding } from './storage/binding.ts';
+import { recordsBinding } from './storage/records.ts';
 import { logFileWide, pageStoreWide, raftOnDiskWide } from './storage/wide.ts';
 
 export const bindings: readonly AnyBinding[] = [
@@ -86,9 +88,11 @@ export const bindings: readonly AnyBinding[] = [
   anyBinding({ ...pullRaftReconfigBinding(), wide: pullRaftReconfigWide }),
   anyBinding({ ...pullRaftArbitersBinding(), wide: pullRaftArbitersWide }),
   anyBinding({ ...clientBinding(clientOnServers), wide: clientWide }),
+  anyBinding(sharedReadsBinding),
   anyBinding({ ...logFileBinding(), wide: logFileWide }),
   anyBinding({ ...pageStoreBinding(), wide: pageStoreWide }),
   anyBinding({ ...raftOnDiskBinding(), wide: raftOnDiskWide }),
+  anyBinding(recordsBinding),
 ];
 
 export type { Variable as ClientVariable } from './client/generated.ts';

@@ -139,11 +139,13 @@ export {
   runReview,
 } from './review/run-node.ts';
 export {
+  isChanged,
+  isRefuted,
   isSearchedFully,
-  type ReviewVerdict,
-  reviewOutcome,
-  uncomparedEdits,
-  verdictOf,
+  isUnfinished,
+  obstacleOf,
+  reviewGaps,
+  unreachedIn,
 } from './review/verdict.ts';
 export { askApalache } from './tla-to-ts/apalache-node.ts';
 export { generateTypes } from './tla-to-ts/emit.ts';

@@ -104,6 +104,8 @@ function outcome() {
   }
 }
 
+const ACCEPTANCE = /\s*--accept(=|\s+)('[^']*'|"[^"]*"|\S+)/g;
+
 /** @param {string} markdown */
 async function comment(markdown) {
   const {
@@ -118,7 +120,9 @@ async function comment(markdown) {
   const identity = [
     GITHUB_WORKFLOW,
     GITHUB_JOB,
-    ...['working-directory', 'base', 'arguments'].map(input),
+    ...['working-directory', 'base'].map(input),
+    // Accepting a gap must replace the comment that has reported it.
+    input('arguments').replace(ACCEPTANCE, '').trim(),
   ];
   await writeComment(
     { api, repository, number, token: input('token') },

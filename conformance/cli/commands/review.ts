@@ -19,16 +19,15 @@ import {
   defaultEntryIn,
   filesToRun,
   type Review,
-  type ReviewVerdict,
   type ReviewWatcher,
   requireBindingOf,
   runReview,
-  verdictOf,
 } from '../../workflows/index.ts';
 import { type SteadyLine, steadyLine } from '../print/progress.ts';
 import { reviewMarkdown, reviewText, verboseReviewText } from '../print/review.ts';
 import { KINDS } from '../print/review-parts.ts';
 import { reviewDocument, reviewReport } from '../print/review-report.ts';
+import { type AcceptFlag, acceptOption } from '../shared/accept.ts';
 import {
   forEachBinding,
   isOnlyUsualBinding,
@@ -39,7 +38,7 @@ import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts
 import { pageStyle } from '../shared/page-style.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 
-interface ReviewFlags {
+interface ReviewFlags extends AcceptFlag {
   readonly binding?: string;
   readonly model?: string;
   readonly maxStates: number;
@@ -125,8 +124,9 @@ export function registerReview(program: Command, host: Host): void {
     )
     .option(
       '--exit-code',
-      `exit with ${EXIT.divergence} if a step or a check changed or the code differs from the specification, ${EXIT.safety} if a property is violated, and ${EXIT.incomplete} if the review is incomplete (default: exit with 0 in these cases)`,
+      `also fail if a step or a check has changed, with exit code ${EXIT.divergence}`,
     )
+    .addOption(acceptOption())
     .addOption(reporterOption())
     .addOption(reportOption())
     .action(async (argument: string | undefined, given: ReviewFlags) => {
@@ -167,9 +167,7 @@ async function projectFiles({ io, argv }: Host): Promise<readonly string[]> {
   if (isOnlyUsualBinding(io, found)) return [];
 
   const files = await filesToRun(io.cwd, found.bindings);
-  for (const { file } of files.filter(({ isKit }) => isKit))
-    io.err(`Note: ${file} is left out, because only conform runs the Raft kit.\n`);
-  return files.filter(({ isKit }) => !isKit).map(({ file }) => file);
+  return files.map(({ file }) => file);
 }
 
 /** Several reviews share the file of `--markdown`, under a heading each. */
@@ -198,17 +196,6 @@ async function reviewEach(
   return code;
 }
 
-const CODES: Readonly<Record<ReviewVerdict, number>> = {
-  unchanged: EXIT.ok,
-  new: EXIT.ok,
-  tested: EXIT.ok,
-  changed: EXIT.divergence,
-  refuted: EXIT.divergence,
-  violated: EXIT.safety,
-  incomplete: EXIT.incomplete,
-};
-
-/** @param keep takes the text of `--markdown` in place of its file */
 async function review(
   host: Host,
   change: string | undefined,
@@ -258,6 +245,7 @@ async function review(
     checkCommand: shellLine(['check', binding ?? bindingFileIn(io.cwd) ?? 'all', '--model', names]),
     explorer,
     seconds: elapsed(),
+    accepted: flags.accept,
     failsOnChange: flags.exitCode === true,
   };
   const text = flags.verbose === true ? verboseReviewText : reviewText;
@@ -266,10 +254,11 @@ async function review(
       ? `${JSON.stringify(reviewDocument(found), wellFormed)}\n`
       : text(found, pageStyle(io)),
   );
-  host.report(reviewReport(found));
+  const report = reviewReport(found);
+  host.report(report);
   if (keep !== undefined) keep(reviewMarkdown(found));
   else if (flags.markdown !== undefined) writeWhole(io.cwd, flags.markdown, reviewMarkdown(found));
-  return flags.exitCode === true ? CODES[verdictOf(found)] : EXIT.ok;
+  return report.verdict.exitCode;
 }
 
 /**

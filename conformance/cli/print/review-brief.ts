@@ -8,8 +8,8 @@ import {
   type ActionChange,
   type Counterpart,
   changesOf,
+  isRefuted,
   type Review,
-  verdictOf,
 } from '../../workflows/index.ts';
 import { type Failure, failuresOf, headline, linkOf, outcomeLines } from './review-parts.ts';
 import { hasChanged, isEdited, shortExcerpts } from './review-rules.ts';
@@ -119,7 +119,7 @@ function listed(title: string, all: readonly Subject[], isRefuted: boolean): rea
 function subjectsOf(review: Review, colors: Colors): readonly Subject[] {
   const disagreements = failuresOf(review).filter(({ difference }) => difference !== undefined);
   const changes = changesOf(review);
-  const isAgreed = verdictOf(review) !== 'refuted';
+  const isAgreed = !isRefuted(review);
   const all = [
     ...changes.map((change) => changeSubject(review, change, isAgreed, colors)),
     ...disagreements.map((failure) => failureSubject(review, failure, colors)),

@@ -12,11 +12,11 @@ import {
 import {
   type ActionChange,
   changesOf,
+  isUnfinished,
   type ModelReview,
   type Review,
   type Side,
-  uncomparedEdits,
-  verdictOf,
+  unreachedIn,
 } from '../../workflows/index.ts';
 import { changeText } from './review.ts';
 import { checkText, failuresOf, headline, KINDS, linkOf } from './review-parts.ts';
@@ -43,10 +43,11 @@ export function reviewDocument(review: Review): unknown {
     ...rest,
     explorer: linkOf(review, { link }) ?? null,
   });
+  const verdict = reviewVerdict(review);
   return {
-    verdict: verdictOf(review),
+    verdict: verdict.label.toLowerCase(),
     ...(review.isQuick && { isQuick: true }),
-    ...verdictFields(reviewVerdict(review)),
+    ...verdictFields(verdict),
     before: names[0],
     after: names[1],
     changes: changesOf(review).map(
@@ -75,6 +76,7 @@ export function reviewDocument(review: Review): unknown {
     checks,
     notRun,
     neverTaken: review.neverTaken.map(({ binding, action }) => `${binding}: ${action}`),
+    unreached: unreachedIn(review),
     counterparts,
     mutants,
     moreMutants,
@@ -89,13 +91,14 @@ export function reviewDocument(review: Review): unknown {
 /** The findings for the reporters. */
 export function reviewReport(review: Review): Report {
   const plain = colorsFor(false);
-  const verdict = review.failsOnChange === true ? 'failed' : 'noted';
+  const ofChange = review.failsOnChange === true ? 'failed' : 'noted';
   const findings = changesOf(review).map((change): Finding => {
     const { action, model, refuted, example } = change;
     const [found] = review.counterpartsFor(model, action);
     const place = (side: Side | undefined, role: string): readonly Place[] =>
       side === undefined ? [] : [{ file: side.file, line: side.line, role }];
     const places = [...place(found?.code, 'code'), ...place(found?.specification, 'specification')];
+    const verdict = refuted > 0 ? 'failed' : ofChange;
     return problemFinding({ suite: model, name: action, seconds: 0 }, verdict, {
       rule: refuted > 0 ? 'divergence' : 'changed',
       message: headline(change, plain),
@@ -111,7 +114,7 @@ export function reviewReport(review: Review): Report {
   const checks = review.checks
     .filter(({ mayWeaken }) => mayWeaken)
     .map((one) =>
-      problemFinding({ suite: 'checks', name: one.subject, seconds: 0 }, verdict, {
+      problemFinding({ suite: 'checks', name: one.subject, seconds: 0 }, ofChange, {
         rule: 'changed',
         message: checkText(one),
         places: [review.placeOf(one.models[0] ?? '', one.subject)],
@@ -122,28 +125,21 @@ export function reviewReport(review: Review): Report {
     const [failure] = failuresOf(only(review, model));
     const places = [review.placeOf(model.name, failure?.subject)];
     if (failure !== undefined)
-      return problemFinding(of, verdict, {
+      return problemFinding(of, 'failed', {
         rule: model.difference === undefined ? 'safety' : 'divergence',
         message: failure.title,
         places,
         ...(failure.details !== undefined && { details: failure.details }),
       });
-    if (model.complete && model.unread === undefined) return { ...of, verdict: 'passed' };
+    if (!isUnfinished(review, model)) return { ...of, verdict: 'passed' };
     return problemFinding(of, 'error', {
       rule: 'incomplete',
       message: model.unread ?? model.leftOut ?? 'a limit was reached',
       places,
     });
   });
-  const untaken = uncomparedEdits(review).map((action) =>
-    problemFinding({ suite: 'actions', name: action, seconds: 0 }, 'error', {
-      rule: 'incomplete',
-      message: `never taken, so not compared: ${action}`,
-      places: [review.placeOf(review.models[0]?.name ?? '', action)],
-    }),
-  );
   return {
-    findings: [...findings, ...checks, ...compared, ...untaken],
+    findings: [...findings, ...checks, ...compared],
     verdict: reviewVerdict(review),
     command: review.command,
     exhibits: () => exhibitsOf(review),
@@ -156,6 +152,7 @@ function only(review: Review, model: ModelReview): Review {
     ...review,
     models: [model],
     neverTaken: [],
+    unreached: [],
     checks: review.checks.filter(({ models }) => models.includes(model.name)),
   };
 }
@@ -169,7 +166,7 @@ function exhibitsOf(review: Review): Exhibits {
     ),
     models: review.models.map((model) => {
       const { name, binding: of, states, transitions: steps, depth, seconds } = model;
-      const verdict = verdictOf(only(review, model));
+      const verdict = reviewVerdict(only(review, model)).label.toLowerCase();
       return {
         name,
         of,

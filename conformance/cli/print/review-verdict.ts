@@ -1,6 +1,7 @@
 /** The last lines of a review: what was compared, its limits, and the verdict. */
 import {
   bound,
+  type Claim,
   commandFact,
   fact,
   finding,
@@ -12,13 +13,16 @@ import {
 import { counted, duration, groupBy, sumOf } from '../../support/index.ts';
 import {
   changesOf,
+  isChanged,
+  isRefuted,
   isSearchedFully,
+  isUnfinished,
   type ModelReview,
+  obstacleOf,
   propertyNames,
   type Review,
-  reviewOutcome,
-  uncomparedEdits,
-  verdictOf,
+  reviewGaps,
+  unreachedIn,
 } from '../../workflows/index.ts';
 
 /** A line of the verdict names this many actions. The JSON lists them all. */
@@ -33,35 +37,42 @@ export function reviewVerdict(review: Review): Verdict {
   const edited = checks
     .filter(({ mayWeaken }) => mayWeaken)
     .flatMap((one) => (one.subject === 'model' ? one.models : one.subject));
-  const never = review.neverTaken.map(({ action }) => action);
-  const word = verdictOf(review);
+  const never = review.neverTaken.flatMap(({ action, gap }) => (gap ? [] : action));
+  const isWrong = isRefuted(review);
+  const violated = violatedText(review);
+  const open = models.filter((model) => isUnfinished(review, model));
+  const claim = claimOf(review);
 
-  const facts = [
+  const notes = [
+    isWrong && finding('REFUTED', 'divergence', refutedText(review)),
+    violated !== '' &&
+      finding('VIOLATED', 'safety', `The specification does not satisfy ${violated}.`),
+    review.failsOnChange && isChanged(review) && finding('CHANGED', 'divergence', claim.summary),
+    open.length > 0 && unfinished(unfinishedText(review, open)),
     fact('Versions', review.names.join(' and ')),
     fact(isQuick ? 'Tested' : 'Compared', searched.length > 0 && sizeText(searched)),
     fact('Tested', tested.length > 0 && testsText(tested)),
     fact('New', firstFew(models.filter(({ isNew }) => isNew).map(({ name }) => name))),
     fact('Changed', firstFew(changedActions(review), MAX_ACTIONS)),
-    fact('Violated', word === 'refuted' && violatedText(review)),
+    fact('Changed', edited.length > 0 && `the checks: ${firstFew([...new Set(edited)])}`),
+    fact('Violated', isWrong && violated),
     bound(
       'Assumed',
       models.some(assumesOrderAlone) &&
         'the order of sets, maps and object keys does not matter, because only a sample of the orders was tried',
+      review.editedBindings !== undefined &&
+        `the edited ${review.editedBindings} is right, as in conform`,
     ),
     bound(
       'Limits',
-      word !== 'incomplete' &&
+      open.length === 0 &&
         models.some((model) => !model.complete) &&
-        'the comparison is incomplete',
+        'the two versions were not fully compared',
     ),
     ...limitNotes(models.map(({ binding, limits = [] }) => ({ binding, limits }))),
     bound('Never taken', firstFew([...new Set(never)], MAX_ACTIONS)),
-    bound(
-      'Warning',
-      edited.length > 0 && `the checks changed: ${firstFew([...new Set(edited)])}`,
-      review.editedBindings !== undefined &&
-        `${review.editedBindings} was edited, so it may now test less than before`,
-    ),
+    ...review.neverTaken.map(({ gap }) => gap),
+    ...reviewGaps(review),
     bound(
       'Not checked',
       isQuick && 'most states, the properties, and whether a step has changed',
@@ -71,15 +82,7 @@ export function reviewVerdict(review: Review): Verdict {
     bound('Not run', firstFew(notRun)),
     fact('Time', duration(review.seconds)),
   ];
-  const summary = summaryOf(review);
-  const notes = [
-    ...facts,
-    word === 'refuted' && finding('REFUTED', 'divergence', summary),
-    word === 'violated' && finding('VIOLATED', 'safety', summary),
-    word === 'incomplete' && unfinished(summary),
-  ];
-  const outcome = reviewOutcome(review) === 'exhaustive' ? 'exhaustive' : 'tested';
-  return judge(notes, { outcome, label: word.toUpperCase(), summary });
+  return judge(notes, claim);
 }
 
 /** Whether one of a model's graphs has only some orders, although its limits do not say so. */
@@ -87,46 +90,68 @@ function assumesOrderAlone({ hasAllOrders, limits = [] }: ModelReview): boolean 
   return hasAllOrders === false && !limits.some(({ text }) => text.includes('the order of sets'));
 }
 
-function summaryOf(review: Review): string {
-  const { models } = review;
-  const compared = models.filter((model) => model.unread === undefined);
-  const isExhaustive = reviewOutcome(review) === 'exhaustive';
-  const proved = models.filter(isSearchedFully).length;
+/** The result of a review that has no finding and no open gap. */
+function claimOf(review: Review): Claim {
+  const { models, isQuick } = review;
+  const tested = (label: string, summary: string): Claim => ({ outcome: 'tested', label, summary });
+  // A change is never `exhaustive`, because only its reviewer can tell whether it is right.
+  if (isChanged(review)) return tested('CHANGED', changedText(review));
+  if (isQuick && models.length > 0)
+    return tested(
+      'TESTED',
+      'No difference between code and specification was found. This is only a quick test.',
+    );
+  if (!models.every(({ complete }) => complete))
+    return tested('TESTED', 'No fault was found, but steps may have changed. This is not a proof.');
+  if (unreachedIn(review).length > 0)
+    return tested(
+      'TESTED',
+      'No change was found in the code that models run. This is not a proof.',
+    );
+  if (models.length === 0)
+    return tested('UNCHANGED', 'No model runs anything that changed. This is not a proof.');
 
-  switch (verdictOf(review)) {
-    case 'unchanged':
-      if (models.length === 0) return 'No model runs anything that changed. This is not a proof.';
-      if (isExhaustive) return 'No reachable transition changed within the bounds of these models.';
-      return proved > 0
-        ? `No change: ${counted(proved, 'model')} proved within bounds, and ${models.length - proved} only tested.`
-        : 'No change was found. This is not a proof.';
-    case 'tested':
-      return 'No difference between code and specification was found. This is only a quick test.';
-    case 'new': {
-      const limit = isExhaustive ? " within the models' bounds" : '. This is not a proof';
-      const others = isAllNew(review) ? 'There is no earlier version' : 'No other model changed';
-      return `${others}, and code and specification agree${limit}.`;
-    }
-    case 'changed':
-      if (compared.length > 0)
-        return `${actions(review)}; specification and code agree as far as compared.`;
-      return changesOf(review).length === 0
-        ? 'No steps were compared.'
-        : `${actions(review)}; the code was not compared.`;
-    case 'refuted': {
-      const refuted = models.filter((model) => model.refuted > 0).length;
-      return `Code and specification take different steps in ${refuted} of ${counted(compared.length, 'model')}.`;
-    }
-    case 'violated':
-      return `The specification does not satisfy ${violatedText(review)}.`;
-    case 'incomplete':
-      if (uncomparedEdits(review).length > 0)
-        return `Never taken, so not compared: ${firstFew(uncomparedEdits(review))}.`;
-      if (compared.length === 0) return `Nothing was compared: ${models[0]?.unread}.`;
-      return isAllNew(review)
-        ? 'Code and specification agree in the explored part of the models.'
-        : 'No change was found in the explored part of the models.';
+  const proved = models.filter(isSearchedFully).length;
+  const outcome = proved === models.length ? 'exhaustive' : 'tested';
+  if (models.some(({ isNew }) => isNew)) {
+    const limit = outcome === 'exhaustive' ? " within the models' bounds" : '. This is not a proof';
+    const others = isAllNew(review) ? 'There is no earlier version' : 'No other model changed';
+    const summary = `${others}, and code and specification agree${limit}.`;
+    return { outcome, label: 'NEW', summary };
   }
+  return { outcome, label: 'UNCHANGED', summary: unchangedText(proved, models.length - proved) };
+}
+
+function unchangedText(proved: number, tested: number): string {
+  if (tested === 0) return 'No reachable transition changed within the bounds of these models.';
+  return proved > 0
+    ? `No change: ${counted(proved, 'model')} proved within bounds, and ${tested} only tested.`
+    : 'No change was found. This is not a proof.';
+}
+
+function changedText(review: Review): string {
+  if (review.models.some(({ unread }) => unread === undefined))
+    return `${actions(review)}; specification and code agree as far as compared.`;
+  return changesOf(review).length === 0
+    ? 'No steps were compared.'
+    : `${actions(review)}; the code was not compared.`;
+}
+
+function refutedText({ models }: Review): string {
+  const refuted = models.filter((model) => model.refuted > 0).length;
+  const compared = models.filter(({ unread }) => unread === undefined).length;
+  return `Code and specification take different steps in ${refuted} of ${counted(compared, 'model')}.`;
+}
+
+function unfinishedText(review: Review, open: readonly ModelReview[]): string {
+  const { models } = review;
+  if (models.every(({ unread }) => unread !== undefined))
+    return `Nothing was compared: ${open[0]?.unread}.`;
+  const [obstacle] = open.flatMap((model) => obstacleOf(model) ?? []);
+  if (obstacle !== undefined) return `Not proved: ${obstacle}.`;
+  return isAllNew(review) || isChanged(review)
+    ? 'Code and specification agree in the explored part of the models.'
+    : 'No change was found in the explored part of the models.';
 }
 
 function sizeText(

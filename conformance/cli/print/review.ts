@@ -17,7 +17,7 @@ import {
   markdownText,
   truncate,
 } from '../../support/index.ts';
-import { type ActionChange, changesOf, type Review, verdictOf } from '../../workflows/index.ts';
+import { type ActionChange, changesOf, isRefuted, type Review } from '../../workflows/index.ts';
 import type { PageStyle } from '../shared/page-style.ts';
 import { briefOf } from './review-brief.ts';
 import {
@@ -48,7 +48,7 @@ export function reviewText(review: Review, { colors, reading }: PageStyle): stri
     [title, ...excerptsText(excerpts, colors), ...example, ...seeText(link)].join('\n  '),
   );
   // A refuted change has no mutants, which needs no explanation.
-  const notes = verdictOf(review) === 'refuted' ? [] : review.notes;
+  const notes = isRefuted(review) ? [] : review.notes;
   const isCut = sections.length + review.apart.length > 0;
   const remarks = [
     ...others,

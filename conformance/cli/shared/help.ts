@@ -57,7 +57,7 @@ const GROUPS: Readonly<Record<string, Groups>> = {
     'How to judge': 'model config constant trust-known verdicts-only min-score accept',
     'For a specification': `${MODEL} kinds modules max-states time-limit whole-states seed`,
   },
-  review: { 'What to review': 'binding model quick' },
+  review: { 'What to review': 'binding model quick accept' },
   merge: {},
   codegen: {
     'The types': 'model config constant library live check',

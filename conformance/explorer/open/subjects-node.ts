@@ -19,7 +19,7 @@ export function storyLink(id: string, hasRule: boolean): string {
 }
 
 export function protocolNames(): readonly string[] {
-  return bindings.filter((b) => b.relation !== 'refines').map(titleOf);
+  return catalogues.map(({ protocol }) => protocol);
 }
 
 /**

@@ -41,6 +41,8 @@ export const GAP_KINDS = {
   unrepeatable: ['binding', 'option'],
 
   // review
+  uncompared: ['option'],
+  unreached: ['option'],
 
   // mutate
   untried: ['option'],

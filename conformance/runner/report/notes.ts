@@ -93,6 +93,7 @@ export interface FindingNote {
   readonly kind: 'finding';
   /** The first word of the last line. */
   readonly label:
+    | 'CHANGED'
     | 'DIVERGENT'
     | 'FAILED'
     | 'REFUTED'
@@ -122,6 +123,8 @@ export interface Gap {
   readonly text: string;
   readonly acceptance: Acceptance;
   readonly isAccepted: boolean;
+  /** Replaces `INCOMPLETE` if this is the first open gap. */
+  readonly label?: 'UNREACHED';
 }
 
 /** Gaps are plain data, because they pass between threads, shards and the cache. */

@@ -69,8 +69,8 @@ export function judge(notes: readonly (Note | false | undefined)[], claim?: Clai
     facts,
     gaps,
   });
-  const incomplete = (summary: string): Verdict =>
-    verdict('incomplete', 'INCOMPLETE', EXIT.incomplete, summary);
+  const incomplete = (summary: string, label = 'INCOMPLETE'): Verdict =>
+    verdict('incomplete', label, EXIT.incomplete, summary);
 
   const found = weighty.find((note) => note.kind === 'finding');
   if (found !== undefined) return verdict('failed', found.label, EXIT[found.exit], found.summary);
@@ -82,7 +82,7 @@ export function judge(notes: readonly (Note | false | undefined)[], claim?: Clai
 
   const [first, ...others] = gaps.filter(({ isAccepted }) => !isAccepted);
   const more = others.length === 0 ? '' : ` (and ${counted(others.length, 'more gap')})`;
-  if (first !== undefined) return incomplete(`Not checked: ${first.text}${more}.`);
+  if (first !== undefined) return incomplete(`Not checked: ${first.text}${more}.`, first.label);
 
   if (claim === undefined) return incomplete('Not proved: nothing was checked.');
   return verdict(claim.outcome, claim.label, EXIT.ok, claim.summary);
@@ -139,7 +139,7 @@ export function factsOf(verdict: Verdict): readonly Fact[] {
 
 /** An error outranks an incomplete run, because the user must mend it first. */
 function severityOf({ outcome, exitCode, label }: Verdict): number {
-  if (outcome === 'failed') return 5;
+  if (outcome === 'failed') return label === 'CHANGED' ? 5 : 6;
   if (exitCode !== EXIT.ok) return exitCode === EXIT.incomplete ? 3 : 4;
   // A change passes a review, but the last line must still point it out.
   return label === 'CHANGED' ? 2 : Number(outcome !== 'exhaustive');

@@ -24,14 +24,16 @@ export function originOf(catalogue: Catalogue, selected: Selected, cwd: string):
   };
 }
 
+/** The parts of a report that show which actions were taken. A review has only these. */
+interface Counted extends Pick<ModelReport, 'binding' | 'origin'> {
+  readonly result: Pick<ModelReport['result'], 'actions' | 'wide' | 'live'>;
+}
+
 /**
  * @param isSelection whether the user has named the models. An action is then no gap if a default
  *   model that was left out may take it.
  */
-export function untakenIn(
-  models: readonly ModelReport[],
-  isSelection: boolean,
-): readonly Untaken[] {
+export function untakenIn(models: readonly Counted[], isSelection: boolean): readonly Untaken[] {
   return [...groupBy(models, ({ binding }) => binding)].flatMap(([binding, own]) => {
     const { origin } = own[0];
     const covered = own.flatMap((one) => one.origin?.covers ?? []);
@@ -51,7 +53,7 @@ export function untakenIn(
  * With the relation `refines`, a result counts the actions of the code. A live system must also take
  * the specification's, except for its known deviations.
  */
-function untakenSteps(models: readonly ModelReport[]): readonly string[] {
+function untakenSteps(models: readonly Counted[]): readonly string[] {
   const summaries = models.flatMap(({ result }) => result.live ?? []);
   return summaries
     .flatMap(({ neverTaken }) => neverTaken)

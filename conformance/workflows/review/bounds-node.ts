@@ -44,8 +44,6 @@ export interface Bound {
   readonly binding: AnyBinding;
   readonly model: Model;
   readonly program: KeptProgram;
-  /** The variables that a live system has reported. */
-  reported?: ReadonlySet<string>;
 }
 
 /** The old version cannot be loaded or run with the current engine and bounds. */

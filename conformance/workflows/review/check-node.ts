@@ -18,6 +18,8 @@ import {
 } from '../../runner/index-node.ts';
 import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted } from '../../support/index-node.ts';
+import { lookBeyond } from '../conform/beyond.ts';
+import type { Context } from '../conform/run.ts';
 import { disputeOf } from './acting-state.ts';
 import { type Bound, boundAlone, newModel, selectedIn } from './bounds-node.ts';
 import {
@@ -44,6 +46,7 @@ export async function checkVersion(
       model,
       program: () => program,
       root: rootOf(job),
+      cwd: job.cwdInSnapshot,
       isShipped,
     },
     isShipped ? { ...budget, audit: 'off' } : budget,
@@ -55,14 +58,18 @@ export async function checkVersion(
 /** The size and the limits of a check that has found no difference. */
 export function summaryOf(
   result: LockstepResult,
-): Pick<ModelReview, 'states' | 'transitions' | 'depth' | 'taken' | 'counts' | 'limits'> {
-  const { states, transitions, depth, actions, wide } = result;
+): Pick<
+  ModelReview,
+  'states' | 'transitions' | 'depth' | 'taken' | 'counts' | 'limits' | 'hasPassed'
+> {
+  const { states, transitions, depth, actions, wide, live } = result;
   const taken = [...actions].flatMap(([name, count]) => (count > 0 ? name : []));
-  const counts = { actions, ...(wide && { wide }) };
-  return { states, transitions, depth, taken, counts, limits: limitsOf(result) };
+  const counts = { actions, ...(wide && { wide }), ...(live && { live }) };
+  const hasPassed = result.verdict === 'identical';
+  return { states, transitions, depth, taken, counts, hasPassed, limits: limitsOf(result) };
 }
 
-/** Compares only the new code with the new specification. */
+/** Checks only the new version. A look leaves out the properties. */
 export async function searchNewVersion(
   job: ModelJob,
   binding: AnyBinding,
@@ -70,26 +77,34 @@ export async function searchNewVersion(
 ): Promise<Partial<ModelReview>> {
   if (isChild(binding) && job.checkedOut === undefined) return { unread: NOT_CHECKED_OUT };
   const version = boundAlone(job, binding, await newModel(job, binding));
-  const result = await search(job, version, job.maxStates, { goOn: onProgress });
-  const { divergence, verdict, states, live } = result;
+  const skips = job.look === undefined ? [] : undefined;
+  const result = await search(job, version, job.maxStates, { goOn: onProgress, skips });
+  const { divergence, violation, verdict, states, live } = result;
   if (divergence !== undefined)
     return {
       ...summaryOf(result),
       limits: [],
-      warnings: live?.notes,
+      warnings: notesOf(result),
       ...differenceIn(job, divergence, version),
     };
+  if (violation !== undefined) return { ...summaryOf(result), violated: violatedBy(violation) };
 
   // A look is meant to end at its limit.
   const complete = verdict === 'identical' || (job.look !== undefined && states > job.maxStates);
   return {
     ...summaryOf(result),
+    hasPassed: complete,
     complete,
     refuted: 0,
-    leftOut: complete ? live?.pending : faultOf(result, job.maxStates),
+    leftOut: complete ? undefined : faultOf(result, job.maxStates),
     unproved: result.unproved ?? live?.unproved,
     hasAllOrders: result.sameness?.hasAllForms ?? true,
   };
+}
+
+/** The remarks on a difference, such as the line that accepts states beyond a constraint. */
+export function notesOf({ live, notes = [] }: LockstepResult): readonly string[] {
+  return [...(live?.notes ?? []), ...notes];
 }
 
 export function violatedBy({ name, path }: NonNullable<LockstepResult['violation']>): Violated {
@@ -97,12 +112,16 @@ export function violatedBy({ name, path }: NonNullable<LockstepResult['violation
   return { property: name, path: labels, link: undefined };
 }
 
-export interface SearchOptions extends Pick<Observers, 'record'>, Pick<Budget, 'skips'> {
+export interface SearchOptions extends Pick<Observers, 'record'> {
+  readonly skips?: Budget['skips'] | undefined;
   readonly goOn: OnProgress;
 }
 
-/** Compares the code of a version with its specification, by default without the properties. */
-export function search(
+/**
+ * Compares the code of a version with its specification, also beyond the constraints, and by default
+ * without the properties.
+ */
+export async function search(
   job: ModelJob,
   version: Bound,
   ceiling: number,
@@ -113,7 +132,20 @@ export function search(
   };
   const selected = selectedIn(version.binding, job);
   const budget: Budget = { ceiling, skips };
-  return checkVersion(job, version, selected, budget, { ...observers, onProgress });
+  const proof = await checkVersion(job, version, selected, budget, { ...observers, onProgress });
+  if (job.isShipped) return proof;
+
+  const { binding, model } = version;
+  const context: Context = {
+    cwd: job.cwdInSnapshot,
+    colors: false,
+    catalogue: { bindings: [binding], root: job.after.home },
+    selected,
+    model,
+    argument: job.binding,
+    task: { mode: 'exhaustive', maxStates: undefined },
+  };
+  return (await lookBeyond(context, proof))?.result ?? proof;
 }
 
 /** The reason why a search is incomplete, unless the review's own limits have ended it. */

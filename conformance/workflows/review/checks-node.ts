@@ -158,6 +158,8 @@ export function isOfBinding(subject: string): boolean {
     'concurrency',
     'neverOverlap',
     'lateTimers',
+    'omit',
+    'accept',
   ].includes(subject);
 }
 
@@ -179,6 +181,8 @@ function bindingSettings(selected: Selected): readonly Entry[] {
     concurrency: live?.races?.concurrency?.toString(),
     neverOverlap: JSON.stringify(live?.neverOverlap),
     lateTimers: live?.lateTimers?.toString(),
+    omit: live?.omit?.toSorted().join(', ') || undefined,
+    accept: JSON.stringify(binding.accept),
   };
   return Object.entries(values).map(([name, value]) => [name, { value }]);
 }

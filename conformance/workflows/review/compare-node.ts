@@ -24,7 +24,7 @@ export interface Compared {
 }
 
 export async function compareModels(
-  { looks, jobs, checks }: Plan,
+  { looks, jobs, checks }: Pick<Plan, 'looks' | 'jobs' | 'checks'>,
   size: number,
   watcher: ReviewWatcher,
 ): Promise<Compared> {
@@ -56,13 +56,15 @@ async function confirmRefutations(
   for (const refuted of given.filter((model) => model.refuted > 0 && !model.hasOldBounds)) {
     const [alone] = await runAlone([refuted.name], 'after');
     if (alone?.complete !== true || alone.refuted > 0) break;
-    models = models.map((model) => (model === refuted ? withdrawn(model, SHARED_STATE) : model));
+    const { hasPassed, counts, limits, reached } = alone;
+    const passed = { ...withdrawn(refuted, SHARED_STATE), hasPassed, counts, limits, reached };
+    models = models.map((model) => (model === refuted ? passed : model));
   }
   return models;
 }
 
 /**
- * Repeats the complete models with one version at a time, until the verdict is decided.
+ * Repeats the models with one version at a time, until the verdict is decided.
  * @param incomparable the models in which a version may rightly take other steps alone. They can
  *   still refute the new version.
  */
@@ -79,16 +81,21 @@ async function confirmAgreement(
     if (models.some(isDecided)) break;
 
     const again = models
-      .filter(({ name, complete }) => complete && (version === 'after' || !incomparable.has(name)))
+      .filter(({ name, hasPassed, complete }) =>
+        version === 'after' ? hasPassed : complete && !incomparable.has(name),
+      )
       .map(({ name }) => name);
     const results = await runAlone(again, version);
 
     models = models.map((model) => {
       const alone = results.find(({ name }) => name === model.name);
-      if (version === 'after' && alone !== undefined && alone.refuted > 0) return alone;
-      return alone === undefined || incomparable.has(model.name)
-        ? model
-        : confirmed(model, alone, version);
+      if (alone === undefined) return model;
+      if (version === 'after' && (alone.refuted > 0 || alone.violated !== undefined)) return alone;
+      if (version === 'after' && !alone.hasPassed)
+        return { ...model, hasPassed: false, complete: false, leftOut: alone.leftOut };
+      return model.complete && !incomparable.has(model.name)
+        ? confirmed(model, alone, version)
+        : model;
     });
   }
   return models;

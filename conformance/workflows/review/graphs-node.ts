@@ -34,6 +34,7 @@ import { type Change, compareGraphs } from './changes.ts';
 import {
   differenceIn,
   faultOf,
+  notesOf,
   type SearchOptions,
   search,
   summaryOf,
@@ -148,15 +149,16 @@ export class GraphComparison {
       ...difference,
       refuted: Math.max(found, Number(divergence !== undefined)),
       leftOut:
-        (isCut ? faultOf(checked, this.limit) : checked?.live?.pending) ??
+        (isCut ? faultOf(checked, this.limit) : undefined) ??
         graphs.find((graph) => graph.stopped !== undefined)?.stopped ??
-        (isChildChanged ? ONLY_NEW : (this.unreported() ?? (await this.outgrownKey(checked)))),
+        (isChildChanged ? ONLY_NEW : await this.outgrownKey(checked)),
       unproved:
         checked?.live?.unproved ??
         (graphs.some(({ sameness }) => sameness.formMatters) ? ORDER_MATTERS : this.doubt),
       violated: checked?.violation && violatedBy(checked.violation),
       notChecked: job.isShipped ? undefined : checked?.properties?.notChecked,
-      warnings: checked?.divergence && checked.live?.notes,
+      warnings: checked?.divergence && notesOf(checked),
+      hasPassed: passed?.hasPassed === true,
       counts: passed?.counts,
       limits: passed?.limits,
       hasAllOrders: graphs.every(({ sameness }) => sameness.hasAllForms),
@@ -167,22 +169,6 @@ export class GraphComparison {
     if (graph?.complete !== true || !this.job.mayShareState) return undefined;
     const { heap } = this.after.model;
     return digestOf(graph, this.labels, (variables) => heap.hashOfA(variables));
-  }
-
-  /**
-   * The specification supplies any variable that `read` leaves out, so the steps stay the same when
-   * the binding drops a variable.
-   */
-  private unreported(): string | undefined {
-    const old = this.before.reported;
-    const now = this.after.reported;
-    const dropped = this.variables.filter(
-      (name) => old?.has(name) !== false && now?.has(name) === false,
-    );
-    const isKnown = old !== undefined || !isLive(this.before.binding);
-    return isKnown && dropped.length > 0
-      ? `the binding no longer reads ${dropped.join(', ')} from the code`
-      : undefined;
   }
 
   /** The graphs cannot show a change that depends on new state outside the key. */
@@ -376,13 +362,7 @@ export class GraphComparison {
       });
       try {
         await finished(live.prepare([]));
-        const result = await use(new Sides(program, startedBinding(binding, live)));
-        version.reported = new Set(
-          live.globals.flatMap(({ locals }) =>
-            locals.flatMap(({ seen }) => Object.keys(seen.variables)),
-          ),
-        );
-        return result;
+        return await use(new Sides(program, startedBinding(binding, live)));
       } finally {
         live.close();
       }

@@ -12,6 +12,8 @@ import type { Ready } from './versions-node.ts';
 
 export interface ModelJob extends LinkedModel {
   readonly cwd: string;
+  /** The copy of that folder in the new version's snapshot. */
+  readonly cwdInSnapshot: string;
   readonly before: Ready['loaded'];
   readonly after: Ready['loaded'];
   /** The title, such as `raft/step`. */
@@ -127,8 +129,14 @@ export interface ModelReview {
   readonly isNew?: boolean;
   /** True if a search has used the old bounds, because the old specification needs them. */
   readonly hasOldBounds?: boolean;
-  /** Whether the search or the test ran to its end. */
+  /** Whether the new version has passed its whole check, as in `conform`, or a quick look. */
+  readonly hasPassed: boolean;
+  /** Whether the comparison of the versions has run to its end too. */
   readonly complete: boolean;
+  /** Set in place of the models of a binding that has none which the review runs. */
+  readonly cannotRun?: true;
+  /** The probes in changed code that the model's thread has reached. */
+  readonly reached?: readonly number[] | undefined;
   readonly changes: readonly ModelChange[];
   /** Identifies the steps of each version's code, for a comparison with another thread. */
   readonly digests: { readonly before?: string | undefined; readonly after?: string | undefined };
@@ -162,7 +170,7 @@ export interface ModelReview {
   /** The reason why the code may have states that the comparison did not tell apart. */
   readonly unproved?: string | undefined;
   /** How often the check of the new version has taken each action. */
-  readonly counts?: Pick<LockstepResult, 'actions' | 'wide'> | undefined;
+  readonly counts?: Pick<LockstepResult, 'actions' | 'wide' | 'live'> | undefined;
   /** The limits of the comparison of the new code with the new specification, if that has run. */
   readonly limits?: readonly Limit[] | undefined;
   /** False if only a sample of the orders of sets, maps and object keys was explored. */
@@ -180,5 +188,6 @@ export interface Violated {
 /** The review of a model in which nothing was compared. */
 export function emptyReview(name: string, binding: string, method: Method = 'search'): ModelReview {
   const counts = { states: 0, transitions: 0, depth: 0, refuted: 0, seconds: 0 };
-  return { name, binding, method, ...counts, complete: false, changes: [], digests: {}, taken: [] };
+  const state = { hasPassed: false, complete: false };
+  return { name, binding, method, ...counts, ...state, changes: [], digests: {}, taken: [] };
 }

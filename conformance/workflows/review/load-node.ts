@@ -1,6 +1,6 @@
 /** Copies the two versions of a review, and loads their bindings and models. */
 import { join, posix } from 'node:path';
-import { orUndefined, usageError, withHint } from '../../checker/index.ts';
+import { usageError, withHint } from '../../checker/index.ts';
 import type { Compiler } from '../../mutation/index-node.ts';
 import type { AnyBinding } from '../../runner/index.ts';
 import { bindingsIn, hasName, type Selected } from '../../runner/index-node.ts';
@@ -80,14 +80,10 @@ export async function loadVersions(
 /** Only the working tree is narrowed, because git would need a process for each module. */
 function narrow(ts: Compiler, repository: Repository, range: Range): Narrowed | undefined {
   if (range.head !== undefined) return undefined;
-  const { root } = repository;
   const changed = repository.changed(range);
-  const oldText = (path: string): string =>
-    orUndefined(() => repository.git('cat-file', 'blob', `${range.base}:${path}`)) ?? '';
-
   return affectedBindings(ts, changed, (path) => [
-    ...(isFile(root, path) ? [readTextFile(join(root, path))] : []),
-    ...(changed.includes(path) ? [oldText(path)] : []),
+    repository.textOf(undefined, path),
+    ...(changed.includes(path) ? [repository.textOf(range.base, path)] : []),
   ]);
 }
 

@@ -2,7 +2,7 @@
 import type { AnyBinding } from '../../runner/index.ts';
 import { once, stopwatch } from '../../support/index.ts';
 import type { JobContext } from '../../support/index-node.ts';
-import { bindingOf, OldVersionError } from './bounds-node.ts';
+import { bindingOf } from './bounds-node.ts';
 import { inputDoubts } from './inputs-node.ts';
 import {
   emptyReview,
@@ -12,6 +12,7 @@ import {
   nameOf,
   TIME_IS_UP,
 } from './job.ts';
+import { reachedProbes, recordProbes } from './reached.ts';
 import { searchModel } from './search-node.ts';
 import { testModel } from './test-node.ts';
 import { startWatching } from './watch-node.ts';
@@ -25,6 +26,7 @@ export async function work(
   { send, progress, isStopped }: JobContext<JobMessage>,
 ): Promise<ModelReview> {
   const seconds = stopwatch();
+  recordProbes();
   if (job.watched !== undefined) await startWatching();
   const load = async (version: ModelJob['after']): Promise<AnyBinding> => {
     const binding = await bindingOf(version, job);
@@ -41,35 +43,28 @@ export async function work(
     ...emptyReview(nameOf(job), job.binding, job.method),
     isNew: job.isNew,
   };
-  const unread = (why: string): ModelReview => ({ ...nothing, seconds: seconds(), unread: why });
   const onProgress = (states: number): boolean => {
     progress(() => states);
     return Date.now() <= until && !isStopped();
   };
-  if (!onProgress(0)) return unread(TIME_IS_UP);
+  if (!onProgress(0)) return { ...nothing, seconds: seconds(), unread: TIME_IS_UP };
   const onDifference = (differsIn: string | undefined): void => send({ differsIn });
   const compared = async (): Promise<Partial<ModelReview>> => {
     if (job.method !== 'search')
       return testModel(job, { before, after }, { onProgress, onDifference });
     return searchModel(job, { before, after }, onProgress);
   };
-  try {
-    const found = { ...nothing, ...(await compared()) };
-    const { stale, shared } = job.watched === undefined ? {} : await inputDoubts(job.watched);
-    if (stale !== undefined) return { ...found, stale, seconds: seconds() };
-    // The doubts below concern only the comparison of the versions.
-    if (found.unread !== undefined || job.look !== undefined)
-      return { ...found, seconds: seconds() };
-    const leftOut = found.leftOut ?? job.doubt ?? (job.isNew ? undefined : shared);
-    return {
-      ...found,
-      leftOut,
-      complete: found.complete && leftOut === undefined,
-      seconds: seconds(),
-    };
-  } catch (error) {
-    if (error instanceof OldVersionError)
-      return unread(`the earlier version does not run: ${error.message}`);
-    throw error;
-  }
+
+  const found = { ...nothing, ...(await compared()), reached: reachedProbes() };
+  const { stale, shared } = job.watched === undefined ? {} : await inputDoubts(job.watched);
+  if (stale !== undefined) return { ...found, stale, seconds: seconds() };
+  // The doubts below concern only the comparison of the versions.
+  if (found.unread !== undefined || job.look !== undefined) return { ...found, seconds: seconds() };
+  const leftOut = found.leftOut ?? job.doubt ?? (job.isNew ? undefined : shared);
+  return {
+    ...found,
+    leftOut,
+    complete: found.complete && leftOut === undefined,
+    seconds: seconds(),
+  };
 }

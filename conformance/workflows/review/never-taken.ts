@@ -1,34 +1,31 @@
 /** Finds the actions whose code a review has not compared, because no model takes them. */
-import { groupBy } from '../../support/index.ts';
-import { neverTaken } from '../conform/model-report.ts';
+import { titleOf } from '../../runner/index.ts';
+import type { Untaken } from '../conform/model-report.ts';
+import { originOf, untakenIn } from '../conform/untaken.ts';
+import { allModelsOf } from './checks-node.ts';
 import type { ModelReview } from './job.ts';
 import type { Plan } from './plan-node.ts';
 
-export interface NeverTaken {
-  readonly binding: string;
-  readonly action: string;
-  /** Whether the change has edited or added the action, or the binding is new. */
-  readonly isEdited: boolean;
-}
-
-/** A binding counts only if all of its models have run to their end. */
+/**
+ * A binding counts only if the new version has passed all of its models.
+ * @param isSelection whether the user has left out models, which may take the actions
+ */
 export function neverTakenIn(
   models: readonly ModelReview[],
-  plan: Pick<Plan, 'counterpartsFor'>,
-): readonly NeverTaken[] {
-  return [...groupBy(models, ({ binding }) => binding)].flatMap(([binding, own]) => {
-    const counted = own.flatMap(({ complete, counts }) =>
-      complete && counts !== undefined ? { binding, result: counts } : [],
-    );
-    if (counted.length < own.length) return [];
+  { after, jobs }: Plan,
+  isSelection: boolean,
+): readonly Untaken[] {
+  const cwd = jobs[0]?.cwdInSnapshot ?? '.';
+  const catalogue = { bindings: after.bindings, root: after.loaded.home };
+  const counted = after.bindings.flatMap((binding) => {
+    const own = models.filter((model) => model.binding === titleOf(binding));
+    if (!own.every(({ hasPassed }) => hasPassed)) return [];
 
-    return neverTaken(counted).map((name) => {
-      const action = name.slice(`${binding}: `.length);
-      const sides = plan
-        .counterpartsFor(binding, action)
-        .flatMap(({ code, specification }) => [code, specification]);
-      const hasEdit = sides.some((side) => side !== undefined && side.change !== 'unchanged');
-      return { binding, action, isEdited: hasEdit || own.some(({ isNew }) => isNew) };
+    return allModelsOf([binding]).flatMap((selected) => {
+      const result = own.find(({ name }) => name === selected.name)?.counts;
+      if (result === undefined) return [];
+      return { binding: titleOf(binding), result, origin: originOf(catalogue, selected, cwd) };
     });
   });
+  return untakenIn(counted, isSelection);
 }

@@ -20,7 +20,8 @@ import {
   type UntestedPairs,
 } from './places-node.ts';
 import type { Repository } from './repository-node.ts';
-import { Scope, type ScopeOptions } from './scope-node.ts';
+import { type BindingScope, Scope, type ScopeOptions } from './scope-node.ts';
+import { Edits } from './unreached-node.ts';
 import { type Usage, type Used, usageOf } from './usage-node.ts';
 import type { Ready } from './versions-node.ts';
 
@@ -35,6 +36,10 @@ export interface Plan {
   readonly looks: readonly ModelJob[];
   /** In the order in which they run. */
   readonly jobs: readonly ModelJob[];
+  /** The models that the change cannot affect. They run only to show that an action is taken. */
+  readonly spare: readonly ModelJob[];
+  /** The changed branches of the code. Undefined if the code is certainly the same. */
+  readonly edits: Edits | undefined;
   /** The changed functions and definitions. */
   readonly counterparts: readonly Counterpart[];
   /** An action's rule and code, and the changed helpers that they use. */
@@ -81,6 +86,8 @@ export async function planReview(
     planBinding(one, { ...pairingOf(one, changedFiles), isChanged, root }, scope, defined),
   );
 
+  const edits = scope.isSameCode ? undefined : new Edits(ts, repository, range, versions, usage);
+  edits?.addProbes(loaded.compile);
   const compared = found.flatMap(({ functions = [] }) => functions);
   if (!options.quick) compareCalls(before, after, compared);
 
@@ -89,14 +96,14 @@ export async function planReview(
   const skipped = all.map(nameOf).filter((name) => !jobs.some((job) => nameOf(job) === name));
   const edited = distinct(found.flatMap(({ pairing }) => counterparts(pairing)));
   return {
-    leftOut: found
-      .filter(({ jobs, notRun }) => jobs.length === 0 && notRun.length > 0)
-      .map(({ title }) => title),
+    leftOut: found.filter(({ isLeftOut }) => isLeftOut).map(({ title }) => title),
     notRun: [...skipped, ...found.flatMap(({ notRun }) => notRun)],
     after,
     checks: scope.checks,
     looks: options.quick ? [] : firstLooks(found),
     jobs,
+    spare: found.flatMap(({ spare }) => spare),
+    edits,
     apart: (reviewed) =>
       found.flatMap(({ binding, now }) =>
         apartOf(binding, now.constants, after.loaded.home, reviewed, edited),
@@ -113,12 +120,11 @@ export async function planReview(
   };
 }
 
-interface BindingPlan extends Usage, Affected {
+interface BindingPlan extends Usage, Affected, BindingScope {
   readonly title: string;
   readonly pairing: Pairing;
   /** The functions whose calls are compared, if the code differs only through them. */
   readonly functions: readonly Name[] | undefined;
-  readonly notRun: readonly string[];
 }
 
 /** @param defined the names of the definitions in all affected specifications */
@@ -129,7 +135,7 @@ function planBinding(
   defined: ReadonlySet<string>,
 ): BindingPlan {
   const { binding, old, now, isCodeChanged } = usage;
-  const { jobs, notRun } = scope.modelsFor(binding, isCodeChanged);
+  const { jobs, ...others } = scope.modelsFor(binding, isCodeChanged);
   const functions = jobs.some(isOnlyOwnCode)
     ? changedFunctions(now.version, old, now, defined)
     : undefined;
@@ -153,7 +159,7 @@ function planBinding(
       ...(isOnlyOwnCode(job) && { calls, isConfined }),
       touched: job.hasGeneratedStates && touched.length > 0 ? touched : undefined,
     })),
-    notRun,
+    ...others,
   };
 }
 

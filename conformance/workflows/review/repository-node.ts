@@ -1,10 +1,10 @@
 /** Asks git about the versions of a project. */
 import { realpathSync, rmSync } from 'node:fs';
-import { posix } from 'node:path';
+import { join, posix } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
 import { commitOf, FETCH_ALL } from '../../mutation/index-node.ts';
 import { getOrCompute } from '../../support/index.ts';
-import { git } from '../../support/index-node.ts';
+import { git, isFile, readTextFile } from '../../support/index-node.ts';
 
 /** The two versions to compare. */
 export interface Range {
@@ -112,6 +112,16 @@ export class Repository {
       );
       return [...differing, ...(head === undefined ? this.paths('ls-files', ...UNTRACKED) : [])];
     });
+  }
+
+  /**
+   * The text of a file, which is empty if the version lacks it.
+   * @param commit undefined for the working tree
+   */
+  textOf(commit: string | undefined, path: string): string {
+    if (commit !== undefined)
+      return orUndefined(() => this.git('cat-file', 'blob', `${commit}:${path}`)) ?? '';
+    return isFile(this.root, path) ? readTextFile(join(this.root, path)) : '';
   }
 
   /** Returns the files and submodules of the working tree that git does not ignore. */

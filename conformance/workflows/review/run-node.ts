@@ -8,19 +8,21 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { isRaftBinding } from '../../clusters/index.ts';
-import { NO_STEP, titleOf } from '../../runner/index.ts';
+import { type AcceptedNames, NO_STEP, titleOf } from '../../runner/index.ts';
 import { BINDING_FILES, type Place } from '../../runner/index-node.ts';
 import { pathIn } from '../../support/index-node.ts';
+import type { Untaken } from '../conform/model-report.ts';
 import { OWN_ENTRY } from './affected-node.ts';
 import { type CheckChange, isOfBinding } from './checks-node.ts';
 import { type Compared, compareModels } from './compare-node.ts';
 import { emptyReview, type ModelChange, type ModelReview } from './job.ts';
 import { type ReviewMutants, reviewMutants } from './mutants-node.ts';
-import { type NeverTaken, neverTakenIn } from './never-taken.ts';
+import { neverTakenIn } from './never-taken.ts';
 import type { Counterpart, Side, UntestedPairs } from './places-node.ts';
 import { type Plan, planReview } from './plan-node.ts';
 import { Repository } from './repository-node.ts';
 import type { ReviewRequest, ReviewWatcher } from './request.ts';
+import type { Unreached } from './unreached-node.ts';
 import type { Ready } from './versions-node.ts';
 
 export interface Review
@@ -40,9 +42,11 @@ export interface Review
   readonly command: string;
   /** The command that checks the properties which the review has left out. */
   readonly checkCommand?: string;
-  readonly neverTaken: readonly NeverTaken[];
-  /** A model that the user has named need not take every action, and nor does a quick review. */
-  readonly mayLeaveOutActions: boolean;
+  readonly neverTaken: readonly Untaken[];
+  /** The changed branches that no model has run, even if the review has ended early. */
+  readonly unreached: readonly Unreached[];
+  /** Set by `--accept`. */
+  readonly accepted?: AcceptedNames | undefined;
   /** The file of bindings, if the change has edited it. */
   readonly editedBindings: string | undefined;
   /** True if only the new version got a short test. */
@@ -118,8 +122,12 @@ export async function runReview(
     const plan = await planReview(repository, { ...request, range }, entry, folder);
     watcher.onPlanned(plan.jobs.length);
     const compared = await compareModels(plan, workers, watcher);
-    const { models, dropped } = request.quick ? withoutIdleLooks(compared) : compared;
+    const { models, dropped } = request.quick
+      ? withoutIdleLooks(compared)
+      : await withSpareModels(compared, plan, workers, watcher);
+    plan.edits?.removeProbes();
     const isPartial = dropped.length > 0 || plan.jobs.some(({ look }) => look?.only !== undefined);
+    const neverTaken = isPartial ? [] : neverTakenIn(models, plan, model !== undefined);
     const here = (side: Side | undefined): Side | undefined =>
       side && { ...side, file: repository.fromHere(side.file) };
     const fromHere = (one: Counterpart): Counterpart => ({
@@ -131,8 +139,12 @@ export async function runReview(
     return {
       names: range.names,
       isQuick: request.quick,
-      neverTaken: isPartial ? [] : neverTakenIn(models, plan),
-      mayLeaveOutActions: model !== undefined || request.quick,
+      // A quick review runs only a sample, which need not take every action.
+      neverTaken: neverTaken.map((one) => (request.quick ? { ...one, gap: undefined } : one)),
+      unreached: unreachedBy(models, plan, request.quick).map((one) => ({
+        ...one,
+        file: repository.fromHere(one.file),
+      })),
       editedBindings:
         plan.changed.some(({ file }) => file === entry) && !models.every(({ isNew }) => isNew)
           ? repository.fromHere(entry)
@@ -155,6 +167,33 @@ export async function runReview(
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** An action that the affected models never take may be taken by another model of its binding. */
+async function withSpareModels(
+  { models, dropped }: Compared,
+  plan: Plan,
+  workers: number,
+  watcher: ReviewWatcher,
+): Promise<Compared> {
+  const { spare, checks } = plan;
+  const bindings = neverTakenIn(models, plan, false).map(({ binding }) => binding);
+  const jobs = spare.filter(({ binding }) => bindings.includes(binding));
+  if (jobs.length === 0 || dropped.length > 0) return { models, dropped };
+
+  const uncounted = { ...watcher, onModel() {} };
+  const more = await compareModels({ looks: [], jobs, checks }, workers, uncounted);
+  return { models: [...models, ...more.models], dropped: more.dropped };
+}
+
+/** A quick review runs only a sample, so it can name only the files that no model loads. */
+function unreachedBy(
+  models: readonly ModelReview[],
+  { edits, after }: Plan,
+  isQuick: boolean,
+): readonly Unreached[] {
+  const all = edits?.unreached(new Set(models.flatMap(({ reached = [] }) => reached))) ?? [];
+  return isQuick && models.length > 0 ? all.filter(({ file }) => !after.texts.has(file)) : all;
 }
 
 function removedFromBindings(models: readonly ModelReview[]): readonly CheckChange[] {
@@ -230,6 +269,7 @@ function uncompared(
   const kits = after.bindings.filter(isRaftBinding).map(titleOf);
   return leftOut.map((title) => ({
     ...emptyReview(title, title),
+    cannotRun: true,
     unread: kits.includes(title) ? KIT_NOT_RUN : unread,
   }));
 }

@@ -29,18 +29,31 @@ export interface PlannedJob extends ModelJob {
   readonly hasGeneratedStates: boolean;
 }
 
+/** The models of one binding. */
+export interface BindingScope {
+  /** The selected models that the change may affect. */
+  readonly jobs: readonly PlannedJob[];
+  /** The other selected models. */
+  readonly spare: readonly PlannedJob[];
+  /** The names of the affected models that are not selected. */
+  readonly notRun: readonly string[];
+  /** Whether something that the binding uses was edited, although none of its models can run. */
+  readonly isLeftOut: boolean;
+}
+
 const SOURCE = /\.([cm]?[jt]sx?|tla|md)$|(^|\/)package\.json$/;
 
 export class Scope {
   readonly checks: readonly CheckChange[];
   /** The changed files that certainly no binding runs. */
   readonly besides: readonly string[];
+  /** True if the code certainly differs only in comments and types. */
+  readonly isSameCode: boolean;
   private readonly before: Ready;
   private readonly after: Ready;
   private readonly hasSameModels: boolean;
   private readonly options: ScopeOptions;
   private readonly changed: readonly string[];
-  private readonly isSameCode: boolean;
   private readonly common: Omit<
     ModelJob,
     'binding' | 'model' | 'method' | 'compares' | 'isExplored' | 'isNew' | 'isShipped'
@@ -110,19 +123,13 @@ export class Scope {
       // Lockstep's own protocols are not watched, so every package counts.
       doubt: after.isOwn ? dependencies.map(ranWithInstalled)[0] : undefined,
       cwd,
+      cwdInSnapshot: join(after.snapshot.root, repository.fromRoot('.')),
       maxStates,
       milliseconds: timeLimit * 1000,
     };
   }
 
-  /**
-   * Divides the affected models of a binding into jobs, and the names of the models that are not
-   * selected.
-   */
-  modelsFor(
-    binding: AnyBinding,
-    isDeclarationChanged: boolean,
-  ): { readonly jobs: readonly PlannedJob[]; readonly notRun: readonly string[] } {
+  modelsFor(binding: AnyBinding, isDeclarationChanged: boolean): BindingScope {
     const { after, common, options } = this;
     const title = titleOf(binding);
     const catalogue = { bindings: [binding], root: after.loaded.home };
@@ -132,9 +139,12 @@ export class Scope {
     // A child process has no old version to run. Without an edit, it only has to match the
     // specification.
     const code = isChild(binding) ? common.watched?.isEdited !== false : mayDiffer;
-    const affected = allModelsOf([binding])
-      .map((one) => ({ ...one, compares: { code, ...this.specificationOf(one.name) } }))
-      .filter(({ compares }) => mayDiffer || compares.spec || compares.checks);
+    const all = allModelsOf([binding]).map((one) => ({
+      ...one,
+      compares: { code, ...this.specificationOf(one.name) },
+    }));
+    const withOtherSpec = all.filter(({ compares }) => compares.spec || compares.checks);
+    const affected = mayDiffer ? all : withOtherSpec;
     const isChosen = (one: Selected): boolean =>
       !isRaftBinding(binding) &&
       (options.model === undefined
@@ -148,9 +158,8 @@ export class Scope {
       after.bindings.some((one) => one.spec === binding.spec && one.relation !== 'refines');
     const isExplored = after.isOwn && options.explored.includes(title);
     const isNew = !this.before.bindings.some((one) => titleOf(one) === title);
-    return {
-      notRun: affected.filter((one) => !isChosen(one)).map(({ name }) => name),
-      jobs: affected.filter(isChosen).map((one) => ({
+    const jobsFor = (some: typeof all): readonly PlannedJob[] =>
+      some.filter(isChosen).map((one) => ({
         ...common,
         binding: title,
         model: one.model.name,
@@ -162,8 +171,22 @@ export class Scope {
         isShipped: after.isOwn && !isNew && !one.compares.spec && !one.compares.checks,
         isNew,
         ...(isNew && this.withoutOldVersion(one.name)),
-      })),
+      }));
+    const isEdited = withOtherSpec.length > 0 || (mayDiffer && this.isCodeEdited(binding));
+    return {
+      jobs: jobsFor(affected),
+      spare: jobsFor(all.filter((one) => !affected.includes(one))),
+      notRun: affected.filter((one) => !isChosen(one)).map(({ name }) => name),
+      isLeftOut: isEdited && !affected.some(isChosen),
     };
+  }
+
+  /** Nothing shows which files another program uses, so for it every file counts. */
+  private isCodeEdited(binding: AnyBinding): boolean {
+    const { before, after, changed, common } = this;
+    if (isChild(binding) || (isRaftBinding(binding) && binding.kit.command !== undefined))
+      return common.watched?.isEdited !== false;
+    return changed.some((path) => before.texts.has(path) || after.texts.has(path));
   }
 
   /** @param named matches further files that count as bindings, whatever they contain */
@@ -177,17 +200,10 @@ export class Scope {
     return filesIn(this.before).filter((path) => !kept.includes(path));
   }
 
-  /** A new file with a default name is used in place of all that a search used to find. */
-  private hiddenBindings(): readonly string[] {
-    const { root, files } = this.before.snapshot;
-    if (this.options.binding !== undefined || isFile(root, this.after.entry)) return [];
-    const present = [...files].filter((path) => isFile(root, path));
-    return bindingsAmong(root, present).bindings.map(({ file }) => file);
-  }
-
   /** No run of this command loads these files of bindings any longer. */
   private lostFiles(repository: Repository): readonly CheckChange[] {
-    return (this.options.isOfProject ? this.removedBindings() : this.hiddenBindings())
+    const { isOfProject, binding } = this.options;
+    return (isOfProject || binding === undefined ? this.removedBindings() : [])
       .map((file) => repository.fromHere(file))
       .filter((file) => !file.startsWith('..'))
       .map((file) => ({

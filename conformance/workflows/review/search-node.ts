@@ -11,8 +11,8 @@
  *    This way is given up at the first call in which they differ, or at a difference.
  * 2. Both graphs are explored and compared (graphs-node.ts). If the specification has changed, its
  *    properties are also checked apart, because it may now have states that the code never reaches.
- * 3. If the old version cannot run, the new one is checked alone. Only a difference is an answer
- *    then, because a pass would say nothing about what has changed.
+ * 3. The new version is checked alone if the old one cannot run, or if the comparison has not given
+ *    it the whole check within its own bounds. So whatever fails `conform` fails the review too.
  */
 
 import {
@@ -40,7 +40,6 @@ import { reviewLink } from './links-node.ts';
 /**
  * Compares two versions in one model by a search.
  * @throws TlaError if the new version cannot be loaded
- * @throws OldVersionError
  */
 export async function searchModel(
   job: ModelJob,
@@ -54,25 +53,38 @@ export async function searchModel(
     if (alone.refuted === 0 && callsAgree(job.calls)) return alone;
   }
 
-  try {
-    return await searchBothVersions(job, await before(), after, onProgress);
-  } catch (error) {
-    if (!(error instanceof OldVersionError)) throw error;
-    // The new version may be wrong by itself.
-    const alone = await searchNewVersion(job, after, onProgress);
-    if (alone.refuted === 1) return alone;
-    throw error;
-  }
+  const both = await searchBothVersions(job, before, after, onProgress).catch(withoutOldVersion);
+  const isDecided = both.refuted || both.violated || (both.hasPassed && !both.hasOldBounds);
+  if (isDecided) return both;
+
+  const alone = await searchNewVersion(job, after, onProgress);
+  const { changes = [], complete = false, unread, leftOut } = both;
+  if (alone.refuted || alone.violated) return { ...alone, changes };
+  const { hasPassed = false, counts, limits } = alone;
+  return {
+    ...both,
+    hasPassed,
+    counts,
+    limits,
+    complete: complete && hasPassed,
+    unread: unread ?? alone.unread,
+    leftOut: leftOut ?? alone.leftOut,
+  };
+}
+
+function withoutOldVersion(error: unknown): Partial<ModelReview> {
+  if (!(error instanceof OldVersionError)) throw error;
+  return { unread: `the earlier version does not run: ${error.message}` };
 }
 
 async function searchBothVersions(
   job: ModelJob,
-  before: AnyBinding,
+  before: Bindings['before'],
   after: AnyBinding,
   onProgress: OnProgress,
 ): Promise<Partial<ModelReview>> {
   const own = boundTo(after, await newModel(job, after));
-  const both = await boundAlike(job, before, after, own);
+  const both = await boundAlike(job, await before(), after, own);
   const found = await new GraphComparison(job, ...both, onProgress).compare();
 
   // A changed specification may break a property in a state that the code does not reach.
@@ -92,6 +104,7 @@ async function searchBothVersions(
     warnings: [...(found.warnings ?? []), ...warnings],
     removedChecks: removedChecks(...both),
     hasOldBounds: both[1] !== own,
+    hasPassed: found.hasPassed === true && (unchecked ?? checked.unproved) === undefined,
     leftOut: found.leftOut ?? unchecked,
     ...(isRandom && { unproved: CHANCE_OR_CLOCK }),
   };

@@ -113,7 +113,7 @@ function findingsOf(job: ModelJob, version: Bound, result: LockstepResult): Part
   if (violation === undefined)
     return {
       ...summaryOf(result),
-      leftOut: message ?? live?.pending,
+      leftOut: message,
       notChecked: properties?.notChecked,
     };
   return { ...counts, violated: violatedBy(violation) };
@@ -286,11 +286,7 @@ class ModelTest {
       changes: changes.all(earlier?.result.verdict === 'identical'),
       removedChecks: removedChecks(old, now),
       digests: { before: earlier && this.digest(earlier), after: this.digest(own) },
-      leftOut:
-        leftOut ??
-        (message && `in the earlier version, ${message}`) ??
-        changes.leftOut ??
-        unreported(earlier, own),
+      leftOut: leftOut ?? (message && `in the earlier version, ${message}`) ?? changes.leftOut,
     };
   }
 
@@ -309,20 +305,4 @@ class ModelTest {
 
 function blameOnOld(error: unknown): never {
   throw error instanceof TimeUp ? error : new OldVersionError(messageOf(error));
-}
-
-/**
- * The specification supplies any variable that `read` leaves out, so the steps stay the same when
- * the binding drops a variable.
- */
-function unreported(old: Tested | undefined, now: Tested): string | undefined {
-  if (old === undefined) return undefined;
-  const isRead = ({ result }: Tested, name: string): boolean =>
-    !result.live?.notCompared.includes(name);
-  const dropped = namesOf(old.version.model).filter(
-    (name) => isRead(old, name) && !isRead(now, name),
-  );
-  return dropped.length > 0
-    ? `the binding no longer reads ${dropped.join(', ')} from the code`
-    : undefined;
 }

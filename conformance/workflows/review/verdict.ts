@@ -1,64 +1,85 @@
-/** Decides the verdict of a review, and how much it has shown. */
-import type { Outcome } from '../../runner/index.ts';
-import type { ModelReview } from './job.ts';
+/** Decides which results of a review are gaps, and which leave it unfinished. */
+import { type Acceptance, type Gap, gap } from '../../runner/index.ts';
+import { counted, groupBy } from '../../support/index.ts';
+import { type ModelReview, ONLY_NEW, TIME_IS_UP } from './job.ts';
 import type { Review } from './run-node.ts';
+import type { Unreached } from './unreached-node.ts';
+
+export function isRefuted({ models }: Review): boolean {
+  return models.some(({ refuted }) => refuted > 0);
+}
+
+/** Whether a step or a check differs between the versions. */
+export function isChanged({ models, checks }: Review): boolean {
+  return models.some(({ changes }) => changes.length > 0) || checks.some((one) => one.mayWeaken);
+}
+
+export function isSearchedFully(model: ModelReview): boolean {
+  const { method, complete, unproved, limits = [] } = model;
+  return (
+    method === 'search' &&
+    complete &&
+    unproved === undefined &&
+    !limits.some((one) => one.endsProof)
+  );
+}
+
+/** The reason why the versions could not be compared, unless that is only a limit. */
+export function obstacleOf({ unread, leftOut }: ModelReview): string | undefined {
+  const reason = unread ?? leftOut;
+  return reason === TIME_IS_UP ? undefined : reason;
+}
 
 /**
- * `unchanged` means that both versions take the same steps. `changed` means that steps or checks
- * differ, but the new code matches the new specification. `refuted` means that the new code does
- * not match it. `violated` means that the specification violates a property. `incomplete` means
- * that a limit was reached or a model could not run. `new` means that a new binding matches its
- * specification, and that all others are unchanged. `tested` means that a quick review has found no
- * difference between the new code and the new specification.
+ * The new version must pass its whole check. A limit may cut the comparison with the old version
+ * short only if the review has found a change, because the rest could not alter the verdict.
  */
-export type ReviewVerdict =
-  | 'unchanged'
-  | 'new'
-  | 'changed'
-  | 'refuted'
-  | 'violated'
-  | 'incomplete'
-  | 'tested';
-
-export function verdictOf(review: Review): ReviewVerdict {
-  const { models, checks, isQuick } = review;
-  if (models.some((model) => model.refuted > 0)) return 'refuted';
-  if (models.some((model) => model.violated !== undefined)) return 'violated';
-  if (models.some((model) => model.changes.length > 0) || checks.some(({ mayWeaken }) => mayWeaken))
-    return 'changed';
-  if (models.some((model) => !model.complete) || uncomparedEdits(review).length > 0)
-    return 'incomplete';
-  if (isQuick && models.length > 0) return 'tested';
-  return models.some((model) => model.isNew) ? 'new' : 'unchanged';
+export function isUnfinished(review: Review, model: ModelReview): boolean {
+  if (model.refuted > 0 || model.violated !== undefined || model.cannotRun) return false;
+  if (!model.hasPassed) return true;
+  return !model.complete && obstacleOf(model) === undefined && !isChanged(review);
 }
 
-/** The edited actions that no model takes. As in `conform`, they rule out a pass. */
-export function uncomparedEdits({ neverTaken, mayLeaveOutActions }: Review): readonly string[] {
-  const edited = mayLeaveOutActions ? [] : neverTaken.filter(({ isEdited }) => isEdited);
-  return [...new Set(edited.map(({ action }) => action))];
+/** The gaps that only a review has. The others are those of `conform`. */
+export function reviewGaps(review: Review): readonly Gap[] {
+  const acceptance: Acceptance = {
+    syntax: 'option',
+    where: 'the command',
+    accepted: review.accepted,
+  };
+  const uncompared = review.models.flatMap((model) => {
+    const { binding } = model;
+    const obstacle = obstacleOf(model);
+    // No review runs an adapter's old version, and both of the results that it could give pass.
+    const isHarmless = obstacle === ONLY_NEW && !review.failsOnChange;
+    if (obstacle === undefined || isHarmless || isUnfinished(review, model)) return [];
+    const text = `what has changed in ${binding}, because ${obstacle}`;
+    return gap('uncompared', binding, text, acceptance);
+  });
+  const unreached = [...groupBy(unreachedIn(review), ({ file }) => file)].map(
+    ([file, places]): Gap => ({
+      ...gap('unreached', file, `the edit of ${file}, because ${placesText(places)}`, acceptance),
+      label: 'UNREACHED',
+    }),
+  );
+  return [...uncompared, ...unreached];
 }
 
-export function isSearchedFully({ method, unproved, limits = [] }: ModelReview): boolean {
-  return method === 'search' && unproved === undefined && !limits.some((one) => one.endsProof);
+/** Only a version that has run in full shows what its models cannot reach. */
+export function unreachedIn(review: Review): readonly Unreached[] {
+  const models = review.models.filter(({ cannotRun }) => !cannotRun);
+  if (!models.every(({ hasPassed }) => hasPassed)) return [];
+  // A change makes the old version take other steps, or run within other bounds.
+  const hasOldRun = models.every(({ complete }) => complete) && !isChanged(review);
+  return review.unreached.filter(({ isRemoved }) => hasOldRun || !isRemoved);
 }
 
-export function reviewOutcome(review: Review): Outcome {
-  const { models } = review;
-  switch (verdictOf(review)) {
-    case 'refuted':
-    case 'violated':
-      return 'failed';
-    case 'incomplete':
-      return 'incomplete';
-    case 'tested':
-      return 'tested';
-    case 'changed':
-      // A change is never `exhaustive`, because only its reviewer can tell whether it is right.
-      if (review.failsOnChange === true) return 'failed';
-      if (uncomparedEdits(review).length > 0) return 'incomplete';
-      return models.length > 0 && models.every((model) => model.complete) ? 'tested' : 'incomplete';
-    case 'new':
-    case 'unchanged':
-      return models.length > 0 && models.every(isSearchedFully) ? 'exhaustive' : 'tested';
-  }
+function placesText(places: readonly [Unreached, ...Unreached[]]): string {
+  const [{ line, isRemoved, never }] = places;
+  const place = `${isRemoved ? 'the old ' : ''}line ${line}`;
+  const { size } = new Set(places.map((one) => `${one.isRemoved} ${one.line}`));
+  const more = size > 1 ? ` (and ${counted(size - 1, 'more line')})` : '';
+  return never === undefined
+    ? `no model runs ${place}${more}`
+    : `no model makes a condition in ${place} ${never}${more}`;
 }

@@ -6,6 +6,7 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { raftBinding } from '../../clusters/index.ts';
 import type { AnyBinding } from '../../runner/index.ts';
 import { importBindings, resolverFor } from '../../runner/index-node.ts';
 import { decodeText } from '../../support/index.ts';
@@ -164,7 +165,7 @@ export function loadable(
 
 /** Lockstep's own modules are compiled already, so Node can load them as they are. */
 export function exportsOf({ url, isOwn }: Ready['loaded']): Promise<Ready['exported']> {
-  return isOwn ? import(url) : importBindings('', fileURLToPath(url));
+  return isOwn ? import(url) : importBindings('', fileURLToPath(url), raftBinding);
 }
 
 /**

@@ -5,11 +5,11 @@
 import type { Node } from 'typescript';
 import type { Compiler } from '../../mutation/index-node.ts';
 
-/** @param substitute may return another node to read in place of a node */
+/** @param substitute may return another node to read in place of a node, or undefined for none */
 export function wordsOf(
   ts: Compiler,
   node: Node,
-  substitute: (node: Node) => Node = (same) => same,
+  substitute: (node: Node) => Node | undefined = (same) => same,
 ): string {
   const file = node.getSourceFile();
   const words: string[] = [];
@@ -17,7 +17,7 @@ export function wordsOf(
   // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one case for each kind of node
   const visit = (at: Node): void => {
     const other = substitute(at);
-    if (other !== at) return visit(other);
+    if (other !== at) return other && visit(other);
     if (isType(ts, at) || ts.isJSDoc(at)) return;
     if (ts.isAsExpression(at) || ts.isSatisfiesExpression(at)) return visit(at.expression);
     if (ts.isStringLiteral(at)) return void words.push(JSON.stringify(at.text));

@@ -101,9 +101,10 @@ describe('the guards of the code', () => {
 });
 
 describe('the binding of each protocol', () => {
-  it('the explorer has a list of mutants for every binding, except bindings that only check refinement', () => {
+  it('the explorer has a list of mutants for every binding, except bindings that only check refinement or bind a part of the server', () => {
     const names = bindings.filter((b) => b.relation !== 'refines').map(titleOf);
-    expect(catalogues.map((c) => c.protocol)).toEqual(names);
+    const ofServer = ['client/shared-reads', 'storage/records'];
+    expect(catalogues.map((c) => c.protocol)).toEqual(names.filter((x) => !ofServer.includes(x)));
   });
 
   it('the explorer finds the code of an action, even if its function is not exported', () => {

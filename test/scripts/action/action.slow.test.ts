@@ -185,6 +185,12 @@ describe('the comment', () => {
     expect(bodies()).toEqual([expect.stringContaining('SIGKILL')]);
   });
 
+  it('accepting a gap replaces the comment that has reported it', async () => {
+    expect((await act({}, { env: { TEXT: 'UNREACHED', END: '21' } })).code).toBe(21);
+    await act({ arguments: "--accept 'unreached=my pool.ts'" }, { env: { TEXT: 'TESTED' } });
+    expect(bodies()).toEqual([expect.stringContaining('TESTED')]);
+  });
+
   it('two uses of the action keep a comment each', async () => {
     for (const TEXT of ['first', 'second'])
       for (const name of ['a', 'b'])

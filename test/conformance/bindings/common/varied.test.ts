@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { bindings } from '../../../../conformance/bindings/index.ts';
 import { whyNoName } from '../../../../src/replica/names.ts';
 
-// The page store and the log file have no servers.
+const WITHOUT_SERVERS = ['page-store', 'log-file', 'records', 'shared-reads'];
 const models = bindings
-  .filter(({ part }) => part !== 'page-store' && part !== 'log-file')
+  .filter(({ part = '' }) => !WITHOUT_SERVERS.includes(part))
   .flatMap(({ protocol, wide }) => (wide?.models ?? []).map((model) => ({ protocol, ...model })));
 const PREFIX: Record<string, string> = { paxos: 'a', 'multi-paxos': 'r' };
 const serversOf = ({ protocol, names }: (typeof models)[number], count: number): string[] =>

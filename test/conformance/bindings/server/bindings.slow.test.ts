@@ -27,9 +27,10 @@ async function constantsOf(start: string) {
 }
 
 /**
- * These bindings have no servers, because each of their steps changes a whole cluster or a disk.
+ * These bindings have no servers, because each of their steps changes a whole cluster or a disk,
+ * or sends no message.
  */
-const ABSTRACT = /^storage|reconfig$|arbiters$/;
+const ABSTRACT = /^storage|reconfig$|arbiters$|shared-reads$/;
 
 test.each(
   bindings.map((one) => [titleOf(one), one] as const).filter(([title]) => !ABSTRACT.test(title)),

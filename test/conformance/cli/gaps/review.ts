@@ -1,3 +1,39 @@
 import type { GapExample } from './example.ts';
 
-export const OF_REVIEW: readonly GapExample[] = [];
+const SWITCH = {
+  'Switch.tla': `---- MODULE Switch ----
+VARIABLE on
+Init == on = FALSE
+Flip == on' = ~on
+Next == Flip
+====`,
+  'Switch.cfg': 'INIT Init\nNEXT Next\n',
+  'binding.mjs': `import { liveBinding } from 'lockstep-consensus/live';
+import { flip } from './switch.mjs';
+export const lamp = liveBinding({
+  spec: 'Switch.tla',
+  create: () => ({ on: false }),
+  handlers: { Flip: flip },
+  read: ({ on }) => ({ on }),
+});`,
+};
+
+const FLIP = 'export function flip(lamp) { lamp.on = !lamp.on; }\n';
+const REVIEW = ['review', 'HEAD', '--workers', '1', '--mutant-seconds', '0'];
+
+export const OF_REVIEW: readonly GapExample[] = [
+  {
+    kind: 'unreached',
+    title: 'a new function that no model calls',
+    files: { ...SWITCH, 'switch.mjs': FLIP },
+    edits: { 'switch.mjs': `${FLIP}export function reset(lamp) { lamp.on = false; }\n` },
+    command: REVIEW,
+  },
+  {
+    kind: 'uncompared',
+    title: 'code whose earlier version git does not have',
+    files: { ...SWITCH, '.gitignore': 'node_modules\nswitch.mjs\n', 'switch.mjs': FLIP },
+    edits: {},
+    command: REVIEW,
+  },
+];

@@ -111,15 +111,32 @@ test('an edited action that no model takes is not compared, as in conform', asyn
   project.commit().edit(['lamps.js', 'level[l] = 0', 'level[l] = 1']);
   const { code, out } = await review(project);
   expect(code).toBe(21);
-  expect(out).toMatch(/no model takes it.*^Never taken +Off$.*^INCOMPLETE +Never taken/ms);
+  expect(out).toMatch(/no model takes it.*^INCOMPLETE +Not checked: Off, which no model/ms);
 
   project.commit().edit(['lamps.js', 'n <= 3', '3 >= n']);
-  expect((await review(project)).out).toMatch(/^Never taken +Off$.*^UNCHANGED/ms);
+  expect((await review(project)).out).toMatch(
+    /add this to the binding Lamps in binding.js:\n +accept: { untaken: \['Off'\] },.*^INCOMPLETE/ms,
+  );
+
+  project.edit(['binding.js', '  read:', "  accept: { untaken: ['Off'] },\n  read:"]);
+  expect((await review(project)).out).toMatch(/^ {2}accept was added.*^CHANGED/ms);
 });
 
-test('an edit of the binding gets a warning', async () => {
+test('an action is no gap if a model takes it that the change does not affect', async () => {
+  const models = "models: [{ name: 'a', config: 'Lamps.cfg' }, { name: 'b', config: 'Low.cfg' }],";
+  const project = lamps(
+    ['binding.js', 'create:', `${models} create:`],
+    ['Lamps.tla', 'Next ==', 'Dark == \\A l \\in Lamp : level[l] = 0\nNext =='],
+  );
+  project.write({ 'Low.cfg': 'INIT Init NEXT Next CONSTRAINT Dark' });
+  project.commit().edit(['Low.cfg', 'Dark', 'Dark CHECK_DEADLOCK FALSE']);
+  const { out } = await review(project, '--json');
+  expect(JSON.parse(out)).toMatchObject({ neverTaken: [], models: [{}, {}] });
+});
+
+test('the verdict states that the binding was edited', async () => {
   const { out } = await review(lamps(['binding.js', '  read:', "  key: () => '',\n  read:"]));
-  expect(out).toMatch(/^Warning +binding.js was edited/m);
+  expect(out).toMatch(/^Assumed +the edited binding.js is right/m);
 });
 
 /** A project with the same binding in two folders, of which only the second runs lamps.js. */
@@ -143,7 +160,7 @@ test('a removed file of bindings is a changed check', async () => {
 test('a new file with a default name does not hide the bindings that a search found', async () => {
   const project = twoBindings().edit(HELPER_BUG);
   project.write({ 'binding.js': BINDING.replace('./lamps', './copy') });
-  expect((await review(project)).out).toMatch(/The check of b\/binding.js was removed.*^CHANGED/ms);
+  expect((await review(project)).out).toMatch(/^\$ .*b\/binding.js.*^REFUTED/ms);
 });
 
 test('a change in one file of bindings does not hide a refutation in the next', async () => {

@@ -95,7 +95,7 @@ test('review reports a lowered CONSTANT in a .cfg file under "Changed checks" in
     checks: [{ subject: 'CONSTANT Size', before: '4', after: '2', models: ['Dial/one'] }],
   });
   expect(dial.read('out.md')).toMatch(
-    /### CHANGED .*the checks changed: CONSTANT Size.*\n- CONSTANT Size was changed/s,
+    /### CHANGED .*the checks: CONSTANT Size.*\n- CONSTANT Size was changed/s,
   );
   expect(dial.read('out.xml')).toMatch(/<failure.*CONSTANT Size was changed/);
   expect((await dial.run(reviewArgs('HEAD'))).out).toContain(

@@ -352,15 +352,15 @@ test('`lockstep review` finds a bug that shows only in a second model, whose TLA
   );
 });
 
-test("`lockstep review` is inconclusive if an edit stops one of the code's variables from being compared with the specification", () => {
+test("`lockstep review` reports a changed check if an edit stops one of the code's variables from being compared with the specification", () => {
   const dial = new Dial().edit(
     ['Dial.tla', 'VARIABLE x', 'VARIABLE x, y'],
     ['Dial.tla', 'Init ==', 'Init == y = 0 /\\'],
     ['Dial.tla', 'Turn ==', "Turn == y' = y /\\"],
     ['binding.js', '=> ({ x })', '=> ({ x, y: 0 })'],
   );
-  expect(review(dial.commit().edit(['binding.js', ', y: 0', '']))).toMatch(
-    /no longer reads y from the code.*\nINCOMPLETE/s,
+  expect(review(dial.commit().edit(['binding.js', ', y: 0 }),', " }), omit: ['y'],"]))).toMatch(
+    /omit was added \(y\).*\nCHANGED/s,
   );
 });
 

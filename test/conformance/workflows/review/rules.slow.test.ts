@@ -156,11 +156,15 @@ test('a binding of the Raft kit is not compared, and the verdict names the comma
   const project = new Dial({
     'binding.js': `import { raftBinding } from 'lockstep-consensus/raft-kit';\nexport const raft = raftBinding({ command: ['unused'] });`,
   }).commit();
+  project.write({ 'README.md': 'A Raft' });
+  expect((await project.run(reviewArgs('HEAD'))).code).toBe(0);
+
+  project.write({ 'raft.go': 'package main' });
   for (const more of [[], ['--model', 'safety']]) {
     const { code, out } = await project.run(reviewArgs('HEAD', ...more));
     expect(code).toBe(21);
-    expect(out).toContain(
-      'INCOMPLETE  Nothing was compared: `review` does not run the Raft kit, but `lockstep conform` does.',
+    expect(out).toMatch(
+      /`review` does not run the Raft kit, but `lockstep conform` does.*--accept uncompared=my-raft/s,
     );
   }
 });

@@ -1,8 +1,10 @@
+/**
+ * Maps src/replica/records.ts to spec/storage/Records.tla. The binding plays the protocol, which
+ * changes the durable variables.
+ */
 import { match } from 'ts-pattern';
-import { expect, it } from 'vitest';
-import type { Binding } from '../../../conformance/runner/compare/binding.ts';
-import { expectLockstep } from '../../../conformance/workflows/vitest/index.ts';
-import { compare, items } from '../../../src/core/index.ts';
+import { propertiesOf } from '../../../src/core/assert.ts';
+import { compare, items, type Model } from '../../../src/core/index.ts';
 import type { Stored } from '../../../src/replica/contract/runnable.ts';
 import {
   type Change,
@@ -12,6 +14,7 @@ import {
   recordsOf,
   storedOf,
 } from '../../../src/replica/records.ts';
+import { asNames, asNumber, asSets, type Binding, type Plain } from '../../runner/index.ts';
 
 interface Durable {
   readonly meta: number;
@@ -33,14 +36,6 @@ type Action =
   | { readonly type: 'Keep'; readonly p: string };
 
 const EMPTY: Durable = { meta: 0, base: 0, machine: [], log: [] };
-const ACTIONS: readonly Action[] = [
-  ...(['RaiseMeta', 'Truncate', 'Write', 'Restart'] as const).map((type) => ({ type })),
-  ...[1, 2, 3].flatMap((k) => ['x', 'y'].map((e): Action => ({ type: 'Put', k, e }))),
-  ...[1, 2, 3].flatMap((k) =>
-    [['p'], ['q', 'p', 'q']].map((machine): Action => ({ type: 'Compact', k, machine })),
-  ),
-  ...['p', 'q'].map((p): Action => ({ type: 'Keep', p })),
-];
 
 function stored({ meta, base, machine, log }: Durable): Stored {
   return {
@@ -55,7 +50,7 @@ function stored({ meta, base, machine, log }: Durable): Stored {
 function restored(disk: Records): Durable {
   const { meta, first, machine = [], log } = storedOf(0, disk);
   return {
-    meta: (meta as { term: number }).term,
+    meta: Number(propertiesOf(meta).term),
     base: first - 1,
     machine,
     log: items(log).map(String),
@@ -80,12 +75,12 @@ function write(disk: Records, before: Durable | undefined, after: Durable): Reco
   ]);
 }
 
-function next(s: State, action: Action): State | undefined {
+function next(maxMeta: number, s: State, action: Action): State | undefined {
   const { meta, base, log } = s.memory;
   const changeIf = (isEnabled: boolean, parts: Partial<Durable>) =>
     isEnabled ? { ...s, memory: { ...s.memory, ...parts } } : undefined;
   return match(action)
-    .with({ type: 'RaiseMeta' }, () => changeIf(meta < 1, { meta: meta + 1 }))
+    .with({ type: 'RaiseMeta' }, () => changeIf(meta < maxMeta, { meta: meta + 1 }))
     .with({ type: 'Put' }, ({ k, e }) =>
       changeIf(k > base && k <= base + log.length + 1, { log: log.toSpliced(k - base - 1, 1, e) }),
     )
@@ -107,15 +102,40 @@ function next(s: State, action: Action): State | undefined {
     .exhaustive();
 }
 
-const binding: Binding<State, Action, keyof State> = {
-  protocol: 'records',
+function modelOf(constant: (name: string) => Plain): Model<State, Action> {
+  const maxMeta = asNumber(constant('MaxMeta'));
+  const indexes = Array.from({ length: asNumber(constant('MaxIndex')) }, (_, k) => k + 1);
+  const entries = asNames(constant('Entry'));
+  const machines = asSets(constant('Machines'));
+  const actions: readonly Action[] = [
+    ...(['RaiseMeta', 'Truncate', 'Write', 'Restart'] as const).map((type) => ({ type })),
+    ...indexes.flatMap((k) => entries.map((e): Action => ({ type: 'Put', k, e }))),
+    ...indexes.flatMap((k) => machines.map((machine): Action => ({ type: 'Compact', k, machine }))),
+    ...asNames(constant('Piece')).map((p): Action => ({ type: 'Keep', p })),
+  ];
+  return {
+    init: () => [{ memory: EMPTY, written: EMPTY, disk: write([], undefined, EMPTY) }],
+    actions: () => actions,
+    next: (s, action) => next(maxMeta, s, action),
+  };
+}
+
+export const recordsBinding: Binding<State, Action, keyof State> = {
+  protocol: 'storage',
+  part: 'records',
   spec: 'spec/storage/MCRecords.tla',
   models: [{ name: 'default', config: 'MCRecords.cfg', size: 'default' }],
-  code: () => ({
-    init: () => [{ memory: EMPTY, written: EMPTY, disk: write([], undefined, EMPTY) }],
-    actions: () => ACTIONS,
-    next,
-  }),
+  wide: {
+    models: [
+      {
+        name: 'wide',
+        config: 'MCRecords.cfg',
+        constants: ['MaxMeta = 3', 'MaxIndex = 12'],
+        far: { count: 6, depth: 100, rare: ['Compact', 'Restart', 'Truncate'] },
+      },
+    ],
+  },
+  code: modelOf,
   refinement: (t) => {
     const texts = (list: readonly string[]) => t.seq(list.map(t.str));
     const head = ({ meta, base, machine }: Durable) => ({
@@ -158,7 +178,3 @@ const binding: Binding<State, Action, keyof State> = {
     name: name === 'Restart' ? 'storedOf' : 'difference',
   }),
 };
-
-it("the code that saves a replica's state to disk and restores it after a restart conforms to its specification, Records.tla", async () => {
-  expect((await expectLockstep(binding)).proved).not.toBe(false);
-});

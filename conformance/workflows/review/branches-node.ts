@@ -1,0 +1,213 @@
+/**
+ * Divides a module into branches: the parts that a run may execute or leave out. It finds the
+ * branches that an edit has changed, and adds a probe to each, so that a run records them.
+ *
+ * Tests: test/conformance/workflows/review/branches.test.ts.
+ */
+import { diffArrays } from 'diff';
+import type { Node, SourceFile } from 'typescript';
+import type { Compiler } from '../../mutation/index-node.ts';
+import { wordsOf } from './words-node.ts';
+
+/**
+ * The kind decides how a probe is added. `loaded` is a statement at the top level, and `body` is
+ * the body of an `if` or a loop without braces.
+ */
+type Kind = 'loaded' | 'function' | 'statement' | 'body' | 'expression' | 'condition';
+
+export interface Branch {
+  readonly kind: Kind;
+  readonly node: Node;
+  readonly line: number;
+  /** Its depth and its tokens, without comments, types and the branches inside it. */
+  readonly meaning: string;
+  /** The tokens of the outermost function around it, by which a moved function is recognized. */
+  readonly within: string | undefined;
+}
+
+export function branchesIn(ts: Compiler, path: string, text: string): readonly Branch[] {
+  const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true);
+  const found: Branch[] = [];
+
+  const visit = (node: Node, depth: number, outer: string | undefined): void => {
+    if (isErased(ts, node)) return;
+    const kind = kindOf(ts, node);
+    const within =
+      outer ?? (kind === 'function' ? wordsOf(ts, declarationOf(ts, node)) : undefined);
+    if (kind !== undefined) {
+      const meaning = `${depth} ${ownWords(ts, node)}`;
+      found.push({ kind, node, line: lineOf(file, node), meaning, within });
+    }
+    // A probe would keep the compiler from computing the members of an enum.
+    if (!ts.isEnumDeclaration(node))
+      node.forEachChild((child) => visit(child, depth + Number(kind !== undefined), within));
+  };
+
+  for (const statement of file.statements) visit(statement, 0, undefined);
+  return found;
+}
+
+function lineOf(file: SourceFile, node: Node): number {
+  return file.getLineAndCharacterOfPosition(node.getStart(file)).line + 1;
+}
+
+/** An arrow function has its name in the declaration around it. */
+function declarationOf(ts: Compiler, node: Node): Node {
+  const { parent } = node;
+  return 'initializer' in parent && !ts.isParameter(parent) ? parent : node;
+}
+
+/** The branches that only the old version has, and those that only the new one has. */
+export function changedBranches(
+  before: readonly Branch[],
+  after: readonly Branch[],
+): { readonly removed: readonly Branch[]; readonly added: readonly Branch[] } {
+  const parts = diffArrays([...before], [...after], {
+    comparator: (a, b) => a.meaning === b.meaning,
+  });
+  return {
+    removed: parts.flatMap(({ removed, value }) => (removed ? value : [])),
+    added: parts.flatMap(({ added, value }) => (added ? value : [])),
+  };
+}
+
+function kindOf(ts: Compiler, node: Node): Kind | undefined {
+  const { parent } = node;
+  if (bodyOf(ts, node) !== undefined) return 'function';
+  if (ts.isSourceFile(parent)) return 'loaded';
+  if (ts.isBlock(node) || ts.isEmptyStatement(node)) return undefined;
+  if (ts.isStatement(node)) return statementKind(ts, node);
+  if (isTested(ts, node)) return operandsOf(ts, node).length === 0 ? 'condition' : undefined;
+
+  const isOptional =
+    (ts.isConditionalExpression(parent) && [parent.whenTrue, parent.whenFalse].some(is(node))) ||
+    (ts.isBinaryExpression(parent) && parent.right === node && isShortCircuit(ts, parent)) ||
+    (ts.isParameter(parent) && parent.initializer === node);
+  return isOptional ? 'expression' : undefined;
+}
+
+function is(node: Node): (other: Node) => boolean {
+  return (other) => other === node;
+}
+
+function statementKind(ts: Compiler, node: Node): Kind | undefined {
+  const { parent } = node;
+  if (ts.isIfStatement(parent) || ts.isIterationStatement(parent, false)) return 'body';
+  const isListed = ts.isBlock(parent) || ts.isCaseOrDefaultClause(parent);
+  return isListed && !isDirective(ts, node) ? 'statement' : undefined;
+}
+
+function isDirective(ts: Compiler, node: Node): boolean {
+  return ts.isExpressionStatement(node) && ts.isStringLiteral(node.expression);
+}
+
+function bodyOf(ts: Compiler, node: Node): Node | undefined {
+  return ts.isFunctionLike(node) && 'body' in node ? node.body : undefined;
+}
+
+function isShortCircuit(ts: Compiler, node: Node): boolean {
+  return ts.isBinaryExpression(node) && /^(&&|\|\||\?\?)=?$/.test(node.operatorToken.getText());
+}
+
+/** Whether a node is the condition of an `if` or a `?`, or an operand of one. */
+function isTested(ts: Compiler, node: Node): boolean {
+  const { parent } = node;
+  if (ts.isIfStatement(parent)) return parent.expression === node;
+  if (ts.isConditionalExpression(parent)) return parent.condition === node;
+  return operandsOf(ts, parent).some(is(node)) && isTested(ts, parent);
+}
+
+/** The operands of `&&`, `||` or `!`, or the content of parentheses. */
+function operandsOf(ts: Compiler, node: Node): readonly Node[] {
+  if (ts.isParenthesizedExpression(node)) return [node.expression];
+  if (ts.isPrefixUnaryExpression(node) && node.operator === ts.SyntaxKind.ExclamationToken)
+    return [node.operand];
+  return ts.isBinaryExpression(node) && /^(&&|\|\|)$/.test(node.operatorToken.getText())
+    ? [node.left, node.right]
+    : [];
+}
+
+function ownWords(ts: Compiler, branch: Node): string {
+  return wordsOf(ts, branch, (node) => {
+    // The commas of an import change when a type is added to it.
+    const isComma = node.kind === ts.SyntaxKind.CommaToken && isOfNames(ts, node.parent);
+    if (isComma || isErased(ts, node)) return undefined;
+    const isSyntax = node.kind === ts.SyntaxKind.SyntaxList;
+    if (node !== branch && !isSyntax && kindOf(ts, node) !== undefined) return undefined;
+    return node.kind === ts.SyntaxKind.ExclamationToken && ts.isNonNullExpression(node.parent)
+      ? undefined
+      : node;
+  });
+}
+
+function isOfNames(ts: Compiler, node: Node): boolean {
+  return ts.isNamedImports(node) || ts.isNamedExports(node);
+}
+
+/** Whether the compiler emits nothing for a declaration. */
+function isErased(ts: Compiler, node: Node): boolean {
+  if (ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node)) return true;
+  if (ts.isHeritageClause(node)) return node.token === ts.SyntaxKind.ImplementsKeyword;
+  if (ts.isImportSpecifier(node) || ts.isExportSpecifier(node)) return node.isTypeOnly;
+  if (ts.isImportDeclaration(node)) return node.importClause?.isTypeOnly === true;
+  if (ts.isExportDeclaration(node)) return node.isTypeOnly;
+  if (ts.isFunctionLike(node)) return bodyOf(ts, node) === undefined;
+  const modifiers = (ts.canHaveModifiers(node) && ts.getModifiers(node)) || [];
+  return modifiers.some(({ kind }) => kind === ts.SyntaxKind.DeclareKeyword);
+}
+
+/** A branch, and the expressions that record it. Only a condition uses `ifFalse`. */
+export interface Probed {
+  readonly branch: Branch;
+  readonly probe: string;
+  readonly ifFalse: string;
+}
+
+type Insertion = readonly [position: number, text: string];
+
+/**
+ * Adds the probes to a module. Every line keeps its number.
+ * @param probed in the order of `branchesIn`
+ */
+export function withProbes(ts: Compiler, text: string, probed: readonly Probed[]): string {
+  const pairs = probed.map((one) => insertionsFor(ts, one, text.length));
+  // At one position, the inner branches end first, and then the outer ones begin first.
+  const insertions = [...pairs.map(([, end]) => end).reverse(), ...pairs.map(([start]) => start)];
+  const sorted = insertions.toSorted(([a], [b]) => a - b);
+  const pieces = sorted.map(([at, added], i) => text.slice(sorted[i - 1]?.[0] ?? 0, at) + added);
+  return pieces.join('') + text.slice(sorted.at(-1)?.[0] ?? 0);
+}
+
+function insertionsFor(
+  ts: Compiler,
+  { branch: { kind, node }, probe, ifFalse }: Probed,
+  length: number,
+): readonly [start: Insertion, end: Insertion] {
+  const around = (inner: Node, start: string, end: string): readonly [Insertion, Insertion] => [
+    [inner.getStart(), start],
+    [inner.end, end],
+  ];
+  const at = (position: number, text: string): readonly [Insertion, Insertion] => [
+    [position, text],
+    [position, ''],
+  ];
+
+  switch (kind) {
+    case 'loaded':
+      return at(length, `\n;${probe};`);
+    case 'statement':
+      return at(node.getStart(), `;${probe};`);
+    case 'body':
+      return around(node, `{ ${probe}; `, ' }');
+    case 'expression':
+      return around(node, `(${probe}, `, ')');
+    case 'condition':
+      return around(node, '((', `) ? (${probe}, true) : (${ifFalse}, false))`);
+    case 'function': {
+      const body = bodyOf(ts, node) ?? node;
+      if (!ts.isBlock(body)) return around(body, `(${probe}, `, ')');
+      const directive = body.statements.findLast((one) => isDirective(ts, one));
+      return at(directive?.end ?? body.getStart() + 1, `;${probe};`);
+    }
+  }
+}

@@ -1,0 +1,125 @@
+/** An edit that no model runs is a gap, and an edit that cannot matter is none. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { Dial, type Edit } from './support.ts';
+
+const KNOB = `export class Knob {
+  x = 0;
+  turns = 0;
+  turn(size: number): void {
+    if (size > 1000) throw new RangeError('too large');
+    this.x = (this.x + 1) % size;
+  }
+  describe(): string {
+    return 'a knob';
+  }
+}
+`;
+
+const BINDING = `import { liveBinding } from 'lockstep-consensus/live';
+import { Knob } from './knob.ts';
+export const dial = liveBinding({
+  spec: 'Dial.tla',
+  create: ({ Size }) => ({ knob: new Knob(), Size }),
+  handlers: { Turn: ({ knob, Size }) => knob.turn(Size) },
+  read: ({ knob }) => ({ x: knob.x }),
+  key: ({ knob }) => String(knob.x),
+});`;
+
+function knob(...edits: readonly Edit[]): Dial {
+  const others = { 'README.md': 'A knob', 'knob.test.ts': 'check(1);', 'main.ts': 'serve(1);' };
+  return new Dial({ ...others, 'knob.ts': KNOB, 'binding.js': BINDING }).commit().edit(...edits);
+}
+
+const review = (project: Dial, ...more: readonly string[]) =>
+  project.run(['review', 'HEAD', '--workers', '1', '--mutant-seconds', '0', ...more]);
+
+const STEP = 'this.x = (this.x + 1) % size;';
+const DESCRIPTION: Edit = ['knob.ts', 'a knob', 'a dial'];
+
+test.each<[string, Edit, string]>([
+  ['a method that no model calls', DESCRIPTION, 'no model runs line 9'],
+  [
+    'a bug at every 5,000th call',
+    ['knob.ts', STEP, `if (++this.turns % 5000 === 0) return;\n${STEP}`],
+    'no model makes a condition in line 6 true',
+  ],
+  [
+    'the same bug inside an expression',
+    ['knob.ts', '+ 1', '+ (++this.turns % 5000 ? 1 : 0)'],
+    'no model makes a condition in line 6 false',
+  ],
+  [
+    'a limit that no model meets',
+    ['knob.ts', '1000', '100'],
+    'no model makes a condition in line 5 true',
+  ],
+  [
+    'a removed guard that no model needs',
+    ['knob.ts', "if (size > 1000) throw new RangeError('too large');", ''],
+    'no model makes a condition in the old line 5 true',
+  ],
+])('%s is unreached', async (_, edit, reason) => {
+  const { code, out } = await review(knob(edit));
+  expect(out).toMatch(/^UNREACHED/m);
+  expect(out.replace(/\s+/g, ' ')).toContain(`the edit of knob.ts, because ${reason}`);
+  expect(code).toBe(21);
+});
+
+test.each<[string, readonly Edit[]]>([
+  [
+    'a README, a test and a file that no binding imports',
+    [
+      ['README.md', 'knob', 'dial'],
+      ['knob.test.ts', '1', '2'],
+      ['main.ts', '1', '2'],
+    ],
+  ],
+  [
+    'comments and types in code that no model runs, beside a refactoring',
+    [
+      ['knob.ts', "(): string {\n    return 'a knob';", "() {\n // Its name.\n return 'a knob';"],
+      ['knob.ts', 'this.x + 1', '1 + this.x'],
+    ],
+  ],
+])('an edit of %s is no gap', async (_, edits) => {
+  expect(await review(knob(...edits))).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/^UNCHANGED/m),
+  });
+});
+
+test('a renamed file is no gap', async () => {
+  const project = knob(['binding.js', './knob.ts', './dial.ts']);
+  rmSync(join(project.path, 'knob.ts'));
+  project.write({ 'dial.ts': KNOB });
+  expect((await review(project)).out).toMatch(/^UNCHANGED/m);
+});
+
+test('an accepted file passes as tested, and another name accepts nothing', async () => {
+  const project = knob(DESCRIPTION);
+  expect((await review(project, '--accept', 'unreached=main.ts')).code).toBe(21);
+
+  const { code, out } = await review(project, '--accept', 'unreached=knob.ts', '--json');
+  expect(JSON.parse(out)).toMatchObject({
+    verdict: 'tested',
+    unreached: [{ file: 'knob.ts', line: 9, isRemoved: false }, { isRemoved: true }],
+  });
+  expect(code).toBe(0);
+});
+
+test('a changed check does not hide an unreached edit', async () => {
+  const { code, out } = await review(knob(DESCRIPTION, ['Dial.cfg', 'Safe Nested', 'Safe']));
+  expect(out).toMatch(/^Changed +the checks.*^UNREACHED/ms);
+  expect(code).toBe(21);
+});
+
+test('mutants are made from the code without probes, and do not decide the verdict', async () => {
+  const project = knob(['knob.ts', 'this.x + 1', '1 + this.x']);
+  const { code, out } = await project.run(['review', 'HEAD', '--workers', '1', '--json']);
+  const { mutants } = JSON.parse(out);
+  expect(mutants).not.toEqual([]);
+  expect(JSON.stringify(mutants)).not.toContain('globalThis');
+  expect(code).toBe(0);
+});
