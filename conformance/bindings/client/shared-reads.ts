@@ -16,7 +16,7 @@ interface State {
   readonly began: readonly number[];
   readonly asked: Readonly<Record<string, number>>;
   readonly arrived: readonly string[];
-  /** The open reads in their order, including those without readers, because the code counts them. */
+  /** The open reads in their order. The code also counts a read that has no readers. */
   readonly open: readonly (readonly [read: string, readers: readonly string[]])[];
   readonly answered: Pairs;
   readonly served: Pairs;

@@ -78,6 +78,8 @@ function kindOf(ts: Compiler, node: Node): Kind | undefined {
   if (ts.isBlock(node) || ts.isEmptyStatement(node)) return undefined;
   if (ts.isStatement(node)) return statementKind(ts, node);
   if (isTested(ts, node)) return operandsOf(ts, node).length === 0 ? 'condition' : undefined;
+  // A comparison at the top level is evaluated only once.
+  if (isComparison(ts, node) && ts.findAncestor(node, ts.isFunctionLike)) return 'condition';
 
   const isOptional =
     (ts.isConditionalExpression(parent) && [parent.whenTrue, parent.whenFalse].some(is(node))) ||
@@ -107,6 +109,10 @@ function bodyOf(ts: Compiler, node: Node): Node | undefined {
 
 function isShortCircuit(ts: Compiler, node: Node): boolean {
   return ts.isBinaryExpression(node) && /^(&&|\|\||\?\?)=?$/.test(node.operatorToken.getText());
+}
+
+function isComparison(ts: Compiler, node: Node): boolean {
+  return ts.isBinaryExpression(node) && /^([<>]=?|[=!]==?)$/.test(node.operatorToken.getText());
 }
 
 /** Whether a node is the condition of an `if` or a `?`, or an operand of one. */
@@ -202,7 +208,8 @@ function insertionsFor(
     case 'expression':
       return around(node, `(${probe}, `, ')');
     case 'condition':
-      return around(node, '((', `) ? (${probe}, true) : (${ifFalse}, false))`);
+      // A parenthesis at the start of a line could continue the previous statement.
+      return around(node, 'globalThis.Boolean((', `) ? (${probe}, true) : (${ifFalse}, false))`);
     case 'function': {
       const body = bodyOf(ts, node) ?? node;
       if (!ts.isBlock(body)) return around(body, `(${probe}, `, ')');

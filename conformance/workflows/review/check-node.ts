@@ -118,8 +118,8 @@ export interface SearchOptions extends Pick<Observers, 'record'> {
 }
 
 /**
- * Compares the code of a version with its specification, also beyond the constraints, and by default
- * without the properties.
+ * Compares the code of a version with its specification, also beyond the constraints, and by
+ * default without the properties.
  */
 export async function search(
   job: ModelJob,

@@ -60,7 +60,9 @@ export async function work(
   if (stale !== undefined) return { ...found, stale, seconds: seconds() };
   // The doubts below concern only the comparison of the versions.
   if (found.unread !== undefined || job.look !== undefined) return { ...found, seconds: seconds() };
-  const leftOut = found.leftOut ?? job.doubt ?? (job.isNew ? undefined : shared);
+  // The time limit must not hide a doubt, which is a gap.
+  const doubt = job.doubt ?? (job.isNew ? undefined : shared);
+  const leftOut = (found.leftOut === TIME_IS_UP ? doubt : undefined) ?? found.leftOut ?? doubt;
   return {
     ...found,
     leftOut,

@@ -113,7 +113,8 @@ export class Edits {
   unreached(reached: ReadonlySet<number>): readonly Unreached[] {
     return this.edits.flatMap(({ id, file, version, branch: { kind, line } }) => {
       const place = { file, line, isRemoved: version === this.before };
-      const [wasTrue, wasFalse] = [reached.has(id), reached.has(id + 1)];
+      const wasTrue = reached.has(id);
+      const wasFalse = reached.has(id + 1);
       if (!wasTrue && !wasFalse) return place;
       return kind === 'condition' && wasTrue !== wasFalse ? { ...place, never: wasFalse } : [];
     });
@@ -133,7 +134,8 @@ function boundFiles(
     usage
       .filter(({ binding }) => titles.includes(titleOf(binding)) === isOld)
       .flatMap(({ now }) => [...now.code.values()].map(({ file }) => file));
-  const [ofOld, ofNew] = [filesOf(true), filesOf(false)];
+  const ofOld = filesOf(true);
+  const ofNew = filesOf(false);
 
   const isBound = (file: string): boolean =>
     [before, after].some(({ texts }) => texts.has(file)) ||

@@ -236,6 +236,7 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, wrongCode, wrongS
     expect(await pullRequest(ctx, { change: wrongCode, jobs: /./ })).toMatchObject({
       check: { code: 0, summary: expect.stringContaining('(cached)') },
       conform: { code: 20, log: expect.stringContaining(`file=${wrongCode[0]}`) },
+      review: { code: 20 },
     });
     expect(comments()).toEqual([expect.stringContaining('REFUTED')]);
     expect(comments()[0]).toContain(wrongCode[2]);
@@ -250,7 +251,7 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, wrongCode, wrongS
     ).toMatchObject({
       check: { code: 20, summary: expect.stringMatching(/check: failed[\s\S]*violated/) },
       review: {
-        code: 0,
+        code: 20,
         summary: expect.stringContaining('REFUTED'),
         log: expect.stringMatching(/^::warning .*403.*fork/m),
       },

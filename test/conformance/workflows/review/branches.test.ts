@@ -89,3 +89,12 @@ test('probes keep results and line numbers, and record only what runs', () => {
     'return a',
   ]);
 });
+
+test('the probe of a condition does not join two lines without a semicolon', () => {
+  const code = 'let a = 1\na ? a++ : a--\na';
+  const probed = branchesIn(ts, 'a.js', code)
+    .filter(({ kind }) => kind === 'condition')
+    .map((branch) => ({ branch, probe: '0', ifFalse: '0' }));
+  expect(probed).toHaveLength(1);
+  expect(runInNewContext(withProbes(ts, code, probed))).toBe(2);
+});

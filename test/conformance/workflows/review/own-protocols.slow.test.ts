@@ -121,3 +121,28 @@ describe('a guard of Raft that both sides have changed', () => {
     expect(out).toMatch(/^CHANGED/m);
   });
 });
+
+describe('an edit outside the protocols', () => {
+  const readers = 'src/replica/readers.ts';
+
+  test('that loses a reader while many reads are open is refuted', async () => {
+    const bug: Edit = [readers, 'this.arrived.push', 'if (this.open.size < 4) this.arrived.push'];
+    expect((await review(repository().commit().edit(bug))).out).toMatch(/Arrive.*^REFUTED/ms);
+  });
+
+  test('is unreached if no model runs it, but not if it is a comment', async () => {
+    const project = repository()
+      .commit()
+      .edit(
+        [readers, 'this.open.size > 0', 'this.open.size > 1'],
+        ['src/replica/loop.ts', 'this.readers.startOver();', 'void 0;'],
+        ['src/replica/records.ts', 'Identifies a record', 'Names a record'],
+      );
+    const { code, out } = await review(project, '--json');
+    expect(JSON.parse(out)).toMatchObject({
+      verdict: 'unreached',
+      gaps: [{ name: 'src/replica/loop.ts' }, { name: readers }],
+    });
+    expect(code).toBe(21);
+  });
+});

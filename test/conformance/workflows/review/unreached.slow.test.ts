@@ -51,6 +51,11 @@ test.each<[string, Edit, string]>([
     'no model makes a condition in line 6 false',
   ],
   [
+    'the same bug without a branch',
+    ['knob.ts', '+ 1', '+ Number(++this.turns % 5000 > 0)'],
+    'no model makes a condition in line 6 false',
+  ],
+  [
     'a limit that no model meets',
     ['knob.ts', '1000', '100'],
     'no model makes a condition in line 5 true',
