@@ -227,6 +227,7 @@ export class LiveModel implements Running<number, Edge> {
   /** A batch that has been sent, and whose results are not recorded yet. */
   private ahead: Coroutine<void> | undefined;
   private readonly owedTested: Set<Edge> = new Set();
+  private readonly repeatsTested: Set<Edge> = new Set();
   /** The table of actions. It grows, because a system may name new actions at any time. */
   private readonly table: Record<string, (edge: Edge, from: number) => readonly SpecStep[]> =
     Object.create(null);
@@ -634,7 +635,7 @@ export class LiveModel implements Running<number, Edge> {
     const isSame = sent.length === 0 && merged(to) === edge.from;
     // Most deliveries repeat an earlier one. Their owed steps are still tested.
     if (isSame && this.mayRepeat(edge)) {
-      this.noteUnverified(edge);
+      this.noteUnverified(from, edge);
       return REFUSED;
     }
     const stay: Run = { steps: NO_STEPS, state: from.state };
@@ -655,12 +656,19 @@ export class LiveModel implements Running<number, Edge> {
     return this.unexplained(from, edge, { to, sent, allowed, isOwn });
   }
 
-  /** Only `owes` tells a repeated message from one that the code has wrongly ignored. */
-  private noteUnverified({ type, steps, owed }: Edge): void {
-    if (steps === undefined) return;
-    for (const step of steps)
-      if (!owed?.some((one) => one.type === step.type))
-        this.skippable.unverified.set(step.type, type);
+  /**
+   * Notes the reported steps of an action that changes nothing, unless they explain that. Only `owes`
+   * tells a repeated message from one that the code has wrongly ignored.
+   */
+  private noteUnverified({ state }: Global, edge: Edge): void {
+    const { steps, owed } = edge;
+    if (steps === undefined || this.repeatsTested.has(edge)) return;
+    this.repeatsTested.add(edge);
+
+    const unowed = steps.filter((step) => !owed?.some(({ type }) => type === step.type));
+    const stays = (run: Run): boolean => run.state.every((value, i) => value === state[i]);
+    if (unowed.length === 0 || this.runsOf(state, edge).some(stays)) return;
+    for (const { type } of unowed) this.skippable.unverified.set(type, edge.type);
   }
 
   /** The move that lets the runner report an edge whose result the specification does not allow. */

@@ -64,18 +64,17 @@ test('checking correct voting code over a simulated network visits as many state
   );
 });
 
-test('a reported step that changes nothing is a gap, unless it is owed too', async () => {
+test('a reported step that the node ignores is a gap, even if its handler owes another step', async () => {
   const binding = ballot();
-  // The handler still owes something, so only the step shows the gap.
-  const owingAsk = (world: World): World => ({
-    ...world,
-    owes: () => world.owes({ type: 'Ask', i: world.node }),
-  });
   const { gaps } = await check(folder, {
     ...binding,
     handlers: {
       ...binding.handlers,
-      Receive: (s, a, world) => binding.handlers.Receive(s, a, owingAsk(world)),
+      Receive(s, action, world) {
+        const owes = () => world.owes({ type: 'Ask', i: world.node });
+        if (world.node === 'n1') return world.took({ type: 'Answer', i: 'n1' });
+        return binding.handlers.Receive(s, action, { ...world, owes: s.vote ? owes : () => {} });
+      },
     },
   });
   expect(gaps).toEqual(['skippable Ask', 'skippable Answer']);
