@@ -58,7 +58,7 @@ export { isExample, sameBug } from './conform/same-bug.ts';
 export { untakenIn } from './conform/untaken.ts';
 export { conformVerdict } from './conform/verdict.ts';
 export { propertyNames } from './conform/verdict-limits.ts';
-export { MAX_LISTED_MODELS, wordOf } from './conform/verdict-models.ts';
+export { MAX_LISTED_MODELS, modelVerdict, wordOf } from './conform/verdict-models.ts';
 export { untakenByTraces } from './conform/verdict-replay.ts';
 export type { Difference, Field, Outcome } from './crosscheck/compare.ts';
 export {

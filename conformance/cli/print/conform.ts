@@ -23,6 +23,7 @@ import {
   isWide,
   MAX_LISTED_MODELS,
   type ModelReport,
+  modelVerdict,
   sameBug,
   type Task,
   type TraceReport,
@@ -40,54 +41,7 @@ export function conformDocument(report: ConformReport): unknown {
   return {
     verdict,
     ...verdictFields(judged),
-    models: models.map(
-      ({
-        name,
-        relation,
-        result,
-        bounds,
-        traces,
-        divergence,
-        walked,
-        looksBeyond,
-        kit,
-        tracesOnly,
-        cached,
-      }) => ({
-        name,
-        bounds,
-        tracesOnly,
-        ...(relation === 'identical' ? {} : { relation }),
-        verdict: result.verdict,
-        complete: result.complete,
-        ...(walked && { seed: walked.seed, walks: walked.walks, walkDepth: walked.depth }),
-        states: result.states,
-        transitions: result.transitions,
-        depth: result.depth,
-        actions: Object.fromEntries(result.actions),
-        sequences: result.sequences,
-        ...(result.oneWay === undefined ? {} : { oneWay: true }),
-        live: result.live,
-        wide: result.wide,
-        looksBeyond,
-        kit,
-        choices: result.choices,
-        unproved: result.unproved,
-        assumed: result.complete ? result.assumed : undefined,
-        sameness: result.sameness,
-        properties: result.properties,
-        audit: result.audit,
-        violation: result.violation && {
-          ...result.violation,
-          path: result.violation.path.slice(1).map(({ label }) => label ?? null),
-        },
-        seconds: roundSeconds(result.seconds),
-        cached,
-        message: result.message,
-        divergence,
-        traces: traces.length === 0 ? undefined : traces.map(traceDocument),
-      }),
-    ),
+    models: models.map(modelDocument),
     message,
     notRun: report.notRun?.length ? report.notRun : undefined,
     neverTaken:
@@ -103,6 +57,46 @@ export function conformDocument(report: ConformReport): unknown {
     ...(task.mode === 'replay' ? { leftOut: task.leftOut, generated: task.generated } : {}),
     command,
     check: report.checkCommand && { command: report.checkCommand },
+  };
+}
+
+function modelDocument(model: ModelReport): unknown {
+  const { name, relation, result, bounds, traces, divergence, walked } = model;
+  const { looksBeyond, kit, tracesOnly, cached } = model;
+  const verdict = modelVerdict(model);
+  return {
+    name,
+    bounds,
+    tracesOnly,
+    ...(relation === 'identical' ? {} : { relation }),
+    verdict,
+    complete: result.complete && verdict === 'identical',
+    ...(walked && { seed: walked.seed, walks: walked.walks, walkDepth: walked.depth }),
+    states: result.states,
+    transitions: result.transitions,
+    depth: result.depth,
+    actions: Object.fromEntries(result.actions),
+    sequences: result.sequences,
+    ...(result.oneWay === undefined ? {} : { oneWay: true }),
+    live: result.live,
+    wide: result.wide,
+    looksBeyond,
+    kit,
+    choices: result.choices,
+    unproved: result.unproved,
+    assumed: result.complete ? result.assumed : undefined,
+    sameness: result.sameness,
+    properties: result.properties,
+    audit: result.audit,
+    violation: result.violation && {
+      ...result.violation,
+      path: result.violation.path.slice(1).map(({ label }) => label ?? null),
+    },
+    seconds: roundSeconds(result.seconds),
+    cached,
+    message: result.message,
+    divergence,
+    traces: traces.length === 0 ? undefined : traces.map(traceDocument),
   };
 }
 
@@ -180,8 +174,8 @@ function overview(report: ConformReport, colors: Colors): readonly string[] {
   if (models.length <= 1) return [];
   if (models.length <= MAX_MODEL_ROWS) return [modelTable(report, colors)];
 
-  const passed = models.filter(({ result }) => result.verdict === 'identical');
-  const others = models.filter(({ result }) => result.verdict !== 'identical');
+  const passed = models.filter((model) => modelVerdict(model) === 'identical');
+  const others = models.filter((model) => modelVerdict(model) !== 'identical');
   return [
     passed.length === 0 ? '' : bindingTable({ ...report, models: passed }, colors),
     others.length === 0 ? '' : modelTable({ ...report, models: others }, colors),
@@ -211,7 +205,8 @@ function coverageText({ coverage = [] }: ConformReport, colors: Colors, tables: 
 function modelTable({ models, task }: ConformReport, colors: Colors): string {
   const rows = models.map((model) => {
     const { name, result, walked } = model;
-    const { verdict, states, transitions, depth, seconds, message } = result;
+    const { states, transitions, depth, seconds, message = 'it has a gap' } = result;
+    const verdict = modelVerdict(model);
     const cells = [
       name,
       wordOf(model),

@@ -21,7 +21,7 @@ import {
 import { type ConformReport, detailsOf, type ModelReport } from './model-report.ts';
 import { isExample, sameBug } from './same-bug.ts';
 import { conformVerdict } from './verdict.ts';
-import { wordOf } from './verdict-models.ts';
+import { modelVerdict, wordOf } from './verdict-models.ts';
 
 /** Converts a report to findings. @param coverageRequired the coverage below which the run fails */
 export function conformReport(report: ConformReport, coverageRequired: CoverageDemand): Report {
@@ -112,12 +112,12 @@ function resultLines(
 
 function modelExhibit(model: ModelReport): Exhibits['models'][number] {
   const { name, binding, result, bounds } = model;
-  const { verdict, states, transitions: steps, depth, seconds, levels = [] } = result;
+  const { states, transitions: steps, depth, seconds, levels = [] } = result;
   return {
     name,
     of: binding,
     verdict: wordOf(model),
-    good: verdict === 'identical',
+    good: modelVerdict(model) === 'identical',
     states,
     steps,
     depth,

@@ -382,6 +382,9 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
   const limits = [...new Set(results.flatMap((r) => r.live?.limits ?? []))];
   // Without a specification, traces may differ in their variables.
   const notCompared = [...new Set(results.flatMap((r) => r.live?.notCompared ?? []))];
+  const never = (live?.neverTaken ?? []).filter((name) =>
+    results.every((r) => r.live?.neverTaken.includes(name)),
+  );
   const gaps = results.flatMap((r) => r.gaps ?? []);
   const result: ModelReport['result'] = {
     verdict: worst.result.verdict,
@@ -393,12 +396,13 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
     seconds: sumOf(results, (r) => r.seconds),
     actions,
     ...(first.result.oneWay === undefined ? {} : { oneWay: true }),
-    ...(live && { live: { ...live, limits, notCompared } }),
+    ...(live && { live: { ...live, limits, notCompared, neverTaken: never } }),
     ...(properties && { properties }),
     ...(audits.length === 0 ? {} : { audit: mergeAudits(audits) }),
     ...(violation && { violation }),
     ...(unproved === undefined ? {} : { unproved }),
     ...(choices.length === 0 ? {} : { choices }),
+    ...(results.some((r) => r.hasSampledChoices) && { hasSampledChoices: true }),
     ...(gaps.length === 0 ? {} : { gaps }),
     ...(coverage.length === 0 ? {} : { coverage: mergeCoverage(coverage) }),
   };

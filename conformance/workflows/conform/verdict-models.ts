@@ -2,7 +2,7 @@
 
 import { bound, boundsFact, type Fact, fact, limitsOf } from '../../runner/index.ts';
 import { counted, groupBy, sumOf } from '../../support/index.ts';
-import { isWide, type ModelReport } from './model-report.ts';
+import { type ConformVerdict, isWide, type ModelReport } from './model-report.ts';
 
 /** With up to this many models, the verdict lists each name and its bounds. */
 export const MAX_LISTED_MODELS = 4;
@@ -14,12 +14,18 @@ export function isProved(model: ModelReport): boolean {
   return verdict === 'identical' && complete && !hasDoubt && !isWide(model);
 }
 
+/** The model's own verdict, which an open gap makes incomplete. */
+export function modelVerdict({ result: { verdict, gaps = [] } }: ModelReport): ConformVerdict {
+  return verdict === 'identical' && gaps.some((one) => !one.isAccepted) ? 'incomplete' : verdict;
+}
+
 /**
  * The word for a model's result. A live system that leaves out choices of the specification only
  * refines it.
  */
 export function wordOf(model: ModelReport): string {
-  const { verdict, violation, choices } = model.result;
+  const { violation, choices } = model.result;
+  const verdict = modelVerdict(model);
   if (verdict !== 'identical') return violation === undefined ? verdict : 'violated';
   if (!isProved(model)) return 'tested';
   return choices === undefined ? model.relation : 'refines';

@@ -51,7 +51,6 @@ const ORDER: readonly string[] = [
   'Never taken',
   'Assumed',
   'Limits',
-  'Warning',
   'Not compared',
   'Not tried',
   'Not checked',

@@ -15,4 +15,5 @@ export const binding = liveBinding({
     Cancel: ({ mutex }) => mutex.cancel(),
   },
   read: ({ calls }) => ({ pc: calls.status }),
+  omit: ['queue'],
 });

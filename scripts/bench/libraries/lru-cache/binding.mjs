@@ -11,4 +11,5 @@ export const binding = liveBinding({
     Tick: (_cache, _, world) => world.advance(TICK_MS),
   },
   read,
+  omit: ['left'],
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { World } from '../../../../conformance/runner/adapters/index.ts';
+import type { LiveOptions, World } from '../../../../conformance/runner/adapters/index.ts';
 import { check, module, project } from './support.ts';
 
 const folder = project();
@@ -13,7 +13,11 @@ const neighbour: Drop = (open, t) =>
 function checked(
   next: string,
   drop: Drop,
-  { type = 'Drop', field = 't', ...more }: Record<string, string | number> = {},
+  {
+    type = 'Drop',
+    field = 't',
+    ...more
+  }: { type?: string; field?: string } & Partial<LiveOptions> = {},
 ) {
   const start =
     'VARIABLE open\nAll == {"a", "b", "c"}\nInit == open = All\nRemove(e) == open\' = open \\ {e}';
