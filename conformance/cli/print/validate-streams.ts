@@ -50,7 +50,7 @@ export function orderAssumptions(
       all.push(
         `so may those within a clock's precision, which is up to ${precisionText(coarsest)}`,
       );
-  } else if (given !== undefined && timed[0]?.name === timed[0]?.files[0])
+  } else if (given !== undefined && timed.some(({ name, files }) => name === files[0]))
     all.push("all lines are one server's, so none were swapped (--server names several)");
   if (idle.length > 0) all.push(`no step was taken in ${namesOf(idle)}`);
   return all;

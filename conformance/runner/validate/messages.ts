@@ -121,6 +121,8 @@ function logfmtFields(text: string): Fields | undefined {
 /** The messages that the user has excluded. */
 export class Skipped {
   private readonly names: ReadonlySet<string>;
+  /** The names in which `#` also stands for the digits of an unknown action. */
+  private readonly numbered: ReadonlySet<string>;
   private readonly patterns: readonly (readonly string[])[];
   private readonly mentionsAction: (word: string) => boolean;
 
@@ -133,6 +135,9 @@ export class Skipped {
         `${JSON.stringify(nameless)} would skip any message; write a word of the message beside the *`,
       );
     this.names = new Set(given.flatMap((text) => [spaced(text), generalized(text)]));
+    this.numbered = new Set(
+      given.map(spaced).filter((text) => text.includes(NUMBER) && /\p{L}/u.test(text)),
+    );
     this.patterns = patterns.map((text) => generalized(text).split(' '));
     this.mentionsAction = mentionsAction;
   }
@@ -140,6 +145,7 @@ export class Skipped {
   /** The name or the pattern that excludes a message. */
   entryFor(name: string): string | undefined {
     if (this.names.has(name)) return name;
+    if (this.numbered.has(generalized(name))) return generalized(name);
     const words = name.split(' ');
     return this.patterns.find((pattern) => this.fits(pattern, words))?.join(' ');
   }

@@ -61,7 +61,7 @@ describe('the properties of the configuration', () => {
     ],
     ['P == [](x < 2)', 'PROPERTY P', 12, 'a.ndjson:3, where invariant P'],
     ["P == [][x' > x]_x", 'PROPERTY P', 12, 'a.ndjson:4, where property P'],
-    ['P == x = 1', 'PROPERTY P', 12, 'a.ndjson:1, where property P'],
+    ['P == x = 1 /\\ [][TRUE]_x', 'PROPERTY P', 12, 'a.ndjson:1, where property P'],
     ['ASSUME P == Header # <<>>', '', 10, 'The assumption P is false'],
     ['ASSUME P == (\\A n \\in Nat : n >= 0) /\\ FALSE', '', 10, 'The assumption P is false'],
     [

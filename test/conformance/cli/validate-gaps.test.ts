@@ -117,6 +117,8 @@ describe('a line that is no event', () => {
     ['user *', 'user eve door.leave', false],
     ['request', 'request failed', false],
     ['Phase3', { action: 'Phase4' }, false],
+    ['job-#', { action: 'job-12' }, true],
+    ['#', { action: 8 }, false],
     ['7', { action: 8 }, false],
     ['Ev*', { action: 'Evict' }, false],
     ['event=ping', { event: 'evict' }, false],

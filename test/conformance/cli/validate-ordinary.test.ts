@@ -336,7 +336,7 @@ describe('the specification', () => {
       'invariant P in the states of the logs',
     ],
     ['x + y < 2', 'INVARIANT P', [add(1, 1), add(-1, 0), { y: 1 }], 12, 'log.jsonl:3'],
-    ['y = 0', 'PROPERTY P', [{ y: 1 }], 12, 'property P'],
+    ['y = 0 /\\ [][TRUE]_x', 'PROPERTY P', [{ y: 1 }], 12, 'property P'],
     ["[][x' > x]_x", 'PROPERTY P', [add(1, 1), add(-1, 0)], 12, 'log.jsonl:2, where property P'],
     ['1 \\div (1 - x) > 0', 'INVARIANT P', [add(1, 1)], 21, 'invariant P could not be evaluated'],
     ['<>(x = 9)', 'PROPERTY P', [add(1, 1)], 21, '--accept unchecked=P\n'],
