@@ -452,15 +452,17 @@ export class Expander implements Sink {
       program.next();
       options.graph?.end();
       if (this.audit?.wants(level, this.generated) === true) this.audit.current();
-      if (canonical !== undefined && symmetryAudit?.wants(level, this.generated) === true)
-        symmetryAudit.current(canonical, options.checkDeadlock && this.successors > 0);
+      if (!this.isDeadlock && canonical && symmetryAudit?.wants(level, this.generated) === true)
+        symmetryAudit.current(canonical, options.checkDeadlock);
     } catch (e) {
       return this.stopFor(e);
     }
     const violated = options.onExpanded?.(n);
-    return this.successors === 0 && options.checkDeadlock
-      ? { verdict: 'deadlock', message: 'Deadlock reached', at: n }
-      : violated;
+    return this.isDeadlock ? { verdict: 'deadlock', message: 'Deadlock reached', at: n } : violated;
+  }
+
+  private get isDeadlock(): boolean {
+    return this.successors === 0 && this.options.checkDeadlock;
   }
 
   /** Converts what generated code threw into the reason to stop, or throws it again. */

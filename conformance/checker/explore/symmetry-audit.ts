@@ -34,6 +34,7 @@ import type { Canonical } from './symmetry.ts';
 const ALLOWANCE: Allowance = { earned: (generated) => 30 * Math.sqrt(generated), maxGap: 0 };
 /** The work of permuting a state and evaluating its invariants in full. */
 const WORK_PER_STATE = 10;
+const WORK_PER_IMAGE = 0.1;
 /** A sampled state is tested under this many permutations, which are all those of three values. */
 const SAMPLED_PERMUTATIONS = 5;
 /** A prime above the size of any group, so that the sample goes through all permutations. */
@@ -168,7 +169,9 @@ export class SymmetryAudit {
     } finally {
       program.setSink(sink);
     }
-    this.work += WORK_PER_STATE + observer.generated;
+    // The class of an evaluated VIEW needs its image under each permutation.
+    const perStep = canonical.evaluatesView ? 1 + this.permutations.length * WORK_PER_IMAGE : 1;
+    this.work += WORK_PER_STATE + observer.generated * perStep;
     return observer.outlook;
   }
 
@@ -290,7 +293,7 @@ class OutlookSink implements Sink {
 
   private classOfNext(): string {
     const { canonical } = this;
-    canonical.compute();
+    canonical.computeClass();
     return `${canonical.a} ${canonical.b}`;
   }
 }

@@ -189,12 +189,30 @@ export class Canonical {
 
   /** Sets `a` and `b` to the fingerprint of the next state. */
   compute(): void {
-    const { orbit, out } = this;
+    const { orbit } = this;
     if (orbit === undefined) return this.evaluateView();
 
     const mayBeDisplaced = this.hidden !== undefined && !areEqual(this.hidden.ofNext());
-    if (mayBeDisplaced && this.takeDisplacedView(this.nextRow())) return;
+    if (!mayBeDisplaced || !this.takeDisplacedView(this.nextRow())) this.takeOrbit(orbit);
+  }
 
+  /**
+   * Like `compute`, but the same for all states whose views are permutations of each other. The
+   * fingerprint of `compute` also depends on hidden variables, because TLC's does.
+   */
+  computeClass(): void {
+    const { orbit, group } = this;
+    if (orbit !== undefined) return this.takeOrbit(orbit);
+
+    const view = this.view?.() ?? 0;
+    const images = group.all.map((p) => group.image(view, p));
+    this.takeLeast(
+      Int32Array.from(images.flatMap((id) => [group.heap.hashOfA(id), group.heap.hashOfB(id)])),
+    );
+  }
+
+  private takeOrbit(orbit: RowSums | Signatures): void {
+    const { out } = this;
     if (orbit instanceof RowSums) this.takeLeast(orbit.ofNext());
     else {
       orbit.fingerprint(this.nextRow(), out);

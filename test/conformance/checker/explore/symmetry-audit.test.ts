@@ -49,6 +49,11 @@ describe('a false SYMMETRY', () => {
     expect(check(definitions, '', { checkDeadlock: true }).error?.message).toContain('action Stay');
   });
 
+  it('does not outrank a deadlock that the search has reached', () => {
+    const definitions = 'Next == (Sum = 0 \\/ x[Last] > 0) /\\ Count';
+    expect(check(definitions, '', { checkDeadlock: true }).verdict).toBe('deadlock');
+  });
+
   it('is refused with the audit off', () => {
     const { error } = check(`${NEXT}P == x[Last] < 3`, 'CONSTRAINT P', { audit: 'off' });
     expect(error?.message).toContain('SYMMETRY Sym does not hold');
@@ -117,6 +122,23 @@ describe('a SYMMETRY that hides nothing', () => {
     const result = checkModel(loaded(body, cfg.replace('INIT Init', 'INIT One')).model);
     expect(result).toMatchObject({ verdict: 'ok', audit: { permuted: result.distinct } });
   });
+
+  it.each(['x', '[n \\in Node |-> x[n] + 1]'])(
+    'passes if only a variable outside the VIEW %s singles out a value',
+    (view) => {
+      const [body, cfg] = counters(
+        `Start == Init /\\ note = a
+         Next == Count /\\ note' = CHOOSE n \\in Node : x'[n] > 0
+         Shown == ${view}`,
+        'VIEW Shown',
+      );
+      const { model } = loaded(
+        body.replace('VARIABLE x', 'VARIABLES note, x'),
+        cfg.replace('INIT Init', 'INIT Start'),
+      );
+      expect(checkModel(model).verdict).toBe('ok');
+    },
+  );
 
   it('is named as untested if the specification makes random choices', () => {
     const { verdict, audit } = check('Next == Tick(RandomElement(Node))', '');

@@ -171,7 +171,9 @@ describe.each(CASES)('%s', (lines) => {
 
   it('under SYMMETRY, the state counts are the same whether or not duplicate states are dropped before symmetry reduction', () => {
     const [always, never] = [0, Infinity].map((repeatedStates) => {
-      const { verdict, generated, distinct } = checkModel(modelOf(lines, { repeatedStates }));
+      const model = modelOf(lines, { repeatedStates });
+      // The VIEW `Computed` is asymmetric on purpose.
+      const { verdict, generated, distinct } = checkModel(model, { trustsSymmetry: true });
       return { verdict, generated, distinct };
     });
     expect(always).toEqual({ ...never, verdict: 'ok' });
