@@ -53,6 +53,8 @@ export class Subject {
       spec: { path: 'M.tla', text: spec.text },
       config: { path: 'M.cfg', text: config },
       modules: new Map(),
+      // A random SYMMETRY is often false, and the interpreter tolerates any key in an EXCEPT.
+      followsTlc: true,
     };
   }
 

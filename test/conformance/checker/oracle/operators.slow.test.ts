@@ -40,6 +40,8 @@ it.each(FORMS)(
       { path: 'M.cfg', text: 'CONSTANT m = m' },
       () => undefined,
     );
+    // The interpreter tolerates any key in an EXCEPT.
+    model.run.followsTlc = true;
     const lazy = new Opinion(model, 'sample');
     const eager = new Opinion(model, 'sample', 'eager');
     const disagreements = model.module.definitions.flatMap((op, i) => {
