@@ -103,6 +103,8 @@ function outcome(
   isPlain = false,
 ): Readonly<Record<string, unknown>> {
   const model = modelOf(one, thresholds);
+  // Otherwise an EXCEPT outside the domain would be an error, and no warning would be compared.
+  model.run.followsTlc = true;
   const printed = new Set<string>();
   const { verdict, message, generated, distinct, actions, trace } = checkModel(model, {
     layout: isPlain ? 'plain' : flattened(model, one),
