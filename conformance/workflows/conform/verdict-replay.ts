@@ -50,7 +50,7 @@ function unappliedGaps(
     gap(
       'unused',
       line,
-      `\`${line}\` of ${name}, because a replay takes the actions from the binding's own specification`,
+      `\`${line}\` of ${name}, because a replay takes the actions from the binding's own specification. To apply it, list the model in the binding`,
       acceptance,
     ),
   );

@@ -160,7 +160,7 @@ describe('a replay does not pass in the name of a model that it has not used', (
     ['replay Vat.tla low.itf.json', 21, 'no trace belongs to Vat.tla'],
     ['replay Vat.cfg low.itf.json', 21, 'no trace belongs to Vat.cfg'],
     ['replay Tank.tla low.itf.json', 0, 'tank/five'],
-    ['replay binding.mjs --model five,tank/two high.itf.json', 0, 'tank/two, which no trace fits'],
+    ['replay binding.mjs --model five,tank/two high.itf.json', 21, '--accept unused=tank/two'],
     ['replay binding.mjs --model five,tank/two low.itf.json --json', 0, '"name":"tank/two"'],
   ])('%s exits with %i', async (line, exit, text) => {
     const { code, out, err } = await project.run(`${line} --workers 1`.split(' '));
@@ -329,10 +329,10 @@ describe('a model that overrides a definition or Init is the same in conform and
   );
 
   test.each(['binding.mjs --config Low.cfg', 'Low_bug.cfg'])(
-    '`replay %s` uses the intact specification, and says so',
+    '`replay %s` uses the intact specification, so the override is a gap',
     async (name) => {
       const { code, out } = await run(`replay ${name} --seed 1 --runs 3`);
-      expect([code, out]).toEqual([0, expect.stringContaining('ran without Cap <- One')]);
+      expect([code, out]).toEqual([21, expect.stringContaining("'unused=Cap <- One'")]);
     },
   );
 });

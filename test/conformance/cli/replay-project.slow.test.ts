@@ -157,7 +157,7 @@ describe('a counterexample', () => {
     );
   });
 
-  test.each([{}, { model: 'default' }])(
+  test.each([{}, { model: 'default', stateNumber: 6 }])(
     'a test can assert that the code rejects an invalid trace without naming the .cfg file that produced the trace (options %j)',
     async (options) => {
       expect(await expectRefusal(await binding(), TWICE, options)).toMatchObject(REFUSAL);
