@@ -66,6 +66,7 @@ export function reviewVerdict(review: Review): Verdict {
     bound(
       'Limits',
       open.length === 0 &&
+        violated === '' &&
         models.some((model) => !model.complete) &&
         'the two versions were not fully compared',
     ),

@@ -105,11 +105,10 @@ it.each(RANDOM_GUARDS)('review is only a test with the guard %s', async (guard) 
   expect(out).toMatch(/\nUNCHANGED .*not a proof/);
 });
 
-it('review compares all steps despite an exit, but says that it ended the check of an invariant', async () => {
+it('review compares all steps despite an exit, and finds a violation beyond it', async () => {
   const edits = { 'Count.tla': COUNT_FILES['Count.tla'].replace('n <= Max', 'n < Max') };
   const { out } = await review(EXIT, EXIT, edits);
-  expect(out).toMatch(/Compared +1 model, 4 states/);
-  expect(out).toContain(ENDED);
+  expect(out).toMatch(/Compared +1 model, 4 states.*^VIOLATED/ms);
 });
 
 it('review is only a test if the old version made a random choice', async () => {

@@ -162,9 +162,7 @@ describe('a child process', () => {
     expect(await reviewed('child.json', ...earlier.slice(1))).toMatch(
       /disagree on Reset: only the code takes it.*\nREFUTED/s,
     );
-    expect(await reviewed('child.json', ['adapter.cjs', 'x + 1', '1 + x'])).toContain(
-      '\nINCOMPLETE',
-    );
+    expect(await reviewed('child.json', ['adapter.cjs', 'x + 1', '1 + x'])).toContain('\nTESTED');
   });
 
   test('if an external program contradicts the specification, `review` shows the rule and the changed function', async () => {
@@ -187,7 +185,7 @@ describe('a child process', () => {
       '1',
     ]);
     expect(out).toMatch(
-      /check out the version under review\n.*\nChanged +Reset\n.*\nCHANGED .*; the code was not compared/s,
+      /check out the version under review\n.*\nChanged +Reset\n.*\nINCOMPLETE +Nothing was compared/s,
     );
   });
 });

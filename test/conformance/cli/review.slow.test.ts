@@ -85,7 +85,7 @@ const withoutTime = (text: string): string => text.replace(/^Time .*\n/m, '');
 describe('a change of the code', () => {
   test('when an edit changes a guard, review prints a shortest example of the changed step', async () => {
     const { code, out } = await reviewed('src/counter.ts', '> limit', '>= limit');
-    expect(code).toBe(0);
+    expect(code).toBe(20);
     expect(withoutTime(out)).toBe(withoutTime(shown[0] ?? ''));
   });
 

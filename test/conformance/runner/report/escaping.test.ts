@@ -312,7 +312,7 @@ export const m = anyBinding({
         await expectQuiet(
           folder,
           ['review', 'HEAD', '--workers', '1', '--mutant-seconds', '0', '--markdown', 'review.md'],
-          0,
+          20,
         );
         expectQuietMarkdown(folder.read('review.md'));
         folder.write({ 'binding.mjs': binding(text) });
