@@ -22,6 +22,8 @@ import type { CodeSuccessor, Mismatch, Pair } from './sides.ts';
 export interface ToldChoice {
   readonly fields: readonly string[];
   readonly results: readonly (readonly number[])[];
+  /** False if the results come only from branches of the action that lack some of the choices. */
+  readonly hasAllFields: boolean;
 }
 
 /** What is known about the calls that are bound to one step, or to one sequence of steps. */
@@ -86,14 +88,16 @@ export class ToldChoices<S, A extends Tagged> {
       const calls = this.callsOf(claim);
       const isAccepted = this.accepted.has(action.type);
       const told = isAccepted || label === STUTTER ? undefined : this.toldBy(from, successor);
-      if (told?.results.length === 0) strays.push({ kind: 'code-only', successor, told });
-      else if (told !== undefined && !allows(told, successor))
-        return { kind: 'code-only', successor, told };
-      else {
-        if (told !== undefined) calls.matchedIn = successors;
-        const possible = told ? calls.results.filter((one) => allows(told, one)) : calls.results;
-        if (possible.length > 1) this.unmatched.set(action.type, isAccepted ? '' : unnamed(claim));
+      if (told !== undefined && !allows(told, successor)) {
+        const mismatch = { kind: 'code-only', successor, told } as const;
+        if (told.hasAllFields) return mismatch;
+        strays.push(mismatch);
+        continue;
       }
+
+      if (told?.hasAllFields) calls.matchedIn = successors;
+      const possible = told ? calls.results.filter((one) => allows(told, one)) : calls.results;
+      if (possible.length > 1) this.unmatched.set(action.type, isAccepted ? '' : unnamed(claim));
     }
     return strays.find((stray) => this.isWrong(stray, successors));
   }
@@ -146,7 +150,13 @@ export class ToldChoices<S, A extends Tagged> {
       );
     const names = [...fields, ...step.parameters.map(({ name }) => fieldName(name))];
     const all = this.witnesses().of(from.values, step.name, names);
-    return all && { fields, results: all.filter(agrees).map(({ state }) => state) };
+    if (all === undefined) return undefined;
+    const fitting = all.filter(agrees);
+    return {
+      fields,
+      results: fitting.map(({ state }) => state),
+      hasAllFields: fitting.some(({ values }) => fields.every((_, i) => values[i] !== undefined)),
+    };
   }
 
   /** The label of a step already has its parameters, and a sequence of steps is not matched. */

@@ -31,7 +31,7 @@ const binding = {
   models: [
     { name: 'default', config: 'Count.cfg', size: 'default' },
     { name: 'large', config: 'Large.cfg', size: 'large' },
-    { name: 'still', config: 'Still.cfg', size: 'small' },
+    { name: 'still', config: 'Still.cfg', size: 'large' },
   ],
   code: (constant) => ({
     init: () => [{ n: 0 }],
@@ -260,8 +260,8 @@ describe('incomplete runs', () => {
     folder.write({ [`code${runs}.mjs`]: CODE.replace('s.n > 0', 's.n > 99') });
     const { code, out } = await folder.run(['conform', file]);
     expect(code).toBe(21);
-    expect(out).toContain('never taken');
-    expect(out).toContain('INCOMPLETE  Not proved: never taken, so not compared: count: Down.');
+    expect(out).toContain("accept: { untaken: ['Down'] },");
+    expect(out).toContain('INCOMPLETE  Not checked: Down, which no model of count takes.');
   });
 
   test('`conform` exits with code 21 instead of passing if Ctrl-C interrupts it', async () => {

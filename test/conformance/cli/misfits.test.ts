@@ -184,20 +184,23 @@ test('`conform` explains that it does not support an action whose parameter rang
   expect(err).toMatch(/actions\.Take: .*a set that depends on the state/);
 });
 
-test('`conform` only warns of harmless mistakes in the mapping from code to specification, such as the misspelled field `sourse`', async () => {
+test('`conform` only warns of harmless mistakes in the mapping from code to specification', async () => {
   const never = 'Object.keys(code).map((type) => ({ type, c }))';
   const { code, err } = await told(
     [never, `[...${never}, { type: 'Steal', c }]`],
     ['code[a.type](s, a.c)', 'code[a.type]?.(s, a.c)'],
-    ['source:', 'sourse:'],
-  );
-  expect(err).toContain(
-    'Warning: sourse is not part of a binding and has no effect; did you mean source?\n',
   );
   expect(err).toContain(
     "Warning: actions.Steal is missing: it must map the code's action Steal to steps of the specification",
   );
   expect(code).toBe(EXIT.ok);
+});
+
+test.each([
+  ['source:', 'sourse:', 'sourse is not part of a binding; did you mean source?'],
+  ['variables:', 'propertes: {}, variables:', 'propertes is not part of a refinement'],
+])('a misspelled part is an error, because it would never run (%s)', async (right, wrong, says) => {
+  expect(await told([right, wrong])).toEqual({ code: 151, err: expect.stringContaining(says) });
 });
 
 test('if the mapping from code to specification is exported as a plain object, `conform` says to wrap it in anyBinding(...)', async () => {
@@ -216,7 +219,7 @@ describe('a choice from a state-dependent set inside an action', () => {
     const spec = files['Lock.tla']
       .replace('MODULE Lock', 'MODULE Choice')
       .replace('\\/ Take(c)', '')
-      .replace('Next ==', 'Grant == \\E w \\in waiting : Take(w)\nNext == Grant \\/');
+      .replace('Next ==', 'Grant == \\E c \\in waiting : Take(c)\nNext == Grant \\/');
     folder.write({ 'Choice.tla': spec });
   });
 

@@ -374,10 +374,7 @@ describe('a conformance run', () => {
     });
     const ran = await folder.run(['conform', never, '--reporter', 'junit']);
     expect(ran.code).toBe(21);
-    expect(cases(readXml(ran.out))).toEqual([
-      'count/default: passed',
-      'every action is taken: incomplete',
-    ]);
+    expect(cases(readXml(ran.out))).toEqual(['count/default: passed', 'untaken Never: gap']);
   });
 });
 

@@ -1,4 +1,4 @@
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { anyBinding } from '../../../../conformance/runner/compare/binding.ts';
 import type { Accepted } from '../../../../conformance/runner/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
@@ -75,6 +75,31 @@ test.each([
   const message = await check(fields, swapped).catch((error: Error) => error.message);
   expect(String(message).replace(/\s+/g, ' ')).toContain(reason);
   expect(message).toMatch(/accept: \{ unmatched: \['Add'\] \},\s+INCOMPLETE/);
+});
+
+test('a field of another form is no difference, even if a branch of the action lacks that choice', async () => {
+  const other = new Folder();
+  onTestFinished(() => other.remove());
+  const body = `Init == x = 0
+Add == x = 0 /\\ (x' = 3 \\/ \\E m \\in {1, 2} : x' = m)
+Next == Add`;
+  other.write(spec('M', body, 'INIT Init\nNEXT Next\n'));
+  const binding = anyBinding<number, { type: 'Add'; m: { value: number } }>({
+    protocol: 'M',
+    spec: 'M.tla',
+    models: [{ name: 'default', config: 'M.cfg', size: 'default' }],
+    code: () => ({
+      init: () => [0],
+      actions: () => [1, 2, 3].map((value) => ({ type: 'Add', m: { value } })),
+      next: (x, { m }) => (x === 0 ? m.value : undefined),
+    }),
+    refinement: (t) => ({
+      variables: { x: (x) => t.int(x) },
+      actions: { Add: () => [{ name: 'Add', parameters: [] }] },
+    }),
+    source: (name) => ({ file: '', name }),
+  });
+  await expect(expectLockstep(binding, { root: other.path })).rejects.toThrow('INCOMPLETE');
 });
 
 test('only the name of the action accepts its gap', async () => {
