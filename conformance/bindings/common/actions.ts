@@ -1,7 +1,7 @@
 /** Builds the tables that map the code's actions to the steps of a specification. */
 import { asGiven } from '../../../src/core/assert.ts';
 import { at, kept, type Model, mapOf, mapValues, type Tagged } from '../../../src/core/index.ts';
-import type { SpecStep, Tla, TlaValue } from '../../runner/index.ts';
+import type { Accepted, SpecStep, Tla, TlaValue } from '../../runner/index.ts';
 import type { ActionPattern, Run } from './deep.ts';
 
 /** Maps an action of the code to one step of a specification. */
@@ -83,6 +83,8 @@ export interface Named<A, N extends string = string> {
  * actions of the module that it extends.
  */
 export interface Renaming<N extends string> {
+  /** A renamed action wraps its fields, so they cannot be matched with the specification's choices. */
+  readonly accept: Accepted;
   model<S, A extends Tagged>(code: Model<S, A>): Model<S, Named<A, N>>;
   stepOf<A extends Tagged>(original: StepOf<A>): StepOf<A>;
   /** The binding's table of actions. @param specStep a result of `stepOf` */
@@ -98,6 +100,7 @@ function renaming<N extends string>(
 ): Renaming<N> {
   const named = <A extends Tagged>(action: A) => ({ type: nameOf(action.type), action });
   return {
+    accept: { unmatched: names },
     model: <S, A extends Tagged>(code: Model<S, A>): Model<S, Named<A, N>> => {
       const name = kept(named<A>);
       return {

@@ -135,3 +135,9 @@ export function propertiesByServer<P, A extends Event, T>(
     return !last.broken.includes(name);
   });
 }
+
+/**
+ * One event of a running server stands for a sequence of steps, which is not matched with a choice.
+ * Two messages, or two ways to time out, may be bound to the same sequence.
+ */
+export const UNMATCHED_EVENTS: readonly string[] = ['Receive', 'HeartbeatTimeout'];

@@ -364,6 +364,8 @@ export function multiPaxosBinding(
     protocol: 'multi-paxos',
     spec: 'spec/multi-paxos/MCMultiPaxos.tla',
     models: multiPaxosModels,
+    // The code's messages for these actions have another form than the specification's.
+    accept: { unmatched: ['ReceivePromise', 'Phase2b'] },
     code: (constant) => {
       const config = multiPaxosConfig(constant);
       return observedModel(core, config, code.multiPaxosObserver(config));

@@ -2,6 +2,7 @@
  * Binds running replicas to MultiPaxosExtended.tla. The models include the exact settings of
  * servers, with their ballots by name.
  */
+
 import { at, mapOf, mapValues, none } from '../../../src/core/index.ts';
 import type {
   MultiPaxosInput,
@@ -14,7 +15,7 @@ import type {
 import * as code from '../../../src/multi-paxos/index.ts';
 import { asNumber, type Binding, type OwedStep, type Refinement } from '../../runner/index.ts';
 import { actionTable } from '../common/actions.ts';
-import { owedByServer, rememberingObserver } from '../common/by-server.ts';
+import { owedByServer, rememberingObserver, UNMATCHED_EVENTS } from '../common/by-server.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { modelsOf } from '../common/models.ts';
 import { once, owedIn, strangersOf } from '../common/systems.ts';
@@ -155,6 +156,8 @@ export function multiPaxosExtendedStepBinding(
   const binding: Binding<ObservedMultiPaxos, Action, ExtendedVariable> = {
     protocol: 'multi-paxos',
     part: 'extended/step',
+    // The network need not lose a message.
+    accept: { unmatched: UNMATCHED_EVENTS, skippable: ['Lose'] },
     relation: 'refines',
     spec: 'spec/multi-paxos/MCMultiPaxosExtended.tla',
     models,

@@ -152,6 +152,7 @@ export function multiPaxosExtendedBinding(
   const binding: Binding<ObservedMultiPaxos, Action, ExtendedVariable> = {
     protocol: 'multi-paxos',
     part: 'extended',
+    accept: names.accept,
     spec: 'spec/multi-paxos/MCMultiPaxosExtended.tla',
     models,
     code: (constant) => {

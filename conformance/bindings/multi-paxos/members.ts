@@ -31,7 +31,7 @@ import { observedModel } from '../system/model.ts';
 import { fileOf, type Module, multiPaxosSpecStep, perReplica, type ToSpecStep } from './binding.ts';
 import { commandsFor, eventProperties, membershipProperties } from './running.ts';
 import { type SnapshotVariable, snapshotsConfig, snapshotsVariables } from './snapshots.ts';
-import { coreEvents, MEMBERSHIP_EVENTS, plannedSteps } from './step.ts';
+import { coreEvents, LOCAL_EVENTS, MEMBERSHIP_EVENTS, plannedSteps } from './step.ts';
 
 export type MembersVariable = SnapshotVariable | 'current' | 'heard';
 
@@ -127,6 +127,7 @@ export function membersBinding(
   return {
     protocol: 'multi-paxos',
     part: 'members',
+    accept: names.accept,
     spec: 'spec/multi-paxos/MCMultiPaxosMembers.tla',
     models: membersModels,
     code: (constant) => {
@@ -153,6 +154,8 @@ export function membersStepBinding(
   return {
     protocol: 'multi-paxos',
     part: 'members/step',
+    // The specification joins the steps of most events in `AsBefore`.
+    accept: { unmatched: ['Receive', ...LOCAL_EVENTS] },
     relation: 'refines',
     spec: 'spec/multi-paxos/MCMultiPaxosMembers.tla',
     models: modelsOf('MCMultiPaxosMembers_step', [

@@ -36,7 +36,7 @@ import {
   perReplica,
 } from './binding.ts';
 import type { Variable } from './generated.ts';
-import { coreEvents, MEMBERSHIP_EVENTS, plannedSteps } from './step.ts';
+import { coreEvents, LOCAL_EVENTS, MEMBERSHIP_EVENTS, plannedSteps } from './step.ts';
 
 export type SnapshotVariable = Variable | 'snapshot' | 'copies';
 
@@ -95,6 +95,7 @@ export function snapshotsBinding(
   return {
     protocol: 'multi-paxos',
     part: 'snapshots',
+    accept: names.accept,
     spec: 'spec/multi-paxos/MCMultiPaxosSnapshots.tla',
     models: snapshotsModels,
     code: (constant) => {
@@ -131,6 +132,8 @@ export function snapshotsStepBinding(
   return {
     protocol: 'multi-paxos',
     part: 'snapshots/step',
+    // The specification joins the steps of most events in `Otherwise`. step.ts says what they owe.
+    accept: { unmatched: ['Receive', ...LOCAL_EVENTS], skippable: LOCAL_EVENTS },
     relation: 'refines',
     spec: 'spec/multi-paxos/MCMultiPaxosSnapshots.tla',
     models: modelsOf('MCMultiPaxosSnapshots', [

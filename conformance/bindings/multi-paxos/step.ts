@@ -2,6 +2,7 @@
  * Binds running replicas (src/multi-paxos/step.ts) to MultiPaxos.tla. Each event corresponds to a
  * sequence of the specification's actions, which the code reports through `plan`.
  */
+
 import { at, mapOf } from '../../../src/core/index.ts';
 import type {
   MultiPaxosEvent,
@@ -18,6 +19,7 @@ import {
   type Planned,
   plannedByServer,
   rememberingObserver,
+  UNMATCHED_EVENTS,
 } from '../common/by-server.ts';
 import { modelsOf } from '../common/models.ts';
 import { once, owedIn, strangersOf } from '../common/systems.ts';
@@ -86,6 +88,16 @@ export function coreEvents(planned: PlannedEvent, specStep: ToSpecStep): Table['
   };
 }
 
+/** The core events other than a message. */
+export const LOCAL_EVENTS: readonly string[] = [
+  'ElectionTimeout',
+  'HeartbeatTimeout',
+  'ClientRequest',
+  'ClientRead',
+  'QuorumTimeout',
+  'Restart',
+];
+
 /**
  * The steps that a replica must take for an event, although the specification only allows them. The
  * replica must take the action that the event asks for, and then every action that no later event
@@ -140,6 +152,7 @@ export function multiPaxosStepBinding(
   return {
     protocol: 'multi-paxos',
     part: 'step',
+    accept: { unmatched: UNMATCHED_EVENTS },
     relation: 'refines',
     spec: 'spec/multi-paxos/MCMultiPaxos.tla',
     models,

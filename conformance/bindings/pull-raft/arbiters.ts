@@ -35,6 +35,7 @@ export function pullRaftArbitersBinding(
   return {
     protocol: 'pull-raft',
     part: 'arbiters',
+    accept: names.accept,
     spec: 'spec/pull-raft/MCPullLogArbiters.tla',
     models: modelsOf('MCPullLogArbiters', [
       { name: 'joins', config: 'MCPullLogArbiters.cfg' },

@@ -301,6 +301,8 @@ export function pullRaftBinding(own: Code = code): Binding<ObservedPullRaft, Cor
     protocol: 'pull-raft',
     spec: 'spec/pull-raft/MCPullRaft.tla',
     models,
+    // The code's messages for these actions have another form than the specification's.
+    accept: { unmatched: ['HandlePullEntriesResponse', 'Rollback'] },
     code: (constant) => systemOf(own.pullRaft, pullRaftConfig(constant)),
     refinement: (t, constant) => {
       const config = pullRaftConfig(constant);

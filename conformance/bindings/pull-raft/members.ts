@@ -2,6 +2,7 @@
  * Binds membership changes to spec/pull-raft/PullRaftReconfig.tla, action by action and event by
  * event.
  */
+
 import { none } from '../../../src/core/index.ts';
 import type {
   Members,
@@ -20,7 +21,7 @@ import {
   type Tla,
 } from '../../runner/index.ts';
 import { actionTable, type Named, prefixed, type StepOf, specStepOf } from '../common/actions.ts';
-import { MEMBER_CHANGES } from '../common/by-server.ts';
+import { MEMBER_CHANGES, UNMATCHED_EVENTS } from '../common/by-server.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { modelsOf } from '../common/models.ts';
 import { strangersOf } from '../common/systems.ts';
@@ -89,6 +90,7 @@ export function pullRaftMembersBinding(
   const binding: Binding<ObservedPullRaft, Named<code.PullRaftAction>, MembersVariable> = {
     protocol: 'pull-raft',
     part: 'members',
+    accept: names.accept,
     spec: SPEC,
     models: modelsOf('MCPullRaftReconfig', [
       { name: 'small' },
@@ -123,6 +125,7 @@ export function pullRaftMembersStepBinding(
   const binding: Binding<Running, PullRaftStepAction, MembersVariable> = {
     protocol: 'pull-raft',
     part: 'members-step',
+    accept: { unmatched: UNMATCHED_EVENTS },
     relation: 'refines',
     spec: SPEC,
     models: modelsOf('MCPullRaftReconfig_step', [

@@ -1,6 +1,7 @@
 /**
  * Binds snapshots to spec/pull-raft/PullRaftInitialSync.tla, action by action and event by event.
  */
+
 import { at, compare, kept } from '../../../src/core/index.ts';
 import type {
   ObservedPullRaft,
@@ -13,6 +14,7 @@ import type {
 import * as code from '../../../src/pull-raft/index.ts';
 import { asNames, asNumber, type Binding, type Plain, type Tla } from '../../runner/index.ts';
 import { type Named, prefixed, specStepOf } from '../common/actions.ts';
+import { UNMATCHED_EVENTS } from '../common/by-server.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { modelsOf } from '../common/models.ts';
 import { strangersOf } from '../common/systems.ts';
@@ -86,6 +88,7 @@ export function pullRaftSyncBinding(
   const binding: Binding<ObservedPullRaft, Named<code.PullRaftAction>, SyncVariable> = {
     protocol: 'pull-raft',
     part: 'initial-sync',
+    accept: names.accept,
     spec: SPEC,
     models: modelsOf('MCPullRaftInitialSync', [
       { name: 'small', size: 'small' },
@@ -126,6 +129,7 @@ export function pullRaftSyncStepBinding(
   const binding: Binding<Running, SnapshotsEvent, SyncVariable> = {
     protocol: 'pull-raft',
     part: 'initial-sync-step',
+    accept: { unmatched: UNMATCHED_EVENTS },
     relation: 'refines',
     spec: SPEC,
     models: modelsOf('MCPullRaftInitialSync', [{ name: 'step' }]),

@@ -2,6 +2,7 @@
  * Binds running members (src/pull-raft/step.ts) to spec/pull-raft/PullRaft.tla. Each event
  * corresponds to the sequence of actions that `plan` returns for it, which may be empty.
  */
+
 import type { Assembly, Model } from '../../../src/core/index.ts';
 import type {
   CoreEvent,
@@ -16,7 +17,12 @@ import type {
 import * as code from '../../../src/pull-raft/index.ts';
 import type { Binding, Refinement } from '../../runner/index.ts';
 import { type StepOf, specStepOf } from '../common/actions.ts';
-import { type Planned, plannedByServer, rememberingObserver } from '../common/by-server.ts';
+import {
+  type Planned,
+  plannedByServer,
+  rememberingObserver,
+  UNMATCHED_EVENTS,
+} from '../common/by-server.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { modelsOf } from '../common/models.ts';
 import { strangersOf } from '../common/systems.ts';
@@ -92,6 +98,7 @@ export function pullRaftStepBinding(own: Code = code): Binding<Running, CoreEven
   const binding: Binding<Running, CoreEvent, Variable> = {
     protocol: 'pull-raft',
     part: 'step',
+    accept: { unmatched: UNMATCHED_EVENTS },
     relation: 'refines',
     spec: 'spec/pull-raft/MCPullRaft.tla',
     models,

@@ -260,6 +260,8 @@ export function raftBinding(
     protocol: 'raft',
     spec: 'spec/raft/MCRaft.tla',
     models: raftModels,
+    // The call for the longest batch has no `n`.
+    accept: { unmatched: ['AppendEntries'] },
     code: (constant): Model<ObservedRaft, BasicAction> => {
       const config = raftConfig(constant);
       const basic: Assembly<

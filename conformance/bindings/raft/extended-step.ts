@@ -2,12 +2,13 @@
  * The binding between spec/raft/RaftExtended.tla and running servers (src/raft/step.ts), with or
  * without leases.
  */
+
 import { match } from 'ts-pattern';
 import { type Model, mapValues, none } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import type { Binding, OwedStep, Refinement, Tla } from '../../runner/index.ts';
 import type { ServerAction, StepOf } from '../common/actions.ts';
-import { rememberingObserver } from '../common/by-server.ts';
+import { rememberingObserver, UNMATCHED_EVENTS } from '../common/by-server.ts';
 import { once, owedIn } from '../common/systems.ts';
 import { observedModel } from '../system/model.ts';
 import { type Elapse, withClocks } from './clocks.ts';
@@ -92,6 +93,8 @@ export function raftExtendedStepBinding(
   return {
     protocol: 'raft',
     part: 'extended-step',
+    // Time need not pass.
+    accept: { unmatched: UNMATCHED_EVENTS, skippable: ['Elapse'] },
     relation: 'refines',
     spec: 'spec/raft/MCRaftExtended.tla',
     models: extendedStepModels,

@@ -113,6 +113,7 @@ export function raftExtendedBinding(
   const binding: Binding<code.ObservedRaft, Action, Variable> = {
     protocol: 'raft',
     part: 'extended',
+    accept: names.accept,
     spec: 'spec/raft/MCRaftExtended.tla',
     models: extendedModels,
     code: (constant): Model<code.ObservedRaft, Action> => {

@@ -192,6 +192,7 @@ export function raftLeaseBinding(
   return {
     protocol: 'raft',
     part: 'lease',
+    accept: names.accept,
     spec: 'spec/raft/MCRaftLease.tla',
     models: raftLeaseModels,
     code: (constant) =>

@@ -2,6 +2,7 @@
  * The binding between spec/raft/Raft.tla and running servers (src/raft/step.ts). Each event is a
  * sequence of actions of the specification, and `plan` reports which ones.
  */
+
 import { match } from 'ts-pattern';
 import { at, find, kept, type Model, mapOf } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
@@ -28,6 +29,7 @@ import {
   owedByServer,
   plannedByServer,
   rememberingObserver,
+  UNMATCHED_EVENTS,
 } from '../common/by-server.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { modelsOf } from '../common/models.ts';
@@ -315,6 +317,7 @@ export function raftStepBinding(
   const binding: Binding<ObservedRaft, RaftStepAction, Variable> = {
     protocol: 'raft',
     part: 'step',
+    accept: { unmatched: UNMATCHED_EVENTS },
     relation: 'refines',
     spec: 'spec/raft/MCRaft.tla',
     models,

@@ -134,6 +134,7 @@ describe('conforming code', () => {
       expect.stringMatching(/^Audited +5 states/),
       "Assumed      only a state's data matters, not object identity, hidden fields or outer variables",
       'Not checked  deadlock',
+      expect.stringMatching(/^Not run +2 models/),
       expect.stringMatching(/^To check +lockstep check binding\d+\.mjs$/),
       expect.stringMatching(/^Repeat +lockstep conform/),
       '',
