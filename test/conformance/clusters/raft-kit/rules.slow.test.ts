@@ -146,6 +146,7 @@ describe('legal variations', () => {
     'has its timeouts called through tick': [
       {},
       {
+        sharedClock: false,
         tick: (node) =>
           Reflect.get(node, node.role === 'leader' ? 'heartbeat' : 'startElection').call(node),
       },
