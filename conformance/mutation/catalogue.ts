@@ -215,4 +215,6 @@ export interface KnownMutants {
   readonly equivalent?: readonly Equivalent[];
   /** Generated mutants that are bugs, but that the models of `conform` do not expose. */
   readonly surviving?: readonly Equivalent[];
+  /** The functions that no model runs, as `--accept untried=` names them. */
+  readonly untried?: readonly string[];
 }

@@ -2,7 +2,7 @@
 export { type Changed, changedLines, commitOf, FETCH_ALL } from './changes-node.ts';
 export { mutantWorker } from './code/child-node.ts';
 export { armOf, memberName } from './code/forms.ts';
-export type { GeneratedMutant } from './code/generate.ts';
+export { functionOf, type GeneratedMutant } from './code/generate.ts';
 export { mutantPool } from './code/run-node.ts';
 export {
   cataloguesOf,

@@ -4,6 +4,8 @@ import { alike, type KnownMutants } from '../common/known.ts';
 /** The lists, by catalogue. */
 export const clientKnown: Readonly<Record<string, KnownMutants>> = {
   client: {
+    // The specification has no retries.
+    untried: ['src/client/protocol.ts:NextServer'],
     equivalent: [
       ...alike(
         'A request to register has no session, so it equals no session id. The compiler needs the test.',

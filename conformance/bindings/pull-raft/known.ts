@@ -4,6 +4,8 @@ import { alike, BOUNDS, type KnownMutants, SAVES_DISPATCH, SHORT_LOGS } from '..
 /** The lists, by catalogue. */
 export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
   'pull-raft': {
+    // Only servers and programs call these.
+    untried: ['src/pull-raft/step.ts:whyRefused', 'src/pull-raft/log.ts:LastOf'],
     equivalent: [
       ...alike(SAVES_DISPATCH, ['settle-no-operand-23ytw', 'mayCommit-no-operand-42xs6']),
       {

@@ -1,7 +1,11 @@
 /** Prints the result of `lockstep mutate` as text and as JSON, and converts it into findings. */
 
 import type { MutantReport } from '../../mutation/index.ts';
-import type { GeneratedMutant, MutationResult } from '../../mutation/index-node.ts';
+import {
+  functionOf,
+  type GeneratedMutant,
+  type MutationResult,
+} from '../../mutation/index-node.ts';
 import { bound, fact, limitNotes, type Verdict, verdictText } from '../../runner/index.ts';
 import {
   type Colors,
@@ -178,8 +182,10 @@ function assessed(run: CodeRun): Assessed {
     reports.filter(isMissed).length,
     generated.length === 0 ? 'planted bug' : 'change',
   );
+  const listed = generated.flatMap(({ accepted = [] }) => accepted);
   return {
     ...run,
+    accept: { ...run.accept, untried: [...(run.accept?.untried ?? []), ...listed] },
     untried: untriedOf(run),
     models: [fact('Model', [...models].join(', '))],
     limits: [
@@ -197,10 +203,10 @@ function assessed(run: CodeRun): Assessed {
 
 function untriedOf(run: CodeRun): readonly Untried[] {
   return [
-    ...functionsNotRun(run).map(({ file, function: within, mutants }) => ({
-      name: `${file}:${within}`,
-      text: `${counted(mutants, 'mutant')} of ${within} in ${file}, which no model runs`,
-      mutants,
+    ...[...untriedByFunction(run)].map(([name, own]) => ({
+      name,
+      text: `${counted(own.length, 'mutant')} of ${own[0].within} in ${own[0].file}, which no model runs`,
+      mutants: own.length,
     })),
     ...(run.foreign ?? []).map((name) => ({
       name,
@@ -220,13 +226,18 @@ export function generatedDocument(run: CodeRun): object {
     const { file, line, before, after, why } = byId.get(report.id) ?? {};
     return { ...mutantDocument(report), file, line, before, after, why };
   });
+  const notRun = [...untriedByFunction(run).values()].map((own) => ({
+    file: own[0].file,
+    function: own[0].within,
+    mutants: own.length,
+  }));
   const listedButKilled = reports
     .filter((r) => r.verdict === 'killed' && (r.control || r.reason !== undefined))
     .map((r) => r.id);
   return {
     ...mutationDocument(run),
     mutants,
-    leftOut: { noProgram, notRun: functionsNotRun(run) },
+    leftOut: { noProgram, notRun },
     listedButKilled,
     notes,
   };
@@ -262,17 +273,14 @@ function generatedRemark(
   return control ? lines('not equivalent', by, ...because) : [];
 }
 
-/** The functions that no model runs, so that their mutants were not judged. */
-function functionsNotRun(
-  run: CodeRun,
-): readonly { readonly file: string; readonly function: string; readonly mutants: number }[] {
-  const mutants = run.generated.flatMap(({ elsewhere }) => elsewhere);
-  const functions = groupBy(mutants, ({ file, within }) => `${file} ${within}`);
-  return [...functions.values()].map((own) => ({
-    file: own[0].file,
-    function: own[0].within,
-    mutants: own.length,
-  }));
+/** The mutants of the functions that no model runs. */
+function untriedByFunction({
+  generated,
+}: CodeRun): ReadonlyMap<string, readonly [GeneratedMutant, ...GeneratedMutant[]]> {
+  return groupBy(
+    generated.flatMap(({ elsewhere }) => elsewhere),
+    functionOf,
+  );
 }
 
 /** A bug passes if it is killed, and a control passes if it is not. */

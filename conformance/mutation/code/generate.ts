@@ -32,6 +32,11 @@ export interface GeneratedMutant extends Bug, TextEdit {
   readonly site: Span & { readonly isBlock: boolean };
 }
 
+/** The name under which a user excludes the function of a mutant. */
+export function functionOf({ file, within }: GeneratedMutant): string {
+  return `${file}:${within}`;
+}
+
 /** The operators for pure functions. */
 const OPERATORS = [syntaxOperator, orderOperator, indexOperator, oldValueOperator, quorumOperator];
 

@@ -21,7 +21,7 @@ import { changedLines } from '../changes-node.ts';
 import { locate } from '../edit.ts';
 import { type MutantReport, untriedReport } from '../verdict.ts';
 import { mutantCache } from './cache-node.ts';
-import type { GeneratedMutant } from './generate.ts';
+import { functionOf, type GeneratedMutant } from './generate.ts';
 import { runMutants } from './run-node.ts';
 import { readSources } from './sources-node.ts';
 import {
@@ -59,6 +59,8 @@ export interface MutationResult {
   readonly generated: readonly {
     readonly all: readonly GeneratedMutant[];
     readonly elsewhere: readonly GeneratedMutant[];
+    /** The functions of `elsewhere` that a protocol accepts as untried. */
+    readonly accepted?: readonly string[];
   }[];
   /** The ids of the generated mutants of all shards. */
   readonly selected?: readonly string[];
@@ -199,9 +201,14 @@ export interface Target {
   /** For `--cache`: the bindings that `asked` names, and the inputs of a user's code. */
   readonly bounds: readonly Pick<Bound, 'protocol' | 'spec' | 'models'>[];
   readonly code?: Inputs | undefined;
+  /** The files in which a function may stay untried. */
+  readonly untriedFiles?: RegExp;
   /** Returns the path of a source for reports. */
   shown(file: string): string;
 }
+
+/** `conform` evaluates the specification's properties, and its models decode few messages. */
+const NOT_COMPARED = /\/(decode|invariants|progress)\.ts$/;
 
 /** The requested protocols of Lockstep. @throws TlaError `usage` */
 export function protocolTargets(request: Request): readonly Target[] {
@@ -212,6 +219,7 @@ export function protocolTargets(request: Request): readonly Target[] {
       asked: askedOf(catalogue, request.model),
       known: request.known[catalogue.protocol] ?? {},
       bounds: [catalogue, ...(catalogue.others ?? [])],
+      untriedFiles: NOT_COMPARED,
       shown: (file) => file,
     }));
 }
@@ -243,7 +251,7 @@ export async function runGenerated(
   const reports: MutantReport[] = [];
   const surveyed: MutationResult['generated'][number][] = [];
   const limited: Limited[] = [];
-  for (const { generated, asked, bounds, code, shown } of made) {
+  for (const { generated, asked, bounds, code, shown, known, untriedFiles } of made) {
     if (!generated.mutants.some((mutant) => chosen.has(mutant))) continue;
     const {
       judged,
@@ -277,7 +285,12 @@ export async function runGenerated(
       ...mutant,
       file: shown(mutant.file),
     });
-    surveyed.push({ all: generated.mutants.map(located), elsewhere: elsewhere.map(located) });
+    const ofFiles = elsewhere.filter(({ file }) => untriedFiles?.test(file)).map(functionOf);
+    surveyed.push({
+      all: generated.mutants.map(located),
+      elsewhere: elsewhere.map(located),
+      accepted: [...ofFiles, ...(known.untried ?? [])],
+    });
   }
   const places = [...chosen].map(
     ({ id, file, line }) => [id, { file: resolve(root, file), line }] as const,

@@ -8,7 +8,7 @@ import type { Limited } from '../../runner/index.ts';
 import { INTERRUPTED, sumOf } from '../../support/index.ts';
 import type { Catalogue, Mutant } from '../catalogue.ts';
 import { type MutantReport, MutationSetupError, untriedReport } from '../verdict.ts';
-import { type GeneratedMutant, generate, type Scope } from './generate.ts';
+import { functionOf, type GeneratedMutant, generate, type Scope } from './generate.ts';
 import { type MutationOptions, runMutants } from './run-node.ts';
 import { schemataOf } from './schemata.ts';
 import {
@@ -115,7 +115,6 @@ export async function survey(
   const common = { ...options, sources, exportsBindings };
   const originals: MutantReport[] = [];
   const limited: Limited[] = [];
-  const functionOf = ({ file, within }: GeneratedMutant): string => `${file} ${within}`;
   const functionsRun = (): ReadonlySet<string> =>
     new Set(all.filter(({ met }) => met.length > 0).map(({ mutant }) => functionOf(mutant)));
 

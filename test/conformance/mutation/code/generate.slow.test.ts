@@ -251,6 +251,14 @@ describe('lockstep mutate --generated', () => {
     expect(generatedDocument(run)).toMatchObject({ listedButKilled: [listed.id] });
   });
 
+  it("a protocol's properties are accepted as untried, because the check does not call them", async () => {
+    const killed = await mutant('Phase1b', 'm.bal <= s.maxBal', 'compare');
+    const untried = await mutant('Agreement', 'chosen(c, s).length <= 1', 'compare');
+    const { code, out } = await run('--json', '--only', `${killed.id},${untried.id}`);
+    expect(JSON.parse(out).gaps).toMatchObject([{ kind: 'untried', accepted: true }]);
+    expect(code).toBe(0);
+  });
+
   it('mutate --only stops searching as soon as the selected mutants are killed', async () => {
     const { id } = await mutant('Phase1b', 'm.bal <= s.maxBal', 'compare');
     // With more workers, another model may kill the mutant first.
