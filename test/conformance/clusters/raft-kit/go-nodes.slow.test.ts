@@ -164,6 +164,7 @@ it('overlapping handlers both start before the goroutines of the first, and a cr
   const probe = await new Probe().create();
   const a: Input = {
     ...deliverLast('n2', await probe.step(submit('send a'), 'n2')),
+    overlaps: true,
   };
   const b = deliverLast('n2', await probe.step(submit('send b'), 'n2'));
   expect(await probe.told(a, b, a, RESTART, TICK)).toEqual(['a', 'b', 'after a', 'after b']);
