@@ -172,7 +172,9 @@ export class Scope {
         isNew,
         ...(isNew && this.withoutOldVersion(one.name)),
       }));
-    const isEdited = withOtherSpec.length > 0 || (mayDiffer && this.isCodeEdited(binding));
+    // The Raft kit has no specification that a change could edit.
+    const hasOtherSpec = withOtherSpec.length > 0 && !isRaftBinding(binding);
+    const isEdited = hasOtherSpec || (mayDiffer && this.isCodeEdited(binding));
     return {
       jobs: jobsFor(affected),
       spare: jobsFor(all.filter((one) => !affected.includes(one))),

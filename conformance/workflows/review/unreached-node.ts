@@ -8,6 +8,7 @@
  */
 import { lstatSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isRaftBinding } from '../../clusters/index.ts';
 import type { Compiler } from '../../mutation/index-node.ts';
 import { titleOf } from '../../runner/index.ts';
 import { OWN_ENTRY } from './affected-node.ts';
@@ -121,14 +122,17 @@ export class Edits {
   }
 }
 
-/** A new binding has no earlier steps, so the files that only new bindings use do not count. */
+/**
+ * The files that only new bindings use do not count, because they have no earlier steps. Nor do
+ * those of the Raft kit, whose binding is a gap as a whole.
+ */
 function boundFiles(
   changed: readonly string[],
   before: Ready,
   after: Ready,
   usage: readonly Usage[],
 ): readonly string[] {
-  const titles = before.bindings.map(titleOf);
+  const titles = before.bindings.filter((one) => !isRaftBinding(one)).map(titleOf);
   if (!after.bindings.some((one) => titles.includes(titleOf(one)))) return [];
   const filesOf = (isOld: boolean): readonly string[] =>
     usage
