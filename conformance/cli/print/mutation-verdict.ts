@@ -121,7 +121,7 @@ function untriedNotes(run: Assessed): readonly Note[] {
       ? own
       : bound(
           'Not checked',
-          `${text}. They lower the score, unless you add --accept untried=${name}`,
+          `${text}. This lowers the score, unless you add --accept untried=${name}`,
         );
   });
 }

@@ -1,4 +1,4 @@
-import type { GapExample } from './example.ts';
+import { type GapExample, HERE } from './example.ts';
 
 /** The mutants of `add` are killed, unless `store` keeps them from returning. */
 function example(kind: GapExample['kind'], title: string, store: string, more = ''): GapExample {
@@ -16,6 +16,7 @@ Next == Add
       'Counter.cfg': 'INIT Init\nNEXT Next\n',
       'counter.mjs': `export const add = (x, store) => store(x + 1);\n${more}`,
       'binding.mjs': `
+        import { watch } from 'node:fs';
         import { liveBinding } from 'lockstep-consensus/live';
         import { add } from './counter.mjs';
         export const binding = liveBinding({
@@ -24,6 +25,7 @@ Next == Add
           handlers: { Add: (counter) => add(counter.x, ${store}) },
           read: ({ x }) => ({ x }),
           timeout: 2,
+          ${HERE}
         });`,
     },
     command: ['mutate', 'binding.mjs', '--files', 'counter.mjs', '--workers', '1'],
@@ -31,6 +33,11 @@ Next == Add
 }
 
 export const OF_MUTATE: readonly GapExample[] = [
+  example(
+    'unawaited',
+    'of the check that mutate relies on',
+    "(x) => { watch('.'); counter.x = x % 3; }",
+  ),
   example(
     'untried',
     'of a function that no model runs',
