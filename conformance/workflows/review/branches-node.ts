@@ -163,7 +163,7 @@ function isErased(ts: Compiler, node: Node): boolean {
 }
 
 /** A branch, and the expressions that record it. Only a condition uses `ifFalse`. */
-export interface Probed {
+interface Probed {
   readonly branch: Branch;
   readonly probe: string;
   readonly ifFalse: string;
