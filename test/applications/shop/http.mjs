@@ -30,6 +30,7 @@ function serverOn(store) {
 
 export const binding = liveBinding({
   ...shopOptions,
+  accept: { unawaited: ['sockets'] },
   async create({ Item }, { wrap }) {
     const stock = new Map(Item.map((item) => [item, 2]));
     const store = { get: (item) => stock.get(item), set: (item, n) => void stock.set(item, n) };

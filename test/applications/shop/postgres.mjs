@@ -46,6 +46,7 @@ await pool.query('CREATE TABLE IF NOT EXISTS stock (item text PRIMARY KEY, count
 
 export const binding = liveBinding({
   ...shopOptions,
+  accept: { unawaited: ['sockets'] },
   async create({ Item }, { wrap }) {
     await pool.query('DELETE FROM stock');
     await pool.query('INSERT INTO stock SELECT unnest($1::text[]), 2', [Item]);

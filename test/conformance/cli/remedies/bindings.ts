@@ -148,7 +148,7 @@ export const OF_BINDINGS: readonly Remedy[] = [
     after: run(
       handles(failsAfterAMinute, { ...COPIED, teardown: ({ timer }) => clearTimeout(timer) }),
     ),
-    loses: 'leaves a real timer running',
+    finds: 'leaves a real timer running',
   },
   {
     name: 'remove copy',
@@ -178,7 +178,7 @@ export const OF_BINDINGS: readonly Remedy[] = [
     before: run(handles(stopsEarly)),
     advice: "needs relation: 'refines'",
     after: run(handles(stopsEarly, { relation: 'refines' })),
-    loses: 'a skipped step is not detected',
+    finds: "accept: { skippable: ['Add'] }",
   },
   {
     name: 'list the actions',

@@ -133,6 +133,7 @@ class TwoServers {
 
 const binding = liveBinding<TwoServers, Action, { readonly Lengths: readonly number[] }>({
   spec: 'spec/store/MCConsistentCuts.tla',
+  omit: ['kept', 'moments'],
   source: 'src/node/server/requests/consistent-cuts.ts#Cut',
   models: [
     { name: 'one', config: 'models/MCConsistentCuts_one.cfg' },

@@ -146,6 +146,7 @@ it.each<[string, number, readonly HistoryAction['type'][]]>([
   async (module, groups, own) => {
     const binding = liveBinding<Pair, HistoryAction>({
       spec: `spec/safeguards/${module}`,
+      omit: ['hasForked'],
       create: () => new Pair(groups),
       handlers: handlersFor<Pair, HistoryAction>(
         ['Start', 'Restart', 'Lead', ...own],
@@ -201,6 +202,7 @@ class Follower {
 it('a follower stops before a leader overwrites its last committed entry on the disk, as DivergedLog.tla specifies', async () => {
   const binding = liveBinding<Follower, Receive>({
     spec: 'spec/safeguards/DivergedLog.tla',
+    omit: ['committed'],
     create: () => new Follower(),
     handlers: { Receive: (follower, action) => follower.receive(action) },
     key: ({ term, stopped, log, node }) => [term, stopped, log, node.loop.view.commit],

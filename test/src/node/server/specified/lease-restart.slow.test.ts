@@ -105,6 +105,7 @@ it('a replica that restarts with other settings votes exactly when LeaseRestart.
   const restarts = Array.from({ length: LONGEST + 1 }, (_, n): Action => ({ type: 'Restart', n }));
   const binding = liveBinding<Voter, Action>({
     spec: 'spec/raft/LeaseRestart.tla',
+    omit: ['promise', 'wait', 'owed'],
     models: [{ name: 'settings', config: 'LeaseRestart.cfg' }],
     create: () => new Voter(),
     actions: () => [

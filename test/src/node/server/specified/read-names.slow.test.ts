@@ -184,6 +184,7 @@ describe.each(['raft', 'multi-paxos'] as const)('%s', (protocol) => {
       if (Kind === RawFollower) types.push('ReadAndCrash');
       const binding = liveBinding<Follower, Action, Constants>({
         spec: 'spec/client/ReadNames.tla',
+        omit: ['stored', 'run', 'requests'],
         models: [{ name, config }],
         create: () => new Kind(protocol),
         actions: (follower, constants) => follower.actions(constants),

@@ -240,6 +240,7 @@ it('the code that detects a data folder restored from an outdated copy agrees wi
     { readonly MaxStarts: number; readonly MaxWrites: number }
   >({
     spec: 'spec/recovery/FolderHistory.tla',
+    omit: ['contents', 'copy', 'known'],
     create: () => new Ledgers(),
     actions: ({ starts, own }, { MaxStarts, MaxWrites }) => {
       const types: Action['type'][] = ['Copy', 'Examine'];
