@@ -270,6 +270,7 @@ function joined(first: Checked, second: Checked): LockstepResult {
     ...racing,
     ...single,
     unproved,
+    neverTaken: single.neverTaken.filter((name) => racing.neverTaken.includes(name)),
     limits: [...new Set([...single.limits, ...racing.limits])],
     notTried: [...new Set([...(single.notTried ?? []), ...(racing.notTried ?? [])])],
   };

@@ -257,7 +257,9 @@ export class Tracker {
   }
 
   private leave(outlived: Resource, open: readonly Resource[], work: Work): void {
-    const name = isSocket(outlived) ? SOCKETS : work.cause;
+    // Node keeps timers for an open socket, and none of them keeps the process alive.
+    const isOfSocket = this.unawaited.has(SOCKETS) && open.length > 0 && open.every(isIdleTimer);
+    const name = isSocket(outlived) || isOfSocket ? SOCKETS : work.cause;
     const reason = describe(outlived, work);
     const what = name === SOCKETS ? 'open sockets' : `the work that outlives ${name}`;
     this.pending ??= reason;
@@ -285,6 +287,10 @@ export class Tracker {
 function* nextTurn(turn: number): Coroutine<void> {
   yield* awaited(turn < BUSY_TURNS ? setImmediate() : setTimeout(1));
   requireTracking();
+}
+
+function isIdleTimer({ type, object }: Resource): boolean {
+  return type === 'Timeout' && Reflect.get(object, 'hasRef').call(object) === false;
 }
 
 function describe(resource: Resource, { clock }: Work): string {

@@ -503,12 +503,12 @@ export class Scheduler implements Interceptor, Mover {
     this.seen.isAsync ||=
       settings.firesTimers && (clock.timers.size > 0 || this.seen.longestFired >= 0);
     if (settings.overlap === undefined) {
-      this.seen.noteUnfired(clock);
+      if (settings.firesTimers) this.seen.noteUnfired(clock);
       if (settings.comparesResults) this.keepResult();
       return { ...effects, ...this.closeGroup() };
     }
     if (!this.isBusy) {
-      this.seen.noteUnfired(clock);
+      if (settings.firesTimers) this.seen.noteUnfired(clock);
       return { ...effects, owed: tasks.owed(), calls: tasks.calls(), ...this.closeGroup() };
     }
     const fresh = this.pending().filter((one) => one.madeIn === undefined);

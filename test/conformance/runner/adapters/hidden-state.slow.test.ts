@@ -21,6 +21,7 @@ test('a closure that counts to 30 passes, and one that counts to 31 fails, altho
       create,
       handlers: { Use: (q) => q.use() },
       read: (q) => ({ full: q.isFull() }),
+      omit: ['used'],
     });
   };
   expect((await quota(30)).claim).toMatch(/^TESTED/);

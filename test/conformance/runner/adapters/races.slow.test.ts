@@ -162,7 +162,7 @@ test('timers fire in the order of their times, and a cleared timer does not', as
       }),
       read: (s) => s,
     });
-  expect((await timed(99)).verdict).toBe('identical');
+  expect(await timed(99)).toMatchObject({ verdict: 'identical', gaps: [] });
   expect((await timed(101)).divergence).toMatchObject({ path: [], next: { code: { x: '-1' } } });
 });
 
@@ -180,7 +180,7 @@ test('the check fails if a timer callback resets a counter to 1 where the specif
       },
       read: (s) => s,
     });
-  expect((await resetting(0)).verdict).toBe('identical');
+  expect((await resetting(0)).gaps).toEqual([]);
   expect((await resetting(1)).divergence).toMatchObject({ step: 'a timer of 5 ms fires' });
 });
 

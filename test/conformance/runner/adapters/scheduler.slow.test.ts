@@ -246,6 +246,7 @@ test.each([undefined, 'virtual' as const])(
 function mutex(arrange: (batch: (() => void)[]) => (() => void)[]) {
   return check(folder, {
     spec: 'Mutex.tla',
+    omit: ['line'],
     create: ({ Client = [] }, world) => ({
       calls: world.calls(Client),
       line: [] as (() => void)[],

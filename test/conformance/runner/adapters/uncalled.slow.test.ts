@@ -62,7 +62,9 @@ type Options = Partial<Program> & Pick<LiveOptions, 'relation' | 'variants'>;
 
 function checked(spec: string, { relation, variants, ...program }: Program & Options) {
   const command = [process.execPath, 'adapter.cjs', JSON.stringify(program)];
-  return check(folder, { spec, relation, variants, command, timeout: 60 });
+  // The adapter owes no steps.
+  const accept = { skippable: ['Pause', 'Resume', 'Skip', 'Settle'] };
+  return check(folder, { spec, relation, variants, command, accept, timeout: 60 });
 }
 
 const CHANGES = {
@@ -119,24 +121,24 @@ test("code that knows the helper's name keeps getting it", async () => {
   expect((await turning(2)).divergence?.step).toBe('Set');
 });
 
-test("code that knows only the helper's name and reports its steps keeps passing", async () => {
-  const { verdict, claim } = await player({
+test("code that knows only the helper's name and reports its steps has only untaken actions", async () => {
+  const { claim, gaps } = await player({
     changes: { Settle: CHANGES.Pause, Skip: CHANGES.Skip },
     reports: { Settle: 'Pause' },
     relation: 'refines',
   });
-  expect(verdict, claim).toBe('identical');
-  expect(claim).toContain('never took Resume');
+  expect(gaps).toContain('untaken Resume');
+  expect(claim).toMatch(/^INCOMPLETE .*never took Resume/);
 });
 
-test('code may leave out an alternative that it does not know, but a wrong one fails even if another action has the same result', async () => {
+test('an alternative that the code does not know is a gap, and a wrong one fails even if another action has the same result', async () => {
   const knob = (more: Program['changes']) =>
     checked('Knob.tla', {
       initial: { x: 0 },
       changes: { Up: '{ x: (s.x + 1) % 3 }', ...more },
       fallback: 'Up',
     });
-  expect((await knob({})).claim).toMatch(/^TESTED .* never took Mute/);
+  expect((await knob({})).claim).toMatch(/^INCOMPLETE .* never took Mute/);
   expect((await knob({ Mute: '{ x: 9 }' })).divergence?.step).toBe('Mute');
 });
 

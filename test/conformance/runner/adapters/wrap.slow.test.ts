@@ -329,6 +329,7 @@ test('a server may wait for a wrapped call while its client waits for the socket
         await once(server.listen(0, '127.0.0.1'), 'listening');
         return { row, server, port: (server.address() as AddressInfo).port };
       },
+      accept: { unawaited: ['sockets'] },
       handlers: { Sell: ({ port }) => once(connect(port, '127.0.0.1').resume(), 'close') },
       read: ({ row }) => row,
       teardown: ({ server }) => void server.close(),
