@@ -197,6 +197,5 @@ export {
   unbounded,
   wideConfig,
   wideModelsOf,
-  widened,
 } from './wide/models-node.ts';
 export { testWide } from './wide/test-node.ts';

@@ -45,7 +45,6 @@ export {
   isWide,
   type Job,
   type ModelReport,
-  neverTaken,
   overallVerdict,
   type Replaying,
   type Task,

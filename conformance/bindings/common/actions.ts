@@ -83,7 +83,7 @@ export interface Named<A, N extends string = string> {
  * actions of the module that it extends.
  */
 export interface Renaming<N extends string> {
-  /** A renamed action wraps its fields, so they cannot be matched with the specification's choices. */
+  /** A renamed action wraps its fields, so they cannot be matched with choices. */
   readonly accept: Accepted;
   model<S, A extends Tagged>(code: Model<S, A>): Model<S, Named<A, N>>;
   stepOf<A extends Tagged>(original: StepOf<A>): StepOf<A>;

@@ -112,8 +112,8 @@ export class ToldChoices<S, A extends Tagged> {
   }
 
   /**
-   * Judges a call whose fields fit no choice. They may only have another form, as when a message has
-   * a further field. That cannot be so for a name or a number if other calls have matched.
+   * Judges a call whose fields fit no choice. They may only have another form, as when a message
+   * has a further field. That cannot be so for a name or a number if other calls have matched.
    */
   private isWrong({ successor, told }: Told<S, A>, successors: object): boolean {
     const { action, claim } = successor;

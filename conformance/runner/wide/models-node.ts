@@ -34,7 +34,7 @@ export function wideModelsOf({ bindings }: Catalogue): readonly Selected[] {
 }
 
 /** An ordinary model as a wide one: it keeps its constants, but loses its constraints. */
-export function widened({ model: { name, config, spec, walks }, ...selected }: Selected): Selected {
+function widened({ model: { name, config, spec, walks }, ...selected }: Selected): Selected {
   const far = walks?.rare === undefined ? undefined : { ...FAR_RUNS, rare: walks.rare };
   return {
     ...selected,

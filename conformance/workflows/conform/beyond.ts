@@ -1,7 +1,7 @@
 /**
- * Tries far runs beyond the constraints of a model that has been proved, unless the binding has wide
- * models. A difference there is a finding. Code that is meant only for the states within a constraint
- * accepts the gap `beyond` for it, and the runs then keep that constraint.
+ * Tries far runs beyond the constraints of a model that has been proved, unless the binding has
+ * wide models. A difference there is a finding. Code that is meant only for the states within a
+ * constraint accepts the gap `beyond` for it, and the runs then keep that constraint.
  */
 import { KeptProgram, type Model } from '../../checker/index.ts';
 import { acceptingLines, DEFAULT_SEED, gap, type LockstepResult } from '../../runner/index.ts';

@@ -329,13 +329,6 @@ export function isWide({ result }: ActionCounts): boolean {
   return result.wide !== undefined;
 }
 
-/** The actions that no model of their binding took, in the form `paxos: Learn`. */
-export function neverTaken(models: readonly ActionCounts[]): readonly string[] {
-  return [...groupBy(models, (m) => m.binding)].flatMap(([binding, own]) =>
-    untakenNames(own).map((name) => `${binding}: ${name}`),
-  );
-}
-
 /**
  * The actions that none of these models of one binding took. A generated state may be unreachable,
  * so wide models count only if there are no others.

@@ -50,8 +50,8 @@ export function untakenIn(models: readonly Counted[], isSelection: boolean): rea
 }
 
 /**
- * With the relation `refines`, a result counts the actions of the code. A live system must also take
- * the specification's, except for its known deviations.
+ * With the relation `refines`, a result counts the actions of the code. A live system must also
+ * take the specification's, except for its known deviations.
  */
 function untakenSteps(models: readonly Counted[]): readonly string[] {
   const summaries = models.flatMap(({ result }) => result.live ?? []);

@@ -657,8 +657,8 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   /**
-   * Notes the reported steps of an action that changes nothing, unless they explain that. Only `owes`
-   * tells a repeated message from one that the code has wrongly ignored.
+   * Notes the reported steps of an action that changes nothing, unless they explain that. Only
+   * `owes` tells a repeated message from one that the code has wrongly ignored.
    */
   private noteUnverified({ state }: Global, edge: Edge): void {
     const { steps, owed } = edge;
