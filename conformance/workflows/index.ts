@@ -49,7 +49,6 @@ export {
   type Replaying,
   type Task,
   type TraceReport,
-  violationOf,
   withoutReport,
 } from './conform/model-report.ts';
 export { outdatedLimit } from './conform/outdated.ts';
