@@ -71,6 +71,7 @@ beforeAll(async () => {
 async function replay(bugAt: number) {
   folder.write({
     'binding.json': JSON.stringify({
+      omit: ['accounts[*].kind'],
       spec: null,
       command: ['python3', '-B', 'adapter.py', String(bugAt)],
     }),
