@@ -62,8 +62,7 @@ type BoundLabel =
   | 'Not installed'
   | 'Not run'
   | 'Not shown'
-  | 'Not tried'
-  | 'Warning';
+  | 'Not tried';
 
 type Items = readonly (string | false | undefined)[];
 

@@ -10,6 +10,10 @@ export interface GapExample {
   readonly files: Readonly<Record<string, string>>;
   /** If given, `files` are committed, and these are written afterwards. */
   readonly edits?: Readonly<Record<string, string>>;
+  /** Files that can be run. */
+  readonly programs?: Readonly<Record<string, string>>;
+  /** Environment variables that hold a path in the project. */
+  readonly paths?: Readonly<Record<string, string>>;
   readonly command: readonly string[];
   /** The text of `test.mjs`, which calls the test assertion. Some commands have none. */
   readonly assertion?: string;

@@ -1,13 +1,15 @@
 /** Every kind of gap fails its command and its assertion, and passes with the printed line. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { GAP_KINDS } from '../../../../conformance/runner/index.ts';
 import { LOCKSTEP } from '../../../processes.ts';
 import { Folder } from '../support.ts';
 import { OF_CHECK } from './check.ts';
 import { OF_CHECKER } from './checker.ts';
 import { OF_CONFORM } from './conform.ts';
+import { OF_ENGINES } from './engines.ts';
 import { type GapExample, HERE } from './example.ts';
 import { OF_KIT } from './kit.ts';
 import { OF_MUTATE } from './mutate.ts';
@@ -18,6 +20,7 @@ import { OF_VALIDATE } from './validate.ts';
 const EXAMPLES = [
   ...OF_CHECK,
   ...OF_CHECKER,
+  ...OF_ENGINES,
   ...OF_CONFORM,
   ...OF_REPLAY,
   ...OF_VALIDATE,
@@ -26,10 +29,26 @@ const EXAMPLES = [
   ...OF_MUTATE,
 ];
 
-function projectOf({ files, edits, assertion = '' }: GapExample): Folder {
+it('every kind of gap has an example, and a row in the manual', () => {
+  const rows = /^## Gaps\n.*?^## /ms.exec(readFileSync('docs/results.md', 'utf8'))?.[0] ?? '';
+  const kinds = new Set(Object.keys(GAP_KINDS));
+  expect(new Set(EXAMPLES.map(({ kind }) => kind))).toEqual(kinds);
+  expect(new Set(rows.match(/(?<=^\| `)\w+/gm))).toEqual(kinds);
+});
+
+function projectOf({
+  files,
+  edits,
+  programs = {},
+  paths = {},
+  assertion = '',
+}: GapExample): Folder {
   const folder = new Folder();
   onTestFinished(() => folder.remove());
-  folder.write({ '.gitignore': 'node_modules\n', 'test.mjs': assertion, ...files });
+  folder.write({ '.gitignore': 'node_modules\n', 'test.mjs': assertion, ...files, ...programs });
+  for (const file of Object.keys(programs)) chmodSync(join(folder.path, file), 0o755);
+  for (const [name, path] of Object.entries(paths)) vi.stubEnv(name, join(folder.path, path));
+  onTestFinished(() => void vi.unstubAllEnvs());
   mkdirSync(join(folder.path, 'node_modules'), { recursive: true });
   symlinkSync(resolve('.'), join(folder.path, 'node_modules/lockstep-consensus'));
   if (edits === undefined) return folder;
