@@ -189,6 +189,7 @@ export {
   translationState,
 } from './pluscal/translate.ts';
 export { type AlgorithmWarning, algorithmWarnings, warningText } from './pluscal/warnings.ts';
+export { refuseMistakes, refuseOutdated } from './refusals.ts';
 // Parsed and resolved specifications and configurations.
 export {
   type Arg,
@@ -204,7 +205,6 @@ export {
   type ResolvedModule,
 } from './semantics/ir.ts';
 export { levelOf, levelOfOperator } from './semantics/levels.ts';
-export { refuseMistakes, refuseOutdated } from './semantics/mistakes.ts';
 export {
   actionProperties,
   buildModel,
@@ -219,7 +219,7 @@ export type { RunOptions } from './semantics/run.ts';
 export type { CfgName, CfgValue, Config } from './syntax/ast.ts';
 export { cfgTokens, configInModuleFile, parseConfig } from './syntax/config.ts';
 export { acceptComments, commentLines } from './syntax/config-comments.ts';
-export { endOfModule, parseModule, parseModules } from './syntax/parser.ts';
+export { endOfModule, parseModules } from './syntax/parser.ts';
 // TLC's conventions, for `lockstep tlc`.
 export { failureIn, isInitialSet } from './tlc/failure.ts';
 export { InstanceActions, UNNAMED_ACTION } from './tlc/instance-actions.ts';

@@ -28,7 +28,6 @@ export {
   type LogOptions,
   mergeResults,
   type SimulationResult,
-  type SimulationVerdict,
   simulateAll,
   storyOf,
   verdictOf,

@@ -49,6 +49,7 @@ export { initialPairs, NOTHING } from './compare/initial.ts';
 export { STUTTER } from './compare/labels.ts';
 export { BindingError, suggestion } from './compare/misfit.ts';
 export { type PairCheck, pairCheck } from './compare/pair.ts';
+export { CodeSuccessor, Pair, type PairPath } from './compare/paired-states.ts';
 export {
   type Entry,
   invalidBy,
@@ -59,16 +60,10 @@ export {
   type Sameness,
   stepHash,
 } from './compare/reached.ts';
-export type {
-  Divergence,
-  LockstepProgress,
-  LockstepResult,
-  PathStep,
-  Unchecked,
-} from './compare/result.ts';
+export type { Divergence, LockstepProgress, LockstepResult, PathStep } from './compare/result.ts';
 export { NO_STEP, stoppedResult } from './compare/result.ts';
 export { DEFAULT_SEED, type SearchOptions, search } from './compare/search.ts';
-export { CodeSuccessor, type Mismatch, Pair, type PairPath, Sides } from './compare/sides.ts';
+export { type Mismatch, Sides } from './compare/sides.ts';
 export {
   asMap,
   asMaps,
@@ -83,7 +78,6 @@ export {
   type Plain,
   type Tla,
 } from './compare/tla.ts';
-
 export {
   type Draw,
   FAR_RUNS,
@@ -174,6 +168,7 @@ export {
   GAP_KINDS,
   type GapKind,
 } from './report/gaps.ts';
+export type { Unchecked } from './report/notes.ts';
 export {
   bound,
   commandFact,

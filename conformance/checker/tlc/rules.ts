@@ -6,9 +6,9 @@ import { type Loc, orUndefined, TlaError } from '../common/errors.ts';
 import { Analysis } from '../compile/analysis/analysis.ts';
 import { judged } from '../explore/check.ts';
 import { evaluated } from '../explore/stepper.ts';
+import { statePredicatesIn } from '../refusals.ts';
 import type { Expr, OpSym } from '../semantics/ir.ts';
 import { levelOf } from '../semantics/levels.ts';
-import { statePredicatesIn } from '../semantics/mistakes.ts';
 import type { Model } from '../semantics/model.ts';
 import type { CfgName, Config } from '../syntax/ast.ts';
 

@@ -2,7 +2,8 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import { successorsOf } from '../../checker/index.ts';
 import { uniqueBy } from '../../support/index.ts';
-import type { CodeSuccessor, Pair, Sides } from '../compare/sides.ts';
+import type { CodeSuccessor, Pair } from '../compare/paired-states.ts';
+import type { Sides } from '../compare/sides.ts';
 
 interface State {
   readonly values: readonly number[];

@@ -13,8 +13,8 @@ import {
 import { pathStep } from '../compare/divergence.ts';
 import type { Around } from '../compare/exhaustive.ts';
 import { STUTTER } from '../compare/labels.ts';
+import type { CodeSuccessor, Pair, PairPath } from '../compare/paired-states.ts';
 import type { LockstepResult, Violation } from '../compare/result.ts';
-import type { CodeSuccessor, Pair, PairPath } from '../compare/sides.ts';
 import { CHANCE_OR_CLOCK } from '../project/claim.ts';
 import { Properties, type Property, propertyTitle } from '../project/properties.ts';
 import { stepsWithin } from './inner-steps.ts';

@@ -1,6 +1,7 @@
 import { groupBy } from '../../support/index.ts';
-import type { LockstepResult, Unchecked } from '../compare/result.ts';
+import type { LockstepResult } from '../compare/result.ts';
 import type { Acceptance } from '../report/gaps.ts';
+import type { Unchecked } from '../report/notes.ts';
 import { bound, type Gap, gap, type Note } from '../report/notes.ts';
 
 const LABELS = {

@@ -19,16 +19,9 @@ import { calledDefinitions } from './called.ts';
 import { miscalled } from './fit.ts';
 import { STUTTER } from './labels.ts';
 import type { PairCheck } from './pair.ts';
+import type { CodeSuccessor, Pair, PairPath } from './paired-states.ts';
 import type { Divergence, HelperDifference, PathStep } from './result.ts';
-import {
-  actionOf,
-  type CodeSuccessor,
-  type LeftOut,
-  type Mismatch,
-  type Pair,
-  type PairPath,
-  type Sides,
-} from './sides.ts';
+import { actionOf, type LeftOut, type Mismatch, type Sides } from './sides.ts';
 import { explicit } from './tla.ts';
 
 /** Converts a pair to a step of a reported path. */

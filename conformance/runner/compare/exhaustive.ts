@@ -10,9 +10,10 @@ import { divergenceAfter } from './divergence.ts';
 import { Growth } from './growth.ts';
 import { initialPairsUpTo } from './initial.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
+import type { CodeSuccessor, Pair, PairPath } from './paired-states.ts';
 import { assumedBy, type Entry, invalidBy, Reached, stepHash, unprovedBy } from './reached.ts';
 import { type Divergence, type LockstepProgress, type LockstepResult, Tally } from './result.ts';
-import { type CodeSuccessor, type Pair, type PairPath, Sides } from './sides.ts';
+import { Sides } from './sides.ts';
 
 export interface LockstepOptions {
   /**

@@ -20,8 +20,9 @@ import { isAnyMap, isAnySet } from '../../support/index.ts';
 import { functionEntries } from '../../traces/index.ts';
 import { STUTTER } from './labels.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
+import type { CodeSuccessor, Pair, PairPath } from './paired-states.ts';
 import { pairA, pairB } from './reached.ts';
-import type { CodeSuccessor, Pair, PairPath, Sides } from './sides.ts';
+import type { Sides } from './sides.ts';
 
 /**
  * The first probe happens at this many states. Later probes wait until the count has at least

@@ -6,8 +6,9 @@ import { none, type Tagged } from '../../../src/core/index.ts';
 import type { OwedStep } from './binding.ts';
 import { isSameState, type SpecState } from './collector.ts';
 import type { StepLabel } from './labels.ts';
+import type { Pair } from './paired-states.ts';
 import { Recent } from './recent.ts';
-import type { LeftOut, Pair, Sides } from './sides.ts';
+import type { LeftOut, Sides } from './sides.ts';
 
 /** Returns the states that the specification reaches by the steps with this label. */
 type After = (from: SpecState, label: number) => readonly SpecState[];

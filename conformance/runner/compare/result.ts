@@ -2,11 +2,12 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import type { ActionCoverage, ActionLabel, AuditSummary } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
-import type { Gap } from '../report/notes.ts';
+import type { Gap, Unchecked } from '../report/notes.ts';
 import type { UntakenChoice } from './choices.ts';
 import { type Label, STUTTER } from './labels.ts';
+import type { CodeSuccessor } from './paired-states.ts';
 import type { Sameness } from './reached.ts';
-import type { CodeSuccessor, Mismatch, Sides } from './sides.ts';
+import type { Mismatch, Sides } from './sides.ts';
 import type { WideSummary } from './wide.ts';
 
 /** One state of a path. The values are ids in the model's heap. */
@@ -166,9 +167,6 @@ export interface Violation {
   readonly source: string;
   readonly path: readonly PathStep[];
 }
-
-/** A gap whose acceptance has not been looked up yet. */
-export type Unchecked = Pick<Gap, 'of' | 'name' | 'text'>;
 
 export interface LockstepResult {
   /**

@@ -13,10 +13,10 @@ import { attempt, getOrCompute, listOf, once } from '../../support/index.ts';
 import { fieldName, type Witnessed, Witnesses } from '../adapters/model/witnesses.ts';
 import { fits } from '../adapters/values/matcher.ts';
 import { toJson } from '../adapters/values/to-json.ts';
+import type { Unchecked } from '../report/notes.ts';
 import { isSameState, type SpecState } from './collector.ts';
 import { type Label, type Labels, STUTTER } from './labels.ts';
-import type { Unchecked } from './result.ts';
-import type { CodeSuccessor, Mismatch, Pair } from './sides.ts';
+import type { CodeSuccessor, Pair } from './paired-states.ts';
 
 /** The results that the specification has for the fields of one call. */
 export interface ToldChoice {
@@ -37,7 +37,9 @@ interface Calls {
   matchedIn?: object;
 }
 
-type Told<S, A> = Extract<Mismatch<S, A>, { readonly kind: 'code-only' }> & {
+type Told<S, A> = {
+  readonly kind: 'code-only';
+  readonly successor: CodeSuccessor<S, A>;
   readonly told: ToldChoice;
 };
 
@@ -74,10 +76,7 @@ export class ToldChoices<S, A extends Tagged> {
    * @param successors the code's steps from a pair, all of which the specification allows
    * @returns the first call that has the result of another choice
    */
-  mismatchIn(
-    from: Pair<S>,
-    successors: readonly CodeSuccessor<S, A>[],
-  ): Mismatch<S, A> | undefined {
+  mismatchIn(from: Pair<S>, successors: readonly CodeSuccessor<S, A>[]): Told<S, A> | undefined {
     if (this.isSample && from.fpA % SAMPLE !== 0) return undefined;
 
     this.collectResults(successors);

@@ -11,9 +11,10 @@ import type { LockstepOptions, OnPair } from './exhaustive.ts';
 import { initialPairs } from './initial.ts';
 import { STUTTER } from './labels.ts';
 import { pairCheck } from './pair.ts';
+import type { CodeSuccessor, Pair } from './paired-states.ts';
 import { pairA, pairB } from './reached.ts';
 import { type Divergence, type LockstepResult, Tally } from './result.ts';
-import { type CodeSuccessor, type Pair, Sides } from './sides.ts';
+import { Sides } from './sides.ts';
 import { Swarm } from './swarm.ts';
 
 /** Progress is reported after this many steps. */

@@ -22,10 +22,12 @@ import { divergenceOf, pathStep } from '../compare/divergence.ts';
 import { type Initial, initialPairs } from '../compare/initial.ts';
 import { STUTTER } from '../compare/labels.ts';
 import { type PairCheck, pairCheck } from '../compare/pair.ts';
+import type { CodeSuccessor, Pair } from '../compare/paired-states.ts';
 import { pairKey } from '../compare/reached.ts';
-import type { Divergence, LockstepResult, PathStep, Unchecked } from '../compare/result.ts';
-import { type CodeSuccessor, type Pair, Sides } from '../compare/sides.ts';
+import type { Divergence, LockstepResult, PathStep } from '../compare/result.ts';
+import { Sides } from '../compare/sides.ts';
 import { stateDifferences } from '../report/diff.ts';
+import type { Unchecked } from '../report/notes.ts';
 
 /**
  * Describes where a trace goes wrong when the specification and the code agree with each other but

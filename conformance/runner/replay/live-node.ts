@@ -22,7 +22,8 @@ import { IN_A_RACE } from '../adapters/model/race-report.ts';
 import { isAboutAllPaths } from '../adapters/model/stuck.ts';
 import { IDLE_TIMER } from '../adapters/scheduler/seen.ts';
 import { type Coroutine, finished } from '../compare/coroutine.ts';
-import { NO_STEP, type Unchecked } from '../compare/result.ts';
+import { NO_STEP } from '../compare/result.ts';
+import type { Unchecked } from '../report/notes.ts';
 import {
   DEFAULT_OPTIONS,
   type NamedTrace,

@@ -19,8 +19,9 @@ import {
 import { Stuck } from '../adapters/pending-work/waiter.ts';
 import { IDLE_TIMER } from '../adapters/scheduler/seen.ts';
 import { finished } from '../compare/coroutine.ts';
-import type { LiveSummary, PropertySummary, Unchecked } from '../compare/result.ts';
+import type { LiveSummary, PropertySummary } from '../compare/result.ts';
 import type { Selected } from '../project/catalogue.ts';
+import type { Unchecked } from '../report/notes.ts';
 import type { TraceOutcome } from './index.ts';
 import { Omitted } from './omit.ts';
 import { differences, jsonText, type PlainDifference } from './plain-values.ts';

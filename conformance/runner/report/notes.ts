@@ -126,6 +126,9 @@ export interface Gap {
   readonly label?: 'UNREACHED';
 }
 
+/** A gap whose acceptance has not been looked up yet. */
+export type Unchecked = Pick<Gap, 'of' | 'name' | 'text'>;
+
 /** Gaps are plain data, because they pass between threads, shards and the cache. */
 export function gap(of: GapKind, name: string, text: string, acceptance: Acceptance): Gap {
   return { kind: 'gap', of, name, text, acceptance, isAccepted: isAccepted(acceptance, of, name) };

@@ -4,7 +4,7 @@
  */
 import type { Json } from '../../../traces/index.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
-import type { Unchecked } from '../../compare/result.ts';
+import type { Unchecked } from '../../report/notes.ts';
 
 export type { Json } from '../../../traces/index.ts';
 

@@ -6,7 +6,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { TlaError } from '../../../checker/index.ts';
 import { getOrCompute, oneLine, truncate } from '../../../support/index.ts';
 import { awaited, type Coroutine } from '../../compare/coroutine.ts';
-import type { Unchecked } from '../../compare/result.ts';
+import type { Unchecked } from '../../report/notes.ts';
 import {
   type Action,
   type Driver,

@@ -4,7 +4,7 @@ import { Random, TlaError, usageError } from '../../../checker/index.ts';
 import { getOrCompute, groupBy, messageOf, truncate } from '../../../support/index.ts';
 import { messageWithLine } from '../../../support/index-node.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
-import type { Unchecked } from '../../compare/result.ts';
+import type { Unchecked } from '../../report/notes.ts';
 import {
   type Action,
   CHOICES,

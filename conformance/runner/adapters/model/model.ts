@@ -27,8 +27,8 @@ import { getOrCompute, listOf } from '../../../support/index.ts';
 import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../../compare/binding.ts';
 import { tlaValue } from '../../compare/cast.ts';
 import { atOnce, begun, type Coroutine } from '../../compare/coroutine.ts';
-import type { Unchecked } from '../../compare/result.ts';
 import { Skippable } from '../../compare/skippable.ts';
+import type { Unchecked } from '../../report/notes.ts';
 import {
   type Action,
   BACKGROUND,

@@ -4,7 +4,7 @@
  * may have hidden state, so the same moves may lead elsewhere the next time.
  */
 import { getOrCompute } from '../../../support/index.ts';
-import type { Pair } from '../../compare/sides.ts';
+import type { Pair } from '../../compare/paired-states.ts';
 import type { Action, Moved } from '../contract/contract.ts';
 import { callsOf, isCompletion } from '../scheduler/moves.ts';
 

@@ -17,7 +17,8 @@ import {
   anyBinding,
   type Binding,
 } from '../../../../conformance/runner/compare/binding.ts';
-import { type Pair, Sides } from '../../../../conformance/runner/compare/sides.ts';
+import type { Pair } from '../../../../conformance/runner/compare/paired-states.ts';
+import { Sides } from '../../../../conformance/runner/compare/sides.ts';
 import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import type { Tagged } from '../../../../src/core/index.ts';
 import { lockstep } from '../../runner/compare/at-once.ts';

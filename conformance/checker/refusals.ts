@@ -2,12 +2,12 @@
  * Rejects a model that is not the one that its author meant, although TLC would check it. Every
  * command applies these rules, except `lockstep tlc`.
  */
-import { type Source, TlaError, withHint } from '../common/errors.ts';
-import { isOutdated } from '../pluscal/outdated.ts';
-import type { CfgName, Config } from '../syntax/ast.ts';
-import { parseConfig } from '../syntax/config.ts';
-import { levelOf } from './levels.ts';
-import type { Model } from './model.ts';
+import { type Source, TlaError, withHint } from './common/errors.ts';
+import { isOutdated } from './pluscal/outdated.ts';
+import { levelOf } from './semantics/levels.ts';
+import type { Model } from './semantics/model.ts';
+import type { CfgName, Config } from './syntax/ast.ts';
+import { parseConfig } from './syntax/config.ts';
 
 /** Writes a command of Lockstep as the user would type it. */
 type CommandLine = (words: readonly string[]) => string;
