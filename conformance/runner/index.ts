@@ -12,9 +12,6 @@ export {
 export { Unfinished } from './adapters/model/graph.ts';
 export { LiveModel } from './adapters/model/model.ts';
 export { isOverEmptySet, possibleLabels } from './adapters/model/names.ts';
-export { fieldName, Witnesses } from './adapters/model/witnesses.ts';
-export { isNilName } from './adapters/values/matcher.ts';
-export { requireFields, toJson } from './adapters/values/to-json.ts';
 export { gapsOf, type Limit, type Limited, limitNotes, limitsOf } from './check/limits.ts';
 export { actionText, callText } from './compare/action-text.ts';
 export {
@@ -47,6 +44,7 @@ export type { OnPair } from './compare/exhaustive.ts';
 export { requireParts } from './compare/fit.ts';
 export { initialPairs, NOTHING } from './compare/initial.ts';
 export { STUTTER } from './compare/labels.ts';
+export { isNilName } from './compare/matcher.ts';
 export { BindingError, suggestion } from './compare/misfit.ts';
 export { type PairCheck, pairCheck } from './compare/pair.ts';
 export { CodeSuccessor, Pair, type PairPath } from './compare/paired-states.ts';
@@ -78,6 +76,7 @@ export {
   type Plain,
   type Tla,
 } from './compare/tla.ts';
+export { requireFields, toJson } from './compare/to-json.ts';
 export {
   type Draw,
   FAR_RUNS,
@@ -89,6 +88,28 @@ export {
   type WideModel,
   type WideSummary,
 } from './compare/wide.ts';
+export { fieldName, Witnesses } from './compare/witnesses.ts';
+export {
+  type Acceptance,
+  type Accepted,
+  type AcceptedNames,
+  acceptingLines,
+  checkedAcceptances,
+  GAP_KINDS,
+  type GapKind,
+} from './notes/gaps.ts';
+export type { Unchecked } from './notes/notes.ts';
+export {
+  bound,
+  commandFact,
+  type Fact,
+  fact,
+  finding,
+  type Gap,
+  gap,
+  type Note,
+  unfinished,
+} from './notes/notes.ts';
 export {
   checkGaps,
   ENGINE_TITLES,
@@ -159,27 +180,6 @@ export {
   lineExcerpt,
   type SourceExcerpt,
 } from './report/excerpt.ts';
-export {
-  type Acceptance,
-  type Accepted,
-  type AcceptedNames,
-  acceptingLines,
-  checkedAcceptances,
-  GAP_KINDS,
-  type GapKind,
-} from './report/gaps.ts';
-export type { Unchecked } from './report/notes.ts';
-export {
-  bound,
-  commandFact,
-  type Fact,
-  fact,
-  finding,
-  type Gap,
-  gap,
-  type Note,
-  unfinished,
-} from './report/notes.ts';
 export {
   type Moment,
   type SpaceTime,

@@ -1,8 +1,8 @@
 import { groupBy } from '../../support/index.ts';
 import type { LockstepResult } from '../compare/result.ts';
-import type { Acceptance } from '../report/gaps.ts';
-import type { Unchecked } from '../report/notes.ts';
-import { bound, type Gap, gap, type Note } from '../report/notes.ts';
+import type { Acceptance } from '../notes/gaps.ts';
+import type { Unchecked } from '../notes/notes.ts';
+import { bound, type Gap, gap, type Note } from '../notes/notes.ts';
 
 const LABELS = {
   assumption: 'Assumed',

@@ -2,10 +2,10 @@
 import { resolve } from 'node:path';
 import type { Model } from '../../checker/index.ts';
 import type { SearchedProperties } from '../compare/result.ts';
+import type { Gap } from '../notes/notes.ts';
 import { vacuityGap } from '../project/check-gaps.ts';
 import { acceptedIn } from '../project/expectation.ts';
 import { typedPath } from '../project/folder.ts';
-import type { Gap } from '../report/notes.ts';
 
 /** The comment that accepts an untested property in `check` accepts it here too. */
 export function untestedGaps(

@@ -5,7 +5,7 @@
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { ActionLabel, Program } from '../../checker/index.ts';
-import { type Accepted, checkedAcceptances } from '../report/gaps.ts';
+import { type Accepted, checkedAcceptances } from '../notes/gaps.ts';
 import type { ActionOf } from './cast.ts';
 import type { Coroutine } from './coroutine.ts';
 import type { Plain, Tla, TlaValue } from './tla.ts';

@@ -2,7 +2,7 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import type { ActionCoverage, ActionLabel, AuditSummary } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
-import type { Gap, Unchecked } from '../report/notes.ts';
+import type { Gap, Unchecked } from '../notes/notes.ts';
 import type { UntakenChoice } from './choices.ts';
 import { type Label, STUTTER } from './labels.ts';
 import type { CodeSuccessor } from './paired-states.ts';

@@ -15,7 +15,7 @@ import {
   usageError,
 } from '../../checker/index.ts';
 import { getOrCompute, once, oneLine, truncate } from '../../support/index.ts';
-import type { Unchecked } from '../report/notes.ts';
+import type { Unchecked } from '../notes/notes.ts';
 import { Abstractions, type PartValue } from './abstraction.ts';
 import { callText } from './action-text.ts';
 import {

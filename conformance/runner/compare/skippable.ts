@@ -2,7 +2,7 @@
  * With the relation `refines`, an action passes even if it mostly does nothing. This finds the
  * actions that take steps and never owe one.
  */
-import type { Unchecked } from '../report/notes.ts';
+import type { Unchecked } from '../notes/notes.ts';
 
 export class Skippable {
   /** The types of the actions that have chosen their own steps. */

@@ -10,13 +10,13 @@
  */
 import type { Tagged } from '../../../src/core/index.ts';
 import { attempt, getOrCompute, listOf, once } from '../../support/index.ts';
-import { fieldName, type Witnessed, Witnesses } from '../adapters/model/witnesses.ts';
-import { fits } from '../adapters/values/matcher.ts';
-import { toJson } from '../adapters/values/to-json.ts';
-import type { Unchecked } from '../report/notes.ts';
+import type { Unchecked } from '../notes/notes.ts';
 import { isSameState, type SpecState } from './collector.ts';
 import { type Label, type Labels, STUTTER } from './labels.ts';
+import { fits } from './matcher.ts';
 import type { CodeSuccessor, Pair } from './paired-states.ts';
+import { toJson } from './to-json.ts';
+import { fieldName, type Witnessed, Witnesses } from './witnesses.ts';
 
 /** The results that the specification has for the fields of one call. */
 export interface ToldChoice {

@@ -1,7 +1,7 @@
 /** Tells where a binding accepts its gaps. */
 
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
-import type { Acceptance } from '../report/gaps.ts';
+import type { Acceptance } from '../notes/gaps.ts';
 import { callersOf } from './binding-errors.ts';
 import { typedPath } from './folder.ts';
 

@@ -1,8 +1,8 @@
 /** Finds what the check of one model has not checked, although it found no violation. */
 import { algorithmPlaces, formatLoc, type Loc, type VacuityWarning } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
-import { type Acceptance, type AcceptedNames, isAccepted } from '../report/gaps.ts';
-import { type Gap, gap } from '../report/notes.ts';
+import { type Acceptance, type AcceptedNames, isAccepted } from '../notes/gaps.ts';
+import { type Gap, gap } from '../notes/notes.ts';
 import { COMMAND_LINE } from './overrides.ts';
 import type { Subject } from './subject.ts';
 

@@ -6,7 +6,7 @@
 import { type AuditSummary, exitCodeOf, mergeAudits } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
 import { counted, EXIT, grouped } from '../../support/index.ts';
-import { bound, type Fact, fact, finding } from '../report/notes.ts';
+import { bound, type Fact, fact, finding } from '../notes/notes.ts';
 import { errorVerdict, judge, stoppedVerdict, type Verdict, withFacts } from '../report/verdict.ts';
 import { checkGaps, ENGINE_TITLES, vacuityGaps, vacuityOf } from './check-gaps.ts';
 import { allowsDeadlock, boundsFact, namesText, type Subject } from './subject.ts';

@@ -10,7 +10,7 @@ import {
   type Source,
   TlaError,
 } from '../../checker/index.ts';
-import type { AcceptedNames } from '../report/gaps.ts';
+import type { AcceptedNames } from '../notes/gaps.ts';
 import { type Limits, limitsText, parseLimits } from './limits.ts';
 
 export type Violation = 'safety' | 'liveness' | 'assumption';

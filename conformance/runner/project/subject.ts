@@ -13,8 +13,8 @@ import {
   usesChanceOrClock,
 } from '../../checker/index.ts';
 import { truncate } from '../../support/index.ts';
-import type { AcceptedNames } from '../report/gaps.ts';
-import { bound, type Fact } from '../report/notes.ts';
+import type { AcceptedNames } from '../notes/gaps.ts';
+import { bound, type Fact } from '../notes/notes.ts';
 import { acceptedIn } from './expectation.ts';
 
 export interface SpecificationFiles {

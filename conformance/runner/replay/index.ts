@@ -26,8 +26,8 @@ import type { CodeSuccessor, Pair } from '../compare/paired-states.ts';
 import { pairKey } from '../compare/reached.ts';
 import type { Divergence, LockstepResult, PathStep } from '../compare/result.ts';
 import { Sides } from '../compare/sides.ts';
+import type { Unchecked } from '../notes/notes.ts';
 import { stateDifferences } from '../report/diff.ts';
-import type { Unchecked } from '../report/notes.ts';
 
 /**
  * Describes where a trace goes wrong when the specification and the code agree with each other but

@@ -23,7 +23,7 @@ import { isAboutAllPaths } from '../adapters/model/stuck.ts';
 import { IDLE_TIMER } from '../adapters/scheduler/seen.ts';
 import { type Coroutine, finished } from '../compare/coroutine.ts';
 import { NO_STEP } from '../compare/result.ts';
-import type { Unchecked } from '../report/notes.ts';
+import type { Unchecked } from '../notes/notes.ts';
 import {
   DEFAULT_OPTIONS,
   type NamedTrace,

@@ -11,8 +11,8 @@ import {
   itemsIn,
   type Json,
 } from '../adapters/contract/contract.ts';
-import { isNilName } from '../adapters/values/matcher.ts';
-import { bigintOf, toJson } from '../adapters/values/to-json.ts';
+import { isNilName } from '../compare/matcher.ts';
+import { bigintOf, toJson } from '../compare/to-json.ts';
 
 /** A place where the code differs from the trace. A side is null if it has no value there. */
 export interface PlainDifference {

@@ -10,8 +10,8 @@ import type { ItfRecord, PlainState, PlainTrace } from '../../traces/index.ts';
 import type { LiveBinding } from '../adapters/binding/binding.ts';
 import { isTraceBinding, type TraceBinding } from '../adapters/binding/trace-binding.ts';
 import type { Action, Fields } from '../adapters/contract/contract.ts';
-import { fieldName } from '../adapters/model/witnesses.ts';
-import { fromJson, requireActions, requireFields, toJson } from '../adapters/values/to-json.ts';
+import { fromJson, requireActions, requireFields, toJson } from '../compare/to-json.ts';
+import { fieldName } from '../compare/witnesses.ts';
 import { differences, isSequence } from './plain-values.ts';
 
 /** What a model tells without computing a state. */

@@ -9,7 +9,7 @@ import { repeated } from '../adapters/tours/schedules.ts';
 import type { Tour } from '../adapters/tours/tour.ts';
 import type { Traveller } from '../adapters/tours/traveller.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
-import type { Unchecked } from '../report/notes.ts';
+import type { Unchecked } from '../notes/notes.ts';
 
 /** The move that fires the next timer. */
 const FIRE: Action = { type: BACKGROUND, [PENDING]: 0, [PHASE]: 'fire' };

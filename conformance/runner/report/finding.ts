@@ -5,8 +5,8 @@
 
 import type { Loc } from '../../checker/index.ts';
 import { counted, groupBy, grouped } from '../../support/index.ts';
+import { type Fact, fact } from '../notes/notes.ts';
 import type { ProtocolCoverage } from './coverage.ts';
-import { type Fact, fact } from './notes.ts';
 import type { SpaceTime } from './space-time.ts';
 import { combinedVerdict, type Verdict, verdictFields } from './verdict.ts';
 

@@ -15,6 +15,7 @@ import {
   markdownText,
   truncate,
 } from '../../support/index.ts';
+import { commandFact } from '../notes/notes.ts';
 import { colorsFor } from './colors.ts';
 import { boundsNote, coverageLine, type ProtocolCoverage } from './coverage.ts';
 import {
@@ -30,7 +31,6 @@ import {
   wordOf,
 } from './finding.ts';
 import { fitting, githubSummary, SUMMARY_BYTES, verdictOf } from './github.ts';
-import { commandFact } from './notes.ts';
 import type { SpaceTime, SpaceTimeStep } from './space-time.ts';
 import { factsOf, withFacts } from './verdict.ts';
 

@@ -10,9 +10,9 @@
  */
 
 import { counted, EXIT, oneLine, terminalText, uniqueBy, wrapWords } from '../../support/index.ts';
+import { acceptingLines } from '../notes/gaps.ts';
+import { type Fact, fact, type Gap, type Note, unfinished } from '../notes/notes.ts';
 import { type Colors, colorsFor } from './colors.ts';
-import { acceptingLines } from './gaps.ts';
-import { type Fact, fact, type Gap, type Note, unfinished } from './notes.ts';
 
 /**
  * How much a run has shown. It means the same in every command.

@@ -15,9 +15,9 @@ import {
   runInPool,
 } from '../../support/index-node.ts';
 import type { Fields } from '../adapters/contract/contract.ts';
+import type { Gap } from '../notes/notes.ts';
 import { packageRoot, typedPath } from '../project/folder.ts';
 import { findSpec } from '../project/spec-files.ts';
-import type { Gap } from '../report/notes.ts';
 import {
   type Files,
   filesOf,

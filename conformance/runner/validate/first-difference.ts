@@ -2,7 +2,7 @@
 import { elementsOf, type Heap, K_REC, K_SET } from '../../checker/index.ts';
 import { functionEntries } from '../../traces/index.ts';
 import { isFields, isList, type Json } from '../adapters/contract/contract.ts';
-import { keyName, partOf } from '../adapters/values/matcher.ts';
+import { keyName, partOf } from '../compare/matcher.ts';
 import type { Difference } from './result.ts';
 
 /** Reports cut longer values off. */

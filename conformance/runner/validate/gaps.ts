@@ -1,7 +1,7 @@
 /** The gaps of a validation, with the options that accept them. */
 import { listOf, shellWords, truncate } from '../../support/index.ts';
-import type { Acceptance, AcceptedNames, GapKind } from '../report/gaps.ts';
-import { type Gap, gap } from '../report/notes.ts';
+import type { Acceptance, AcceptedNames, GapKind } from '../notes/gaps.ts';
+import { type Gap, gap } from '../notes/notes.ts';
 import { scoped } from './mapping.ts';
 import type { ConfiguredChecks, StreamSummary, Uncompared, ValidationResult } from './result.ts';
 import { COUNTER } from './text/times.ts';

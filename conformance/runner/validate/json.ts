@@ -6,9 +6,9 @@
 import { elementsOf, type Heap, K_REC, K_SET, sequenceOf } from '../../checker/index.ts';
 import { recordEntries, recordOf, scalarOf, sequenceItems } from '../../traces/index.ts';
 import { isFields, isList, type Json } from '../adapters/contract/contract.ts';
-import { fits, isNilName, type MatchOptions } from '../adapters/values/matcher.ts';
+import { fits, isNilName, type MatchOptions } from '../compare/matcher.ts';
 
-export { sortedJson } from '../adapters/values/matcher.ts';
+export { sortedJson } from '../compare/matcher.ts';
 
 const PARTIAL: MatchOptions = { mayOmitFields: true, mayBeText: true };
 

@@ -6,7 +6,7 @@ import { elementsOf, type Heap, K_REC, K_SET } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { functionEntries, recordEntries } from '../../traces/index.ts';
 import { type Fields, isFields, isList, type Json } from '../adapters/contract/contract.ts';
-import { finiteElements, keyName, partOf } from '../adapters/values/matcher.ts';
+import { finiteElements, keyName, partOf } from '../compare/matcher.ts';
 import { fieldOf, matches } from './json.ts';
 
 /**

@@ -29,7 +29,7 @@ it.each(COMMENTS)('`lockstep tlc -inv` finds the end of the module (%j)', async 
   expect(await folder.run(['tlc', '-inv', 'x = 0', 'M.tla'])).toMatchObject({ code: 12 });
 });
 
-it('a comment in EXTENDS does not hide the warning about a stale translation', async () => {
+it('a comment in EXTENDS does not hide a stale translation', async () => {
   folder.write({
     'Flip.tla': `---- MODULE Flip ----
 (* --algorithm Flip { variable x = 0; { A: x := 1 } } *)
@@ -39,6 +39,6 @@ it('a comment in EXTENDS does not hide the warning about a stale translation', a
   });
   await folder.run(['pcal', 'Flip.tla']);
   folder.write({ 'Flip.tla': folder.read('Flip.tla').replace('x := 1', 'x := 2') });
-  const { err } = await folder.run(['check', 'Top.tla']);
-  expect(err).toContain('changed since the last translation');
+  const { code, err } = await folder.run(['check', 'Top.tla']);
+  expect([code, err]).toEqual([150, expect.stringContaining('The translation does not match')]);
 });

@@ -31,7 +31,7 @@ Live == <>(x = N)
 async function claim(...flags: readonly string[]): Promise<string> {
   const ran = await folder.run(['check', 'M.tla', '--json', ...flags]);
   const { outcome, conclusion } = JSON.parse(ran.out);
-  return verdictLine({ outcome, ...conclusion });
+  return verdictLine({ outcome, gaps: [], ...conclusion });
 }
 
 describe('without a configuration', () => {

@@ -36,7 +36,7 @@ const refusal = (text: string): Partial<Ran> => ({
 
 /** These options take a path, but do not write to it. */
 const READ_ONLY =
-  /^--(binding|code|config|field|files|from|ignore|library|machine|reader|server|spec|time|traces|users|tls-.*|(key|password)-file)$/;
+  /^--(binding|code|config|exclude|field|files|from|ignore|library|machine|reader|server|skip-list|spec|time|traces|users|tls-.*|(key|password)-file)$/;
 
 /** All commands share the code of these options, so one row covers them. */
 const SHARED = /^--(cache|report|reporter)$/;

@@ -1,6 +1,6 @@
 /** The options of a live binding, apart from its adapter. */
 import type { BoundModel, Relation } from '../../compare/binding.ts';
-import type { Accepted } from '../../report/gaps.ts';
+import type { Accepted } from '../../notes/gaps.ts';
 import type { Network } from '../model/variables.ts';
 
 /** What every live binding has, in any language. */

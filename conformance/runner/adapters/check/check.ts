@@ -16,7 +16,7 @@ import type { Binding } from '../../compare/binding.ts';
 import { type Coroutine, finished } from '../../compare/coroutine.ts';
 import { suggestion } from '../../compare/misfit.ts';
 import type { LiveSummary, LockstepResult } from '../../compare/result.ts';
-import type { Unchecked } from '../../report/notes.ts';
+import type { Unchecked } from '../../notes/notes.ts';
 import type { LiveBinding } from '../binding/binding.ts';
 import type { Driver } from '../contract/contract.ts';
 import { type Edge, Unfinished } from '../model/graph.ts';

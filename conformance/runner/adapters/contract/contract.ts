@@ -4,20 +4,15 @@
  */
 import type { Json } from '../../../traces/index.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
-import type { Unchecked } from '../../report/notes.ts';
+import type { Action, Fields } from '../../compare/json-fields.ts';
+import type { Unchecked } from '../../notes/notes.ts';
 
 export type { Json } from '../../../traces/index.ts';
 
 /** The version of the protocol for child processes, and of the files that `--export` writes. */
 export const VERSION = 1;
 
-export type Fields = { readonly [name: string]: Json };
-
-/**
- * An action of the code or a step of the specification, with its parameters by name:
- * `{ type: 'Acquire', c: 'c1' }`.
- */
-export type Action = Fields & { readonly type: string };
+export { type Action, type Fields, isFields, isList, itemsIn } from '../../compare/json-fields.ts';
 
 /** The type of the action that completes a timer or wrapped call for which no call is waiting. */
 export const BACKGROUND = 'Complete';
@@ -256,24 +251,7 @@ export function isFailure(seen: Observation | Failure): seen is Failure {
   return 'error' in seen;
 }
 
-export function isFields(x: Json | undefined): x is Fields {
-  return typeof x === 'object' && x !== null && !Array.isArray(x);
-}
-
-export function isList(x: Json | undefined): x is readonly Json[] {
-  return Array.isArray(x);
-}
-
 /** Fields that begin with # belong to the runner. */
 export function ownFields(action: Action): readonly string[] {
   return Object.keys(action).filter((name) => name !== 'type' && !name.startsWith('#'));
-}
-
-/**
- * The items of a list. `{}` and null count as empty lists, because Go writes an empty collection as
- * null.
- */
-export function itemsIn(x: readonly Json[] | Fields | null): readonly Json[] | undefined {
-  if (isList(x)) return x;
-  return Object.keys(x ?? {}).length === 0 ? [] : undefined;
 }

@@ -4,10 +4,10 @@
  */
 import { TlaError } from '../../../checker/index.ts';
 import { suggestion } from '../../compare/misfit.ts';
+import { fromJson } from '../../compare/to-json.ts';
 import type { Action, Fields, Scheduling } from '../contract/contract.ts';
 import type { Returns } from '../contract/returns.ts';
 import type { World } from '../scheduler/world.ts';
-import { fromJson } from '../values/to-json.ts';
 import type { UnknownNames } from './unknown-names.ts';
 
 /** The functions that bind a system `S` with actions `A` and constants `C`. */

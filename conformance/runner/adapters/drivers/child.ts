@@ -6,7 +6,8 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { TlaError } from '../../../checker/index.ts';
 import { getOrCompute, oneLine, truncate } from '../../../support/index.ts';
 import { awaited, type Coroutine } from '../../compare/coroutine.ts';
-import type { Unchecked } from '../../report/notes.ts';
+import { requireActions, requireFields } from '../../compare/to-json.ts';
+import type { Unchecked } from '../../notes/notes.ts';
 import {
   type Action,
   type Driver,
@@ -24,7 +25,6 @@ import {
   type Tried,
   VERSION,
 } from '../contract/contract.ts';
-import { requireActions, requireFields } from '../values/to-json.ts';
 
 /**
  * The time limit for the first reply, in seconds. It is long, because the command may have to

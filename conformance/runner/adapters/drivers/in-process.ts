@@ -4,7 +4,8 @@ import { Random, TlaError, usageError } from '../../../checker/index.ts';
 import { getOrCompute, groupBy, messageOf, truncate } from '../../../support/index.ts';
 import { messageWithLine } from '../../../support/index-node.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
-import type { Unchecked } from '../../report/notes.ts';
+import { fromJson, requireActions, requireFields, toJson } from '../../compare/to-json.ts';
+import type { Unchecked } from '../../notes/notes.ts';
 import {
   type Action,
   CHOICES,
@@ -39,7 +40,6 @@ import { wrapperTargets } from '../scheduler/targets.ts';
 import { Surroundings } from '../scheduler/world.ts';
 import { Timer } from '../time/clock.ts';
 import { plainActionText } from '../values/action-text.ts';
-import { fromJson, requireActions, requireFields, toJson } from '../values/to-json.ts';
 import { type AnyAdapter, dispatch, requireHandler, schedulingOf } from './adapter.ts';
 import { UnknownNames } from './unknown-names.ts';
 

@@ -28,7 +28,8 @@ import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../../co
 import { tlaValue } from '../../compare/cast.ts';
 import { atOnce, begun, type Coroutine } from '../../compare/coroutine.ts';
 import { Skippable } from '../../compare/skippable.ts';
-import type { Unchecked } from '../../report/notes.ts';
+import { toJson } from '../../compare/to-json.ts';
+import type { Unchecked } from '../../notes/notes.ts';
 import {
   type Action,
   BACKGROUND,
@@ -42,7 +43,6 @@ import {
 } from '../contract/contract.ts';
 import type { Returns } from '../contract/returns.ts';
 import type { ActionText } from '../values/action-text.ts';
-import { toJson } from '../values/to-json.ts';
 import { Values } from '../values/values.ts';
 import {
   type Advice,

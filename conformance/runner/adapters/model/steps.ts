@@ -18,9 +18,9 @@ import { tlaValue } from '../../compare/cast.ts';
 import { evaluate, satisfiesConstraints } from '../../compare/collector.ts';
 import { suggestion } from '../../compare/misfit.ts';
 import { Recent } from '../../compare/recent.ts';
+import { fieldName, Witnesses } from '../../compare/witnesses.ts';
 import { type Action, BACKGROUND, type Call, ownFields } from '../contract/contract.ts';
 import type { Values } from '../values/values.ts';
-import { fieldName, Witnesses } from './witnesses.ts';
 
 /** The values of all variables. */
 export type State = readonly number[];

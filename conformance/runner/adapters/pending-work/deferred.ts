@@ -14,7 +14,7 @@ import { TlaError } from '../../../checker/index.ts';
 import { messageWithLine, nodeGlobal } from '../../../support/index-node.ts';
 import { typedAs } from '../../compare/cast.ts';
 import { awaited, type Coroutine } from '../../compare/coroutine.ts';
-import type { Unchecked } from '../../report/notes.ts';
+import type { Unchecked } from '../../notes/notes.ts';
 import type { Clock } from '../time/clock.ts';
 import { releaseGlobals, withClock } from '../time/clock-globals.ts';
 import { engineTasks } from './engine-tasks.ts';

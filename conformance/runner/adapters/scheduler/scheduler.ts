@@ -18,6 +18,7 @@ import type { AsyncLocalStorage } from 'node:async_hooks';
 import { TlaError } from '../../../checker/index.ts';
 import { grouped, messageOf, truncate } from '../../../support/index.ts';
 import { isNotWritten } from '../../compare/binding.ts';
+import { toJson } from '../../compare/to-json.ts';
 import {
   type Action,
   BACKGROUND,
@@ -31,7 +32,6 @@ import type { Mover } from '../pending-work/deferred.ts';
 import { isPromise } from '../pending-work/waiter.ts';
 import { Clock, type Timer } from '../time/clock.ts';
 import type { ActionText } from '../values/action-text.ts';
-import { toJson } from '../values/to-json.ts';
 import { isPlainPromise } from './handles.ts';
 import { type Awaited, type Context, Held, HeldCalls } from './held-calls.ts';
 import type { Holding, Interceptor } from './interceptor.ts';

@@ -2,7 +2,7 @@
  * What the schedulers of one search have seen the code do, and what the verdict must therefore name
  * as not tried.
  */
-import type { Unchecked } from '../../report/notes.ts';
+import type { Unchecked } from '../../notes/notes.ts';
 import type { Scheduling } from '../contract/contract.ts';
 import type { Clock } from '../time/clock.ts';
 import type { Held } from './held-calls.ts';

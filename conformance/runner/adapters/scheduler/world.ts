@@ -4,9 +4,9 @@
  */
 import { TlaError } from '../../../checker/index.ts';
 import { typedAs } from '../../compare/cast.ts';
+import { requireActions, toJson } from '../../compare/to-json.ts';
 import type { Chooser, Effects, Sent } from '../contract/contract.ts';
 import { UNCHANGED } from '../contract/returns.ts';
-import { requireActions, toJson } from '../values/to-json.ts';
 import { type Calls, type StatusNames, TrackedCalls } from './calls.ts';
 import type { Scheduler } from './scheduler.ts';
 import { type Awaitable, type WrapOptions, Wrappers } from './wrap.ts';

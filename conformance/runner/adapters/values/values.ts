@@ -15,8 +15,15 @@ import {
 import { getOrCompute } from '../../../support/index.ts';
 import { scalarOf } from '../../../traces/index.ts';
 import { withDuplicate } from '../../compare/duplicates.ts';
+import {
+  finiteElements,
+  fits,
+  isNilName,
+  keyName,
+  type MatchOptions,
+  partOf,
+} from '../../compare/matcher.ts';
 import { type Fields, isFields, isList, type Json } from '../contract/contract.ts';
-import { finiteElements, fits, isNilName, keyName, type MatchOptions, partOf } from './matcher.ts';
 
 type Entry = readonly [key: number, value: number];
 

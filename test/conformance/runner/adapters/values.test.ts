@@ -1,8 +1,8 @@
 import { beforeAll, expect, test } from 'vitest';
 import { constantValue } from '../../../../conformance/checker/index.ts';
 import type { Json } from '../../../../conformance/runner/adapters/contract/contract.ts';
-import { toJson } from '../../../../conformance/runner/adapters/values/to-json.ts';
 import { Values } from '../../../../conformance/runner/adapters/values/values.ts';
+import { toJson } from '../../../../conformance/runner/compare/to-json.ts';
 import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import { project } from './support.ts';
 

@@ -1,7 +1,7 @@
 /** A trace binding whose `read` leaves out nested fields. */
 import { describe, expect, test } from 'vitest';
 import { liveBinding, traceBinding } from '../../../../conformance/runner/adapters/index.ts';
-import { toJson } from '../../../../conformance/runner/adapters/values/to-json.ts';
+import { toJson } from '../../../../conformance/runner/compare/to-json.ts';
 import { differences } from '../../../../conformance/runner/replay/plain-values.ts';
 import { moduleAddress } from '../../../../conformance/support/threads.ts';
 import { expectLockstep, expectReplay } from '../../../../conformance/workflows/vitest/index.ts';

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { liveBinding, traceBinding } from '../../../../conformance/runner/adapters/index.ts';
-import { toJson } from '../../../../conformance/runner/adapters/values/to-json.ts';
+import { toJson } from '../../../../conformance/runner/compare/to-json.ts';
 import { differences } from '../../../../conformance/runner/replay/plain-values.ts';
 import type { ItfValue } from '../../../../conformance/traces/index.ts';
 import {

@@ -2,11 +2,12 @@
  * Converts the values of JavaScript code to JSON. The result is a copy, so later steps of the
  * system cannot change it.
  */
-import { TlaError } from '../../../checker/index.ts';
-import { isAnyMap, isAnyPromise } from '../../../support/index.ts';
-import { exactInteger } from '../../../traces/index.ts';
-import { typedAs } from '../../compare/cast.ts';
-import { type Action, type Fields, isFields, isList, type Json } from '../contract/contract.ts';
+import { TlaError } from '../../checker/index.ts';
+import { isAnyMap, isAnyPromise } from '../../support/index.ts';
+import type { Json } from '../../traces/index.ts';
+import { exactInteger } from '../../traces/index.ts';
+import { typedAs } from './cast.ts';
+import { type Action, type Fields, isFields, isList } from './json-fields.ts';
 
 /** Deeper values are almost certainly cyclic. */
 const MAX_DEPTH = 200;

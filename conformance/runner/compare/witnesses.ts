@@ -12,9 +12,9 @@ import {
   plainLayout,
   successorsOf,
   withoutProperties,
-} from '../../../checker/index.ts';
-import { onEachBranch } from '../../compare/called.ts';
-import { evaluate } from '../../compare/collector.ts';
+} from '../../checker/index.ts';
+import { onEachBranch } from './called.ts';
+import { evaluate } from './collector.ts';
 
 /** One result of an action. */
 export interface Witnessed {

@@ -3,10 +3,11 @@
  * sequence or a string from a model value, so the specification's value decides how the JSON is
  * read.
  */
-import { elementsOf, type Heap, K_FN, K_REC, K_SET, TlaError } from '../../../checker/index.ts';
-import { pairUp } from '../../../support/index.ts';
-import { functionEntries, scalarOf } from '../../../traces/index.ts';
-import { type Fields, isFields, isList, itemsIn, type Json } from '../contract/contract.ts';
+import { elementsOf, type Heap, K_FN, K_REC, K_SET, TlaError } from '../../checker/index.ts';
+import { pairUp } from '../../support/index.ts';
+import type { Json } from '../../traces/index.ts';
+import { functionEntries, scalarOf } from '../../traces/index.ts';
+import { type Fields, isFields, isList, itemsIn } from './json-fields.ts';
 
 export interface MatchOptions {
   /** An object may omit fields of a record, at any depth. */
