@@ -2,7 +2,7 @@
  * Finds the steps of an unchanged specification that fit a line of an ordinary log. Each pass over
  * the logs has its own evaluator.
  */
-import { K_SET, TlaError, unpackValues, ValuePacker } from '../../checker/index.ts';
+import { K_SET, shownError, TlaError, unpackValues, ValuePacker } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { Actions, type CallStep, type Signature } from './actions.ts';
 import { Checks, type Violated } from './checks.ts';
@@ -122,10 +122,9 @@ export class Evaluator {
       return entry.action === undefined ? [stay, ...steps] : steps;
     } catch (error) {
       if (!(error instanceof TlaError) || error.errorClass !== 'evaluation') throw error;
-      throw unknownAt(
-        entry,
-        `cannot be checked, because the specification fails: ${error.message}`,
-      );
+      const { hint } = shownError(error);
+      const cause = hint === undefined ? error.message : `${error.message}. ${hint}`;
+      throw unknownAt(entry, `cannot be checked, because the specification fails: ${cause}`);
     }
   }
 

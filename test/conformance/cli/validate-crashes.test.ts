@@ -193,7 +193,7 @@ describe('a torn line', () => {
       const cuts = Array.from({ length: event.length - 1 }, (_, n) => event.slice(0, n + 1));
       const text = cuts.map((torn, n) => `${torn}${rest}${restart(Array(n + 1).fill(7))}\n`);
       expect(
-        await validate({ log: text.join('') }, `${line} --skip starting --skip {starting`),
+        await validate({ log: text.join('') }, `${line} --skip starting --skip {starting --skip {`),
       ).toEqual(result(0, 'this line is skipped, because it was cut off'));
     },
   );
