@@ -91,15 +91,17 @@ export function bindingsAmong(root: string, files: readonly string[]): FoundBind
     .filter((file) => /binding[^/]*\.json$|(?<!\.d)\.[cm]?[jt]s$/i.test(file))
     .map((file) => ({ file, text: readTextFile(join(root, file)) }));
   const importable = modules.filter(
-    (one) => isJson(one) || isLibrary(one) || BINDING_FILES.includes(normalize(one.file)),
+    (one) => !isTest(one) || BINDING_FILES.includes(normalize(one.file)),
   );
+  // A script may do anything when it is loaded.
+  const libraries = importable.filter(({ text }) => /\bexports?\b/.test(text));
   const counted = new Set(
     importable.filter((one) => makes(one, 'any|live|raft') || hasUsualName(root, one)),
   );
   const first = new Set(counted);
   const imported = new Set<Module>();
   for (const helper of counted)
-    for (const user of importable.filter((one) => imports(one, helper))) {
+    for (const user of libraries.filter((one) => imports(one, helper))) {
       counted.add(user);
       imported.add(helper);
     }
@@ -116,7 +118,7 @@ export function bindingsAmong(root: string, files: readonly string[]): FoundBind
     .filter((one) => !counted.has(one) && makes(one, 'any|live|raft|trace'))
     .map((one) =>
       makes(one, 'any|live|raft')
-        ? `${one.file} is left out, because it is a test or does not export its binding.`
+        ? `${one.file} is left out, because it is a test.`
         : `${one.file} is left out, because it only replays traces.`,
     );
   return { bindings, leftOut };
@@ -126,9 +128,10 @@ function isJson({ file }: Module): boolean {
   return file.endsWith('.json');
 }
 
-/** A test or a script may do anything when it is loaded. */
-function isLibrary({ file, text }: Module): boolean {
-  return !/\.(test|spec)\.\w+$/.test(file) && /\bexports?\b/.test(text);
+/** A test runs its bindings itself. */
+function isTest({ file, text }: Module): boolean {
+  const onlyAsserts = text.includes('lockstep-consensus/vitest') && !/\bexports?\b/.test(text);
+  return /\.(test|spec)\.\w+$/.test(file) || onlyAsserts;
 }
 
 /** @param kinds alternatives, such as `live|raft` */

@@ -96,6 +96,12 @@ test('conform finds the bindings that a helper makes, and runs each of them once
   expect(status).toBe(20);
 });
 
+test('a binding that its file does not export is an error', () => {
+  project.write({ 'a/other.mjs': project.read('a/dial.mjs').replace('export ', '') });
+  const { status, stderr } = lockstep('conform');
+  expect([status, stderr]).toEqual([1, expect.stringContaining('other.mjs exports no binding')]);
+});
+
 test('several files share a cache and a report', () => {
   add('b/dial.mjs');
   const run = () => lockstep('conform', '--cache', '.cache', '--report', 'report');
