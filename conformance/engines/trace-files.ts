@@ -6,7 +6,7 @@
 import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { TlaError } from '../checker/index.ts';
+import { orUndefined, parseModules, TlaError } from '../checker/index.ts';
 import { keepPipe, orUsageError, readText } from '../support/index-node.ts';
 import { type NoTrace, type OpenTrace, openTraces, whyNoTrace } from '../traces/index.ts';
 
@@ -89,6 +89,12 @@ const COPY: NoTrace = {
   holdsTrace: false,
 };
 
+/** TLC and Apalache write traces as modules too, so only a complete module counts as a model. */
+const DAMAGED_MODULE: NoTrace = {
+  reason: 'this is neither a trace nor a module that can be parsed; it may be truncated',
+  holdsTrace: true,
+};
+
 /**
  * The files that are kept beside traces: hidden files, notes, models, and Apalache's logs. Any
  * other file may be a trace that is damaged beyond recognition.
@@ -137,5 +143,9 @@ function whyLeftOut(cwd: string, path: string): NoTrace | undefined {
   // An empty file or an `.itf.json` file was meant to be a trace, so its reader must report it.
   // Hidden files, such as `.gitkeep`, were not.
   const isHidden = /(^|[\\/])\.[^\\/]*$/.test(path);
-  return !isHidden && (text === '' || path.endsWith('.itf.json')) ? undefined : whyNoTrace(text);
+  if (!isHidden && (text === '' || path.endsWith('.itf.json'))) return undefined;
+
+  const why = whyNoTrace(text);
+  if (why?.holdsTrace !== false || isHidden || !path.endsWith('.tla')) return why;
+  return orUndefined(() => parseModules({ path, text }))?.length ? why : DAMAGED_MODULE;
 }

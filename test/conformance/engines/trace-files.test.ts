@@ -73,9 +73,10 @@ test('a folder means everything below it, and a link back to it ends the search'
 });
 
 test('a file without a trace counts as unread, unless its name shows that it is no trace', () => {
-  const others = ['.gitkeep', 'README.md', 'M.cfg', 'M.tla', 'detailed.log', 'damaged.out'];
+  const others = ['.gitkeep', 'README.md', 'M.cfg', 'detailed.log', 'damaged.out'];
   const cwd = folderWith({
     ...Object.fromEntries(others.map((name) => [name, 'some text'])),
+    'M.tla': '---- MODULE M ----\nEXTENDS Elsewhere\nVARIABLE x\n====\n',
     'M_TTrace_1.bin': BINARY,
     'M_TTrace_1.tla': recorded('lasso-ttrace.tla'),
     'passed.out': 'TLC2 Version 2\nFinished in 1s\n',
@@ -83,6 +84,17 @@ test('a file without a trace counts as unread, unless its name shows that it is 
   });
   const unread = findTraces(cwd, ['t']).leftOut.filter(isUnread);
   expect(unread.map(({ path }) => path)).toEqual(['t/damaged.out', 't/packed.md', 't/passed.out']);
+});
+
+test.each([
+  ['in a comment', '---- MODULE counterexample ----\nEXTENDS C\n(* Constant initia'],
+  ['after a whole line', '---- MODULE counterexample ----\nEXTENDS C\n'],
+  ['in its first line', '------'],
+])('a .tla file that is cut off %s counts as unread', (_, text) => {
+  const { leftOut } = findTraces(folderWith({ 'a.out': TRACE, 'violation1.tla': text }), ['t']);
+  expect(leftOut.filter(isUnread)).toMatchObject([
+    { path: 't/violation1.tla', reason: expect.stringContaining('truncated') },
+  ]);
 });
 
 test('the search for trace files lists a file only once if both the file and its folder are given as arguments', () => {
