@@ -2,8 +2,9 @@
  * Rejects a model that is not the one that its author meant, although TLC would check it. Every
  * command applies these rules, except `lockstep tlc`.
  */
-import { type Source, TlaError, withHint } from './common/errors.ts';
+import { formatLoc, type Source, TlaError, withHint } from './common/errors.ts';
 import { isOutdated } from './pluscal/outdated.ts';
+import { ambiguityIn } from './semantics/ambiguity.ts';
 import { levelOf } from './semantics/levels.ts';
 import type { Model } from './semantics/model.ts';
 import type { CfgName, Config } from './syntax/ast.ts';
@@ -64,14 +65,18 @@ export function statePredicatesIn({ module }: Model, { properties }: Config): re
   });
 }
 
-/** If two modules define a property, only the first definition would be checked. */
-function refuseAmbiguous({ module }: Model, { invariants, properties }: Config): void {
-  const checked = new Set([...invariants, ...properties].map(({ name }) => name));
-  const duplicate = module.duplicates?.find(({ name }) => checked.has(name));
-  if (duplicate === undefined) return;
-  throw new TlaError(
-    'config',
-    `This introduces ${duplicate.name} a second time, but only the first definition would be checked. Rename one of them`,
-    duplicate.loc,
+/** Only the first definition of a name would be checked, and the author may mean the second. */
+function refuseAmbiguous({ module }: Model, config: Config): void {
+  const ambiguity = ambiguityIn(module, config);
+  if (ambiguity === undefined) return;
+  const { duplicate, first, second } = ambiguity;
+  throw withHint(
+    new TlaError(
+      'config',
+      `This introduces ${duplicate.name} a second time, but only the first definition would be checked. Rename one of them`,
+      duplicate.loc,
+    ),
+    () =>
+      `The model uses ${first.name} of ${formatLoc(first.loc)}, and not ${second.name} of ${formatLoc(second.loc)}.`,
   );
 }

@@ -310,6 +310,8 @@ export interface ResolvedModule {
   readonly names: readonly string[];
   /** Declarations and definitions that are ignored because an earlier one has the same name. */
   readonly duplicates?: readonly Duplicate[];
+  /** For each file, the files of the modules that it extends or instantiates. */
+  readonly imports?: ReadonlyMap<Source, ReadonlySet<Source>>;
   /**
    * In a model: the module without the configuration's overrides, from which other models can be
    * built.
@@ -333,6 +335,14 @@ export interface Duplicate {
   /** The location of the statement that introduces the name for the second time. */
   readonly loc: Loc;
   readonly statement: 'extends' | 'instance' | 'declaration';
+  /** The definitions that clash. Two instances with one name may have several, such as `I!Op`. */
+  readonly rivals?: readonly Rivals[];
+}
+
+/** Two definitions of one name, of which only the first is used. */
+export interface Rivals {
+  readonly first: OpSym;
+  readonly second: OpSym;
 }
 
 /**

@@ -25,6 +25,7 @@ import {
   type OwnAction,
   type ParamSym,
   type ResolvedModule,
+  type Rivals,
   type VarSym,
 } from './ir.ts';
 import { checkLevels, checkSubstitutions } from './level-checks.ts';
@@ -139,6 +140,7 @@ class Loader {
   private readonly formulas: Pick<OpSym, 'body'>[] = [];
   /** Keyed by name and location, because a module is resolved once for each of its instances. */
   private readonly duplicates: Map<string, Duplicate> = new Map();
+  private readonly imports: Map<Source, Set<Source>> = new Map();
   private readonly mistakes: Mistakes | undefined;
   private readonly rootSource: Source;
 
@@ -153,9 +155,34 @@ class Loader {
     else this.mistakes.keeping(f, undefined);
   }
 
-  private ignore(name: string, loc: Loc, statement: Duplicate['statement']): void {
-    if (!this.standard.has(loc.source))
-      this.duplicates.set(`${name} ${formatLoc(loc)}`, { name, loc, statement });
+  private ignore(
+    name: string,
+    loc: Loc,
+    statement: Duplicate['statement'],
+    more: readonly Rivals[] = [],
+  ): void {
+    if (this.standard.has(loc.source)) return;
+    const key = `${name} ${formatLoc(loc)}`;
+    const rivals = [...(this.duplicates.get(key)?.rivals ?? []), ...more];
+    this.duplicates.set(key, { name, loc, statement, rivals });
+  }
+
+  private import(
+    scope: Scope,
+    name: string,
+    entry: Entry,
+    loc: Loc,
+    how: 'extends' | 'instance',
+    statement: Loc = loc,
+  ): void {
+    const rivals = scope.import(name, entry, loc, how);
+    if (rivals.length > 0) this.ignore(name, statement, how, rivals);
+  }
+
+  private noteImport({ source }: Module, name: string): void {
+    const imported = this.parsed.get(name)?.source;
+    if (imported !== undefined)
+      this.imports.set(source, (this.imports.get(source) ?? new Set<Source>()).add(imported));
   }
 
   root(module: Module): ResolvedModule {
@@ -176,6 +203,7 @@ class Loader {
       shipped: this.used.filter((name) => this.parsed.get(name)?.source.isShipped),
       sources: [...new Set([...this.parsed.values()].map(({ source }) => source))],
       duplicates: [...this.duplicates.values()],
+      imports: this.imports,
       has: (name) => this.scopes.has(name) || this.natives.has(name),
       definitionIn: (name, of) => {
         const entry = entryAt(this.natives.get(name) ?? this.scopes.get(name)?.names, of);
@@ -289,10 +317,8 @@ class Loader {
   private extend(name: string, into: ModuleScope, ctx: Context, from: Module, loc: Loc): void {
     const native = NATIVE_MODULES.get(name);
     const isLent = this.standard.has(from.source) && LENT.get(from.name)?.includes(name) === true;
-    const add = (n: string, e: Entry): void => {
-      if (!into.scope.import(n, isLent && e.k === 'op' ? { ...e, lent: true } : e, loc, 'extends'))
-        this.ignore(n, loc, 'extends');
-    };
+    const add = (n: string, e: Entry): void =>
+      this.import(into.scope, n, isLent && e.k === 'op' ? { ...e, lent: true } : e, loc, 'extends');
     if (native !== undefined) {
       for (const [n, e] of nativeEntries(name, native, this.natives)) add(n, e);
       return;
@@ -307,6 +333,7 @@ class Loader {
       );
       ctx.modules.set(name, resolved);
     }
+    this.noteImport(from, name);
     for (const [n, e] of resolved.scope.names) if (!e.local) add(n, e);
     for (const [n, m] of resolved.nested) into.nested.set(n, m);
   }
@@ -355,17 +382,11 @@ class Loader {
           );
         return;
       }
-      case 'moduleDef':
-        if (
-          !scope.import(
-            unit.name,
-            this.namedInstance(unit, module, into, ctx),
-            unit.nameLoc,
-            'instance',
-          )
-        )
-          this.ignore(unit.name, unit.loc, 'instance');
+      case 'moduleDef': {
+        const instance = this.namedInstance(unit, module, into, ctx);
+        this.import(scope, unit.name, instance, unit.nameLoc, 'instance', unit.loc);
         return;
+      }
       case 'instance':
         this.unnamedInstance(unit, module, into, ctx);
         return;
@@ -493,8 +514,7 @@ class Loader {
         (op) => isSubstituted(op) || (unit.local ? false : undefined),
       );
       const isNew = into.scope.names.get(name) === undefined;
-      if (!into.scope.import(name, { ...e, local: unit.local }, unit.loc, 'instance'))
-        this.ignore(name, unit.loc, 'instance');
+      this.import(into.scope, name, { ...e, local: unit.local }, unit.loc, 'instance');
       if (isNew && e.k === 'op' && e.op.native === undefined) into.definitions.push(e.op);
     }
   }
@@ -529,6 +549,7 @@ class Loader {
     }
     const nested = into.nested.get(instance.module);
     const target = nested?.module ?? this.load(instance.module, module.source, instance.loc);
+    this.noteImport(module, instance.module);
     const inner = newContext({
       substitution: (sym) => substitutions.of(sym),
       instance: { substitutes: new Map(), outer: ctx.instance },

@@ -13,6 +13,7 @@ import {
   type OpSym,
   type ParamSym,
   passedOn,
+  type Rivals,
   type VarSym,
 } from './ir.ts';
 import { isSameDefinition, written } from './origins.ts';
@@ -318,23 +319,27 @@ export class Scope {
    * Binds a name that EXTENDS or INSTANCE imports. As in SANY, the first of two definitions wins. A
    * clash is an error only if the names are of different kinds or, with INSTANCE, have different
    * arities.
-   * @returns false if an earlier definition hides this one
+   * @returns the definitions that earlier ones hide
    */
-  import(name: string, entry: Entry, loc: Loc, how: 'extends' | 'instance'): boolean {
+  import(name: string, entry: Entry, loc: Loc, how: 'extends' | 'instance'): readonly Rivals[] {
     const old = isLent(entry) ? this.lookup(name) : this.taken(name);
-    if (isLent(entry) && old !== undefined) return true;
-    if (old === undefined || !staysFor(old, entry, how)) this.define(name, entry, loc);
-    else if (old.k === 'op' && entry.k === 'op') return isSameDefinition(old.op, entry.op);
-    else if (old.k === 'instance' && entry.k === 'instance' && old.entries !== entry.entries) {
-      // Each definition of an instance is a name of its own, such as `I!Op`.
-      this.names.set(name, { ...old, entries: new Map([...entry.entries, ...old.entries]) });
-      return [...entry.entries].every(([inner, e]) => {
-        const first = old.entries.get(inner);
-        return first?.k !== 'op' || e.k !== 'op' || isSameDefinition(first.op, e.op);
-      });
+    if (isLent(entry) && old !== undefined) return [];
+    if (old === undefined || !staysFor(old, entry, how)) {
+      this.define(name, entry, loc);
+      return [];
     }
-    return true;
+    // Each definition of an instance is a name of its own, such as `I!Op`.
+    if (old.k === 'instance' && entry.k === 'instance' && old.entries !== entry.entries)
+      this.names.set(name, { ...old, entries: new Map([...entry.entries, ...old.entries]) });
+    return rivalsOf(old, entry);
   }
+}
+
+function rivalsOf(old: Entry | undefined, entry: Entry): readonly Rivals[] {
+  if (old?.k === 'op' && entry.k === 'op')
+    return isSameDefinition(old.op, entry.op) ? [] : [{ first: old.op, second: entry.op }];
+  if (old?.k !== 'instance' || entry.k !== 'instance' || old.entries === entry.entries) return [];
+  return [...entry.entries].flatMap(([name, inner]) => rivalsOf(old.entries.get(name), inner));
 }
 
 const isSubstitute = (e: Entry): boolean => e.k === 'subst' || e.k === 'substOp';

@@ -65,21 +65,6 @@ describe('a configuration', () => {
     expect([code, err]).toEqual([151, expect.stringContaining('replaces N, so the value')]);
   });
 
-  it('must not check an invariant that two modules define', async () => {
-    const module = (name: string, body: string) => ({
-      [`${name}.tla`]: `---- MODULE ${name} ----\n${body}\n====\n`,
-    });
-    folder.write({
-      ...spec('Clock', CLOCK),
-      ...module('Weak', 'EXTENDS Clock\nSafe == x < 9'),
-      ...module('Strong', 'EXTENDS Clock\nSafe == x < 1'),
-      ...module('Both', 'EXTENDS Weak, Strong'),
-      'Both.cfg': 'INIT Init NEXT Next INVARIANT Safe',
-    });
-    const { code, err } = await folder.run(['check', 'Both.tla']);
-    expect([code, err]).toEqual([151, expect.stringContaining('Safe a second time')]);
-  });
-
   it.each([[[]], [['--workers', '2']], [['--runs', '2']]])(
     'checks nothing if its constraint excludes every initial state (options %j)',
     async (options) => {
@@ -88,6 +73,81 @@ describe('a configuration', () => {
       expect([code, out]).toEqual([21, expect.stringContaining('no initial state satisfies the')]);
     },
   );
+});
+
+describe('a name with two definitions', () => {
+  const WEAK = 'Ok(v) == v < 9';
+  const STRONG = 'Ok(v) == v < 1';
+  const USE = 'Safe == Ok(x)';
+
+  function writeBoth(a: string, b: string, root: string, settings = ''): void {
+    const module = (name: string, body: string) => ({
+      [`${name}.tla`]: `---- MODULE ${name} ----\n${body}\n====\n`,
+    });
+    folder.write({
+      ...spec('Clock', CLOCK),
+      ...module('A', `EXTENDS Clock\n${a}`),
+      ...module('B', `EXTENDS Clock\n${b}`),
+      ...module('Test', 'CONSTANTS P(_), v\nHolds == P(v)'),
+      ...module('Both', `EXTENDS A, B\n${root}`),
+      'Both.cfg': `INIT Init NEXT Next INVARIANT Safe ${settings}`,
+    });
+  }
+
+  it.each([
+    ['is an invariant', 'Safe == x < 9', 'Safe == x < 1', '', ''],
+    ['is part of an invariant', WEAK, STRONG, 'Inner == Ok(x)\nSafe == Inner', ''],
+    ['is an argument', WEAK, STRONG, 'With(P(_)) == P(x)\nSafe == With(Ok)', ''],
+    ['is part of an assumption', WEAK, STRONG, 'ASSUME Ok(2)\nSafe == x < 9', ''],
+    ['is a constraint', 'C == x < 1', 'C == x < 9', 'Safe == x < 2', 'CONSTRAINT C'],
+    ['is a replacement', 'N == 1', 'N == 3', 'Safe == x < 1', 'CONSTANT Top <- N'],
+    [
+      'is a substitute',
+      WEAK,
+      STRONG,
+      'I == INSTANCE Test WITH P <- Ok, v <- 2\nSafe == I!Holds',
+      '',
+    ],
+    [
+      'differs in the order of parameters',
+      'Ok(a, b) == a < b',
+      'Ok(b, a) == a < b',
+      'Safe == Ok(x, 9)',
+      '',
+    ],
+    [
+      'differs only in a helper',
+      'LOCAL N == 9\nOk(v) == v < N',
+      'LOCAL N == 1\nOk(v) == v < N',
+      USE,
+      '',
+    ],
+  ])('is refused if it %s, but not by lockstep tlc', async (_, a, b, root, settings) => {
+    writeBoth(a, b, root, settings);
+    const { code, err } = await folder.run(['check', 'Both.tla']);
+    expect([code, err]).toEqual([151, expect.stringContaining('a second time, but only')]);
+    expect((await folder.run(['tlc', 'Both.tla'])).code).toBe(0);
+  });
+
+  const recursive = (n: string): string =>
+    `RECURSIVE Ok(_)\nOk(${n}) == IF ${n} = 0 THEN TRUE ELSE Ok(${n} - 1)`;
+
+  it.each([
+    ['both are the same', WEAK, 'Ok(w) == (w < 9)', USE, ''],
+    ['both are the same recursion', recursive('m'), recursive('n'), USE, ''],
+    ['the model does not use it', WEAK, STRONG, 'Other == Ok(x)\nSafe == x < 9', ''],
+    ['only its own module uses it', `${WEAK}\n${USE}`, STRONG, '', ''],
+    [
+      'the configuration replaces it',
+      WEAK,
+      STRONG,
+      `${USE}\nMine(v) == v < 5`,
+      'CONSTANT Ok <- Mine',
+    ],
+  ])('is allowed if %s', async (_, a, b, root, settings) => {
+    writeBoth(a, b, root, settings);
+    expect((await folder.run(['check', 'Both.tla'])).code).toBe(0);
+  });
 });
 
 describe('a PlusCal translation', () => {
