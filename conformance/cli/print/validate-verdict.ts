@@ -74,7 +74,6 @@ function propertyFacts(checks: ConfiguredChecks): readonly Fact[] {
     bound('Not applied', checks.notApplied.join(', ')),
     bound(
       'Not checked',
-      ...checks.unknownAssumptions,
       notChecked.includes('deadlock') && 'deadlock',
       'anything that the logs do not record',
     ),

@@ -16,6 +16,7 @@ import {
 } from '../../support/index-node.ts';
 import type { Fields } from '../adapters/contract/contract.ts';
 import type { Gap } from '../notes/notes.ts';
+import { acceptedIn } from '../project/expectation.ts';
 import { packageRoot, typedPath } from '../project/folder.ts';
 import { findSpec } from '../project/spec-files.ts';
 import {
@@ -106,7 +107,9 @@ export async function work(
   const [ineffective] = validator.warnings;
   if (ineffective !== undefined)
     throw new TlaError('config', `${ineffective}; correct or delete that line`);
-  const gaps = gapsOf(result, logs, job.acceptances);
+  const { accept } = job.acceptances;
+  const unchecked = [...(accept?.unchecked ?? []), ...(acceptedIn(files.config).unchecked ?? [])];
+  const gaps = gapsOf(result, logs, { ...job.acceptances, accept: { ...accept, unchecked } });
   return { ...result, group, notes: [...notes], gaps, seconds: seconds() };
 }
 

@@ -99,7 +99,12 @@ function propertyGaps(checks: ConfiguredChecks, given: Acceptances): readonly Ga
     const acceptance = option(given.oneBehaviour === true, '--one-behaviour');
     return gap('unchecked', nameOf(title), text, acceptance);
   });
-  return [...unchecked, ...sampled];
+  const assumptions = checks.unknownAssumptions.map((title) => {
+    // An assumption without a name has only its number, which says too little in a command.
+    const name = nameOf(title).replace(/^\d+$/, 'assumption-$&');
+    return namedGap('unchecked', name, `${title}, which cannot be evaluated`, given);
+  });
+  return [...assumptions, ...unchecked, ...sampled];
 }
 
 /** Times do not tell, because the rotated files of one run follow each other as two runs do. */

@@ -73,7 +73,10 @@ describe('the properties of the configuration', () => {
     ['P == x < 3', 'INVARIANT P', 0, 'invariant P in the states of the logs'],
     ['P == x >= 0 /\\ <>(x = 9)', 'PROPERTY P', 21, '--accept unchecked=P\n'],
     ['P == TLCGet("level") < 2', 'INVARIANT P', 21, '--accept unchecked=P\n'],
-    ['ASSUME \\A n \\in Nat : n >= 0', '', 0, 'Not checked  assumption 1\n'],
+    ['ASSUME \\A n \\in Nat : n >= 0', '', 21, '--accept unchecked=assumption-1\n'],
+    ['ASSUME P == \\A n \\in Nat : n >= 0', '\\* accept unchecked: Q', 21, 'unchecked=P\n'],
+    ['ASSUME P == \\A n \\in Nat : n >= 0', '\\* accept unchecked: P', 0, 'Accepted'],
+    ['ASSUME P == FALSE', '\\* accept unchecked: P', 10, 'The assumption P is false'],
   ])('%s with "%s" exits with %i', async (formula, config, code, claim) => {
     expect(await counter(formula, config)).toMatchObject({
       code,

@@ -53,6 +53,10 @@ export const OF_VALIDATE: readonly GapExample[] = [
     { 'a.log': offAt(1), 'b.log': offAt(2) },
     'a.log b.log --merge',
   ),
+  example('unchecked', 'an assumption that cannot be evaluated', {
+    'a.log': OFF,
+    'Lamp.tla': LAMP['Lamp.tla'].replace('VARIABLE', 'ASSUME \\A n \\in Nat : n < 0\nVARIABLE'),
+  }),
   example('unchecked', 'a temporal property', {
     'a.log': OFF,
     'Lamp.cfg': 'INIT Init NEXT Next PROPERTY Lit',
