@@ -85,6 +85,9 @@ it.each(releasesSince('dd98f8b7'))(
       readFileSync(join(folder, 'schedules.json'), 'utf8'),
     );
     expect(saved).toHaveLength(4);
+    // This binding shows no applied commands, so it needs that step of the upgrade.
+    const binding = join(folder, 'kit.mjs');
+    writeFileSync(binding, readFileSync(binding, 'utf8').replace('read:', 'applied: false, read:'));
     const ran = runIn(folder, [process.execPath, '--input-type=module', '--eval', RUN_SCHEDULES]);
     expect(ran).toMatchObject({ code: 0 });
     expect(JSON.parse(ran.out)).toEqual(

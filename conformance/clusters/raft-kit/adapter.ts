@@ -37,7 +37,7 @@ export interface RaftState {
   readonly commitIndex: number | bigint;
   /** The number of entries that a snapshot has replaced. */
   readonly snapshotIndex?: number | bigint;
-  /** The commands in the state machine, in order. */
+  /** The commands in the state machine, in order. Without it, a binding needs `applied: false`. */
   readonly applied?: readonly unknown[];
   /** The voters that this node counts now. `reconfigure` needs it. */
   readonly members?: readonly string[];

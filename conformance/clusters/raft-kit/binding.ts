@@ -57,6 +57,8 @@ export interface RaftOptions {
    * (`RecoversInTime` and `LeaderStays`). The default is true.
    */
   readonly sharedClock?: boolean | undefined;
+  /** Set it to false if `read` cannot return `applied`. The state machine is then not checked. */
+  readonly applied?: boolean | undefined;
   /** The sizes of the clusters. The default is 3, 4 and 5. */
   readonly nodes?: readonly number[] | undefined;
   /** The number of planned schedules to generate. */
@@ -86,6 +88,8 @@ export interface Kit {
   readonly faults: Faults;
   /** Set if the nodes cannot restart, and the binding does not turn restarts off. */
   readonly lacksRestart?: boolean;
+  /** Set if the binding says that `read` need not return `applied`. */
+  readonly excusesApplied?: boolean;
   readonly electsOnly?: boolean;
   readonly sharedClock?: boolean | undefined;
   readonly longRatio?: number | undefined;
@@ -157,6 +161,7 @@ export function raftBinding<N, M = unknown>(
       overlaps,
     },
     lacksRestart: !canRestart && options.restarts !== false,
+    excusesApplied: options.applied === false,
     electsOnly: options.commands === false,
     sharedClock,
     longRatio: options.longRatio,
@@ -255,6 +260,7 @@ const COMMON: Readonly<Record<keyof RaftOptions, FieldRule>> = {
   commands: oneOf(true, false),
   overlaps: oneOf(true, false),
   sharedClock: oneOf(true, false),
+  applied: oneOf(true, false),
   nodes: [
     `a list of numbers from 2 to ${MAX_NODES}`,
     (x) => Array.isArray(x) && x.length > 0 && x.every(isSize),

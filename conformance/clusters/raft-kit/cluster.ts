@@ -405,6 +405,7 @@ export class Cluster {
     if (variables !== node.variables)
       node.view = this.reader.read(variables, node.view, this.hasRace ? this.newestLog(node) : log);
     node.variables = variables;
+    if (node.view.applied === undefined) this.setup.features.add('hiddenApplied');
     if (node.paused > 0) return;
 
     const { view } = node;

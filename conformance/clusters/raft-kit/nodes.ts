@@ -61,7 +61,8 @@ const OTHER_FEATURES = [
   'guessedLog',
 ] as const;
 
-export type Feature = (typeof HOOKS)[number] | (typeof OTHER_FEATURES)[number];
+/** No node declares `hiddenApplied`. The kit adds it when `read` leaves out `applied`. */
+export type Feature = (typeof HOOKS)[number] | (typeof OTHER_FEATURES)[number] | 'hiddenApplied';
 
 /**
  * Acknowledges a command, or answers a read with the last applied command. Otherwise `value` is

@@ -30,6 +30,7 @@ export function kitGaps(
   return [
     ...skippedSteps(search, place),
     ...brokenRules(search, place),
+    ...missingApplied(search, place),
     ...(isGenerated ? [...missingParts(search, place), ...undecidedTiming(search, place)] : []),
     ...(isDeterministic ? [] : [gap('unrepeatable', protocol, unrepeatable, place)]),
     ...gapsOf(unawaited, place),
@@ -114,6 +115,17 @@ function brokenRules(
       place,
     );
   });
+}
+
+/** A saved schedule needs `applied` too, because it may be a test of the state machine. */
+function missingApplied(
+  { harness: { kit, features } }: RaftSearch,
+  place: Acceptance,
+): readonly Gap[] {
+  if (!features.has('hiddenApplied') || kit.electsOnly) return [];
+  const text = 'the commands that the nodes apply, because `read` returns no `applied`';
+  const isPresent = kit.excusesApplied === true;
+  return [gap('missing', 'applied', text, { ...field(place, 'applied', 'false'), isPresent })];
 }
 
 function missingParts(

@@ -7,6 +7,7 @@ import memdown from 'memdown';
 export const binding = raftBinding({
   protocol: 'liferaft',
   restarts: false,
+  applied: false,
   create(world) {
     const raft = new Raft(world.node, { Log, adapter: memdown });
     for (const peer of world.peers) raft.join(peer, (packet) => world.send(peer, packet));

@@ -65,7 +65,8 @@ type RaftState struct {
 	CommitIndex int         `json:"commitIndex"`
 	// SnapshotIndex counts the entries before Log.
 	SnapshotIndex int `json:"snapshotIndex,omitzero"`
-	// Applied (optional) lists the applied commands. It is a pointer, because "not reported" differs from "none".
+	// Applied lists the applied commands. Without it, the binding needs "applied": false.
+	// It is a pointer, because "not reported" differs from "none".
 	Applied *[]string `json:"applied,omitzero"`
 	// Members lists the voters. OldMembers is set only during joint consensus.
 	Members    []string `json:"members,omitzero"`

@@ -55,7 +55,7 @@ class RaftAdapter(Generic[Node]):
     submit: Callable[[Node, str], object]
     """Gives the node a command. An awaitable result may raise or never finish."""
     read: Callable[[Node], object]
-    """Returns term, role, log and commitIndex, and optionally applied, snapshotIndex, members and oldMembers."""
+    """Returns term, role, log, commitIndex and applied, and optionally snapshotIndex, members and oldMembers."""
     restart: Callable[[Node, RaftWorld], Any] | None = None
     """Returns a new node with what the crashed node has stored. Without it, set "restarts": false."""
     tick: Callable[[Node], object] | None = None

@@ -34,7 +34,8 @@ function example(
       ${restart}
       deliver: (node, message, from) => node.receive(from, message),
       submit: (node, command) => node.submit(command),
-      read: ({ disk: { term, log }, role, commitIndex }) => ({ term, role, log, commitIndex }),
+      read: ({ disk: { term, log }, role, commitIndex, applied }) =>
+        ({ term, role, log, commitIndex, applied }),
       nodes: [3],
       runs: 3,
       ${fields}
@@ -61,6 +62,10 @@ export const OF_KIT: readonly GapExample[] = [
     fields: `schedules: ['${ELECTION}', '${ELECTION}; submit n2'],`,
   }),
   example('missing', 'of a binding without `restart`', { restart: '' }),
+  example('missing', 'of a `read` without `applied`', {
+    fields:
+      'read: ({ disk: { term, log }, role, commitIndex }) => ({ term, role, log, commitIndex }),',
+  }),
   example('missing', 'of nodes without timers', {
     fields: 'tick: (node) => node.onTimer(),',
     raft: RAFT.replaceAll('setTimeout(', 'this.later(').replace(

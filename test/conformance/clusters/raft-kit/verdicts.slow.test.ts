@@ -78,6 +78,25 @@ describe('a saved schedule', () => {
   });
 });
 
+describe('a `read` without `applied`', () => {
+  const read: Options['read'] = (node) => {
+    const { applied: _, ...rest } = stateOf(node);
+    return rest;
+  };
+  const schedule = `${ELECTION}; submit n1`;
+
+  it('is incomplete, also in a saved schedule', async () => {
+    await expect(expectLockstep(bindingOf({}, { read }), { schedule })).rejects.toThrow(
+      /returns no `applied`.*applied: false,/s,
+    );
+  });
+
+  it.each([{ applied: false }, { commands: false }])('passes with %j', async (options) => {
+    const binding = bindingOf({}, { ...SMALL, runs: 1, longRatio: 0, read, ...options });
+    expect((await expectLockstep(binding)).claim).toContain('no violation');
+  });
+});
+
 it('code that behaves differently in the same schedule is incomplete', async () => {
   let submits = 0;
   const submit: Options['submit'] = (node, command) => ++submits > 1 && node.submit(command);
