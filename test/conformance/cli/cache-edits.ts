@@ -60,6 +60,7 @@ const TYPED: Files = {
   'binding.ts': LOCK_FILES['binding.mjs'].replace('./lock.mjs', './lock.ts'),
   'lock.ts': `import { mayRelease } from './rules';\n${code}`,
   'rules/index.ts': may(true),
+  'binding.mjs': null,
   'rules.mjs': null,
 };
 

@@ -24,7 +24,7 @@ Next == Add
           create: () => ({ x: 0 }),
           handlers: { Add: (counter) => add(counter.x, ${store}) },
           read: ({ x }) => ({ x }),
-          timeout: 2,
+          ${kind === 'undecided' ? 'timeout: 2,' : ''}
           ${HERE}
         });`,
     },
