@@ -53,7 +53,7 @@ let calls = 0;
 export const plain = live({});
 export const hidden = live({ create: () => new Dial(-1), Turn: (s) => s.turn() });
 export const hiddenBug = live({ create: () => new Dial(7), Turn: (s) => s.turn() });
-export const outside = after(() => { calls += 1; });
+export const outside = after(() => { calls += 1; }, { accept: { hidden: ['calls'] } });
 export const cloned = live({ read: ({ x }) => structuredClone(new Map([['x', x]])) });
 export const clonedPure = pure(3);
 export const clonedPureBug = pure(4);

@@ -22,6 +22,7 @@ export const GAP_KINDS = {
   skippable: ['binding'],
   unawaited: ['binding'],
   beyond: ['binding'],
+  hidden: ['binding'],
 
   // replay
   unused: ['option'],

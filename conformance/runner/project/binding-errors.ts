@@ -36,13 +36,16 @@ export function withPlaces(error: unknown, binding: AnyBinding, cwd: string): un
  */
 const BINDING_FACTORIES =
   /conformance[\\/]((runner[\\/](compare|adapters)|clusters[\\/]raft-kit)[\\/](trace-)?binding|workflows[\\/]vitest[\\/]\w+)\.[jt]s$/;
+/** The frame in which Node or Vitest runs a module. The frames below it only import that module. */
+const MODULE_START = /^\s*at (?:async )?(?:ModuleJob\.run|\w+\._?runInlinedModule) /m;
 
 /** The calls outside this package that led to a binding's creation, innermost first. */
 export function callersOf({
   madeAt = '',
 }: AnyBinding): readonly { readonly file: string; readonly line: number }[] {
   const built = join(packageRoot(), 'dist');
-  return framesIn(madeAt)
+  const [ofModule = ''] = madeAt.split(MODULE_START);
+  return framesIn(ofModule)
     .filter(
       ({ file }) => !BINDING_FACTORIES.test(file) && !file.startsWith(built) && existsSync(file),
     )

@@ -137,8 +137,7 @@ export class Proof {
     const { onProgress } = this.options;
     const isSampled = live.variants !== undefined;
     const earlier = this.audits++;
-    if (!isSampled && driver.watchOutside !== undefined)
-      yield* driver.watchOutside(sampleRoutes(graph));
+    if (driver.watchOutside !== undefined) yield* driver.watchOutside(sampleRoutes(graph));
 
     const withKeys = !isSampled && earlier === 0;
     const withoutKeys =

@@ -156,12 +156,19 @@ export interface Tourer {
   release(hasFailed: boolean): Coroutine<void>;
 }
 
+export interface WatchedRoute extends Pick<Request, 'node' | 'path'> {
+  /** The search's own path to the same state, if that is another one. */
+  readonly twin: Request['path'] | undefined;
+}
+
 /** Runs a system. */
 export interface Driver {
   /** The reason why the system may have states or steps that the runner has not seen. */
   readonly gap?: string | undefined;
   /** True if the system has parts that its default key cannot see. */
   readonly isKeyPartial?: boolean;
+  /** The gaps for the variables that differed between states with the same key. */
+  readonly hidden?: readonly Unchecked[];
   /** Describes work that was still running when an action returned. */
   readonly pending?: string | undefined;
   /** The gaps for all such work, and for timers that never fired. */
@@ -209,8 +216,8 @@ export interface Driver {
    * that it was not given.
    */
   unknownNames?(routes: readonly Pick<Request, 'node' | 'path'>[]): Coroutine<readonly string[]>;
-  /** Sets `gap` if one of these paths changes state outside the system. */
-  watchOutside?(routes: readonly Pick<Request, 'node' | 'path'>[]): Coroutine<void>;
+  /** Sets `gap` and `hidden` if these paths change state that the default key does not cover. */
+  watchOutside?(routes: readonly WatchedRoute[]): Coroutine<void>;
   close(): void;
 }
 

@@ -26,10 +26,12 @@ import {
   type Setting,
   type Tourer,
   type Tried,
+  type WatchedRoute,
 } from '../contract/contract.ts';
 import { withoutResult, withResult } from '../contract/returns.ts';
 import { digest, firstDifference, type Snapshot, snapshot, structuralKey } from '../keys/key.ts';
 import { Outside } from '../keys/outside.ts';
+import { changedIn, hiddenGap, lostBetween, type Watched } from '../keys/variables.ts';
 import { RACES, Work } from '../pending-work/deferred.ts';
 import { isPromise, Stuck, Waiter } from '../pending-work/waiter.ts';
 import type { Context } from '../scheduler/held-calls.ts';
@@ -92,6 +94,7 @@ export class InProcess implements Driver, Tourer {
   readonly tourer: Tourer = this;
   gap: string | undefined;
   isKeyPartial = false;
+  hidden: readonly Unchecked[] = [];
   private readonly seen: Seen = new Seen();
   private readonly paths: Prefix = {};
   private isProbed = false;
@@ -260,32 +263,42 @@ export class InProcess implements Driver, Tourer {
     return names.notes();
   }
 
-  *watchOutside(routes: readonly Pick<Request, 'node' | 'path'>[]): Coroutine<void> {
-    if (this.adapter.key !== undefined || this.gap !== undefined) return;
+  *watchOutside(routes: readonly WatchedRoute[]): Coroutine<void> {
+    if (this.adapter.key !== undefined) return;
     const outside = new Outside();
+    const lost = new Set<string>();
     try {
-      for (const { node, path } of routes)
-        if (this.gap === undefined && !outside.isExhausted)
-          yield* this.withTeardown(this.watch(outside, node, path));
+      for (const { node, path, twin } of routes) {
+        if (outside.isExhausted) break;
+        if (twin === undefined && this.gap !== undefined) continue;
+        const known = twin && (yield* this.withTeardown(this.watch(outside, node, twin)));
+        const watched = yield* this.withTeardown(this.watch(outside, node, path));
+        for (const name of known ? lostBetween(known, watched) : []) lost.add(name);
+
+        const [changed] = changedIn(watched);
+        if (changed === undefined) continue;
+        this.isKeyPartial = true;
+        this.gap ??= `the actions change ${changed}, which is outside the system`;
+      }
     } catch (error) {
-      this.gap = `the search for state outside the system failed: ${failure(error).error}`;
+      this.gap ??= `the search for state outside the system failed: ${failure(error).error}`;
     }
+    this.hidden = [...lost].map(hiddenGap);
   }
 
   private *watch(
     outside: Outside,
     node: string | undefined,
     path: readonly Action[],
-  ): Coroutine<void> {
+  ): Coroutine<Watched> {
     const instance = yield* this.replay(node, []);
-    const look = outside.around(instance.system, Object.values(this.adapter.handlers), this.unwrap);
+    // The functions of the world lead to the runner's own variables.
+    const ofWorld = new Set<unknown>(Object.values(instance.around.world));
+    const unwrap = (x: object): unknown => (ofWorld.has(x) ? 'world' : this.unwrap(x));
+    const look = outside.around(instance.system, Object.values(this.adapter.handlers), unwrap);
     const before = look();
     for (const action of path) yield* this.step(instance, action);
-    // Vitest turns each imported module into a variable that the user has never seen.
-    const name = firstDifference(before, look())?.replace(/^the field |__vi\w+__\./g, '');
-    if (name === undefined) return;
-    this.isKeyPartial = true;
-    this.gap = `the actions change ${name}, which is outside the system; keep it in what \`create\` returns, or write a \`key\``;
+    return { before, after: look(), key: this.keyOf(instance) };
   }
 
   close(): void {

@@ -69,7 +69,7 @@ const READABLE: ReadonlySet<string> = new Set([
 const MAX_ELEMENTS = 2 ** 16;
 
 /** A value to describe, and the way to it. */
-interface Place {
+export interface Place {
   readonly value: unknown;
   readonly parent: Place | undefined;
   readonly name: string;
@@ -216,7 +216,7 @@ export function isNative(f: object): boolean {
   return Function.prototype.toString.call(f).endsWith('{ [native code] }');
 }
 
-function pathOf(place: Place): string {
+export function pathOf(place: Place): string {
   const names: string[] = [];
   for (let at: Place | undefined = place; at !== undefined; at = at.parent)
     if (at.name !== '') names.push(at.name);

@@ -1,19 +1,20 @@
 /**
  * Looks for state that the default key misses because no field leads to it: variables of modules
  * and closures, static fields, and entries of weak maps. It follows the names that the handlers and
- * the system's classes mention.
+ * the system's classes and functions mention.
  */
 import { createRequire } from 'node:module';
 import { types } from 'node:util';
-import type { Request } from '../contract/contract.ts';
+import type { WatchedRoute } from '../contract/contract.ts';
 import { type Edge, edgesFrom, type Graph, merged, routeTo } from '../model/graph.ts';
 import { type NamedValues, outerVariables } from './debugger.ts';
-import { isNative, objectsIn, type Snapshot, snapshot, type Unwrap } from './key.ts';
+import { isNative, objectsIn, snapshot, type Unwrap } from './key.ts';
+import { type Variables, variablesIn } from './variables.ts';
 
 /** The debugger is slow, so one snapshot opens at most this many functions. */
 const MAX_FUNCTIONS = 150;
 /** No further path is tried once the snapshots have this many parts in all. */
-const MAX_PARTS = 20_000;
+const MAX_PARTS = 60_000;
 const MAX_TRANSITIONS = 40;
 
 /** Node changes variables of these modules for its own purposes. */
@@ -24,16 +25,24 @@ const NODE_MODULES =
  * Paths that end with each action, both taken and refused, and then with transitions from all over
  * the graph.
  */
-export function sampleRoutes(graph: Graph): readonly Pick<Request, 'node' | 'path'>[] {
+export function sampleRoutes(graph: Graph): readonly WatchedRoute[] {
   const edges = graph.expanded.flatMap(edgesFrom);
-  const kindOf = ({ type, from, to }: Edge): string => `${type} ${to && merged(to) === from}`;
+  const twinOf = (edge: Edge): WatchedRoute['twin'] =>
+    edge.to === undefined || merged(edge.to).via === edge
+      ? undefined
+      : routeTo(merged(edge.to)).path;
+  const kindOf = (edge: Edge): string => {
+    const to = edge.to && merged(edge.to);
+    return `${edge.type} ${to === edge.from} ${to?.via === edge}`;
+  };
   const first = new Map(edges.toReversed().map((edge) => [kindOf(edge), edge]));
   const spread = edges
     .toReversed()
     .filter((_, i) => i % Math.ceil(edges.length / MAX_TRANSITIONS) === 0);
-  return [...new Set([...first.values(), ...spread])].map(({ from, action }) => ({
-    node: graph.options.nodes[from.node],
-    path: [...routeTo(from).path, action],
+  return [...new Set([...first.values(), ...spread])].map((edge) => ({
+    node: graph.options.nodes[edge.from.node],
+    path: [...routeTo(edge.from).path, edge.action],
+    twin: twinOf(edge),
   }));
 }
 
@@ -55,13 +64,13 @@ export class Outside {
     return this.parts >= MAX_PARTS;
   }
 
-  /** Returns a function that takes a snapshot of what is outside of this system. */
-  around(system: unknown, code: readonly unknown[], unwrap: Unwrap): () => Snapshot {
+  /** Returns a function that reads the variables around this system. */
+  around(system: unknown, code: readonly unknown[], unwrap: Unwrap): () => Variables {
     const classes = objectsIn(system, unwrap).flatMap(
       (x) => Object.getPrototypeOf(x)?.constructor ?? [],
     );
-    const roots = new Set([...code, ...classes]);
     return () => {
+      const roots = new Set([...code, ...classes, ...closedPartsOf(system, unwrap)]);
       let opened = 0;
       const objects = objectsIn(system, unwrap);
       const hidden = (x: object): NamedValues => {
@@ -80,7 +89,7 @@ export class Outside {
         hidden,
       );
       this.parts += taken.parts.length;
-      return taken;
+      return variablesIn(taken);
     };
   }
 
@@ -91,6 +100,14 @@ export class Outside {
   private isForeign(x: object): boolean {
     return this.ofNode.has(x) || ['live', 'protocol'].every((name) => Object.hasOwn(x, name));
   }
+}
+
+/** The system's functions, and its weak collections under the names of their fields. */
+function closedPartsOf(system: unknown, unwrap: Unwrap): readonly unknown[] {
+  return snapshot(system, unwrap).queue.flatMap(({ name, value }): readonly unknown[] => {
+    if (types.isWeakMap(value) || types.isWeakSet(value)) return [{ [name || 'system']: value }];
+    return typeof value === 'function' ? [value] : [];
+  });
 }
 
 /**

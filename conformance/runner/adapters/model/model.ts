@@ -345,8 +345,8 @@ export class LiveModel implements Running<number, Edge> {
         text: `the field ${name}, which matches no choice of the specification. ${NAME_IT}`,
       }),
     );
-    const work = this.graph.options.driver.unawaited ?? [];
-    return [...fields, ...this.skippable.unchecked(), ...work];
+    const { unawaited = [], hidden = [] } = this.graph.options.driver;
+    return [...fields, ...this.skippable.unchecked(), ...unawaited, ...hidden];
   }
 
   /** What the comparison takes on trust, as clauses for the verdict. */

@@ -114,6 +114,18 @@ export const OF_CONFORM: readonly GapExample[] = [
       'const later = setTimeout;',
     ),
   }),
+  example('hidden', 'for a variable of a module', {
+    ...specification(`${ADD}\nNext == Add`),
+    ...live('handlers: { Add(s) { if (s.x < 2) s.x++; calls++; } },', 'let calls = 0;'),
+  }),
+  example('hidden', 'for an import, which a command and a test give the same name', {
+    ...specification(`${ADD}\nNext == Add`),
+    'stats.mjs': 'export const stats = { calls: 0 };',
+    ...live(
+      'handlers: { Add(s) { if (s.x < 2) s.x++; stats.calls++; } },',
+      "import { stats } from './stats.mjs';",
+    ),
+  }),
   example('beyond', 'where the specification is undefined', {
     ...specification(
       "Add == x' = x + <<1, 1, 1, 1>>[x + 1]\nNext == Add\nSmall == x < 3",

@@ -19,6 +19,7 @@ Next == Add
         import { watch } from 'node:fs';
         import { liveBinding } from 'lockstep-consensus/live';
         import { add } from './counter.mjs';
+        const log = [];
         export const binding = liveBinding({
           spec: 'Counter.tla',
           create: () => ({ x: 0 }),
@@ -37,6 +38,11 @@ export const OF_MUTATE: readonly GapExample[] = [
     'unawaited',
     'of the check that mutate relies on',
     "(x) => { watch('.'); counter.x = x % 3; }",
+  ),
+  example(
+    'hidden',
+    'of the check that mutate relies on',
+    '(x) => { log.push(x); counter.x = x % 3; }',
   ),
   example(
     'untried',

@@ -1,4 +1,4 @@
-import type { GapExample } from './example.ts';
+import { type GapExample, HERE } from './example.ts';
 
 const SWITCH = {
   'Switch.tla': `---- MODULE Switch ----
@@ -34,6 +34,17 @@ export const OF_REVIEW: readonly GapExample[] = [
     title: 'code whose earlier version git does not have',
     files: { ...SWITCH, '.gitignore': 'node_modules\nswitch.mjs\n', 'switch.mjs': FLIP },
     edits: {},
+    command: REVIEW,
+  },
+  {
+    kind: 'hidden',
+    title: 'of the check that review relies on',
+    files: {
+      ...SWITCH,
+      'binding.mjs': SWITCH['binding.mjs'].replace('  spec:', `  ${HERE}\n  spec:`),
+      'switch.mjs': FLIP,
+    },
+    edits: { 'switch.mjs': `let flips = 0;\n${FLIP.replace('{', '{ flips++;')}` },
     command: REVIEW,
   },
 ];

@@ -154,6 +154,7 @@ test.each<[string, object, () => unknown]>([
     create: () => Object.assign(new Counter(), fields),
     handlers: { Add: (c) => void [effect(), c.add()], Reset: (c) => c.reset() },
     read: counter.read,
+    accept: { hidden: ['outside'] },
   });
   expect(claim).toMatch(/^TESTED/);
 });

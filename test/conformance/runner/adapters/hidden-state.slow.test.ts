@@ -1,5 +1,6 @@
 import assert from 'node:assert';
 import { expect, test } from 'vitest';
+import type { World } from '../../../../conformance/runner/adapters/index.ts';
 import { both, Counter, check, counter, module, project, step } from './support.ts';
 
 const folder = project();
@@ -72,19 +73,106 @@ function calling(hook: (c: Counter) => unknown): Counter {
   })();
 }
 
+function withClosure(): Counter {
+  let calls = 0;
+  return Object.assign(
+    calling((c) => Reflect.get(c, 'count')()),
+    { count: () => calls++ },
+  );
+}
+
+class WithWeakMap extends Counter {
+  readonly visits = new WeakMap<object, number>();
+
+  override reset() {
+    this.visits.set(this, (this.visits.get(this) ?? 0) + 1);
+    super.reset();
+  }
+}
+
 test.each<[string, () => Counter]>([
-  ['hook.total', () => calling(count)],
-  ['hook.uses', () => calling(touch)],
+  ['total', () => calling(count)],
+  ['uses', () => calling(touch)],
   ['resets', () => new WithStatic()],
-])(
-  'code that changes state outside the system is tested and not proved (the state is %s)',
-  async (name, create) => {
-    const { claim } = await check(folder, { ...counter, create });
-    expect(claim).toMatch(
-      new RegExp(`^TESTED .* the actions change ${name}, which is outside the system`),
-    );
-  },
-);
+  ['calls', withClosure],
+  ['visits', () => new WithWeakMap()],
+])('the variable %s, which changes unseen, is a gap until it is accepted', async (name, create) => {
+  expect((await check(folder, { ...counter, create })).gaps).toEqual([`hidden ${name}`]);
+  const accepted = await check(folder, { ...counter, create, accept: { hidden: [name] } });
+  expect(accepted.claim).toMatch(/^TESTED/);
+});
+
+test('an accepted variable does not hide another one, and neither does `variants`', async () => {
+  const create = () => calling((c) => [count(), touch(c)]);
+  const options = { ...counter, create, variants: 2, accept: { hidden: ['total'] } };
+  expect((await check(folder, options)).claim).toMatch(
+    /^INCOMPLETE Not checked: the variable uses\. Write a/,
+  );
+});
+
+test('a key that covers the variable closes the gap, and finds the bug behind it', async () => {
+  let resets = 0;
+  const worn = {
+    ...counter,
+    create: () => {
+      resets = 0;
+      return new Counter();
+    },
+    handlers: {
+      ...counter.handlers,
+      Reset: (c: Counter) => c.x === 3 && ++resets < 20 && c.reset(),
+    },
+  };
+  expect((await check(folder, worn)).gaps).toEqual(['hidden resets']);
+  expect((await check(folder, { ...worn, key: () => [resets] })).verdict).toBe('divergent');
+});
+
+const cache = new Map<number, number>();
+
+test.each<[string, (world: World) => Counter]>([
+  ['a function without state', () => Object.assign(new Counter(), { log() {} })],
+  [
+    'a closure over what `read` returns',
+    () => {
+      let x = 0;
+      return {
+        get x() {
+          return x;
+        },
+        add: () => x < 3 && x++,
+        reset() {
+          if (x === 3) x = 0;
+        },
+      };
+    },
+  ],
+  [
+    'a closure over what only `create` changes',
+    () => {
+      const id = ids++;
+      return Object.assign(new Counter(), { id: () => id });
+    },
+  ],
+  [
+    'a cache that is full',
+    () =>
+      Object.assign(
+        calling((c) => cache.set(c.x, c.x)),
+        { log() {} },
+      ),
+  ],
+  [
+    'functions of the world and the clock',
+    ({ choose, send, now }) =>
+      Object.assign(
+        calling(() => choose([1, 2])),
+        { choose, send, now, later: setTimeout, time: Date.now, random: Math.random },
+      ),
+  ],
+])('%s is no gap', async (_, make) => {
+  const { claim } = await check<Counter>(folder, { ...counter, create: (_, world) => make(world) });
+  expect(claim).toMatch(/^TESTED/);
+});
 
 test("code that only reads outer variables and calls Node's assert is proved", async () => {
   const { claim } = await check(folder, {

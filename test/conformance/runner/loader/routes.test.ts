@@ -222,7 +222,7 @@ test.each(['esnext', 'commonjs'])(
         }`,
     });
     const { output } = runNode(folder, ...LOCKSTEP, 'conform', './binding.mjs');
-    expect(output).toMatch(/calls.*count/);
+    expect(output).toContain("accept: { hidden: ['calls'] },");
     expect(output).not.toContain('Proved');
   },
 );

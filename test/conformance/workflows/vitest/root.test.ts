@@ -71,6 +71,15 @@ test('with a specification beside both the helper and its caller, only root deci
   expect(rootOf(lamp, undefined, 'helpers')).toBe('helpers');
 });
 
+test.each([
+  'ModuleJob.run (node:internal/modules/esm/module_job:271:25)',
+  'VitestModuleEvaluator._runInlinedModule (file:///vitest/module-evaluator.js:206:7)',
+])('a file that only imports the binding has no say in its paths (%s)', (loader) => {
+  folder.write({ 'test.mjs': '', 'Lamp.tla': '' });
+  const frames = `PATH:1:2\n    at ${loader}\n    at async ${at('test.mjs')}:1:2`;
+  expect(rootOf(lamp, frames)).toBe(at(HOME));
+});
+
 const makers: readonly ((options: { command: string[] }) => AnyBinding)[] = [
   raftBinding,
   traceBinding,
