@@ -7,6 +7,7 @@
 import { diffArrays } from 'diff';
 import type { Node, SourceFile } from 'typescript';
 import type { Compiler } from '../../mutation/index-node.ts';
+import type { Read } from './constants-node.ts';
 import { wordsOf } from './words-node.ts';
 
 /**
@@ -19,24 +20,41 @@ export interface Branch {
   readonly kind: Kind;
   readonly node: Node;
   readonly line: number;
-  /** Its depth and its tokens, without comments, types and the branches inside it. */
+  /**
+   * Its depth, its tokens and the values of its constants, without comments, types and the branches
+   * inside it.
+   */
   readonly meaning: string;
-  /** The tokens of the outermost function around it, by which a moved function is recognized. */
+  /** The constants that it reads. At the top level there are none, as it only passes them on. */
+  readonly reads: readonly Read[];
+  /** The meaning of the outermost function or field around it, which shows if that has moved. */
   readonly within: string | undefined;
 }
 
-export function branchesIn(ts: Compiler, path: string, text: string): readonly Branch[] {
+/** @param allReads where the module reads constants */
+export function branchesIn(
+  ts: Compiler,
+  path: string,
+  text: string,
+  allReads: readonly Read[] = [],
+): readonly Branch[] {
   const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true);
   const found: Branch[] = [];
+  const readsIn = (node: Node): readonly Read[] =>
+    allReads.filter(({ position }) => node.pos <= position && position < node.end);
+  const withValues = (words: string, reads: readonly Read[]): string =>
+    [words, ...reads.map(({ value }) => value)].join(' ');
+  const wholeMeaning = (node: Node): string => withValues(wordsOf(ts, node), readsIn(node));
 
   const visit = (node: Node, depth: number, outer: string | undefined): void => {
     if (isErased(ts, node)) return;
     const kind = kindOf(ts, node);
-    const within =
-      outer ?? (kind === 'function' ? wordsOf(ts, declarationOf(ts, node)) : undefined);
+    const runsLater = kind === 'function' || isFieldValue(ts, node);
+    const within = outer ?? (runsLater ? wholeMeaning(declarationOf(ts, node)) : undefined);
     if (kind !== undefined) {
-      const meaning = `${depth} ${ownWords(ts, node)}`;
-      found.push({ kind, node, line: lineOf(file, node), meaning, within });
+      const reads = within === undefined ? [] : ownReads(ts, node, readsIn(node));
+      const meaning = withValues(`${depth} ${ownWords(ts, node)}`, reads);
+      found.push({ kind, node, line: lineOf(file, node), meaning, reads, within });
     }
     // A probe would keep the compiler from computing the members of an enum.
     if (!ts.isEnumDeclaration(node))
@@ -85,7 +103,14 @@ function kindOf(ts: Compiler, node: Node): Kind | undefined {
     (ts.isConditionalExpression(parent) && [parent.whenTrue, parent.whenFalse].some(is(node))) ||
     (ts.isBinaryExpression(parent) && parent.right === node && isShortCircuit(ts, parent)) ||
     (ts.isParameter(parent) && parent.initializer === node);
-  return isOptional ? 'expression' : undefined;
+  return isOptional || isFieldValue(ts, node) ? 'expression' : undefined;
+}
+
+/** The initial value of a field is computed only when an object is created. */
+function isFieldValue(ts: Compiler, node: Node): boolean {
+  const { parent } = node;
+  if (!ts.isPropertyDeclaration(parent) || parent.initializer !== node) return false;
+  return (ts.getCombinedModifierFlags(parent) & ts.ModifierFlags.Static) === 0;
 }
 
 function is(node: Node): (other: Node) => boolean {
@@ -144,6 +169,18 @@ function ownWords(ts: Compiler, branch: Node): string {
       ? undefined
       : node;
   });
+}
+
+/** Leaves out the reads of the branches inside a branch. */
+function ownReads(ts: Compiler, branch: Node, reads: readonly Read[]): readonly Read[] {
+  const isInInner = (node: Node, position: number): boolean =>
+    node.forEachChild(
+      (child) =>
+        child.pos <= position &&
+        position < child.end &&
+        (kindOf(ts, child) !== undefined || isInInner(child, position)),
+    ) === true;
+  return reads.filter(({ position }) => !isInInner(branch, position));
 }
 
 function isOfNames(ts: Compiler, node: Node): boolean {

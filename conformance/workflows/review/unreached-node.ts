@@ -2,7 +2,8 @@
  * Finds the edits that no model runs. Equal steps say nothing about such an edit.
  *
  * The files that count are the modules that the file of bindings imports, directly or not, and in
- * Lockstep's own repository all of src. Their changed branches get probes in the snapshots.
+ * Lockstep's own repository all of src. Their changed branches get probes in the snapshots. A
+ * branch that reads an edited constant has changed too.
  *
  * Tests: test/conformance/workflows/review/unreached.slow.test.ts.
  */
@@ -14,6 +15,7 @@ import { titleOf } from '../../runner/index.ts';
 import { OWN_ENTRY } from './affected-node.ts';
 import { type Branch, branchesIn, changedBranches, withProbes } from './branches-node.ts';
 import type { Compile } from './compiled-node.ts';
+import { Constants } from './constants-node.ts';
 import { probeText } from './reached.ts';
 import type { Range, Repository } from './repository-node.ts';
 import type { Usage } from './usage-node.ts';
@@ -27,6 +29,8 @@ export interface Unreached {
   readonly isRemoved: boolean;
   /** Set for a condition that was evaluated, but never had this value. */
   readonly never?: boolean;
+  /** Set if the branch reads an edited constant, which may be in another file. */
+  readonly constant?: string;
 }
 
 /** A changed branch. Its probe has the number `id`, and a false condition has the next number. */
@@ -35,6 +39,16 @@ interface Edit {
   readonly file: string;
   readonly version: Ready;
   readonly branch: Branch;
+  readonly constant: string | undefined;
+}
+
+type Versions = Pick<Both<Ready>, 'before' | 'after'>;
+
+/** The branches of a file in both versions, and those that only one of them has. */
+interface ComparedFile extends ReturnType<typeof changedBranches> {
+  readonly file: string;
+  readonly old: readonly Branch[];
+  readonly now: readonly Branch[];
 }
 
 const SCRIPT = /(?<!\.d)\.[cm]?[jt]sx?$/;
@@ -49,18 +63,12 @@ export class Edits {
     ts: Compiler,
     repository: Repository,
     range: Range,
-    { before, after }: Both<Ready>,
+    { before, after }: Versions,
     usage: readonly Usage[],
   ) {
     this.ts = ts;
     this.before = before;
-    const branchesOf = (version: Ready, commit: string | undefined, file: string) =>
-      branchesIn(ts, file, version.texts.get(file) ?? repository.textOf(commit, file));
-    const files = boundFiles(repository.changed(range), before, after, usage).map((file) => ({
-      file,
-      old: branchesOf(before, range.base, file),
-      now: branchesOf(after, range.head, file),
-    }));
+    const files = editedFiles(ts, repository, range, { before, after }, usage);
 
     // A function that has only moved, also to another file, is no edit.
     const oldFunctions = new Set(files.flatMap(({ old }) => old.map(({ within }) => within)));
@@ -70,13 +78,20 @@ export class Edits {
       ),
     );
     this.edits = files
-      .flatMap(({ file, old, now }) => {
-        const { removed, added } = changedBranches(old, now);
-        return [
-          ...added.map((branch) => ({ file, version: after, branch })),
-          ...removed.map((branch) => ({ file, version: before, branch })),
-        ];
-      })
+      .flatMap(({ file, old, now, removed, added }) => [
+        ...added.map((branch) => ({
+          file,
+          version: after,
+          branch,
+          constant: editedConstant(branch, old),
+        })),
+        ...removed.map((branch) => ({
+          file,
+          version: before,
+          branch,
+          constant: editedConstant(branch, now),
+        })),
+      ])
       .filter(({ branch: { within } }) => within === undefined || !hasMoved.has(within))
       .filter((edit) => isOfCode(edit, usage))
       .map((edit, i) => ({ ...edit, id: 2 * i }));
@@ -112,14 +127,71 @@ export class Edits {
 
   /** @param reached the numbers of the probes that any model has reached */
   unreached(reached: ReadonlySet<number>): readonly Unreached[] {
-    return this.edits.flatMap(({ id, file, version, branch: { kind, line } }) => {
-      const place = { file, line, isRemoved: version === this.before };
+    return this.edits.flatMap(({ id, file, version, constant, branch: { kind, line } }) => {
+      const place = {
+        file,
+        line,
+        isRemoved: version === this.before,
+        ...(constant && { constant }),
+      };
       const wasTrue = reached.has(id);
       const wasFalse = reached.has(id + 1);
       if (!wasTrue && !wasFalse) return place;
       return kind === 'condition' && wasTrue !== wasFalse ? { ...place, never: wasFalse } : [];
     });
   }
+}
+
+function editedFiles(
+  ts: Compiler,
+  repository: Repository,
+  range: Range,
+  { before, after }: Versions,
+  usage: readonly Usage[],
+): readonly ComparedFile[] {
+  const compare = (file: string, constants: readonly Constants[] = []): ComparedFile => {
+    const oldText = before.texts.get(file) ?? repository.textOf(range.base, file);
+    const newText = after.texts.get(file) ?? repository.textOf(range.head, file);
+    // Only the modules that a version imports have known reads.
+    const isKnown =
+      (before.texts.has(file) || oldText === '') && (after.texts.has(file) || newText === '');
+    const [oldReads, newReads] = isKnown ? constants.map((one) => one.readsIn(file)) : [];
+    const old = branchesIn(ts, file, oldText, oldReads);
+    const now = branchesIn(ts, file, newText, newReads);
+    return { file, old, now, ...changedBranches(old, now) };
+  };
+  const changed = repository.changed(range);
+  const edited = boundFiles(changed, before, after, usage).map((file) => compare(file));
+
+  // Following the names takes time, and only an edit outside the functions can alter a constant.
+  const sources = changed.filter((file) => {
+    const { removed = [], added = [] } = edited.find((one) => one.file === file) ?? {};
+    return file.endsWith('.json')
+      ? after.texts.has(file)
+      : [...removed, ...added].some(({ within }) => within === undefined);
+  });
+  if (sources.length === 0) return edited;
+
+  const readers = withImporters(sources, after).filter((file) => before.texts.has(file));
+  const constants = [before, after].map((version) => new Constants(ts, version));
+  return boundFiles([...new Set([...changed, ...readers])], before, after, usage)
+    .map((file) => compare(file, constants))
+    .filter(({ file, added }) => changed.includes(file) || added.length > 0);
+}
+
+function withImporters(files: readonly string[], { imports }: Ready): readonly string[] {
+  const found = new Set(files);
+  for (const file of found)
+    for (const [path, imported] of imports)
+      if ([...imported.values()].includes(file)) found.add(path);
+  return [...found];
+}
+
+/** The name of a constant that a branch reads, and that has another value in the other version. */
+function editedConstant({ reads }: Branch, others: readonly Branch[]): string | undefined {
+  return reads.find(({ name, value }) =>
+    others.some((other) => other.reads.some((one) => one.name === name && one.value !== value)),
+  )?.name;
 }
 
 /**

@@ -58,7 +58,7 @@ export function reviewGaps(review: Review): readonly Gap[] {
   });
   const unreached = [...groupBy(unreachedIn(review), ({ file }) => file)].map(
     ([file, places]): Gap => ({
-      ...gap('unreached', file, `the edit of ${file}, because ${placesText(places)}`, acceptance),
+      ...gap('unreached', file, unreachedText(places), acceptance),
       label: 'UNREACHED',
     }),
   );
@@ -74,12 +74,14 @@ export function unreachedIn(review: Review): readonly Unreached[] {
   return review.unreached.filter(({ isRemoved }) => hasOldRun || !isRemoved);
 }
 
-function placesText(places: readonly [Unreached, ...Unreached[]]): string {
-  const [{ line, isRemoved, never }] = places;
-  const place = `${isRemoved ? 'the old ' : ''}line ${line}`;
-  const { size } = new Set(places.map((one) => `${one.isRemoved} ${one.line}`));
+function unreachedText(places: readonly [Unreached, ...Unreached[]]): string {
+  const [{ file, line, isRemoved, never, constant }] = places;
+  const place = `${isRemoved ? 'the old ' : ''}line ${line}${constant === undefined ? '' : ` of ${file}`}`;
+  // An edited line is in both versions, perhaps with different numbers, so only one version counts.
+  const { size } = new Set(
+    places.filter((one) => one.isRemoved === isRemoved).map((one) => one.line),
+  );
   const more = size > 1 ? ` (and ${counted(size - 1, 'more line')})` : '';
-  return never === undefined
-    ? `no model runs ${place}${more}`
-    : `no model makes a condition in ${place} ${never}${more}`;
+  const lack = never === undefined ? `runs ${place}` : `makes a condition in ${place} ${never}`;
+  return `the edit of ${constant ?? file}, because no model ${lack}${more}`;
 }

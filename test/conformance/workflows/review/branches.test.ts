@@ -48,6 +48,10 @@ test.each([
   expect(changes(inFunction(before), inFunction(after))).toEqual(expected);
 });
 
+test('the initial value of a field is a branch, because it needs an object', () => {
+  expect(changes('class A { n = 1; }', 'class A { n = 2; }')).toEqual(['- 1', '+ 2']);
+});
+
 const TRICKY = `
 function strict() { 'use strict'; return this === undefined }
 function empty() {}

@@ -95,6 +95,51 @@ test.each<[string, readonly Edit[]]>([
   });
 });
 
+test('an edit of one line names no more lines, even if the line has moved', async () => {
+  const { out } = await review(knob(DESCRIPTION, ['knob.ts', 'export', '// A knob.\nexport']));
+  expect(out.replace(/\s+/g, ' ')).toContain('no model runs line 10');
+  expect(out).not.toMatch(/more\s+line/);
+});
+
+function knobWithConstants(edit: Edit): Dial {
+  const imports = `import { LIMIT, STRIDE } from './limits.ts';
+import settings from './settings.json' with { type: 'json' };
+const NAME = 'a knob';
+`;
+  const code = KNOB.replace('1000', 'LIMIT')
+    .replace('+ 1', '+ STRIDE + settings.laps * size')
+    .replace("'a knob'", 'NAME + settings.unit');
+  return new Dial({
+    'binding.js': BINDING,
+    'knob.ts': imports + code,
+    'limits.ts': 'export const LIMIT = 1000;\nexport const STRIDE = 1;',
+    'settings.json': '{ "laps": 0, "unit": "mm" }',
+  })
+    .commit()
+    .edit(edit);
+}
+
+test.each<[string, Edit, string]>([
+  ['NAME', DESCRIPTION, 'runs line 12 of knob.ts'],
+  ['LIMIT', ['limits.ts', '1000', '100'], 'makes a condition in line 8 of knob.ts true'],
+  ['settings.unit', ['settings.json', 'mm', 'cm'], 'runs line 12 of knob.ts'],
+])('an edit of the constant %s is unreached if its reader is', async (name, edit, reason) => {
+  const { code, out } = await review(knobWithConstants(edit));
+  expect(out.replace(/\s+/g, ' ')).toContain(`the edit of ${name}, because no model ${reason}`);
+  expect(out).toContain('--accept unreached=knob.ts');
+  expect(code).toBe(21);
+});
+
+test.each<Edit>([
+  ['limits.ts', 'STRIDE = 1', 'STRIDE = 2 - 1'],
+  ['settings.json', '0', '2'],
+])('a harmless edit of a constant in %s is no gap if its readers run', async (...edit) => {
+  expect(await review(knobWithConstants(edit))).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/^UNCHANGED/m),
+  });
+});
+
 test('a renamed file is no gap', async () => {
   const project = knob(['binding.js', './knob.ts', './dial.ts']);
   rmSync(join(project.path, 'knob.ts'));
