@@ -21,6 +21,7 @@ afterEach(() => {
 });
 
 const DISTRIBUTED = ['--engine', 'tlc', '--distributed', '--host', '127.0.0.1', '--port', '21997'];
+const OLD_TLC = ['--accept', 'unsound=tlc'];
 const small = (config: string): readonly string[] => [
   'check',
   join(SPECS, 'MCSmall.tla'),
@@ -121,7 +122,7 @@ function check(script: Script, ...flags: readonly string[]): Promise<Ran> {
 
 describe('a distributed search', () => {
   it('a distributed TLC run prints the command that starts an additional worker', async () => {
-    const ran = await check({ end: SUCCESS }, '--workers', '3', '--json');
+    const ran = await check({ end: SUCCESS }, ...OLD_TLC, '--workers', '3', '--json');
     const document = JSON.parse(ran.out);
     expect(document).toMatchObject({
       verdict: 'ok',
@@ -146,7 +147,7 @@ describe('a distributed search', () => {
   });
 
   it('a distributed TLC run omits the count of generated states if the connection to a worker was lost', async () => {
-    const ran = await check({ end: REPEATED + LOST + SUCCESS });
+    const ran = await check({ end: REPEATED + LOST + SUCCESS }, ...OLD_TLC);
     expect(ran.out).toMatch(/\nstates +79 distinct\ntime /);
     expect(ran.out).toMatch(/ 79 states\nLimits .*This is not a proof/s);
     expect(ran.err).toContain('connection lost');

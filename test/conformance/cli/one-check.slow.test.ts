@@ -46,6 +46,8 @@ const pure = (model: string, more = '') => `anyBinding({
   }),
 })`;
 
+const REFINES = "relation: 'refines', accept: { skippable: ['Enter', 'Leave'] },";
+
 const twice = (binding: string) =>
   binding.replace("{ type: 'Leave' }]", "{ type: 'Leave' }, { type: 'Leave', back: true }]");
 
@@ -57,6 +59,7 @@ const WITH_CHANCE = DOOR.replace('Naturals', 'Naturals, TLC').replace(
 /** It leaves out the variable `alarm`. */
 const live = (model: string, counts = '', more = '') => `liveBinding({
   protocol: 'door', spec: 'Door.tla', models: [${model}], ${more}
+  omit: ['alarm'],
   create: () => ({ people: 0, visits: 0 }),
   handlers: {
     Enter(door) { door.people = enter(door.people, 3) ?? door.people; ${counts} },
@@ -101,10 +104,10 @@ describe.each([
   ['pure code', pure(SEARCHED), undefined],
   ['pure code on walks', pure(WALKED), undefined],
   ['pure code with a wide model', pure(SEARCHED, WIDE), undefined],
-  ['pure code that only refines', pure(SEARCHED, "relation: 'refines',"), 'one-way'],
-  ['pure code with two actions for one step', twice(pure(SEARCHED)), 'were compared together'],
+  ['pure code that only refines', pure(SEARCHED, REFINES), undefined],
+  ['pure code with two actions for one step', twice(pure(SEARCHED)), undefined],
   ['pure code of a specification with chance', pure(SEARCHED), 'random', WITH_CHANCE],
-  ['a live system', live(SEARCHED), 'alarm, which `read` leaves out'],
+  ['a live system', live(SEARCHED), 'Not compared: alarm'],
   ['a live system with endless states, on walks', live(WALKED, 'door.visits++;'), 'alarm'],
   ['a live system with variants', live(SEARCHED, 'door.visits++;', 'variants: 2,'), 'at most 2'],
 ])('%s', (_, binding, limit, door = DOOR) => {
@@ -119,12 +122,13 @@ describe.each([
     const asserted = await expectLockstep(loaded ?? expect.fail(), { root: project.path });
     expect([asserted.outcome, limitsIn(asserted)]).toEqual([conform.outcome, limits]);
 
-    const mutate = await json('mutate binding.mjs --files door.mjs');
+    // A verdict with a survivor would leave out the gaps.
+    const mutate = await json('mutate binding.mjs --files door.mjs --min-score 0');
     const used = mutate.mutants.flatMap(({ models }: { models: string[] }) => models);
     expect([...new Set(used)].map((name) => `door/${name}`).sort()).toEqual(
       namesIn(conform.models),
     );
-    expect(limitsIn(mutate)).toEqual(limits);
+    expect([limitsIn(mutate), mutate.gaps]).toEqual([limits, conform.gaps]);
 
     const identity = ['-c', 'user.name=Somebody', '-c', 'user.email=somebody@example.org'];
     for (const words of ['init --initial-branch main', 'add --all', 'commit --message Begin'])
@@ -135,7 +139,7 @@ describe.each([
       'unchanged',
       namesIn(conform.models),
     ]);
-    expect(limitsIn(review)).toEqual(limits);
+    expect([limitsIn(review), review.gaps]).toEqual([limits, conform.gaps]);
   });
 });
 

@@ -189,7 +189,7 @@ test('review writes the review as a pull request comment, as SARIF and as HTML',
   expect(results).toMatchObject([
     {
       ruleId: 'divergence',
-      level: 'warning',
+      level: 'error',
       locations: [{ physicalLocation: { region: { startLine: 10 } } }],
     },
   ]);

@@ -194,6 +194,7 @@ describe('a binding that maps one code step to several specification steps', () 
     const up = { name: 'Up', parameters: [] };
     const binding = {
       protocol: 'a', part: 'step', relation: 'refines', spec: 'Count.tla', models: [{ name: 'm', config: 'Short.cfg', size: 'default' }],
+      accept: { skippable: ['Jump', 'Stay'] },
       code: () => ({
         init: () => [{ n: 0 }],
         actions: () => [{ type: 'Jump', by: 2 }, { type: 'Stay' }],
@@ -218,7 +219,7 @@ describe('a binding that maps one code step to several specification steps', () 
       'Bounds a/m: Max = 4 a/step/m: Max = 4',
       'Compared a/m: all 5 reachable states and 8 transitions',
       'a/step/m: all 3 reachable states and 5 transitions; every step of the code is a sequence',
-      'the check is one-way',
+      'Accepted that the code never skips Jump',
       'REFINES Proved within these bounds',
     ])
       expect(unwrapped(out)).toContain(part);
