@@ -134,7 +134,7 @@ describe('lockstep crosscheck', () => {
       'S.tla: apalache failed: it was killed\n    java.lang.Error\n    at Main\n',
     );
     expect(unwrapped(out)).toContain(
-      'INCOMPLETE 1 of 1 model were not compared, or an engine failed on them.',
+      'ERROR 1 of 1 model were not compared, or an engine failed on them.',
     );
     // A disagreement takes precedence over a crash.
     there({ embedded: {}, tlc: violation, apalache: failing });

@@ -1,4 +1,7 @@
 /** In a project with several modules, a name selects the models of the right one. */
+
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { IMPORTS, suggested, tankBinding, tankProject } from './tank.ts';
 
@@ -80,6 +83,7 @@ describe('if two extensions define the same name, a replay uses the right one', 
     'B.cfg': config,
     'own.mjs': `${IMPORTS}export const tank = ${tankBinding(models)};`,
   });
+  rmSync(join(siblings.path, 'binding.mjs'));
   const ran = (line: string) => siblings.run(`${line} --workers 1`.split(' '));
   const BUG = /DIVERGENT +The specification (takes|allows) Fill/;
 
@@ -275,8 +279,9 @@ describe('a configuration of a sibling module is refused if it would mean anothe
   test('a definition that the configuration overrides may differ', async () => {
     project.write({ 'Otherconstraint_helper.cfg': `${USUAL} N = 3 CONSTRAINT Low` });
     const line = 'conform constraint_helper.mjs --config Otherconstraint_helper.cfg';
-    const { code, out, err } = await project.run(line.split(' '));
-    expect(code, out + err).toBe(0);
+    const { out, err } = await project.run(line.split(' '));
+    // The tank's bug lies above N.
+    expect(out, err).toMatch(/is beyond the constraints.*Size = 7, N = 3/s);
   });
 
   test('a module that cannot be read is not replaced by the module of the binding', async () => {
