@@ -1,7 +1,3 @@
-/** In a project with several modules, a name selects the models of the right one. */
-
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { IMPORTS, suggested, tankBinding, tankProject } from './tank.ts';
 
@@ -81,9 +77,9 @@ describe('if two extensions define the same name, a replay uses the right one', 
     'C.tla': module('C', 4),
     'A.cfg': config,
     'B.cfg': config,
-    'own.mjs': `${IMPORTS}export const tank = ${tankBinding(models)};`,
+    // The search skips a hidden file, so a module's name selects binding.mjs.
+    '.own.mjs': `${IMPORTS}export const tank = ${tankBinding(models)};`,
   });
-  rmSync(join(siblings.path, 'binding.mjs'));
   const ran = (line: string) => siblings.run(`${line} --workers 1`.split(' '));
   const BUG = /DIVERGENT +The specification (takes|allows) Fill/;
 
@@ -91,17 +87,17 @@ describe('if two extensions define the same name, a replay uses the right one', 
     'B.cfg',
     'B.tla',
     'B.tla --config A.cfg',
-    'own.mjs --config A.cfg',
-    'own.mjs --model A,B',
+    '.own.mjs --config A.cfg',
+    '.own.mjs --model A,B',
   ])('%s shows the bug, also in the trace from conform', async (name) => {
     expect((await ran(`replay ${name} --seed 1`)).out).toMatch(BUG);
     const { out } = await ran(`conform ${name} --trace-out found.itf.json`);
     expect((await ran(suggested(out, 'replay:'))).out).toMatch(BUG);
-    expect((await ran('replay own.mjs found.itf.json')).out).toMatch(BUG);
+    expect((await ran('replay .own.mjs found.itf.json')).out).toMatch(BUG);
   });
 
   test('correct models pass together', async () => {
-    expect(await ran('replay own.mjs --model A,C --seed 1')).toMatchObject({ code: 0 });
+    expect(await ran('replay .own.mjs --model A,C --seed 1')).toMatchObject({ code: 0 });
   });
 
   test('the suggested check keeps the named module', async () => {
