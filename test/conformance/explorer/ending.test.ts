@@ -23,7 +23,7 @@ Walk == x' = <<1, 2>>[x + 1]
 Back == []<>(x = 0)
 Listed == <<7, 8>>[x + 1] > 0
 Small == x < 2
-Starts == x = 1
+Starts == x = 1 /\\ [](x >= 0)
 Counts == Init /\\ [][x' = x + 1]_x /\\ WF_x(x' = x + 1)
 Parity == x % 2
 Rests == <>[](x % 2 = 0)

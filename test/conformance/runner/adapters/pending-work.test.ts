@@ -199,5 +199,5 @@ test("a user's variable is still found behind a function of Node, and beside the
     done(null);
   });
   const { claim } = await check(folder, { ...real, handlers: { Set: action(count, true, false) } });
-  expect(claim).toMatch(/^TESTED .* the actions change work.*\.calls, which is outside/);
+  expect(claim).toMatch(/^TESTED .* the actions change calls, which is outside/);
 });
