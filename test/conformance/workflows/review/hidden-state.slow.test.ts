@@ -35,6 +35,7 @@ export const cache = liveBinding({
 const PURE = `import { anyBinding } from 'lockstep-consensus/conformance';
 export const cache = anyBinding({
   protocol: 'cache',
+  accept: { unmatched: ['Drop'] },
   spec: 'Cache.tla',
   models: [{ name: 'one', config: 'Cache.cfg', size: 'default' }],
   wide: {
@@ -259,6 +260,7 @@ Next == \E i \in Node : Ask(i) \/ Hear(i) \/ Serve(i)
   const binding = `import { liveBinding } from 'lockstep-consensus/live';
 export const desk = liveBinding({
   spec: 'Desk.tla',
+  accept: { skippable: ['Receive'] },
   network: { nodes: 'Node', variable: 'msgs' },
   create: (_, world) => ({ i: world.node, queue: [], served: [] }),
   actions: ({ i }) => [{ type: 'Ask', i }, { type: 'Serve', i }],
