@@ -22,10 +22,17 @@ export { type Compiler, loadCompiler } from './loader/compiler.ts';
 export { Emitter } from './loader/emit.ts';
 export { DEFAULT_OPTIONS } from './loader/emit-options.ts';
 export { COMPILED_COMMONJS, declaredFormat, isTypeScript } from './loader/file-kinds.ts';
+export {
+  bindingsAmong,
+  bindingsBelow,
+  type FoundBinding,
+  type FoundBindings,
+  repositoryFiles,
+} from './loader/find-bindings.ts';
 export { importBindings } from './loader/import-bindings.ts';
 export { importFile } from './loader/import-file.ts';
 export { outdatedBuilds } from './loader/outdated-builds.ts';
-export { type Resolve, resolverFor } from './loader/resolve.ts';
+export { importsIn, type Resolve, resolverFor } from './loader/resolve.ts';
 export { nearestTsconfig } from './loader/tsconfig.ts';
 export { acceptanceOf } from './project/acceptance.ts';
 export { callersOf, withPlaces } from './project/binding-errors.ts';
@@ -54,13 +61,6 @@ export {
   type Expected,
   expectedResult,
 } from './project/config-model.ts';
-export {
-  bindingsAmong,
-  bindingsBelow,
-  type FoundBinding,
-  type FoundBindings,
-  repositoryFiles,
-} from './project/find-bindings.ts';
 export { fingerprintOf } from './project/fingerprint.ts';
 export {
   BINDING_FILES,

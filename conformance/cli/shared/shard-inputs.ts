@@ -8,6 +8,7 @@ import { codeInputs } from '../../mutation/index-node.ts';
 import {
   type Catalogue,
   findSpec,
+  importsIn,
   isLive,
   pathsOf,
   readsData,
@@ -60,9 +61,6 @@ export function readByModels(
   return { files, unknown };
 }
 
-/** It also matches in comments, which only adds files. */
-const IMPORT = /\b(from|import|require)\s*\(?\s*["'`]([^"'`\n]+)["'`]/g;
-
 /**
  * A module and the modules that it imports. Of a package, only the entry point counts, because the
  * rest may depend on the platform.
@@ -74,10 +72,9 @@ export async function readByCode(cwd: string, path: string): Promise<Read> {
   const own = new Set([entry]);
   const others = new Set<string>();
   for (const file of own)
-    for (const [, keyword, specifier = ''] of readTextFile(file).matchAll(IMPORT)) {
-      const found = locate(specifier, file, keyword === 'require');
-      if (found !== undefined && !specifier.startsWith('lockstep-consensus'))
-        (found.isCopied ? own : others).add(found.file);
+    for (const { specifier, isRequired } of importsIn(readTextFile(file))) {
+      const found = locate(specifier, file, isRequired);
+      if (found !== undefined) (found.isCopied ? own : others).add(found.file);
     }
   const inputs = await codeInputs(cwd, path);
   const unknown =

@@ -164,3 +164,18 @@ export function resolverFor(root: string): Resolve {
     return file === undefined ? undefined : { file, isCopied: isCopied(file) };
   };
 }
+
+/** It also matches in comments, which only adds files. */
+const IMPORT = /\b(from|import|require)\s*\(?\s*["'`]([^"'`\n]+)["'`]/g;
+
+export interface Import {
+  readonly specifier: string;
+  readonly isRequired: boolean;
+}
+
+/** What a module may import, apart from Lockstep. This needs no compiler. */
+export function importsIn(text: string): readonly Import[] {
+  return [...text.matchAll(IMPORT)]
+    .map(([, keyword, specifier = '']) => ({ specifier, isRequired: keyword === 'require' }))
+    .filter(({ specifier }) => !specifier.startsWith('lockstep-consensus'));
+}

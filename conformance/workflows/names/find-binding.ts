@@ -5,7 +5,6 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { titleOf } from '../../runner/index.ts';
 import {
-  bindingFileIn,
   bindingsBelow,
   type Caller,
   type Catalogue,
@@ -34,12 +33,6 @@ export async function onlyBinding(io: Caller): Promise<string | undefined> {
   );
 }
 
-function projectFiles(cwd: string): readonly string[] {
-  const usual = bindingFileIn(cwd);
-  const below = isInLockstep(cwd) ? [] : bindingsBelow(cwd).bindings.map(({ file }) => file);
-  return [...new Set(usual === undefined ? below : [`./${usual}`, ...below])];
-}
-
 /**
  * The project's files of bindings that pass a test. A file is loaded if it mentions one of the
  * paths, because its text may mean another file of the same name.
@@ -50,7 +43,7 @@ async function filesWith(
   test: (catalogue: Catalogue) => boolean,
 ): Promise<readonly string[]> {
   const found: string[] = [];
-  for (const file of projectFiles(cwd)) {
+  for (const { file } of isInLockstep(cwd) ? [] : bindingsBelow(cwd).bindings) {
     const text = readTextFile(resolve(cwd, file));
     if (paths.some((path) => text.includes(basename(path))) && test(await catalogueFor(file, cwd)))
       found.push(file);

@@ -96,6 +96,43 @@ test('conform finds the bindings that a helper makes, and runs each of them once
   expect(status).toBe(20);
 });
 
+test.each([
+  ['an index file', './index.mjs', {}],
+  ['a folder', '.', {}],
+  [
+    'an alias',
+    '@dials',
+    { 'tsconfig.json': '{"compilerOptions":{"paths":{"@dials":["./a/index.mjs"]}}}' },
+  ],
+])('conform finds a binding whose helper is imported through %s', (_, specifier, more) => {
+  project.write({
+    ...more,
+    'a/index.mjs': project
+      .read('a/dial.mjs')
+      .replace('const dial =', 'const dialOf = (size) =>')
+      .replace('% 3', '% size'),
+    'a/wrong.mts': `import { dialOf } from '${specifier}';\nexport const dial = dialOf(4);`,
+  });
+  expect(lockstep('conform').stdout).toContain('./a/wrong.mts: exit code 20');
+});
+
+test.each([
+  ['renames', "import { liveBinding as bind } from 'lockstep-consensus/live';"],
+  ['gets from a re-export', "import { liveBinding as bind } from '../tools.mjs';"],
+])('conform finds a file that %s liveBinding', (_, line) => {
+  add('b/dial.mjs', 4);
+  project.write({
+    'tools.mjs': "export { liveBinding } from 'lockstep-consensus/live';",
+    'b/dial.mjs': project.read('b/dial.mjs').replace('liveBinding(', 'bind(').replace(/.*/, line),
+  });
+  const { status, stdout } = lockstep('conform');
+  expect(stdout.match(/\S+: exit code \d+/g)).toEqual([
+    './a/dial.mjs: exit code 0',
+    './b/dial.mjs: exit code 20',
+  ]);
+  expect(status).toBe(20);
+});
+
 test('a binding that its file does not export is an error', () => {
   project.write({ 'a/other.mjs': project.read('a/dial.mjs').replace('export ', '') });
   const { status, stderr } = lockstep('conform');

@@ -3,12 +3,14 @@
  * runs none of the project's code.
  */
 
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
+import { getOrCompute, groupBy } from '../../support/index.ts';
 import { git, isRegularFile, readTextFile, reason } from '../../support/index-node.ts';
-import { BINDING_FILES, bindingFileIn, hasSpecification } from './folder.ts';
-import { NOT_SEARCHED } from './folder-models.ts';
+import { BINDING_FILES, bindingFileIn, hasSpecification } from '../project/folder.ts';
+import { NOT_SEARCHED } from '../project/folder-models.ts';
+import { type Import, importsIn, isPath, resolverFor } from './resolve.ts';
 
 export interface FoundBinding {
   readonly file: string;
@@ -82,26 +84,29 @@ interface Module {
   readonly text: string;
 }
 
+const REEXPORT = /\bexport\s*\{[^}]*\b(any|live|raft)Binding\b/;
+
 /**
  * A file counts if it makes a binding, if it is a binding.ts beside a specification, or if it
  * imports a file that counts. The last two find a binding that a helper makes.
  */
 export function bindingsAmong(root: string, files: readonly string[]): FoundBindings {
   const modules = files
-    .filter((file) => /binding[^/]*\.json$|(?<!\.d)\.[cm]?[jt]s$/i.test(file))
+    .filter((file) => /binding[^/]*\.json$|(?<!\.d)\.([cm]?[jt]s|tsx)$/i.test(file))
     .map((file) => ({ file, text: readTextFile(join(root, file)) }));
   const importable = modules.filter(
     (one) => !isTest(one) || BINDING_FILES.includes(normalize(one.file)),
   );
   // A script may do anything when it is loaded.
   const libraries = importable.filter(({ text }) => /\bexports?\b/.test(text));
-  const counted = new Set(
+  const first = new Set(
     importable.filter((one) => makes(one, 'any|live|raft') || hasUsualName(root, one)),
   );
-  const first = new Set(counted);
+  const counted = new Set([...first, ...libraries.filter(({ text }) => REEXPORT.test(text))]);
+  const importersOf = importersAmong(root, counted.size === 0 ? [] : libraries);
   const imported = new Set<Module>();
   for (const helper of counted)
-    for (const user of libraries.filter((one) => imports(one, helper))) {
+    for (const user of importersOf(helper)) {
       counted.add(user);
       imported.add(helper);
     }
@@ -139,7 +144,8 @@ function makes(module: Module, kinds: string): boolean {
   const { text } = module;
   if (!isJson(module))
     return (
-      text.includes('lockstep-consensus/') && new RegExp(`\\b(${kinds})Binding\\s*[<(]`).test(text)
+      text.includes('lockstep-consensus/') &&
+      new RegExp(String.raw`\b(${kinds})Binding(\s*[<(]|\s+as\s)`).test(text)
     );
   const withSpec = /"kit"\s*:/.test(text) ? 'raft' : 'live';
   const kind = /"spec"\s*:\s*null/.test(text) ? 'trace' : withSpec;
@@ -156,13 +162,38 @@ function hasUsualName(root: string, module: Module): boolean {
   );
 }
 
-/** Whether a module has a relative import of another one's values. */
-function imports(user: Module, helper: Module): boolean {
-  const stem = (path: string): string => normalize(path).replace(/(\/index)?(\.[cm]?[jt]s)?$/, '');
-  const wanted = stem(helper.file);
-  if (user === helper || isJson(user) || !user.text.includes(basename(wanted))) return false;
-  const code = user.text.replace(/\b(im|ex)port\s+type\b[^;'"]*['"][^'"]*['"]/g, '');
-  return [...code.matchAll(/\b(?:from|import|require)[\s(]*['"](\.[^'"]*)['"]/g)].some(
-    ([, path = '']) => stem(join(dirname(user.file), path)) === wanted,
+/** Returns a function that lists those of the candidates that import values from a module. */
+function importersAmong(
+  root: string,
+  candidates: readonly Module[],
+): (helper: Module) => readonly Module[] {
+  const locate = resolverFor(root);
+  const pathOf = ({ file }: Module): string => realpathSync(join(root, file));
+  const imports = candidates.flatMap((user) => {
+    const code = user.text.replace(/\b(im|ex)port\s+type\b[^;'"]*['"][^'"]*['"]/g, '');
+    return importsIn(code).map((one) => ({ ...one, user }));
+  });
+  const known = new Map<string, string>();
+  const targetOf = ({ specifier, isRequired, user }: Import & { readonly user: Module }): string =>
+    getOrCompute(
+      known,
+      `${dirname(user.file)} ${specifier} ${isRequired}`,
+      () => locate(specifier, pathOf(user), isRequired)?.file ?? '',
+    );
+
+  // Resolving every import of a large project would take seconds. A path can only mean a file or a
+  // folder of its own name, but an alias can mean anything.
+  const byStem = groupBy(imports, (one) =>
+    stemOf(isPath(one.specifier) ? join(dirname(one.user.file), one.specifier) : targetOf(one)),
   );
+  return (helper) => {
+    const path = pathOf(helper);
+    return [helper.file, dirname(helper.file)]
+      .flatMap((name) => byStem.get(stemOf(name)) ?? [])
+      .flatMap((one) => (targetOf(one) === path ? one.user : []));
+  };
+}
+
+function stemOf(path: string): string {
+  return basename(path).replace(/\..*/, '');
 }
