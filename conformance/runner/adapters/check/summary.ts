@@ -1,5 +1,7 @@
 /** Says how much the check of a live system has shown, and what it has left out. */
 import type { LiveSummary, LockstepResult } from '../../compare/result.ts';
+import type { Unchecked } from '../../notes/notes.ts';
+import { keyGap } from '../keys/variables.ts';
 import { edgesFrom } from '../model/graph.ts';
 import type { LiveModel } from '../model/model.ts';
 
@@ -17,20 +19,33 @@ export function reasonsOf(live: LiveModel): readonly string[] {
     driver.pending && 'the code leaves work behind that no call awaits',
     uncompared.size > 0 ? 'some fields of the calls were not compared' : undefined,
     driver.isAsync && neverOverlaps ? 'its async calls never overlapped' : undefined,
-    ...(live.isRecorded ? [TOURED, driver.gap] : reasonsOfSearch(live)),
+    ...(live.isRecorded ? [TOURED, driver.unproved] : reasonsOfSearch(live)),
   ];
   return reasons.filter((reason) => reason !== undefined);
 }
 
 function reasonsOfSearch(live: LiveModel): readonly (string | undefined)[] {
-  const { graph, description, variants, merger, variables } = live;
+  const { graph, variants, variables } = live;
   const { driver, apart } = graph.options;
-  const isSampled = description.variants !== undefined || merger.dropped.size > 0;
   const sampled = `a search keeps at most ${variants} of the code's \`variants\` for each state of the specification`;
   return [
-    isSampled ? sampled : apart.length > 0 ? KEY_IS_WRONG : undefined,
-    variables.hasKeys ? driver.gap : NO_KEY,
+    isSampled(live) ? sampled : apart.length > 0 ? KEY_IS_WRONG : undefined,
+    variables.hasKeys ? driver.unproved : NO_KEY,
   ];
+}
+
+function isSampled({ description, merger }: LiveModel): boolean {
+  return description.variants !== undefined || merger.dropped.size > 0;
+}
+
+/** A search that has merged different states once has probably done so elsewhere too. */
+function gapsOf(live: LiveModel): readonly Unchecked[] {
+  const gaps = live.unchecked();
+  const isKeyWrong = !live.isRecorded && !isSampled(live) && live.graph.options.apart.length > 0;
+  // The name of a variable says more.
+  return isKeyWrong && gaps.every(({ of }) => of !== 'hidden')
+    ? [...gaps, keyGap('two states with the same key behaved differently')]
+    : gaps;
 }
 
 /** A search without a difference is no pass if a listed handler was never called. */
@@ -116,7 +131,7 @@ export function summarized(live: LiveModel, result: LockstepResult): LockstepRes
   const notes = notesOn(live, result);
   const unproved = reasonsOf(live).join(', and ') || undefined;
   const notTried = notTriedBy(live);
-  const unchecked = live.unchecked();
+  const unchecked = gapsOf(live);
   const isPathLonger = live.isRecorded || apart.length > 0 || live.variants !== undefined;
 
   const summary: LiveSummary = {

@@ -164,7 +164,7 @@ export interface WatchedRoute extends Pick<Request, 'node' | 'path'> {
 /** Runs a system. */
 export interface Driver {
   /** The reason why the system may have states or steps that the runner has not seen. */
-  readonly gap?: string | undefined;
+  readonly unproved?: string | undefined;
   /** True if the system has parts that its default key cannot see. */
   readonly isKeyPartial?: boolean;
   /** The gaps for the variables that differed between states with the same key. */
@@ -216,7 +216,7 @@ export interface Driver {
    * that it was not given.
    */
   unknownNames?(routes: readonly Pick<Request, 'node' | 'path'>[]): Coroutine<readonly string[]>;
-  /** Sets `gap` and `hidden` if these paths change state that the default key does not cover. */
+  /** Sets `unproved` and `hidden` if these paths change state that the default key misses. */
   watchOutside?(routes: readonly WatchedRoute[]): Coroutine<void>;
   close(): void;
 }

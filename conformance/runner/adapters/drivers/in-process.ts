@@ -31,7 +31,7 @@ import {
 import { withoutResult, withResult } from '../contract/returns.ts';
 import { digest, firstDifference, type Snapshot, snapshot, structuralKey } from '../keys/key.ts';
 import { Outside } from '../keys/outside.ts';
-import { changedIn, hiddenGap, lostBetween, type Watched } from '../keys/variables.ts';
+import { hiddenGap, keyGap, type Watched } from '../keys/variables.ts';
 import { RACES, Work } from '../pending-work/deferred.ts';
 import { isPromise, Stuck, Waiter } from '../pending-work/waiter.ts';
 import type { Context } from '../scheduler/held-calls.ts';
@@ -92,7 +92,7 @@ const VIRTUAL_CLOCK =
 
 export class InProcess implements Driver, Tourer {
   readonly tourer: Tourer = this;
-  gap: string | undefined;
+  unproved: string | undefined;
   isKeyPartial = false;
   hidden: readonly Unchecked[] = [];
   private readonly seen: Seen = new Seen();
@@ -118,9 +118,9 @@ export class InProcess implements Driver, Tourer {
     this.setting = setting;
     this.scheduling = schedulingOf(adapter, overlap);
     this.waiter = new Waiter(setting.timeout);
-    if (adapter.clock !== undefined) this.gap = VIRTUAL_CLOCK;
+    if (adapter.clock !== undefined) this.unproved = VIRTUAL_CLOCK;
     if (overlap !== undefined)
-      this.gap =
+      this.unproved =
         overlap === 1
           ? 'only one call ran at a time'
           : `only groups of up to ${overlap} overlapping calls were tried`;
@@ -266,24 +266,18 @@ export class InProcess implements Driver, Tourer {
   *watchOutside(routes: readonly WatchedRoute[]): Coroutine<void> {
     if (this.adapter.key !== undefined) return;
     const outside = new Outside();
-    const lost = new Set<string>();
     try {
-      for (const { node, path, twin } of routes) {
-        if (outside.isExhausted) break;
-        if (twin === undefined && this.gap !== undefined) continue;
-        const known = twin && (yield* this.withTeardown(this.watch(outside, node, twin)));
-        const watched = yield* this.withTeardown(this.watch(outside, node, path));
-        for (const name of known ? lostBetween(known, watched) : []) lost.add(name);
-
-        const [changed] = changedIn(watched);
-        if (changed === undefined) continue;
-        this.isKeyPartial = true;
-        this.gap ??= `the actions change ${changed}, which is outside the system`;
-      }
+      yield* outside.compare(routes, (node, path) =>
+        this.withTeardown(this.watch(outside, node, path)),
+      );
+      this.hidden = [...outside.lost].map(hiddenGap);
     } catch (error) {
-      this.gap ??= `the search for state outside the system failed: ${failure(error).error}`;
+      this.hidden = [keyGap(`the search for other state failed (${failure(error).error})`)];
+      this.unproved ??= 'the key may miss state';
     }
-    this.hidden = [...lost].map(hiddenGap);
+    if (outside.changed === undefined) return;
+    this.isKeyPartial = true;
+    this.unproved ??= `the actions change ${outside.changed}, which is outside the system`;
   }
 
   private *watch(
@@ -451,7 +445,7 @@ export class InProcess implements Driver, Tourer {
         ? this.keyOf(base)
         : state.key;
     if (key !== state.key)
-      this.gap ??=
+      this.unproved ??=
         '`read` changes the system, and the actions were tried only on systems that had not been read';
     // The next system may need the same port or file.
     if (this.adapter.copy === undefined) yield* this.tearDown(0, false);
@@ -613,7 +607,7 @@ export class InProcess implements Driver, Tourer {
   private noteClock({ scheduler: { clock } }: Instance): void {
     this.seen.usesTimers ||= clock.hasHadTimer;
     this.seen.usesClock ||= clock.isUsed && this.scheduling.isVirtual;
-    if (this.seen.usesClock) this.gap ??= VIRTUAL_CLOCK;
+    if (this.seen.usesClock) this.unproved ??= VIRTUAL_CLOCK;
   }
 
   /**
@@ -657,7 +651,7 @@ export class InProcess implements Driver, Tourer {
     const variables = returns === undefined ? own : withResult(own, returns, instance.result);
     const actions = this.listed(instance);
     this.noteClock(instance);
-    this.gap ??= around.gap;
+    this.unproved ??= around.unproved;
     if (this.scheduling.overlap === undefined) return { ...effects, variables, key, actions };
     return {
       ...effects,
@@ -681,13 +675,13 @@ export class InProcess implements Driver, Tourer {
     const pending = isOwn ? timers : timers + scheduler.waitingKey();
     if (typeof state === 'string') return digest(state) + pending;
     const isQuick = isUnprovable && !isOwn && instance.around.world.node === '';
-    const { key, gap } = keyOrError(() => structuralKey(state, this.unwrap, isQuick));
+    const { key, unseen } = keyOrError(() => structuralKey(state, this.unwrap, isQuick));
     // Naming one function or promise would suggest that a proof is within reach.
-    if (isUnprovable) this.gap ??= gap && 'the key cannot see all of the state';
-    this.gap ??=
-      gap &&
-      `${isOwn ? 'the result of `key` is not plain data' : 'the default key cannot see all of the state'}: ${gap}`;
-    this.isKeyPartial ||= !isOwn && gap !== undefined;
+    if (isUnprovable) this.unproved ??= unseen && 'the key cannot see all of the state';
+    this.unproved ??=
+      unseen &&
+      `${isOwn ? 'the result of `key` is not plain data' : 'the default key cannot see all of the state'}: ${unseen}`;
+    this.isKeyPartial ||= !isOwn && unseen !== undefined;
     return key + pending;
   }
 

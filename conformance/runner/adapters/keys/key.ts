@@ -16,7 +16,7 @@ import {
 export interface Key {
   readonly key: string;
   /** Names a part of the system that the key cannot see. */
-  readonly gap: string | undefined;
+  readonly unseen: string | undefined;
 }
 
 /** Returns what an object stands for, if it belongs to the runner. */
@@ -27,7 +27,7 @@ export type Unwrap = (x: object) => unknown;
  */
 export function structuralKey(system: unknown, unwrap: Unwrap, isQuick: boolean = false): Key {
   const fast = new Outline(system, unwrap, undefined, isQuick);
-  return { key: digest(fast.parts.join()), gap: fast.gap };
+  return { key: digest(fast.parts.join()), unseen: fast.unseen };
 }
 
 export function digest(text: string): string {
@@ -77,7 +77,7 @@ export interface Place {
 
 class Outline {
   readonly parts: string[] = [];
-  gap: string | undefined;
+  unseen: string | undefined;
   private readonly unwrap: Unwrap;
   private readonly hidden: Hidden | undefined;
   private readonly isQuick: boolean;
@@ -98,7 +98,7 @@ class Outline {
     if (typeof x === 'bigint') return `${x}n`;
     if (Object.is(x, -0)) return '-0';
     if (typeof x === 'symbol' && x.description === undefined)
-      return this.unseen(place, 'a symbol without a description', 'Symbol');
+      return this.opaque(place, 'a symbol without a description', 'Symbol');
     if (x === null || (typeof x !== 'object' && typeof x !== 'function')) return String(x);
     const own = this.unwrap(x);
     if (own !== x) return this.describe(own, place);
@@ -108,20 +108,20 @@ class Outline {
     if (this.hidden !== undefined)
       for (const [name, value] of this.hidden(x)) this.queue.push({ value, parent: place, name });
     if (typeof x === 'function')
-      return this.unseen(
+      return this.opaque(
         place,
         `a function, which may hold state of its own`,
         `function ${x.name}`,
       );
-    if (types.isProxy(x)) return this.unseen(place, 'a proxy', 'Proxy');
+    if (types.isProxy(x)) return this.opaque(place, 'a proxy', 'Proxy');
     const kind = Object.prototype.toString.call(x).slice(8, -1);
     if (isOpaque(x, kind))
-      return this.unseen(place, `${/^[AEIO]/.test(kind) ? 'an' : 'a'} ${kind}`, kind);
+      return this.opaque(place, `${/^[AEIO]/.test(kind) ? 'an' : 'a'} ${kind}`, kind);
     const prototype: object | null = Object.getPrototypeOf(x);
     if (prototype !== null && !Object.hasOwn(prototype, 'constructor'))
-      this.unseen(place, 'an object that inherits from another object', '');
+      this.opaque(place, 'an object that inherits from another object', '');
     const base = prototype === null ? undefined : opaqueBase(prototype);
-    if (base !== undefined) this.unseen(place, `an object of the built-in class ${base}`, '');
+    if (base !== undefined) this.opaque(place, `an object of the built-in class ${base}`, '');
     return `${this.contents(x, place)}{${this.fields(x, place)}}`;
   }
 
@@ -142,11 +142,11 @@ class Outline {
     }
     // The other bytes cannot be part of the key, because Node cuts small buffers from one pool.
     if (types.isTypedArray(x) && x.byteLength < x.buffer.byteLength)
-      this.unseen(parent, 'a view of a part of a buffer', '');
+      this.opaque(parent, 'a view of a part of a buffer', '');
     // Two views of one buffer differ from views of two equal buffers.
     else if (types.isTypedArray(x)) this.queue.push({ value: x.buffer, parent, name: 'buffer' });
     if (types.isTypedArray(x) && x.length > MAX_ELEMENTS)
-      this.unseen(parent, 'a large typed array, whose other fields are not read', '');
+      this.opaque(parent, 'a large typed array, whose other fields are not read', '');
     if (types.isDate(x)) return `Date ${x.getTime()}`;
     if (types.isRegExp(x)) return String(x);
     if (types.isAnyArrayBuffer(x)) return `${name} ${hash('sha1', new Uint8Array(x), 'base64')}`;
@@ -161,11 +161,11 @@ class Outline {
       this.queue.push({ value: get ?? value, parent, name: String(name) });
     }
     if (hasFieldsElsewhere(x))
-      this.unseen(parent, 'an object that seems to keep fields in a WeakMap', '');
+      this.opaque(parent, 'an object that seems to keep fields in a WeakMap', '');
     if (hasPrivateFields(x)) {
       const found = this.isQuick ? undefined : privateFields(x);
       if (found === undefined)
-        this.unseen(
+        this.opaque(
           parent,
           `an object whose private fields ${this.isQuick ? 'were not' : 'cannot be'} read`,
           '',
@@ -175,8 +175,8 @@ class Outline {
     return JSON.stringify(names.map(String));
   }
 
-  private unseen(place: Place, what: string, text: string): string {
-    this.gap ??= `${pathOf(place)} is ${what}`;
+  private opaque(place: Place, what: string, text: string): string {
+    this.unseen ??= `${pathOf(place)} is ${what}`;
     return text;
   }
 }

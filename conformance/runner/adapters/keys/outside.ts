@@ -1,15 +1,16 @@
 /**
  * Looks for state that the default key misses because no field leads to it: variables of modules
- * and closures, static fields, and entries of weak maps. It follows the names that the handlers and
- * the system's classes and functions mention.
+ * and closures, fields of `globalThis`, static fields, and entries of weak maps. It follows the
+ * names that the handlers and the system's classes and functions mention.
  */
 import { createRequire } from 'node:module';
 import { types } from 'node:util';
+import type { Coroutine } from '../../compare/coroutine.ts';
 import type { WatchedRoute } from '../contract/contract.ts';
 import { type Edge, edgesFrom, type Graph, merged, routeTo } from '../model/graph.ts';
 import { type NamedValues, outerVariables } from './debugger.ts';
 import { isNative, objectsIn, snapshot, type Unwrap } from './key.ts';
-import { type Variables, variablesIn } from './variables.ts';
+import { changedIn, lostBetween, type Variables, variablesIn, type Watched } from './variables.ts';
 
 /** The debugger is slow, so one snapshot opens at most this many functions. */
 const MAX_FUNCTIONS = 150;
@@ -47,6 +48,10 @@ export function sampleRoutes(graph: Graph): readonly WatchedRoute[] {
 }
 
 export class Outside {
+  /** The first variable that actions were seen to change. */
+  changed: string | undefined;
+  /** The variables that differ between states which the search has taken for one. */
+  readonly lost: Set<string> = new Set();
   private parts = 0;
   private readonly ofNode: ReadonlySet<unknown>;
 
@@ -60,8 +65,19 @@ export class Outside {
     this.ofNode = new Set([globalThis, ...modules, ...exported]);
   }
 
-  get isExhausted(): boolean {
-    return this.parts >= MAX_PARTS;
+  /** @param watch takes a path on a new system, and reads the variables with `around` */
+  *compare(
+    routes: readonly WatchedRoute[],
+    watch: (node: WatchedRoute['node'], path: WatchedRoute['path']) => Coroutine<Watched>,
+  ): Coroutine<void> {
+    for (const { node, path, twin } of routes) {
+      if (this.parts >= MAX_PARTS) break;
+      if (twin === undefined && this.changed !== undefined) continue;
+      const known = twin && (yield* watch(node, twin));
+      const watched = yield* watch(node, path);
+      for (const name of known ? lostBetween(known, watched) : []) this.lost.add(name);
+      this.changed ??= changedIn(watched)[0];
+    }
   }
 
   /** Returns a function that reads the variables around this system. */
@@ -121,5 +137,14 @@ function partsOfFunction(x: object): NamedValues {
   const own: NamedValues = fields
     .filter(([, { enumerable }]) => enumerable)
     .map(([name, { value }]) => [name, value]);
-  return [...outerVariables(x), ...own, ['', Object.getPrototypeOf(x)]];
+  return [...outerVariables(x), ...globalsOf(x), ...own, ['', Object.getPrototypeOf(x)]];
+}
+
+/** The data that a function keeps in fields of the global object, as in `globalThis.calls++`. */
+function globalsOf(x: object): NamedValues {
+  const source = Function.prototype.toString.call(x);
+  return [...source.matchAll(/\bglobal(?:This)?\)?\??\.([\w$]+)/g)].flatMap(([, name = '']) => {
+    const { value, enumerable } = Object.getOwnPropertyDescriptor(globalThis, name) ?? {};
+    return enumerable && typeof value !== 'function' ? [[name, value] as const] : [];
+  });
 }

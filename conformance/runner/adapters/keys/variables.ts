@@ -79,3 +79,12 @@ export function hiddenGap(name: string): Unchecked {
     text: `the variable ${name}. Write a \`key\` that covers it, or move it to a field of what \`create\` returns. The default key cannot see it change, so the search may have stopped too early`,
   };
 }
+
+/** The gap for lost state that has no known name. */
+export function keyGap(reason: string): Unchecked {
+  return {
+    of: 'hidden',
+    name: 'key',
+    text: `the states that the key does not tell apart, because ${reason}. Write a \`key\` with all the state that affects later steps`,
+  };
+}

@@ -77,7 +77,7 @@ const RANDOM_VALUES: readonly number[] = [0, 0.5, 0.999];
 export class Surroundings {
   readonly world: World;
   /** The reason why the runner does not try everything that the system could do. */
-  gap: string | undefined;
+  unproved: string | undefined;
   /** The number of options at each choice that the current action has made. */
   options: number[] = [];
   /** The options that it has taken. */
@@ -137,7 +137,7 @@ export class Surroundings {
       },
       choose: (options) => this.choose(options),
       random: () => {
-        this.gap ??= `world.random takes only ${RANDOM_VALUES.length} values`;
+        this.unproved ??= `world.random takes only ${RANDOM_VALUES.length} values`;
         return this.choose(RANDOM_VALUES);
       },
       send: (to, message, payload) => {
@@ -173,7 +173,7 @@ export class Surroundings {
 
   private choose<T>(options: readonly T[]): T {
     if (this.chooser === undefined)
-      this.gap ??= 'outside of actions, world.choose takes only the first option';
+      this.unproved ??= 'outside of actions, world.choose takes only the first option';
     const index =
       options.length === 0 ? 0 : (this.chooser?.(options.length, this.taken.length) ?? 0);
     if (this.chooser !== undefined) {

@@ -50,8 +50,15 @@ test.each<[string, () => object, number?]>([
   },
 );
 
+declare global {
+  var hits: number | undefined;
+}
+
 let total = 0;
 const count = () => total++;
+const countGlobally = () => {
+  globalThis.hits = (globalThis.hits ?? 0) + 1;
+};
 const uses = new WeakMap<object, number>();
 const touch = (x: object) => uses.set(x, (uses.get(x) ?? 0) + 1);
 
@@ -96,6 +103,7 @@ test.each<[string, () => Counter]>([
   ['resets', () => new WithStatic()],
   ['calls', withClosure],
   ['visits', () => new WithWeakMap()],
+  ['hits', () => calling(countGlobally)],
 ])('the variable %s, which changes unseen, is a gap until it is accepted', async (name, create) => {
   expect((await check(folder, { ...counter, create })).gaps).toEqual([`hidden ${name}`]);
   const accepted = await check(folder, { ...counter, create, accept: { hidden: [name] } });

@@ -74,7 +74,7 @@ test('two JavaScript states get the same fingerprint exactly if they are equal',
   const keys = STATES.map((make) => keyOf(make()));
   expect(STATES.map((make) => keyOf(make()))).toEqual(keys);
   expect(new Set(keys.map(({ key }) => key)).size).toBe(STATES.length);
-  expect(keys.flatMap(({ gap }) => gap ?? [])).toEqual([]);
+  expect(keys.flatMap(({ unseen }) => unseen ?? [])).toEqual([]);
 });
 
 test.each<[unknown, string]>([
@@ -90,8 +90,8 @@ test.each<[unknown, string]>([
   [Object.create({ inherited: 1 }), 'the system is an object that inherits from another object'],
 ])(
   'fingerprinting a state reports any part that cannot be inspected, such as a function or Promise (case %#)',
-  (state, gap) => {
-    expect(keyOf(state).gap).toContain(gap);
+  (state, unseen) => {
+    expect(keyOf(state).unseen).toContain(unseen);
   },
 );
 

@@ -185,14 +185,14 @@ describe('hidden state', () => {
     );
   });
 
-  test("conformance counts as tested, not proved, if the user's state fingerprint is equal for two states that behave differently", async () => {
+  test("it is a gap if the user's key is equal for two states that behave differently", async () => {
     const picker = () => ({ x: 0, next: 1 });
     folder.write({
       'Free.tla':
         "---- MODULE Free ----\nVARIABLE x\nInit == x = 0\nPick == x = 0 /\\ x' \\in {1, 2}\nDrop == x' = 0\nNext == Pick \\/ Drop\n====",
       'Free.cfg': 'INIT Init NEXT Next',
     });
-    const { claim } = await check(folder, {
+    const options: Parameters<typeof check<ReturnType<typeof picker>>>[1] = {
       spec: 'Free.tla',
       create: picker,
       handlers: {
@@ -201,7 +201,9 @@ describe('hidden state', () => {
       },
       read: ({ x }) => ({ x }),
       key: () => '',
-    });
+    };
+    expect((await check(folder, options)).gaps).toEqual(['hidden key']);
+    const { claim } = await check(folder, { ...options, accept: { hidden: ['key'] } });
     expect(claim).toMatch(/^TESTED .* the key does not identify the whole state/);
   });
 
