@@ -218,7 +218,7 @@ export { anyDefinition, type DefinitionOf, type Edit, Rewriter } from './semanti
 export type { RunOptions } from './semantics/run.ts';
 export type { CfgName, CfgValue, Config } from './syntax/ast.ts';
 export { cfgTokens, configInModuleFile, parseConfig } from './syntax/config.ts';
-export { acceptComments, commentLines } from './syntax/config-comments.ts';
+export { ACCEPT_COMMENT, acceptComments, commentLines } from './syntax/config-comments.ts';
 export { endOfModule, parseModules } from './syntax/parser.ts';
 // TLC's conventions, for `lockstep tlc`.
 export { failureIn, isInitialSet } from './tlc/failure.ts';

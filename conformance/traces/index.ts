@@ -28,5 +28,11 @@ export {
 } from './itf/values.ts';
 export { decodeTrace, type NoTrace, openTraces, whyNoTrace } from './open.ts';
 export { printedAction, printedState } from './tlc-text.ts';
-export type { Notation, OpenTrace, RecordedTrace, TraceModel } from './trace.ts';
+export {
+  DEADLOCK,
+  type Notation,
+  type OpenTrace,
+  type RecordedTrace,
+  type TraceModel,
+} from './trace.ts';
 export { decodeTla, type TlaNode, type ValueContext, ValueReader } from './value.ts';

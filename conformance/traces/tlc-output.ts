@@ -8,7 +8,13 @@ import { openApalacheStates } from './apalache.ts';
 import { completed, type PrintedState } from './difftrace.ts';
 import { jsonError } from './itf/scanner.ts';
 import { printedAction, printedState, tlaText } from './tlc-text.ts';
-import { type OpenTrace, openStates, type WrittenAction, type WrittenLoop } from './trace.ts';
+import {
+  DEADLOCK,
+  type OpenTrace,
+  openStates,
+  type WrittenAction,
+  type WrittenLoop,
+} from './trace.ts';
 import { type TlaNode, ValueReader } from './value.ts';
 
 /** With `-tool`, a state's heading omits the word "State" and follows a STARTMSG line. */
@@ -74,9 +80,13 @@ export function openOutput(source: Source): readonly OpenTrace[] {
     );
   if (/^[ \t]*Created by Apalache /m.test(text))
     return behaviours.map(({ states }) => openApalacheStates(source, states));
-  return behaviours.map(({ states, loop }) =>
-    openStates(source, completed(source, states), loop, tlaText),
-  );
+  return behaviours.map(({ states, loop }, i): OpenTrace => {
+    const open = openStates(source, completed(source, states), loop, tlaText);
+    const heading = text.slice(behaviours[i - 1]?.states.at(-1)?.at ?? 0, states[0]?.at);
+    return heading.includes(`${DEADLOCK}.`)
+      ? { ...open, decode: (model) => ({ ...open.decode(model), description: DEADLOCK }) }
+      : open;
+  });
 }
 
 function behavioursOf(source: Source): readonly Behaviour[] {

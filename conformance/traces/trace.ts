@@ -65,6 +65,9 @@ export interface OpenTrace {
   decode(model: TraceModel): RecordedTrace;
 }
 
+/** The start of the description of a deadlock's counterexample. */
+export const DEADLOCK = 'Deadlock reached';
+
 /** The action that led to a state, with its parameters in order. */
 export interface WrittenAction<N> {
   readonly name: string;

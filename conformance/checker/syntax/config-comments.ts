@@ -1,13 +1,13 @@
 /** Reads the comments of a configuration. TLC ignores them, so they can hold our settings. */
 import type { Loc, Source } from '../common/errors.ts';
 
-const ACCEPT = /^accept\s+([a-z]+)\s*:\s*(.*?)[.,]?$/;
+export const ACCEPT_COMMENT: RegExp = /^accept\s+([a-z]+)\s*:\s*(.*?)[.,]?$/;
 
 /** For each kind, the names in the comments such as `\* accept untaken: Crash, Restart`. */
 export function acceptComments(source: Source): Readonly<Record<string, readonly string[]>> {
   const accepted = new Map<string, readonly string[]>();
   for (const { text } of commentLines(source)) {
-    const [, kind, names = ''] = ACCEPT.exec(text) ?? [];
+    const [, kind, names = ''] = ACCEPT_COMMENT.exec(text) ?? [];
     if (kind !== undefined)
       accepted.set(kind, [...(accepted.get(kind) ?? []), ...(names.match(/[^\s,]+/g) ?? [])]);
   }

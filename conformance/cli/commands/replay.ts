@@ -48,6 +48,7 @@ Examples:
 
 Exit codes:
   0   both the specification and the code allow every trace
+  11  the counterexample of a deadlock still ends in one
   12  a trace violates an invariant or a property
   20  the code differs from the specification, or both reject a trace
   21  incomplete: there is a gap, a trace has no step or takes a choice that the code does not, or the run was interrupted

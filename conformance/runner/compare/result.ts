@@ -161,7 +161,7 @@ export interface SearchedProperties extends PropertySummary {
 
 /** A property that is false at the end of a path that both sides take. */
 export interface Violation {
-  readonly kind: 'assumption' | 'invariant' | 'property';
+  readonly kind: 'assumption' | 'invariant' | 'property' | 'deadlock';
   readonly name: string;
   /** The location of its definition. */
   readonly source: string;

@@ -3,6 +3,7 @@
  * libraries, such as `\* expect: violates Agreement`.
  */
 import {
+  ACCEPT_COMMENT,
   acceptComments,
   commentLines,
   type Loc,
@@ -44,7 +45,6 @@ export interface Comments {
 
 const EXPECT = /^expect\s*:\s*(.*)$/i;
 const VACUOUS = /^expect\s+vacuous\s*:\s*(.*?)[.,]?$/i;
-const ACCEPT = /^accept\s+[a-z]+\s*:/;
 /** Only a single word counts, because a comment such as "Module: the lock service" is prose. */
 const MODULE = /^module\s*:\s*([\w./-]+?)(?:\.tla)?\.?$/i;
 /** The path must begin with `.` or `..`, because a comment such as "Library: books" is prose. */
@@ -120,7 +120,9 @@ export function expectText({ expectation, mark, limits }: Expect): string {
  * `module:` comment, and not prose.
  */
 export function isDirective(text: string): boolean {
-  return [EXPECT, MODULE, VACUOUS, ACCEPT, LIBRARY].some((pattern) => pattern.test(text.trim()));
+  return [EXPECT, MODULE, VACUOUS, ACCEPT_COMMENT, LIBRARY].some((pattern) =>
+    pattern.test(text.trim()),
+  );
 }
 
 /** The expectation as it is written after `expect:`. */

@@ -103,7 +103,7 @@ export class ReplayModel {
     const { model, changed, selected } = about;
     this.about = about;
     this.program = once(() => plainProgram(model));
-    this.properties = once(() => new TraceProperties(model));
+    this.properties = once(() => new TraceProperties(model, this.program));
     this.follow = follower(model, this.program);
     const changedProgram = once(() => plainProgram(changed ?? model));
     this.followChanged = changed && follower(changed, changedProgram);

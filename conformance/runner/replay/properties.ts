@@ -3,8 +3,16 @@
  * has the design's bug. The specification supplies the states, so the check is the same for every
  * kind of binding.
  */
-import { formatLoc, KeptProgram, type Model, temporalViolation } from '../../checker/index.ts';
+import {
+  formatLoc,
+  KeptProgram,
+  type Model,
+  type Program,
+  successorsOf,
+  temporalViolation,
+} from '../../checker/index.ts';
 import { once } from '../../support/index.ts';
+import { DEADLOCK } from '../../traces/index.ts';
 import { actionText } from '../compare/action-text.ts';
 import type { PathStep, PropertySummary, Violation } from '../compare/result.ts';
 import { Properties, propertyTitle } from '../project/properties.ts';
@@ -22,9 +30,11 @@ interface PropertyFault {
 export class TraceProperties {
   private readonly model: Model;
   private properties: Properties;
+  private readonly program: () => Program;
   private readonly temporal: () => KeptProgram;
 
-  constructor(model: Model) {
+  constructor(model: Model, program: () => Program) {
+    this.program = program;
     this.model = { ...model, postconditions: [] };
     this.properties = new Properties(this.model, undefined);
     this.temporal = once(() => KeptProgram.ofValues(this.model, { temporal: 'walks' }));
@@ -41,7 +51,7 @@ export class TraceProperties {
       const action = steps[i];
       return { action, label: action && actionText(heap, action), values };
     });
-    const fault = this.safetyFault(path) ?? this.livenessFault(path);
+    const fault = this.safetyFault(path) ?? this.deadlock(named, path) ?? this.livenessFault(path);
     if (fault === undefined) return undefined;
 
     const { position, violation } = fault;
@@ -74,6 +84,21 @@ export class TraceProperties {
       return { message: properties.error, position, violation: undefined };
     }
     return undefined;
+  }
+
+  /** Any other trace may end in a final state of a specification that terminates. */
+  private deadlock({ trace }: NamedTrace, path: readonly PathStep[]): PropertyFault | undefined {
+    const { checkDeadlock, next } = this.model;
+    const last = path[trace.states.length - 1];
+    if (!checkDeadlock || !trace.description?.startsWith(DEADLOCK) || !last || !next)
+      return undefined;
+    if (successorsOf(this.program(), last.values).length > 0) return undefined;
+
+    return {
+      message: 'the specification has a deadlock',
+      position: path.length - 1,
+      violation: { kind: 'deadlock', name: 'deadlock', source: formatLoc(next.x.loc), path },
+    };
   }
 
   /** Only a lasso, which ends in one of its earlier states, is meant to go on for ever. */

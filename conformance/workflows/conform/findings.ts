@@ -145,7 +145,7 @@ function modelFinding(model: ModelReport): Finding {
   const details = stripVTControlCharacters(detailsOf(model)).trimEnd();
   if (result.violation !== undefined) {
     const { kind, source } = result.violation;
-    const rule = kind === 'assumption' ? kind : 'safety';
+    const rule = kind === 'assumption' || kind === 'deadlock' ? kind : 'safety';
     return problemFinding(of, 'failed', {
       rule,
       message: result.message ?? '',

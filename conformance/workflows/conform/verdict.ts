@@ -100,7 +100,8 @@ function failure(report: ConformReport): readonly Note[] | undefined {
   const trace = worst.traces.find(({ verdict }) => verdict === 'divergent');
 
   const cause = sentence(causeOf(worst, trace));
-  const exit = violationOf(report)?.kind === 'assumption' ? 'assumption' : 'safety';
+  const { kind } = violationOf(report) ?? {};
+  const exit = kind === 'assumption' || kind === 'deadlock' ? kind : 'safety';
   return [
     isViolation ? finding('VIOLATED', exit, cause) : finding('DIVERGENT', 'divergence', cause),
     ...modelFacts([worst]),

@@ -70,6 +70,47 @@ describe.each([
   });
 });
 
+describe('the counterexample of a deadlock', () => {
+  const values = [0, 1, 2, 3];
+  const states = values.map((x) => ({ x }));
+  const printed = values.map(
+    (x) => `State ${x + 1}: <Add line 1, col 1 to line 1, col 2 of module Line>\nx = ${x}\n`,
+  );
+  const itf = (description?: string) =>
+    JSON.stringify({ '#meta': { description }, vars: ['x'], states });
+  folder.write({
+    'stuck.itf.json': itf('Deadlock reached'),
+    'stuck.out': `Error: Deadlock reached.\nError: The behavior up to this point is:\n${printed.join('\n')}\n`,
+    'ended.itf.json': itf(),
+  });
+
+  function replay(file: string, line = '') {
+    folder.write(
+      module('Line', "VARIABLE x\nInit == x = 0\nAdd == x < 3 /\\ x' = x + 1\nNext == Add"),
+    );
+    folder.write({ 'Line.cfg': `INIT Init NEXT Next ${line}` });
+    const binding = liveBinding({
+      ...counter,
+      handlers: { Add: counter.handlers.Add },
+      spec: 'Line.tla',
+    });
+    return expectReplay(binding, join(root, file), { root });
+  }
+
+  test.each(['stuck.itf.json', 'stuck.out'])(
+    'fails until it is mended or allowed (%s)',
+    async (file) => {
+      await expect(replay(file)).rejects.toThrow(/VIOLATED +[Tt]he specification has a deadlock/);
+      expect((await replay(file, 'CHECK_DEADLOCK FALSE')).traces).toHaveLength(1);
+      expect((await expectReplay(ring(''), join(root, file), { root })).traces).toHaveLength(1);
+    },
+  );
+
+  test('is the only trace that may not end in a final state', async () => {
+    expect((await replay('ended.itf.json')).traces).toHaveLength(1);
+  });
+});
+
 test('a violation in any model that allows the trace fails', async () => {
   folder.write({ 'Strict.cfg': 'CONSTANT Top = 3\nSPECIFICATION Spec\nINVARIANT Low' });
   const models = ['Ring', 'Strict'].map((name) => ({ name, config: `${name}.cfg` }));
