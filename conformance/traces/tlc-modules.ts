@@ -13,7 +13,13 @@ import {
   TLA_PARTS,
   tlaText,
 } from './tlc-text.ts';
-import { type OpenTrace, openStates, splitAtFirstStates, type WrittenState } from './trace.ts';
+import {
+  type OpenTrace,
+  openStates,
+  splitAtFirstStates,
+  type WrittenState,
+  withEnding,
+} from './trace.ts';
 import { type TlaNode, ValueReader } from './value.ts';
 
 /**
@@ -79,11 +85,13 @@ export function openSequences(source: Source): readonly OpenTrace[] {
         reader.at + rest.length,
         'the module has no end; it may be truncated',
       );
-    const lasso = /^_TTraceLassoStart = (\d+)/m.exec(rest);
+    const lasso = /^[ \t]*_TTraceLassoStart = (\d+)/m.exec(rest);
     const loop =
       lasso === null
         ? undefined
         : { at: reader.at + lasso.index, to: Number(lasso[1]) - 1, action: undefined };
-    return openSequence(source, TLA_PARTS, root, loop);
+    const before = source.text.slice(all[i - 1]?.index ?? 0, found.index);
+    const stutters = loop === undefined && /^_prop ==\s*~<>\[\]/m.test(before);
+    return withEnding(openSequence(source, TLA_PARTS, root, loop), { stutters });
   });
 }

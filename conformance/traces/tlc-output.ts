@@ -9,11 +9,11 @@ import { completed, type PrintedState } from './difftrace.ts';
 import { jsonError } from './itf/scanner.ts';
 import { printedAction, printedState, tlaText } from './tlc-text.ts';
 import {
-  DEADLOCK,
   type OpenTrace,
   openStates,
   type WrittenAction,
   type WrittenLoop,
+  withEnding,
 } from './trace.ts';
 import { type TlaNode, ValueReader } from './value.ts';
 
@@ -24,6 +24,8 @@ const BACK = String.raw`Back to state (?<back>\d+):?(?<backHow>.*)`;
 /** TLC does not number the state of a behaviour that has only one. */
 const INITIAL = String.raw`(?:Error: )?(?:Invariant|Property) .* is violated by the initial state:[ \t]*`;
 const HEADING = new RegExp(String.raw`^[ \t]*(?:${NUMBERED}|${BACK}|${INITIAL})$`, 'gm');
+
+const VIOLATION = /^(?:Error: )?(Deadlock reached|[A-Z][^\n"]* (?:is|was|were) violated)\b/gm;
 
 const BANNER = /^[ \t]*(?:TLC2 Version |@!@!@STARTMSG )/m;
 
@@ -58,6 +60,7 @@ function unfinishedRun(text: string): number | undefined {
 interface Behaviour {
   readonly states: PrintedState[];
   loop?: WrittenLoop<TlaNode>;
+  stutters?: boolean;
 }
 
 /**
@@ -80,12 +83,11 @@ export function openOutput(source: Source): readonly OpenTrace[] {
     );
   if (/^[ \t]*Created by Apalache /m.test(text))
     return behaviours.map(({ states }) => openApalacheStates(source, states));
-  return behaviours.map(({ states, loop }, i): OpenTrace => {
-    const open = openStates(source, completed(source, states), loop, tlaText);
+  return behaviours.map(({ states, loop, stutters }, i) => {
     const heading = text.slice(behaviours[i - 1]?.states.at(-1)?.at ?? 0, states[0]?.at);
-    return heading.includes(`${DEADLOCK}.`)
-      ? { ...open, decode: (model) => ({ ...open.decode(model), description: DEADLOCK }) }
-      : open;
+    const description = [...heading.matchAll(VIOLATION)].at(-1)?.[1];
+    const open = openStates(source, completed(source, states), loop, tlaText);
+    return withEnding(open, { description, stutters });
   });
 }
 
@@ -109,7 +111,8 @@ function behavioursOf(source: Source): readonly Behaviour[] {
       throw jsonError(source.path, source.text, at, `the behaviour begins with state ${index + 1}`);
     if (wayBack !== undefined) last.loop = { at, to: index, action: action() };
     // A "Stuttering" heading has no state after it.
-    else if (how.trim() !== 'Stuttering') {
+    else if (how.trim() === 'Stuttering') last.stutters = true;
+    else {
       const reader = new ValueReader(source, end);
       last.states.push({
         at,

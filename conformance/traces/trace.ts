@@ -153,6 +153,19 @@ export function openStates<N>(
   return { vars, extras, lines, decode, plain: () => plainOf(states, (x) => plain(source, x)) };
 }
 
+/** What a counterexample says about itself, besides its states. */
+export interface Ending {
+  /** The violation, as in `Invariant Safe is violated`. */
+  readonly description?: string | undefined;
+  /** True if the behaviour stays in its last state for ever. */
+  readonly stutters?: boolean | undefined;
+}
+
+export function withEnding(open: OpenTrace, { description, stutters }: Ending): OpenTrace {
+  const loop = stutters === true ? open.lines.length - 1 : undefined;
+  return { ...open, decode: (model) => ({ ...open.decode(model), description, loop }) };
+}
+
 function plainOf<N>(
   states: readonly WrittenState<N>[],
   convert: (node: N) => ItfValue,

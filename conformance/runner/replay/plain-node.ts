@@ -63,6 +63,8 @@ interface Followed {
   readonly properties: PropertySummary;
   /** The lines of the configuration that were not applied. */
   readonly changes: readonly string[];
+  /** The property that the trace says it violates, if none of these models has that. */
+  readonly lacks: string | undefined;
 }
 
 export interface PlainSetting {

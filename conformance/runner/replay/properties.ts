@@ -12,7 +12,7 @@ import {
   temporalViolation,
 } from '../../checker/index.ts';
 import { once } from '../../support/index.ts';
-import { DEADLOCK } from '../../traces/index.ts';
+import { DEADLOCK, type RecordedTrace } from '../../traces/index.ts';
 import { actionText } from '../compare/action-text.ts';
 import type { PathStep, PropertySummary, Violation } from '../compare/result.ts';
 import { Properties, propertyTitle } from '../project/properties.ts';
@@ -25,6 +25,17 @@ interface PropertyFault {
   /** The position of the state in the trace, unless the fault is in its loop. */
   readonly position: number | undefined;
   readonly violation: Violation | undefined;
+}
+
+/** Some versions of TLC do not say which temporal property is violated. */
+const ANY_TEMPORAL = 'liveness';
+
+/** The name of the property whose counterexample a trace is, if the trace says so. */
+export function violatedIn({ description = '' }: RecordedTrace): string | undefined {
+  if (description.startsWith('Temporal properties')) return ANY_TEMPORAL;
+  return /^(?:Invariant|(?:Action p|Temporal p|P)roperty) (\w+) \w+ violated/.exec(
+    description,
+  )?.[1];
 }
 
 export class TraceProperties {
@@ -42,6 +53,15 @@ export class TraceProperties {
 
   get summary(): PropertySummary {
     return this.properties.summary;
+  }
+
+  /** Whether the model has the property that `violatedIn` names. */
+  has(name: string): boolean {
+    const { invariants, impliedInits, impliedActions, liveness } = this.model;
+    if (name === ANY_TEMPORAL) return liveness.length > 0;
+    return [invariants, impliedInits, impliedActions, liveness]
+      .flat()
+      .some((one) => one.name === name);
   }
 
   /** The result of a trace along which a property is false, or cannot be evaluated. */

@@ -35,6 +35,7 @@ import type { NamedTrace, ReplayResult } from './index.ts';
 import { type Configured, ReplayModel } from './model.ts';
 import { PlainReplay, type PlainReplayed } from './plain-node.ts';
 import { exceeds32Bits } from './plain-values.ts';
+import { violatedIn } from './properties.ts';
 
 /** The options that select the models. */
 export interface Wanted {
@@ -52,6 +53,8 @@ export interface Replayed {
   readonly result: ReplayResult;
   /** Set if a property is false along the trace, or cannot be evaluated. */
   readonly failsProperty?: true;
+  /** The property that the trace says it violates, if none of its models has that. */
+  readonly lacks?: string | undefined;
   /**
    * For a refused trace, whether the broken specification that wrote it still allows all of it.
    * Undefined if no such specification is known.
@@ -219,11 +222,12 @@ export class Session {
       results.find(({ failsProperty }) => failsProperty) ??
       results.find(isPass) ??
       results[0];
+    const lacks = lackedProperty([...fitting, ...fittingOf(good)]);
     // Each model that the user has named gets a report.
     if (this.wanted.model !== undefined && worst !== undefined && isPass(worst))
-      return results.filter(isPass);
+      return results.filter(isPass).map((one) => ({ ...one, lacks }));
     const unchecked = results.flatMap(({ result }) => result.unchecked ?? []);
-    if (worst !== undefined) return { ...worst, result: { ...worst.result, unchecked } };
+    if (worst !== undefined) return { ...worst, lacks, result: { ...worst.result, unchecked } };
     const broken = rest.find(
       ({ on, trace, match }) => on.followChanged?.(trace).isWhole === true && !match().isWhole,
     );
@@ -270,6 +274,7 @@ export class Session {
       actions: actions.map(({ type }) => type),
       properties: on.properties().summary,
       changes: on.about.changes,
+      lacks: lackedProperty(fitting),
     };
     return fault ?? { ...ran, followed };
   }
@@ -307,6 +312,13 @@ export class Session {
       throw withPlaces(error, selected.binding, this.wanted.cwd);
     }
   }
+}
+
+function lackedProperty(models: readonly Decoded[]): string | undefined {
+  const name = models[0] && violatedIn(models[0].trace);
+  return name === undefined || models.some(({ on }) => on.properties().has(name))
+    ? undefined
+    : name;
 }
 
 function namedTrace(file: TraceInFile, trace: RecordedTrace): NamedTrace {

@@ -66,6 +66,7 @@ export function traceReport(
     ...(on.about.changes.length > 0 && { unapplied: on.about.changes }),
     traces: traces.map((one) => ({
       ...oneTrace(context, replayed, one, inFull),
+      ...(replayed.lacks !== undefined && { lacks: replayed.lacks }),
       ...(replayed.fitsBroken !== undefined && { fitsBroken: replayed.fitsBroken }),
     })),
   };
@@ -151,6 +152,7 @@ function plainReport(
       {
         ...outcome,
         ...(stack.length > 0 && { stack }),
+        ...(followed?.lacks !== undefined && { lacks: followed.lacks }),
         ...(followed && { followedIn: followed.models.map((one) => one.name) }),
         steps,
         failure,

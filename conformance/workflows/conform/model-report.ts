@@ -215,6 +215,8 @@ export interface TraceReport
   readonly failure: TraceFailureDocument | undefined;
   /** Set if the code belongs to the module or the configuration that the user has named. */
   readonly isOfSubject?: true;
+  /** The property that the trace says it violates, if none of its models has that. */
+  readonly lacks?: string;
   /** With `replay: 'recorded'`, the models that allow the trace. */
   readonly followedIn?: readonly string[];
   /** For a refused trace, whether its broken specification allows all of it, if that is known. */

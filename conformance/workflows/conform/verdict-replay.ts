@@ -20,6 +20,7 @@ export function replayNotes({
       .filter(isUnread)
       .map(({ path, reason }) => gap('unused', path, `${path}, because ${reason}`, acceptance)),
     ...models.flatMap((model) => unappliedGaps(model, acceptance)),
+    ...models.flatMap((model) => counterexampleGaps(model, acceptance)),
     // Another shard may have a trace for the model.
     ...(isShard ? [] : unusedModelGaps(task, models, acceptance)),
   ];
@@ -54,6 +55,14 @@ function unappliedGaps(
       acceptance,
     ),
   );
+}
+
+/** Without its property, a counterexample would pass while the bug is still there. */
+function counterexampleGaps({ traces }: ModelReport, acceptance: Acceptance): readonly Gap[] {
+  return traces.flatMap(({ name, lacks }) => {
+    const text = `${lacks}, which ${name} violates, because no model of the replay has that property. Name its configuration with --config`;
+    return lacks === undefined ? [] : gap('unchecked', lacks, text, acceptance);
+  });
 }
 
 function unusedModelGaps(

@@ -65,8 +65,12 @@ export interface ReplayOptions {
    * file, unless the paths fit the working directory.
    */
   readonly root?: string;
-  /** The files, models and lines of the configuration that the replay need not use. */
-  readonly accept?: { readonly unused?: readonly string[] };
+  readonly accept?: {
+    /** The files, models and lines of the configuration that the replay need not use. */
+    readonly unused?: readonly string[];
+    /** The properties that a counterexample violates, and that the models may lack. */
+    readonly unchecked?: readonly string[];
+  };
 }
 
 export interface RefusalOptions extends ReplayOptions {

@@ -111,6 +111,43 @@ describe('the counterexample of a deadlock', () => {
   });
 });
 
+describe('a counterexample in the formats of TLC', () => {
+  const printed = (violation: string, end: string) =>
+    `Error: ${violation}.\nState 1: <Initial predicate>\nx = 0\n\nState 2: <Add line 1, col 1 to line 1, col 2 of module Ring>\nx = 1\n\n${end}`;
+  const asModule = (top: string, values: readonly number[], config: string) =>
+    `---- MODULE T_TTrace_1 ----\n${top}\n====\n---- MODULE T_TETrace ----\nEXTENDS TLC\ntrace == <<${values.map((x) => `[x |-> ${x}]`)}>>\n====\n---- CONFIG T_TTrace_1 ----\n${config}\n====`;
+  folder.write({
+    'stays.out': printed('Temporal property Returns was violated', 'State 3: Stuttering\n'),
+    'unnamed.out': printed('Temporal properties were violated', 'State 3: Stuttering\n'),
+    'low.out': printed('Invariant Low is violated', ''),
+    'stays.tla': asModule('_prop ==\n    ~<>[](x = 1)', [0, 1], ''),
+    'cycles.tla': asModule('', [0, 1, 2, 3], 'CONSTANTS\n    _TTraceLassoStart = 1'),
+  });
+
+  function replay(file: string, line: string, accept = {}) {
+    const binding = ring('');
+    folder.write({ 'Ring.cfg': `CONSTANT Top = 3\nINIT Init NEXT Next\n${line}` });
+    return expectReplay(binding, join(root, file), { root, accept });
+  }
+
+  test.each([
+    ['stays.out', 'Returns'],
+    ['stays.tla', 'Returns'],
+    ['cycles.tla', 'Ends'],
+  ])('keeps its loop (%s)', async (file, property) => {
+    await expect(replay(file, `PROPERTY ${property}`)).rejects.toThrow('does not hold in the loop');
+  });
+
+  test.each([
+    ['stays.out', 'Returns'],
+    ['unnamed.out', 'liveness'],
+    ['low.out', 'Low'],
+  ])('is a gap if no model has its property (%s)', async (file, name) => {
+    await expect(replay(file, '')).rejects.toThrow(`accept: { unchecked: ['${name}'] }`);
+    expect((await replay(file, '', { unchecked: [name] })).traces).toHaveLength(1);
+  });
+});
+
 test('a violation in any model that allows the trace fails', async () => {
   folder.write({ 'Strict.cfg': 'CONSTANT Top = 3\nSPECIFICATION Spec\nINVARIANT Low' });
   const models = ['Ring', 'Strict'].map((name) => ({ name, config: `${name}.cfg` }));
