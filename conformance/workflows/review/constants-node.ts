@@ -1,11 +1,12 @@
 /**
  * Finds where the code of one version reads a constant, and what defines the value that it reads. A
- * constant is a variable at the top level, an enum, a static field or an imported JSON file.
+ * constant is a variable at the top level, an enum, a field's initial value or a JSON file.
  *
  * Tests: test/conformance/workflows/review/constants.test.ts.
  */
 import type {
   ClassLikeDeclaration,
+  Declaration,
   EnumDeclaration,
   Node,
   ObjectLiteralExpression,
@@ -97,8 +98,9 @@ export class Constants {
     // A function has probes of its own.
     if (ts.isFunctionLike(node)) return [];
     if (ts.isIdentifier(node)) return this.declarationsOf(node, path);
+    if (node.kind === ts.SyntaxKind.ThisKeyword) return this.fieldOfThis(node, path);
     if (ts.isSourceFile(node)) return this.exportOf(node, path);
-    if (ts.isClassLike(node)) return this.staticFieldOf(node, path);
+    if (ts.isClassLike(node)) return this.fieldOf(node, path, true);
     if (ts.isObjectLiteralExpression(node)) return this.propertyOf(node, path);
     if (ts.isEnumDeclaration(node)) return this.memberOf(node, path);
     const inner = this.moduleOf(node) ?? this.contentOf(node);
@@ -217,11 +219,26 @@ export class Constants {
     return path.length > 0 && assigned.length > 0 ? assigned : undefined;
   }
 
-  private staticFieldOf({ members }: ClassLikeDeclaration, [key, ...rest]: Path): Source[] {
+  private fieldOfThis(node: Node, path: Path): readonly Source[] {
     const { ts } = this;
+    const member = ts.findAncestor(node, (one) => !!one.parent && ts.isClassLike(one.parent));
+    return member && ts.isClassElement(member) && ts.isClassLike(member.parent)
+      ? this.fieldOf(member.parent, path, this.isStatic(member))
+      : [];
+  }
+
+  private isStatic(member: Declaration): boolean {
+    return (this.ts.getCombinedModifierFlags(member) & this.ts.ModifierFlags.Static) !== 0;
+  }
+
+  private fieldOf(
+    { members }: ClassLikeDeclaration,
+    [key, ...rest]: Path,
+    isStatic: boolean,
+  ): Source[] {
     return members
-      .filter(ts.isPropertyDeclaration)
-      .filter((field) => ts.getCombinedModifierFlags(field) & ts.ModifierFlags.Static)
+      .filter(this.ts.isPropertyDeclaration)
+      .filter((field) => this.isStatic(field) === isStatic)
       .flatMap(({ name, initializer }) =>
         initializer && this.keyOf(name) === key ? { node: initializer, path: rest } : [],
       );
@@ -285,7 +302,7 @@ export class Constants {
   private isRead(node: Node): boolean {
     const { ts } = this;
     const { parent } = node;
-    if (!ts.isIdentifier(node)) return false;
+    if (!ts.isIdentifier(node)) return node.kind === ts.SyntaxKind.ThisKeyword;
     if (ts.isShorthandPropertyAssignment(parent) || ts.isExportSpecifier(parent)) return true;
     if (ts.isBindingElement(parent)) return parent.initializer === node;
     return !('name' in parent && parent.name === node);

@@ -168,7 +168,7 @@ function editedFiles(
     const { removed = [], added = [] } = edited.find((one) => one.file === file) ?? {};
     return file.endsWith('.json')
       ? after.texts.has(file)
-      : [...removed, ...added].some(({ within }) => within === undefined);
+      : [...removed, ...added].some(({ node }) => !ts.findAncestor(node, ts.isFunctionLike));
   });
   if (sources.length === 0) return edited;
 

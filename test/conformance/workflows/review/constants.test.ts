@@ -59,6 +59,18 @@ test.each([
   ]);
 });
 
+test.each([
+  ['class C { a = EDITED; b = 0; f() { use(this.a); use(this.b); } }', 'use(this.a);'],
+  ['class C { #a = EDITED; f = () => { use(this.#a); use(this); } }', 'use(this.#a);'],
+  ['const A = EDITED; class C { a = { A }; f() { use(this.a.A); } }', 'use(this.a.A);'],
+  [
+    'class C { static a = EDITED; static f() { use(this.a); } g() { no(this.a); } }',
+    'use(this.a);',
+  ],
+])('in %s, the edit of a field reaches %s', (text, reader) => {
+  expect(changedReaders({ 'a.ts': text }).filter((one) => one.endsWith(';'))).toEqual([reader]);
+});
+
 const MODULES: Files = {
   'b.ts': 'export const A = EDITED; export const B = 0; export default { A, B };',
   'c.ts': "export * from './b.ts'; export { A as C } from './b.ts';",
