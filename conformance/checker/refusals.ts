@@ -77,6 +77,8 @@ function refuseAmbiguous({ module }: Model, config: Config): void {
       duplicate.loc,
     ),
     () =>
-      `The model uses ${first.name} of ${formatLoc(first.loc)}, and not ${second.name} of ${formatLoc(second.loc)}.`,
+      first.loc === second.loc
+        ? `Two instances define ${first.name}, each with its own substitutions. Give them names.`
+        : `The model uses ${first.name} of ${formatLoc(first.loc)}, and not ${second.name} of ${formatLoc(second.loc)}.`,
   );
 }

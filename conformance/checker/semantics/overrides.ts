@@ -101,10 +101,17 @@ export class Overrides {
         (a) => a.args !== undefined && a.name === line.name && a.module === line.module,
       );
       if (rows[0] === line) this.set(line, sym, this.table(line, rows));
-    } else if (sym.k === 'const' && sym.arity === 0) this.values.set(sym, this.valueOf(line.value));
+    } else if (sym.k === 'const' && sym.arity === 0) this.giveValue(line, sym);
     else if (!isOfRoot && sym.k === 'op' && sym.native !== undefined)
       ignore(` of module ${line.module}, which is built in: only <- can replace it`);
     else this.set(line, sym, this.constant(line, this.valueOf(line.value)));
+  }
+
+  private giveValue(line: Assignment, sym: ConstSym): void {
+    const value = this.valueOf(line.value);
+    if ((this.values.get(sym) ?? value) !== value)
+      this.ignoreValue(line, `gives a second value to ${line.name}, so the first one is ignored`);
+    this.values.set(sym, value);
   }
 
   private ignoreValue({ name, loc }: Line, text: string): void {

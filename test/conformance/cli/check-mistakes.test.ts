@@ -53,6 +53,15 @@ describe('a configuration', () => {
     expect((await folder.run(['check', 'Clock.tla'])).code).toBe(12);
   });
 
+  it('may repeat the value of a constant, but not give it another one', async () => {
+    const check = async (second: number) => {
+      const config = `CONSTANT Top = 3 Top = ${second}\nINIT Init\nNEXT Next`;
+      folder.write(spec('Clock', CLOCK.replace('Top == 3', 'CONSTANT Top'), config));
+      return (await folder.run(['check', 'Clock.tla'])).code;
+    };
+    expect([await check(3), await check(4)]).toEqual([0, 151]);
+  });
+
   it('may declare a model value that the module does not know', async () => {
     writeClock('CONSTANT a1 = a1');
     expect((await folder.run(['check', 'Clock.tla'])).code).toBe(0);
