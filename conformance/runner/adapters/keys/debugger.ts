@@ -6,7 +6,7 @@ import { Buffer } from 'node:buffer';
 import { EventEmitter } from 'node:events';
 import { type Runtime, Session } from 'node:inspector';
 import { URL } from 'node:url';
-import { inspect } from 'node:util';
+import { inspect, types } from 'node:util';
 import { runInThisContext } from 'node:vm';
 import { nodeGlobal } from '../../../support/index-node.ts';
 
@@ -122,6 +122,19 @@ export function outerVariables(x: object): NamedValues {
   const others = found?.filter(([, value]) => value !== x) ?? [];
   if (others.length === 0) closed.add(x);
   return others;
+}
+
+const INNER = /^\[\[(Bound(This|Args)|TargetFunction|Target|Handler)\]\]$/;
+
+/** What a bound function or a proxy passes its calls to, and the local variables of a generator. */
+export function innerParts(x: object): NamedValues {
+  const isGenerator = types.isGeneratorObject(x);
+  const found = inspected(x, (all) =>
+    isGenerator
+      ? scopesOf(all).slice(0, -1).flat()
+      : (all.internalProperties ?? []).filter(({ name }) => INNER.test(name)),
+  );
+  return (found ?? []).map(([name, value]) => [isGenerator ? name : '', value]);
 }
 
 /** The variables of each scope around a function, from the innermost to its module. */

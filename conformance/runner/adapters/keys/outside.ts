@@ -8,7 +8,7 @@ import { types } from 'node:util';
 import type { Coroutine } from '../../compare/coroutine.ts';
 import type { WatchedRoute } from '../contract/contract.ts';
 import { type Edge, edgesFrom, type Graph, merged, routeTo } from '../model/graph.ts';
-import { type NamedValues, outerVariables } from './debugger.ts';
+import { innerParts, type NamedValues, outerVariables } from './debugger.ts';
 import { isNative, objectsIn, snapshot, type Unwrap } from './key.ts';
 import { changedIn, lostBetween, type Variables, variablesIn, type Watched } from './variables.ts';
 
@@ -90,6 +90,7 @@ export class Outside {
       let opened = 0;
       const objects = objectsIn(system, unwrap);
       const hidden = (x: object): NamedValues => {
+        if (isWrapper(x)) return ++opened > MAX_FUNCTIONS ? [] : innerParts(x);
         if (types.isWeakMap(x))
           return [['', objects.filter((one) => x.has(one)).map((one) => x.get(one))]];
         if (types.isWeakSet(x)) return [['', objects.filter((one) => x.has(one)).length]];
@@ -118,10 +119,16 @@ export class Outside {
   }
 }
 
-/** The system's functions, and its weak collections under the names of their fields. */
+function isWrapper(x: unknown): boolean {
+  if (types.isProxy(x) || types.isGeneratorObject(x)) return true;
+  return typeof x === 'function' && String(x.name).startsWith('bound ') && isNative(x);
+}
+
+/** The system's functions, and its other closed objects under the names of their fields. */
 function closedPartsOf(system: unknown, unwrap: Unwrap): readonly unknown[] {
   return snapshot(system, unwrap).queue.flatMap(({ name, value }): readonly unknown[] => {
-    if (types.isWeakMap(value) || types.isWeakSet(value)) return [{ [name || 'system']: value }];
+    if (types.isWeakMap(value) || types.isWeakSet(value) || isWrapper(value))
+      return [{ [name || 'system']: value }];
     return typeof value === 'function' ? [value] : [];
   });
 }

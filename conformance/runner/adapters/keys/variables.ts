@@ -76,7 +76,7 @@ export function hiddenGap(name: string): Unchecked {
   return {
     of: 'hidden',
     name,
-    text: `the variable ${name}. Write a \`key\` that covers it, or move it to a field of what \`create\` returns. The default key cannot see it change, so the search may have stopped too early`,
+    text: `the states that differ only in the variable ${name}, because the default key cannot see it change. Write a \`key\` that covers it, or move it to a field of what \`create\` returns`,
   };
 }
 

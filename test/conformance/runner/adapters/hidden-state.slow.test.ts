@@ -88,6 +88,21 @@ function withClosure(): Counter {
   );
 }
 
+function* numbers() {
+  for (let n = 0; ; n++) yield n;
+}
+
+function bump(this: { n: number }) {
+  this.n += 1;
+}
+
+function holding<T>(field: string, part: T, use: (part: T) => unknown): Counter {
+  return Object.assign(
+    calling((c) => use(Reflect.get(c, field))),
+    { [field]: part },
+  );
+}
+
 class WithWeakMap extends Counter {
   readonly visits = new WeakMap<object, number>();
 
@@ -103,6 +118,9 @@ test.each<[string, () => Counter]>([
   ['resets', () => new WithStatic()],
   ['calls', withClosure],
   ['visits', () => new WithWeakMap()],
+  ['ids', () => holding('ids', numbers(), (own) => own.next())],
+  ['stats', () => holding('stats', new Proxy({ n: 0 }, {}), (stats) => stats.n++)],
+  ['n', () => holding('bump', bump.bind({ n: 0 }), (own) => own())],
   ['hits', () => calling(countGlobally)],
 ])('the variable %s, which changes unseen, is a gap until it is accepted', async (name, create) => {
   expect((await check(folder, { ...counter, create })).gaps).toEqual([`hidden ${name}`]);
@@ -114,7 +132,7 @@ test('an accepted variable does not hide another one, and neither does `variants
   const create = () => calling((c) => [count(), touch(c)]);
   const options = { ...counter, create, variants: 2, accept: { hidden: ['total'] } };
   expect((await check(folder, options)).claim).toMatch(
-    /^INCOMPLETE Not checked: the variable uses\. Write a/,
+    /^INCOMPLETE Not checked: the states that differ only in the variable uses,/,
   );
 });
 
