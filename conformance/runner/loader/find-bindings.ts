@@ -133,10 +133,11 @@ function isJson({ file }: Module): boolean {
   return file.endsWith('.json');
 }
 
-/** A test runs its bindings itself. */
+/** A test runs its bindings itself. Beside TLA+, `lock.spec.ts` may well be no test. */
 function isTest({ file, text }: Module): boolean {
-  const onlyAsserts = text.includes('lockstep-consensus/vitest') && !/\bexports?\b/.test(text);
-  return /\.(test|spec)\.\w+$/.test(file) || onlyAsserts;
+  const isNamed = /\.(test|spec)\.\w+$/.test(file);
+  if (!/\bexports?\b/.test(text)) return isNamed || text.includes('lockstep-consensus/vitest');
+  return isNamed && /(?<![\w$.])(test|it|describe)[.(]|lockstep-consensus\/vitest/.test(text);
 }
 
 /** @param kinds alternatives, such as `live|raft` */

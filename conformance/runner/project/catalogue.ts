@@ -177,11 +177,13 @@ export function sourceReader(catalogue: Catalogue): (file: string) => string | u
 }
 
 /**
- * The bindings that a module exports, alone or in lists. Incomplete bindings count, so that
- * `requireParts` can name the missing part.
+ * The bindings that a module exports, alone or in lists and objects. Incomplete bindings count, so
+ * that `requireParts` can name the missing part.
  */
 export function bindingsIn(exported: Readonly<Record<string, unknown>>): readonly AnyBinding[] {
-  return [...new Set(Object.values(exported).flat().filter(isBinding))];
+  const within = (x: unknown): readonly unknown[] =>
+    typeof x !== 'object' || x === null || isBinding(x) ? [x] : Object.values(x).flat();
+  return [...new Set(Object.values(exported).flatMap(within).filter(isBinding))];
 }
 
 function isBinding(x: unknown): x is AnyBinding {

@@ -39,6 +39,9 @@ function lockstep(...args: readonly string[]) {
 
 test('conform finds the only binding, and names what it leaves out', () => {
   add('b/dial.test.mjs', 4);
+  project.write({
+    'b/dial.test.mjs': `${project.read('b/dial.test.mjs')}\ntest('turns', () => {});`,
+  });
   const { status, stdout, stderr } = lockstep('conform', '--json');
   expect(stderr).toMatch(/dial\.test\.mjs is left out.*\nFound \.\/a\/dial\.mjs/);
   expect([status, JSON.parse(stdout).verdict]).toEqual([0, 'identical']);
@@ -131,6 +134,16 @@ test.each([
     './b/dial.mjs: exit code 20',
   ]);
   expect(status).toBe(20);
+});
+
+test('a file without tests counts whatever its name is, and so does a binding in an object', () => {
+  add('b/dial.spec.mjs', 4);
+  expect(lockstep('conform').stdout).toContain('./b/dial.spec.mjs: exit code 20');
+
+  const wrong = project.read('b/dial.spec.mjs').replace(/^.*\n.*?= (.*);$/, '{ wrong: $1 }');
+  const named = wrong.replace('spec:', "protocol: 'wrong', spec:");
+  project.write({ 'a/dial.mjs': `${project.read('a/dial.mjs')}\nexport const more = ${named};` });
+  expect(lockstep('conform', './a/dial.mjs').status).toBe(20);
 });
 
 test('a binding that its file does not export is an error', () => {
