@@ -45,14 +45,11 @@ it.each(releasesSince('443e568f'))(
 );
 
 it.each(releasesSince('443e568f'))(
-  'the deadlock that the model checker of release %s saved is replayed to its end',
+  'the deadlock that the model checker of release %s saved is replayed to its end, where it still is one',
   (release) => {
     const folder = unpackedIn(project.path, release, 'counterexample');
     const { code, out } = runIn(folder, [...REPLAY, 'deadlock.itf.json', '--json']);
-    expect([code, JSON.parse(out)]).toMatchObject([
-      0,
-      { models: [{ traces: [{ verdict: 'identical', steps: 2 }] }] },
-    ]);
+    expect([code, JSON.parse(out)]).toMatchObject([11, { models: [{ traces: [{ steps: 2 }] }] }]);
   },
 );
 

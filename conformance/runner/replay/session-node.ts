@@ -316,6 +316,8 @@ export class Session {
 
 function lackedProperty(models: readonly Decoded[]): string | undefined {
   const name = models[0] && violatedIn(models[0].trace);
+  // TLC makes up a name for an expression on its command line, which no model can have.
+  if (name?.startsWith('__DebuggerExpr__')) return undefined;
   return name === undefined || models.some(({ on }) => on.properties().has(name))
     ? undefined
     : name;

@@ -202,9 +202,13 @@ describe('lockstep crosscheck', () => {
       /^model .*\nS\.tla {2}agree .*\n\n[\s\S]*Repeat +lockstep crosscheck S\.tla T\.tla\n\nINCOMPLETE +1 of 2 models were not compared/,
     );
     expect(stopped.setOutputOnAbort).toMatchObject({ stderr: '', exitCode: 21 });
-    expect(stopped.setOutputOnAbort?.stdout.split('\n').slice(0, -2)).toEqual(
-      stopped.out.split('\n').slice(0, -2),
-    );
+    // The two reports are written at different times.
+    const linesOf = (text = '') =>
+      text
+        .replace(/^Time .*/m, '')
+        .split('\n')
+        .slice(0, -2);
+    expect(linesOf(stopped.setOutputOnAbort?.stdout)).toEqual(linesOf(stopped.out));
     const json = await folder.run(['crosscheck', 'S.tla', 'T.tla', '--json'], {
       interrupted: () => asked === 4,
     });

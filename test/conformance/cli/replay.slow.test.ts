@@ -43,7 +43,18 @@ interface Document {
 }
 
 function conform(...argv: readonly string[]): Promise<Ran> {
-  return folder.run(['conform', 'paxos', '--model', 'small', '--mode', 'replay', ...argv]);
+  // TLC has recorded its traces with an invariant that is meant to fail.
+  const accept = ['--accept', 'unchecked=NothingLearned'];
+  return folder.run([
+    'conform',
+    'paxos',
+    '--model',
+    'small',
+    '--mode',
+    'replay',
+    ...accept,
+    ...argv,
+  ]);
 }
 
 async function json(

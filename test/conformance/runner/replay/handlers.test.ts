@@ -69,7 +69,11 @@ describe('one binding of a lift', () => {
     test.each(['Lockstep', 'TLC', 'Apalache', 'Quint'])(
       'replays a trace of %s, and catches a planted bug',
       async (tool) => {
-        const { traces } = await expectReplay(bind(lift()), at(tool), options);
+        const { traces } = await expectReplay(bind(lift()), at(tool), {
+          ...options,
+          // Some traces are counterexamples, which serve only as examples here.
+          accept: { unchecked: ['StaysLow'] },
+        });
         expect(traces[0]?.steps).toBeGreaterThan(1);
         await expect(expectReplay(bind(lift(2)), at(tool), options)).rejects.toThrow(
           /\bUp\b.*seen.*DIVERGENT/s,

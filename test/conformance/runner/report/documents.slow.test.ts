@@ -94,9 +94,7 @@ describe('conform --json', () => {
   });
 });
 
-async function reviewed(
-  ...edits: readonly Edit[]
-): Promise<{ readonly code: number; readonly text: string; readonly document: unknown }> {
+async function reviewed(...edits: readonly Edit[]) {
   const folder = doorProject();
   for (const args of [
     'init',
@@ -132,16 +130,17 @@ describe('review', () => {
         20,
         expect.stringContaining(`Code and specification disagree ${said}`),
       ]);
-      expect(document).toMatchObject({ verdict: 'refuted', models: [{ difference }] });
+      const own = document.models.find(({ name }: { name: string }) => name === 'door/key');
+      expect([document.verdict, own]).toMatchObject(['refuted', { difference }]);
     },
   );
 
-  test('`lockstep review` fails if an edit relabels the only model as "large", so that it is no longer checked by default', async () => {
-    const { code, text } = await reviewed(SPEC_ONLY, [
-      'binding.mjs',
-      "size: 'default'",
-      "size: 'large'",
-    ]);
+  test('`lockstep review` fails if an edit relabels all models as "large", so that none is checked by default', async () => {
+    const { code, text } = await reviewed(
+      SPEC_ONLY,
+      ['binding.mjs', "size: 'default'", "size: 'large'"],
+      ['binding.mjs', "size: 'small'", "size: 'large'"],
+    );
     expect(code).toBe(20);
     expect(text).toContain('size was changed (default -> large)');
     expect(text).toContain(

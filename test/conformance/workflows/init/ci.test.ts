@@ -55,7 +55,7 @@ it('finds the models and bindings of every language, and names the bindings that
     'web/package.json': manifest('github:someone/lockstep'),
     'web/package-lock.json': '{}',
     'web/test/lock.binding.ts': `\ufeff${LIVE}`,
-    'web/test/inline.test.ts': LIVE,
+    'web/test/inline.test.ts': `import { test } from 'vitest';\n${LIVE}\ntest('it', () => {});`,
     'web/test/traces.ts': LIVE.replaceAll('liveBinding', 'traceBinding'),
     'web/native/binding.js': 'export default 1;',
     'raft/binding.json': '{ "kit": "raft", "command": ["go", "run", "./adapter"] }',
