@@ -9,6 +9,7 @@ import { dirname, join, posix, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { gzipSync } from 'node:zlib';
+import type { Plugin } from 'vite';
 import { OPTIMIZE_LATER_STILL } from '../conformance/support/v8-flags.ts';
 import {
   NOTICE_FILE,
@@ -60,6 +61,16 @@ function specifications(protocols: readonly string[]): string {
   return JSON.stringify(Object.fromEntries(files));
 }
 
+/** The page opens no wide model, so it need not load their generators. */
+const WITHOUT_WIDE_MODELS: Plugin = {
+  name: 'without-wide-models',
+  enforce: 'pre',
+  transform: (code, id) =>
+    id.endsWith('conformance/bindings/index.ts')
+      ? code.replace(/import \{[^}]*\} from '[^']*\/wide\.ts';|,\s+wide: \w+/g, '')
+      : undefined,
+};
+
 async function buildPage(): Promise<void> {
   console.error('  1 of 3: bundling the checker');
   // Imported lazily, because loading these takes longer than the check for changes.
@@ -75,7 +86,7 @@ async function buildPage(): Promise<void> {
     plugins: [recordModules(included)],
     worker: {
       format: 'es',
-      plugins: () => [recordModules(included)],
+      plugins: () => [recordModules(included), WITHOUT_WIDE_MODELS],
       rolldownOptions: { checks: { eval: false, pluginTimings: false } },
     },
     build: {

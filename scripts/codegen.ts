@@ -87,7 +87,12 @@ function generate(protocol: string, spec: string, config: string): boolean {
 }
 
 /** The examples of `init` that have generated types, with their modules. */
-const EXAMPLES = { 'bounded-queue': 'BoundedQueue', pool: 'Pool' };
+const EXAMPLES = {
+  counter: 'Counter',
+  'bounded-queue': 'BoundedQueue',
+  pool: 'Pool',
+  'two-phase-commit': 'TwoPhaseCommit',
+};
 
 function generateExample([example, module]: readonly [string, string]): boolean {
   const cwd = join(root, 'conformance/workflows/init/templates', example);

@@ -16,7 +16,7 @@ import {
 import { loadModule } from '../conformance/checker/semantics/modules.ts';
 import type { AnyBinding, Binding, BoundModel } from '../conformance/runner/compare/binding.ts';
 import { pairCheck } from '../conformance/runner/compare/pair.ts';
-import { Sides } from '../conformance/runner/compare/sides.ts';
+import { sidesOf } from '../conformance/runner/compare/sides.ts';
 import { toPlain } from '../conformance/runner/compare/tla.ts';
 import { packageRoot } from '../conformance/runner/project/folder.ts';
 import { findSpec, loadSpec } from '../conformance/runner/project/spec-files.ts';
@@ -38,7 +38,7 @@ function recorded<S, A extends Tagged>(
   binding: Binding<S, A>,
   config: string,
 ): string {
-  const sides = new Sides(program, binding);
+  const sides = sidesOf(program, binding);
   const { code } = sides;
   if (!('run' in code && typeof code.run === 'function'))
     throw new Error(`${config} must set Start`);

@@ -73,7 +73,7 @@ function writeClock(): void {
 }
 
 function createProject(): void {
-  lockstep('init .');
+  lockstep('init . --example counter');
   mkdirSync(join(folder.path, 'node_modules'));
   symlinkSync(packageRoot(), join(folder.path, 'node_modules/lockstep-consensus'), 'junction');
 }

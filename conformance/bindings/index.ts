@@ -1,5 +1,5 @@
 /** The bindings of all protocols, in the order in which they are checked. */
-import { type AnyBinding, anyBinding } from '../runner/index.ts';
+import { type AnyBinding, anyBinding, type ClusterState } from '../runner/index.ts';
 import { basicPullRaftBinding } from './basic/pull-raft.ts';
 import { basicRaftBinding } from './basic/raft.ts';
 import { basicPullRaftOnServers, basicRaftOnServers } from './basic/server.ts';
@@ -8,6 +8,7 @@ import { clientBinding } from './client/binding.ts';
 import { clientOnServers } from './client/server.ts';
 import { sharedReadsBinding } from './client/shared-reads.ts';
 import { clientWide } from './client/wide.ts';
+import { opened } from './common/opened.ts';
 import { multiPaxosBinding } from './multi-paxos/binding.ts';
 import { multiPaxosExtendedBinding } from './multi-paxos/extended.ts';
 import { multiPaxosExtendedStepBinding } from './multi-paxos/extended-step.ts';
@@ -25,7 +26,7 @@ import {
   snapshotsStepWide,
   snapshotsWide,
 } from './multi-paxos/wide.ts';
-import { paxosBinding } from './paxos/binding.ts';
+import { deepPaxosBinding } from './paxos/extended.ts';
 import { paxosOnServers } from './paxos/server.ts';
 import { paxosWide } from './paxos/wide.ts';
 import { pullRaftArbitersBinding } from './pull-raft/arbiters.ts';
@@ -63,7 +64,7 @@ import { recordsBinding } from './storage/records.ts';
 import { logFileWide, pageStoreWide, raftOnDiskWide } from './storage/wide.ts';
 
 export const bindings: readonly AnyBinding[] = [
-  anyBinding({ ...paxosBinding(paxosOnServers), wide: paxosWide }),
+  anyBinding({ ...deepPaxosBinding(paxosOnServers), wide: paxosWide }),
   anyBinding({ ...multiPaxosBinding(multiPaxos.multiPaxos), wide: multiPaxosWide }),
   anyBinding({ ...snapshotsBinding(multiPaxos), wide: snapshotsWide }),
   anyBinding({ ...multiPaxosStepBinding(multiPaxos.multiPaxosStep), wide: multiPaxosStepWide }),
@@ -72,8 +73,14 @@ export const bindings: readonly AnyBinding[] = [
   anyBinding({ ...membersStepBinding(multiPaxos), wide: membersStepWide }),
   anyBinding({ ...multiPaxosExtendedBinding(multiPaxos), wide: multiPaxosExtendedWide }),
   anyBinding({ ...multiPaxosExtendedStepBinding(multiPaxos), wide: multiPaxosExtendedStepWide }),
-  anyBinding({ ...basicRaftBinding(basicRaftOnServers), wide: basicRaftWide }),
-  anyBinding({ ...basicPullRaftBinding(basicPullRaftOnServers), wide: basicPullRaftWide }),
+  anyBinding({
+    ...opened<ClusterState>(basicRaftBinding(basicRaftOnServers)),
+    wide: basicRaftWide,
+  }),
+  anyBinding({
+    ...opened<ClusterState>(basicPullRaftBinding(basicPullRaftOnServers)),
+    wide: basicPullRaftWide,
+  }),
   anyBinding({ ...raftBinding(raft.raft), wide: raftWide }),
   anyBinding({ ...raftStepBinding(raft.raftStep), wide: raftStepWide }),
   anyBinding({ ...raftLeaseBinding(raft.raftLease), wide: raftLeaseWide }),

@@ -1,10 +1,6 @@
 /** The exports of this folder that need Node. */
 export {
-  ACCEPT,
   COMMAND,
-  type FieldRule,
-  FUNCTION,
-  fieldMisfits,
   isChild,
   isLive,
   startedBinding,
@@ -18,6 +14,7 @@ export { Tracker, Work } from './adapters/pending-work/deferred.ts';
 export { Clock } from './adapters/time/clock.ts';
 export { type Budget, checkBinding, type Observers } from './check/model-check.ts';
 export { limitOf, OUT_OF_MEMORY } from './check/stops.ts';
+export { ACCEPT, type FieldRule, FUNCTION, fieldMisfits, oneOf } from './compare/options.ts';
 export { type Compiler, loadCompiler } from './loader/compiler.ts';
 export { Emitter } from './loader/emit.ts';
 export { DEFAULT_OPTIONS } from './loader/emit-options.ts';

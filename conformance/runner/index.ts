@@ -41,6 +41,7 @@ export { evaluate, type SpecState, StateCollector } from './compare/collector.ts
 export { type Coroutine, finished } from './compare/coroutine.ts';
 export { divergenceOf } from './compare/divergence.ts';
 export type { OnPair } from './compare/exhaustive.ts';
+export type { Divergence, PathStep } from './compare/findings.ts';
 export { requireParts } from './compare/fit.ts';
 export { initialPairs, NOTHING } from './compare/initial.ts';
 export { STUTTER } from './compare/labels.ts';
@@ -58,10 +59,10 @@ export {
   type Sameness,
   stepHash,
 } from './compare/reached.ts';
-export type { Divergence, LockstepProgress, LockstepResult, PathStep } from './compare/result.ts';
+export type { LockstepProgress, LockstepResult } from './compare/result.ts';
 export { NO_STEP, stoppedResult } from './compare/result.ts';
 export { DEFAULT_SEED, type SearchOptions, search } from './compare/search.ts';
-export { type Mismatch, Sides } from './compare/sides.ts';
+export { codeOf, type Mismatch, Sides, sidesOf } from './compare/sides.ts';
 export {
   asMap,
   asMaps,
@@ -150,6 +151,10 @@ export {
   settingsOf,
   subjectOf,
 } from './project/subject.ts';
+export { pureBinding, role } from './pure/binding.ts';
+export type { ClusterState } from './pure/cluster.ts';
+export { each } from './pure/each.ts';
+export { historyOf } from './pure/network.ts';
 export { constantsIn, type Guard, guardText } from './replay/guards.ts';
 export type {
   ReplayFailure,
@@ -176,6 +181,7 @@ export {
 export {
   definitionEnd,
   definitionExcerpt,
+  excerptAround,
   excerptLines,
   lineExcerpt,
   type SourceExcerpt,

@@ -166,6 +166,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/proofs.md', 'What is proved'],
   ],
   'Check your code': [
+    ['docs/reducers.md', 'Reducers'],
     ['docs/ci.md'],
     ['docs/replay.md'],
     ['docs/review.md'],

@@ -23,6 +23,9 @@ Conflict == Only({Vote(s3, s1, 1), Vote(s3, s2, 2)} \cup Push(s2, s1, 2))
 Stale ==
     Only({Vote(s3, s1, 1), Vote(s3, s2, 2), <<"AppendEntries", s1, s3, 1>>} \cup Push(s2, s3, 2))
 
+\* Server s3 elects s1, whose heartbeat tells its rival s2 that it has lost.
+Defeat == Only({Vote(s3, s1, 1), <<"AppendEntries", s1, s2, 1>>})
+
 \* Server s1 leads twice, and sends its entries only in the second term.
 SecondTerm == Only({Vote(s2, s1, 1), Vote(s2, s1, 2)} \cup Push(s1, s2, 2))
 

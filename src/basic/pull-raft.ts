@@ -5,8 +5,7 @@
  * An action takes the state of one server, and returns its next state and the messages to send,
  * or `undefined` if a guard is false. Save the fields of `Disk` before you send.
  */
-import { match } from 'ts-pattern';
-import { at, type Draft, insert, type Outcome, produce } from '../core/index.ts';
+import { at, type Draft, insert, match, type Outcome, produce } from '../core/index.ts';
 
 export type Entry = { readonly term: number; readonly value: string };
 type Indexes = Readonly<Record<string, number>>;

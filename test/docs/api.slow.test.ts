@@ -34,7 +34,7 @@ const programs = [...onPage, ...inComments];
 
 const project = new Project();
 beforeAll(async () => {
-  expect(await project.run(['init', '.'])).toMatchObject({ code: 0 });
+  expect(await project.run(['init', '.', '--example', 'counter'])).toMatchObject({ code: 0 });
   project.install();
   project.write({ ...page.files, ...Object.fromEntries(inComments) });
 

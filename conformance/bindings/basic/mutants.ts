@@ -1,5 +1,8 @@
 /** Bugs that leave out one rule of the basic protocols, as edits to src/basic. */
+import type * as pulling from '../../../src/basic/pull-raft.ts';
+import type * as push from '../../../src/basic/raft.ts';
 import { boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
+import { opened } from '../common/opened.ts';
 import { basicPullRaftBinding } from './pull-raft.ts';
 import { basicRaftBinding } from './raft.ts';
 
@@ -62,6 +65,16 @@ const pull: readonly Mutant[] = [
 ];
 
 export const basicMutants: readonly Catalogue[] = [
-  { ...boundByModels('basic-raft', basicRaftBinding), entry: RAFT, mutants: raft },
-  { ...boundByModels('basic-pull-raft', basicPullRaftBinding), entry: PULL, mutants: pull },
+  {
+    ...boundByModels('basic-raft', (code?: typeof push) => opened(basicRaftBinding(code))),
+    entry: RAFT,
+    mutants: raft,
+  },
+  {
+    ...boundByModels('basic-pull-raft', (code?: typeof pulling) =>
+      opened(basicPullRaftBinding(code)),
+    ),
+    entry: PULL,
+    mutants: pull,
+  },
 ];

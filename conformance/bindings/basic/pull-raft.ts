@@ -1,89 +1,108 @@
-/**
- * Binds spec/basic/BasicPullRaft.tla to its code. It uses only what the package exports, so you can
- * copy it for your own code.
- */
+/** Binds spec/basic/BasicPullRaft.tla to its code. It uses only what the package exports. */
 import type { Input, Message, State } from '../../../src/basic/pull-raft.ts';
 import * as original from '../../../src/basic/pull-raft.ts';
-import { match, type System } from '../../../src/core/index.ts';
-import { asNames, type Binding } from '../../runner/index.ts';
-import {
-  type Action,
-  type Code,
-  cluster,
-  type Inputs,
-  models,
-  stepOf,
-  variables,
-} from './cluster.ts';
+import { type AnyBinding, each, pureBinding, role } from '../../runner/index.ts';
 
-export const inputs: Inputs<Message, Input> = {
-  own: (servers, values, indexes) => [
+interface Constants {
+  readonly Server: readonly string[];
+  readonly Value: readonly string[];
+}
+
+interface Code extends Pick<typeof original, 'Init' | 'Next'> {
+  Restart(s: State): State;
+}
+
+/** All that a server could try by itself. The guards of the code decide what happens. */
+export function ownInputs(
+  servers: readonly string[],
+  values: readonly string[],
+  indexes: readonly number[],
+): readonly Input[] {
+  return [
     ...(['Apply', 'Timeout', 'BecomeLeader'] as const).map((type) => ({ type })),
     ...values.map((v): Input => ({ type: 'ClientRequest', v })),
     ...indexes.map((n): Input => ({ type: 'AdvanceCommitIndex', n })),
     ...servers.flatMap((j) =>
       (['PullEntries', 'UpdatePosition'] as const).map((type) => ({ type, j })),
     ),
-  ],
-  of: (m) => [{ type: 'UpdateTerm', m }, ...handlers(m)],
-};
-
-function handlers(message: Message): readonly Input[] {
-  return match<Message, readonly Input[]>(message)
-    .with({ type: 'RequestVote' }, (m) => [{ type: 'HandleRequestVote', m }])
-    .with({ type: 'RequestVoteResponse' }, (m) => [{ type: 'HandleRequestVoteResponse', m }])
-    .with({ type: 'PullEntries' }, (m) => [{ type: 'HandlePullEntries', m }])
-    .with({ type: 'PullEntriesResponse' }, (m) =>
-      (['AcceptEntries', 'Rollback'] as const).map((type) => ({ type, m })),
-    )
-    .with({ type: 'UpdatePosition' }, (m) => [{ type: 'HandleUpdatePosition', m }])
-    .exhaustive();
+  ];
 }
 
-/** @param code the mutation runner passes a mutant */
-export function basicPullRaftBinding(
-  code: Code<State, Message, Input> = original,
-): Binding<System<State, Message>, Action<Input>> {
-  return {
+/** The ways in which a server may read a message. */
+export function inputsFor(m: Message): readonly Input[] {
+  return [{ type: 'UpdateTerm', m }, ...handlersOf(m)];
+}
+
+function handlersOf(m: Message): readonly Input[] {
+  switch (m.type) {
+    case 'RequestVote':
+      return [{ type: 'HandleRequestVote', m }];
+    case 'RequestVoteResponse':
+      return [{ type: 'HandleRequestVoteResponse', m }];
+    case 'PullEntries':
+      return [{ type: 'HandlePullEntries', m }];
+    case 'PullEntriesResponse':
+      return [
+        { type: 'AcceptEntries', m },
+        { type: 'Rollback', m },
+      ];
+    case 'UpdatePosition':
+      return [{ type: 'HandleUpdatePosition', m }];
+  }
+}
+
+const SEARCHED = [
+  'small',
+  'alone',
+  'votes',
+  'old_vote',
+  'logs',
+  'reports',
+  'behind',
+  'chain',
+  'conflict',
+  'stale',
+];
+/** Two larger models are tested with random walks. */
+const WALKS = { count: 2, depth: 120, rare: ['Restart', 'Timeout'] };
+const model = (name: string) => ({ name, config: `models/MCBasicPullRaft_${name}.cfg` });
+
+/** @param code a test may pass a mutant */
+export function basicPullRaftBinding(code: Code = original): AnyBinding {
+  return pureBinding({
     protocol: 'basic-pull-raft',
     spec: 'spec/basic/MCBasicPullRaft.tla',
-    models: models('MCBasicPullRaft', [
-      'small',
-      'alone',
-      'votes',
-      'old_vote',
-      'logs',
-      'reports',
-      'behind',
-      'chain',
-      'conflict',
-      'stale',
-    ]),
-    code: (constant) => cluster(code, inputs, constant),
-    refinement: (t, constant) => {
-      const servers = asNames(constant('Server'));
-      const step = (action: Action<Input>) => stepOf(t, action);
-      return {
-        variables: variables(t, servers),
-        actions: {
-          Restart: step,
-          UpdateTerm: step,
-          Apply: step,
-          Timeout: step,
-          HandleRequestVote: step,
-          HandleRequestVoteResponse: step,
-          BecomeLeader: step,
-          ClientRequest: step,
-          PullEntries: step,
-          HandlePullEntries: step,
-          AcceptEntries: step,
-          Rollback: step,
-          UpdatePosition: step,
-          HandleUpdatePosition: step,
-          AdvanceCommitIndex: step,
+    models: [
+      ...SEARCHED.map(model),
+      ...['walks', 'walks_even'].map((name) => ({ ...model(name), walks: WALKS })),
+    ],
+    relation: 'identical',
+    roles: ({ Server, Value }: Constants) => ({
+      servers: role(Server, {
+        init: (i) => code.Init(i, Server),
+        step: (s: State, input: Input) => {
+          const result = code.Next(s, input);
+          return result && { state: result.state, messages: result.send };
         },
-      };
-    },
-    source: (name) => ({ file: 'src/basic/pull-raft.ts', name }),
-  };
+        // The index after the log shows whether the code stops at its end.
+        events: (s) => ownInputs(Server, Value, [...Array(s.log.length + 2).keys()]),
+        receive: inputsFor,
+        restart: code.Restart,
+        // Each input must take the action of its name, and no other.
+        steps: (input, i) => [{ ...input, i, ...('m' in input && { j: input.m.from }) }],
+      }),
+    }),
+    read: ({ servers }, msgs) => ({
+      currentTerm: each(servers, (s) => s.currentTerm),
+      votedFor: each(servers, (s) => s.votedFor),
+      log: each(servers, (s) => s.log),
+      state: each(servers, (s) => s.state),
+      votesGranted: each(servers, (s) => s.votesGranted),
+      commitIndex: each(servers, (s) => s.commitIndex),
+      lastApplied: each(servers, (s) => s.lastApplied),
+      matchIndex: each(servers, (s) => s.matchIndex),
+      msgs,
+    }),
+    source: 'src/basic/pull-raft.ts',
+  });
 }

@@ -1,93 +1,114 @@
 /**
- * Binds spec/basic/BasicRaft.tla to its code. It uses only what the package exports, so you can
- * copy it for your own code.
+ * Binds spec/basic/BasicRaft.tla to its code. It uses only what the package exports.
+ * `lockstep init --example basic-raft` writes a project with a copy of all three.
  */
 import type { Input, Message, State } from '../../../src/basic/raft.ts';
 import * as original from '../../../src/basic/raft.ts';
-import { at, match, type System } from '../../../src/core/index.ts';
-import { asNames, type Binding } from '../../runner/index.ts';
-import {
-  type Action,
-  type Code,
-  cluster,
-  type Inputs,
-  models,
-  stepOf,
-  variables,
-} from './cluster.ts';
+import { type AnyBinding, each, pureBinding, role } from '../../runner/index.ts';
 
-export const inputs: Inputs<Message, Input> = {
-  own: (servers, values, indexes) => [
+interface Constants {
+  readonly Server: readonly string[];
+  readonly Value: readonly string[];
+}
+
+interface Code extends Pick<typeof original, 'Init' | 'Next'> {
+  Restart(s: State): State;
+}
+
+/** All that a server could try by itself. The guards of the code decide what happens. */
+export function ownInputs(
+  servers: readonly string[],
+  values: readonly string[],
+  indexes: readonly number[],
+): readonly Input[] {
+  return [
     ...(['Apply', 'Timeout', 'BecomeLeader'] as const).map((type) => ({ type })),
     ...values.map((v): Input => ({ type: 'ClientRequest', v })),
     ...indexes.map((n): Input => ({ type: 'AdvanceCommitIndex', n })),
     ...servers.flatMap((j) => indexes.map((n): Input => ({ type: 'AppendEntries', j, n }))),
-  ],
-  of: (m) => [{ type: 'UpdateTerm', m }, ...handlers(m)],
-};
-
-function handlers(message: Message): readonly Input[] {
-  return match<Message, readonly Input[]>(message)
-    .with({ type: 'RequestVote' }, (m) => [{ type: 'HandleRequestVote', m }])
-    .with({ type: 'RequestVoteResponse' }, (m) => [{ type: 'HandleRequestVoteResponse', m }])
-    .with({ type: 'AppendEntries' }, (m) =>
-      (['ReturnToFollower', 'RejectAppendEntries', 'AcceptAppendEntries'] as const).map((type) => ({
-        type,
-        m,
-      })),
-    )
-    .with({ type: 'AppendEntriesResponse' }, (m) => [{ type: 'HandleAppendEntriesResponse', m }])
-    .exhaustive();
+  ];
 }
 
-/** @param code the mutation runner passes a mutant */
-export function basicRaftBinding(
-  code: Code<State, Message, Input> = original,
-): Binding<System<State, Message>, Action<Input>> {
-  return {
+/** The ways in which a server may read a message. */
+export function inputsFor(m: Message): readonly Input[] {
+  return [{ type: 'UpdateTerm', m }, ...handlersOf(m)];
+}
+
+function handlersOf(m: Message): readonly Input[] {
+  switch (m.type) {
+    case 'RequestVote':
+      return [{ type: 'HandleRequestVote', m }];
+    case 'RequestVoteResponse':
+      return [{ type: 'HandleRequestVoteResponse', m }];
+    case 'AppendEntries':
+      return [
+        { type: 'ReturnToFollower', m },
+        { type: 'RejectAppendEntries', m },
+        { type: 'AcceptAppendEntries', m },
+      ];
+    case 'AppendEntriesResponse':
+      return [{ type: 'HandleAppendEntriesResponse', m }];
+  }
+}
+
+const SEARCHED = [
+  'small',
+  'alone',
+  'votes',
+  'old_vote',
+  'defeat',
+  'logs',
+  'terms',
+  'conflict',
+  'stale',
+];
+/** Two larger models are tested with random walks. */
+const WALKS = { count: 2, depth: 120, rare: ['Restart', 'Timeout'] };
+const model = (name: string) => ({ name, config: `models/MCBasicRaft_${name}.cfg` });
+
+/** @param code a test may pass a mutant */
+export function basicRaftBinding(code: Code = original): AnyBinding {
+  return pureBinding({
     protocol: 'basic-raft',
     spec: 'spec/basic/MCBasicRaft.tla',
-    models: models('MCBasicRaft', [
-      'small',
-      'alone',
-      'votes',
-      'old_vote',
-      'logs',
-      'terms',
-      'again',
-      'conflict',
-      'stale',
-    ]).map((model) => (model.name === 'again' ? { ...model, name: 'two-terms' } : model)),
-    // The code also takes an `n` beyond its log, and then sends the whole log.
-    accept: { unmatched: ['AppendEntries'] },
-    code: (constant) => cluster(code, inputs, constant),
-    refinement: (t, constant) => {
-      const servers = asNames(constant('Server'));
-      const step = (action: Action<Input>) => stepOf(t, action);
-      return {
-        variables: {
-          ...variables(t, servers),
-          nextIndex: (s) =>
-            t.fn(servers, (i) => t.fn(servers, (j) => t.int(at(at(s.processes, i).nextIndex, j)))),
+    models: [
+      ...SEARCHED.map(model),
+      { ...model('again'), name: 'two-terms' },
+      ...['walks', 'walks_even'].map((name) => ({ ...model(name), walks: WALKS })),
+    ],
+    relation: 'identical',
+    roles: ({ Server, Value }: Constants) => ({
+      servers: role(Server, {
+        init: (i) => code.Init(i, Server),
+        step: (s: State, input: Input) => {
+          const result = code.Next(s, input);
+          return result && { state: result.state, messages: result.send };
         },
-        actions: {
-          Restart: step,
-          UpdateTerm: step,
-          Apply: step,
-          Timeout: step,
-          HandleRequestVote: step,
-          HandleRequestVoteResponse: step,
-          BecomeLeader: step,
-          ClientRequest: step,
-          AppendEntries: step,
-          ReturnToFollower: step,
-          RejectAppendEntries: step,
-          AcceptAppendEntries: step,
-          HandleAppendEntriesResponse: step,
-          AdvanceCommitIndex: step,
-        },
-      };
-    },
-    source: (name) => ({ file: 'src/basic/raft.ts', name }),
-  };
+        events: ({ log }) => [
+          ...ownInputs(Server, Value, [...Array(log.length + 1).keys()]),
+          // The code must not commit beyond its log.
+          { type: 'AdvanceCommitIndex', n: log.length + 1 },
+        ],
+        receive: inputsFor,
+        restart: code.Restart,
+        // Each input must take the action of its name, and no other.
+        steps: (input, i) => [{ ...input, i, ...('m' in input && { j: input.m.from }) }],
+      }),
+    }),
+    read: ({ servers }, msgs) => ({
+      currentTerm: each(servers, (s) => s.currentTerm),
+      votedFor: each(servers, (s) => s.votedFor),
+      log: each(servers, (s) => s.log),
+      state: each(servers, (s) => s.state),
+      votesGranted: each(servers, (s) => s.votesGranted),
+      commitIndex: each(servers, (s) => s.commitIndex),
+      lastApplied: each(servers, (s) => s.lastApplied),
+      nextIndex: each(servers, (s) => s.nextIndex),
+      matchIndex: each(servers, (s) => s.matchIndex),
+      msgs,
+    }),
+    source: 'src/basic/raft.ts',
+  });
 }
+
+export const basicRaft: AnyBinding = basicRaftBinding();

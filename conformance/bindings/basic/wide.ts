@@ -2,11 +2,18 @@
 
 import type * as pull from '../../../src/basic/pull-raft.ts';
 import type * as push from '../../../src/basic/raft.ts';
-import { insert, mapOf, type System } from '../../../src/core/index.ts';
-import { asNames, type Draw, type Plain, type Wide, type WideModel } from '../../runner/index.ts';
+import { insert, mapOf, type Tagged } from '../../../src/core/index.ts';
+import {
+  asNames,
+  type ClusterState,
+  type Draw,
+  historyOf,
+  type Plain,
+  type Wide,
+  type WideModel,
+} from '../../runner/index.ts';
 import { varied } from '../common/varied.ts';
 import {
-  asNetwork,
   belowBoundary,
   type Reign,
   reigns,
@@ -18,7 +25,6 @@ import {
   upTo,
   withoutOld,
 } from '../common/wide.ts';
-import type { Action } from './cluster.ts';
 
 const RARE = ['Restart', 'Timeout'];
 /**
@@ -134,9 +140,9 @@ interface Occasion {
 function occasion(
   draw: Draw,
   { source }: Past,
-  processes: Readonly<Record<string, pull.State>>,
+  nodes: Readonly<Record<string, pull.State>>,
 ): Occasion {
-  const servers = Object.values(processes);
+  const servers = Object.values(nodes);
   const receiver = draw.pick(servers);
   const term = Math.max(
     0,
@@ -194,14 +200,14 @@ function pushMessage(draw: Draw, at: Occasion): push.Message {
   };
 }
 
-export const basicRaftWide: Wide<System<push.State, push.Message>, Action<push.Input>> = {
+export const basicRaftWide: Wide<ClusterState, Tagged> = {
   models: models('MCBasicRaft', RARE, 1),
   lose: withoutOld,
   states: ({ constant, drawn }) =>
     drawn((draw) => {
       const servers = asNames(constant('Server'));
       const past = pastOf(draw, constant);
-      const processes = mapOf(servers, (i) => {
+      const nodes = mapOf(servers, (i) => {
         const s = server(draw, past, servers, i);
         return {
           ...s,
@@ -212,10 +218,8 @@ export const basicRaftWide: Wide<System<push.State, push.Message>, Action<push.I
         };
       });
       return {
-        processes,
-        network: asNetwork(
-          times(MESSAGES, () => pushMessage(draw, occasion(draw, past, processes))),
-        ),
+        nodes,
+        network: historyOf(times(MESSAGES, () => pushMessage(draw, occasion(draw, past, nodes)))),
       };
     }),
 };
@@ -247,7 +251,7 @@ function pullMessage(draw: Draw, at: Occasion): pull.Message {
   return { type: 'PullEntriesResponse', ...header, body };
 }
 
-export const basicPullRaftWide: Wide<System<pull.State, pull.Message>, Action<pull.Input>> = {
+export const basicPullRaftWide: Wide<ClusterState, Tagged> = {
   // Its leaders have no action for each follower and index, so a state costs less.
   models: models('MCBasicPullRaft', RARE_IN_PULL, 1.25),
   lose: withoutOld,
@@ -255,12 +259,10 @@ export const basicPullRaftWide: Wide<System<pull.State, pull.Message>, Action<pu
     drawn((draw) => {
       const servers = asNames(constant('Server'));
       const past = pastOf(draw, constant);
-      const processes = mapOf(servers, (i) => server(draw, past, servers, i));
+      const nodes = mapOf(servers, (i) => server(draw, past, servers, i));
       return {
-        processes,
-        network: asNetwork(
-          times(MESSAGES, () => pullMessage(draw, occasion(draw, past, processes))),
-        ),
+        nodes,
+        network: historyOf(times(MESSAGES, () => pullMessage(draw, occasion(draw, past, nodes)))),
       };
     }),
 };

@@ -1,7 +1,7 @@
 /**
  * What the wide models of all protocols share: names, numbers near boundaries, and related logs.
  */
-import { compare, insert, type System } from '../../../src/core/index.ts';
+import { compare, insert } from '../../../src/core/index.ts';
 import type { Draw } from '../../runner/index.ts';
 
 export function times<T>(count: number, make: (k: number) => T): readonly T[] {
@@ -13,8 +13,8 @@ export function setOf(prefix: string, count: number): string {
   return `{${times(count, (k) => `${prefix}${k + 1}`).join(', ')}}`;
 }
 
-/** The function `lose` of a binding whose state is a `System`. */
-export function withoutOld<S extends System<unknown, object>>(
+/** The function `lose` of a binding whose state has a list of messages. */
+export function withoutOld<S extends { readonly network: readonly object[] }>(
   state: S,
   isOld: (message: object) => boolean,
 ): S {

@@ -1,36 +1,36 @@
-/** Binds spec/paxos/Paxos.tla to src/paxos, variable by variable and action by action. */
-import { compare, type Model } from '../../../src/core/index.ts';
-import {
-  majorities,
-  type PaxosAction,
-  type PaxosMessage,
-  type PaxosModelConfig,
-  type PaxosState,
-  type PaxosSystem,
-  paxos,
+/**
+ * Binds spec/paxos/Paxos.tla to src/paxos. It uses only what the package exports.
+ *
+ * The package also exports Paxos as a whole system with its network, which users run in their own
+ * property tests. So that is the code to check, and this binding needs no `roles`.
+ */
+import type { Model } from '../../../src/core/index.ts';
+import type {
+  PaxosAction,
+  PaxosModelConfig,
+  PaxosState,
+  PaxosSystem,
 } from '../../../src/paxos/index.ts';
-import {
-  type Abstraction,
-  asMap,
-  asName,
-  asNames,
-  asNumbers,
-  asSets,
-  type Binding,
-  ofPart,
-  type Plain,
-  type Refinement,
-  type Tla,
-  type TlaValue,
-} from '../../runner/index.ts';
-import { sameActions } from '../common/actions.ts';
-import { withDeepModels } from '../common/deep.ts';
-import { modelsOf } from '../common/models.ts';
-import { processesOf } from '../common/systems.ts';
-import { scalarFields } from '../common/values.ts';
+import * as original from '../../../src/paxos/index.ts';
+import { initial } from '../../../src/system/index.ts';
+import { type AnyBinding, each, pureBinding } from '../../runner/index.ts';
 import { rememberingModel } from '../system/model.ts';
-import { deepModels, runs } from './deep.ts';
-import { ACTIONS, type Variable } from './generated.ts';
+
+type Names = readonly string[];
+
+export interface Constants {
+  readonly Proposer: Names;
+  readonly Acceptor: Names;
+  readonly Learner: Names;
+  readonly Value: Names;
+  readonly Ballot: readonly number[];
+  readonly Quorum: readonly Names[];
+  readonly PrepareQuorum: readonly Names[];
+  readonly Majorities: readonly Names[];
+  /** A function over 1..n is an array. */
+  readonly Owner: Names | Readonly<Record<number, string>>;
+  readonly Input: Readonly<Record<string, Names>>;
+}
 
 /**
  * TLA+ lists the smallest sets first, but a user may list quorums in any order. So the code gets a
@@ -41,33 +41,30 @@ function fromTheMiddle<T>(items: readonly T[]): readonly T[] {
   return [...items.slice(middle), ...items.slice(0, middle)];
 }
 
+const isSame = (a: readonly Names[], b: readonly Names[]): boolean =>
+  JSON.stringify(a) === JSON.stringify(b);
+
 /**
  * Builds the configuration of the code from the constants of the specification, as a user would.
  * Majorities come from the code's own function, and `prepareQuorums` is left out unless it differs
  * from `quorums`.
  */
 export function paxosConfig(
-  constant: (name: string) => Plain,
-  majoritiesOf: typeof majorities = majorities,
+  c: Constants,
+  majorities: typeof original.majorities = original.majorities,
 ): PaxosModelConfig {
-  const acceptors = asNames(constant('Acceptor'));
-  const quorums = asSets(constant('Quorum'));
-  const prepareQuorums = asSets(constant('PrepareQuorum'));
-  const areMajorities = compare(quorums, asSets(constant('Majorities'))) === 0;
   return {
-    proposers: asNames(constant('Proposer')),
-    acceptors,
-    learners: asNames(constant('Learner')),
-    values: asNames(constant('Value')),
-    ballots: asNumbers(constant('Ballot')),
-    quorums: areMajorities ? majoritiesOf(acceptors) : fromTheMiddle(quorums),
-    ...(compare(prepareQuorums, quorums) !== 0 && {
-      prepareQuorums: fromTheMiddle(prepareQuorums),
+    proposers: c.Proposer,
+    acceptors: c.Acceptor,
+    learners: c.Learner,
+    values: c.Value,
+    ballots: c.Ballot,
+    quorums: isSame(c.Quorum, c.Majorities) ? majorities(c.Acceptor) : fromTheMiddle(c.Quorum),
+    ...(!isSame(c.PrepareQuorum, c.Quorum) && {
+      prepareQuorums: fromTheMiddle(c.PrepareQuorum),
     }),
-    owner: Object.fromEntries([...asMap(constant('Owner'))].map(([b, p]) => [b, asName(p)])),
-    input: Object.fromEntries(
-      [...asMap(constant('Input'))].map(([p, values]) => [p, asNames(values)]),
-    ),
+    owner: Array.isArray(c.Owner) ? Object.fromEntries(c.Owner.map((p, k) => [k + 1, p])) : c.Owner,
+    input: c.Input,
   };
 }
 
@@ -77,70 +74,55 @@ function hasRole<R extends PaxosState['role']>(p: PaxosState | undefined, role: 
   return p?.role === role;
 }
 
-function inRole<R extends PaxosState['role']>(
-  all: PaxosSystem['processes'],
-  name: string,
-  role: R,
-): InRole<R> {
-  const p = all[name];
-  if (!hasRole(p, role)) throw new Error(`${name} does not have the role ${role}`);
-  return p;
-}
-
-function refinement(
-  t: Tla,
-  config: PaxosModelConfig,
-): Refinement<PaxosSystem, PaxosAction, Variable> {
-  const value = (v: string | undefined): TlaValue => t.model(v ?? 'None');
-  const message = t.cached((m: PaxosMessage) =>
-    t.record({ ...scalarFields(t, m), ...(m.type === '1b' && { maxVal: value(m.maxVal) }) }),
-  );
-  const set = t.cached((ms: readonly PaxosMessage[]) => t.set(ms.map(message)));
-  /** A variable that maps each process of one role to a field of its state. */
-  const field = <R extends PaxosState['role']>(
-    who: readonly string[],
-    role: R,
-    f: (p: InRole<R>) => TlaValue,
-  ): Abstraction<PaxosSystem> =>
-    ofPart(processesOf, (all) => t.fn(who, (name) => f(inRole(all, name, role))));
-  const { proposers, acceptors, learners } = config;
+function read({ processes, network }: PaxosSystem, c: Constants): object {
+  const inRole = <R extends PaxosState['role']>(names: Names, role: R) =>
+    each(names, (name): InRole<R> => {
+      const process = processes[name];
+      if (!hasRole(process, role)) throw new Error(`${name} does not have the role ${role}`);
+      return process;
+    });
+  const proposers = inRole(c.Proposer, 'proposer');
+  const acceptors = inRole(c.Acceptor, 'acceptor');
   return {
-    variables: {
-      bal: field(proposers, 'proposer', (p) => t.int(p.bal)),
-      phase: field(proposers, 'proposer', (p) => t.str(p.phase)),
-      promises: field(proposers, 'proposer', (p) => set(p.promises)),
-      maxBal: field(acceptors, 'acceptor', (a) => t.int(a.maxBal)),
-      maxVBal: field(acceptors, 'acceptor', (a) => t.int(a.maxVBal)),
-      maxVal: field(acceptors, 'acceptor', (a) => value(a.maxVal)),
-      learned: field(learners, 'learner', (l) => value(l.learned)),
-      msgs: ofPart((s) => s.network, set),
-    },
-    actions: sameActions(t, ACTIONS),
+    bal: each(proposers, (p) => p.bal),
+    phase: each(proposers, (p) => p.phase),
+    promises: each(proposers, (p) => p.promises),
+    maxBal: each(acceptors, (a) => a.maxBal),
+    maxVBal: each(acceptors, (a) => a.maxVBal),
+    maxVal: each(acceptors, (a) => a.maxVal),
+    learned: each(inRole(c.Learner, 'learner'), (l) => l.learned),
+    msgs: network,
   };
 }
 
-/** The binding of Paxos. The mutation runner passes a mutated `assembly` and `majoritiesOf`. */
+const model = (name: string) => ({ name, config: `models/MCPaxos_${name}.cfg` });
+
+/** @param code a test may pass a mutant */
 export function paxosBinding(
-  assembly: typeof paxos = paxos,
-  majoritiesOf: typeof majorities = majorities,
-): Binding<PaxosSystem, PaxosAction, Variable> {
-  const binding: Binding<PaxosSystem, PaxosAction, Variable> = {
+  code: Pick<typeof original, 'paxos' | 'majorities'> = original,
+): AnyBinding {
+  const systems = new WeakMap<Constants, Model<PaxosSystem, PaxosAction>>();
+  const systemOf = (c: Constants): Model<PaxosSystem, PaxosAction> => {
+    const system = systems.get(c) ?? rememberingModel(code.paxos, paxosConfig(c, code.majorities));
+    systems.set(c, system);
+    return system;
+  };
+  return pureBinding<PaxosSystem, PaxosAction, Constants>({
     protocol: 'paxos',
     spec: 'spec/paxos/MCPaxos.tla',
-    models: modelsOf('MCPaxos', [
-      { name: 'small' },
-      { name: 'votes' },
-      { name: 'flexible' },
-      { name: 'walks', walks: { count: 8, depth: 150 } },
-      { name: 'walks_even', walks: { count: 8, depth: 150 } },
-      { name: 'walks_flexible', walks: { count: 4, depth: 150 } },
+    models: [
+      ...['small', 'votes', 'flexible'].map(model),
+      { ...model('walks'), walks: { count: 8, depth: 150 } },
+      { ...model('walks_even'), walks: { count: 8, depth: 150 } },
+      { ...model('walks_flexible'), walks: { count: 4, depth: 150 } },
       { name: 'default', config: 'MCPaxos.cfg', size: 'large' },
-      { name: 'large', size: 'large' },
-    ]),
-    code: (constant): Model<PaxosSystem, PaxosAction> =>
-      rememberingModel(assembly, paxosConfig(constant, majoritiesOf)),
-    refinement: (t, constant) => refinement(t, paxosConfig(constant)),
-    source: (name) => ({ file: 'src/paxos/actions.ts', name }),
-  };
-  return withDeepModels(binding, runs, deepModels);
+      { ...model('large'), size: 'large' },
+    ],
+    relation: 'identical',
+    init: (c) => initial(code.paxos, paxosConfig(c, code.majorities)),
+    events: (s, c) => [...systemOf(c).actions(s)],
+    step: (s, action, c) => systemOf(c).next(s, action),
+    read,
+    source: 'src/paxos/actions.ts',
+  });
 }

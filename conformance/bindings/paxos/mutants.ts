@@ -1,7 +1,7 @@
 /** Plausible bugs in an implementation of Paxos, as edits to src/paxos. */
 import { invariants, stepProperties } from '../../../src/paxos/index.ts';
 import { boundByModels, type Catalogue, type Mutant, propertiesOf } from '../../mutation/index.ts';
-import { paxosBinding, paxosConfig } from './binding.ts';
+import { configOf, deepPaxosBinding } from './extended.ts';
 
 const ACTIONS = 'src/paxos/actions.ts';
 const PROTOCOL = 'src/paxos/protocol.ts';
@@ -133,9 +133,9 @@ const mutants: readonly Mutant[] = [
 
 const core = boundByModels(
   'paxos',
-  (own?: typeof import('../../../src/paxos/index.ts')) => paxosBinding(own?.paxos, own?.majorities),
+  (own?: typeof import('../../../src/paxos/index.ts')) => deepPaxosBinding(own),
   {
-    properties: (constant) => propertiesOf(paxosConfig(constant), { invariants, stepProperties }),
+    properties: (constant) => propertiesOf(configOf(constant), { invariants, stepProperties }),
   },
 );
 

@@ -1,11 +1,9 @@
 /** The assembly of Paxos, with each step checked as a server takes it. */
-import { decode, decodeDurable, paxos } from '../../../src/paxos/index.ts';
+import { decode, decodeDurable, majorities, paxos } from '../../../src/paxos/index.ts';
 import { onServers } from '../server/as-server.ts';
 
 /** A configuration of Paxos has no bounds. */
-export const paxosOnServers: typeof paxos = onServers(paxos, {
-  config: (c) => c,
-  loosened: (c) => c,
-  decode,
-  decodeDurable,
-});
+export const paxosOnServers: { paxos: typeof paxos; majorities: typeof majorities } = {
+  paxos: onServers(paxos, { config: (c) => c, loosened: (c) => c, decode, decodeDurable }),
+  majorities,
+};

@@ -16,7 +16,7 @@ import {
 import { asSets, type Draw, type Wide, type WideModel } from '../../runner/index.ts';
 import { varied } from '../common/varied.ts';
 import { asNetwork, setOf, subset, times, upTo, withoutOld } from '../common/wide.ts';
-import { paxosConfig } from './binding.ts';
+import { configOf } from './extended.ts';
 
 /**
  * Next has several instances for each ballot and acceptor, so a model has only a few ballots, which
@@ -172,7 +172,7 @@ export const paxosWide: Wide<PaxosSystem, PaxosAction> = {
   lose: withoutOld,
   states: ({ constant, drawn }) => {
     const setting = {
-      ...paxosConfig(constant),
+      ...configOf(constant),
       quorums: asSets(constant('Quorum')),
       prepareQuorums: asSets(constant('PrepareQuorum')),
     };

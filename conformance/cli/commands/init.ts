@@ -52,7 +52,7 @@ export function registerInit(program: Command, host: Host): void {
     .addOption(
       new Option('--example <name>', 'the example to create')
         .choices(Object.keys(EXAMPLES))
-        .default('counter'),
+        .default('two-phase-commit'),
     )
     .addOption(
       new Option(

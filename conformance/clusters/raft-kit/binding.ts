@@ -16,6 +16,7 @@ import {
   type FieldRule,
   FUNCTION,
   fieldMisfits,
+  oneOf,
   TIMEOUT,
 } from '../../runner/index-node.ts';
 import type { RaftAdapter } from './adapter.ts';
@@ -239,10 +240,6 @@ export function withSchedule(binding: AnyBinding, schedule: string): RaftBinding
   };
 }
 
-const oneOf = (...values: readonly unknown[]): FieldRule => [
-  values.join(' or '),
-  (x) => values.includes(x),
-];
 const isSize = (x: unknown): boolean =>
   Number.isInteger(x) && Number(x) >= 2 && Number(x) <= MAX_NODES;
 const STRINGS: FieldRule = [

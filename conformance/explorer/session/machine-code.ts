@@ -17,8 +17,9 @@ import {
   pairA,
   pairB,
   pairCheck,
-  Sides,
+  type Sides,
   STUTTER,
+  sidesOf,
   stateDifferences,
 } from '../../runner/index.ts';
 import { messageOf } from '../../support/index.ts';
@@ -42,12 +43,15 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
   private readonly code: Code<S, A>;
   private readonly sides: Sides<S, A>;
   private readonly check: PairCheck<S, A>;
+  /** A binding whose steps are inferred has no list of its actions. */
+  private readonly isInferring: boolean;
 
   constructor(program: Program, code: Code<S, A>) {
     this.program = program;
     this.code = code;
-    this.sides = new Sides(program, code.binding);
+    this.sides = sidesOf(program, code.binding);
     this.check = pairCheck(this.sides);
+    this.isInferring = code.binding.sides !== undefined;
   }
 
   /**
@@ -55,7 +59,9 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
    * as a schedule.
    */
   isBound(): boolean {
-    return this.program.instances.every(({ name }) => this.sides.actionTypes.includes(name));
+    return this.program.instances.every(({ name }) =>
+      this.isInferring ? this.place(name) !== undefined : this.sides.actionTypes.includes(name),
+    );
   }
 
   key(pair: Pair<S>): string {
@@ -75,8 +81,23 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     const found = [
       ...check.successors.map((c) => this.ofCode(from, c)),
       ...check.mismatches.flatMap((m) => this.withoutCode(from, m)),
+      ...(this.isInferring ? this.idleMoves(from) : []),
     ];
     return found.sort((a, b) => order(a) - order(b) || compareTargets(a.to, b.to));
+  }
+
+  /** A step that changes nothing is no successor of a pure binding, but a user may take it. */
+  private idleMoves(from: Pair<S>): readonly Labelled<S>[] {
+    return this.sides.graph
+      .stepsFrom(from)
+      .filter(({ to }) => to.fpA === from.fpA && to.fpB === from.fpB)
+      .map(({ label }) => ({
+        label,
+        ...this.called(label),
+        side: 'both',
+        difference: undefined,
+        to: from,
+      }));
   }
 
   /** Returns the location of an action's function. */
@@ -92,7 +113,7 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     if (source === undefined) return [];
     // A new model is needed, because a used one caches its actions' results and would not run them
     // again.
-    const sides = new Sides(this.program, telling);
+    const sides = sidesOf(this.program, telling);
     const text = callText(action, parameters);
     const actions = [...sides.code.actions(from.state)].filter(
       (a) => sides.labelFor(a, from.state).text === text,
@@ -115,15 +136,17 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
 
   /** Actions of the network or the disk have no function in the protocol. */
   private sourceOf(action: string): { readonly file: string; readonly name: string } | undefined {
-    const source = this.sides.actionTypes.includes(action)
-      ? this.code.binding.source(action)
-      : undefined;
+    const isOfCode = this.isInferring || this.sides.actionTypes.includes(action);
+    const source = isOfCode ? this.code.binding.source(action) : undefined;
     return source !== undefined && this.code.variant.has(source.file) ? source : undefined;
   }
 
   private ofCode(from: Pair<S>, c: CodeSuccessor<S, A>): Labelled<S> {
-    const { label, matched } = c;
-    const stays = label === STUTTER && c.fpA === from.fpA && c.fpB === from.fpB;
+    const { matched } = c;
+    const stays = c.label === STUTTER && c.fpA === from.fpA && c.fpB === from.fpB;
+    // A step that could not be inferred is shown as the one that its event names.
+    const label =
+      this.isInferring && !matched ? this.sides.labelFor(c.action, from.state).label : c.label;
     const side = matched || stays ? 'both' : 'code';
     return { label, ...this.called(label, c.action), side, difference: undefined, to: c };
   }

@@ -4,13 +4,14 @@ import { KeptProgram, type Model, type Program, TlaError } from '../../checker/i
 import {
   type Binding,
   CodeHash,
+  codeOf,
   constantReader,
   type Divergence,
   type LockstepResult,
   limitsOf,
   type SearchOptions,
-  Sides,
   search,
+  sidesOf,
   typedAs,
 } from '../../runner/index.ts';
 import { messageOf } from '../../support/index.ts';
@@ -53,13 +54,9 @@ function judgeTyped<S, A extends Tagged>(
   subject: Subject<S, A>,
   options: JudgeOptions,
 ): Finding {
-  const { model } = kept;
   const result = kept.run((program) => search(program, subject.mutant, options));
   const { divergence } = result;
   if (divergence === undefined) return findingOf(result);
-  const constant = constantReader(model);
-  const mutant = subject.mutant.code(constant);
-  const original = subject.original.code(constant);
   const way = divergence.path.map(({ values }) => values);
   const found = { ...findingOf(result), way };
   // If the initial states differ, there is no state of the code to start from.
@@ -71,7 +68,10 @@ function judgeTyped<S, A extends Tagged>(
   // from that state, but never reaches it.
   const originalDiffers = (): boolean =>
     !hasPassed(kept.run((program) => search(program, subject.original, options)));
-  if (behavesAlike(mutant, original, start?.state) && originalDiffers()) {
+  const isAlike = kept.run((program) =>
+    behavesAlike(codeOf(program, subject.mutant), codeOf(program, subject.original), start?.state),
+  );
+  if (isAlike && originalDiffers()) {
     return {
       ...found,
       verdict: 'blind',
@@ -162,11 +162,12 @@ function findViolation<S, A extends Tagged>(
   start: Start<S> | undefined,
 ): Violation | undefined {
   const constant = constantReader(kept.model);
-  const mutant = subject.mutant.code(constant);
-  const initial = resultOrMessage(() => mutant.init());
-  const starts = typeof initial === 'string' ? [] : initial.map((state) => ({ state, depth: 0 }));
-  if (start !== undefined) starts.unshift(start);
   return kept.run((program) => {
+    const mutant = codeOf(program, subject.mutant);
+    const initial = resultOrMessage(() => mutant.init());
+    const starts = typeof initial === 'string' ? [] : initial.map((state) => ({ state, depth: 0 }));
+    if (start !== undefined) starts.unshift(start);
+
     const within = boundsOf(program, subject.original);
     return consequence(mutant, starts, subject.properties(constant), breaks, {
       limits: subject.limits,
@@ -194,7 +195,7 @@ export function boundsOf<S, A extends Tagged>(
   binding: Binding<S, A>,
 ): ((s: S) => boolean) | undefined {
   if (program.constraints.length === 0) return undefined;
-  const sides = new Sides(program, binding);
+  const sides = sidesOf(program, binding);
   return (s) => {
     try {
       sides.project(sides.pair(s));

@@ -20,8 +20,9 @@ import {
   type PairPath,
   pairCheck,
   type SearchOptions,
-  Sides,
+  type Sides,
   search,
+  sidesOf,
 } from '../../runner/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import type { Caught, SharedFinding } from '../verdict.ts';
@@ -399,7 +400,7 @@ export class SharedWalk<S, A extends Tagged> {
     try {
       let trial = this.trials.get(mutant);
       if (trial === undefined) {
-        const sides = new Sides(program, this.binding);
+        const sides = sidesOf(program, this.binding);
         trial = { sides, check: pairCheck(sides), tries: { fresh: 0, repeated: 0 } };
         this.trials.set(mutant, trial);
         const initial = initialPairs(sides);

@@ -1,9 +1,9 @@
 /** Bindings for live systems: objects with state, async code, and programs in other languages. */
 
+export type { Spec, SpecTypes } from '../compare/spec-types.ts';
 export { type LiveBinding, liveBinding } from './binding/binding.ts';
 export type { Command, LiveOptions } from './binding/options.ts';
 export { type TraceBinding, type TraceOptions, traceBinding } from './binding/trace-binding.ts';
-export type { Spec, SpecTypes } from './binding/typed.ts';
 export type { Action, Json } from './contract/contract.ts';
 export { type Returns, UNCHANGED } from './contract/returns.ts';
 export type { Adapter, Handlers } from './drivers/adapter.ts';

@@ -1,6 +1,6 @@
 /** Finds the steps of the specification that one step of the code consists of. */
 import type { Tagged } from '../../../src/core/index.ts';
-import { successorsOf } from '../../checker/index.ts';
+import { type ActionLabel, successorsOf } from '../../checker/index.ts';
 import { uniqueBy } from '../../support/index.ts';
 import type { CodeSuccessor, Pair } from '../compare/paired-states.ts';
 import type { Sides } from '../compare/sides.ts';
@@ -12,6 +12,7 @@ interface State {
 interface InnerStep {
   readonly from: State;
   readonly to: State;
+  readonly label: number;
 }
 
 const keyOf = ({ values }: State): string => values.join();
@@ -25,7 +26,7 @@ export function stepsWithin<S, A extends Tagged>(
   start: Pair<S>,
   end: CodeSuccessor<S, A>,
 ): readonly InnerStep[] {
-  if (end.claim.steps.length === 1) return [{ from: start, to: end }];
+  if (end.claim.steps.length === 1) return [{ from: start, to: end, label: end.label }];
 
   const levels: (readonly InnerStep[])[] = [];
   let states: readonly State[] = [start];
@@ -33,7 +34,7 @@ export function stepsWithin<S, A extends Tagged>(
     const steps = states.flatMap((from) =>
       successorsOf(sides.program, from.values)
         .filter(({ instance }) => sides.labelOfInstance[instance] === label)
-        .map((to) => ({ from, to })),
+        .map((to) => ({ from, to, label })),
     );
     levels.push(steps);
     states = uniqueBy(
@@ -50,4 +51,21 @@ export function stepsWithin<S, A extends Tagged>(
     targets = new Set(leading.map(({ from }) => keyOf(from)));
   }
   return found;
+}
+
+/** One of these ways, as the steps with the states that they lead to. */
+export function wayWithin<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  start: Pair<S>,
+  end: CodeSuccessor<S, A>,
+): readonly (State & { readonly action: ActionLabel })[] {
+  let rest = stepsWithin(sides, start, end);
+  let at: State = start;
+  return end.claim.steps.flatMap(({ label }) => {
+    const index = rest.findIndex((one) => one.label === label && keyOf(one.from) === keyOf(at));
+    const action = sides.action(label);
+    at = rest[index]?.to ?? end;
+    rest = rest.slice(index + 1);
+    return action === undefined ? [] : { action, values: at.values };
+  });
 }

@@ -30,7 +30,7 @@ export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly L
     kind: Limit['kind'],
     ...texts: readonly (string | false | undefined)[]
   ): Limit[] => texts.flatMap((text) => (text ? { kind, text, endsProof: false } : []));
-  const hidden = live?.notCompared.join(', ');
+  const hidden = (live?.notCompared ?? result.inferred?.omitted)?.join(', ');
 
   // Only a proof needs assumptions.
   const assumptions = limits(
@@ -51,6 +51,7 @@ export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly L
         gaps.every(({ of }) => of !== 'skippable') &&
         'the check is one-way: the binding lists no owed steps, so a skipped step is not detected',
     ),
+    ...limits('assumption', result.inferred?.isGuessed && inferenceText(result.inferred.meanings)),
     ...limits('uncompared', hidden && `${hidden}, which \`read\` leaves out`),
     ...limits('untried', ...(live?.notTried ?? [])),
   ];
@@ -73,4 +74,10 @@ export function limitNotes(models: readonly Limited[]): readonly Note[] {
   return models.flatMap(({ binding, limits }) =>
     limits.map((limit) => limit.gap ?? bound(LABELS[limit.kind], textOf(binding, limit))),
   );
+}
+
+/** The reader can see here if two events are swapped. */
+function inferenceText(meanings: readonly string[]): string {
+  const found = meanings.length === 0 ? '' : `: ${meanings.join(', ')}`;
+  return `an event that \`steps\` does not name may stand for any step that fits its result${found}`;
 }

@@ -223,14 +223,17 @@ export interface Binding<S, A extends Tagged, V extends string = string> {
   /**
    * Builds the system from the code. `constant` reads the model's constants, so that bounds are
    * written only in the configuration.
+   * @param program for `pureBinding`, which takes its calls from the specification
    */
-  code(constant: (name: string) => Plain): CodeModel<S, A>;
+  code(constant: (name: string) => Plain, program?: Program): CodeModel<S, A>;
   refinement(tla: Tla, constant: (name: string) => Plain): Refinement<S, A, V>;
   /**
    * Set by `liveBinding`. The runner then uses the result instead of `code` and `refinement`.
    * @param root the binding's folder
    */
   start?(program: Program, root?: string): Running<S, A>;
+  /** Set by `pureBinding`. It returns the `Sides` that replace `refinement`. */
+  sides?(program: Program, binding: Binding<S, A>, code?: CodeModel<S, A>): object;
   /** Returns the file and function that implement an action, for reports. */
   source(action: A['type']): { readonly file: string; readonly name: string };
 }

@@ -21,6 +21,8 @@ export function isSameState(a: SpecState, b: SpecState): boolean {
   return a.fpA === b.fpA && a.fpB === b.fpB;
 }
 
+type Known = (fpA: number, fpB: number) => SpecState | undefined;
+
 /** Passes each generated state to `onState`, with the number of its action instance. */
 export class StateCollector implements Sink {
   action = -1;
@@ -31,14 +33,21 @@ export class StateCollector implements Sink {
   private fpB = 0;
   private readonly program: Program;
   private readonly onState: (state: SpecState, instance: number) => void;
+  private readonly known: Known | undefined;
 
-  constructor(program: Program, onState: (state: SpecState, instance: number) => void) {
+  /** @param known finds a state whose values need not be built again either */
+  constructor(
+    program: Program,
+    onState: (state: SpecState, instance: number) => void,
+    known?: Known,
+  ) {
+    this.known = known;
     this.program = program;
     this.onState = onState;
   }
 
   offer(fpA: number, fpB: number): boolean {
-    const { expected } = this;
+    const expected = this.expected ?? this.known?.(fpA, fpB);
     if (expected?.fpA === fpA && expected.fpB === fpB) {
       this.onState({ values: expected.values, fpA, fpB }, this.action);
       return false;

@@ -16,11 +16,11 @@ import { attempt, listOf, messageOf } from '../../support/index.ts';
 import { callText } from './action-text.ts';
 import type { HelperCall } from './binding.ts';
 import { calledDefinitions } from './called.ts';
+import type { Described, Divergence, HelperDifference, PathStep } from './findings.ts';
 import { miscalled } from './fit.ts';
 import { STUTTER } from './labels.ts';
 import type { PairCheck } from './pair.ts';
 import type { CodeSuccessor, Pair, PairPath } from './paired-states.ts';
-import type { Divergence, HelperDifference, PathStep } from './result.ts';
 import { actionOf, type LeftOut, type Mismatch, type Sides } from './sides.ts';
 import { explicit } from './tla.ts';
 
@@ -33,7 +33,7 @@ export function pathStep<S, A extends Tagged>(
   if (!('action' in c)) return { action: undefined, label: undefined, values };
   if (c.label === STUTTER && sides.running?.isBusy(c.state) === true)
     return { action: undefined, label: claimText(sides, c), values, isBusy: true };
-  if (sides.relation === 'refines')
+  if (sides.relation === 'refines' || sides.isInferred)
     return { action: sides.action(c.label), label: claimText(sides, c), values };
   if (c.label === STUTTER)
     return {
@@ -56,7 +56,7 @@ export function divergenceAfter<S, A extends Tagged>(
   { mismatches, successors }: PairCheck<S, A>,
 ): Divergence {
   const steps = path.map((one) => pathStep(sides, one));
-  const found = divergenceOf(sides, pair, steps, mismatches, successors);
+  const found = divergenceOf(sides, pair, steps, mismatches, successors, path.at(-2));
   return sides.running === undefined
     ? found
     : { ...found, codeActions: path.flatMap((one) => ('action' in one ? [one.action] : [])) };
@@ -64,6 +64,7 @@ export function divergenceAfter<S, A extends Tagged>(
 
 /**
  * Builds the divergence for one pair from its most informative mismatch.
+ * @param before the pair that has led here, if it is known
  * @throws BindingError if the binding is at fault
  */
 export function divergenceOf<S, A extends Tagged>(
@@ -72,6 +73,7 @@ export function divergenceOf<S, A extends Tagged>(
   path: readonly PathStep[],
   mismatches: readonly Mismatch<S, A>[],
   successors: readonly CodeSuccessor<S, A>[],
+  before?: Pair<S>,
 ): Divergence {
   sides.refuseClaims(pair, mismatches, successors);
   // An exception in the code is the most informative. Next comes a step of the specification,
@@ -82,12 +84,14 @@ export function divergenceOf<S, A extends Tagged>(
     mismatches[0];
   if (m === undefined) throw new Error('internal: there is no mismatch to report');
   const helper = helperOf(sides, pair, m);
-  const report = reportOf(sides, pair, m, successors);
+  const report = sides.described?.(pair, m, before) ?? reportOf(sides, pair, m, successors);
   const action = actionOf(m);
   const message =
     (action && sides.running?.reworded?.(report.message, pair.state, action)) ?? report.message;
+  const notes = [...(report.notes ?? []), ...adviceOn(sides, pair, m)];
   return {
     ...report,
+    ...(notes.length > 0 && { notes }),
     message,
     path,
     codeState: pair.state,
@@ -95,8 +99,27 @@ export function divergenceOf<S, A extends Tagged>(
   };
 }
 
-/** The part of a divergence that depends on the kind of mismatch. */
-type Described = Omit<Divergence, 'path' | 'codeState'>;
+function adviceOn<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  pair: Pair<S>,
+  m: Mismatch<S, A>,
+): readonly string[] {
+  if (m.kind === 'spec-only' && m.departure !== undefined) {
+    const name = sides.nameOf(sides.labelOfInstance[m.instance] ?? STUTTER);
+    return [sides.departures.advice(m.departure, name)];
+  }
+  if (m.kind === 'code-failed' && sides.isInferred)
+    return [
+      'if the code refuses an event by throwing, let the binding catch that and return undefined',
+    ];
+
+  const isInput = 'successor' in m && m.successor.state === pair.state;
+  return isInput && sides.running === undefined
+    ? [
+        '`next` has returned its input, which counts as a step. For an ignored action, return undefined, or use pureBinding',
+      ]
+    : [];
+}
 
 function reportOf<S, A extends Tagged>(
   sides: Sides<S, A>,
@@ -168,7 +191,7 @@ function ownText<S, A extends Tagged>(
   if (m.kind === 'no-such-step') return m.text;
   const action = actionOf(m);
   const isTold = m.kind === 'code-only' && m.told !== undefined;
-  return action === undefined || (sides.running === undefined && !isTold)
+  return action === undefined || (sides.running === undefined && !isTold && !sides.isInferred)
     ? action?.type
     : sides.actionText(action);
 }
@@ -211,7 +234,7 @@ function mismatchText(
  * Returns the location of the action's definition in the specification, or of its conjunction if it
  * has no definition.
  */
-function actionLocation<S, A extends Tagged>(
+export function actionLocation<S, A extends Tagged>(
   sides: Sides<S, A>,
   label: number,
 ): string | undefined {
@@ -314,8 +337,12 @@ function sequenceMessage<S, A extends Tagged>(
  * `Vote(n1) = RaiseTerm(n1, 2); Grant(n1)`.
  */
 function claimText<S, A extends Tagged>(sides: Sides<S, A>, c: CodeSuccessor<S, A>): string {
+  // With one step for each event, the step says enough.
+  if (sides.isInferred && sides.relation === 'identical' && c.label >= 0) return c.claim.text;
+
   const action = sides.actionText(c.action);
-  return c.label === STUTTER || (sides.running !== undefined && action === c.claim.text)
+  return c.label === STUTTER ||
+    ((sides.running !== undefined || sides.isInferred) && action === c.claim.text)
     ? action
     : `${action} = ${c.claim.text}`;
 }

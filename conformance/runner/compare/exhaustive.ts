@@ -7,13 +7,14 @@ import { type Program, usageError } from '../../checker/index.ts';
 import type { Binding } from './binding.ts';
 import type { Coroutine } from './coroutine.ts';
 import { divergenceAfter } from './divergence.ts';
+import type { Divergence } from './findings.ts';
 import { Growth } from './growth.ts';
 import { initialPairsUpTo } from './initial.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
 import type { CodeSuccessor, Pair, PairPath } from './paired-states.ts';
 import { assumedBy, type Entry, invalidBy, Reached, stepHash, unprovedBy } from './reached.ts';
-import { type Divergence, type LockstepProgress, type LockstepResult, Tally } from './result.ts';
-import { Sides } from './sides.ts';
+import { type LockstepProgress, type LockstepResult, Tally } from './result.ts';
+import { type Sides, sidesOf } from './sides.ts';
 
 export interface LockstepOptions {
   /**
@@ -97,7 +98,7 @@ class Exhaustive<S, A extends Tagged> {
     options: LockstepOptions,
     onPair: OnPair<S, A> | undefined,
   ) {
-    this.sides = new Sides(program, binding);
+    this.sides = sidesOf(program, binding);
     if (options.isShipped === true) this.sides.sampleChoices();
     this.options = options;
     this.onPair = onPair;

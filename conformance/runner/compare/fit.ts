@@ -49,6 +49,7 @@ const OPTIONAL: readonly string[] = [
   'relation',
   'source',
   'start',
+  'sides',
   'wide',
   'accept',
 ];

@@ -14,12 +14,14 @@ import {
   K_SEQ,
   K_SET,
   orUndefined,
+  Random,
   selectorText,
 } from '../../checker/index.ts';
 import { isAnyMap, isAnySet } from '../../support/index.ts';
 import { functionEntries } from '../../traces/index.ts';
+import { isSameState } from './collector.ts';
 import { STUTTER } from './labels.ts';
-import { type PairCheck, pairCheck } from './pair.ts';
+import { type Focus, type PairCheck, pairCheck } from './pair.ts';
 import type { CodeSuccessor, Pair, PairPath } from './paired-states.ts';
 import { pairA, pairB } from './reached.ts';
 import type { Sides } from './sides.ts';
@@ -43,6 +45,9 @@ const ROUNDS = 0x10001;
  */
 const MAX_CYCLE_LENGTH = 8;
 const MAX_TRIED = 4;
+/** The steps of a random walk, and the number of its cycles that are tried. */
+const WALK = 1000;
+const MAX_CYCLES = 32;
 type Steps<S, A> = readonly CodeSuccessor<S, A>[];
 
 export class Growth<S, A extends Tagged> {
@@ -74,7 +79,38 @@ export class Growth<S, A extends Tagged> {
         if (found !== undefined) return found;
       }
     }
+    const found = this.sides.isInferred ? this.afterWalk(pathTo(states - 1), states) : undefined;
+    if (found !== undefined) return found;
+
     this.next = Math.max(states * 2, this.spent / PROBE_BUDGET);
+    return undefined;
+  }
+
+  /**
+   * A counter of the code may grow only in a long cycle of the specification, which no shortest
+   * path contains yet. A random walk soon finds such cycles.
+   */
+  private afterWalk(start: PairPath<S, A>, seed: number): string | undefined {
+    const random = Random.forRun(seed, 0);
+    const steps: CodeSuccessor<S, A>[] = [];
+    for (let moves = 0, cycles = 0; moves < WALK && cycles < MAX_CYCLES; moves++) {
+      const from = steps.at(-1) ?? start[0];
+      this.spent += 1;
+      if (from === undefined || orUndefined(() => this.check.compare(from)) !== true) break;
+
+      const to = random.pick(this.check.within);
+      // At a dead end, the walk goes back a part of its way.
+      if (to === undefined) steps.length = random.below(steps.length + 1);
+      if (to === undefined) continue;
+
+      const back = steps.findLastIndex((one) => isSameState(one, to));
+      steps.push(to);
+      if (back < 0) continue;
+
+      cycles += 1;
+      const found = this.repeat([...start.slice(0, 1), ...steps], steps.slice(back + 1));
+      if (found !== undefined) return found;
+    }
     return undefined;
   }
 
@@ -93,7 +129,10 @@ export class Growth<S, A extends Tagged> {
       seen.add(key);
       if (round <= 3) rounds.push(at);
       if (round === ROUNDS_OF_COLLECTION || round === ROUNDS) {
-        const found = this.describe(path, [...rounds, at], steps, round === ROUNDS);
+        const last = at;
+        // A reducer's counter that the specification lacks is common, and its cycles are long.
+        const isHidden = this.sides.isInferred && rounds.every((one) => isSameState(one, last));
+        const found = this.describe(path, [...rounds, at], steps, round === ROUNDS || isHidden);
         if (found !== undefined) return found;
       }
       if (round === ROUNDS) return undefined;
@@ -108,13 +147,23 @@ export class Growth<S, A extends Tagged> {
   private retake(from: Pair<S>, step: CodeSuccessor<S, A>): CodeSuccessor<S, A> | undefined {
     this.spent += 1;
     // A divergence can be ignored here, because the search will find it by a shorter path.
-    if (orUndefined(() => this.check.compare(from)) !== true) return undefined;
+    const focus = this.sides.isInferred ? this.focusOn(from, step) : undefined;
+    if (orUndefined(() => this.check.compare(from, focus)) !== true) return undefined;
     const found = this.check.within.filter((c) => c.action.type === step.action.type);
     return (
       found.find((c) => c.action === step.action) ??
       found.find((c) => c.label === step.label) ??
       found[0]
     );
+  }
+
+  /** The search for omitted steps would cost far more than the step itself. */
+  private focusOn({ state }: Pair<S>, { action }: CodeSuccessor<S, A>): Focus<A> {
+    const { sides } = this;
+    const text = sides.actionText(action);
+    const isAlike = (other: A): boolean =>
+      other === action || (other.type === action.type && sides.actionText(other) === text);
+    return { actions: [...sides.code.actions(state)].filter(isAlike), hasLabel: () => false };
   }
 
   /** Describes the growth in one sentence. @param all if false, only a growing collection counts */

@@ -8,8 +8,8 @@ import { initUpTo, type Program, TlaError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import { isNotWritten } from './binding.ts';
 import { StateCollector, stateKey } from './collector.ts';
+import type { Divergence } from './findings.ts';
 import type { Pair } from './paired-states.ts';
-import type { Divergence } from './result.ts';
 import type { Sides } from './sides.ts';
 
 /** Either the initial pairs that satisfy the model's constraints, or the first divergence. */

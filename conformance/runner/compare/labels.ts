@@ -85,6 +85,10 @@ export class Labels {
     return inst === undefined ? undefined : { name: inst.name, parameters: inst.parameters };
   }
 
+  nameOf(label: number): string {
+    return this.named[this.instanceOfLabel[label] ?? -1]?.name ?? '';
+  }
+
   /** Formats the step with this label. */
   labelText(label: number): string {
     const action = this.action(label);

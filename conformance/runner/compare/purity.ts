@@ -27,6 +27,7 @@ const LIVE = 'use liveBinding from lockstep-consensus/live (see docs/reference/b
 
 export class Purity<S, A extends Tagged> {
   private readonly title: string;
+  private readonly option: 'next' | 'step';
   private readonly code: CodeModel<S, A>;
   private readonly hash: CodeHash;
   private readonly taken: Map<string, number> = new Map();
@@ -40,7 +41,9 @@ export class Purity<S, A extends Tagged> {
    */
   private fields: object | undefined;
 
-  constructor(title: string, code: CodeModel<S, A>, hash: CodeHash) {
+  /** @param option the binding's name for the function that takes a step */
+  constructor(title: string, code: CodeModel<S, A>, hash: CodeHash, option: 'next' | 'step') {
+    this.option = option;
     this.title = title;
     this.code = code;
     this.hash = hash;
@@ -66,7 +69,7 @@ export class Purity<S, A extends Tagged> {
       // An unhandled rejection would end the process before the message is printed.
       state.catch(() => undefined);
       throw this.error(
-        `next returned a promise for ${action.type}, but anyBinding cannot wait for it. For async code, ${LIVE}`,
+        `${this.option} returned a promise for ${action.type}, but a pure binding cannot wait for it. For async code, ${LIVE}`,
       );
     }
     const count = this.taken.get(action.type) ?? 0;
@@ -104,11 +107,13 @@ export class Purity<S, A extends Tagged> {
     const changed = this.hash.changedIn(from.state, from, this.fields);
     if (changed === undefined) return;
     throw this.error(
-      `next changed the state that it was given${changed === '' ? '' : `: ${changed}`}. Copy what a step changes. For objects that change in place, ${LIVE}`,
+      `${this.option} changed the state that it was given${changed === '' ? '' : `: ${changed}`}. Copy what a step changes. For objects that change in place, ${LIVE}`,
     );
   }
 
   private error(text: string): BindingError {
-    return new BindingError(this.title, [{ at: ['code', 'next'], text }]);
+    return new BindingError(this.title, [
+      { at: this.option === 'next' ? ['code', 'next'] : ['step'], text },
+    ]);
   }
 }

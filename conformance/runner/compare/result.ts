@@ -1,111 +1,15 @@
 /** The results of the lockstep check, and the counters that produce them. */
 import type { Tagged } from '../../../src/core/index.ts';
-import type { ActionCoverage, ActionLabel, AuditSummary } from '../../checker/index.ts';
+import type { ActionCoverage, AuditSummary } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
 import type { Gap, Unchecked } from '../notes/notes.ts';
 import type { UntakenChoice } from './choices.ts';
+import type { Divergence, InferredSummary, PathStep } from './findings.ts';
 import { type Label, STUTTER } from './labels.ts';
 import type { CodeSuccessor } from './paired-states.ts';
 import type { Sameness } from './reached.ts';
-import type { Mismatch, Sides } from './sides.ts';
+import type { Sides } from './sides.ts';
 import type { WideSummary } from './wide.ts';
-
-/** One state of a path. The values are ids in the model's heap. */
-export interface PathStep {
-  /**
-   * The specification's step that led here. Undefined for the initial state and for stuttering
-   * steps.
-   */
-  readonly action: ActionLabel | undefined;
-  /** The step as text. For a stuttering step, this is the type of the code's action. */
-  readonly label: string | undefined;
-  /** Set if a call of the code is still in progress, so that the variables were not compared. */
-  readonly isBusy?: true;
-  readonly values: readonly number[];
-}
-
-/** The sequence of specification steps that one step of the code is bound to. */
-export interface ClaimedSequence {
-  readonly steps: readonly string[];
-  /**
-   * The 0-based index of the step that the specification cannot take, or the number of steps if it
-   * can take them all.
-   */
-  readonly at: number;
-  /** The states that the specification reaches with the steps before `at`. */
-  readonly reached: readonly (readonly number[])[];
-  /** The step at `at`, if the specification has it. */
-  readonly refused?: ActionLabel | undefined;
-}
-
-/** A required step that the code skipped. */
-export interface OmittedStep {
-  readonly step: string;
-  /** The steps that the code took. */
-  readonly taken: readonly string[];
-  /** The state that the code reached. */
-  readonly reached: readonly number[];
-}
-
-/** A difference between the specification and the code. */
-export interface Divergence {
-  /**
-   * A skipped step is reported as `no-sequence` with `omitted` set. A violated rule is reported as
-   * `not-a-stutter` with `rule` set.
-   */
-  readonly kind: 'initial' | Exclude<Mismatch<unknown, unknown>['kind'], 'left-out' | 'broken'>;
-  readonly message: string;
-  /** What a live system printed before it failed. */
-  readonly output?: string;
-  /** The exception that the code threw. */
-  readonly error?: unknown;
-  /** The path from an initial state to the state where the sides differ. */
-  readonly path: readonly PathStep[];
-  /**
-   * Set if no path from an initial state is known. `path` then has only the state where the sides
-   * differ.
-   */
-  readonly mayBeUnreachable?: true;
-  /** The code's steps from a generated state to that state. */
-  readonly earlierSteps?: readonly string[];
-  /** The step on which the two sides differ. */
-  readonly step: { readonly label: string; readonly action: ActionLabel | undefined } | undefined;
-  /**
-   * The states that this step leads to in the specification and in the code, as values of the
-   * specification's variables.
-   */
-  readonly spec: readonly (readonly number[])[];
-  readonly code: readonly (readonly number[])[];
-  /** With the relation `refines`, the steps that the code's step is bound to. */
-  readonly sequence?: ClaimedSequence;
-  /**
-   * Set if the code skipped a required step. `code` is then the state in which the step was
-   * enabled, and `spec` is its result.
-   */
-  readonly omitted?: OmittedStep;
-  /** The binding's rule that the code violates: the name of a property, or `strangers`. */
-  readonly rule?: string;
-  /** The helper definition that causes the difference, if the binding lists it. */
-  readonly helper?: HelperDifference;
-  /** The code's own state at the end of the path. */
-  readonly codeState: unknown;
-  /** The actions of a live system along the path. */
-  readonly codeActions?: readonly unknown[];
-  /** For a race that a tour has found, the scheduler's moves for each call or race. */
-  readonly moves?: readonly (readonly unknown[])[];
-  /**
-   * The location of the specification's action, and the type of the code's action that is bound to
-   * it.
-   */
-  readonly source:
-    | { readonly spec: string | undefined; readonly action: string | undefined }
-    | undefined;
-  /**
-   * The specification's step that is in dispute in the last state of the path, if `step` is an
-   * action of the code that stands for it.
-   */
-  readonly disputed?: ActionLabel | undefined;
-}
 
 /** The names of specification steps that the code took as one step, and how often it did so. */
 export interface Sequence {
@@ -206,6 +110,9 @@ export interface LockstepResult {
    */
   readonly levels?: readonly number[];
   readonly live?: LiveSummary;
+  readonly inferred?: Omit<InferredSummary, 'taken'>;
+  /** With the relation `refines`, the specification's actions that pure code never took. */
+  readonly untakenSteps?: readonly string[];
   readonly wide?: WideSummary;
   /** They help to read a difference. */
   readonly notes?: readonly string[];
@@ -286,7 +193,7 @@ export class Tally<S, A extends Tagged> {
 
   add(c: CodeSuccessor<S, A>): void {
     if (c.label !== STUTTER) this.steps += 1;
-    const refines = this.sides.relation === 'refines';
+    const refines = this.sides.relation === 'refines' || this.sides.isInferred;
     if (refines) this.byClaim.set(c.claim, (this.byClaim.get(c.claim) ?? 0) + 1);
     if (refines || c.label === STUTTER)
       this.byType.set(c.action.type, (this.byType.get(c.action.type) ?? 0) + 1);
@@ -320,12 +227,32 @@ export class Tally<S, A extends Tagged> {
    * Counts steps by the specification's action names. With the relation `refines`, counts by the
    * code's names and adds the sequences.
    */
-  private counts(): Pick<LockstepResult, 'actions' | 'sequences' | 'oneWay'> {
+  private counts(): Pick<
+    LockstepResult,
+    'actions' | 'sequences' | 'oneWay' | 'inferred' | 'untakenSteps'
+  > {
     const { sides } = this;
-    if (sides.relation === 'identical')
+    if (sides.relation === 'identical' && !sides.isInferred)
       return { actions: sides.coverage(this.byLabel, this.byType) };
+
+    const sequences = this.sequences();
+    const steps = new Map(sides.named.map(({ name }) => [name, 0]));
+    for (const { steps: names, count } of sequences)
+      for (const name of names) steps.set(name, (steps.get(name) ?? 0) + count);
+    if (sides.inferred !== undefined) {
+      const { taken, ...inferred } = sides.inferred();
+      for (const name of taken) steps.set(name, steps.get(name) || 1);
+      return { actions: steps, inferred, ...(inferred.isOneToOne ? {} : { sequences }) };
+    }
+
     const actions = new Map(sides.actionTypes.map((type) => [type, this.byType.get(type) ?? 0]));
-    return { actions, sequences: this.sequences(), ...(sides.isOneWay ? { oneWay: true } : {}) };
+    const untakenSteps = [...steps].flatMap(([name, count]) => (count === 0 ? name : []));
+    return {
+      actions,
+      sequences,
+      ...(sides.running === undefined && { untakenSteps }),
+      ...(sides.isOneWay ? { oneWay: true } : {}),
+    };
   }
 
   /** Returns the sequences, sorted by length and then by decreasing frequency. */
@@ -338,15 +265,4 @@ export class Tally<S, A extends Tagged> {
     }
     return [...found.values()].sort((a, b) => a.steps.length - b.steps.length || b.count - a.count);
   }
-}
-
-/** A helper that returns different results in the specification and in the code. */
-export interface HelperDifference {
-  readonly name: string;
-  /** The call with its arguments, such as `LastTerm(s1)`. */
-  readonly call: string;
-  readonly spec: number;
-  readonly code: number;
-  /** The location of the definition in the specification. */
-  readonly source: string;
 }

@@ -5,6 +5,7 @@
 
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import {
+  type ActionLabel,
   Analysis,
   decisiveVariables,
   LayoutMismatch,
@@ -27,11 +28,13 @@ import {
   type SpecStep,
   titleOf,
 } from './binding.ts';
-import { entryOf, type TlaValue } from './cast.ts';
+import { entryOf, type TlaValue, typedAs } from './cast.ts';
 import { Choices } from './choices.ts';
 import { CodeHash } from './code-hash.ts';
 import type { SpecState } from './collector.ts';
+import { Departures } from './departures.ts';
 import { Duplicates } from './duplicates.ts';
+import type { Described, InferredSummary } from './findings.ts';
 import { Claims, helperMisfits, miscalled, resultMisfits, variableMisfits } from './fit.ts';
 import {
   CACHED_LISTS,
@@ -47,6 +50,7 @@ import { CodeSuccessor, Pair } from './paired-states.ts';
 import { Purity } from './purity.ts';
 import { Recent } from './recent.ts';
 import { Skippable } from './skippable.ts';
+import { SpecGraph } from './spec-graph.ts';
 import { constantReader, createTla } from './tla.ts';
 import { type ToldChoice, ToldChoices } from './told-choices.ts';
 
@@ -61,7 +65,13 @@ export type Mismatch<S, A> =
       /** Set if the specification has this result only for another choice. */
       readonly told?: ToldChoice | undefined;
     }
-  | { readonly kind: 'spec-only'; readonly instance: number; readonly values: readonly number[] }
+  | {
+      readonly kind: 'spec-only';
+      readonly instance: number;
+      readonly values: readonly number[];
+      /** With the relation `refines`, what the binding may accept. */
+      readonly departure?: 'declined' | 'narrowed';
+    }
   | { readonly kind: 'not-a-stutter'; readonly successor: CodeSuccessor<S, A> }
   | { readonly kind: 'no-such-step'; readonly action: A; readonly text: string }
   /**
@@ -124,6 +134,23 @@ export class UnfitValue extends LayoutMismatch {
   }
 }
 
+/** A new copy of the binding's code for a model, which shares no caches with other copies. */
+export function codeOf<S, A extends Tagged>(
+  program: Program,
+  binding: Binding<S, A>,
+): CodeModel<S, A> {
+  return binding.code(constantReader(program.model), program);
+}
+
+/** @param code replaces the binding's code */
+export function sidesOf<S, A extends Tagged>(
+  program: Program,
+  binding: Binding<S, A>,
+  code?: CodeModel<S, A>,
+): Sides<S, A> {
+  return typedAs(binding.sides?.(program, binding, code) ?? new Sides(program, binding, code));
+}
+
 /**
  * The public members are part of the package's interface, because `OnPair` receives this object.
  */
@@ -138,9 +165,13 @@ export class Sides<S, A extends Tagged> extends Labels {
   readonly choices: Choices | undefined;
   /** Set for pure code. A live model matches its own calls. */
   readonly told: ToldChoices<S, A> | undefined;
-  /** Set for pure code with the relation `refines`. */
+  /** Set for pure code that lists its owed steps. */
   readonly skippable: Skippable | undefined;
+  readonly departures: Departures;
+  readonly graph: SpecGraph;
   readonly relation: Relation;
+  /** True if the binding does not name the steps of its actions. */
+  readonly isInferred: boolean;
   /** The types of the actions that have called `notWritten`. */
   readonly unwritten: Set<string> = new Set();
   readonly purity: Purity<S, A>;
@@ -160,18 +191,25 @@ export class Sides<S, A extends Tagged> extends Labels {
 
   /**
    * @param code replaces the binding's code
+   * @param inferredAs the names of the action instances, if a subclass infers the steps
    * @throws BindingError if the binding is malformed or does not define exactly the specification's
    *   variables
    */
-  constructor(program: Program, binding: Binding<S, A>, code?: CodeModel<S, A>) {
+  constructor(
+    program: Program,
+    binding: Binding<S, A>,
+    code?: CodeModel<S, A>,
+    inferredAs?: readonly ActionLabel[],
+  ) {
     const running = binding.start?.(program);
-    super(program, running?.labels);
+    super(program, inferredAs ?? running?.labels);
+    this.isInferred = inferredAs !== undefined;
     const { model } = program;
     this.binding = binding;
     this.constraints = [...program.constraints, ...program.actionConstraints];
     const constant = constantReader(model);
     this.running = running;
-    this.choices = this.running && new Choices(program);
+    this.choices = running !== undefined || this.isInferred ? new Choices(program) : undefined;
     this.code = code ?? this.running?.code ?? binding.code(constant);
     const duplicates = new Duplicates<S>();
     const tla = createTla(model.heap, (extra) => duplicates.isFault(extra));
@@ -182,17 +220,25 @@ export class Sides<S, A extends Tagged> extends Labels {
       ...resultMisfits('refinement', this.refinement),
     ];
     if (missing.length > 0) throw new BindingError(titleOf(this.binding), missing);
-    this.purity = new Purity(titleOf(this.binding), this.code, this.hash);
+    this.purity = new Purity(
+      titleOf(this.binding),
+      this.code,
+      this.hash,
+      this.isInferred ? 'step' : 'next',
+    );
     this.bound = new Claims(program, this.refinement.actions, binding.refinement);
     this.throwIfAny([
-      ...variableMisfits(program, this.refinement.variables),
+      ...(this.isInferred ? [] : variableMisfits(program, this.refinement.variables)),
       ...helperMisfits(program, this.refinement.helpers ?? {}),
     ]);
     this.abstractions = new Abstractions(program, this.refinement.variables, duplicates);
     this.relation = binding.relation ?? 'identical';
     const isPure = running === undefined;
     this.told = isPure ? new ToldChoices(this, binding.accept?.unmatched) : undefined;
-    this.skippable = isPure && this.relation === 'refines' ? new Skippable('owed') : undefined;
+    const hasOwed = this.relation === 'refines' && this.listsOwed;
+    this.skippable = isPure && hasOwed ? new Skippable('owed') : undefined;
+    this.departures = new Departures(binding.accept);
+    this.graph = new SpecGraph(program, this.labelOfInstance);
     this.labelsOfType = new Map(this.actionTypes.map((type) => [type, new Set()]));
   }
 
@@ -274,7 +320,9 @@ export class Sides<S, A extends Tagged> extends Labels {
     this.throwIfAny([
       ...actions.flatMap((action) => bound.wrong(action, from.state)),
       ...mismatches.flatMap((m) =>
-        m.kind === 'spec-only' ? bound.unbound(program.instances[m.instance]?.name ?? '') : [],
+        m.kind === 'spec-only' && m.departure === undefined
+          ? bound.unbound(program.instances[m.instance]?.name ?? '')
+          : [],
       ),
     ]);
   }
@@ -347,7 +395,7 @@ export class Sides<S, A extends Tagged> extends Labels {
    * model that has already run may omit actions that it knows to be disabled.
    */
   actionsOf(label: number, state: S): readonly A[] {
-    const code = this.running?.code ?? this.binding.code(constantReader(this.program.model));
+    const code = this.running?.code ?? codeOf(this.program, this.binding);
     return [...code.actions(state)].filter(
       (action) => this.labelFor(action, state).label === label,
     );
@@ -360,12 +408,35 @@ export class Sides<S, A extends Tagged> extends Labels {
 
   /** The gaps in the comparisons of pure code so far. */
   unchecked(): readonly Unchecked[] {
-    return [...(this.told?.unchecked() ?? []), ...(this.skippable?.unchecked() ?? [])];
+    return [
+      ...(this.told?.unchecked() ?? []),
+      ...(this.skippable?.unchecked() ?? []),
+      ...this.departures.unchecked(),
+    ];
   }
+
+  /** The action whose fields must match the specification's choices, if there is one. */
+  callOf(action: A): A | undefined {
+    return action;
+  }
+
+  /** A subclass that infers the steps has its own check, summary and reports. */
+  ownCheck?(): object;
+  inferred?(): InferredSummary;
+  described?(
+    from: Pair<S>,
+    mismatch: Mismatch<S, A>,
+    before: Pair<S> | undefined,
+  ): Described | undefined;
 
   /** True if the check cannot detect steps that the code skips. */
   get isOneWay(): boolean {
-    return this.relation === 'refines' && this.refinement.owed === undefined;
+    return this.running !== undefined && !this.listsOwed;
+  }
+
+  /** False if the relation lets the code skip steps, and the binding does not say which. */
+  get listsOwed(): boolean {
+    return this.relation === 'identical' || this.refinement.owed !== undefined;
   }
 
   /**

@@ -43,6 +43,10 @@ type Told<S, A> = {
   readonly told: ToldChoice;
 };
 
+interface Calling<A> extends Labels {
+  callOf(action: A): A | undefined;
+}
+
 /** With `isSample`, one in this many pairs is matched. */
 const SAMPLE = 32;
 
@@ -51,14 +55,14 @@ export class ToldChoices<S, A extends Tagged> {
   isSample = false;
   /** True once a call has named a choice. */
   hasMatched = false;
-  private readonly labels: Labels;
+  private readonly labels: Calling<A>;
   private readonly accepted: ReadonlySet<string>;
   private readonly witnesses: () => Witnesses;
   /** For each type of action whose results could not be told apart, the reason. */
   private readonly unmatched: Map<string, string> = new Map();
   private readonly calls: Map<Label, Calls> = new Map();
 
-  constructor(labels: Labels, accepted: readonly string[] = []) {
+  constructor(labels: Calling<A>, accepted: readonly string[] = []) {
     this.labels = labels;
     this.accepted = new Set(accepted);
     this.witnesses = once(() => new Witnesses(labels.program.model));
@@ -76,14 +80,16 @@ export class ToldChoices<S, A extends Tagged> {
    * @param successors the code's steps from a pair, all of which the specification allows
    * @returns the first call that has the result of another choice
    */
-  mismatchIn(from: Pair<S>, successors: readonly CodeSuccessor<S, A>[]): Told<S, A> | undefined {
+  mismatchIn(from: Pair<S>, all: readonly CodeSuccessor<S, A>[]): Told<S, A> | undefined {
     if (this.isSample && from.fpA % SAMPLE !== 0) return undefined;
 
+    const successors = all.filter(({ action }) => this.labels.callOf(action) !== undefined);
     this.collectResults(successors);
 
     const strays: Told<S, A>[] = [];
     for (const successor of successors) {
-      const { action, claim, label } = successor;
+      const { claim, label } = successor;
+      const action = this.callIn(successor);
       const calls = this.callsOf(claim);
       const isAccepted = this.accepted.has(action.type);
       const told = isAccepted || label === STUTTER ? undefined : this.toldBy(from, successor);
@@ -115,7 +121,8 @@ export class ToldChoices<S, A extends Tagged> {
    * has a further field. That cannot be so for a name or a number if other calls have matched.
    */
   private isWrong({ successor, told }: Told<S, A>, successors: object): boolean {
-    const { action, claim } = successor;
+    const { claim } = successor;
+    const action = this.callIn(successor);
     const { matchedIn, results } = this.callsOf(claim);
     const isScalar = told.fields.every((name) => typeof Reflect.get(action, name) !== 'object');
     if (isScalar && matchedIn === successors) return true;
@@ -126,12 +133,18 @@ export class ToldChoices<S, A extends Tagged> {
     return false;
   }
 
+  private callIn({ action }: CodeSuccessor<S, A>): A {
+    return this.labels.callOf(action) ?? action;
+  }
+
   private callsOf(claim: Label): Calls {
     return getOrCompute(this.calls, claim, noCalls);
   }
 
   /** Undefined if no field of the call has the name of a choice. */
-  private toldBy(from: Pair<S>, { action, claim }: CodeSuccessor<S, A>): ToldChoice | undefined {
+  private toldBy(from: Pair<S>, successor: CodeSuccessor<S, A>): ToldChoice | undefined {
+    const { claim } = successor;
+    const action = this.callIn(successor);
     const fields = Object.keys(action).filter((name) => this.namesChoice(claim, name));
     const step = fields.length === 0 ? undefined : this.labels.action(claim.label);
     if (step === undefined) return undefined;

@@ -8,13 +8,14 @@ import type { Binding } from './binding.ts';
 import type { Coroutine } from './coroutine.ts';
 import { divergenceAfter } from './divergence.ts';
 import type { LockstepOptions, OnPair } from './exhaustive.ts';
+import type { Divergence } from './findings.ts';
 import { initialPairs } from './initial.ts';
 import { STUTTER } from './labels.ts';
 import { pairCheck } from './pair.ts';
 import type { CodeSuccessor, Pair } from './paired-states.ts';
 import { pairA, pairB } from './reached.ts';
-import { type Divergence, type LockstepResult, Tally } from './result.ts';
-import { Sides } from './sides.ts';
+import { type LockstepResult, Tally } from './result.ts';
+import { sidesOf } from './sides.ts';
 import { Swarm } from './swarm.ts';
 
 /** Progress is reported after this many steps. */
@@ -43,7 +44,7 @@ export function* walksWaiting<S, A extends Tagged>(
   onPair?: OnPair<S, A>,
 ): Coroutine<LockstepResult> {
   const { rare = [], onProgress, onWarning } = options;
-  const sides = new Sides(program, binding);
+  const sides = sidesOf(program, binding);
   if (options.isShipped === true) sides.sampleChoices();
   const tally = new Tally(sides);
   const comparison = pairCheck(sides);

@@ -84,7 +84,7 @@ interface Module {
   readonly text: string;
 }
 
-const REEXPORT = /\bexport\s*\{[^}]*\b(any|live|raft)Binding\b/;
+const REEXPORT = /\bexport\s*\{[^}]*\b(any|pure|live|raft)Binding\b/;
 
 /**
  * A file counts if it makes a binding, if it is a binding.ts beside a specification, or if it
@@ -100,7 +100,7 @@ export function bindingsAmong(root: string, files: readonly string[]): FoundBind
   // A script may do anything when it is loaded.
   const libraries = importable.filter(({ text }) => /\bexports?\b/.test(text));
   const first = new Set(
-    importable.filter((one) => makes(one, 'any|live|raft') || hasUsualName(root, one)),
+    importable.filter((one) => makes(one, 'any|pure|live|raft') || hasUsualName(root, one)),
   );
   const counted = new Set([...first, ...libraries.filter(({ text }) => REEXPORT.test(text))]);
   const importersOf = importersAmong(root, counted.size === 0 ? [] : libraries);
@@ -120,9 +120,9 @@ export function bindingsAmong(root: string, files: readonly string[]): FoundBind
       mayBeHelper: imported.has(one) || !first.has(one),
     }));
   const leftOut = modules
-    .filter((one) => !counted.has(one) && makes(one, 'any|live|raft|trace'))
+    .filter((one) => !counted.has(one) && makes(one, 'any|pure|live|raft|trace'))
     .map((one) =>
-      makes(one, 'any|live|raft')
+      makes(one, 'any|pure|live|raft')
         ? `${one.file} is left out, because it is a test.`
         : `${one.file} is left out, because it only replays traces.`,
     );

@@ -19,6 +19,9 @@ export const GAP_KINDS = {
 
   // conform
   unmatched: ['binding'],
+  declined: ['binding'],
+  narrowed: ['binding'],
+  unasked: ['binding'],
   skippable: ['binding'],
   unawaited: ['binding'],
   beyond: ['binding'],

@@ -35,7 +35,7 @@ export function withPlaces(error: unknown, binding: AnyBinding, cwd: string): un
  * their folder instead.
  */
 const BINDING_FACTORIES =
-  /conformance[\\/]((runner[\\/](compare|adapters)|clusters[\\/]raft-kit)[\\/](trace-)?binding|workflows[\\/]vitest[\\/]\w+)\.[jt]s$/;
+  /conformance[\\/]((runner[\\/](compare|adapters|pure)|clusters[\\/]raft-kit)[\\/](trace-)?binding|workflows[\\/]vitest[\\/]\w+)\.[jt]s$/;
 /** The frame in which Node or Vitest runs a module. The frames below it only import that module. */
 const MODULE_START = /^\s*at (?:async )?(?:ModuleJob\.run|\w+\._?runInlinedModule) /m;
 

@@ -18,13 +18,15 @@ import {
   parseConfig,
   type ResolvedModule,
   refuseMistakes,
+  withoutProperties,
+  withProgram,
 } from '../../checker/index.ts';
 import { configsIn, moduleReader } from '../../engines/index-node.ts';
-import { getOrCompute, once } from '../../support/index.ts';
+import { attempt, getOrCompute, once } from '../../support/index.ts';
 import { readText } from '../../support/index-node.ts';
 import { isLive } from '../adapters/binding/binding.ts';
 import { titleOf } from '../compare/binding.ts';
-import { constantReader } from '../compare/tla.ts';
+import { constantReader, type Plain } from '../compare/tla.ts';
 import { type Catalogue, pathsOf, type Selected } from '../project/catalogue.ts';
 import { unusedParts } from '../project/keywords.ts';
 import {
@@ -185,12 +187,18 @@ export class Configs {
     const { base, first } = this;
     // A live system gets only the declared constants, and the nodes of its network.
     if (isLive(first.binding)) return new Set([first.binding.live.network?.nodes ?? []].flat());
-    first.binding.open((binding) =>
-      binding.code((name) => {
-        names.add(name);
-        return constantReader(base)(name);
-      }),
-    );
+    const constant = (name: string): Plain => {
+      names.add(name);
+      return constantReader(base)(name);
+    };
+    first.binding.open((binding) => {
+      if (binding.sides === undefined) return void binding.code(constant);
+      // A pure binding reads a definition only when it needs the value.
+      withProgram(withoutProperties(base), (program) => {
+        const code = binding.code(constant, program);
+        attempt(() => code.init().map((state) => [...code.actions(state)]));
+      });
+    });
     return names;
   });
 

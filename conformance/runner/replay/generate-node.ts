@@ -3,12 +3,19 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { orUndefined, usageError } from '../../checker/index.ts';
+import { orUndefined, Random, usageError } from '../../checker/index.ts';
 import type { EngineName } from '../../engines/index.ts';
 import { generateBehaviours } from '../../engines/index-node.ts';
-import { counted, groupBy, uniqueBy } from '../../support/index.ts';
-import { checkFolder, Interrupted, outputNames } from '../../support/index-node.ts';
-import { isDefault } from '../compare/binding.ts';
+import { counted, getOrCompute, groupBy, uniqueBy } from '../../support/index.ts';
+import {
+  checkFolder,
+  Interrupted,
+  makeFolder,
+  outputNames,
+  packageOf,
+  writeWhole,
+} from '../../support/index-node.ts';
+import { type AnyBinding, isDefault } from '../compare/binding.ts';
 import {
   type Catalogue,
   isOwnCatalogue,
@@ -19,9 +26,10 @@ import {
 } from '../project/catalogue.ts';
 import { refuseOtherMeaning } from '../project/other-module.ts';
 import { configurationFile, findSpec } from '../project/spec-files.ts';
+import { itfOf, walk } from './behaviours.ts';
 import { Configs } from './configs-node.ts';
 import { MissedActions } from './missed-actions-node.ts';
-import { type Configured, ReplayModel } from './model.ts';
+import { type Configured, leadsTraces, ReplayModel } from './model.ts';
 import { isReplayed } from './session-node.ts';
 
 export interface Generating {
@@ -128,6 +136,7 @@ class Generator {
   private readonly listener: Listener;
   private readonly top: string;
   private readonly batches: Batch[] = [];
+  private readonly configs: Map<AnyBinding, Promise<Configs>> = new Map();
   private version = '';
   private violation: TraceOrigin['violation'];
   private added = 0;
@@ -184,6 +193,9 @@ class Generator {
     const { cwd, listener } = this;
     const { engine = 'embedded', runs = RUNS[engine], depth = STEPS[engine], seed } = this.flags;
     const { spec, config, selected } = source;
+    const isLed = engine === 'embedded' && leadsTraces(selected.binding);
+    if (isLed && (await this.walkCode(source, folder, runs, depth))) return;
+
     const overrides = { constant: this.catalogue.choice?.constant };
     const found = findSpec(cwd, spec, { config, ...overrides });
     const written = configurationFile(cwd, found, overrides);
@@ -216,6 +228,46 @@ class Generator {
       };
   }
 
+  /** @returns false if the code cannot start */
+  private async walkCode(
+    source: Source,
+    folder: string,
+    runs: number,
+    depth: number,
+  ): Promise<boolean> {
+    const behaviours = (await this.load(source)).codeBehaviours();
+    if (behaviours === undefined) return false;
+
+    const { seed } = this.flags;
+    const write = (run: number): string[] => {
+      const last = orUndefined(() => walk(behaviours, depth, Random.forRun(seed, run)));
+      if (last === undefined) return [];
+      const file = join(folder, `behaviour-${run + 1}.itf.json`);
+      const description = `behaviour ${run + 1} of seed ${seed}`;
+      writeWhole(folder, file, itfOf(behaviours.program, last, description));
+      return [file];
+    };
+    makeFolder(folder, folder);
+    const files = await this.listener.showing(
+      `The code takes ${counted(runs, 'random walk')} in ${basename(source.config)}`,
+      async () => Array.from({ length: runs }, (_, run) => write(run)).flat(),
+    );
+    // The specification's own traces lead to the error that has ended a walk.
+    if (files.length < runs) return false;
+
+    this.batches.push({ source, folder, files });
+    this.version = packageOf().version;
+    return true;
+  }
+
+  private async load({ selected, named }: Source): Promise<ReplayModel> {
+    const { catalogue, cwd } = this;
+    const { binding } = selected;
+    const open = (): Promise<Configs> => Configs.open(catalogue, selected, cwd);
+    const about = named ?? (await getOrCompute(this.configs, binding, open)).listed(selected);
+    return new ReplayModel(about, false, catalogue.root);
+  }
+
   /**
    * Searches the models of one binding that have random traces, and then its other default models.
    * @param isSelection true to leave out those other models
@@ -225,11 +277,7 @@ class Generator {
     isSelection: boolean,
   ): Promise<void> {
     const { catalogue, cwd } = this;
-    const { selected: first, named } = batches[0].source;
-    const configs =
-      named === undefined ? await Configs.open(catalogue, first, cwd) : { listed: () => named };
-    const load = ({ selected }: Source): ReplayModel =>
-      new ReplayModel(configs.listed(selected), false, catalogue.root);
+    const { selected: first } = batches[0].source;
     const missed = new MissedActions();
     const search = async (on: ReplayModel, { folder, files }: Batch): Promise<void> => {
       const text = `Searching ${on.about.selected.name} for the actions that no trace takes`;
@@ -239,7 +287,9 @@ class Generator {
       this.added += found.length;
     };
 
-    const loaded = batches.map((batch) => ({ on: load(batch.source), batch }));
+    const loaded = await Promise.all(
+      batches.map(async (batch) => ({ on: await this.load(batch.source), batch })),
+    );
     for (const { on, batch } of loaded) missed.note(on, batch.files);
     for (const { on, batch } of loaded) await search(on, batch);
 
@@ -252,7 +302,7 @@ class Generator {
       const source = { ...pathsOf(catalogue, selected, cwd), selected };
       const batch = { source, folder: this.folderFor(source), files: [] };
       this.batches.push(batch);
-      await search(load(source), batch);
+      await search(await this.load(source), batch);
     }
   }
 }

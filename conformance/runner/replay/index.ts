@@ -13,19 +13,21 @@ import {
   type Program,
   successorsOf,
 } from '../../checker/index.ts';
-import { stopwatch, sumOf, uniqueBy } from '../../support/index.ts';
+import { getOrCompute, stopwatch, sumOf, uniqueBy } from '../../support/index.ts';
 import type { ItfAction, Notation, RecordedTrace } from '../../traces/index.ts';
+import { stepsWithin } from '../check/inner-steps.ts';
 import { callText } from '../compare/action-text.ts';
 import type { Binding } from '../compare/binding.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
 import { divergenceOf, pathStep } from '../compare/divergence.ts';
+import type { Divergence, PathStep } from '../compare/findings.ts';
 import { type Initial, initialPairs } from '../compare/initial.ts';
 import { STUTTER } from '../compare/labels.ts';
 import { type PairCheck, pairCheck } from '../compare/pair.ts';
 import type { CodeSuccessor, Pair } from '../compare/paired-states.ts';
 import { pairKey } from '../compare/reached.ts';
-import type { Divergence, LockstepResult, PathStep } from '../compare/result.ts';
-import { Sides } from '../compare/sides.ts';
+import type { LockstepResult } from '../compare/result.ts';
+import { type Sides, sidesOf } from '../compare/sides.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import { stateDifferences } from '../report/diff.ts';
 
@@ -142,7 +144,7 @@ export class Replayer<S, A extends Tagged> {
 
   /** @throws LayoutMismatch (see `withProgram`), TlaError */
   constructor(program: Program, binding: Binding<S, A>) {
-    this.sides = new Sides(program, binding);
+    this.sides = sidesOf(program, binding);
     this.check = pairCheck(this.sides);
     this.names = countsActions(this.sides)
       ? this.sides.actionTypes
@@ -170,7 +172,18 @@ export class Replayer<S, A extends Tagged> {
     }
     const limits = sides.isOneWay ? ({ oneWay: true } as const) : {};
     const unchecked = withoutSkippable(sides.unchecked());
-    return { ...summary(results), ...limits, unchecked, actions: taken, seconds: seconds() };
+    const inferred = sides.inferred?.();
+    // The traces that the code leads lack an action that has no effect, or that of another one.
+    if (sides.relation === 'refines')
+      for (const name of inferred?.taken ?? []) taken.set(name, taken.get(name) || 1);
+    return {
+      ...summary(results),
+      ...limits,
+      ...(inferred && { inferred: { ...inferred, isOneToOne: false } }),
+      unchecked,
+      actions: taken,
+      seconds: seconds(),
+    };
   }
 
   /**
@@ -293,6 +306,9 @@ class Replay<S, A extends Tagged> {
   private readonly named: NamedTrace;
   private readonly notation: Notation;
   private steps = 0;
+  private all: readonly Target[] = [];
+  /** The candidates for later positions, which one step of the code has reached at once. */
+  private readonly ahead: Map<number, Reached<S, A>[]> = new Map();
 
   constructor(
     replayer: Replayer<S, A>,
@@ -313,11 +329,13 @@ class Replay<S, A extends Tagged> {
     const shapeError = this.shapeError(trace);
     if (shapeError !== undefined) return this.outcome('divergent', shapeError);
     let candidates: readonly Reached<S, A>[] = [];
-    for (const target of this.targets(trace)) {
+    this.all = this.targets(trace);
+    for (const target of this.all) {
       const progress =
         target.position === 0 ? this.begin(initial, target) : yield* this.step(candidates, target);
       if ('outcome' in progress) return progress.outcome;
       candidates = progress.candidates;
+      if (candidates.length === 0) continue;
       [this.at] = candidates;
       this.position = target.position;
     }
@@ -387,21 +405,51 @@ class Replay<S, A extends Tagged> {
     const wanted = successors.filter(
       ({ pair }) => this.fits(pair.label, target) && this.isAt(pair, target),
     );
-    const first = wanted.find(({ pair }) => pair.label !== STUTTER);
+    const leaps = successors.filter((one) => this.leaps(one, target.position));
+    const first = wanted.find(({ pair }) => pair.label !== STUTTER) ?? leaps[0];
+    const arrived = this.ahead.get(target.position) ?? [];
+    this.ahead.delete(target.position);
+    const isLeaping = arrived.length > 0 || this.ahead.size > 0;
     for (const name of first === undefined ? [] : namesOf(this.sides, first.pair))
       this.taken.set(name, (this.taken.get(name) ?? 0) + 1);
     // A step without an action name may be a stuttering step, which every specification allows.
     // Code may also skip a step that changes nothing.
     const same = reached.filter(({ pair }) => this.isAt(pair, target));
     // The trace of a race may consist of hidden steps only.
-    if (wanted.length > 0 || (this.sides.running !== undefined && same.length > 1)) this.steps += 1;
+    if (wanted.length > 0 || isLeaping || (this.sides.running !== undefined && same.length > 1))
+      this.steps += 1;
     const mayStay =
       this.actionOf(target) === undefined ||
       (same.length > 0 && wanted.length === 0 && this.allowed(target) !== undefined);
-    const candidates = distinct([...wanted, ...(mayStay ? same : [])]);
-    if (candidates.length > 0) return { candidates };
+    const idle = mayStay && this.sides.isInferred ? this.actionOf(target)?.name : undefined;
+    if (idle !== undefined) this.taken.set(idle, (this.taken.get(idle) ?? 0) + 1);
+    if (idle !== undefined && !isLeaping) this.steps += 1;
+
+    const candidates = distinct([...wanted, ...arrived, ...(mayStay ? same : [])]);
+    if (candidates.length > 0 || isLeaping) return { candidates };
     const steps = successors.map(({ pair }) => pair).filter(({ label }) => label !== STUTTER);
     return { outcome: this.stuck(steps, target) };
+  }
+
+  /** Notes a step of the code that takes the next steps of the trace at once. */
+  private leaps(successor: Successor<S, A>, position: number): boolean {
+    const { pair, from } = successor;
+    const { steps } = pair.claim;
+    const targets = this.all.slice(position, position + steps.length);
+    const last = targets[steps.length - 1];
+    if (steps.length < 2 || from === undefined || last === undefined || !this.isAt(pair, last))
+      return false;
+
+    const inner = stepsWithin(this.sides, from.pair, pair);
+    const isTaken = (target: Target, i: number): boolean =>
+      inner.some(
+        ({ label, to }) =>
+          label === steps[i]?.label && this.fits(label, target) && this.isAt(to, target),
+      );
+    if (!targets.every(isTaken)) return false;
+
+    getOrCompute(this.ahead, last.position, () => []).push(successor);
+    return true;
   }
 
   /**
@@ -467,7 +515,8 @@ class Replay<S, A extends Tagged> {
 
   /** True if the code may leave out steps of the specification without a divergence. */
   private mayChoose(): boolean {
-    return this.sides.running !== undefined || this.sides.relation === 'refines';
+    const { running, relation, isInferred } = this.sides;
+    return running !== undefined || relation === 'refines' || isInferred;
   }
 
   /**
@@ -505,8 +554,8 @@ class Replay<S, A extends Tagged> {
       (parameters.length === 0 ||
         (parameters.length === own.parameters.length &&
           own.parameters.every((p, i) => notation.matches(parameters[i] ?? -1, p.value))));
-    if (sides.running === undefined) return isNamed(sides.action(label));
-    // A live binding and the trace may name the same step after different definitions.
+    if (sides.running === undefined && !sides.isInferred) return isNamed(sides.action(label));
+    // The binding and the trace may name the same step after different definitions.
     return sides
       .instancesOf(label)
       .flatMap((i) => sides.program.instances[i] ?? [])
@@ -669,8 +718,12 @@ function distinct<S, A>(all: readonly Reached<S, A>[]): readonly Reached<S, A>[]
  * True if steps are counted under the names of the code's actions, and not under the
  * specification's names.
  */
-function countsActions<S, A extends Tagged>({ relation, running }: Sides<S, A>): boolean {
-  return relation === 'refines' && running === undefined;
+function countsActions<S, A extends Tagged>({
+  relation,
+  running,
+  isInferred,
+}: Sides<S, A>): boolean {
+  return relation === 'refines' && running === undefined && !isInferred;
 }
 
 /** Returns the names under which a step is counted. */

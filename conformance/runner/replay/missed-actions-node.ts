@@ -33,7 +33,7 @@ export class MissedActions {
     const wanted = this.missed().filter((name) => labels.some((label) => label.name === name));
     if (wanted.length === 0) return [];
 
-    return [...tracesTo(new Set(wanted), on.program(), labels)].map(([name, text], i) => {
+    return [...tracesTo(new Set(wanted), on.behaviours())].map(([name, text], i) => {
       const file = join(folder, `action-${i + 1}-${name.replace(/\W/g, '_')}.itf.json`);
       makeFolder(folder, folder);
       writeWhole(folder, file, text);

@@ -13,6 +13,7 @@ import {
   type Counted,
   KeptProgram,
   type Model,
+  orUndefined,
   type Program,
   successorsOf,
   withoutProperties,
@@ -29,8 +30,11 @@ import {
 } from '../../traces/index.ts';
 import { isLive } from '../adapters/binding/binding.ts';
 import { labelsFor } from '../adapters/model/model.ts';
+import type { AnyBinding } from '../compare/binding.ts';
+import { typedAs } from '../compare/cast.ts';
 import { finished } from '../compare/coroutine.ts';
 import type { Selected } from '../project/catalogue.ts';
+import { type Behaviours, ofCode, ofSpecification } from './behaviours.ts';
 import { type Fit, follow } from './follow.ts';
 import { type NamedTrace, Replayer, type ReplayResult } from './index.ts';
 import { LiveReplayer } from './live-node.ts';
@@ -75,6 +79,11 @@ function plainProgram(model: Model, coverage: Counted = false): Program {
 function follower(model: Model, stepping: () => Program): (trace: RecordedTrace) => Fit {
   const start = once(() => KeptProgram.ofBounds(model).run((program) => program));
   return (trace) => follow(start(), stepping, trace);
+}
+
+/** Such code need not take each step of the specification, or take it alone. */
+export function leadsTraces(binding: AnyBinding): boolean {
+  return binding.relation === 'refines' && !isLive(binding);
 }
 
 export class ReplayModel {
@@ -130,7 +139,19 @@ export class ReplayModel {
   /** The name and parameters of each action instance, as the binding knows them. */
   labels(): readonly ActionLabel[] {
     const { binding } = this.about.selected;
-    return isLive(binding) ? labelsFor(this.program(), binding.live) : this.program().instances;
+    if (isLive(binding)) return labelsFor(this.program(), binding.live);
+    return this.codeBehaviours()?.labels ?? this.program().instances;
+  }
+
+  /** Set if the code must lead the way. The replay itself reports a mistake in the binding. */
+  readonly codeBehaviours: () => Behaviours | undefined = once(() => {
+    const { binding } = this.about.selected;
+    if (!leadsTraces(binding)) return undefined;
+    return orUndefined(() => binding.open((typed) => ofCode(this.program(), typedAs(typed))));
+  });
+
+  behaviours(): Behaviours {
+    return this.codeBehaviours() ?? ofSpecification(this.program(), this.labels());
   }
 
   /**

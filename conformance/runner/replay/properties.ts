@@ -14,7 +14,8 @@ import {
 import { once } from '../../support/index.ts';
 import { DEADLOCK, type RecordedTrace } from '../../traces/index.ts';
 import { actionText } from '../compare/action-text.ts';
-import type { PathStep, PropertySummary, Violation } from '../compare/result.ts';
+import type { PathStep } from '../compare/findings.ts';
+import type { PropertySummary, Violation } from '../compare/result.ts';
 import { Properties, propertyTitle } from '../project/properties.ts';
 import type { Fit } from './follow.ts';
 import { type NamedTrace, stateText, summary, type TraceResult, tracePosition } from './index.ts';

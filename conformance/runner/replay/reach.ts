@@ -2,16 +2,9 @@
  * Finds a behaviour for each action that random behaviours have missed. The search has a fixed seed
  * and counts states, so whether it reaches an action depends only on the model.
  */
-import {
-  type ActionLabel,
-  initialStatesOf,
-  type Program,
-  Random,
-  successorsOf,
-} from '../../checker/index.ts';
+import { Random } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
-import { writeItfTrace } from '../../traces/index.ts';
-import { satisfiesConstraints } from '../compare/collector.ts';
+import { type Behaviours, itfOf, keyOf, type Reached } from './behaviours.ts';
 
 const MAX_STATES = 10_000;
 /** The first states are expanded breadth-first, so that a small model gets short behaviours. */
@@ -21,83 +14,48 @@ const MAX_DEPTH = 2_000;
 /** The number of random states that compete for the next expansion. */
 const RIVALS = 4;
 
-/** The last state of a behaviour. */
-interface Reached {
-  readonly values: readonly number[];
-  readonly action: ActionLabel | undefined;
-  readonly before: Reached | undefined;
-  readonly depth: number;
-  /** The names of all actions in the behaviour. */
-  readonly names: ReadonlySet<string>;
-}
-
 /**
- * @param labels the name and parameters of each action instance, as the binding knows them
  * @returns an ITF trace for each wanted action that the search has reached
  * @throws TlaError if the specification cannot be evaluated
  */
 export function tracesTo(
   wanted: ReadonlySet<string>,
-  program: Program,
-  labels: readonly ActionLabel[],
+  behaviours: Behaviours,
 ): ReadonlyMap<string, string> {
   const traces = new Map<string, string>();
-  const frontier = new Frontier(program);
-  for (const values of initialStatesOf(program))
-    frontier.add({ values, action: undefined, before: undefined, depth: 0, names: new Set() });
+  const frontier = new Frontier(behaviours);
+  for (const state of behaviours.initial()) frontier.add(state);
 
   for (let done = 0; done < MAX_STATES && traces.size < wanted.size; done++) {
     const before = done < NEAR_STATES ? frontier.nearest() : frontier.promising();
     if (before === undefined) break;
-    for (const { instance, label, values } of successorsOf(program, before.values)) {
-      const state = after(before, labels[instance] ?? label, values);
-      const { name } = state.action;
-      if (wanted.has(name) && !traces.has(name)) traces.set(name, itfOf(program, state));
+
+    for (const state of behaviours.next(before)) {
+      for (const name of wanted)
+        if (state.names.has(name) && !traces.has(name))
+          traces.set(name, itfOf(behaviours.program, state, `a behaviour that takes ${name}`));
       frontier.add(state);
     }
   }
   return traces;
 }
 
-function after(
-  before: Reached,
-  action: ActionLabel,
-  values: readonly number[],
-): Reached & { readonly action: ActionLabel } {
-  const isKnown = before.names.has(action.name);
-  const names = isKnown ? before.names : new Set([...before.names, action.name]);
-  return { values, action, before, depth: before.depth + 1, names };
-}
-
-function itfOf({ model }: Program, last: Reached): string {
-  const path: Reached[] = [];
-  for (let at: Reached | undefined = last; at !== undefined; at = at.before) path.push(at);
-  const states = path.reverse().map(({ values, action }, index) => ({
-    index,
-    values,
-    action: action && { name: action.name, parameters: action.parameters.map((p) => p.value) },
-  }));
-  const vars = model.module.variables.map(({ name }) => name);
-  const description = `a behaviour that ends with ${last.action?.name}`;
-  return writeItfTrace({ vars, states, loop: undefined, description }, model.heap);
-}
-
 /** The states that have yet to be expanded, by the action that led to them. */
 class Frontier {
-  private readonly program: Program;
+  private readonly behaviours: Behaviours;
   private readonly byAction: Map<string | undefined, Reached[]> = new Map();
   private readonly seen: Set<string> = new Set();
   private readonly random: Random = Random.forRun(1, 0);
 
-  constructor(program: Program) {
-    this.program = program;
+  constructor(behaviours: Behaviours) {
+    this.behaviours = behaviours;
   }
 
   add(state: Reached): void {
-    const key = state.values.join();
+    const key = keyOf(state);
     if (this.seen.has(key) || state.depth >= MAX_DEPTH) return;
     this.seen.add(key);
-    if (satisfiesConstraints(this.program, state.values))
+    if (this.behaviours.isWithin(state))
       getOrCompute(this.byAction, state.action?.name, () => []).push(state);
   }
 

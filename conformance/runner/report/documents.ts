@@ -1,7 +1,7 @@
 /** A divergence as `--json` prints it. It contains everything that the text report shows. */
 
 import { formatLoc, type Heap, type Model } from '../../checker/index.ts';
-import type { Divergence } from '../compare/result.ts';
+import type { Divergence } from '../compare/findings.ts';
 import { stateDifferences } from './diff.ts';
 import type { SourceExcerpt } from './excerpt.ts';
 import { closestOutcomes, reportModel } from './text.ts';
@@ -37,6 +37,8 @@ export interface DivergenceDocument {
   /** The state at the end of the path, or null if the initial states differ. */
   readonly state: StateDocument | null;
   readonly step: string | null;
+  /** They help to read the difference, or say how to accept it. */
+  readonly notes?: readonly string[];
   /** The specification's step that is in dispute. `step` may describe it in the code's terms. */
   readonly call?: { readonly action: string; readonly parameters: readonly string[] };
   /** The next state on each side, or null for a side that does not take the step. */
@@ -163,6 +165,7 @@ export function divergenceDocument(
       },
     }),
     ...(rule === undefined ? {} : { rule }),
+    ...(divergence.notes?.length && { notes: divergence.notes }),
     ...(helper && {
       helper: {
         ...helper,

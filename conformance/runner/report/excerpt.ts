@@ -55,6 +55,16 @@ export function definitionExcerpt(
   return { file, line: first, lines: cut(text, first, last), marked, isCut: last < end };
 }
 
+/** A marked line with the lines around it that are in the same top-level definition. */
+export function excerptAround(file: string, text: string, marked: number): SourceExcerpt {
+  const lines = linesIn(text);
+  const start = lines.slice(0, marked).findLastIndex((line) => /^[\w$]/.test(line)) + 1;
+  const end = Math.max(marked, definitionEnd(lines, start));
+  const line = Math.max(1, start, marked - MAX_LINES);
+  const last = Math.min(end, marked + MAX_LINES / 2);
+  return { file, line, lines: cut(text, line, last), marked, isCut: last < end };
+}
+
 /** A marked line with its neighbours. */
 export function lineExcerpt(file: string, text: string, marked: number): SourceExcerpt {
   const line = Math.max(1, marked - CONTEXT);

@@ -3,7 +3,7 @@
 import type { Heap, Model } from '../../checker/index.ts';
 import { counted, joinBlocks } from '../../support/index.ts';
 import type { ItfState, ItfTrace } from '../../traces/index.ts';
-import type { Divergence, OmittedStep, PathStep } from '../compare/result.ts';
+import type { Divergence, OmittedStep, PathStep } from '../compare/findings.ts';
 import { type Difference, messageText, stateDifferences } from './diff.ts';
 import { excerptLines, type SourceExcerpt } from './excerpt.ts';
 import { actorsPart, stateLines, WIDTH } from './state-text.ts';

@@ -5,12 +5,12 @@ import type { Binding } from '../compare/binding.ts';
 import { satisfiesConstraints } from '../compare/collector.ts';
 import { divergenceAfter } from '../compare/divergence.ts';
 import type { LockstepOptions, OnPair } from '../compare/exhaustive.ts';
+import type { Divergence } from '../compare/findings.ts';
 import { BindingError } from '../compare/misfit.ts';
 import { type Focus, type PairCheck, pairCheck } from '../compare/pair.ts';
 import type { Pair } from '../compare/paired-states.ts';
-import { type Divergence, Tally } from '../compare/result.ts';
-import { actionOf, Sides } from '../compare/sides.ts';
-import { constantReader } from '../compare/tla.ts';
+import { Tally } from '../compare/result.ts';
+import { actionOf, codeOf, type Sides, sidesOf } from '../compare/sides.ts';
 import type { Run } from './far-run.ts';
 import { Focuses } from './focus.ts';
 import { Moves } from './moves.ts';
@@ -54,14 +54,14 @@ export class Comparer<S, A extends Tagged> {
   ) {
     this.onProgress = onProgress;
     this.onPair = onPair;
-    this.freshCode = () => binding.code(constantReader(program.model));
+    this.freshCode = () => codeOf(program, binding);
     this.code = this.freshCode();
     const replaceable: CodeModel<S, A> = {
       init: () => this.code.init(),
       actions: (state) => this.code.actions(state),
       next: (state, action) => this.code.next(state, action),
     };
-    this.sides = new Sides(program, binding, replaceable);
+    this.sides = sidesOf(program, binding, replaceable);
     this.comparison = pairCheck(this.sides);
     this.tally = new Tally(this.sides);
     this.focuses = new Focuses(this.sides, this.moves);

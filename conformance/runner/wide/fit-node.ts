@@ -2,9 +2,10 @@
  * Validates a binding's `wide`, because a misspelled field would silently leave a test small. The
  * binding may be JavaScript.
  */
-import { type FieldRule, FUNCTION, fieldMisfits } from '../adapters/binding/binding.ts';
+
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { BindingError, type Misfit } from '../compare/misfit.ts';
+import { type FieldRule, FUNCTION, fieldMisfits } from '../compare/options.ts';
 import type { WideModel } from '../compare/wide.ts';
 import { isObject } from './moves.ts';
 import { isName } from './names.ts';

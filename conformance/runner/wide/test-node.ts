@@ -20,10 +20,11 @@ import { formatLoc, type Program, Random, usageError } from '../../checker/index
 import { counted } from '../../support/index.ts';
 import type { Binding } from '../compare/binding.ts';
 import type { LockstepOptions, OnPair } from '../compare/exhaustive.ts';
+import type { Divergence } from '../compare/findings.ts';
 import { initialPairs } from '../compare/initial.ts';
 import type { Focus } from '../compare/pair.ts';
 import type { Pair } from '../compare/paired-states.ts';
-import type { Divergence, LockstepResult } from '../compare/result.ts';
+import type { LockstepResult } from '../compare/result.ts';
 import { constantReader } from '../compare/tla.ts';
 import { FAR_RUNS, generatedCount, type WideModel } from '../compare/wide.ts';
 import { Comparer, type Outcome } from './comparer.ts';

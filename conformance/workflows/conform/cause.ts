@@ -16,6 +16,7 @@ import {
   definitionEnd,
   definitionExcerpt,
   definitionsIn,
+  excerptAround,
   guardText,
   lineExcerpt,
   type SourceExcerpt,
@@ -102,7 +103,7 @@ interface InCode {
   readonly problem?: string | undefined;
 }
 
-export function causeInCode(project: Project, { error, source }: Divergence): InCode {
+export function causeInCode(project: Project, { error, source, lastRead }: Divergence): InCode {
   const { cwd, catalogue } = project;
   const textOf = (file: string): string | undefined => sourceReader(catalogue)(resolve(cwd, file));
 
@@ -116,6 +117,14 @@ export function causeInCode(project: Project, { error, source }: Divergence): In
       stack: frames.map(frameText),
     };
   }
+
+  const [read] = userFrames(lastRead, cwd);
+  const text = read && textOf(read.file);
+  if (read !== undefined && text !== undefined)
+    return {
+      code: `${read.file}:${read.line}`,
+      codeExcerpt: excerptAround(read.file, text, read.line),
+    };
 
   if (source?.action === undefined) return { code: undefined };
   const found = functionOf(project, source.action);

@@ -17,9 +17,9 @@ import {
   guardText,
   type ReplayFailure,
   reportModel,
-  Sides,
   type StateValues,
   settingsOf,
+  sidesOf,
   stepsBefore,
   type TraceResult,
   titleOf,
@@ -315,7 +315,7 @@ function inCode(
       }
       // A fresh instance of the code is needed, because an instance that has run may have cached
       // its results.
-      const sides = new Sides(on.program(), binding);
+      const sides = sidesOf(on.program(), binding);
       const from = typedAs<S>(state);
       const actions = [...sides.code.actions(from)].filter(
         (action) => sides.labelFor(action, from).text === label,

@@ -111,7 +111,12 @@ function bindingsHint(cwd: string, failed?: string): string | undefined {
   return files.length === 0 ? undefined : `Name one of the project's bindings: ${files.join(', ')}`;
 }
 
-const ENTRY_POINTS = { liveBinding: 'live', anyBinding: 'conformance', raftBinding: 'raft-kit' };
+const ENTRY_POINTS = {
+  liveBinding: 'live',
+  pureBinding: 'conformance',
+  anyBinding: 'conformance',
+  raftBinding: 'raft-kit',
+};
 
 function importHint(message: string): string | undefined {
   if (/Cannot find \w+ 'lockstep-consensus/.test(message))
@@ -127,5 +132,5 @@ function whatToExport(exported: Readonly<Record<string, unknown>>): string {
   );
   if (bare !== undefined)
     return `${bare[0]} must be wrapped in anyBinding(...) from lockstep-consensus/conformance`;
-  return 'export the result of anyBinding(...) from lockstep-consensus/conformance, or of liveBinding(...) from lockstep-consensus/live';
+  return 'export the result of pureBinding(...) or anyBinding(...) from lockstep-consensus/conformance, or of liveBinding(...) from lockstep-consensus/live';
 }

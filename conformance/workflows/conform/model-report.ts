@@ -380,6 +380,9 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
   const never = (live?.neverTaken ?? []).filter((name) =>
     results.every((r) => r.live?.neverTaken.includes(name)),
   );
+  const untakenSteps = first.result.untakenSteps?.filter((name) =>
+    results.every((r) => r.untakenSteps?.includes(name)),
+  );
   const gaps = results.flatMap((r) => r.gaps ?? []);
   const result: ModelReport['result'] = {
     verdict: worst.result.verdict,
@@ -392,6 +395,8 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
     actions,
     ...(first.result.oneWay === undefined ? {} : { oneWay: true }),
     ...(live && { live: { ...live, limits, notCompared, neverTaken: never } }),
+    ...(untakenSteps && { untakenSteps }),
+    ...(first.result.inferred && { inferred: first.result.inferred }),
     ...(properties && { properties }),
     ...(audits.length === 0 ? {} : { audit: mergeAudits(audits) }),
     ...(violation && { violation }),

@@ -88,7 +88,12 @@ export function reportOf(
   model: Model,
   { divergence: _, ...found }: LockstepResult,
 ): ModelReport {
-  const relation = binding.relation ?? 'identical';
+  const relation =
+    found.inferred === undefined
+      ? (binding.relation ?? 'identical')
+      : found.inferred.isOneToOne
+        ? 'identical'
+        : 'refines';
   const result = { properties: uncheckedProperties(model), ...found };
   const bounds = boundsText(
     model,
@@ -155,9 +160,13 @@ export function explain(
   const places = {
     code,
     notes: [
-      ...[problem, live?.pending, ...(live?.notes ?? []), ...notes].flatMap((note) =>
-        note ? `note: ${note}` : [],
-      ),
+      ...[
+        problem,
+        live?.pending,
+        ...(live?.notes ?? []),
+        ...(divergence.notes ?? []),
+        ...notes,
+      ].flatMap((note) => (note ? `note: ${note}` : [])),
       ...seeText(explorer),
     ],
     ...inCode,

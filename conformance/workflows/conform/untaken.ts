@@ -26,7 +26,7 @@ export function originOf(catalogue: Catalogue, selected: Selected, cwd: string):
 
 /** The parts of a report that show which actions were taken. A review has only these. */
 interface Counted extends Pick<ModelReport, 'binding' | 'origin'> {
-  readonly result: Pick<ModelReport['result'], 'actions' | 'wide' | 'live'>;
+  readonly result: Pick<ModelReport['result'], 'actions' | 'wide' | 'live' | 'untakenSteps'>;
 }
 
 /**
@@ -50,11 +50,15 @@ export function untakenIn(models: readonly Counted[], isSelection: boolean): rea
 }
 
 /**
- * With the relation `refines`, a result counts the actions of the code. A live system must also
- * take the specification's, except for its known deviations.
+ * With the relation `refines`, a result counts the actions of the code. The code must also take
+ * the specification's, except for the known deviations of a live system.
  */
 function untakenSteps(models: readonly Counted[]): readonly string[] {
-  const summaries = models.flatMap(({ result }) => result.live ?? []);
+  const summaries = models.flatMap(
+    ({ result: { live, wide, untakenSteps: neverTaken } }) =>
+      live ??
+      (neverTaken === undefined || wide !== undefined ? [] : { neverTaken, deviations: {} }),
+  );
   return summaries
     .flatMap(({ neverTaken }) => neverTaken)
     .filter((name) =>

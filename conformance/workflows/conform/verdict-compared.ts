@@ -65,6 +65,8 @@ function tracesText(models: readonly ModelReport[], { generated, leftOut }: Repl
 function relationOf({ relation, tracesOnly, result }: ModelReport): string | undefined {
   if (tracesOnly) return 'the code reaches every recorded state';
   if (relation === 'refines') {
+    if (result.inferred !== undefined)
+      return 'each event is silent or takes steps of the specification, and the code omits no step without an acceptance';
     const owed = result.oneWay ? '' : ', and no owed step is skipped';
     return `every step of the code is a sequence of steps of the specification${owed}`;
   }

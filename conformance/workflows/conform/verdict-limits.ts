@@ -83,7 +83,7 @@ export function propertyNames(titles: readonly string[]): readonly string[] {
 
 function liveFacts(models: readonly ModelReport[]): readonly Fact[] {
   const byBinding = groupBy(
-    models.filter(({ result }) => result.live !== undefined),
+    models.filter(({ result }) => (result.live ?? result.inferred) !== undefined),
     ({ binding }) => binding,
   );
   return [...byBinding].flatMap(([title, own]) =>

@@ -27,7 +27,7 @@ import { type Learned, learn } from '../tla-to-ts/learn.ts';
 import { liveSkeleton } from '../tla-to-ts/live-skeleton.ts';
 import { pureSkeleton } from '../tla-to-ts/skeleton.ts';
 import type { SkeletonInput } from '../tla-to-ts/stubs.ts';
-import { constantSetsOf, smallestWith } from './constant-sets.ts';
+import { constantSetsOf } from './constant-sets.ts';
 import { choicesOf, unnamedSteps } from './hints.ts';
 import { filesOf, npmSettings, ownOrigin, type ProjectFile } from './project.ts';
 import { shippedModel, shippedPath } from './shipped-model.ts';
@@ -46,14 +46,11 @@ const USE_LIVE =
   'The stubs are pure functions. If your code is a class or another object with state, run init with --live instead.';
 
 const useChoices = (live: boolean): string =>
-  `Some actions choose a value from the state. To pass it to your code, use ${live ? 'SPEC_WITH_CHOICES' : 'the type ActionWithChoices'}, and list the \`actions\` in binding.ts.`;
+  `Some actions choose a value from the state. To pass it to your code, use SPEC_WITH_CHOICES, and list the \`${live ? 'actions' : 'events'}\` in binding.ts.`;
 
 const ONE_MODEL =
   'The configuration is one of the shipped models, and may leave actions out. If the test says that some are never taken, ' +
   'add models from node_modules/lockstep-consensus/spec, or add the line that it prints to the binding.';
-
-/** The skeleton lists the initial states only if there are at most this many. */
-const MAX_INITIAL = 4;
 
 /**
  * @param folder the folder of the project
@@ -66,7 +63,7 @@ export async function projectFrom(
   folder: string,
   live = false,
 ): Promise<FromProject> {
-  const brought = await loadUserSpec(cwd, path, live);
+  const brought = await loadUserSpec(cwd, path);
   const { specFolder, files: specFiles } = placed(cwd, brought, folder);
   const spec = posix.join(specFolder, `${brought.name}.tla`);
   const { input, hints } = skeletonOf(brought, spec, live);
@@ -79,7 +76,7 @@ export async function projectFrom(
     'codegen',
     spec,
     ...config,
-    ...(live ? ['--live'] : []),
+    '--live',
     '--out',
     'types.ts',
   ]);
@@ -89,7 +86,7 @@ export async function projectFrom(
     files: [
       ...common.filter((f) => !kept.includes(f)),
       ...specFiles,
-      { path: 'types.ts', text: emit(brought.learned, [command], live ? 'json' : 'collections') },
+      { path: 'types.ts', text: emit(brought.learned, [command], 'json') },
       { path: `src/${input.name}.ts`, text: code },
       { path: 'binding.ts', text: binding },
       { path: `test/${input.name}.test.ts`, text: test },
@@ -171,12 +168,7 @@ function skeletonOf(
       config: file,
       size: i === 0 ? 'default' : 'large',
     })),
-    modelValues: new Set(configs.flatMap((config) => [...config.model.modelValues])),
     ...initialOf(model),
-    constantOf: (values) => {
-      const set = smallestWith(sets, values);
-      return set?.members.size === values.size ? set.name : undefined;
-    },
     about: (action) => aboutAction(model, action, spec, hints, live),
   };
   return { input, hints };
@@ -187,7 +179,7 @@ function modelName(file: string, module: string, i: number): string {
   return i === 0 ? 'default' : own.replace(new RegExp(`^${module}_`), '');
 }
 
-function initialOf(model: Model): Pick<SkeletonInput, 'initial' | 'start'> {
+function initialOf(model: Model): Pick<SkeletonInput, 'startCount' | 'start'> {
   return withProgram(withoutProperties(model), (program) => {
     const found = new Map<string, readonly number[]>();
     const take = (): void => void found.set(program.readT().join(), program.readT());
@@ -198,7 +190,7 @@ function initialOf(model: Model): Pick<SkeletonInput, 'initial' | 'start'> {
         ({ values }) => values.join() !== state.join(),
       ) === true;
     return {
-      initial: states.length > MAX_INITIAL ? undefined : states,
+      startCount: states.length,
       start: states.find(canMove) ?? states[0] ?? [],
     };
   });
@@ -225,7 +217,7 @@ function aboutAction(
   if (chosen.length === 0) return [place];
   const advice = live
     ? 'The method may take any one of the possible values.'
-    : "If several values are possible, add a field to the code's action, and list each value in binding.ts.";
+    : 'If several values are possible, add a parameter, and list each value under `events` in binding.ts.';
   return [place, `The action chooses ${chosen.join(', ')} itself. ${advice}`];
 }
 
@@ -280,7 +272,7 @@ const GUESSED =
  * @throws TlaError if the specification has an error, or if no configuration can be found or
  *   guessed
  */
-async function loadUserSpec(cwd: string, path: string, live: boolean): Promise<Specification> {
+async function loadUserSpec(cwd: string, path: string): Promise<Specification> {
   const shipped = shippedPath(cwd, path);
   const made = shipped === undefined ? undefined : shippedModel(shipped);
   const { spec, read } =
@@ -310,7 +302,7 @@ async function loadUserSpec(cwd: string, path: string, live: boolean): Promise<S
   const first =
     configs[0] ??
     (await guessed(loadModule(root, read), `${name}${isTaken ? '_guess' : ''}.cfg`, load, notes));
-  const learned = learn(first.model, { maxStates: MAX_STATES, partial: true, live });
+  const learned = learn(first.model, { maxStates: MAX_STATES, partial: true, live: true });
   return { name, modules, configs: [first, ...configs.slice(1)], learned, notes };
 }
 

@@ -24,8 +24,9 @@ import {
 
 /** The examples. Each has a folder of templates. */
 export const EXAMPLES = {
+  'two-phase-commit': 'two-phase commit: reducers that send messages',
   counter: 'a counter with a limit: the smallest example',
-  'two-phase-commit': 'two-phase commit: several processes and a network',
+  'basic-raft': "a copy of basic Raft's specification, code and binding",
   'bounded-queue': 'a ring buffer with a live binding: a class that changes its own state',
   pool: "the manual's example: a class with a typed live binding, a planted bug and TLC's traces",
   replay: "an election whose tests replay TLC's traces and a counterexample",
@@ -78,6 +79,37 @@ export function templateFiles(name: string): readonly ProjectFile[] {
   });
 }
 
+/** It is no template, because the binding that it imports is not beside the templates. */
+const BASIC_RAFT_TEST = `import { expectLockstep } from 'lockstep-consensus/vitest';
+import { test } from 'vitest';
+import { basicRaft } from '../binding.ts';
+
+test('the code does what the specification says, in every reachable state', async () => {
+  await expectLockstep(basicRaft);
+}, 600_000);
+`;
+
+/** Copies of the package's own files, which differ only in their imports. */
+function basicRaftFiles(): readonly ProjectFile[] {
+  const copy = (from: string, path: string = from): ProjectFile => ({
+    path,
+    text: readTextFile(join(packageRoot(), from))
+      .replace("'../core/index.ts'", `'${OWN}/core'`)
+      .replace("'../../runner/index.ts'", `'${OWN}/conformance'`)
+      .replaceAll("'../../../src/", "'./src/"),
+  });
+  const models = readdirSync(join(packageRoot(), 'spec/basic/models'))
+    .filter((file) => file.startsWith('MCBasicRaft_'))
+    .map((file) => `models/${file}`);
+  const specs = ['BasicRaft.tla', 'BasicBounds.tla', 'MCBasicRaft.tla', ...models];
+  return [
+    ...specs.map((file) => copy(`spec/basic/${file}`)),
+    copy('src/basic/raft.ts'),
+    copy('conformance/bindings/basic/raft.ts', 'binding.ts'),
+    { path: 'test/raft.test.ts', text: BASIC_RAFT_TEST },
+  ];
+}
+
 /**
  * The files that every project has, followed by the files of the example, if there is one.
  * @param project the folder of the project
@@ -89,6 +121,7 @@ export function filesOf(
   const isApplication = example === APPLICATION;
   const files = (example === undefined ? ['common'] : ['common', example])
     .flatMap(templateFiles)
+    .concat(example === 'basic-raft' ? basicRaftFiles() : [])
     .map(({ path, text }) => ({
       path,
       text: path === 'package.json' ? manifestText(text, project, isApplication) : text,

@@ -62,9 +62,14 @@ export function summaryOf(
   ModelReview,
   'states' | 'transitions' | 'depth' | 'taken' | 'counts' | 'limits' | 'hasPassed'
 > {
-  const { states, transitions, depth, actions, wide, live } = result;
+  const { states, transitions, depth, actions, wide, live, untakenSteps } = result;
   const taken = [...actions].flatMap(([name, count]) => (count > 0 ? name : []));
-  const counts = { actions, ...(wide && { wide }), ...(live && { live }) };
+  const counts = {
+    actions,
+    ...(wide && { wide }),
+    ...(live && { live }),
+    ...(untakenSteps && { untakenSteps }),
+  };
   const hasPassed = result.verdict === 'identical';
   return { states, transitions, depth, taken, counts, hasPassed, limits: limitsOf(result) };
 }
@@ -103,8 +108,8 @@ export async function searchNewVersion(
 }
 
 /** The remarks on a difference, such as the line that accepts states beyond a constraint. */
-export function notesOf({ live, notes = [] }: LockstepResult): readonly string[] {
-  return [...(live?.notes ?? []), ...notes];
+export function notesOf({ live, divergence, notes = [] }: LockstepResult): readonly string[] {
+  return [...(live?.notes ?? []), ...(divergence?.notes ?? []), ...notes];
 }
 
 export function violatedBy({ name, path }: NonNullable<LockstepResult['violation']>): Violated {

@@ -13,7 +13,12 @@ export {
   asNumber,
   asNumbers,
   asSets,
+  each,
+  historyOf,
   ofPart,
+  pureBinding,
+  role,
+  typedAs,
 } from '../../runner/index.ts';
 export * from '../../support/index.ts';
 export { comparedWith } from './calls.ts';

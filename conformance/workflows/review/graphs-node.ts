@@ -20,7 +20,8 @@ import {
   initialPairs,
   LiveModel,
   type LockstepResult,
-  Sides,
+  type Sides,
+  sidesOf,
 } from '../../runner/index.ts';
 import {
   isChild,
@@ -355,14 +356,14 @@ export class GraphComparison {
   ): Promise<T> {
     const { binding } = version;
     return version.program.run(async (program) => {
-      if (!isLive(binding)) return binding.open((typed) => use(new Sides(program, typed)));
+      if (!isLive(binding)) return binding.open((typed) => use(sidesOf(program, typed)));
       const live = new LiveModel(program, binding.live, {
         root: rootOf(this.job),
         detectsGrowth: true,
       });
       try {
         await finished(live.prepare([]));
-        return await use(new Sides(program, startedBinding(binding, live)));
+        return await use(sidesOf(program, startedBinding(binding, live)));
       } finally {
         live.close();
       }

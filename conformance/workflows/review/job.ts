@@ -170,7 +170,7 @@ export interface ModelReview {
   /** The reason why the code may have states that the comparison did not tell apart. */
   readonly unproved?: string | undefined;
   /** How often the check of the new version has taken each action. */
-  readonly counts?: Pick<LockstepResult, 'actions' | 'wide' | 'live'> | undefined;
+  readonly counts?: Pick<LockstepResult, 'actions' | 'wide' | 'live' | 'untakenSteps'> | undefined;
   /** The limits of the comparison of the new code with the new specification, if that has run. */
   readonly limits?: readonly Limit[] | undefined;
   /** False if only a sample of the orders of sets, maps and object keys was explored. */

@@ -197,7 +197,7 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private ownLabel(action: A): number {
     const { sides, labels } = this;
     return getOrCompute(this.ofAction, action, () =>
-      sides.running === undefined
+      sides.running === undefined && !sides.isInferred
         ? labels.of(ownCall(action))
         : labels.of({ action: action.type, parameters: [] }, sides.actionText(action)),
     );

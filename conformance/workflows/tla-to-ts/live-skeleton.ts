@@ -95,7 +95,7 @@ import type { ${emitter
     .join(', ')} } from '../types.ts';
 
 export class ${name} {
-  // These fields start as the specification's variables, in ${input.initial?.length === 1 ? 'the' : 'one'} initial state of the first model.
+  // These fields start as the specification's variables, in ${input.startCount === 1 ? 'the' : 'one'} initial state of the first model.
   // You can use any other fields, and map them to the variables in binding.ts.
 ${declarations.join('\n')}
 

@@ -22,19 +22,10 @@ export interface SkeletonInput {
     readonly config: string;
     readonly size: string;
   }[];
-  /** The model values of all models. */
-  readonly modelValues: ReadonlySet<string>;
-  /**
-   * The values of the variables in each initial state. Undefined if there are too many initial
-   * states.
-   */
-  readonly initial: readonly (readonly number[])[] | undefined;
+  /** The number of initial states. */
+  readonly startCount: number;
   /** One initial state, if possible one in which a step is enabled. */
   readonly start: readonly number[];
-  /**
-   * Returns the name of a constant or constant definition whose elements are exactly these values.
-   */
-  readonly constantOf: (values: ReadonlySet<number>) => string | undefined;
   /**
    * Returns the lines of an action's doc comment. The first one is its location in the
    * specification.

@@ -2,12 +2,12 @@
  * Paxos: the features that the default models must cover. No server runs this protocol, so it has
  * no settings to compare.
  */
-import { paxosBinding, paxosConfig } from '../../../conformance/bindings/paxos/binding.ts';
+import { configOf, deepPaxosBinding } from '../../../conformance/bindings/paxos/extended.ts';
 import type { Features } from './coverage.ts';
 
-export const paxosFeatures: Features<ReturnType<typeof paxosConfig>> = {
+export const paxosFeatures: Features<ReturnType<typeof configOf>> = {
   title: 'Paxos',
-  sources: [{ binding: paxosBinding(), config: paxosConfig }],
+  sources: [{ binding: deepPaxosBinding(), config: configOf }],
   features: {
     'three acceptors': ({ acceptors }) => acceptors.length >= 3,
     'five acceptors': ({ acceptors }) => acceptors.length >= 5,

@@ -192,7 +192,7 @@ test('misspelled action and variable names in a binding produce the error report
   );
 });
 
-test('a lock that ignores Acquire requests fails if the step is owed, and is a gap otherwise', async () => {
+test('a lock that ignores Acquire requests fails, whether or not the binding lists owed steps', async () => {
   const requeues: readonly Edit[] = [
     ['binding.ts', /^ {4}actions: \{\n.*?^ {4}\},\n/ms, pure.block('// binding.ts, in refinement')],
     ['binding.ts', "protocol: 'lock',", "protocol: 'lock', relation: 'refines',"],
@@ -206,7 +206,7 @@ test('a lock that ignores Acquire requests fails if the step is owed, and is a g
     'Acquire(c2)',
   );
   const oneWay = project(pure, ...requeues, ignores, ['binding.ts', /^owed: .*?^\},$/ms, '']);
-  await expect(compare(oneWay, 'actions')).rejects.toThrow("skippable: ['Acquire', 'Release']");
+  await expect(compare(oneWay, 'actions')).rejects.toThrow("declined: ['Acquire']");
 });
 
 test("the manual's wide model finds a bug that the small model misses, and its generator passes the correct lock", async () => {

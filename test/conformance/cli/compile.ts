@@ -24,6 +24,7 @@ export function compiled(root: string): {
       typeRoots: [own('node_modules/@types')],
       paths: {
         'lockstep-consensus': [own('dist/src/node/library/index.d.ts')],
+        'lockstep-consensus/core': [own('dist/src/core/published.d.ts')],
         'lockstep-consensus/replica': [own('dist/src/replica/index.d.ts')],
         'lockstep-consensus/conformance': [own('dist/conformance/index.d.ts')],
         'lockstep-consensus/live': [own('dist/conformance/runner/adapters/index.d.ts')],

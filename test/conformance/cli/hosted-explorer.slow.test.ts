@@ -25,7 +25,7 @@ function set(explorer: unknown): void {
 }
 
 beforeAll(async () => {
-  await folder.run(['init', 'project']);
+  await folder.run(['init', 'project', '--example', 'counter']);
   mkdirSync(join(folder.path, 'node_modules'));
   symlinkSync(packageRoot(), join(folder.path, 'node_modules/lockstep-consensus'));
   const identity = ['-c', 'user.name=Somebody', '-c', 'user.email=somebody@example.org'];

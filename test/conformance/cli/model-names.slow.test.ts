@@ -153,6 +153,6 @@ test('a replay takes a listed configuration that has a module of its own', async
 });
 
 test('conform suggests check for a planted bug whose actions the code lacks', async () => {
-  const { err } = await run('conform paxos --model agreement-bug');
+  const { err } = await run('conform multi-paxos --model agreement-bug');
   expect(await run(suggested(err, 'To check it alone:'))).toMatchObject({ code: 12 });
 });

@@ -18,7 +18,7 @@ function git(...args: readonly string[]): void {
 }
 
 beforeAll(async () => {
-  await folder.run(['init', 'project']);
+  await folder.run(['init', 'project', '--example', 'counter']);
   git('init', '--initial-branch', 'main');
   git('add', '--all');
   git('commit', '--message', 'Begin');
@@ -70,6 +70,8 @@ const shown = [
       + now: not possible
   See it: lockstep explore spec/Counter.tla --config spec/Counter.cfg --at 0.0.1.1:96acf15304005023 --differs 'spec-only:Add(3)' --open
 
+Warning: if correct code may decline Add, add this to the binding:
+  accept: { declined: ['Add'] },
 --verbose adds the paths, whole definitions and all changed steps.
 
 Versions  main and the working tree
@@ -254,7 +256,8 @@ export function step(limit, s, action) {
     );
     const binding = project
       .read('binding.ts')
-      .replace(/next: .*/, 'next: (s, a) => step(limit, s, a),');
+      .replace('Add(Limit, s, k)', "step(Limit, s, { type: 'Add', k })")
+      .replace('Remove(s)', "step(0, s, { type: 'Remove' })");
     project.write({
       'src/step.ts': STEP,
       'binding.ts': `import { step } from './src/step.ts';\n${binding}`,

@@ -194,13 +194,13 @@ describe('a binding that maps one code step to several specification steps', () 
     const up = { name: 'Up', parameters: [] };
     const binding = {
       protocol: 'a', part: 'step', relation: 'refines', spec: 'Count.tla', models: [{ name: 'm', config: 'Short.cfg', size: 'default' }],
-      accept: { skippable: ['Jump', 'Stay'] },
+      accept: { skippable: ['Jump', 'Stay'], untaken: ['Down'] },
       code: () => ({
         init: () => [{ n: 0 }],
         actions: () => [{ type: 'Jump', by: 2 }, { type: 'Stay' }],
         next: (s, a) => (a.type === 'Stay' ? s : s.n < 4 ? { n: s.n + 2 } : undefined),
       }),
-      refinement: (t) => ({ variables: { n: (s) => t.int(s.n) }, actions: { Jump: (a, from) => ${claim}, Stay: () => [] } }),
+      refinement: (t) => ({ variables: { n: (s) => t.int(s.n) }, actions: { Jump: (a, from) => ${claim}, Stay: () => [] }, owed: () => [] }),
       source: (name) => ({ file: 'code.mjs', name }),
     };
     return { ...binding, open: (use) => use(binding) };

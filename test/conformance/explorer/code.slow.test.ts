@@ -5,14 +5,14 @@
 import { describe, expect, it } from 'vitest';
 import { bindings } from '../../../conformance/bindings/index.ts';
 import { catalogues } from '../../../conformance/bindings/mutants.ts';
-import { constantValue } from '../../../conformance/checker/index.ts';
+import { KeptProgram } from '../../../conformance/checker/index.ts';
 import { loadModel } from '../../../conformance/checker/published.ts';
 import { functionPlace, readerOf, sourceOf } from '../../../conformance/explorer/api/host.ts';
 import { Variant } from '../../../conformance/explorer/code/variant.ts';
 import { librariesOf } from '../../../conformance/explorer/session/catalogue.ts';
 import type { Binding } from '../../../conformance/runner/compare/binding.ts';
 import { titleOf } from '../../../conformance/runner/compare/binding.ts';
-import { toPlain } from '../../../conformance/runner/compare/tla.ts';
+import { codeOf } from '../../../conformance/runner/compare/sides.ts';
 import type { Tagged } from '../../../src/core/index.ts';
 import { nodeHost } from './host.ts';
 
@@ -30,6 +30,17 @@ const ENOUGH = 4000;
  */
 const REFUSED_OUTSIDE: readonly string[] = ['ClientRead', 'ConfigClientRead', 'LeaseRead'];
 
+function contradicts(
+  { sides }: { readonly sides?: unknown },
+  { type }: Tagged,
+  hasFalseGuard: boolean,
+  isTaken: boolean,
+): boolean {
+  if (REFUSED_OUTSIDE.includes(type)) return false;
+  // To a pure binding, a step that changes nothing looks like a refused one.
+  return hasFalseGuard ? isTaken : !isTaken && sides === undefined;
+}
+
 /**
  * Takes random walks. Returns the number of actions tried, and the actions whose guard results
  * contradicted their outcome.
@@ -46,7 +57,10 @@ function walked<S, A extends Tagged>(
     sourceOf(specifications, config),
     read,
   );
-  const system = binding.code((name) => toPlain(model.heap, constantValue(model, name)));
+  const system = codeOf(
+    KeptProgram.ofValues(model).run((program) => program),
+    binding,
+  );
   const wrong = new Set<string>();
   let asked = 0;
   let random = 7;
@@ -67,7 +81,7 @@ function walked<S, A extends Tagged>(
           : [];
         if (found.length === 0) continue;
         asked += 1;
-        if (found.includes(false) !== (to === undefined) && !REFUSED_OUTSIDE.includes(action.type))
+        if (contradicts(binding, action, found.includes(false), to !== undefined))
           wrong.add(action.type);
       }
       random = (random * 48_271) % 2_147_483_647;

@@ -13,7 +13,7 @@ import { nodeHost } from './host.ts';
 
 const folder = new Folder();
 const project = new Folder(join(folder.path, 'project'));
-beforeAll(() => folder.run(['init', 'project']));
+beforeAll(() => folder.run(['init', 'project', '--example', 'counter']));
 afterAll(() => {
   vi.unstubAllEnvs();
   folder.remove();

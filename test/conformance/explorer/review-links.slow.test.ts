@@ -25,7 +25,7 @@ function git(...args: readonly string[]): void {
 }
 
 beforeAll(async () => {
-  await folder.run(['init', 'project']);
+  await folder.run(['init', 'project', '--example', 'counter']);
   git('init', '--initial-branch', 'main');
   git('add', '--all');
   git('commit', '--message', 'Begin');

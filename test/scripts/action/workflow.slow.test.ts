@@ -39,7 +39,7 @@ beforeAll(() => {
 
 /** The project depends on a folder outside its repository, which the runner does not have. */
 async function npmProject(folder: Folder): Promise<void> {
-  await folder.run(['init']);
+  await folder.run(['init', '--example', 'counter']);
   const clone = new Folder(mkdtempSync(join(scratch.path, 'clone-')));
   clone.write({ 'package.json': '{ "name": "lockstep-consensus", "version": "0.0.1" }' });
   folder.write({ 'package.json': '{ "type": "module" }', '.gitignore': 'node_modules\n*.tgz\n' });

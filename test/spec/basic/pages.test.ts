@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import * as conformance from '../../../conformance/index.ts';
-import * as core from '../../../src/core/index.ts';
+import * as system from '../../../src/system/published.ts';
 
 const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
 const SPECS = ['spec/basic/BasicRaft.tla', 'spec/basic/BasicPullRaft.tla'] as const;
@@ -54,11 +54,11 @@ it('the tables of rules link to every action', () => {
   expect(linked).toEqual(expect.arrayContaining([...raft, ...pull]));
 });
 
-it.each(['cluster', 'raft', 'pull-raft'])(
-  'conformance/bindings/basic/%s.ts uses only functions that the package exports',
+it.each(['basic/raft', 'basic/pull-raft', 'paxos/binding'])(
+  'conformance/bindings/%s.ts uses only functions that the package exports',
   (name) => {
     const imports = [
-      ...read(`conformance/bindings/basic/${name}.ts`).matchAll(
+      ...read(`conformance/bindings/${name}.ts`).matchAll(
         /^import \{([^}]*)\} from '(\.\.\/.*)'/gm,
       ),
     ];
@@ -66,6 +66,6 @@ it.each(['cluster', 'raft', 'pull-raft'])(
       .flatMap(([, list = '']) => list.split(',').map((one) => one.trim()))
       .filter((one) => /^\w+$/.test(one));
     expect(values).not.toEqual([]);
-    expect(values.filter((one) => !(one in core || one in conformance))).toEqual([]);
+    expect(values.filter((one) => !(one in system || one in conformance))).toEqual([]);
   },
 );

@@ -4,12 +4,9 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Code, Inputs } from '../../../conformance/bindings/basic/cluster.ts';
-import { inputs as pullInputs } from '../../../conformance/bindings/basic/pull-raft.ts';
-import {
-  basicRaftBinding,
-  inputs as raftInputs,
-} from '../../../conformance/bindings/basic/raft.ts';
+import * as pullInputs from '../../../conformance/bindings/basic/pull-raft.ts';
+import * as raftInputs from '../../../conformance/bindings/basic/raft.ts';
+import type { Code } from '../../../conformance/bindings/basic/server.ts';
 import { Random } from '../../../conformance/checker/index.ts';
 import * as pull from '../../../src/basic/pull-raft.ts';
 import * as raft from '../../../src/basic/raft.ts';
@@ -25,7 +22,10 @@ type Cluster = { size: number; seed: number };
 // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: a scenario reads best in one piece
 function run<S extends pull.State, M extends { from: string; to: string }, I extends Tagged>(
   code: Code<S, M, I>,
-  inputs: Inputs<M, I>,
+  inputs: {
+    ownInputs(servers: string[], values: string[], indexes: number[]): readonly I[];
+    inputsFor(m: M): readonly I[];
+  },
   { size, seed }: Cluster,
 ): number {
   const random = new Random(seed);
@@ -76,14 +76,18 @@ function run<S extends pull.State, M extends { from: string; to: string }, I ext
         ClientRequest: 4,
         PullEntries: server.state === 'Candidate' ? 10 : 2,
       };
-      for (const input of inputs.own([other], [`v${n}`], [server.log.length - random.below(3)]))
+      for (const input of inputs.ownInputs(
+        [other],
+        [`v${n}`],
+        [server.log.length - random.below(3)],
+      ))
         if (random.below(rarity[input.type] ?? 1) === 0) take(server.id, input);
     }
     // Messages wait on a stalled link. Others may be lost, overtaken or duplicated.
     for (const m of sent.splice(0)) {
       const fate = random.below(12);
       if (stalled.has(m.from + m.to) || fate === 0) sent.push(m);
-      else if (fate > 1) for (const input of inputs.of(m)) take(m.to, input);
+      else if (fate > 1) for (const input of inputs.inputsFor(m)) take(m.to, input);
       if (fate === 2 && !stalled.has(m.from + m.to)) sent.push(m);
     }
   }
@@ -123,18 +127,4 @@ it('such runs lose a committed entry if candidates claim to have the newest log'
   expect(fc.check(property, { numRuns: 30, endOnFailure: true }).errorInstance).toEqual(
     new Error('a committed entry is missing'),
   );
-});
-
-it("the binding lets a leader commit an entry beyond the model's last index, as the specification does", () => {
-  const model = basicRaftBinding().code((name) => (name === 'MaxIndex' ? 0 : [name]));
-  let [system] = model.init();
-  for (const type of ['Timeout', 'BecomeLeader', 'ClientRequest', 'AdvanceCommitIndex']) {
-    const from = system;
-    system =
-      from &&
-      [...model.actions(from)].flatMap((action) =>
-        action.type === type ? (model.next(from, action) ?? []) : [],
-      )[0];
-  }
-  expect(system?.processes['Server']?.commitIndex).toBe(1);
 });

@@ -1,10 +1,21 @@
 /** `liveBinding`, which binds objects with state, async code and child processes. */
-import { basename } from 'node:path';
-import { asRecord } from '../../../../src/core/assert.ts';
 import { usageError } from '../../../checker/index.ts';
 import { type AnyBinding, anyBinding, type Binding } from '../../compare/binding.ts';
 import { typedAs } from '../../compare/cast.ts';
-import { BindingError, type Misfit, suggestion } from '../../compare/misfit.ts';
+import { type Misfit, suggestion } from '../../compare/misfit.ts';
+import {
+  BINDING_RULES,
+  commonParts,
+  type FieldRule,
+  FUNCTION,
+  fieldMisfits,
+  fieldsOf,
+  HANDLERS,
+  hasTexts,
+  isTexts,
+  say,
+} from '../../compare/options.ts';
+import type { Spec, SpecTypes } from '../../compare/spec-types.ts';
 import type { Action, Fields } from '../contract/contract.ts';
 import type { Adapter, AnyAdapter } from '../drivers/adapter.ts';
 import { ChildDriver } from '../drivers/child.ts';
@@ -12,7 +23,7 @@ import { InProcess } from '../drivers/in-process.ts';
 import type { Edge } from '../model/graph.ts';
 import { type Description, LiveModel } from '../model/model.ts';
 import type { Command, LiveOptions } from './options.ts';
-import type { Spec, SpecTypes, TypedLiveOptions } from './typed.ts';
+import type { TypedLiveOptions } from './typed.ts';
 
 /** A binding whose system is live. */
 export interface LiveBinding extends AnyBinding {
@@ -66,11 +77,8 @@ export function liveBinding(...given: readonly [object, object?]): LiveBinding {
 }
 
 function bindingOf(options: LiveOptions & (AnyAdapter | Command)): LiveBinding {
-  const name = basename(String(options.spec), '.tla');
-  const protocol = options.protocol ?? name;
-  const misfits = misfitsOf(options);
-  if (misfits.length > 0)
-    throw new BindingError(typeof options.spec === 'string' ? protocol : 'the system', misfits);
+  const parts = commonParts(options, misfitsOf(options));
+  const { protocol } = parts;
   const live =
     'command' in options ? describeCommand(options) : describeAdapter(typedAs(options), protocol);
   const pureOnly = (): never => {
@@ -79,18 +87,11 @@ function bindingOf(options: LiveOptions & (AnyAdapter | Command)): LiveBinding {
     );
   };
   const binding: Binding<number, Edge> = {
-    protocol,
-    spec: options.spec,
+    ...parts,
     relation: live.relation,
-    accept: options.accept,
-    models: (options.models ?? [{ name: 'default', config: `${name}.cfg` }]).map((model) => ({
-      size: model.walks === undefined ? 'default' : 'walks',
-      ...model,
-    })),
     code: pureOnly,
     refinement: pureOnly,
     start: (program, root = process.cwd()) => new LiveModel(program, live, { root }),
-    source: (action) => sourceOf(options.source, action),
   };
   return { ...anyBinding(binding), live };
 }
@@ -189,39 +190,10 @@ export function startedBinding(
   };
 }
 
-function sourceOf(
-  source: LiveOptions['source'],
-  action: string,
-): { readonly file: string; readonly name: string } {
-  const place =
-    typeof source === 'object'
-      ? Object.hasOwn(source, action)
-        ? source[action]
-        : source['*']
-      : source;
-  const [file = '', name = action] = (place ?? '').split(/#(.*)/);
-  return { file, name };
-}
-
-export type FieldRule = readonly [expected: string, test: (x: unknown) => boolean];
-
-const isText = (x: unknown): boolean => typeof x === 'string' && x !== '';
-export const isTexts = (x: unknown): boolean =>
-  Array.isArray(x) && x.every((item) => typeof item === 'string');
-const fieldsOf = (x: unknown): Readonly<Record<string, unknown>> =>
-  typeof x === 'object' && x !== null ? asRecord(x) : {};
-const hasTexts = (x: unknown, ...names: readonly string[]): boolean =>
-  names.every((name) => isText(fieldsOf(x)[name]));
-export const FUNCTION: FieldRule = ['a function', (x) => typeof x === 'function'];
 /** Timers cannot wait longer than about 24 days. */
 export const TIMEOUT: FieldRule = [
   'a number of seconds, at most 1,000,000',
   (x) => typeof x === 'number' && x > 0 && x <= 1e6,
-];
-/** `anyBinding` checks the kinds and their names. */
-export const ACCEPT: FieldRule = [
-  "an object with the names for each kind of gap, such as { untaken: ['Cancel'] }",
-  (x) => typeof x === 'object',
 ];
 export const COMMAND: FieldRule = [
   'a list with the program and its arguments, such as ["go", "run", "./adapter"]',
@@ -229,27 +201,13 @@ export const COMMAND: FieldRule = [
 ];
 
 const COMMON: Readonly<Record<string, FieldRule>> = {
-  spec: [
-    'the path of the specification. To replay ITF traces without one, use traceBinding, or "spec": null in JSON',
-    isText,
-  ],
-  protocol: ['a name', isText],
-  models: [
-    'a list of objects with a name and a config',
-    (x) => Array.isArray(x) && x.every((model) => hasTexts(model, 'name', 'config')),
-  ],
+  ...BINDING_RULES,
   relation: ['identical or refines', (x) => x === 'identical' || x === 'refines'],
-  source: [
-    'a file, or an object with a file for each action',
-    (x) => isText(x) || (typeof x === 'object' && isTexts(Object.values(x ?? [0]))),
-  ],
   network: [
     'an object with the names `nodes` and `variable`',
     (x) => hasTexts(x, 'nodes', 'variable'),
   ],
   deviations: ['a list of names', isTexts],
-  omit: ['a list of the variables that `read` leaves out', isTexts],
-  accept: ACCEPT,
   timeout: TIMEOUT,
   replay: ["'recorded'", (x) => x === 'recorded'],
   variants: ['a whole number, at least 1', (x) => Number.isInteger(x) && Number(x) >= 1],
@@ -264,13 +222,7 @@ const OF_ADAPTER: Readonly<Record<string, FieldRule>> = {
     "an object such as { variable: 'last.reply', initial: 'none' }",
     (x) => hasTexts(x, 'variable') && 'initial' in fieldsOf(x),
   ],
-  handlers: [
-    'an object with a function for each action',
-    (x) =>
-      !Array.isArray(x) &&
-      Object.keys(fieldsOf(x)).length > 0 &&
-      Object.values(fieldsOf(x)).every(FUNCTION[1]),
-  ],
+  handlers: HANDLERS,
   neverOverlap: [
     "a list of pairs of actions, such as [['Close', 'Send']]",
     (x) => Array.isArray(x) && x.every((pair) => isTexts(pair) && pair.length === 2),
@@ -320,27 +272,4 @@ function unknownInPairs(pairs: unknown, handlers: readonly string[]): readonly M
   return unknown.map((name) =>
     say('neverOverlap', `names ${name}, which has no handler${suggestion(String(name), handlers)}`),
   );
-}
-
-const say = (name: string, text: string): Misfit => ({ at: [name], text: `${name} ${text}` });
-
-/** The fields that are unknown, wrong or missing. */
-export function fieldMisfits(
-  options: object,
-  rules: Readonly<Record<string, FieldRule>>,
-  required: readonly string[],
-): readonly Misfit[] {
-  const given = new Map(Object.entries(options).filter(([, value]) => value !== undefined));
-  const wrong = [...given].flatMap(([name, value]) => {
-    const rule = Object.hasOwn(rules, name) ? rules[name] : undefined;
-    if (rule === undefined)
-      return [say(name, `is not a field of this binding${suggestion(name, Object.keys(rules))}`)];
-    return rule[1](value) ? [] : [say(name, `must be ${rule[0]}`)];
-  });
-  return [
-    ...wrong,
-    ...required
-      .filter((name) => !given.has(name))
-      .map((name) => say(name, `is missing: it must be ${rules[name]?.[0]}`)),
-  ];
 }

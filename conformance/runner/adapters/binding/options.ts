@@ -1,28 +1,12 @@
 /** The options of a live binding, apart from its adapter. */
-import type { BoundModel, Relation } from '../../compare/binding.ts';
-import type { Accepted } from '../../notes/gaps.ts';
+import type { Relation } from '../../compare/binding.ts';
+import type { BindingOptions } from '../../compare/options.ts';
 import type { Network } from '../model/variables.ts';
 
 /** What every live binding has, in any language. */
-export interface LiveOptions {
-  /** The path of the specification. */
-  readonly spec: string;
-  /** The name in reports. The default is the name of the specification. */
-  readonly protocol?: string | undefined;
-  /**
-   * The default is one model, with the `.cfg` file that is named after the specification. A model's
-   * default size is `default`.
-   */
-  readonly models?:
-    | readonly (Omit<BoundModel, 'size'> & Partial<Pick<BoundModel, 'size'>>)[]
-    | undefined;
+export interface LiveOptions extends BindingOptions {
   /** `refines` lets an action report the steps that it takes. It is implied by `network`. */
   readonly relation?: Relation | undefined;
-  /**
-   * Where the code is, for reports: `file` or `file#function`, or one of these for each action,
-   * with `*` for the others.
-   */
-  readonly source?: string | { readonly [action: string]: string } | undefined;
   /**
    * Makes the binding describe a single node. The runner creates all nodes, and delivers their
    * messages.
@@ -44,13 +28,6 @@ export interface LiveOptions {
    * find a missing guard.
    */
   readonly replay?: 'recorded' | undefined;
-  /**
-   * The variables that `read` leaves out. It must return all others. A trace binding may also list
-   * fields, such as `accounts[*].history`.
-   */
-  readonly omit?: readonly string[] | undefined;
-  /** The gaps that do not make a check incomplete. A check prints the names to list. */
-  readonly accept?: Accepted | undefined;
   /** The number of seconds after which an action counts as stuck. The default is 10. */
   readonly timeout?: number | undefined;
 }

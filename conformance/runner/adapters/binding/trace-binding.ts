@@ -5,11 +5,13 @@ import { asRecord } from '../../../../src/core/assert.ts';
 import type { AnyBinding } from '../../compare/binding.ts';
 import { typedAs } from '../../compare/cast.ts';
 import { BindingError } from '../../compare/misfit.ts';
+import { isTexts } from '../../compare/options.ts';
+import type { Spec, SpecTypes } from '../../compare/spec-types.ts';
 import type { Action, Fields } from '../contract/contract.ts';
 import type { Adapter } from '../drivers/adapter.ts';
-import { isTexts, type LiveBinding, liveBinding } from './binding.ts';
+import { type LiveBinding, liveBinding } from './binding.ts';
 import type { Command, LiveOptions } from './options.ts';
-import type { Spec, SpecTypes, TypedTraceOptions } from './typed.ts';
+import type { TypedTraceOptions } from './typed.ts';
 
 export interface TraceOptions<A, V>
   extends Pick<LiveOptions, 'protocol' | 'timeout' | 'omit' | 'accept'> {

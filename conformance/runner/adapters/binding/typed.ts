@@ -1,34 +1,10 @@
-/**
- * The options of a binding whose types come from `lockstep codegen --live`. The generated file
- * imports nothing, so it describes its specification with a constant that fits `Spec`.
- */
+/** The options of a live binding whose types come from `lockstep codegen --live`. */
 import type { DefaultWalks } from '../../compare/binding.ts';
+import type { SpecTypes } from '../../compare/spec-types.ts';
 import type { Action } from '../contract/contract.ts';
 import type { Adapter, Handlers } from '../drivers/adapter.ts';
 import type { World } from '../scheduler/world.ts';
 import type { LiveOptions } from './options.ts';
-
-export interface SpecTypes {
-  /** The actions as the handlers get them. */
-  readonly action: { readonly type: string };
-  /** The names of all actions, including those that the checker gives to steps. */
-  readonly actionName: string;
-  readonly constants: object;
-  /** The variables, as a trace gives them. */
-  readonly state: object;
-  /** The variables, in every form that `read` may return. */
-  readonly read: object;
-  /** Set if the actions have fields that only `actions` can supply. */
-  readonly hasChoices?: true;
-}
-
-/** The constant `SPEC` of a generated file. */
-export interface Spec<T extends SpecTypes> {
-  /** The names of each action's parameters, in order. */
-  readonly parameters: Readonly<Record<string, readonly string[]>>;
-  /** Only the compiler reads this. */
-  readonly types?: T;
-}
 
 type VariableOf<T extends SpecTypes> = keyof T['read'] & string;
 

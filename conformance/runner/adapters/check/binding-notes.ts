@@ -1,7 +1,7 @@
 /** Looks for a misnamed parameter or constant on the path of a difference. */
 
 import type { Coroutine } from '../../compare/coroutine.ts';
-import type { Divergence } from '../../compare/result.ts';
+import type { Divergence } from '../../compare/findings.ts';
 import { stepsOf } from '../confirm/confirm.ts';
 import { ownFields } from '../contract/contract.ts';
 import type { LiveModel } from '../model/model.ts';

@@ -18,7 +18,8 @@
 import type { Program } from '../../../checker/index.ts';
 import type { Binding } from '../../compare/binding.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
-import type { Divergence, LockstepResult } from '../../compare/result.ts';
+import type { Divergence } from '../../compare/findings.ts';
+import type { LockstepResult } from '../../compare/result.ts';
 import { type LiveBinding, startedBinding } from '../binding/binding.ts';
 import { audit } from '../confirm/audit.ts';
 import { confirm, unconfirmed } from '../confirm/confirm.ts';

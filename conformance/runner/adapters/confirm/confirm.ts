@@ -4,7 +4,7 @@
  */
 import { typedAs } from '../../compare/cast.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
-import type { Divergence } from '../../compare/result.ts';
+import type { Divergence } from '../../compare/findings.ts';
 import { isFailure } from '../contract/contract.ts';
 import {
   type Edge,

@@ -18,6 +18,8 @@ export interface HandlerNames {
   readonly isListed: boolean;
   /** True if another model may have actions that this one lacks. */
   readonly hasOtherModels: boolean;
+  /** True if an action needs no handler, because it may be a further step of another one. */
+  readonly mayLack?: boolean;
 }
 
 /**
@@ -46,7 +48,7 @@ export function handlerLabels(program: Program, handlers: HandlerNames): readonl
     ),
   );
   const isElsewhere = (name: string): boolean =>
-    hasOtherModels && missing.size === 0 && !calls(instances, name);
+    hasOtherModels && (handlers.mayLack || missing.size === 0) && !calls(instances, name);
   const unused = names.filter(
     (name) =>
       !used.has(name) && !isElsewhere(name) && !calls(instances.filter(isOverEmptySet), name),
@@ -66,7 +68,7 @@ export function handlerLabels(program: Program, handlers: HandlerNames): readonl
       at: ['handlers', name],
       text: `handlers.${name} would never be called, because ${whyUnused(name)}`,
     })),
-    ...[...missing].map((name) => ({
+    ...[...(handlers.mayLack ? [] : missing)].map((name) => ({
       at: ['handlers'],
       text: `handlers.${name} is missing: ${whyNeeded(name)}`,
     })),

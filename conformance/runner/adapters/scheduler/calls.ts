@@ -7,20 +7,20 @@ import { suggestion } from '../../compare/misfit.ts';
 import type { Scheduler } from './scheduler.ts';
 
 /** The specification's value for each status. The default is the status's own name. */
-export interface StatusNames {
-  readonly idle?: unknown;
-  readonly pending?: unknown;
-  readonly resolved?: unknown;
+export interface StatusNames<Status = unknown> {
+  readonly idle?: Status;
+  readonly pending?: Status;
+  readonly resolved?: Status;
   /** It has no default: a rejection fails the check unless this is set. */
-  readonly rejected?: unknown;
+  readonly rejected?: Status;
 }
 
 /**
  * The calls of some clients, each of which makes one call at a time. `T` is the type of their
- * results.
+ * results, and `Status` that of the names for their statuses.
  */
-export interface Calls<T = unknown> {
-  readonly status: Readonly<Record<string, unknown>>;
+export interface Calls<T = unknown, Status = unknown> {
+  readonly status: Readonly<Record<string, Status>>;
   /** The value of each client's last call if that has resolved, and otherwise undefined. */
   readonly result: Readonly<Record<string, T | undefined>>;
   /**

@@ -44,10 +44,13 @@ export interface World {
   /**
    * Keeps the status and result of each client's call, for calls that wait. Call it in `create`.
    */
-  readonly calls: <T = unknown>(
-    clients: Iterable<string | number>,
-    names?: StatusNames,
-  ) => Calls<T>;
+  readonly calls: {
+    <T = unknown>(
+      clients: Iterable<string | number>,
+      names?: StatusNames<string>,
+    ): Calls<T, string>;
+    <T = unknown>(clients: Iterable<string | number>, names?: StatusNames): Calls<T>;
+  };
   /**
    * A handler returns this if a caller would not make the call now. In a race, the action then does
    * not count as a lost call.
@@ -127,9 +130,9 @@ export class Surroundings {
         requireControl('stall');
         return scheduler.advance(milliseconds, true);
       },
-      calls: (clients, names = {}) => {
+      calls: (clients: Iterable<string | number>, names: StatusNames = {}): never => {
         requireControl('calls');
-        return new TrackedCalls(clients, names, scheduler);
+        return typedAs(new TrackedCalls(clients, names, scheduler));
       },
       skip: () => {
         scheduler.holdBack();

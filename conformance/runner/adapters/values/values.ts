@@ -2,19 +2,9 @@
  * Converts between plain JSON and TLA+ values. The specification's value decides how the JSON is
  * read, so an adapter needs no types.
  */
-import {
-  constantValue,
-  functionOf,
-  type Heap,
-  type Model,
-  orUndefined,
-  sequenceOf,
-  setOf,
-  TlaError,
-} from '../../../checker/index.ts';
-import { getOrCompute } from '../../../support/index.ts';
+import { constantValue, type Heap, type Model, orUndefined } from '../../../checker/index.ts';
+import { getOrCompute, once } from '../../../support/index.ts';
 import { scalarOf } from '../../../traces/index.ts';
-import { withDuplicate } from '../../compare/duplicates.ts';
 import {
   finiteElements,
   fits,
@@ -23,6 +13,7 @@ import {
   type MatchOptions,
   partOf,
 } from '../../compare/matcher.ts';
+import { Shape, Shapes } from '../../compare/shape.ts';
 import { type Fields, isFields, isList, type Json } from '../contract/contract.ts';
 
 type Entry = readonly [key: number, value: number];
@@ -86,76 +77,20 @@ export class Values {
    * are sets.
    */
   toValue(json: Json | undefined, like: number | undefined): number {
-    const { heap } = this;
     if (like !== undefined && this.fits(json, like)) return like;
-    if (typeof json === 'boolean') return json ? 2 : 0;
-    if (typeof json === 'string')
-      return this.model.modelValues.has(json) ? heap.model(json) : heap.str(json);
-    if (typeof json === 'number' && (json | 0) === json) return heap.int(json);
-    const shape = like === undefined || scalarOf(this.heap, like) !== undefined ? undefined : like;
-    if (json === undefined || (json === null && shape === undefined)) return heap.model('null');
-    // No specification has a model value with a name such as 1.5.
-    if (typeof json === 'number') return this.standIn(heap.model(String(json)), json);
-    try {
-      return isFields(json) && sizeOf(json) > 0
-        ? this.toFunction(json, shape)
-        : this.toCollection(isList(json) ? json : [], shape);
-    } catch (error) {
-      // TLA+ cannot put values of different kinds into one set.
-      if (error instanceof TlaError) return this.standIn(heap.model(JSON.stringify(json)), json);
-      throw error;
-    }
+
+    const shape = new Shape(this.shapes());
+    if (like !== undefined) shape.learn(like);
+    return shape.convert(json);
   }
 
-  /** Remembers the JSON for which a made-up model value stands, and returns that value. */
-  private standIn(id: number, json: Json): number {
-    getOrCompute(this.madeUp, id, () => new Set()).add(JSON.stringify(json));
-    return id;
-  }
-
-  private toCollection(items: readonly Json[], like: number | undefined): number {
-    const { heap } = this;
-    if (like !== undefined && heap.isSet(like)) {
-      const elements = this.elements(like);
-      const values = items.map((item) =>
-        this.toValue(item, elements.find((x) => this.fits(item, x)) ?? elements[0]),
-      );
-      const wrong = withDuplicate(heap, values, 'element');
-      return wrong === undefined ? setOf(heap, values) : this.standIn(wrong, items);
-    }
-    const entries = like === undefined ? [] : this.entries(like);
-    const [[firstKey, firstValue] = []] = entries;
-    const pairs =
-      entries.length === 0 || this.isArray(entries)
-        ? []
-        : items.filter(isList).filter((item) => item.length === 2);
-    if (pairs.length > 0 && pairs.length === items.length) {
-      const found = pairs.map(
-        ([key, value]): Entry => [this.toValue(key, firstKey), this.toValue(value, firstValue)],
-      );
-      const keys = found.map(([key]) => key);
-      const wrong = withDuplicate(heap, keys, 'key');
-      return wrong === undefined ? functionOf(heap, new Map(found)) : this.standIn(wrong, items);
-    }
-    const values = items.map((item, i) => this.toValue(item, entries[i]?.[1] ?? firstValue));
-    const isFromZero =
-      firstKey !== undefined && scalarOf(this.heap, firstKey) === 0 && this.isArray(entries);
-    return isFromZero
-      ? functionOf(heap, new Map(values.map((value, i) => [heap.int(i), value])))
-      : sequenceOf(heap, values);
-  }
-
-  private toFunction(fields: Fields, like: number | undefined): number {
-    const entries = like === undefined || this.heap.isSet(like) ? [] : this.entries(like);
-    const found = Object.entries(fields).map(([name, json]): Entry => {
-      const own = entries.find(([key]) => keyName(this.heap, key) === name);
-      const key =
-        own?.[0] ??
-        this.toValue(/^(0|-?[1-9]\d{0,8})$/.test(name) ? Number(name) : name, undefined);
-      return [key, this.toValue(json, (own ?? entries[0])?.[1])];
-    });
-    return functionOf(this.heap, new Map(found));
-  }
+  private readonly shapes: () => Shapes = once(
+    () =>
+      new Shapes(this.model, (id, json) => {
+        getOrCompute(this.madeUp, id, () => new Set()).add(JSON.stringify(json));
+        return id;
+      }),
+  );
 
   /**
    * The value as a pattern for the libraries, which know no types. `sample` shows which JSON form

@@ -7,11 +7,17 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { basicPullRaftBinding } from '../../../../conformance/bindings/basic/pull-raft.ts';
 import { basicRaftBinding } from '../../../../conformance/bindings/basic/raft.ts';
+import { opened } from '../../../../conformance/bindings/common/opened.ts';
 import { KeptProgram } from '../../../../conformance/checker/index.ts';
-import { type Binding, pairCheck, Sides } from '../../../../conformance/runner/index.ts';
+import {
+  type AnyBinding,
+  type ClusterState,
+  historyOf,
+  pairCheck,
+  sidesOf,
+} from '../../../../conformance/runner/index.ts';
 import { loadWide } from '../../../../conformance/runner/index-node.ts';
 import * as push from '../../../../src/basic/raft.ts';
-import type { System, Tagged } from '../../../../src/core/index.ts';
 import { cases, PULLING, PUSHING, type Replication } from './small-inputs.ts';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
@@ -20,10 +26,7 @@ const root = fileURLToPath(new URL('../../../..', import.meta.url));
  * Returns the number of inputs that were compared. A state has one message, because the results of
  * several could hide each other.
  */
-async function compareAll<S extends System<object, object>, A extends Tagged>(
-  binding: Binding<S, A>,
-  replication: Replication,
-) {
+async function compareAll(binding: AnyBinding, replication: Replication) {
   const config = binding.spec.replace(/(\w+)\.tla$/, 'models/$1_walks.cfg');
   const model = await loadWide(
     root,
@@ -31,9 +34,9 @@ async function compareAll<S extends System<object, object>, A extends Tagged>(
     { constants: ['MaxIndex = 0'] },
   );
   return KeptProgram.ofValues(model).run((program) => {
-    const sides = new Sides(program, binding);
+    const sides = sidesOf(program, opened<ClusterState<object>>(binding));
     const check = pairCheck(sides);
-    const [initial] = sides.code.init() as [S];
+    const [initial] = sides.code.init() as [ClusterState<object>];
     const isDelivery = (label: number) =>
       /^(UpdateTerm|Handle|Return|Reject|Accept|Rollback)/.test(sides.action(label)?.name ?? '');
     const deliveries = new Set(
@@ -43,15 +46,19 @@ async function compareAll<S extends System<object, object>, A extends Tagged>(
     );
     let count = 0;
     for (const { fields, messages } of cases(replication)) {
+      // Only one of the protocols has `nextIndex`.
+      const own = Object.entries(fields).filter(([name]) => name in (initial.nodes.s1 ?? {}));
       const state = {
         ...initial,
-        processes: { ...initial.processes, s1: { ...initial.processes.s1, ...fields } },
+        nodes: { ...initial.nodes, s1: { ...initial.nodes.s1, ...Object.fromEntries(own) } },
       };
       if (!check.compare(sides.pair(state)))
         throw new Error(`the sides differ in ${JSON.stringify(fields)}`);
       for (const m of messages) {
-        const received = { ...state, network: [m] };
-        const actions = [...sides.code.actions(received)].filter((action) => 'm' in action);
+        const received = { ...state, network: historyOf([m]) };
+        const actions = [...sides.code.actions(received)].filter(
+          (action) => Reflect.get(action, 'message') !== undefined,
+        );
         const agrees = check.compare(sides.pair(received), {
           actions,
           hasLabel: (label) => deliveries.has(label),

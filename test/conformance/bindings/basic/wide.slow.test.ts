@@ -2,13 +2,18 @@ import { expect, test } from 'vitest';
 import { basicPullRaftBinding } from '../../../../conformance/bindings/basic/pull-raft.ts';
 import { basicRaftBinding } from '../../../../conformance/bindings/basic/raft.ts';
 import { basicPullRaftWide, basicRaftWide } from '../../../../conformance/bindings/basic/wide.ts';
+import { opened } from '../../../../conformance/bindings/common/opened.ts';
+import type { ClusterState } from '../../../../conformance/runner/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import * as pull from '../../../../src/basic/pull-raft.ts';
 import * as push from '../../../../src/basic/raft.ts';
 import { at } from '../../../../src/core/index.ts';
 
 function checkRaft(model: string, Next: typeof push.Next): Promise<unknown> {
-  return expectLockstep({ ...basicRaftBinding({ ...push, Next }), wide: basicRaftWide }, { model });
+  return expectLockstep(
+    { ...opened<ClusterState>(basicRaftBinding({ ...push, Next })), wide: basicRaftWide },
+    { model },
+  );
 }
 
 test('finds that any two votes are taken for a majority', async () => {
@@ -56,6 +61,9 @@ test('finds that all pulled entries get the last term of their source', async ()
     const entries = body.entries.map((entry) => ({ ...entry, term: body.lastLogTerm }));
     return pull.Next(s, { ...input, m: { ...input.m, body: { ...body, entries } } });
   };
-  const binding = { ...basicPullRaftBinding({ ...pull, Next }), wide: basicPullRaftWide };
+  const binding = {
+    ...opened<ClusterState>(basicPullRaftBinding({ ...pull, Next })),
+    wide: basicPullRaftWide,
+  };
   await expect(expectLockstep(binding, { model: 'wide_3' })).rejects.toThrow(/AcceptEntries/);
 });

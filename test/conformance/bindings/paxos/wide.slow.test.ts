@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { paxosBinding } from '../../../../conformance/bindings/paxos/binding.ts';
+import { deepPaxosBinding } from '../../../../conformance/bindings/paxos/extended.ts';
 import { paxosWide } from '../../../../conformance/bindings/paxos/wide.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { majorities, paxos } from '../../../../src/paxos/index.ts';
@@ -13,10 +13,10 @@ function check(
   changed: Partial<Protocol>,
   majoritiesOf = majorities,
 ): Promise<unknown> {
-  const binding = paxosBinding(
-    { ...paxos, protocol: { ...paxos.protocol, ...changed } },
-    majoritiesOf,
-  );
+  const binding = deepPaxosBinding({
+    paxos: { ...paxos, protocol: { ...paxos.protocol, ...changed } },
+    majorities: majoritiesOf,
+  });
   return expectLockstep({ ...binding, wide: paxosWide }, { model });
 }
 

@@ -4,6 +4,8 @@ import { bindings } from '../../../../conformance/bindings/index.ts';
 import { extendedConfig } from '../../../../conformance/bindings/multi-paxos/extended.ts';
 import { pullRaftMembersConfig } from '../../../../conformance/bindings/pull-raft/members.ts';
 import { raftConfig } from '../../../../conformance/bindings/raft/binding.ts';
+import { KeptProgram } from '../../../../conformance/checker/index.ts';
+import { codeOf } from '../../../../conformance/runner/compare/sides.ts';
 import { constantReader } from '../../../../conformance/runner/compare/tla.ts';
 import { titleOf } from '../../../../conformance/runner/index.ts';
 import {
@@ -20,10 +22,10 @@ const root = packageRoot();
 const catalogue = { bindings, root };
 const models = wideModelsOf(catalogue);
 
-async function constantsOf(start: string) {
+async function modelOf(start: string) {
   const selected = models.find(({ name }) => name.startsWith(start));
   if (selected?.wide === undefined) throw new Error(`no wide model ${start}`);
-  return constantReader(await loadWide(root, pathsOf(catalogue, selected, root), selected.wide));
+  return loadWide(root, pathsOf(catalogue, selected, root), selected.wide);
 }
 
 /**
@@ -35,9 +37,9 @@ const ABSTRACT = /^storage|reconfig$|arbiters$|shared-reads$/;
 test.each(
   bindings.map((one) => [titleOf(one), one] as const).filter(([title]) => !ABSTRACT.test(title)),
 )('the steps of %s pass through JSON', async (title, binding) => {
-  const constant = await constantsOf(`${title}/wide`);
+  const program = KeptProgram.ofValues(await modelOf(`${title}/wide`)).run((made) => made);
   binding.open((typed) => {
-    const code = typed.code(constant);
+    const code = codeOf(program, typed);
     const parse = vi.spyOn(JSON, 'parse');
     for (const state of code.init())
       for (const action of code.actions(state)) code.next(state, action);
@@ -55,5 +57,5 @@ test.each([
   const settings = Object.entries(runnable.config(['a'], (machine) => machine, ['a'])).filter(
     ([, value]) => typeof value === 'boolean' || typeof value === 'number',
   );
-  expect(configOf(await constantsOf(name))).toMatchObject(Object.fromEntries(settings));
+  expect(configOf(constantReader(await modelOf(name)))).toMatchObject(Object.fromEntries(settings));
 });

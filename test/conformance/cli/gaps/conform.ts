@@ -24,7 +24,7 @@ export const binding = liveBinding({
   };
 }
 
-function pure(code: string, fields = ''): Record<string, string> {
+function pure(code: string, fields = '', refinement = ''): Record<string, string> {
   return {
     'binding.mjs': `import { anyBinding } from 'lockstep-consensus/conformance';
 export const binding = anyBinding({
@@ -36,8 +36,23 @@ export const binding = anyBinding({
   refinement: (t) => ({
     variables: { x: (x) => t.int(x) },
     actions: { Add: () => [{ name: 'Add', parameters: [] }] },
+    ${refinement}
   }),
   ${fields}
+});`,
+  };
+}
+
+function reducer(step: string, events = "['up']"): Record<string, string> {
+  return {
+    'binding.mjs': `import { pureBinding } from 'lockstep-consensus/conformance';
+export const binding = pureBinding({
+  ${HERE}
+  spec: 'M.tla',
+  init: () => 0,
+  events: ${events},
+  step: (x, event) => ${step},
+  read: (x) => ({ x }),
 });`,
   };
 }
@@ -100,6 +115,7 @@ export const OF_CONFORM: readonly GapExample[] = [
     ...pure(
       "actions: () => [{ type: 'Add' }], next: (x) => (x < 2 ? x + 1 : undefined)",
       "relation: 'refines',",
+      'owed: () => [],',
     ),
   }),
   example('skippable', 'in a live system', {
@@ -107,6 +123,21 @@ export const OF_CONFORM: readonly GapExample[] = [
     ...live(`relation: 'refines',
       handlers: { Add(s, _, world) { if (s.x < 2) world.took({ type: 'Add' }), s.x++; } },`),
   }),
+  ...(
+    [
+      ['declined', specification(`${ADD}\nNext == Add`), 'Math.max(x, 1)'],
+      ['narrowed', CHOOSES, '(x < 2 ? x + 1 : x)'],
+      [
+        'unasked',
+        specification(`${ADD}\nNext == Add`),
+        "(event === 'up' ? 2 : Math.min(2, x + 1))",
+        "['Add', 'up']",
+      ],
+    ] as const
+  ).map(([kind, spec, step, events]) => ({
+    ...example(kind, 'in a reducer', { ...spec, ...reducer(step, events) }),
+    isDifference: true as const,
+  })),
   example('unawaited', 'for a real timer', {
     ...specification(`${ADD}\nNext == Add`),
     ...live(

@@ -14,6 +14,8 @@ export interface GapExample {
   readonly programs?: Readonly<Record<string, string>>;
   /** Environment variables that hold a path in the project. */
   readonly paths?: Readonly<Record<string, string>>;
+  /** Set if a bug would look the same, so that Lockstep first reports a difference. */
+  readonly isDifference?: true;
   readonly command: readonly string[];
   /** The text of `test.mjs`, which calls the test assertion. Some commands have none. */
   readonly assertion?: string;

@@ -68,15 +68,19 @@ function node(folder: Folder, args: readonly string[], options = '') {
 }
 
 /** Does what the output says. @returns the options to add to the command */
-function follow(folder: Folder, output: string): string {
-  const advice = [...output.matchAll(/add this to (.+):\n((?: {12,}(?! |if that).*\n?)+)/g)];
+function follow(example: GapExample, folder: Folder, output: string): string {
+  const advice = [
+    ...output.matchAll(/add this to (.+):\n((?:(?: {12,}(?! |if that)| +accept).*\n?)+)/g),
+  ];
   expect(advice, output).not.toEqual([]);
 
   return advice
     .map(([, where = '', indented = '']) => {
       const lines = indented.replace(/^ +/gm, '').trimEnd();
       if (where === 'the command') return lines;
-      const file = /[\w./-]+\.(cfg|json|mjs|ts)\b/.exec(where)?.[0] ?? 'test.mjs';
+      const file =
+        /[\w./-]+\.(cfg|json|mjs|ts)\b/.exec(where)?.[0] ??
+        (where === 'the binding' && example.isDifference ? 'binding.mjs' : 'test.mjs');
       const text = readFileSync(join(folder.path, file), 'utf8');
       if (file.endsWith('.cfg')) folder.write({ [file]: `${text}\n${lines}\n` });
       else if (file.endsWith('.json')) folder.write({ [file]: text.replace('{', `{ ${lines}`) });
@@ -93,13 +97,13 @@ describe.each(EXAMPLES.map((one) => [one.kind, one.title, one] as const))(
       const folder = projectOf(example);
       const command = [...LOCKSTEP, ...example.command];
       const red = node(folder, command);
-      expect(red.status, red.text).toBe(21);
+      expect(red.status, red.text).toBe(example.isDifference ? 20 : 21);
 
       const json = node(folder, command, '--json').text;
-      expect(json).toContain('"outcome":"incomplete"');
-      expect(json).toContain(`{"kind":"${kind}",`);
+      expect(json).toContain(`"outcome":"${example.isDifference ? 'failed' : 'incomplete'}"`);
+      expect(json).toContain(example.isDifference ? `${kind}: ['Add']` : `{"kind":"${kind}",`);
 
-      const green = node(folder, command, follow(folder, red.text));
+      const green = node(folder, command, follow(example, folder, red.text));
       expect(green.status, green.text).toBe(0);
     });
 
@@ -107,9 +111,10 @@ describe.each(EXAMPLES.map((one) => [one.kind, one.title, one] as const))(
       it('fails the assertion until the printed line is added', () => {
         const folder = projectOf(example);
         const red = node(folder, ['test.mjs']);
-        expect(red).toEqual({ status: 1, text: expect.stringContaining('INCOMPLETE') });
+        const label = example.isDifference ? 'DIVERGENT' : 'INCOMPLETE';
+        expect(red).toEqual({ status: 1, text: expect.stringContaining(label) });
 
-        follow(folder, red.text);
+        follow(example, folder, red.text);
         const green = node(folder, ['test.mjs']);
         expect(green.status, green.text).toBe(0);
       });

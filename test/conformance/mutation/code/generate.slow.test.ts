@@ -274,7 +274,8 @@ describe('lockstep mutate --generated', () => {
     ]);
     const [report] = JSON.parse(out).mutants;
     expect(report).toMatchObject({ verdict: 'killed', models: ['small'] });
-    expect(report.states).toBeLessThan(100);
+    // The model has 6,521 states, and this bug changes nothing until an acceptor has voted.
+    expect(report.states).toBeLessThan(1000);
   });
 
   it('mutation testing rejects an unknown mutant id, and --since without --generated', async () => {

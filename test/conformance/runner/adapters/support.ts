@@ -2,6 +2,7 @@
 import { afterAll } from 'vitest';
 import type { Adapter, LiveOptions, World } from '../../../../conformance/runner/adapters/index.ts';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
+import type { AnyBinding } from '../../../../conformance/runner/index.ts';
 import { selectModels } from '../../../../conformance/runner/project/catalogue.ts';
 import { verdictLine } from '../../../../conformance/runner/report/verdict.ts';
 import { compare } from '../../../../conformance/workflows/conform/job.ts';
@@ -103,12 +104,20 @@ export function project(): Folder {
 /** The parameters of actions and the constants, without their types. */
 type Loose = Record<string, string> & { readonly type: string };
 
-export async function check<S>(
-  { path }: Folder,
+export function check<S>(
+  folder: Folder,
   options: LiveOptions & (Adapter<S, Loose, Record<string, string[]>> | { command: string[] }),
+  task?: Search,
+) {
+  return conform(folder, () => liveBinding(options), task);
+}
+
+export async function conform(
+  { path }: Folder,
+  binding: () => AnyBinding,
   task: Search = { mode: 'exhaustive', maxStates: undefined },
 ) {
-  const catalogue = { bindings: [liveBinding(options)], root: path };
+  const catalogue = { bindings: [binding()], root: path };
   const [selected] = selectModels(catalogue, undefined, false);
   if (selected === undefined) throw new Error('no model');
   const job = {

@@ -11,7 +11,8 @@ import type {
   Refinement,
   SpecStep,
 } from '../../../../conformance/runner/compare/binding.ts';
-import type { Divergence, LockstepResult } from '../../../../conformance/runner/compare/result.ts';
+import type { Divergence } from '../../../../conformance/runner/compare/findings.ts';
+import type { LockstepResult } from '../../../../conformance/runner/compare/result.ts';
 import type { Tla } from '../../../../conformance/runner/compare/tla.ts';
 import type { Model } from '../../../../src/core/index.ts';
 import { lockstep } from './at-once.ts';
@@ -181,7 +182,8 @@ export function ballotBinding(plant: Plant = {}): Binding<Ballot, BallotAction> 
         helpers: plant.helpers?.(t),
         properties: plant.properties,
         strangers: plant.strangers,
-        owed: plant.owed && ((a, to) => plant.owed?.(steps, a, to) ?? []),
+        // Without a list of owed steps, the code would have to take every step.
+        owed: (a, to) => plant.owed?.(steps, a, to) ?? [],
       };
     },
     source: (name) => ({ file: 'src/ballot.ts', name }),

@@ -30,9 +30,8 @@ const raises: NonNullable<Plant['owed']> = (steps, a, to) =>
   a.type === 'Request' && nodeOf(to, a.n).term === 0 ? [steps.raise(a.n, a.t)] : [];
 
 describe('owed steps', () => {
-  test('a node that never votes still refines its specification if no step is declared mandatory', () => {
-    expect(checkBallot(mute)).toMatchObject({ verdict: 'identical', complete: true, oneWay: true });
-    expect(checkBallot({ owed: votes })).not.toHaveProperty('oneWay');
+  test('a node that never votes still refines its specification if its list of owed steps is empty', () => {
+    expect(checkBallot(mute)).toMatchObject({ verdict: 'identical', complete: true });
   });
 
   test('a node that never votes fails the check if the binding says that it must vote after a request', () => {

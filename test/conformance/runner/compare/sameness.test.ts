@@ -203,6 +203,8 @@ function check({
         Tick: () => [{ name: 'Tick', parameters: [] }],
         Serve: (_, from) => [{ name: fails(from, 'step') ? 'Tick' : 'Serve', parameters: [] }],
       },
+      // A free desk need not serve everybody whom the specification may serve.
+      owed: isFree ? () => [] : undefined,
     }),
     source: (name) => ({ file: '', name }),
   };

@@ -4,7 +4,7 @@
 import { describe, expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import { Heap, type Model } from '../../../../conformance/checker/published.ts';
-import type { Divergence } from '../../../../conformance/runner/compare/result.ts';
+import type { Divergence } from '../../../../conformance/runner/compare/findings.ts';
 import type { ReplayResult } from '../../../../conformance/runner/replay/index.ts';
 import { failureText } from '../../../../conformance/runner/replay/text.ts';
 import { differences } from '../../../../conformance/runner/report/diff.ts';

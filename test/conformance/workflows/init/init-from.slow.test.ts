@@ -52,10 +52,10 @@ test('a project generated from a specification passes its conformance check only
   expect(compiled(join(folder.path, 'p'))).toEqual({ files, complaints: [] });
   expect(await compare('p')).toMatch(FIRST);
   const written = folder.read('p/src/fair-lock.ts');
-  const acquire = `if (state.holder.has(c) || state.waiting.includes(c)) return undefined;
-  return state.holder.size === 0 ? { ...state, holder: new Set([c]) } : { ...state, waiting: [...state.waiting, c] };`;
-  const release = `if (!state.holder.has(c)) return undefined;
-  return { holder: new Set(state.waiting.slice(0, 1)), waiting: state.waiting.slice(1) };`;
+  const acquire = `if (state.holder.includes(c) || state.waiting.includes(c)) return undefined;
+  return state.holder.length === 0 ? { ...state, holder: [c] } : { ...state, waiting: [...state.waiting, c] };`;
+  const release = `if (!state.holder.includes(c)) return undefined;
+  return { holder: state.waiting.slice(0, 1), waiting: state.waiting.slice(1) };`;
   const first = written.replace("return notWritten('Acquire', state, c);", acquire);
   folder.write({
     'q/src/fair-lock.ts': first,

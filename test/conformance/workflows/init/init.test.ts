@@ -35,10 +35,9 @@ const BROKEN = {
   },
   'two-phase-commit': {
     file: 'src/two-phase-commit.ts',
-    right: "export function VoteNo(s: Vote): Step<Vote> | undefined {\n  if (s !== 'working')",
-    wrong:
-      "export function VoteNo(s: Vote): Step<Vote> | undefined {\n  if (s !== 'working' && s !== 'prepared')",
-    says: /The code takes VoteNo\(p1\) here, the specification does not/,
+    right: "decision.\n      if (s.vote !== 'working')",
+    wrong: "decision.\n      if (s.vote !== 'working' && s.vote !== 'prepared')",
+    says: /VoteNo\(p1\), is disabled when p1 handles refuse/,
   },
   'bounded-queue': {
     file: 'src/ring.ts',
@@ -61,7 +60,7 @@ async function compare(project: string, options: ExpectOptions): ReturnType<type
 
 test('every example project that init offers is covered by a test', () => {
   expect(Object.keys(EXAMPLES).sort()).toEqual(
-    [...examples, 'pool', 'replay', 'replicated-list'].sort(),
+    [...examples, 'basic-raft', 'pool', 'replay', 'replicated-list'].sort(),
   );
 });
 
@@ -75,7 +74,7 @@ describe.each(examples)('%s', (example) => {
     expect(folder.read(test ?? '')).toContain("{ coverage: 'guards' }");
     const { states, claim } = await compare('project', { coverage: 'guards' });
     expect(states).toBeGreaterThan(10);
-    expect(claim).toContain('specification and code take the same steps');
+    expect(claim).toContain('Proved within these bounds');
   });
 
   test('in an example project, the normal models pass and the deliberately buggy models violate a property', async () => {
@@ -168,14 +167,14 @@ test('folder names are converted to valid npm package names', () => {
 
 describe('a failed init', () => {
   test('init writes nothing if any of its files already exists', async () => {
-    folder.write({ 'p/src/counter.ts': 'mine', 'p/package.json': '{}' });
+    folder.write({ 'p/src/two-phase-commit.ts': 'mine', 'p/package.json': '{}' });
     const { code, err } = await folder.run(['init', 'p']);
     expect(code).toBe(1);
     expect(err).toBe(
-      'error: package.json, src/counter.ts are already in p. Nothing was written; name a new folder: lockstep init DIR\n',
+      'error: package.json, src/two-phase-commit.ts are already in p. Nothing was written; name a new folder: lockstep init DIR\n',
     );
-    expect(folder.list()).toEqual(['p', 'p/package.json', 'p/src', 'p/src/counter.ts']);
-    expect(folder.read('p/src/counter.ts')).toBe('mine');
+    expect(folder.list()).toEqual(['p', 'p/package.json', 'p/src', 'p/src/two-phase-commit.ts']);
+    expect(folder.read('p/src/two-phase-commit.ts')).toBe('mine');
   });
 
   test('init removes its partial output if a file blocks one of its folders', async () => {
@@ -197,7 +196,7 @@ describe('a failed init', () => {
   test('init rejects an unknown example and lists the available examples', async () => {
     const { code, err } = await folder.run(['init', 'p', '--example', 'raft']);
     expect(code).toBe(1);
-    expect(err).toContain('counter, two-phase-commit, bounded-queue');
+    expect(err).toContain('two-phase-commit, counter, basic-raft');
     expect(folder.list()).toEqual([]);
   });
 });

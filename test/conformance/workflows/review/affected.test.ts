@@ -38,6 +38,6 @@ test("an edit of Paxos loads only Paxos from Lockstep's own bindings", () => {
   const found = affectedBindings(loadCompiler(), ['src/paxos/actions.ts'], (path) => [
     readFileSync(new URL(`../../../../${path}`, import.meta.url), 'utf8'),
   ]);
-  expect(found?.text).toContain('paxosBinding(');
+  expect(found?.text).toContain('deepPaxosBinding(');
   expect(found?.modules).not.toContain('src/raft/actions.ts');
 });

@@ -66,7 +66,7 @@ describe('an edit of Paxos', () => {
         ]),
     );
     expect(out.match(/code of HasPrepareQuorum/g)).toHaveLength(1);
-    expect(out).toMatch(/^Changed +ReceivePromise, Phase2a$.*^REFUTED/ms);
+    expect(out).toMatch(/^Changed +Phase2a, ReceivePromise$.*^REFUTED/ms);
   });
 
   test('that mends a helper in another module is a change, also with only Paxos loaded', async () => {

@@ -57,7 +57,7 @@ export const tank = anyBinding({
   protocol: 'tank',
   spec: 'Tank.tla',
   relation: '${isFree ? 'refines' : 'identical'}',
-  accept: { skippable: ['Fill', 'Drain'] },
+  accept: { narrowed: ['Drain'] },
   ${TESTS[kind]}
   code: (constant) => ({
     init: () => [code.start],

@@ -131,8 +131,12 @@ describe('incomplete comparisons', () => {
     }
   });
 
-  test('a refinement test cannot verify that every guard is sometimes false, so asking for that fails and names the command that can', async () => {
-    const refines = binding({ relation: 'refines' });
+  test('a refinement test with owed steps cannot verify that every guard is sometimes false, so asking for that fails and names the command that can', async () => {
+    const refines = binding({
+      relation: 'refines',
+      refinement: (t, constant) => ({ ...binding().refinement(t, constant), owed: () => [] }),
+      accept: { skippable: ['Add', 'Remove'] },
+    });
     expect(await fails({ coverage: 'guards' }, refines)).toMatch(
       /never false.*With the relation refines.*check --require-coverage/s,
     );

@@ -1,74 +1,97 @@
 /**
- * The actions of spec/TwoPhaseCommit.tla: one function for each, with its name, and a line for each
- * condition. A function gets what its process knows, and returns what it knows next and what it
- * sends, or undefined if the action is not possible. What an action needs in the network
- * (`Msg(...) \in msgs`) is up to the caller, who delivers it.
+ * Two-phase commit as two reducers. Each takes a node's state and an event, and returns its next
+ * state and the messages to send, or undefined if it ignores the event. Save the state before you
+ * send them.
  */
 
-export type Vote = 'working' | 'prepared' | 'committed' | 'aborted';
+export interface Message {
+  readonly type: 'prepare' | 'yes' | 'no' | 'commit' | 'abort';
+  readonly from: string;
+}
 
-/** A coordinator: its decision is on disk before a message leaves, the votes are in memory. */
+export interface Result<S> {
+  readonly state: S;
+  readonly messages: readonly Message[];
+}
+
+export interface Participant {
+  readonly id: string;
+  readonly vote: 'working' | 'prepared' | 'committed' | 'aborted';
+}
+
+/** A participant refuses if it cannot commit, or has lost patience. */
+export type ParticipantEvent = Message | { readonly type: 'refuse' };
+
+export function newParticipant(id: string): Participant {
+  return { id, vote: 'working' };
+}
+
+export function participant(
+  s: Participant,
+  event: ParticipantEvent,
+): Result<Participant> | undefined {
+  switch (event.type) {
+    case 'prepare':
+      if (s.vote !== 'working') return undefined;
+      return { state: { ...s, vote: 'prepared' }, messages: [{ type: 'yes', from: s.id }] };
+    case 'refuse':
+      // After its yes, a participant is bound by the coordinator's decision.
+      if (s.vote !== 'working') return undefined;
+      return { state: { ...s, vote: 'aborted' }, messages: [{ type: 'no', from: s.id }] };
+    case 'commit':
+      if (s.vote !== 'prepared') return undefined;
+      return { state: { ...s, vote: 'committed' }, messages: [] };
+    case 'abort':
+      if (s.vote === 'committed') return undefined;
+      return { state: { ...s, vote: 'aborted' }, messages: [] };
+    default:
+      return undefined;
+  }
+}
+
 export interface Coordinator {
+  readonly id: string;
+  readonly participants: readonly string[];
   readonly decision: 'none' | 'commit' | 'abort';
+  /** The participants that have voted yes. Only this is not on disk. */
   readonly ready: readonly string[];
 }
 
-export type MessageType = 'prepare' | 'yes' | 'no' | 'commit' | 'abort';
+export type CoordinatorEvent = Message | { readonly type: 'begin' | 'timeout' };
 
-export interface Step<S> {
-  readonly state: S;
-  readonly send?: MessageType;
+export function newCoordinator(id: string, participants: readonly string[]): Coordinator {
+  return { id, participants, decision: 'none', ready: [] };
 }
 
-export const idle: Coordinator = { decision: 'none', ready: [] };
-
-export function Prepare(s: Coordinator): Step<Coordinator> | undefined {
-  if (s.decision !== 'none') return undefined;
-  return { state: s, send: 'prepare' };
+export function restart(s: Coordinator): Coordinator {
+  return { ...s, ready: [] };
 }
 
-export function VoteYes(s: Vote): Step<Vote> | undefined {
-  if (s !== 'working') return undefined;
-  return { state: 'prepared', send: 'yes' };
-}
-
-/** Until it has voted yes a participant is free to abort; after that it is bound. */
-export function VoteNo(s: Vote): Step<Vote> | undefined {
-  if (s !== 'working') return undefined;
-  return { state: 'aborted', send: 'no' };
-}
-
-export function CountYes(s: Coordinator, from: string): Step<Coordinator> | undefined {
-  if (s.decision !== 'none') return undefined;
-  if (s.ready.includes(from)) return { state: s };
-  return { state: { ...s, ready: [...s.ready, from].sort() } };
-}
-
-export function Commit(
-  participants: readonly string[],
+export function coordinator(
   s: Coordinator,
-): Step<Coordinator> | undefined {
+  event: CoordinatorEvent,
+): Result<Coordinator> | undefined {
   if (s.decision !== 'none') return undefined;
-  if (!participants.every((p) => s.ready.includes(p))) return undefined;
-  return { state: { ...s, decision: 'commit' }, send: 'commit' };
+  switch (event.type) {
+    case 'begin':
+      return { state: s, messages: [{ type: 'prepare', from: s.id }] };
+    case 'yes':
+      return countYes(s, event.from);
+    case 'no':
+    case 'timeout':
+      return decide(s, 'abort');
+    default:
+      return undefined;
+  }
 }
 
-export function Abort(s: Coordinator): Step<Coordinator> | undefined {
-  if (s.decision !== 'none') return undefined;
-  return { state: { ...s, decision: 'abort' }, send: 'abort' };
+function countYes(s: Coordinator, from: string): Result<Coordinator> | undefined {
+  if (s.ready.includes(from)) return undefined;
+  const state = { ...s, ready: [...s.ready, from].sort() };
+  const isUnanimous = state.ready.length === s.participants.length;
+  return isUnanimous ? decide(state, 'commit') : { state, messages: [] };
 }
 
-export function LearnCommit(s: Vote): Step<Vote> | undefined {
-  if (s !== 'prepared') return undefined;
-  return { state: 'committed' };
-}
-
-export function LearnAbort(s: Vote): Step<Vote> | undefined {
-  if (s !== 'working' && s !== 'prepared') return undefined;
-  return { state: 'aborted' };
-}
-
-/** After a crash, the coordinator still has its decision, but no votes. */
-export function Restart(s: Coordinator): Step<Coordinator> {
-  return { state: { ...s, ready: [] } };
+function decide(s: Coordinator, decision: 'commit' | 'abort'): Result<Coordinator> {
+  return { state: { ...s, decision }, messages: [{ type: decision, from: s.id }] };
 }

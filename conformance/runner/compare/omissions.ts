@@ -1,0 +1,141 @@
+/**
+ * Finds the steps that the specification enables and pure code cannot take.
+ *
+ * The code may need silent steps first, as a leader counts votes before it decides. Silent steps
+ * leave the specification's state as it is, so the search below has one list of steps to tick off,
+ * and names them by their positions in it.
+ *
+ * Tests: test/conformance/runner/pure/omissions.test.ts.
+ */
+import type { Tagged } from '../../../src/core/index.ts';
+import { grouped } from '../../support/index.ts';
+import { isSameState } from './collector.ts';
+import { STUTTER } from './labels.ts';
+import type { CodeSuccessor, Pair } from './paired-states.ts';
+import { pairKey } from './reached.ts';
+import type { Mismatch, Sides } from './sides.ts';
+import type { SpecEdge } from './spec-graph.ts';
+
+/** The most states that silent steps may lead to, in the search for one step. */
+const MAX_SILENT = 5000;
+const CACHE_SIZE = 1 << 15;
+
+/** What the code can do next in one of its states. */
+interface Outlook<S> {
+  /** The positions of the specification's steps that it takes. */
+  readonly covers: readonly number[];
+  readonly silent: readonly (readonly [key: string, to: Pair<S>])[];
+  /** True if one of its steps is wrong, which the check of that state will report. */
+  readonly isWrong: boolean;
+}
+
+/** The positions of the steps that a step of the code takes, or undefined if it is wrong. */
+type Covers<S, A> = (from: Pair<S>, to: CodeSuccessor<S, A>) => readonly number[] | undefined;
+
+export class Omissions<S, A extends Tagged> {
+  private readonly sides: Sides<S, A>;
+  private readonly covers: Covers<S, A>;
+  private readonly outlooks: Map<string, Outlook<S>> = new Map();
+
+  constructor(sides: Sides<S, A>, covers: Covers<S, A>) {
+    this.sides = sides;
+    this.covers = covers;
+  }
+
+  /**
+   * @param successors steps of the code from this pair
+   * @param isWanted tells whether to look for the steps with a label, if the steps are not all
+   */
+  at(
+    pair: Pair<S>,
+    successors: readonly CodeSuccessor<S, A>[],
+    isWanted: ((label: number) => boolean) | undefined,
+  ): readonly Mismatch<S, A>[] {
+    const { sides } = this;
+    const { departures } = sides;
+    const own = this.outlookOf(pair, successors);
+    const all = sides.graph.stepsFrom(pair);
+    const covered = new Set(own.covers);
+    const hasLabel = (label: number): boolean => [...covered].some((i) => all[i]?.label === label);
+    // An accepted departure is sought only until there is an example.
+    const isOwed = ({ label, to }: SpecEdge, i: number): boolean => {
+      if (covered.has(i) || isSameState(to, pair) || isWanted?.(label) === false) return false;
+      const name = sides.nameOf(label);
+      if (departures.hasSeen('declined', name)) return false;
+      return !(departures.hasSeen('narrowed', name) && hasLabel(label));
+    };
+    if (!all.some(isOwed)) return [];
+
+    // With one step for each event, a focus has all events that could take its steps.
+    const isWhole = isWanted === undefined || sides.relation === 'identical';
+    const whole = isWhole ? own : this.outlookAt(pairKey(pair), pair);
+    const end = this.takeSilentSteps(pair, whole, covered, () => all.some(isOwed));
+    if (end === 'wrong') return [];
+
+    const found = all.filter(isOwed).flatMap(({ label, instance, to: { values } }) => {
+      const name = sides.nameOf(label);
+      const isNarrowed = hasLabel(label) && !departures.isAccepted('declined', name);
+      const departure: 'narrowed' | 'declined' = isNarrowed ? 'narrowed' : 'declined';
+      if (end === 'limit') departures.note('declined', name, tooManyText(name));
+      else if (departures.isAccepted(departure, name)) departures.note(departure, name);
+      else return { kind: 'spec-only', instance, values, departure } as const;
+      return [];
+    });
+    return found.sort((a, b) => a.departure.localeCompare(b.departure));
+  }
+
+  /** Adds the steps that the code takes after silent ones, for as long as any is owed. */
+  private takeSilentSteps(
+    pair: Pair<S>,
+    own: Outlook<S>,
+    covered: Set<number>,
+    isAnyOwed: () => boolean,
+  ): 'done' | 'wrong' | 'limit' {
+    const reached = new Map([[pairKey(pair), pair]]);
+    // The loop also visits the states that it adds.
+    for (const [key, at] of reached) {
+      const { covers, silent, isWrong } = at === pair ? own : this.outlookAt(key, at);
+      if (isWrong) return 'wrong';
+
+      const { size } = covered;
+      for (const position of covers) covered.add(position);
+      if (covered.size > size && !isAnyOwed()) break;
+
+      for (const [next, to] of silent) if (!reached.has(next)) reached.set(next, to);
+      if (reached.size > MAX_SILENT) return 'limit';
+    }
+    return 'done';
+  }
+
+  private outlookAt(key: string, pair: Pair<S>): Outlook<S> {
+    const { outlooks } = this;
+    const known = outlooks.get(key);
+    if (known !== undefined) return known;
+
+    const successors: CodeSuccessor<S, A>[] = [];
+    const failures: Mismatch<S, A>[] = [];
+    this.sides.codeSuccessors(pair, successors, failures);
+    const outlook = this.outlookOf(pair, successors, failures.length > 0);
+    if (outlooks.size >= CACHE_SIZE) outlooks.clear();
+    outlooks.set(key, outlook);
+    return outlook;
+  }
+
+  private outlookOf(
+    from: Pair<S>,
+    successors: readonly CodeSuccessor<S, A>[],
+    hasFailed: boolean = false,
+  ): Outlook<S> {
+    const covers = successors.map((to) => this.covers(from, to));
+    const silent = successors.filter((to) => to.label === STUTTER && isSameState(to, from));
+    return {
+      covers: covers.flatMap((positions) => positions ?? []),
+      silent: silent.map((to) => [pairKey(to), to]),
+      isWrong: hasFailed || covers.includes(undefined),
+    };
+  }
+}
+
+function tooManyText(name: string): string {
+  return `whether the code can take ${name}, because its silent steps lead to more than ${grouped(MAX_SILENT)} states`;
+}

@@ -1,0 +1,76 @@
+/** What a check has learned so far about the events of the code and the steps that they take. */
+import { getOrCompute } from '../../support/index.ts';
+import { type Cause, type Facts, typeOf } from './system.ts';
+
+export class Experience {
+  /** The types of the inputs that have had an effect. */
+  readonly types: Set<string> = new Set();
+  /** The actions that an event of their own asks for, such as a request, a timeout or a loss. */
+  readonly asked: Set<string>;
+  /** The actions that were inferred as further steps of an event. */
+  readonly followers: Set<string> = new Set();
+  /** For each action, the kinds of events that have taken it. */
+  readonly takers: Map<string, Set<string>> = new Map();
+  /** For each action that was enabled, whether any of its steps has changed a variable. */
+  readonly changes: Map<string, boolean> = new Map();
+  /** False once an event was silent, or has taken several steps. */
+  isOneToOne = true;
+  /** True once an event has taken a step that nothing has named. */
+  isGuessed = false;
+  /** For each type of the code's own events, the actions that it was inferred to take first. */
+  private readonly guessed: Map<string, Set<string>> = new Map();
+  private readonly alone: Map<string, Set<unknown>> = new Map();
+  private readonly offered: Set<string> = new Set();
+
+  /** @param handled the actions that have a handler */
+  constructor(handled: readonly string[]) {
+    this.asked = new Set(handled);
+  }
+
+  /** An event asks for the actions that it names, even if the code never lets it take them. */
+  noteOffered({ kind, cause, event, steps }: Facts): void {
+    if (this.offered.has(kind)) return;
+    this.offered.add(kind);
+    for (const { type } of steps ?? []) this.asked.add(type);
+    if (steps === undefined && cause === 'event') this.asked.add(typeOf(event, ''));
+  }
+
+  /** False if such an event has taken this step alone before, so that there is nothing to note. */
+  isNew(kind: string, cause: Cause, label: number | undefined): boolean {
+    const labels = getOrCompute(this.alone, kind, () => new Set());
+    return cause === 'fault' || labels.size < labels.add(label).size;
+  }
+
+  noteTaken(name: string, kindOfEvent: string): void {
+    getOrCompute(this.takers, name, () => new Set()).add(kindOfEvent);
+  }
+
+  noteGuess(type: string, name: string): void {
+    getOrCompute(this.guessed, type, () => new Set()).add(name);
+  }
+
+  get meanings(): readonly string[] {
+    return [...this.guessed].map(([type, names]) => `${type} takes ${[...names].join(' or ')}`);
+  }
+
+  /**
+   * An event that does its own job in one state, and the job of another event in another, is what
+   * a misplaced branch looks like.
+   */
+  get ambiguities(): readonly (readonly [action: string, text: string])[] {
+    const all = [...this.guessed];
+    return all.flatMap(([type, names]) =>
+      [...(names.size > 1 ? names : [])].flatMap((name) => {
+        const [other] = all.find(([, own]) => own.size === 1 && own.has(name)) ?? [];
+        const text = `that ${type} is meant to take ${name} too, as ${other} does. To check that, name its steps with \`steps\``;
+        return other === undefined ? [] : [[name, text] as const];
+      }),
+    );
+  }
+
+  /** An action that never changes anything counts, because it looks like an ignored event. */
+  get taken(): readonly string[] {
+    const idle = [...this.changes].flatMap(([name, hasChanged]) => (hasChanged ? [] : name));
+    return [...this.takers.keys(), ...idle];
+  }
+}

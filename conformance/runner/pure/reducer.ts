@@ -1,0 +1,97 @@
+/** Runs a pure binding with one state: a reducer, or a function for each action. */
+import { uniqueBy } from '../../support/index.ts';
+import { callText } from '../compare/action-text.ts';
+import { typedAs } from '../compare/cast.ts';
+import { CodeHash } from '../compare/code-hash.ts';
+import { suggestion } from '../compare/misfit.ts';
+import { Recent } from '../compare/recent.ts';
+import type { AnyReducerOptions } from './options.ts';
+import type { Setting } from './setting.ts';
+import { FACTS, type Input, isObject, type System, typeOf, valueText } from './system.ts';
+
+export class Reducer implements System {
+  readonly readsState: boolean;
+  private readonly options: AnyReducerOptions;
+  private readonly setting: Setting;
+  /** The inputs of every state, unless the binding lists them for each. */
+  private readonly fixed: readonly Input[] | undefined;
+
+  /** `events` often returns the same objects again, and what is known about them then stays. */
+  private readonly inputs: Recent<Input> = new Recent();
+
+  /** @throws BindingError */
+  constructor(options: AnyReducerOptions, setting: Setting) {
+    const { events, handlers = {} } = options;
+    this.readsState = options.read === undefined;
+    this.options = options;
+    this.setting = setting;
+    const calls = (): readonly unknown[] =>
+      setting.calls().filter(({ type }) => Object.hasOwn(handlers, type));
+    this.fixed = typeof events === 'function' ? undefined : this.inputsOf(events ?? calls());
+  }
+
+  init(): readonly unknown[] {
+    const { options, setting } = this;
+    const hash = new CodeHash();
+    const states = setting.initialStates().map((first) => options.init(setting.constants, first));
+    return uniqueBy(states, (state) => hash.keyOf(state));
+  }
+
+  read(state: unknown): unknown {
+    const { read } = this.options;
+    return read === undefined ? state : read(state, this.setting.constants);
+  }
+
+  actions(state: unknown): readonly Input[] {
+    const { events } = this.options;
+    if (typeof events !== 'function') return this.fixed ?? [];
+    return this.inputsOf(events(state, this.setting.constants));
+  }
+
+  private inputsOf(events: Iterable<unknown>): readonly Input[] {
+    return Array.from(events, (event) => {
+      if (!isObject(event)) return this.inputOf(event);
+      const input = this.inputs.get(event) ?? this.inputOf(event);
+      this.inputs.set(event, input);
+      return input;
+    });
+  }
+
+  private inputOf(event: unknown): Input {
+    const { handlers, steps } = this.options;
+    const type = typeOf(event, 'event');
+    if (handlers !== undefined && !Object.hasOwn(handlers, type))
+      throw this.setting.misfit(
+        'events',
+        `events lists ${valueText(event)}, which has no handler${suggestion(type, Object.keys(handlers))}`,
+      );
+
+    const { type: _, ...fields } = isObject(event) ? event : { type, event };
+    const text = (): string =>
+      handlers === undefined
+        ? valueText(event)
+        : callText(type, Object.values(fields).map(valueText));
+    const facts = { cause: 'event', node: undefined, event, kind: type, text } as const;
+    return { ...fields, type, [FACTS]: { ...facts, steps: steps?.(event) } };
+  }
+
+  next(state: unknown, input: Input): unknown {
+    const result = this.call(state, input, input[FACTS].event);
+    return result === state ? undefined : result;
+  }
+
+  private call(state: unknown, { type }: Input, event: unknown): unknown {
+    const { handlers, step } = this.options;
+    return handlers === undefined
+      ? step?.(state, event, this.setting.constants)
+      : handlers[type]?.(state, typedAs(event), this.setting.constants);
+  }
+
+  networkInputs(): readonly Input[] {
+    return [];
+  }
+
+  repeat(state: unknown, input: Input, wrap: (x: unknown) => unknown): void {
+    this.call(wrap(state), input, wrap(input[FACTS].event));
+  }
+}

@@ -1,0 +1,447 @@
+/**
+ * The two sides of a pure binding. The binding says only what the variables are, so each step of
+ * the code is explained from the states before and after it.
+ *
+ * Invariant: a successor's values are those of a state that the specification reaches by the steps
+ * of its claim, and they equal what `read` returns. Any other successor has `NO_SUCH_STEP`.
+ *
+ * Tests: test/conformance/runner/pure/inference.test.ts.
+ */
+import type { Model as CodeModel } from '../../../src/core/index.ts';
+import { initialStatesOf, LayoutMismatch, TlaError } from '../../checker/index.ts';
+import { getOrCompute, once } from '../../support/index.ts';
+import type { PartCombiner, PartValue } from '../compare/abstraction.ts';
+import { type Binding, isNotWritten } from '../compare/binding.ts';
+import { type TlaValue, tlaValue, typedAs } from '../compare/cast.ts';
+import { type CodeKey, mix } from '../compare/code-hash.ts';
+import { isSameState } from '../compare/collector.ts';
+import type { Described, InferredSummary } from '../compare/findings.ts';
+import { type Label, NO_SUCH_STEP, STUTTER } from '../compare/labels.ts';
+import type { Misfit } from '../compare/misfit.ts';
+import type { PairCheck } from '../compare/pair.ts';
+import { CodeSuccessor, Pair } from '../compare/paired-states.ts';
+import { type Mismatch, Sides } from '../compare/sides.ts';
+import type { SpecEdge, SpecNode } from '../compare/spec-graph.ts';
+import type { Unchecked } from '../notes/notes.ts';
+import { isSameKey } from './canonical.ts';
+import { InferringCheck } from './check.ts';
+import { describeMismatch } from './describe.ts';
+import { Experience } from './experience.ts';
+import { Explainer, type Explanation, isAt, type Target } from './explainer.ts';
+import { isOfNode } from './guesses.ts';
+import type { Inferring, Taken } from './inferring.ts';
+import type { Setting } from './setting.ts';
+import { type Cause, FACTS, type Input, isObject, type System, typeOf } from './system.ts';
+import { Variables } from './variables.ts';
+
+/** The whole state of the specification is one part. */
+const WHOLE: PartCombiner = {
+  values: ([part]) => part?.values ?? [],
+  fpA: ([part]) => part?.a ?? 0,
+  fpB: ([part]) => part?.b ?? 0,
+};
+
+const UNEXPLAINED: Label = { label: NO_SUCH_STEP, text: '', steps: [] };
+
+/** A state that no step has led to is read with what this many steps of the specification show. */
+const SAMPLE = 1000;
+const CACHE_SIZE = 1 << 16;
+
+/** The variables of a state of the code, with the rest of its fingerprint. */
+interface Reading extends CodeKey {
+  readonly target: Target;
+  readonly version: number;
+}
+
+export class InferringSides extends Sides<unknown, Input> implements Inferring {
+  readonly explainer: Explainer;
+  readonly system: System;
+  readonly experience: Experience;
+  isStepLeft = false;
+  private readonly setting: Setting;
+  private readonly plain: Variables;
+  /** Most steps lead to a state that has been read already. */
+  private readonly readings: Map<number, Reading> = new Map();
+  private readonly longer: Map<string, Explanation | undefined> = new Map();
+  private readonly claims: Map<unknown, Label> = new Map();
+  /** The last successors, for a caller that comes back with only the code's state. */
+  private latest: readonly Pair<unknown>[] = [];
+  /** True once the specification has let a message overtake another. */
+  private isReordering = false;
+
+  /** @param code `system`, or a wrapper around it */
+  constructor(
+    binding: Binding<unknown, Input>,
+    setting: Setting,
+    system: System,
+    omit: readonly string[],
+    code: CodeModel<unknown, Input>,
+  ) {
+    super(setting.program, binding, code, setting.labels);
+    this.setting = setting;
+    this.system = system;
+    this.plain = new Variables(setting, system, omit);
+    this.explainer = new Explainer(this.graph, this);
+    this.experience = new Experience(setting.handled);
+  }
+
+  override get actionTypes(): readonly string[] {
+    // The constructor of `Sides` asks before there is any experience.
+    return [...(this.experience?.types ?? [])];
+  }
+
+  override ownCheck(): PairCheck<unknown, Input> {
+    return new InferringCheck(this);
+  }
+
+  override doubts(): readonly Misfit[] {
+    return [];
+  }
+
+  override tryVariables(): string {
+    return '';
+  }
+
+  override refuseClaims(from: Pair<unknown>): void {
+    this.purity.verify(from);
+  }
+
+  /** Unless an event names exactly one step, it has no label until it has been taken. */
+  override labelFor(input: Input): Label {
+    const { patterns, isCall } = this.explainer.demandsOf(input[FACTS]);
+    const [pattern = []] = isCall && patterns.length === 1 ? patterns : [];
+    const labels = [...pattern];
+    // A restart names no parameter.
+    const own = labels.length > 1 ? labels.filter((one) => isOfNode(this, one, input)) : labels;
+    return own.length === 1 ? this.claimOf(own) : UNEXPLAINED;
+  }
+
+  override actionText(input: Input): string {
+    const { node, event, text } = input[FACTS];
+    const { label, text: step } = node === undefined ? this.labelFor(input) : UNEXPLAINED;
+    // An event that says no more than its step is written like it.
+    const fields = isObject(event) ? Object.keys(event).length - 1 : undefined;
+    return fields !== undefined && fields === this.action(label)?.parameters.length ? step : text();
+  }
+
+  /** Only an event that names its step must also name the step's choices. */
+  override callOf({ [FACTS]: facts }: Input): Input | undefined {
+    const { steps, event } = facts;
+    if (!this.explainer.demandsOf(facts).isCall) return undefined;
+    return typedAs(steps?.[0] ?? (isObject(event) ? event : { type: typeOf(event, 'event') }));
+  }
+
+  override unchecked(): readonly Unchecked[] {
+    const { followers, asked } = this.experience;
+    // A search may meet an action's own event only after the last step that it follows.
+    for (const name of followers) if (asked.has(name)) this.departures.note('unasked', name);
+    for (const [name, text] of this.experience.ambiguities)
+      this.departures.note('unasked', name, text);
+    return super.unchecked();
+  }
+
+  override inferred(): InferredSummary {
+    const { taken, isOneToOne, isGuessed, meanings } = this.experience;
+    const hasDeparted = this.departures.unchecked().length > 0;
+    return {
+      taken,
+      isGuessed,
+      meanings,
+      isOneToOne: isOneToOne && !hasDeparted,
+      omitted: this.plain.omit,
+    };
+  }
+
+  override described(
+    from: Pair<unknown>,
+    m: Mismatch<unknown, Input>,
+    before: Pair<unknown> | undefined,
+  ): Described | undefined {
+    return describeMismatch(this, from, m, before);
+  }
+
+  override abstract(state: unknown): readonly TlaValue[] {
+    return this.pair(state).values;
+  }
+
+  override specState(state: unknown): Pair<unknown> {
+    return this.pair(state);
+  }
+
+  private readonly starts: () => readonly SpecNode[] = once(() =>
+    initialStatesOf(this.program).map((values) => {
+      this.plain.learn(values);
+      return this.hashed(values);
+    }),
+  );
+
+  private readonly learnSample: () => void = once(() => {
+    let count = 0;
+    for (const [, { to }] of this.graph.around(this.starts(), SAMPLE)) {
+      this.plain.learn(to.values);
+      if (++count === SAMPLE) break;
+    }
+  });
+
+  /** @throws TlaError if a variable is omitted, and no known state supplies it */
+  override pair(state: unknown): Pair<unknown> {
+    const key = this.hash.of(state);
+    const known = this.latest.find((one) => isSameKey(one, key));
+    if (known !== undefined) return new Pair(WHOLE, state, known.parts, key);
+
+    const starts = this.starts();
+    const target = this.plain.of(state);
+    if (this.plain.omit.length > 0) {
+      const start = this.onlyOne(starts.filter((one) => isAt(one, target)));
+      return new Pair(WHOLE, state, [partOf(start ?? standIn(target, starts[0]))], key);
+    }
+
+    const isStart = this.startKeys().has(target.join());
+    if (!isStart) this.learnSample();
+    const node = this.hashed(isStart ? target : this.plain.of(state));
+    return new Pair(WHOLE, state, [partOf(node)], key);
+  }
+
+  private readonly startKeys: () => ReadonlySet<string> = once(
+    () => new Set(this.starts().map(({ values }) => values.join())),
+  );
+
+  private hashed(values: readonly number[]): SpecNode {
+    const { program } = this;
+    program.assign(values);
+    program.hash();
+    return this.graph.nodeOf({ values, fpA: program.hashA(), fpB: program.hashB() });
+  }
+
+  /** @throws BindingError if the states differ, which they can only in omitted variables */
+  private onlyOne(states: readonly SpecNode[]): SpecNode | undefined {
+    const [first] = states;
+    const other = first && states.find((one) => !isSameState(one, first));
+    if (first === undefined || other === undefined) return first;
+
+    const name = this.variables.find((_, v) => first.values[v] !== other.values[v]);
+    throw this.setting.misfit(
+      'omit',
+      `omit lists ${name}, but the other variables and the steps do not determine it. Return it from \`read\`, or name the steps in \`steps\``,
+    );
+  }
+
+  override codeSuccessors(
+    from: Pair<unknown>,
+    out: CodeSuccessor<unknown, Input>[],
+    mismatches: Mismatch<unknown, Input>[],
+    refused?: Input[],
+    only?: readonly Input[],
+  ): void {
+    const { code, purity, system, graph } = this;
+    const node = graph.nodeOf(from);
+    const covered = new Set<number>();
+    const take = (input: Input): void => {
+      this.experience.noteOffered(input[FACTS]);
+      const taken = this.tried(from, node, input, out.length, mismatches);
+      const covers = taken?.explanation?.covers ?? [];
+      if (input[FACTS].cause === 'overtaking') {
+        // The specification may show two messages alike that the code tells apart.
+        if (covers.every((position) => covered.has(position))) return;
+        this.isReordering = true;
+      }
+      if (taken === undefined) return void refused?.push(input);
+      out.push(taken);
+      for (const position of covers) covered.add(position);
+    };
+
+    purity.before(from);
+    for (const input of only ?? code.actions(from.state)) take(input);
+    const isLeft = ({ to }: SpecEdge, i: number): boolean =>
+      !covered.has(i) && !isSameState(to, node);
+    this.isStepLeft = graph.stepsFrom(node).some(isLeft);
+    if (only === undefined)
+      for (const input of system.networkInputs(from.state, this.isStepLeft)) take(input);
+    purity.after(from);
+    this.latest = out;
+  }
+
+  private tried(
+    from: Pair<unknown>,
+    node: SpecNode,
+    input: Input,
+    index: number,
+    mismatches: Mismatch<unknown, Input>[],
+  ): Taken | undefined {
+    try {
+      const state = this.purity.next(from, input);
+      if (state === undefined) return undefined;
+      if (state === from.state) return this.wrongIdleStep(from, node, input, index);
+      const key = this.hash.moved(from.state, from, state);
+      return isSameKey(key, from) ? undefined : this.successor(node, input, state, key, index);
+    } catch (error) {
+      // These point to the binding or the specification, and not to the code.
+      if (error instanceof LayoutMismatch || error instanceof TlaError) throw error;
+      // Correct code may reject an order that the specification does not have.
+      if (input[FACTS].cause === 'overtaking') return undefined;
+      if (isNotWritten(error)) this.unwritten.add(input.type);
+      else mismatches.push({ kind: 'code-failed', action: input, error });
+      return undefined;
+    }
+  }
+
+  /**
+   * A small model often shows a missing guard only by a step that changes nothing. Such a step is
+   * wrong if the event names it, and the specification does not have it.
+   */
+  private wrongIdleStep(
+    from: Pair<unknown>,
+    node: SpecNode,
+    input: Input,
+    index: number,
+  ): Taken | undefined {
+    const { patterns, isCall } = this.explainer.demandsOf(input[FACTS]);
+    const isIdle = ({ label, to }: SpecEdge): boolean =>
+      isSameState(to, node) && patterns[0]?.has(label) === true;
+    if (!isCall || this.graph.stepsFrom(node).some(isIdle)) return undefined;
+    return new InferredSuccessor(
+      input,
+      UNEXPLAINED,
+      from.state,
+      partOf(node),
+      from,
+      index,
+      undefined,
+    );
+  }
+
+  private successor(
+    from: SpecNode,
+    input: Input,
+    state: unknown,
+    key: CodeKey,
+    index: number,
+  ): Taken | undefined {
+    const { cause } = input[FACTS];
+    const explanation = this.explained(from, input, state, key);
+    const isOptional = cause !== 'event' && cause !== 'message';
+    const isVoid =
+      explanation === undefined || (cause === 'fault' && explanation.steps.length === 0);
+    if (isOptional && isVoid) return undefined;
+
+    const to =
+      explanation === undefined
+        ? standIn(this.targetOf(state, key), from)
+        : (explanation.steps.at(-1)?.to ?? from);
+    const claim =
+      explanation === undefined
+        ? UNEXPLAINED
+        : this.claimOf(explanation.steps.map(({ label }) => label));
+    return new InferredSuccessor(input, claim, state, partOf(to), key, index, explanation);
+  }
+
+  private explained(
+    from: SpecNode,
+    input: Input,
+    state: unknown,
+    key: CodeKey,
+  ): Explanation | undefined {
+    const { explainer, plain, graph } = this;
+    const facts = input[FACTS];
+    const demands = explainer.demandsOf(facts);
+
+    let found = explainer.single(from, this.targetOf(state, key), demands);
+    if (found === undefined) {
+      for (const { to } of graph.stepsFrom(from)) plain.learn(to.values);
+      found = explainer.single(from, this.targetOf(state, key), demands);
+    }
+    if (found !== undefined && found.covers.length > 1 && plain.omit.length > 0)
+      this.onlyOne(found.covers.flatMap((i) => graph.stepsFrom(from)[i]?.to ?? []));
+    if (found !== undefined || !this.mayTakeSeveral(facts.cause)) return found;
+
+    // The search may show how to read a value, and must then be repeated.
+    for (let tried: Target | undefined; found === undefined; ) {
+      const target = this.targetOf(state, key);
+      if (target.join() === tried?.join()) break;
+      tried = target;
+      found = explainer.single(from, target, demands) ?? this.several(from, target, input);
+    }
+    return found;
+  }
+
+  /** A search for several steps is slow when it fails, as it would for most optional inputs. */
+  private mayTakeSeveral(cause: Cause): boolean {
+    return (
+      cause === 'event' || cause === 'message' || (cause === 'overtaking' && this.isReordering)
+    );
+  }
+
+  private several(from: SpecNode, target: Target, input: Input): Explanation | undefined {
+    const { longer, explainer } = this;
+    const demands = explainer.demandsOf(input[FACTS]);
+    const patterns = demands.patterns.map((one) => [...one].join());
+    // A long way round would explain almost any order.
+    const isDirect = input[FACTS].cause === 'overtaking';
+    const name = JSON.stringify([from.fpA, from.fpB, target, patterns, isDirect]);
+    if (longer.has(name)) return longer.get(name);
+
+    const learn = ({ values }: SpecNode): void => this.plain.learn(values);
+    const found = explainer.several(from, target, demands, isDirect ? undefined : learn);
+    if (longer.size >= CACHE_SIZE) longer.clear();
+    longer.set(name, found);
+    return found;
+  }
+
+  private targetOf(state: unknown, key: CodeKey): Target {
+    const { readings, plain } = this;
+    const slot = key.keyA ^ key.formA;
+    const known = readings.get(slot);
+    if (known?.version === plain.version && isSameKey(known, key)) return known.target;
+
+    const target = plain.of(state);
+    if (readings.size >= CACHE_SIZE) readings.clear();
+    const { keyA, keyB, formA, formB } = key;
+    readings.set(slot, { keyA, keyB, formA, formB, target, version: plain.version });
+    return target;
+  }
+
+  private claimOf(labels: readonly number[]): Label {
+    return getOrCompute(this.claims, labels.length === 1 ? labels[0] : labels.join(), () =>
+      this.labelOfSteps(
+        labels.map((label) => {
+          const { name = '', parameters = [] } = this.action(label) ?? {};
+          return { name, parameters: parameters.map(({ value }) => tlaValue(value)) };
+        }),
+      ),
+    );
+  }
+}
+
+class InferredSuccessor extends CodeSuccessor<unknown, Input> implements Taken {
+  readonly explanation: Explanation | undefined;
+
+  constructor(
+    input: Input,
+    claim: Label,
+    state: unknown,
+    part: PartValue,
+    key: CodeKey,
+    index: number,
+    explanation: Explanation | undefined,
+  ) {
+    super(WHOLE, input, claim, state, [part], key, index);
+    this.explanation = explanation;
+    this.matched = claim.label !== NO_SUCH_STEP && claim.label !== STUTTER;
+  }
+}
+
+function partOf({ values, fpA, fpB }: Pick<SpecNode, 'values' | 'fpA' | 'fpB'>): PartValue {
+  return { values: typedAs(values), a: fpA, b: fpB };
+}
+
+/**
+ * A state that the specification does not have. Its values need not fit the program's layout, so
+ * it gets a fingerprint of its own. Omitted variables keep the values of `near`.
+ */
+function standIn(
+  target: Target,
+  near: SpecNode | undefined,
+): Pick<SpecNode, 'values' | 'fpA' | 'fpB'> {
+  const values = target.map((value, v) => (value < 0 ? (near?.values[v] ?? 0) : value));
+  return { values, fpA: values.reduce(mix, 1), fpB: values.reduce(mix, 2) };
+}
