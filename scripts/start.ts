@@ -3,14 +3,13 @@
  * every transition. It runs the ordinary commands, and prints one row from the JSON of each.
  */
 import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { CONFORM_FLAGS } from '../conformance/support/v8-flags.ts';
 import { ensureBuilt } from './build/ensure.mjs';
+import { type Ended, inBackground, lockstep, root } from './start/commands.mjs';
 import { lostWriteLines, type TraceState } from './start/lost-write.ts';
 import { commandsOf, MISSING_TERM, PROTOCOLS } from './start/plan.ts';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
 const TYPED = 'npm run lockstep --';
 
 /** The fields of `--json` that the rows use. */
@@ -26,25 +25,18 @@ interface Result {
   }[];
 }
 
-/** The commands share this process, because starting and warming up ten would double the time. */
-async function lockstep(command: string): Promise<{ readonly code: number; readonly out: string }> {
-  const program: typeof import('../conformance/cli/run.ts') = await import(
-    new URL('../dist/conformance/cli/run.js', import.meta.url).href
-  );
-  let out = '';
-  const code = await program.run([...command.split(' '), '--workers', '1'], {
-    cwd: root,
-    columns: 100,
-    colors: false,
-    live: false,
-    out: (text) => {
-      out += text;
-    },
-    err: (text) => text.startsWith('Warning') && process.stderr.write(text),
-    interrupted: () => false,
-    setOutputOnAbort: () => {},
-  });
-  return { code, out };
+const ALL = [...PROTOCOLS.flatMap((one) => Object.values(commandsOf(one))), MISSING_TERM];
+/** These are about half of the work, and go to a second processor. */
+const APART = ALL.filter((command) => command.includes('pull-raft'));
+const results = new Map<string, Ended>();
+
+async function resultOf(command: string): Promise<Ended> {
+  const isApart = APART.includes(command);
+  // Instead of waiting for the other process, this one does its later commands.
+  for (const one of isApart ? ALL.filter((other) => !APART.includes(other)) : [command])
+    if (!results.has(one)) results.set(one, await lockstep(one));
+  const ended = isApart ? (await background)[APART.indexOf(command)] : results.get(command);
+  return ended ?? { code: 1, out: '' };
 }
 
 /** Runs a command. Unless it ends as expected, its own report is printed and the script fails. */
@@ -53,7 +45,7 @@ async function run(
   isExpected: (result: Result) => boolean,
   expectedCode: number = 0,
 ): Promise<Result> {
-  const { code, out } = await lockstep(`${command} --json`);
+  const { code, out } = await resultOf(command);
   const result: Result | undefined = code === expectedCode ? JSON.parse(out) : undefined;
   if (result !== undefined && isExpected(result)) return result;
 
@@ -81,6 +73,7 @@ if (process.argv.length > 2) {
   process.exit(process.argv.includes('--help') ? 0 : 1);
 }
 if (!ensureBuilt()) process.exit(1);
+const background = inBackground(APART, CONFORM_FLAGS);
 for (const flag of CONFORM_FLAGS) setFlagsFromString(flag);
 
 const isProved = ({ outcome }: Result): boolean => outcome === 'exhaustive';
