@@ -156,8 +156,8 @@ export function multiPaxosExtendedStepBinding(
   const binding: Binding<ObservedMultiPaxos, Action, ExtendedVariable> = {
     protocol: 'multi-paxos',
     part: 'extended/step',
-    // The network need not lose a message.
-    accept: { unmatched: UNMATCHED_EVENTS, skippable: ['Lose'] },
+    // The network need not lose a message. No model here reaches DoGoOnProposing.
+    accept: { unmatched: UNMATCHED_EVENTS, skippable: ['Lose'], untaken: ['DoGoOnProposing'] },
     relation: 'refines',
     spec: 'spec/multi-paxos/MCMultiPaxosExtended.tla',
     models,

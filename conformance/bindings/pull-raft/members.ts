@@ -125,7 +125,8 @@ export function pullRaftMembersStepBinding(
   const binding: Binding<Running, PullRaftStepAction, MembersVariable> = {
     protocol: 'pull-raft',
     part: 'members-step',
-    accept: { unmatched: UNMATCHED_EVENTS },
+    // It wraps Rollback, which only the models of pull-raft/step reach.
+    accept: { unmatched: UNMATCHED_EVENTS, untaken: ['ConfigRollback'] },
     relation: 'refines',
     spec: SPEC,
     models: modelsOf('MCPullRaftReconfig_step', [

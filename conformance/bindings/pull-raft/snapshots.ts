@@ -129,7 +129,11 @@ export function pullRaftSyncStepBinding(
   const binding: Binding<Running, SnapshotsEvent, SyncVariable> = {
     protocol: 'pull-raft',
     part: 'initial-sync-step',
-    accept: { unmatched: UNMATCHED_EVENTS },
+    // These wrap actions that only the models of pull-raft/step reach.
+    accept: {
+      unmatched: UNMATCHED_EVENTS,
+      untaken: ['SyncRollback', 'SyncAnswerReads', 'SyncHandleStepUpRequest'],
+    },
     relation: 'refines',
     spec: SPEC,
     models: modelsOf('MCPullRaftInitialSync', [{ name: 'step' }]),
