@@ -106,7 +106,8 @@ function adviceOn<S, A extends Tagged>(
 ): readonly string[] {
   if (m.kind === 'spec-only' && m.departure !== undefined) {
     const name = sides.nameOf(sides.labelOfInstance[m.instance] ?? STUTTER);
-    return [sides.departures.advice(m.departure, name)];
+    // A stub declines every step.
+    return sides.unwritten.size > 0 ? [] : [sides.departures.advice(m.departure, name)];
   }
   if (m.kind === 'code-failed' && sides.isInferred)
     return [

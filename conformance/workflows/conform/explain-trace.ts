@@ -37,6 +37,7 @@ import {
   shownPath,
   sourceReader,
 } from '../../runner/index-node.ts';
+import { attempt } from '../../support/index.ts';
 import { frameText, userFrames } from '../../support/index-node.ts';
 import type { ModelReport, TraceFailureDocument, TraceReport } from './model-report.ts';
 import { type Context, emptyReport, explain, explorerOf, reportOf, styleFor } from './run.ts';
@@ -321,6 +322,7 @@ function inCode(
         (action) => sides.labelFor(action, from).text === label,
       );
       const type = actions[0]?.type ?? sides.actionTypes.find((one) => one === name);
+      if (actions.length === 0 && sides.isInferred) return { place: 'no event names this step' };
       if (type === undefined)
         return { place: 'the binding maps no action of the code to this step in this state' };
       const source = binding.source(type);
@@ -332,8 +334,10 @@ function inCode(
         : actions.filter((action) => action.type === type).slice(0, MAX_ATTEMPTS);
       const nth = Math.max(
         0,
+        // The report of the step shows an exception, such as that of a stub.
         ...attempts.map(
-          (action) => returnTaken(source.name, () => sides.code.next(from, action)) ?? 0,
+          (action) =>
+            attempt(() => returnTaken(source.name, () => sides.code.next(from, action))) ?? 0,
         ),
       );
       return {

@@ -75,6 +75,15 @@ function reduce(s: Lock, { kind, id }: { kind: 'lock' | 'unlock'; id: string }):
   expect(await folder.run(['conform'])).toMatchObject({ code: 0 });
 });
 
+test('a replay of a skeleton names the function to write', async () => {
+  const folder = await lock();
+  await folder.run(['init', 'new', '--from', 'FairLock.tla']);
+  expect(await folder.run(['replay', 'new/binding.ts'])).toMatchObject({
+    code: 20,
+    out: expect.stringContaining('Acquire is not written yet'),
+  });
+});
+
 test('the page shows the binding that init writes', async () => {
   const shown = block('reducers.md', '// binding.ts of two-phase commit').replace(/.*\n/, '');
   expect((await example()).read('binding.ts')).toContain(shown.trim());
