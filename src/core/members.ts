@@ -2,12 +2,17 @@
  * The checks on an operator's request that are the same in every protocol. Each protocol adds its
  * own, such as when a learner has caught up.
  */
-import { compare, insert } from './collections.ts';
+import { compare, insert, sortedSet } from './collections.ts';
 
 /** The servers of a cluster. Both lists are sorted. */
 export interface MemberLists {
   readonly voters: readonly string[];
   readonly learners: readonly string[];
+}
+
+/** A caller may list members in any order or twice, and the decoders accept only sorted sets. */
+export function sortedMembers({ voters, learners }: MemberLists): MemberLists {
+  return { voters: sortedSet(voters), learners: sortedSet(learners) };
 }
 
 /**

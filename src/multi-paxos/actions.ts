@@ -9,6 +9,7 @@ import {
   spliced,
   update,
 } from '../core/index.ts';
+import { sortedMembers } from '../core/members.ts';
 import {
   Base,
   Behind,
@@ -186,15 +187,16 @@ export function BecomeLeader(c: MultiPaxosConfig, i: string, s: MultiPaxosState)
  * in the next slot, without waiting for earlier slots.
  * MultiPaxosMembers!ProposeToVoters: it must know the voters of that slot, and any new voter must
  * be caught up.
- * @param members the new members, if the command is a membership change
+ * @param wanted the new members, if the command is a membership change
  */
 export function Propose(
   c: MultiPaxosConfig,
   i: string,
   s: MultiPaxosState,
   v: Value,
-  members?: Members,
+  wanted?: Members,
 ): Result {
+  const members = wanted && sortedMembers(wanted);
   if (s.phase !== 'lead') return undefined;
   if (s.best.length > 0) return undefined;
   if (c.alpha !== undefined && LastSlot(s) >= s.commit + c.alpha) return undefined;

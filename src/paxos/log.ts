@@ -31,7 +31,8 @@ export function AcceptedBy(heard: readonly PaxosMessage[], b: Ballot, v: Value):
  * console.log(majorities(['a', 'b'])); // => [ [ 'a', 'b' ] ]
  */
 export function majorities(acceptors: readonly string[]): readonly (readonly string[])[] {
+  const all = [...new Set(acceptors)];
   let subsets: readonly (readonly string[])[] = [[]];
-  for (const a of acceptors) subsets = subsets.concat(subsets.map((S) => [...S, a]));
-  return subsets.filter((Q) => 2 * Q.length > acceptors.length);
+  for (const a of all) subsets = subsets.concat(subsets.map((S) => [...S, a]));
+  return subsets.filter((Q) => 2 * Q.length > all.length);
 }

@@ -4,6 +4,7 @@
  * configuration. reconfig.ts names the paper.
  */
 import { compare, insert, none, within } from '../core/index.ts';
+import { sortedMembers } from '../core/members.ts';
 import {
   among,
   ConfigOf,
@@ -70,8 +71,9 @@ export function Reconfigure(
   c: PullRaftConfig,
   i: string,
   s: PullRaftState,
-  { voters, learners }: Members,
+  wanted: Members,
 ): PullRaftOutcome {
+  const { voters, learners } = sortedMembers(wanted);
   const config = ConfigOf(c, s);
   if (s.state !== 'Primary') return undefined;
   if (config.version >= (c.bounds?.maxVersion ?? Number.POSITIVE_INFINITY)) return undefined;

@@ -204,3 +204,7 @@ describe('restarts (2.5, stable storage)', () => {
     expect(RestartLearner()).toEqual(unaware);
   });
 });
+
+it('an acceptor that is listed twice is no majority of two', () => {
+  expect(majorities(['a1', 'a1', 'a2'])).toEqual([['a1', 'a2']]);
+});
