@@ -18,7 +18,8 @@
  * To decide that, the model's step is repeated with bounds that rule out nothing, and the server
  * must then agree with it. That step runs the same branches as the model's, with other limits.
  *
- * After each step, its messages and its durable state must also decode to what they were.
+ * The server's result must not depend on how a set in the input is listed (sets.ts). After each
+ * step, its messages must decode to what they were, and its durable state is written (writes.ts).
  *
  * A failure is an exception, which the runner reports like one of the code, with a path to it. A
  * search caches the steps of each process, so all this adds little to its time.
@@ -36,6 +37,8 @@ import {
 import { Codecs } from './codecs.ts';
 import { firstDifference } from './same-data.ts';
 import type { Server } from './server.ts';
+import { LISTINGS, relisted } from './sets.ts';
+import { Writes } from './writes.ts';
 
 /** What an application has made of the applied values. */
 const CONDENSED: readonly string[] = ['condensed', ''];
@@ -66,14 +69,21 @@ class AsServer<
   private readonly c: C;
   private readonly loosened: C;
   private readonly codecs: Codecs<C, S, M, D>;
+  private readonly writes: Writes<S, D>;
   private readonly configs: Map<string, C> = new Map();
 
-  constructor(protocol: Protocol<C, S, I, M, D>, server: Server<C, S, M, D>, c: C) {
+  constructor(
+    protocol: Protocol<C, S, I, M, D>,
+    server: Server<C, S, M, D>,
+    c: C,
+    writes: Writes<S, D>,
+  ) {
     this.protocol = protocol;
     this.server = server;
     this.c = c;
     this.loosened = server.loosened(c);
     this.codecs = new Codecs(protocol, server, c);
+    this.writes = writes;
   }
 
   init(self: string): S {
@@ -106,8 +116,21 @@ class AsServer<
       const expected = this.take({ ...call, c: this.loosened });
       if (this.complaint(expected, step, onServer.input) !== undefined) this.blame(call, expected);
     }
-    if (inModel !== undefined) this.codecs.checkOutput(state, inModel);
+    this.checkSets(onServer, step);
+    if (inModel === undefined) return undefined;
+    this.codecs.checkSent(inModel.send);
+    this.writes.check(state, inModel.state, this.codecs);
     return inModel;
+  }
+
+  private checkSets(call: Call<C, S, I>, expected: Outcome<S, M>): void {
+    for (const listing of LISTINGS) {
+      const input = relisted(call.input, listing);
+      if (input === call.input) return;
+      const complaint = this.complaint(expected, this.take({ ...call, input }), input);
+      if (complaint !== undefined)
+        throw new Error(`with the sets of the input listed ${listing.name}, the step ${complaint}`);
+    }
   }
 
   private take({ c, self, state, input }: Call<C, S, I>): Outcome<S, M> {
@@ -134,12 +157,9 @@ class AsServer<
   ];
 
   private inputOnServer(input: I): I {
-    const { m, voters } = propertiesOf(input);
+    const { m } = propertiesOf(input);
     if (m !== undefined)
       return { ...input, m: this.sparseMessage(this.codecs.received(asGiven(m))) };
-    // An operator may name the voters in any order.
-    if (input.type === 'ChangeVoters' && Array.isArray(voters))
-      return { ...input, voters: voters.toReversed() };
     return input.type === 'TakeSnapshot' ? { ...input, machine: CONDENSED } : input;
   }
 
@@ -197,7 +217,9 @@ export function asServer<
   M extends object,
   D extends object,
 >(protocol: Protocol<C, S, I, M, D>, server: Server<C, S, M, D>): Protocol<C, S, I, M, D> {
-  const of = kept((c: C) => new AsServer(protocol, server, c));
+  // The runner repeats a step with a new configuration, so all configurations share this.
+  const writes = new Writes<S, D>(protocol);
+  const of = kept((c: C) => new AsServer(protocol, server, c, writes));
   return {
     init: (c, self) => of(c).init(self),
     step: (c, self, state, input) => of(c).step(self, state, input),

@@ -1,6 +1,6 @@
 /** Passes messages and durable state through a server's encoders and decoders. */
-import { kept, type Step, same } from '../../../src/core/index.ts';
-import type { Disk } from './disk.ts';
+import { kept } from '../../../src/core/index.ts';
+import type { Disk, Run } from './disk.ts';
 import { firstDifference } from './same-data.ts';
 import type { Server } from './server.ts';
 
@@ -62,20 +62,20 @@ export class Codecs<C, S extends object, M extends object, D extends object> {
     const copy =
       this.disk === undefined
         ? this.readWhole(durable)
-        : decoded('its disk', durable, this.disk(this.c, undefined, state));
+        : decoded('its disk', durable, this.disk(this.c, [state]));
     return { ...state, ...copy };
   });
 
-  /** Sends the messages of a step, and writes what it has changed. */
-  checkOutput(before: S, { state, send }: Step<S, M>): void {
-    for (const m of send) this.transmit(m);
+  checkSent(messages: readonly M[]): void {
+    for (const m of messages) this.transmit(m);
+  }
 
-    const durable = this.durable(state);
-    const old = this.durable(before);
-    if (same(old, durable) === old) return;
+  /** Writes the states of each run in turn. All end in `state`, which the disk must then have. */
+  checkWritten(state: S, runs: readonly Run<S>[]): void {
     if (this.disk === undefined) return void this.fromDisk(state);
+    const durable = this.durable(state);
     decoded('its durable state', durable, this.server.decodeDurable(durable));
-    decoded('its disk', durable, this.disk(this.c, before, state));
+    for (const run of runs) decoded('its disk', durable, this.disk(this.c, run));
   }
 
   /**

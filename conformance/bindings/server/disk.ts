@@ -10,11 +10,14 @@ import {
   storedOf,
 } from '../../../src/replica/records.ts';
 
+/** The states of one process, oldest first. */
+export type Run<S> = readonly [S, ...S[]];
+
 /**
- * Writes `before`, if there is one, and then `after`, and reads the disk.
+ * Writes the states in turn to an empty disk, and reads it.
  * @returns undefined if the decoder refuses what was written
  */
-export type Disk<C, S, D> = (c: C, before: S | undefined, after: S) => D | undefined;
+export type Disk<C, S, D> = (c: C, states: Run<S>) => D | undefined;
 
 const GROUP = 0;
 
@@ -24,16 +27,22 @@ export function recordDisk<C, S extends object, D>({
   stored,
   restored,
 }: Pick<Runnable<C, S, unknown, never, D>, 'durable' | 'stored' | 'restored'>): Disk<C, S, D> {
-  const write = (records: Records, before: Stored | undefined, after: S): Records => {
-    const pieces = new Pieces(GROUP, recordsOf('machine', records));
-    const changes = difference(GROUP, before, stored(durable(after)), pieces);
-    return changed(records, [...changes, ...pieces.changes()]);
-  };
-  const whole = kept((state: S) => write([], undefined, state));
+  const write = (records: Records, before: Stored | undefined, after: Stored, pieces: Pieces) =>
+    changed(records, [...difference(GROUP, before, after, pieces), ...pieces.changes()]);
+  const whole = kept((state: S) =>
+    write([], undefined, stored(durable(state)), new Pieces(GROUP, [])),
+  );
 
-  return (c, before, after) => {
-    const records =
-      before === undefined ? whole(after) : write(whole(before), stored(durable(before)), after);
+  return (c, [first, ...later]) => {
+    let records = whole(first);
+    let onDisk = stored(durable(first));
+    // A replica keeps this index from one write to the next.
+    const pieces = new Pieces(GROUP, recordsOf('machine', records));
+    for (const state of later) {
+      const next = stored(durable(state));
+      records = write(records, onDisk, next, pieces);
+      onDisk = next;
+    }
     return restored(c, storedOf(GROUP, records));
   };
 }

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { deepPaxosBinding } from '../../../../conformance/bindings/paxos/extended.ts';
 import { paxosWide } from '../../../../conformance/bindings/paxos/wide.ts';
+import { onServers } from '../../../../conformance/bindings/server/as-server.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
-import { majorities, paxos } from '../../../../src/paxos/index.ts';
+import { decode, decodeDurable, majorities, paxos } from '../../../../src/paxos/index.ts';
 
 type Protocol = typeof paxos.protocol;
 
@@ -48,6 +49,28 @@ test('finds that a proposer stores its ballot in two bytes', async () => {
   const short: Protocol['durable'] = (s) =>
     durable(s.role === 'proposer' ? { ...s, bal: s.bal % 2 ** 16 } : s);
   await expect(check('wide_1', { durable: short })).rejects.toThrow(/RestartProposer/);
+});
+
+test('finds that an acceptance which arrives twice counts twice', async () => {
+  // A `Set` removes only identical objects, and each arrival is decoded into a new one.
+  const counting: Protocol['step'] = (c, self, s, input) => {
+    if (input.type !== 'Learn') return step(c, self, s, input);
+    const votes = [...new Set(input.heard)].flatMap((m) =>
+      m.type === '2b' && m.bal === input.b && m.val === input.v ? [m.acc] : [],
+    );
+    const isChosen = c.quorums.some((Q) => votes.filter((a) => Q.includes(a)).length >= Q.length);
+    return step({ ...c, quorums: isChosen ? [[]] : [] }, self, s, input);
+  };
+  const binding = deepPaxosBinding({
+    paxos: onServers(
+      { ...paxos, protocol: { ...paxos.protocol, step: counting } },
+      { config: (c) => c, loosened: (c) => c, decode, decodeDurable },
+    ),
+    majorities,
+  });
+  await expect(
+    expectLockstep({ ...binding, wide: paxosWide }, { model: 'wide_4' }),
+  ).rejects.toThrow(/Learn.*with each element twice/);
 });
 
 test('finds that the first quorum is taken for the smallest', async () => {

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { raftServer } from '../../../../conformance/bindings/raft/server.ts';
 import { asServer } from '../../../../conformance/bindings/server/as-server.ts';
 import type { Server } from '../../../../conformance/bindings/server/server.ts';
-import { append, items, type List } from '../../../../src/core/index.ts';
+import { append, items, kept, type List } from '../../../../src/core/index.ts';
 import * as raft from '../../../../src/raft/index.ts';
 
 const servers = ['b', '10', '9'];
@@ -142,6 +142,91 @@ test("the application's snapshot is ignored", () => {
   );
 });
 
+describe('a set in the input', () => {
+  const c = { ...config, initVoters: servers, checkQuorum: true };
+  const chief = { ...raft.protocol.init(c, 'b'), state: 'Leader', leaderId: 'b' } as const;
+  const loseQuorum = (bug: (heard: readonly string[]) => readonly string[], heard: string[]) => {
+    const faulty: Raft['step'] = (own, i, s, input) =>
+      step(own, i, s, input.type === 'LoseQuorum' ? { ...input, heard: bug(input.heard) } : input);
+    return () => checked({ step: faulty }).step(c, 'b', chief, { type: 'LoseQuorum', heard });
+  };
+
+  test('may be listed in any way', () => {
+    expect(loseQuorum((heard) => heard, ['b'])()?.state.state).toBe('Follower');
+  });
+
+  test('is counted by its length', () => {
+    const counting = (heard: readonly string[]) => (heard.length >= 2 ? servers : heard);
+    expect(loseQuorum(counting, ['b'])).toThrow('with each element twice, the step is refused');
+  });
+
+  test('is taken to be in order', () => {
+    const first = (heard: readonly string[]) => heard.slice(0, 1);
+    expect(loseQuorum(first, ['9', 'b'])).toThrow('in reverse order');
+  });
+
+  test('loses only the repeats that are neighbours', () => {
+    const counting = (heard: readonly string[]) =>
+      heard.filter((j, k) => j !== heard[k - 1]).length > 2 ? servers : [];
+    expect(loseQuorum(counting, ['9', 'b'])).toThrow('twice in a row, the step is refused');
+  });
+});
+
+describe('a cache in durable', () => {
+  const follower = { ...start, currentTerm: 2, log: HEARTBEAT.entries };
+  const overwrite = {
+    type: 'HandleAppendEntriesRequest',
+    m: { ...HEARTBEAT, term: 2, entries: [{ term: 2, type: 'noop' }] },
+  } as const;
+
+  /** Has one copy for all long logs with the same complete chunks. */
+  function caching(
+    refresh: (copy: raft.Entry[], log: List<raft.Entry>) => raft.Entry[],
+  ): Raft['durable'] {
+    const cell = kept((_: object): { copy: raft.Entry[] } => ({ copy: [] }));
+    return (s) => {
+      if (!('full' in s.log)) return raft.protocol.durable(s);
+      const known = cell(s.log.full);
+      known.copy = refresh(known.copy, s.log);
+      return { ...raft.protocol.durable(s), log: known.copy };
+    };
+  }
+  const byLength = () =>
+    caching((copy, log) => (copy.length === log.length ? copy : [...items(log)]));
+
+  test('misses an overwritten entry, which a short log is enough to show', () => {
+    expect(checked().step(config, '9', follower, overwrite)?.state.log).toEqual(
+      overwrite.m.entries,
+    );
+    expect(() => checked({ durable: byLength() }).step(config, '9', follower, overwrite)).toThrow(
+      'with 70 more items at the start of log, a result of durable differs from its state in log[70].term',
+    );
+  });
+
+  test('misses an entry that several steps between two writes have replaced', () => {
+    const truncating: Raft['step'] = (c, i, s, input) =>
+      input.type === 'Apply' ? { state: { ...s, log: [] }, send: [] } : step(c, i, s, input);
+    const protocol = checked({ step: truncating, durable: byLength() });
+    const empty = protocol.step(config, '9', follower, { type: 'Apply' })?.state ?? follower;
+    expect(() => protocol.step(config, '9', empty, overwrite)).toThrow('log[70].term');
+  });
+
+  test('changes an earlier result, which the driver still holds', () => {
+    const durable = caching((copy, log) => Object.assign(copy, items(log), { length: log.length }));
+    expect(() => checked({ durable }).step(config, 'b', leader, REQUEST)).toThrow('log.length');
+  });
+
+  test('fails again when the runner repeats the step, although the cache has changed', () => {
+    let isStale = true;
+    const durable: Raft['durable'] = (s) =>
+      raft.protocol.durable(isStale ? { ...s, log: follower.log } : s);
+    const protocol = checked({ durable });
+    expect(() => protocol.step(config, '9', follower, overwrite)).toThrow('log[0].term');
+    isStale = false;
+    expect(() => protocol.step({ ...config }, '9', follower, overwrite)).toThrow('log[0].term');
+  });
+});
+
 describe('the output of a step', () => {
   const changing =
     (change: (result: NonNullable<raft.RaftOutcome>) => raft.RaftOutcome): Raft['step'] =>
@@ -192,7 +277,7 @@ describe('the output of a step', () => {
       log: items(s.log).slice(0, 65),
     });
     expect(() => checked({ durable }).step(config, 'b', withEntries(64), REQUEST)).toThrow(
-      'encoding and decoding its disk changes .log.length',
+      'after the step, a result of durable differs from its state in log.length',
     );
   });
 });
