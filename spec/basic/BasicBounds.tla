@@ -32,6 +32,8 @@ Again == <<{s1}, {s1}>>
 ThenRivals == <<{s1}, {s1, s2}>>
 TwiceInTurn == InTurn \o InTurn
 \* @type: Seq(Set($server));
+AnybodyTwice == <<Server, Server>>
+\* @type: Seq(Set($server));
 Anybody == <<Server, Server, Server, Server, Server, Server>>
 
 \* Besides requests for votes, only these messages are sent. Each is <<type, from, to, term>>.

@@ -1,6 +1,6 @@
 -------------------------------------- MODULE MCBasicPullRaft --------------------------------------
 \* BasicPullRaft with the bounds of its models.
-EXTENDS BasicPullRaft
+EXTENDS BasicPullRaft, TLC
 
 CONSTANTS
     (* @type: $server;           *) s1,
@@ -11,6 +11,19 @@ CONSTANTS
     (* @type: Int;               *) MaxMessages
 
 INSTANCE BasicBounds
+
+\* TLC cannot use a symmetry that comes from an instance, so BasicBounds does not define it.
+ServerSymmetry == Permutations(Server)
+
+\* A server may pull and report at any time, so with MaxMessages alone, millions of states come
+\* before the first rollback. This constraint divides the number among the types of messages. It
+\* also keeps servers silent in term 0, where their messages would triple the states.
+FewOfEachType ==
+    LET Count(type) == Cardinality({m \in msgs : m.type = type})
+    IN  /\ \A m \in msgs : currentTerm[m.from] > 0
+        /\ Count("RequestVote") <= 4
+        /\ Count("RequestVoteResponse") <= 2
+        /\ \A type \in {"PullEntries", "PullEntriesResponse", "UpdatePosition"} : Count(type) <= 1
 
 \* The messages by which server i, in term t, pulls from j, in term u.
 \* @type: ($server, Int, $server, Int) => Set(<<Str, $server, $server, Int>>);

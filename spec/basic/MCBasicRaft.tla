@@ -1,6 +1,6 @@
 ---------------------------------------- MODULE MCBasicRaft ----------------------------------------
 \* BasicRaft with the bounds of its models.
-EXTENDS BasicRaft
+EXTENDS BasicRaft, TLC
 
 CONSTANTS
     (* @type: $server;           *) s1,
@@ -12,6 +12,9 @@ CONSTANTS
 
 INSTANCE BasicBounds
 
+\* TLC cannot use a symmetry that comes from an instance, so BasicBounds does not define it.
+ServerSymmetry == Permutations(Server)
+
 \* The messages by which leader i sends entries to j in term t.
 \* @type: ($server, $server, Int) => Set(<<Str, $server, $server, Int>>);
 Push(i, j, t) == {<<"AppendEntries", i, j, t>>, <<"AppendEntriesResponse", j, i, t>>}
@@ -22,9 +25,6 @@ Conflict == Only({Vote(s3, s1, 1), Vote(s3, s2, 2)} \cup Push(s2, s1, 2))
 \* Server s3 elects s1 and then s2, and both send it entries.
 Stale ==
     Only({Vote(s3, s1, 1), Vote(s3, s2, 2), <<"AppendEntries", s1, s3, 1>>} \cup Push(s2, s3, 2))
-
-\* Server s3 elects s1, whose heartbeat tells its rival s2 that it has lost.
-Defeat == Only({Vote(s3, s1, 1), <<"AppendEntries", s1, s2, 1>>})
 
 \* Server s1 leads twice, and sends its entries only in the second term.
 SecondTerm == Only({Vote(s2, s1, 1), Vote(s2, s1, 2)} \cup Push(s1, s2, 2))

@@ -51,17 +51,7 @@ function handlersOf(m: Message): readonly Input[] {
   }
 }
 
-const SEARCHED = [
-  'small',
-  'alone',
-  'votes',
-  'old_vote',
-  'defeat',
-  'logs',
-  'terms',
-  'conflict',
-  'stale',
-];
+const SEARCHED = ['small', 'alone', 'votes', 'old_vote', 'logs', 'terms', 'conflict', 'stale'];
 /** Two larger models are tested with random walks. */
 const WALKS = { count: 2, depth: 120, rare: ['Restart', 'Timeout'] };
 const model = (name: string) => ({ name, config: `models/MCBasicRaft_${name}.cfg` });
@@ -74,6 +64,8 @@ export function basicRaftBinding(code: Code = original): AnyBinding {
     models: [
       ...SEARCHED.map(model),
       { ...model('again'), name: 'two-terms' },
+      // The largest comes last, so that most bugs show sooner.
+      model('ordinary_small'),
       ...['walks', 'walks_even'].map((name) => ({ ...model(name), walks: WALKS })),
     ],
     relation: 'identical',
