@@ -8,7 +8,7 @@ import { CONFORM_FLAGS } from '../conformance/support/v8-flags.ts';
 import { ensureBuilt } from './build/ensure.mjs';
 import { type Ended, inBackground, lockstep, root } from './start/commands.mjs';
 import { lostWriteLines, type TraceState } from './start/lost-write.ts';
-import { commandsOf, MISSING_TERM, PROTOCOLS } from './start/plan.ts';
+import { commandsOf, MISSING_TERM, ORDINARY, PROTOCOLS } from './start/plan.ts';
 
 const TYPED = 'npm run lockstep --';
 
@@ -26,8 +26,8 @@ interface Result {
 }
 
 const ALL = [...PROTOCOLS.flatMap((one) => Object.values(commandsOf(one))), MISSING_TERM];
-/** These are about half of the work, and go to a second processor. */
-const APART = ALL.filter((command) => command.includes('pull-raft'));
+/** These go to a second processor. They are half of the work, so both processes end together. */
+const APART = ALL.filter((command) => /pull-raft|^(check|replay) paxos/.test(command));
 const results = new Map<string, Ended>();
 
 async function resultOf(command: string): Promise<Ended> {
@@ -82,7 +82,7 @@ console.log(
 );
 for (const protocol of PROTOCOLS) {
   const { check, replay, conform } = commandsOf(protocol);
-  console.log(`\n${protocol.title}`);
+  console.log(`\n${protocol.title}${protocol.isScenario ? ', in one scenario' : ''}`);
 
   const checked = await run(check, isProved);
   printRow(checked, checked.distinct, 'states', check);
@@ -93,7 +93,7 @@ for (const protocol of PROTOCOLS) {
 }
 
 console.log(
-  '\nA planted bug: without the term in its progress reports, pull-based Raft loses a write',
+  '\nA planted bug, in one scenario: without the term in its reports, pull-based Raft loses a write',
 );
 const lost = await run(MISSING_TERM, ({ property }) => property === 'CommittedStays', 12);
 printRow(lost, lost.distinct, 'states', MISSING_TERM);
@@ -101,5 +101,7 @@ for (const line of lostWriteLines(lost.trace?.states ?? [])) console.log(line);
 
 console.log(`
 Limits  Each proof covers one small model, with three servers and few terms, entries and messages.
+        A scenario allows only the candidates and messages that it lists, and omits some actions.
+        To check either Raft with any candidates and every action, use --model ${ORDINARY}.
         The traces and the wide models are only tests. Each command prints its bounds.
 PASSED  Code and specification agree within these limits, and the planted bug was found.`);
