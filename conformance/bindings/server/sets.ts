@@ -25,13 +25,19 @@ export interface Listing {
 const copyOfObject = kept((x: object) => structuredClone(x));
 const copy = (x: unknown): unknown => (typeof x === 'object' && x !== null ? copyOfObject(x) : x);
 
+const everyOther = (set: List, first: number): List => set.filter((_, k) => k % 2 === first);
+
 /** One listing is not enough, because repeats far apart can hide a reliance on the order. */
 export const LISTINGS: readonly Listing[] = [
   {
     name: 'in reverse order, with each element twice',
     of: kept((set) => set.toReversed().flatMap((x) => [x, copy(x)])),
   },
-  { name: 'twice in a row', of: kept((set) => [...set, ...set.map(copy)]) },
+  {
+    // Sorting puts similar messages side by side, and the reverse order keeps them there.
+    name: 'in a mixed order, and then once more',
+    of: kept((set) => [...everyOther(set, 0), ...everyOther(set, 1), ...set.map(copy)]),
+  },
 ];
 
 /** Lists the sets of an input in another way. Returns the same input if it has none. */

@@ -165,10 +165,15 @@ describe('a set in the input', () => {
     expect(loseQuorum(first, ['9', 'b'])).toThrow('in reverse order');
   });
 
+  test('is taken to keep its neighbours', () => {
+    const hasGap = (heard: readonly string[]) => (`${heard}`.includes('x,z,y') ? servers : []);
+    expect(loseQuorum(hasGap, ['x', 'y', 'z'])).toThrow('in a mixed order');
+  });
+
   test('loses only the repeats that are neighbours', () => {
     const counting = (heard: readonly string[]) =>
       heard.filter((j, k) => j !== heard[k - 1]).length > 2 ? servers : [];
-    expect(loseQuorum(counting, ['9', 'b'])).toThrow('twice in a row, the step is refused');
+    expect(loseQuorum(counting, ['9', 'b'])).toThrow('and then once more, the step is refused');
   });
 });
 
