@@ -112,6 +112,10 @@ export class Mail {
     this.silences.delete(from);
   }
 
+  forgetQuestion(to: string): void {
+    this.questions.delete(to);
+  }
+
   /**
    * Selects the messages of a turn that are worth sending. A new term invalidates the missed
    * entries and the requests in flight.

@@ -56,10 +56,12 @@ export class RawLinks {
         for (const item of items) this.outgoing.push({ from: self, to, body: bodyOf(item) });
       },
       delayed: (peer, delay) => loop.delayed(peer, delay),
+      mayHaveLost: (peer) => loop.mayHaveLost(peer),
     });
   }
 
   tick(now: number): void {
+    this.links.probe();
     if (now < this.tickAt) return;
     this.tickAt = now + this.links.period;
     this.links.tick();

@@ -16,7 +16,7 @@ import {
 import type { Cancel, World } from './world/world.ts';
 
 interface Group {
-  readonly loop: Pick<Loop<unknown>, 'delayed' | 'view'>;
+  readonly loop: Pick<Loop<unknown>, 'delayed' | 'mayHaveLost' | 'view'>;
   readonly replica: Replica;
   readonly snapshots: { postpone(): void };
 }
@@ -37,6 +37,9 @@ function isCommand(request: Request): request is Command {
   return request.type !== 'RegisterRequest' && request.type !== 'ReadRequest';
 }
 
+/** The shortest timer, in milliseconds. */
+const MIN_DELAY = 0.1;
+
 export class Traffic {
   private readonly options: TrafficOptions;
   private readonly links: Links<Envelope>;
@@ -44,6 +47,7 @@ export class Traffic {
   private readonly watched: Map<Group, { readonly index: number; readonly since: number }> =
     new Map();
   private cancelTick: Cancel | undefined;
+  private nextProbe: { readonly at: number; readonly cancel: Cancel } | undefined;
   private isClosed = false;
 
   constructor(options: TrafficOptions) {
@@ -65,12 +69,16 @@ export class Traffic {
       delayed: (peer, delay) => {
         for (const { loop } of options.groups) loop.delayed(peer, delay);
       },
+      mayHaveLost: (peer) => {
+        for (const { loop } of options.groups) loop.mayHaveLost(peer);
+      },
     });
   }
 
   send(to: string, envelopes: readonly Envelope[]): void {
     this.links.send(to, envelopes);
     this.tickLater();
+    this.probeLater();
   }
 
   receive(from: string, items: readonly WireItem[]): void {
@@ -85,11 +93,13 @@ export class Traffic {
       this.links.refusedBy(from);
     if (envelopes.length > 0) this.options.deliver(from, envelopes);
     this.tickLater();
+    this.probeLater();
   }
 
   close(): void {
     this.isClosed = true;
     this.cancelTick?.();
+    this.nextProbe?.cancel();
   }
 
   private payloadOf(envelope: Envelope): Payload | undefined {
@@ -140,6 +150,20 @@ export class Traffic {
       return now - watched.since;
     this.watched.set(group, { index: last, since: now });
     return 0;
+  }
+
+  private probeLater(): void {
+    const at = this.links.probeAt;
+    if (at >= (this.nextProbe?.at ?? Number.POSITIVE_INFINITY) || this.isClosed) return;
+    const { world } = this.options;
+    this.nextProbe?.cancel();
+    // A timer may fire slightly early, and must not be set again for the same moment.
+    const cancel = world.after(Math.max(MIN_DELAY, at - world.now()), () => {
+      this.nextProbe = undefined;
+      this.links.probe();
+      this.probeLater();
+    });
+    this.nextProbe = { at, cancel };
   }
 
   private tickLater(): void {

@@ -11,12 +11,13 @@
  *   unconfirmed, and the rest waits in a queue of limited size. Messages keep their order.
  * - A message is dropped if its payload is queued or in flight, or has only just arrived.
  * - A packet counts as lost only if a later probe has arrived, or if the peer is silent for two
- *   election timeouts.
+ *   election timeouts. After a probe, the link sends the packet again.
  * - Each packet and receipt is reported as a `Delay`, which pauses the timers that wait for this
  *   peer (see `Timers.delayed`).
  *
  * Small messages on an idle link bypass all of this, except for forwarded commands. So a protocol
- * must not rely on its link to drop copies of small entries (see ../resends.ts).
+ * must not rely on its link to drop copies of small entries (see ../resends.ts). A link that loses
+ * messages numbers the small ones too, and repeats them within a few round trips (see losses.ts).
  *
  * A link only delays, drops or repeats whole messages, which every specification allows. Its
  * signals never reach a protocol, so they confirm no entry, read or lease.
@@ -32,6 +33,8 @@ export interface LinksOptions<T> extends OutboundOptions<T> {
   isConnected(peer: string): boolean;
   transmit(to: string, items: readonly (T | Signal<T>)[]): void;
   delayed(peer: string, delay: Delay): void;
+  /** The peer has noticed a loss, and this end cannot repeat what it sent without a number. */
+  mayHaveLost(peer: string): void;
 }
 
 interface Link<T extends object> {
@@ -67,6 +70,14 @@ export class Links<T extends object> {
     return false;
   }
 
+  /** When `probe` has something to do, by the clock of the options. */
+  get probeAt(): number {
+    let first = Number.POSITIVE_INFINITY;
+    for (const { outbound } of this.links.values())
+      if (outbound.isSending) first = Math.min(first, outbound.probeAt(this.now));
+    return first;
+  }
+
   /** See `Outbound.hasBacklog`. */
   get hasBacklog(): boolean {
     return [...this.links.values()].some(({ outbound }) => outbound.hasBacklog(this.now));
@@ -94,7 +105,10 @@ export class Links<T extends object> {
     if (signal.kind !== 'probe')
       this.options.delayed(from, { direction: 'in', queuedAt: signal.queuedAt });
     const messages = inbound.receive(signal);
-    if (inbound.unconfirmed >= RECEIPT_SHARE * this.options.sizes.window)
+    const urgency = signal.kind === 'probe' ? signal.urgency : undefined;
+    if (urgency === 'lossy' && outbound.losses.isNormal(this.now)) this.options.mayHaveLost(from);
+    if (urgency !== undefined) outbound.losses.suspect();
+    if (urgency !== undefined || inbound.unconfirmed >= RECEIPT_SHARE * this.options.sizes.window)
       this.transmit(from, link, []);
     return messages;
   }
@@ -119,6 +133,14 @@ export class Links<T extends object> {
       }
       this.transmit(peer, link, outbound.tick(this.now, isCommitSlow || inbound.isReceiving));
     }
+  }
+
+  /** Asks for the receipts that are overdue on lossy links, which cannot wait for a tick. */
+  probe(): void {
+    const { now } = this;
+    for (const [peer, link] of this.links)
+      if (now >= link.outbound.probeAt(now))
+        this.transmit(peer, link, [link.outbound.urgentProbe(now)]);
   }
 
   private get now(): number {

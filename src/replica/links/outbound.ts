@@ -4,6 +4,7 @@
  */
 import type { Payload } from '../contract/runnable.ts';
 import { lengthOf } from './length.ts';
+import { Losses } from './losses.ts';
 import { type Packet, type Probe, type Receipt, type Sizes, TICKS } from './signals.ts';
 import { splitText, textOf } from './text.ts';
 
@@ -59,12 +60,15 @@ const BUSY_PACKETS = 4;
  * its answer may be lost.
  */
 const MAX_HOLD = 10;
+/** A lost message is sent again until it is this many election timeouts old. */
+const MAX_AGE = 1 / 2;
 /** A longer message travels whole, because its text could exceed the longest possible string. */
 const MAX_TEXT = 2 ** 28;
 
 const never = (): boolean => false;
 
 export class Outbound<T extends object> {
+  readonly losses: Losses;
   private readonly options: OutboundOptions<T>;
   private queue: Shipment<T>[] = [];
   private queuedLength = 0;
@@ -81,6 +85,7 @@ export class Outbound<T extends object> {
 
   constructor(options: OutboundOptions<T>) {
     this.options = options;
+    this.losses = new Losses(options.election);
   }
 
   get isSending(): boolean {
@@ -95,7 +100,7 @@ export class Outbound<T extends object> {
   hasBacklog(now: number): boolean {
     if (!this.isBusy) return false;
     const [oldest] = this.inFlight.values();
-    return oldest !== undefined && now - oldest.shipment.queuedAt >= this.tolerance;
+    return oldest !== undefined && now - oldest.shipment.queuedAt >= this.period;
   }
 
   /**
@@ -110,7 +115,8 @@ export class Outbound<T extends object> {
     const isBusy = isPeerBusy || this.isBusy;
     const isLittle =
       lengths.every((length) => length < small) && lengths.reduce((a, b) => a + b, 0) < packet;
-    if (!isBusy && isLittle && !messages.some(isForwarded)) return messages;
+    const isPlain = !isBusy && isLittle && !messages.some(isForwarded);
+    if (isPlain && this.losses.letsBypass(this.firstPayload(messages)?.name, now)) return messages;
     const huge: T[] = [];
     let n = 0;
     for (const message of messages) {
@@ -142,7 +148,10 @@ export class Outbound<T extends object> {
       if (isComplete || shipment.unconfirmed === 0) this.finish(shipment);
     }
     // A probe from the future belongs to an earlier run.
-    for (const sentAt of probes) if (sentAt <= now) this.loseUntil(sentAt - this.tolerance);
+    for (const sentAt of probes.filter((at) => at <= now)) {
+      this.losses.measured(now - sentAt);
+      this.loseUntil(sentAt - this.losses.tolerance(now), now);
+    }
     return queuedAt;
   }
 
@@ -174,9 +183,21 @@ export class Outbound<T extends object> {
       if (hold.until <= now) this.arrived.delete(name);
     }
     const [oldest] = this.inFlight.values();
-    return oldest !== undefined && now - oldest.sentAt >= this.tolerance
+    return oldest !== undefined && now - oldest.sentAt >= this.period && !this.losses.isLossy(now)
       ? [{ kind: 'probe', sentAt: now }]
       : [];
+  }
+
+  /** When the next urgent probe is due. It is infinite if none is needed. */
+  probeAt(now: number): number {
+    if (this.losses.hasNews) return now;
+    const [oldest] = this.losses.isLossy(now) ? this.inFlight.values() : [];
+    return oldest === undefined ? Number.POSITIVE_INFINITY : this.losses.probeAt(oldest.sentAt);
+  }
+
+  urgentProbe(now: number): Probe {
+    this.losses.probed(now);
+    return { kind: 'probe', sentAt: now, urgency: this.losses.isLossy(now) ? 'lossy' : 'suspect' };
   }
 
   forgetArrivals(): void {
@@ -199,9 +220,18 @@ export class Outbound<T extends object> {
     return this.inFlightLength >= Math.min(window, BUSY_PACKETS * packet);
   }
 
-  /** A probe may overtake the packets of the last tick without making them count as lost. */
-  private get tolerance(): number {
+  /** The milliseconds between two ticks. */
+  private get period(): number {
     return this.options.election / TICKS;
+  }
+
+  /** The other payloads are not looked at, because this runs for every frame. */
+  private firstPayload(messages: readonly T[]): Payload | undefined {
+    for (const message of messages) {
+      const payload = this.options.payloadOf(message);
+      if (payload !== undefined) return payload;
+    }
+    return undefined;
   }
 
   private isCopy({ name }: Payload, now: number): boolean {
@@ -275,17 +305,20 @@ export class Outbound<T extends object> {
   }
 
   /**
-   * Gives up on the packets that were sent until this time. The parts of a message that has partly
-   * arrived are sent again, or a lossy link would never deliver a large message. Any other message
-   * is left to its sender, which knows whether it is still needed.
+   * Sends the packets again that were sent until this time. An old message is left to its sender,
+   * which knows whether it is still needed, unless it has partly arrived. Otherwise a lossy link
+   * would never deliver a large message.
    */
-  private loseUntil(time: number): void {
+  private loseUntil(time: number, now: number): void {
     const lost = [...this.inFlight.values()].filter(({ sentAt }) => sentAt <= time);
     for (const { packet, shipment } of lost) {
       this.leaveWindow(packet.number);
-      if (!shipment.hasConfirmedPart) this.finish(shipment);
+      const isOld = now - shipment.queuedAt > MAX_AGE * this.options.election;
+      if (isOld && !shipment.hasConfirmedPart) this.finish(shipment);
     }
-    if (lost.length > 0) this.unsent = [...lost, ...this.unsent];
+    if (lost.length === 0) return;
+    this.losses.lostPacket(now);
+    this.unsent = [...lost, ...this.unsent];
   }
 
   /**

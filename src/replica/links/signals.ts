@@ -59,6 +59,8 @@ export type Packet<T> = Bundle<T> | Part;
 export interface Probe {
   readonly kind: 'probe';
   readonly sentAt: number;
+  /** Why the sender wants the receipt at once, if it does. See losses.ts. */
+  readonly urgency?: 'suspect' | 'lossy';
 }
 
 export interface Receipt {

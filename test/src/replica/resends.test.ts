@@ -5,7 +5,11 @@ import type { Message, ProtocolName } from '../../../src/replica/index.ts';
 import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
 import { Cluster } from './cluster.ts';
 
-const typeOf = ({ body }: Message): unknown => read.peek(read.peek(body, 'm'), 'type');
+/** A link that suspects a loss puts each message into a bundle. */
+function typeOf({ body }: Message): unknown {
+  const bundled = read.peek(read.peek(body, 'm'), 'messages');
+  return read.peek(read.peek(Array.isArray(bundled) ? bundled[0] : body, 'm'), 'type');
+}
 
 /** A leader whose only follower is `b`, so that every commit needs `b`. */
 class Pair {

@@ -33,6 +33,7 @@ class Pair {
       transmit: (to, items) =>
         this.wire[to as 'a' | 'b'].push(...JSON.parse(JSON.stringify(items))),
       delayed: () => {},
+      mayHaveLost: () => {},
     });
   }
 
@@ -45,6 +46,7 @@ class Pair {
       this.b.tick();
       for (const item of carry(this.wire.a)) if (isSignal(item)) this.a.receive('b', item);
       this.a.tick();
+      this.a.probe();
     }
   }
 }
