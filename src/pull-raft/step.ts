@@ -596,6 +596,21 @@ function requestChange(c: PullRaftConfig, i: string, change: MemberChange): Cour
 }
 
 /**
+ * True if a primary that has removed itself must tell the sender of a query, because a voter with
+ * an old folder may not know of its vote, and nobody else runs for election. The sender must have
+ * the whole log first, or an only voter would elect itself and lose entries.
+ */
+function handsDownConfig(
+  c: PullRaftConfig,
+  i: string,
+  s: RunningMember,
+  m: PullEntriesRequest,
+): boolean {
+  const hasRetired = s.votedFor === i && !ConfigOf(c, s).voters.includes(i);
+  return hasRetired && isUpToDate(s, m) && s.heldBy?.includes(m.from) !== true;
+}
+
+/**
  * Runs after each event once the membership has changed. A primary resends its configuration until
  * every member has confirmed it. A member sends its configuration to a candidate with an older one,
  * and to a primary whose configuration it has not received yet. A member without a vote cannot run
@@ -621,6 +636,9 @@ function spreadConfig(c: PullRaftConfig, i: string, event: PullRaftEvent): Cours
       )
       .with({ m: { type: 'HeartbeatRequest' } }, ({ m }) =>
         replyIf(m.term === currentTerm && config.term < currentTerm, m.from),
+      )
+      .with({ m: { type: 'PullEntriesRequest' } }, ({ m }) =>
+        replyIf(handsDownConfig(c, i, run.state, m), m.from),
       )
       .otherwise(() => run);
   };

@@ -274,6 +274,11 @@ export class Timers {
     );
   }
 
+  /** Whether the election timer has ended since this server last heard a leader, voted or led. */
+  get hasTimedOut(): boolean {
+    return this.attempts > 0;
+  }
+
   /** Records that this server has become the leader. */
   leads(): void {
     this.waitsSince = this.clock.now();

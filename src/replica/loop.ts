@@ -538,8 +538,7 @@ export class Loop<T> {
   /** Refreshes the view, and reacts to its changes. */
   private look(): void {
     const before = this.current;
-    const view = this.replica.view();
-    const after: View = this.poll.isOpen ? { ...view, role: 'candidate', leader: undefined } : view;
+    const after = this.shown(this.replica.view());
     if (after === before) return;
     assert(after.term >= before.term, 'the term of a replica has gone back');
     assert(after.commit >= before.commit, 'fewer entries are committed than before');
@@ -552,6 +551,16 @@ export class Loop<T> {
     if (after.term > before.term || after.role !== before.role) this.readers.startOver();
     this.current = after;
     if (after.voters !== before.voters || after.learners !== before.learners) this.meetMembers();
+  }
+
+  /**
+   * A protocol may keep its leader until the replica runs for election, which some replicas never
+   * do. Their clients' commands would go to a former leader for ever, again after each refusal.
+   */
+  private shown(view: View): View {
+    if (this.poll.isOpen) return { ...view, role: 'candidate', leader: undefined };
+    const isStale = this.timers.hasTimedOut && view.role !== 'leader' && view.leader !== undefined;
+    return isStale ? { ...view, leader: undefined } : view;
   }
 
   /** Lets a leader step down if it hears no quorum, or if its commits stay late. */

@@ -10,6 +10,7 @@ import {
   ConfigOf,
   HasCommittedInTerm,
   isChange,
+  LastIndex,
   LogIsHeld,
   type Members,
   type PullRaftMessage,
@@ -59,10 +60,21 @@ function needsConfig(
   );
 }
 
+/** True if a retired primary is asked by a member that has its log, but not its configuration. */
+function asksRetired(m: PullRaftMessage, s: RunningMember): boolean {
+  if (m.type !== 'PullEntriesRequest' || s.config === undefined) return false;
+  const hasLog = m.exclusive && m.index === LastIndex(s);
+  const isRetired = s.votedFor === m.to && !s.config.voters.includes(m.to);
+  return isRetired && hasLog && !(s.heldBy ?? none()).includes(m.from);
+}
+
 /** The members to which a member must send its configuration during an event. */
 function configReceivers(c: PullRaftModelConfig, handled: Handled): readonly string[] {
   const { a, before, state } = handled;
-  const asks = a.type === 'Receive' && needsConfig(a.m, before, state) ? [a.m.from] : [];
+  const asks =
+    a.type === 'Receive' && (needsConfig(a.m, before, state) || asksRetired(a.m, state))
+      ? [a.m.from]
+      : [];
   // A change goes to all old and new members, and is repeated to each member until it confirms.
   if (took(handled, 'BringConfig') || took(handled, 'Reconfigure'))
     return [...asks, ...[ConfigOf(c, before), ...madeBy(handled)].flatMap(allMembers)];
