@@ -236,11 +236,6 @@ export class Loop<T> {
     this.lateCommits.delayed(peer, delay, this.clock.now());
   }
 
-  /** Recent messages to this peer may be lost, so a request for entries may be repeated now. */
-  mayHaveLost(peer: string): void {
-    this.mail.forgetQuestion(peer);
-  }
-
   /**
    * Appends a value to the log.
    * @param arrivedAt when the value began to wait, if the caller has queued it

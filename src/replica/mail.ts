@@ -32,6 +32,13 @@ const SNAPSHOT_RETRY = 20;
  * large.
  */
 const QUESTION_RETRY = 10;
+/**
+ * Under load, requests follow each other quickly. One is then resent sooner, once it has waited
+ * this many times as long as the earlier ones, and at least for `patience`.
+ */
+const OVERDUE_WAITS = 8;
+/** The weight of the latest wait in the average. */
+const WEIGHT = 1 / 4;
 
 /**
  * The maximum total length of missed entries in flight to one server. The server could not write
@@ -49,7 +56,11 @@ interface Missed {
 /** The last request sent to a server. */
 interface Question {
   readonly text: string;
+  /** When it was first sent, and when last. */
+  readonly since: number;
   readonly at: number;
+  /** The average time from one request to the next different one. */
+  readonly wait: number;
 }
 
 /** Counts the heavy messages sent to a server since its last message. */
@@ -112,10 +123,6 @@ export class Mail {
     this.silences.delete(from);
   }
 
-  forgetQuestion(to: string): void {
-    this.questions.delete(to);
-  }
-
   /**
    * Selects the messages of a turn that are worth sending. A new term invalidates the missed
    * entries and the requests in flight.
@@ -173,14 +180,25 @@ export class Mail {
     return chosen;
   }
 
-  private isWorthSending({ to, m, replaceable }: Outgoing, now: number): boolean {
-    if (replaceable === 'question') {
-      const text = JSON.stringify(m);
-      const asked = this.questions.get(to);
-      if (asked?.text === text && now - asked.at < this.patience * QUESTION_RETRY) return false;
-      this.questions.set(to, { text, at: now });
+  private isWorthAsking(to: string, text: string, now: number): boolean {
+    const longest = this.patience * QUESTION_RETRY;
+    const asked = this.questions.get(to) ?? { text: '', since: now, at: now, wait: longest };
+    if (asked.text !== text) {
+      // One lost request must not delay the next retry much.
+      const latest = Math.min(now - asked.since, OVERDUE_WAITS * asked.wait + 1, longest);
+      const wait = asked.wait + WEIGHT * (latest - asked.wait);
+      this.questions.set(to, { text, since: now, at: now, wait });
       return true;
     }
+    // The pauses double, because the load may just have ended.
+    const pause = Math.max(this.patience, OVERDUE_WAITS * asked.wait, asked.at - asked.since);
+    if (now - asked.at < Math.min(pause, longest)) return false;
+    this.questions.set(to, { ...asked, at: now });
+    return true;
+  }
+
+  private isWorthSending({ to, m, replaceable }: Outgoing, now: number): boolean {
+    if (replaceable === 'question') return this.isWorthAsking(to, JSON.stringify(m), now);
     if (replaceable === 'snapshot') {
       if (
         now - (this.snapshots.get(to) ?? Number.NEGATIVE_INFINITY) <

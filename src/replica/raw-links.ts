@@ -56,7 +56,6 @@ export class RawLinks {
         for (const item of items) this.outgoing.push({ from: self, to, body: bodyOf(item) });
       },
       delayed: (peer, delay) => loop.delayed(peer, delay),
-      mayHaveLost: (peer) => loop.mayHaveLost(peer),
     });
   }
 

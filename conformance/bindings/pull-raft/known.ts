@@ -123,6 +123,10 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
         'The member sends the same report twice, which the specification allows. sources.test.ts counts the reports.',
         ['receiveResponse-no-operand-i2sct', 'receiveResponse-no-operand-3391b'],
       ),
+      ...alike(
+        'The member sends its configuration more often, which the specification allows. members.test.ts counts these messages.',
+        ['handsDownConfig-no-operand-bjmr5', 'handsDownConfig-no-operand-ek7al'],
+      ),
       {
         id: 'mayCommit-no-operand-lgsfa',
         reason:

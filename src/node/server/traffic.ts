@@ -16,7 +16,7 @@ import {
 import type { Cancel, World } from './world/world.ts';
 
 interface Group {
-  readonly loop: Pick<Loop<unknown>, 'delayed' | 'mayHaveLost' | 'view'>;
+  readonly loop: Pick<Loop<unknown>, 'delayed' | 'view'>;
   readonly replica: Replica;
   readonly snapshots: { postpone(): void };
 }
@@ -68,9 +68,6 @@ export class Traffic {
       isForwarded: (envelope) => envelope.kind === 'request' && isCommand(envelope.request),
       delayed: (peer, delay) => {
         for (const { loop } of options.groups) loop.delayed(peer, delay);
-      },
-      mayHaveLost: (peer) => {
-        for (const { loop } of options.groups) loop.mayHaveLost(peer);
       },
     });
   }

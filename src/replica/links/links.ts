@@ -33,8 +33,6 @@ export interface LinksOptions<T> extends OutboundOptions<T> {
   isConnected(peer: string): boolean;
   transmit(to: string, items: readonly (T | Signal<T>)[]): void;
   delayed(peer: string, delay: Delay): void;
-  /** The peer has noticed a loss, and this end cannot repeat what it sent without a number. */
-  mayHaveLost(peer: string): void;
 }
 
 interface Link<T extends object> {
@@ -105,10 +103,12 @@ export class Links<T extends object> {
     if (signal.kind !== 'probe')
       this.options.delayed(from, { direction: 'in', queuedAt: signal.queuedAt });
     const messages = inbound.receive(signal);
-    const urgency = signal.kind === 'probe' ? signal.urgency : undefined;
-    if (urgency === 'lossy' && outbound.losses.isNormal(this.now)) this.options.mayHaveLost(from);
-    if (urgency !== undefined) outbound.losses.suspect();
-    if (urgency !== undefined || inbound.unconfirmed >= RECEIPT_SHARE * this.options.sizes.window)
+    const probe = signal.kind === 'probe' ? signal : undefined;
+    if (probe?.warns === true) outbound.losses.suspect();
+    if (
+      probe?.isUrgent === true ||
+      inbound.unconfirmed >= RECEIPT_SHARE * this.options.sizes.window
+    )
       this.transmit(from, link, []);
     return messages;
   }
@@ -135,9 +135,13 @@ export class Links<T extends object> {
     }
   }
 
-  /** Asks for the receipts that are overdue on lossy links, which cannot wait for a tick. */
+  /** Asks for the receipts that are overdue on links that may lose messages, and so cannot wait for a tick. */
   probe(): void {
     const { now } = this;
+    const all = [...this.links.values()].map(({ outbound }) => outbound.losses);
+    // Links often share the cause of a loss, and each would need a stall of its own to notice it.
+    if (all.some(({ hasNews }) => hasNews))
+      for (const losses of all) if (losses.isNormal(now)) losses.alarm();
     for (const [peer, link] of this.links)
       if (now >= link.outbound.probeAt(now))
         this.transmit(peer, link, [link.outbound.urgentProbe(now)]);

@@ -6,16 +6,17 @@
  * That would be wasted on a transport that loses nothing. So a link has three states:
  *
  * - Normally, small messages travel without a number.
- * - The link is *suspect* if a sender has repeated a small payload, or after an urgent probe of the
- *   peer. The next few messages then travel as packets, so that a loss shows.
- * - The link is *lossy* once a packet is lost. All messages then travel as packets, and an overdue
- *   receipt causes an urgent probe. The peer answers that at once, which measures the round trip.
+ * - The link is *suspect* for a few frames if a sender has repeated a small payload, if another
+ *   link has found a loss or a repeat, or if the peer has warned it.
+ * - The link is *lossy* for some time after it has lost a packet.
  *
- * A link that finds a reason to leave the normal state tells its peer with an urgent probe.
+ * On a suspect or lossy link, all messages travel as packets, and an overdue receipt causes an
+ * urgent probe. The peer answers that at once, which measures the round trip. A probe also warns
+ * the peer, unless the only reason is the peer's own warning, which would then never end.
  */
 import { TICKS } from './signals.ts';
 
-/** A suspect link numbers this many frames. A false alarm costs only their headers. */
+/** A suspect link numbers this many frames. So a false alarm costs little. */
 const TRIAL_FRAMES = 32;
 /** A link stays lossy for this many election timeouts after a loss. */
 const LOSSY_TIMEOUTS = 10;
@@ -25,11 +26,11 @@ const MAX_NAMES = 256;
 const WEIGHT = 1 / 8;
 /** A receipt is overdue after this many round trips, because it waits for the peer's reply. */
 const OVERDUE = 1.25;
-/** On a lossy link, the `tolerance` is this share of a round trip. */
+/** Outside the normal state, the `tolerance` is this share of a round trip. */
 const REORDERING = 1 / 4;
 
 export class Losses {
-  /** Set until the peer has been sent an urgent probe about a repeat or a first loss. */
+  /** Set until the peer has been sent an urgent probe that warns of a repeat or a first loss. */
   hasNews = false;
   private readonly election: number;
   private readonly names: Set<string> = new Set();
@@ -66,6 +67,12 @@ export class Losses {
     this.trialFrames = TRIAL_FRAMES;
   }
 
+  /** Like `suspect`, and the peer is warned. */
+  alarm(): void {
+    this.suspect();
+    this.hasNews = true;
+  }
+
   lostPacket(now: number): void {
     this.hasNews ||= !this.isLossy(now);
     this.lossyUntil = now + LOSSY_TIMEOUTS * this.election;
@@ -86,11 +93,11 @@ export class Losses {
 
   /** A probe may overtake the packets of this many milliseconds, and they do not count as lost. */
   tolerance(now: number): number {
-    return this.bounded(this.isLossy(now) ? REORDERING * this.roundTrip : this.election);
+    return this.bounded(this.isNormal(now) ? this.election : REORDERING * this.roundTrip);
   }
 
   /**
-   * When a lossy link sends its next urgent probe. The pauses double while the peer is silent.
+   * When the next urgent probe is due. The pauses double while the peer is silent.
    * @param sentAt when the oldest unconfirmed packet was sent
    */
   probeAt(sentAt: number): number {
@@ -101,10 +108,7 @@ export class Losses {
   }
 
   private checkForRepeat(name: string): void {
-    if (this.names.has(name)) {
-      this.suspect();
-      this.hasNews = true;
-    }
+    if (this.names.has(name)) this.alarm();
     if (this.names.size >= MAX_NAMES) this.names.clear();
     this.names.add(name);
   }

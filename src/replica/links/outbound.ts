@@ -183,7 +183,7 @@ export class Outbound<T extends object> {
       if (hold.until <= now) this.arrived.delete(name);
     }
     const [oldest] = this.inFlight.values();
-    return oldest !== undefined && now - oldest.sentAt >= this.period && !this.losses.isLossy(now)
+    return oldest !== undefined && now - oldest.sentAt >= this.period && this.losses.isNormal(now)
       ? [{ kind: 'probe', sentAt: now }]
       : [];
   }
@@ -191,13 +191,14 @@ export class Outbound<T extends object> {
   /** When the next urgent probe is due. It is infinite if none is needed. */
   probeAt(now: number): number {
     if (this.losses.hasNews) return now;
-    const [oldest] = this.losses.isLossy(now) ? this.inFlight.values() : [];
+    const [oldest] = this.losses.isNormal(now) ? [] : this.inFlight.values();
     return oldest === undefined ? Number.POSITIVE_INFINITY : this.losses.probeAt(oldest.sentAt);
   }
 
   urgentProbe(now: number): Probe {
+    const warns = this.losses.hasNews || this.losses.isLossy(now);
     this.losses.probed(now);
-    return { kind: 'probe', sentAt: now, urgency: this.losses.isLossy(now) ? 'lossy' : 'suspect' };
+    return { kind: 'probe', sentAt: now, isUrgent: true, warns };
   }
 
   forgetArrivals(): void {

@@ -59,8 +59,10 @@ export type Packet<T> = Bundle<T> | Part;
 export interface Probe {
   readonly kind: 'probe';
   readonly sentAt: number;
-  /** Why the sender wants the receipt at once, if it does. See losses.ts. */
-  readonly urgency?: 'suspect' | 'lossy';
+  /** The sender wants the receipt at once. See losses.ts. */
+  readonly isUrgent?: boolean;
+  /** The sender has its own reason to believe that the link loses messages. */
+  readonly warns?: boolean;
 }
 
 export interface Receipt {

@@ -316,3 +316,29 @@ describe('changing several voters', () => {
     );
   });
 });
+
+it('a retired primary sends its configuration only to a member that has its log and lacks that', () => {
+  const retired: RunningMember = {
+    ...runningProtocol.init(c, 's1'),
+    currentTerm: 2,
+    votedFor: 's1',
+    log: entries(2, 2),
+    config: { ...config, voters: ['s2'], learners: [] },
+    heldBy: [],
+  };
+  const tells = (s: RunningMember, index: number): boolean => {
+    const m = {
+      type: 'PullEntriesRequest',
+      to: 's1',
+      from: 's2',
+      term: 2,
+      index,
+      exclusive: true,
+    } as const;
+    return plan(c, 's1', s, { type: 'Receive', m }).some(({ type }) => type === 'SendConfig');
+  };
+  expect(tells(retired, 2)).toBe(true);
+  expect(tells(retired, 1)).toBe(false);
+  expect(tells({ ...retired, heldBy: ['s2'] }, 2)).toBe(false);
+  expect(tells({ ...retired, votedFor: undefined }, 2)).toBe(false);
+});

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { Links } from '../../../../src/replica/links/links.ts';
 import { isSignal } from '../../../../src/replica/links/signals.ts';
 import { hashOf, messageOf, splitText, textOf } from '../../../../src/replica/links/text.ts';
@@ -33,7 +33,6 @@ class Pair {
       transmit: (to, items) =>
         this.wire[to as 'a' | 'b'].push(...JSON.parse(JSON.stringify(items))),
       delayed: () => {},
-      mayHaveLost: () => {},
     });
   }
 
@@ -157,4 +156,38 @@ it('a link drops its queue when the connection is down, so the same message is s
   pair.a.send('b', [note('x', 2000)]);
   pair.run(5);
   expect(pair.delivered).toEqual([note('x', 2000)]);
+});
+
+describe('small messages', () => {
+  const sendSmall = (pair: Pair, ids: readonly string[]): number => {
+    let signals = 0;
+    for (const id of ids) {
+      pair.a.send('b', [note(id, 1)]);
+      signals += pair.wire.b.filter(isSignal).length;
+      pair.run(1);
+    }
+    return signals;
+  };
+  const ids = (prefix: string, length: number) => Array.from({ length }, (_, n) => prefix + n);
+
+  it('travel without any signal while nothing is repeated', () => {
+    expect(sendSmall(new Pair(), ids('x', 600))).toBe(0);
+  });
+
+  it('are numbered after a repeat, but not for long if nothing is lost', () => {
+    const pair = new Pair();
+    expect(sendSmall(pair, ['x', 'x', ...ids('y', 40)])).toBeGreaterThan(10);
+    expect(sendSmall(pair, ids('z', 40))).toBe(0);
+  });
+
+  it('are sent again by a suspect link, which calms down after the last loss', () => {
+    const pair = new Pair();
+    sendSmall(pair, ['x', 'x']);
+    pair.a.send('b', [note('lost', 1)]);
+    pair.wire.b.length = 0;
+    pair.run(5);
+    expect(pair.delivered.slice(2)).toEqual([note('lost', 1)]);
+    sendSmall(pair, ids('y', 110));
+    expect(sendSmall(pair, ids('z', 40))).toBe(0);
+  });
 });
