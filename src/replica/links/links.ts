@@ -10,8 +10,8 @@
  * - Large messages travel as numbered packets, and receipts confirm them. Only a window of data is
  *   unconfirmed, and the rest waits in a queue of limited size. Messages keep their order.
  * - A message is dropped if its payload is queued or in flight, or has only just arrived.
- * - A packet counts as lost only if a later probe has arrived, or if the peer is silent for two
- *   election timeouts. After a probe, the link sends the packet again.
+ * - A packet counts as lost only if a later probe has arrived, or a later packet on a lossy link.
+ *   It is then sent again. All packets are dropped if the peer is silent for two election timeouts.
  * - Each packet and receipt is reported as a `Delay`, which pauses the timers that wait for this
  *   peer (see `Timers.delayed`).
  *
@@ -135,7 +135,7 @@ export class Links<T extends object> {
     }
   }
 
-  /** Asks for the receipts that are overdue on links that may lose messages, and so cannot wait for a tick. */
+  /** Sends the urgent probes that are due. They cannot wait for a tick. */
   probe(): void {
     const { now } = this;
     const all = [...this.links.values()].map(({ outbound }) => outbound.losses);

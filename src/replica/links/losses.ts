@@ -58,9 +58,12 @@ export class Losses {
    */
   letsBypass(name: string | undefined, now: number): boolean {
     if (name !== undefined && this.isNormal(now)) this.checkForRepeat(name);
-    if (this.isNormal(now)) return true;
+    return this.isNormal(now);
+  }
+
+  /** Records a frame whose messages travel as packets. */
+  numbered(): void {
     this.trialFrames = Math.max(0, this.trialFrames - 1);
-    return false;
   }
 
   suspect(): void {

@@ -117,6 +117,7 @@ export class Outbound<T extends object> {
       lengths.every((length) => length < small) && lengths.reduce((a, b) => a + b, 0) < packet;
     const isPlain = !isBusy && isLittle && !messages.some(isForwarded);
     if (isPlain && this.losses.letsBypass(this.firstPayload(messages)?.name, now)) return messages;
+    this.losses.numbered();
     const huge: T[] = [];
     let n = 0;
     for (const message of messages) {
@@ -136,6 +137,7 @@ export class Outbound<T extends object> {
    */
   confirm({ numbers, completing, probes }: Receipt, now: number): number | undefined {
     let queuedAt: number | undefined;
+    const latest = this.inFlight.get(numbers.at(-1) ?? -1)?.sentAt;
     for (const number of numbers) {
       const shipment = this.leaveWindow(number);
       if (shipment === undefined) continue;
@@ -147,6 +149,8 @@ export class Outbound<T extends object> {
         for (const payload of shipment.payloads) this.hold(payload, now - queuedAt, now);
       if (isComplete || shipment.unconfirmed === 0) this.finish(shipment);
     }
+    if (latest !== undefined && this.losses.isLossy(now))
+      this.loseUntil(latest - this.losses.tolerance(now), now);
     // A probe from the future belongs to an earlier run.
     for (const sentAt of probes.filter((at) => at <= now)) {
       this.losses.measured(now - sentAt);

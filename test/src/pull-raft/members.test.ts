@@ -331,7 +331,7 @@ it('a retired primary sends its configuration only to a member that has its log 
       type: 'PullEntriesRequest',
       to: 's1',
       from: 's2',
-      term: 2,
+      term: 0,
       index,
       exclusive: true,
     } as const;

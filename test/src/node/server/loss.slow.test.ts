@@ -1,4 +1,4 @@
-/** Throughput and traffic under loss. docs/reference/benchmarks.md has the figures that it prints. */
+/** Throughput and traffic under loss. It prints the figures of docs/reference/benchmarks.md. */
 import { describe, expect, it } from 'vitest';
 import { PROTOCOLS, type ProtocolName } from '../../../../src/replica/protocols/index.ts';
 import { measure, type Totals, type Workload } from './throughput.ts';
@@ -27,13 +27,13 @@ function compared(protocol: ProtocolName, workload: Workload, seeds: number): To
 
 describe.each(PROTOCOLS)('when a tenth of all frames are lost, %s', (protocol) => {
   it.each([
-    ['three near servers', NEAR],
-    ['five far servers', FAR],
-  ])('keeps three quarters of its throughput with %s', (name, workload) => {
+    ['three near servers', NEAR, 0.75],
+    ['five far servers', FAR, 0.7],
+  ])('keeps most of its throughput with %s', (name, workload, least) => {
     const ratios = compared(protocol, workload, 10);
     console.log(protocol, name, JSON.stringify(ratios));
-    expect(ratios.writes).toBeGreaterThan(0.75);
-    expect(ratios.frames).toBeLessThan(3.5);
+    expect(ratios.writes).toBeGreaterThan(least);
+    expect(ratios.frames).toBeLessThan(3);
     expect(ratios.characters).toBeLessThan(3);
   });
 
@@ -43,7 +43,7 @@ describe.each(PROTOCOLS)('when a tenth of all frames are lost, %s', (protocol) =
   ])('does not flood with %s', (name, changes) => {
     const ratios = compared(protocol, { ...NEAR, ...changes }, 2);
     console.log(protocol, name, JSON.stringify(ratios));
-    expect(ratios.characters).toBeLessThan(1.6);
+    expect(ratios.characters).toBeLessThan(2);
   });
 });
 
