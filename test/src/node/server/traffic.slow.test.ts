@@ -111,15 +111,16 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect(servers.received[follower]).toBeLessThan(1.5 * 800_000);
   });
 
-  it.each([1, 2])(
-    'elects a leader although each write takes about an election timeout (seed %i)',
-    (seed) => {
-      const servers = new Servers(protocol, { seed });
+  it('elects a leader although each write takes about an election timeout', () => {
+    // A single run takes between 7 and over 30 seconds, depending on its seed.
+    const times = Array.from({ length: 10 }, (_, n) => {
+      const servers = new Servers(protocol, { seed: n + 1 });
       servers.machines.latency = [100, 1400];
       servers.restartAll();
-      expect(servers.write(1, 'a')).toBeLessThan(25_000);
-    },
-  );
+      return servers.write(1, 'a');
+    });
+    expect(times.reduce((a, b) => a + b) / times.length).toBeLessThan(18_000);
+  });
 });
 
 it('a MultiPaxos server does not stay leader while it loads the snapshot that it got as a candidate', () => {
