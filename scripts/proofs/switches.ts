@@ -5,7 +5,13 @@
  */
 import { nextModule, tokensOf } from '../../conformance/checker/syntax/tokens.ts';
 
-export const SWITCHES: readonly string[] = ['Pipelining', 'CheckQuorum', 'NewVoters', 'Owner'];
+export const SWITCHES: readonly string[] = [
+  'Pipelining',
+  'CheckQuorum',
+  'ReturningMembers',
+  'NewVoters',
+  'Owner',
+];
 
 /** The switches that a module names after DEF, including the switches of instances. */
 export function expandedSwitches(name: string, text: string): readonly string[] {

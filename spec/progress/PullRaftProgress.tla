@@ -28,7 +28,7 @@ Reaction(i) ==
         \/ HandlePullEntriesRequest(i, j) \/ HandlePullEntriesResponse(i, j)
         \/ Rollback(i, j) \/ LeaveSyncSource(i, j)
         \/ HandleUpdatePositionRequest(i, j)
-        \/ HandleHeartbeatRequest(i, j) \/ HandleHeartbeatResponse(i, j)
+        \/ HandleHeartbeatRequest(i, j) \/ HandleHeartbeatResponse(i, j) \/ ReturnToSecondary(i, j)
 
 React == (\E i \in up : Reaction(i)) /\ UNCHANGED timingVars
 

@@ -157,6 +157,13 @@ MakesProgress ==
             IN  \/ state[j] = "Primary" /\ (syncSource[i] = Nil \/ currentTerm[j] >= currentTerm[syncSource[i]])
                 \/ Chaining /\ Newer(LastPosition(j), LastPosition(i)) /\ (syncSource[i] = Nil \/ MayFail)
 
+\* A candidate that has a heartbeat from the writing primary of its term can become a secondary.
+LoserCanFollow ==
+    \A m \in msgs :
+        /\ m.type = "HeartbeatRequest" /\ state[m.to] = "Candidate"
+        /\ Writable(m.from) /\ m.position = LastPosition(m.from) /\ m.term = currentTerm[m.to]
+        => ENABLED ReturnToSecondary(m.to, m.from)
+
 \* The first command is always the same one, and later commands differ from it.
 CommandsInOrder ==
     \A t \in DOMAIN written : \A n \in 2 .. Len(written[t]) : (n = 2) = (written[t][n].value = CHOOSE v \in Value : TRUE)

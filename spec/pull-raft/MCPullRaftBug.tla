@@ -314,4 +314,7 @@ StepDownAtOnce(i, j) ==
     /\ reading' = [reading EXCEPT ![i] = NoReading]
     /\ Send(StepUpRequest(i, j))
     /\ UNCHANGED <<durableVars, votesGranted, sourceVars, positionVars, historyVars>>
+
+\* P20. A candidate never gives up. Replaces ReturnToSecondary.
+StaysCandidate(i, j) == FALSE /\ UNCHANGED vars
 =============================================================================

@@ -9,6 +9,9 @@ CONSTANT MaxConfigs    \* how many different messages with a configuration may b
 
 ConfigsBound == Sent("ConfigRequest") <= MaxConfigs /\ Sent("ConfigResponse") <= MaxConfigs
 
+\* With ReturningMembers, each change may write a no-op. Replaces Indexes.
+IndexesWithNoOps == 0 .. MaxIndex + MaxTerm + MaxVersion
+
 \* s2 runs for election once it is a voter and has the log.
 SecondFollows == \A i \in Server : currentTerm[i] > 1 => log[s2] # <<>> /\ s2 \in Voters(s2)
 

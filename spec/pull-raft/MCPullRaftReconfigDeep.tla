@@ -442,18 +442,18 @@ DeepInit ==
     \/ /\ Start = "chained"
        /\ currentTerm = (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1)
        /\ votedFor = (s1 :> s1 @@ s2 :> Nil @@ s3 :> Nil)
-       /\ log = (s1 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1]>> @@
-              s2 :> <<[term |-> 1, value |-> Nil]>> @@
-              s3 :> <<[term |-> 1, value |-> Nil]>>)
+       /\ log = (s1 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil], [term |-> 1, value |-> v1]>> @@
+              s2 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil]>> @@
+              s3 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil]>>)
        /\ rollbackId = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0)
        /\ state = (s1 :> "Primary" @@ s2 :> "Secondary" @@ s3 :> "Secondary")
        /\ votesGranted = (s1 :> {} @@ s2 :> {} @@ s3 :> {})
        /\ syncSource = (s1 :> Nil @@ s2 :> s1 @@ s3 :> s1)
        /\ cursor = (s1 :> -1 @@ s2 :> 0 @@ s3 :> -1)
-       /\ commitPoint = (s1 :> [term |-> 1, index |-> 2] @@ s2 :> [term |-> 1, index |-> 1] @@ s3 :> [term |-> 1, index |-> 1])
-       /\ lastPosition = (s1 :> (s1 :> [term |-> 0, index |-> 0] @@ s2 :> [term |-> 1, index |-> 1] @@ s3 :> [term |-> 1, index |-> 1]) @@
-              s2 :> (s1 :> [term |-> 1, index |-> 1] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0]) @@
-              s3 :> (s1 :> [term |-> 1, index |-> 1] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0]))
+       /\ commitPoint = (s1 :> [term |-> 1, index |-> 4] @@ s2 :> [term |-> 1, index |-> 3] @@ s3 :> [term |-> 1, index |-> 3])
+       /\ lastPosition = (s1 :> (s1 :> [term |-> 0, index |-> 0] @@ s2 :> [term |-> 1, index |-> 2] @@ s3 :> [term |-> 1, index |-> 3]) @@
+              s2 :> (s1 :> [term |-> 1, index |-> 2] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0]) @@
+              s3 :> (s1 :> [term |-> 1, index |-> 3] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0]))
        /\ reading = (s1 :> [acks |-> {}, batch |-> {}, round |-> 0, queue |-> {}] @@
               s2 :> [acks |-> {}, batch |-> {}, round |-> 0, queue |-> {}] @@
               s3 :> [acks |-> {}, batch |-> {}, round |-> 0, queue |-> {}])
@@ -461,25 +461,32 @@ DeepInit ==
               [config |-> [version |-> 2, voters |-> {s1}, term |-> 1, learners |-> {s2}], type |-> "ConfigRequest", from |-> s1, term |-> 1, to |-> s2],
               [config |-> [version |-> 3, voters |-> {s1}, term |-> 1, learners |-> {s2, s3}], type |-> "ConfigRequest", from |-> s1, term |-> 1, to |-> s2],
               [config |-> [version |-> 3, voters |-> {s1}, term |-> 1, learners |-> {s2, s3}], type |-> "ConfigRequest", from |-> s1, term |-> 1, to |-> s3],
-              [type |-> "UpdatePositionRequest", from |-> s2, term |-> 1, to |-> s1, positions |-> (s1 :> [term |-> 1, index |-> 1] @@ s2 :> [term |-> 1, index |-> 1] @@ s3 :> [term |-> 0, index |-> 0])],
-              [type |-> "UpdatePositionRequest", from |-> s3, term |-> 1, to |-> s1, positions |-> (s1 :> [term |-> 1, index |-> 1] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 1, index |-> 1])],
+              [type |-> "UpdatePositionRequest", from |-> s2, term |-> 1, to |-> s1, positions |-> (s1 :> [term |-> 1, index |-> 2] @@ s2 :> [term |-> 1, index |-> 2] @@ s3 :> [term |-> 0, index |-> 0])],
+              [type |-> "UpdatePositionRequest", from |-> s2, term |-> 1, to |-> s1, positions |-> (s1 :> [term |-> 1, index |-> 2] @@ s2 :> [term |-> 1, index |-> 3] @@ s3 :> [term |-> 0, index |-> 0])],
+              [type |-> "UpdatePositionRequest", from |-> s3, term |-> 1, to |-> s1, positions |-> (s1 :> [term |-> 1, index |-> 3] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 1, index |-> 3])],
               [type |-> "PullEntriesRequest", from |-> s2, term |-> 0, to |-> s1, index |-> 0, exclusive |-> FALSE],
-              [type |-> "PullEntriesRequest", from |-> s2, term |-> 0, to |-> s1, index |-> 1, exclusive |-> TRUE],
+              [type |-> "PullEntriesRequest", from |-> s2, term |-> 0, to |-> s1, index |-> 2, exclusive |-> TRUE],
+              [type |-> "PullEntriesRequest", from |-> s2, term |-> 0, to |-> s1, index |-> 3, exclusive |-> TRUE],
               [type |-> "PullEntriesRequest", from |-> s3, term |-> 0, to |-> s1, index |-> 0, exclusive |-> FALSE],
-              [type |-> "PullEntriesRequest", from |-> s3, term |-> 0, to |-> s1, index |-> 1, exclusive |-> FALSE],
-              [type |-> "PullEntriesRequest", from |-> s3, term |-> 0, to |-> s1, index |-> 1, exclusive |-> TRUE],
-              [type |-> "PullEntriesRequest", from |-> s3, term |-> 0, to |-> s2, index |-> 1, exclusive |-> FALSE],
-              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 1], commitPoint |-> [term |-> 1, index |-> 1], round |-> 0],
-              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s3, position |-> [term |-> 1, index |-> 1], commitPoint |-> [term |-> 1, index |-> 1], round |-> 0],
+              [type |-> "PullEntriesRequest", from |-> s3, term |-> 0, to |-> s1, index |-> 3, exclusive |-> FALSE],
+              [type |-> "PullEntriesRequest", from |-> s3, term |-> 0, to |-> s1, index |-> 3, exclusive |-> TRUE],
+              [type |-> "PullEntriesRequest", from |-> s3, term |-> 0, to |-> s2, index |-> 3, exclusive |-> FALSE],
+              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 2], commitPoint |-> [term |-> 1, index |-> 1], round |-> 0],
+              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 3], commitPoint |-> [term |-> 1, index |-> 2], round |-> 0],
+              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s3, position |-> [term |-> 1, index |-> 3], commitPoint |-> [term |-> 1, index |-> 2], round |-> 0],
               [type |-> "HeartbeatResponse", from |-> s2, term |-> 1, to |-> s1, position |-> [term |-> 0, index |-> 0], commitPoint |-> [term |-> 0, index |-> 0], round |-> 0],
               [type |-> "HeartbeatResponse", from |-> s3, term |-> 1, to |-> s1, position |-> [term |-> 0, index |-> 0], commitPoint |-> [term |-> 0, index |-> 0], round |-> 0],
-              [type |-> "PullEntriesResponse", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 1], index |-> 0, commitPoint |-> [term |-> 1, index |-> 1], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil]>>, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE],
-              [type |-> "PullEntriesResponse", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 2], index |-> 1, commitPoint |-> [term |-> 1, index |-> 2], exclusive |-> TRUE, entries |-> <<[term |-> 1, value |-> v1]>>, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE],
-              [type |-> "PullEntriesResponse", from |-> s1, term |-> 1, to |-> s3, position |-> [term |-> 1, index |-> 1], index |-> 0, commitPoint |-> [term |-> 1, index |-> 1], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil]>>, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE],
-              [type |-> "PullEntriesResponse", from |-> s2, term |-> 1, to |-> s3, position |-> [term |-> 1, index |-> 1], index |-> 1, commitPoint |-> [term |-> 1, index |-> 1], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil]>>, syncSource |-> s1, rollbackId |-> 0, primary |-> FALSE]}
+              [type |-> "PullEntriesResponse", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 2], index |-> 0, commitPoint |-> [term |-> 1, index |-> 2], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil]>>, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE],
+              [type |-> "PullEntriesResponse", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 3], index |-> 2, commitPoint |-> [term |-> 1, index |-> 3], exclusive |-> TRUE, entries |-> <<[term |-> 1, value |-> Nil]>>, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE],
+              [type |-> "PullEntriesResponse", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 4], index |-> 3, commitPoint |-> [term |-> 1, index |-> 4], exclusive |-> TRUE, entries |-> <<[term |-> 1, value |-> v1]>>, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE],
+              [type |-> "PullEntriesResponse", from |-> s1, term |-> 1, to |-> s3, position |-> [term |-> 1, index |-> 3], index |-> 0, commitPoint |-> [term |-> 1, index |-> 3], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil]>>, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE],
+              [type |-> "PullEntriesResponse", from |-> s2, term |-> 1, to |-> s3, position |-> [term |-> 1, index |-> 3], index |-> 3, commitPoint |-> [term |-> 1, index |-> 3], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil]>>, syncSource |-> s1, rollbackId |-> 0, primary |-> FALSE]}
        /\ elections = {[term |-> 1, primary |-> s1]}
-       /\ written = <<<<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1]>>>>
-       /\ committed = <<[term |-> 1, entry |-> [term |-> 1, value |-> Nil]], [term |-> 1, entry |-> [term |-> 1, value |-> v1]]>>
+       /\ written = <<<<[term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil], [term |-> 1, value |-> v1]>>>>
+       /\ committed = <<[term |-> 1, entry |-> [term |-> 1, value |-> Nil]],
+              [term |-> 1, entry |-> [term |-> 1, value |-> Nil]],
+              [term |-> 1, entry |-> [term |-> 1, value |-> Nil]],
+              [term |-> 1, entry |-> [term |-> 1, value |-> v1]]>>
        /\ asked = <<>>
        /\ base = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0)
        /\ config = (s1 :> [version |-> 3, voters |-> {s1}, term |-> 1, learners |-> {s2, s3}] @@
@@ -489,11 +496,11 @@ DeepInit ==
     \/ /\ Start = "grown"
        /\ currentTerm = (s1 :> 1 @@ s2 :> 1 @@ s3 :> 0 @@ s4 :> 1 @@ s5 :> 1)
        /\ votedFor = (s1 :> s1 @@ s2 :> s1 @@ s3 :> Nil @@ s4 :> Nil @@ s5 :> Nil)
-       /\ log = (s1 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3]>> @@
+       /\ log = (s1 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3], [term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil]>> @@
               s2 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3]>> @@
               s3 :> <<>> @@
-              s4 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3]>> @@
-              s5 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3]>>)
+              s4 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3], [term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil]>> @@
+              s5 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3], [term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil]>>)
        /\ rollbackId = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0 @@ s5 :> 0)
        /\ state = (s1 :> "Primary" @@ s2 :> "Secondary" @@ s3 :> "Secondary" @@ s4 :> "Secondary" @@ s5 :> "Secondary")
        /\ votesGranted = (s1 :> {} @@ s2 :> {} @@ s3 :> {} @@ s4 :> {} @@ s5 :> {})
@@ -504,11 +511,11 @@ DeepInit ==
               s3 :> [term |-> 0, index |-> 0] @@
               s4 :> [term |-> 1, index |-> 10] @@
               s5 :> [term |-> 1, index |-> 10])
-       /\ lastPosition = (s1 :> (s1 :> [term |-> 0, index |-> 0] @@ s2 :> [term |-> 1, index |-> 10] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 1, index |-> 10] @@ s5 :> [term |-> 1, index |-> 10]) @@
+       /\ lastPosition = (s1 :> (s1 :> [term |-> 0, index |-> 0] @@ s2 :> [term |-> 1, index |-> 10] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 1, index |-> 12] @@ s5 :> [term |-> 1, index |-> 12]) @@
               s2 :> (s1 :> [term |-> 1, index |-> 1] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 0, index |-> 0] @@ s5 :> [term |-> 0, index |-> 0]) @@
               s3 :> (s1 :> [term |-> 0, index |-> 0] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 0, index |-> 0] @@ s5 :> [term |-> 0, index |-> 0]) @@
-              s4 :> (s1 :> [term |-> 1, index |-> 10] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 0, index |-> 0] @@ s5 :> [term |-> 0, index |-> 0]) @@
-              s5 :> (s1 :> [term |-> 1, index |-> 10] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 0, index |-> 0] @@ s5 :> [term |-> 0, index |-> 0]))
+              s4 :> (s1 :> [term |-> 1, index |-> 11] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 0, index |-> 0] @@ s5 :> [term |-> 0, index |-> 0]) @@
+              s5 :> (s1 :> [term |-> 1, index |-> 12] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 0, index |-> 0] @@ s5 :> [term |-> 0, index |-> 0]))
        /\ reading = (s1 :> [acks |-> {}, batch |-> {}, round |-> 0, queue |-> {}] @@
               s2 :> [acks |-> {}, batch |-> {}, round |-> 0, queue |-> {}] @@
               s3 :> [acks |-> {}, batch |-> {}, round |-> 0, queue |-> {}] @@
@@ -527,8 +534,8 @@ DeepInit ==
               [config |-> [version |-> 3, voters |-> {s1, s2, s3}, term |-> 1, learners |-> {s4, s5}], type |-> "ConfigRequest", from |-> s1, term |-> 1, to |-> s4],
               [config |-> [version |-> 3, voters |-> {s1, s2, s3}, term |-> 1, learners |-> {s4, s5}], type |-> "ConfigRequest", from |-> s1, term |-> 1, to |-> s5],
               [type |-> "UpdatePositionRequest", from |-> s2, term |-> 1, to |-> s1, positions |-> (s1 :> [term |-> 1, index |-> 1] @@ s2 :> [term |-> 1, index |-> 10] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 0, index |-> 0] @@ s5 :> [term |-> 0, index |-> 0])],
-              [type |-> "UpdatePositionRequest", from |-> s4, term |-> 1, to |-> s1, positions |-> (s1 :> [term |-> 1, index |-> 10] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 1, index |-> 10] @@ s5 :> [term |-> 0, index |-> 0])],
-              [type |-> "UpdatePositionRequest", from |-> s5, term |-> 1, to |-> s1, positions |-> (s1 :> [term |-> 1, index |-> 10] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 0, index |-> 0] @@ s5 :> [term |-> 1, index |-> 10])],
+              [type |-> "UpdatePositionRequest", from |-> s4, term |-> 1, to |-> s1, positions |-> (s1 :> [term |-> 1, index |-> 11] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 1, index |-> 12] @@ s5 :> [term |-> 0, index |-> 0])],
+              [type |-> "UpdatePositionRequest", from |-> s5, term |-> 1, to |-> s1, positions |-> (s1 :> [term |-> 1, index |-> 12] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 0, index |-> 0] @@ s5 :> [term |-> 1, index |-> 12])],
               [type |-> "RequestVoteResponse", from |-> s2, term |-> 0, to |-> s1, voteGranted |-> TRUE, dryRun |-> TRUE],
               [type |-> "RequestVoteResponse", from |-> s2, term |-> 1, to |-> s1, voteGranted |-> TRUE, dryRun |-> FALSE],
               [type |-> "RequestVoteRequest", from |-> s1, term |-> 0, to |-> s2, position |-> [term |-> 0, index |-> 0], dryRun |-> TRUE],
@@ -538,23 +545,28 @@ DeepInit ==
               [type |-> "PullEntriesRequest", from |-> s2, term |-> 0, to |-> s1, index |-> 0, exclusive |-> FALSE],
               [type |-> "PullEntriesRequest", from |-> s2, term |-> 0, to |-> s1, index |-> 10, exclusive |-> TRUE],
               [type |-> "PullEntriesRequest", from |-> s4, term |-> 0, to |-> s1, index |-> 0, exclusive |-> FALSE],
-              [type |-> "PullEntriesRequest", from |-> s4, term |-> 0, to |-> s1, index |-> 10, exclusive |-> TRUE],
+              [type |-> "PullEntriesRequest", from |-> s4, term |-> 0, to |-> s1, index |-> 12, exclusive |-> TRUE],
               [type |-> "PullEntriesRequest", from |-> s5, term |-> 0, to |-> s1, index |-> 0, exclusive |-> FALSE],
-              [type |-> "PullEntriesRequest", from |-> s5, term |-> 0, to |-> s1, index |-> 10, exclusive |-> TRUE],
+              [type |-> "PullEntriesRequest", from |-> s5, term |-> 0, to |-> s1, index |-> 12, exclusive |-> TRUE],
               [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 1], commitPoint |-> [term |-> 0, index |-> 0], round |-> 0],
               [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 10], commitPoint |-> [term |-> 1, index |-> 10], round |-> 0],
+              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 11], commitPoint |-> [term |-> 1, index |-> 10], round |-> 0],
+              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 12], commitPoint |-> [term |-> 1, index |-> 10], round |-> 0],
               [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s3, position |-> [term |-> 1, index |-> 1], commitPoint |-> [term |-> 0, index |-> 0], round |-> 0],
               [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s3, position |-> [term |-> 1, index |-> 10], commitPoint |-> [term |-> 1, index |-> 10], round |-> 0],
-              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s4, position |-> [term |-> 1, index |-> 10], commitPoint |-> [term |-> 1, index |-> 10], round |-> 0],
-              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s5, position |-> [term |-> 1, index |-> 10], commitPoint |-> [term |-> 1, index |-> 10], round |-> 0],
+              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s3, position |-> [term |-> 1, index |-> 11], commitPoint |-> [term |-> 1, index |-> 10], round |-> 0],
+              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s3, position |-> [term |-> 1, index |-> 12], commitPoint |-> [term |-> 1, index |-> 10], round |-> 0],
+              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s4, position |-> [term |-> 1, index |-> 11], commitPoint |-> [term |-> 1, index |-> 10], round |-> 0],
+              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s4, position |-> [term |-> 1, index |-> 12], commitPoint |-> [term |-> 1, index |-> 10], round |-> 0],
+              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s5, position |-> [term |-> 1, index |-> 12], commitPoint |-> [term |-> 1, index |-> 10], round |-> 0],
               [type |-> "HeartbeatResponse", from |-> s2, term |-> 1, to |-> s1, position |-> [term |-> 0, index |-> 0], commitPoint |-> [term |-> 0, index |-> 0], round |-> 0],
               [type |-> "HeartbeatResponse", from |-> s4, term |-> 1, to |-> s1, position |-> [term |-> 0, index |-> 0], commitPoint |-> [term |-> 0, index |-> 0], round |-> 0],
               [type |-> "HeartbeatResponse", from |-> s5, term |-> 1, to |-> s1, position |-> [term |-> 0, index |-> 0], commitPoint |-> [term |-> 0, index |-> 0], round |-> 0],
               [type |-> "PullEntriesResponse", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 10], index |-> 0, commitPoint |-> [term |-> 0, index |-> 0], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3]>>, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE],
-              [type |-> "PullEntriesResponse", from |-> s1, term |-> 1, to |-> s4, position |-> [term |-> 1, index |-> 10], index |-> 0, commitPoint |-> [term |-> 1, index |-> 10], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3]>>, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE],
-              [type |-> "PullEntriesResponse", from |-> s1, term |-> 1, to |-> s5, position |-> [term |-> 1, index |-> 10], index |-> 0, commitPoint |-> [term |-> 1, index |-> 10], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3]>>, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE]}
+              [type |-> "PullEntriesResponse", from |-> s1, term |-> 1, to |-> s4, position |-> [term |-> 1, index |-> 12], index |-> 0, commitPoint |-> [term |-> 1, index |-> 10], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3], [term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil]>>, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE],
+              [type |-> "PullEntriesResponse", from |-> s1, term |-> 1, to |-> s5, position |-> [term |-> 1, index |-> 12], index |-> 0, commitPoint |-> [term |-> 1, index |-> 10], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3], [term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil]>>, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE]}
        /\ elections = {[term |-> 1, primary |-> s1]}
-       /\ written = <<<<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3]>>,
+       /\ written = <<<<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3], [term |-> 1, value |-> Nil], [term |-> 1, value |-> Nil]>>,
               <<>>,
               <<>>,
               <<>>,

@@ -137,6 +137,7 @@ SyncUpdateTerm(i, t) == UpdateTerm(i, t) /\ UNCHANGED base
 SyncHandleRequestVoteRequest(i, j) == HandleRequestVoteRequest(i, j) /\ UNCHANGED base
 SyncHandleRequestVoteResponse(i, j) == HandleRequestVoteResponse(i, j) /\ UNCHANGED base
 SyncBecomePrimary(i) == BecomePrimary(i) /\ UNCHANGED base
+SyncReturnToSecondary(i, j) == ReturnToSecondary(i, j) /\ UNCHANGED base
 SyncWriteFirstEntry(i) == WriteFirstEntry(i) /\ UNCHANGED base
 SyncClientRequest(i, v) == ClientRequest(i, v) /\ UNCHANGED base
 SyncChooseSyncSource(i, j) == ChooseSyncSource(i, j) /\ UNCHANGED base
@@ -178,6 +179,7 @@ Other ==
     \/ \E i \in Server : SyncAdvanceCommitPoint(i)
     \/ \E i, j \in Server : SyncHeartbeat(i, j)
     \/ \E i, j \in Server : SyncHandleHeartbeatRequest(i, j)
+    \/ \E i, j \in Server : SyncReturnToSecondary(i, j)
     \/ \E i, j \in Server : SyncHandleHeartbeatResponse(i, j)
     \/ \E i \in Server, r \in Read : SyncClientRead(i, r)
     \/ \E i \in Server : SyncStartReadRound(i)

@@ -132,7 +132,7 @@ ConfigHandleStepUpRequest(i, j) ==
 \* A primary that has removed itself does not count itself.
 ConfigLoseQuorum(i, heard) ==
     /\ CheckQuorum
-    /\ state[i] \in {"Primary", "DryRunCandidate"}
+    /\ state[i] = "Primary"
     /\ ~ IsQuorumOf(i, heard \cup {i})
     /\ Resign(i)
     /\ UNCHANGED <<base, configVars>>
@@ -163,6 +163,14 @@ ConfigIsHeld(i) == config[i].term = currentTerm[i] /\ IsQuorumOf(i, heldBy[i])
 \* The paper's log condition. The commit point is in i's term, and a majority of the current voters has reached it.
 LogIsHeld(i) == HasCommittedInTerm(i) /\ IsQuorumOf(i, Reported(i, commitPoint[i].index))
 
+\* A removed member may return with an empty disk. The primary cannot just forget its old position,
+\* because other members and late messages repeat it. So a member joins as a learner, the primary
+\* writes a no-op when it does, and only a learner that has reported the last no-op gets a vote.
+\* A snapshot hides where its no-ops were, so its end stands for them.
+LastNoOp(i) == Max({base[i]} \cup {n \in base[i] + 1 .. LastIndex(i) : log[i][n].value = Nil})
+MayGetVote(i) == config[i].learners \cap Reported(i, LastNoOp(i))
+HasNewMember(i, wanted) == ~ (wanted.learners \subseteq Voters(i) \cup config[i].learners)
+
 \* Primary i changes the voters and learners. It may remove itself, as in Raft. It then leads without
 \* counting itself until the others have the new configuration, and hands over.
 Reconfigure(i, wanted) ==
@@ -173,9 +181,12 @@ Reconfigure(i, wanted) ==
     /\ Overlap(Voters(i), wanted.voters)
     /\ ConfigIsHeld(i)
     /\ LogIsHeld(i)
+    /\ ReturningMembers => wanted.voters \subseteq Voters(i) \cup MayGetVote(i)
     /\ config' = [config EXCEPT ![i] = Configuration(wanted.voters, wanted.learners, @.version + 1, currentTerm[i])]
     /\ heldBy' = [heldBy EXCEPT ![i] = {i}]
-    /\ UNCHANGED syncVars
+    /\ IF ReturningMembers /\ HasNewMember(i, wanted)
+       THEN Write(i, Nil) /\ UNCHANGED <<sourceVars, base>>
+       ELSE UNCHANGED syncVars
 
 \* Member i tells j which configuration it has.
 SendConfig(i, j) ==
@@ -213,6 +224,7 @@ HandleConfigResponse(i, j) ==
 \* The other actions do not depend on the configuration. Each has a name of its own, so that traces and bindings can tell them apart.
 ConfigUpdateTerm(i, t) == UpdateTerm(i, t) /\ UNCHANGED <<base, configVars>>
 ConfigHandleRequestVoteResponse(i, j) == HandleRequestVoteResponse(i, j) /\ UNCHANGED <<base, configVars>>
+ConfigReturnToSecondary(i, j) == ReturnToSecondary(i, j) /\ UNCHANGED <<base, configVars>>
 ConfigWriteFirstEntry(i) == WriteFirstEntry(i) /\ UNCHANGED <<base, configVars>>
 ConfigClientRequest(i, v) == ClientRequest(i, v) /\ UNCHANGED <<base, configVars>>
 ConfigChooseSyncSource(i, j) == ChooseSyncSource(i, j) /\ UNCHANGED <<base, configVars>>
@@ -244,6 +256,7 @@ Same ==
     \/ \E i, j \in Server : ConfigHandleUpdatePositionRequest(i, j)
     \/ \E i, j \in Server : ConfigHeartbeat(i, j)
     \/ \E i, j \in Server : ConfigHandleHeartbeatRequest(i, j)
+    \/ \E i, j \in Server : ConfigReturnToSecondary(i, j)
     \/ \E i, j \in Server : ConfigHandleHeartbeatResponse(i, j)
     \/ \E i \in Server, r \in Read : ConfigClientRead(i, r)
     \/ \E i \in Server : ConfigStartReadRound(i)

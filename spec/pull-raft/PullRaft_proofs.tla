@@ -625,9 +625,10 @@ LEMMA StepRefines == ASSUME Inv, LogFacts, [Next]_vars PROVE Refines
               \/ \E heard \in SUBSET Server : LoseQuorum(i, heard)
               \/ \E j \in Server : \/ HandleRequestVoteResponse(i, j) \/ HandleUpdatePositionRequest(i, j)
                                    \/ ChooseSyncSource(i, j) \/ LeaveSyncSource(i, j)
+                                   \/ ReturnToSecondary(i, j)
        PROVE Quiet
   BY <1>10 DEF Quiet, StartReadRound, ClientRead, LoseQuorum, Resign, HandleRequestVoteResponse,
-               HandleUpdatePositionRequest, ChooseSyncSource, LeaveSyncSource
+               HandleUpdatePositionRequest, ChooseSyncSource, LeaveSyncSource, ReturnToSecondary
 <1>11. UNCHANGED vars => Quiet BY DEF vars, Quiet
 <1> QED BY <1>1, <1>2, <1>3, <1>4, <1>5, <1>6, <1>7, <1>8, <1>9, <1>10, <1>11,
            QuietRefines, VoteRefines, PullRefines, RollbackRefines, CommitRefines
@@ -649,6 +650,7 @@ Common(i) ==
         \/ HandlePullEntriesResponse(i, j) \/ Rollback(i, j) \/ LeaveSyncSource(i, j)
         \/ HandleUpdatePositionRequest(i, j) \/ Heartbeat(i, j) \/ HandleHeartbeatRequest(i, j)
         \/ HandleHeartbeatResponse(i, j) \/ StepDown(i, j) \/ HandleStepUpRequest(i, j)
+        \/ ReturnToSecondary(i, j)
 
 LEMMA CommonIs ==
     /\ Other <=> UNCHANGED base /\ \E i \in Server : Common(i)
@@ -660,7 +662,7 @@ LEMMA CommonIs ==
          SyncHandlePullEntriesResponse, SyncLeaveSyncSource, SyncUpdatePosition, SyncHeartbeat,
          SyncHandleUpdatePositionRequest, SyncAdvanceCommitPoint, SyncHandleHeartbeatRequest,
          SyncHandleHeartbeatResponse, SyncClientRead, SyncStartReadRound, SyncAnswerReads,
-         SyncStepDown, SyncHandleStepUpRequest, SyncLoseQuorum
+         SyncStepDown, SyncHandleStepUpRequest, SyncLoseQuorum, SyncReturnToSecondary
 
 \* The only use of MaxRetained, which servers leave at 0.
 LEMMA BaseIs ==
@@ -880,7 +882,8 @@ LEMMA CommonChanges ==
 <1>9. CASE \E j \in Server : HandleUpdatePositionRequest(i, j) BY <1>9 DEF HandleUpdatePositionRequest
 <1> HIDE DEF MessageChanges, ElectionChanges, SourceChanges, PositionChanges, Sends
 <1> QED BY <1>1, <1>2, <1>3, <1>4, <1>5, <1>6, <1>7, <1>8, <1>9
-        DEF Common, BecomeCandidate, HandleStepUpRequest, BecomePrimary, LoseQuorum, AnswerReads
+        DEF Common, BecomeCandidate, HandleStepUpRequest, BecomePrimary, LoseQuorum, AnswerReads,
+            ReturnToSecondary
 
 LEMMA Changes ==
     ASSUME [SyncNext]_syncVars

@@ -8,6 +8,9 @@ EXTENDS PullRaftReconfig, TLC
 CONSTANT
     Header    \* the members' constants, from the first line of their logs
 
+VARIABLE
+    revised   \* TRUE if the line follows the rules for returning members, which releases up to 0.5.0 lack
+
 \* Converts a list to a set, because JSON has no sets.
 SetOf(list) == {list[k] : k \in DOMAIN list}
 
@@ -46,6 +49,9 @@ EarlierHandleHeartbeatRequest(i, j) ==
         /\ Send(HeartbeatResponse(i, j, m.round))
     /\ UNCHANGED <<durableVars, electionVars, sourceVars, reading, historyVars>>
 
+\* In the logs of releases up to 0.5.0, a member gives up its dry run with LoseQuorum.
+EarlierLoseQuorum(i) == state[i] = "DryRunCandidate" /\ Resign(i) /\ UNCHANGED <<base, configVars>>
+
 \* Later releases mark the lines of this action, so their logs must follow the current rule.
 IsEarlier(line) == "revised" \notin DOMAIN line
 
@@ -54,6 +60,7 @@ PullRaftStep(i, line) ==
     LET named == line.action IN
     CASE named = "UpdateTerm" -> UpdateTerm(i, line.t)
       [] named = "HandleRequestVoteResponse" -> HandleRequestVoteResponse(i, line.j)
+      [] named = "ReturnToSecondary" -> ReturnToSecondary(i, line.j)
       [] named = "WriteFirstEntry" -> WriteFirstEntry(i)
       [] named = "ClientRequest" -> ClientRequest(i, line.v)
       [] named = "ChooseSyncSource" -> ChooseSyncSource(i, line.j)
@@ -77,7 +84,7 @@ SyncStep(i, line) ==
       [] named = "HandlePullEntriesRequest" -> SyncHandlePullEntriesRequest(i, line.j)
       [] named = "InitialSync" -> InitialSync(i, line.j)
 
-TraceStep(i, line) ==
+ConfigStep(i, line) ==
     LET named == line.action IN
     CASE named = "Timeout" -> ConfigTimeout(i)
       [] named = "BecomeCandidate" -> ConfigBecomeCandidate(i)
@@ -87,7 +94,7 @@ TraceStep(i, line) ==
       [] named = "AnswerReads" -> ConfigAnswerReads(i)
       [] named = "StepDown" -> ConfigStepDown(i, line.j)
       [] named = "HandleStepUpRequest" -> ConfigHandleStepUpRequest(i, line.j)
-      [] named = "LoseQuorum" -> ConfigLoseQuorum(i, SetOf(line.heard))
+      [] named = "LoseQuorum" -> ConfigLoseQuorum(i, SetOf(line.heard)) \/ EarlierLoseQuorum(i)
       [] named = "Restart" -> TraceRestart(i)
       [] named = "BringConfig" -> BringConfig(i)
       [] named = "Reconfigure" -> Reconfigure(i, [voters |-> SetOf(line.wanted.voters), learners |-> SetOf(line.wanted.learners)])
@@ -97,10 +104,13 @@ TraceStep(i, line) ==
       [] named \in {"TakeSnapshot", "HandlePullEntriesRequest", "InitialSync"} -> SyncStep(i, line) /\ UNCHANGED configVars
       [] OTHER -> PullRaftStep(i, line) /\ UNCHANGED <<base, configVars>>
 
-\* The variables that a line sets before its step: its message and its read.
+TraceStep(i, line) == ConfigStep(i, line) /\ UNCHANGED revised
+
+\* The variables that a line sets before its step: its message, its read and its rules.
 TraceGiven(line) ==
     [msgs |-> IF "m" \in DOMAIN line THEN {line.m} ELSE {},
-     asked |-> IF line.action = "ClientRead" THEN line.r :> -1 ELSE <<>>]
+     asked |-> IF line.action = "ClientRead" THEN line.r :> -1 ELSE <<>>,
+     revised |-> ~ IsEarlier(line)]
 
 \* The messages that a step adds to the given message.
 \* A log omits the entries of a snapshot, so it tells two snapshots of one sender apart by their length.
@@ -152,6 +162,8 @@ TraceProperties(i) ==
 -----------------------------------------------------------------------------
 \* Definitions that the configuration replaces
 
+TraceReturningMembers == revised
+
 \* A real member may run for election in any term.
 TraceMayStand(i) == TRUE
 
@@ -171,5 +183,6 @@ TraceCommittedBy(i, n) ==
         \o SubSeq(committed, n + 1, Len(committed))
 
 \* The configuration requires a next-state relation, although the logs determine each step.
-TraceNext == UNCHANGED reconfigVars
+TraceInit == ReconfigInit /\ revised = FALSE
+TraceNext == UNCHANGED <<reconfigVars, revised>>
 =============================================================================

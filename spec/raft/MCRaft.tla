@@ -29,6 +29,8 @@ CONSTANTS
 \* @type: Seq(Set(SERVER));
 OneStands == <<{s1}>>
 \* @type: Seq(Set(SERVER));
+OneTwice == <<{s1}, {s1}>>
+\* @type: Seq(Set(SERVER));
 OneThenOther == <<{s1}, {s2}>>
 \* @type: Seq(Set(SERVER));
 OneThenBoth == <<{s1}, {s1, s2}>>
@@ -66,6 +68,9 @@ SeveralOfFive == {{s1}, {s1, s2, s3}, {s2, s3}, {s3, s4, s5}, {s1, s2, s4}, {s1,
 \* Values for TimeoutOf and LeaseTimeOf of RaftLease.tla. The promises of s2 end before the others' leases, and s2 allows for no drift.
 SecondTimesOutEarly == [i \in Server |-> IF i = s2 THEN 1 ELSE 3]
 SecondHasShortLease == [i \in Server |-> IF i = s2 THEN 1 ELSE 2]
+
+\* Running servers send entries only with heartbeats, whose limits the caller chooses.
+Batching == Pipelining
 
 \* Bounds the AppendEntries requests, because each request may arrive at any later time and so
 \* multiplies the states.

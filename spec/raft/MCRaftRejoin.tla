@@ -1,30 +1,80 @@
 ---------------------------- MODULE MCRaftRejoin ----------------------------
 (***************************************************************************)
-(* s1 leads. It removes s2, which loses its log, and then adds s2 again.   *)
-(* The earlier messages to and from s2 stay in the network.                *)
+(* Raft in which a removed server returns with an empty disk. Its earlier  *)
+(* messages, and those to it, stay in the network. members.md explains the *)
+(* assumptions, and each has a bug model that fails without it.            *)
 (***************************************************************************)
-EXTENDS RaftRejoin, MCRaft
+EXTENDS MCRaft
 
-IsRemoved == s2 \notin Members(s1) /\ ConfigIsCommitted(s1)
+AllMembers(config) == Electors(config) \cup config.learners
 
-Wipe ==
-    /\ IsRemoved
-    /\ log' = [log EXCEPT ![s2] = <<>>]
-    /\ commitIndex' = [commitIndex EXCEPT ![s2] = 0]
-    /\ UNCHANGED <<currentTerm, votedFor, snapshot, electionVars, machineVars, leaderVars, msgs, historyVars>>
+\* The removal of j is committed, and no leader has begun to add j again.
+IsRemoved(j) ==
+    /\ j \notin AllMembers(CommittedConfig(Len(committed)))
+    /\ \A i \in Server \ {j} : \A n \in ConfigIndexes(i) :
+        n > Len(committed) => j \notin AllMembers(ConfigAt(i, n))
 
-RejoinSpec == Init /\ [][Next \/ Wipe \/ ForgetProgress(s1, s2)]_vars
+\* Assumption: every other server has the committed changes of members.
+OthersKnow(j) ==
+    \A i \in Server \ {j} : \A k \in DOMAIN committed :
+        committed[k].entry.type = "config" => Holds(i, k)
 
-IsOverrated == s2 \in Members(s1) /\ matchIndex[s1][s2] > LastIndex(s2)
+\* Assumption: j was never the only voter.
+NeverAlone(j) == \A k \in 0 .. Len(committed) : CommittedConfig(k).voters # {j}
+
+\* Assumption: the votes that j was given do not reach it any more.
+EarlierVotes(j) == {m \in msgs : m.type = "RequestVoteResponse" /\ m.to = j}
+
+Wipe(j) ==
+    /\ IsRemoved(j) /\ OthersKnow(j) /\ NeverAlone(j)
+    /\ msgs' = msgs \ EarlierVotes(j)
+    /\ currentTerm' = [currentTerm EXCEPT ![j] = 0]
+    /\ votedFor' = [votedFor EXCEPT ![j] = Nil]
+    /\ log' = [log EXCEPT ![j] = <<>>]
+    /\ snapshot' = [snapshot EXCEPT ![j] = NoSnapshot]
+    /\ state' = [state EXCEPT ![j] = "Follower"]
+    /\ leaderId' = [leaderId EXCEPT ![j] = Nil]
+    /\ votesGranted' = [votesGranted EXCEPT ![j] = {}]
+    /\ commitIndex' = [commitIndex EXCEPT ![j] = 0]
+    /\ lastApplied' = [lastApplied EXCEPT ![j] = 0]
+    /\ machine' = [machine EXCEPT ![j] = <<>>]
+    /\ StopLeading(j)
+    /\ UNCHANGED historyVars
+
+RejoinSpec == Init /\ [][Next \/ \E j \in Server : Wipe(j)]_vars
+
+-----------------------------------------------------------------------------
+
+\* The leader of the newest term believes that its member j has entries that j has lost.
+IsOverrated(i, j) ==
+    /\ state[i] = "Leader" /\ \A k \in Server : currentTerm[k] <= currentTerm[i]
+    /\ j \in Members(i) /\ matchIndex[i][j] > LastIndex(j)
 
 \* Lost entries count neither for a commit nor for a promotion.
-LostEntriesDoNotCount == IsOverrated => IsCatchingUp(s1, s2)
+LostEntriesDoNotCount ==
+    \A i, j \in Server :
+        IsOverrated(i, j) => j \in Config(i).learners /\ matchIndex[i][j] < commitIndex[i]
 
-\* Once s2 has rejected the earliest request that s1 would send, s1 can go back further.
+\* Once j has rejected the earliest request that its leader would send, the leader can go back further.
 LeaderCanGoBack ==
     \A m \in msgs :
-        IsOverrated /\ m.type = "AppendEntriesResponse" /\ m.prevLogIndex = matchIndex[s1][s2] => ENABLED ForgetProgress(s1, s2)
+        /\ m.type = "AppendEntriesResponse" /\ m.term = currentTerm[m.to]
+        /\ IsOverrated(m.to, m.from) /\ m.prevLogIndex = matchIndex[m.to][m.from]
+        => ENABLED ForgetProgress(m.to, m.from)
+
+-----------------------------------------------------------------------------
+\* For the bug models
 
 \* Replaces ForgetProgress.
 KeepProgress(i, j) == FALSE /\ UNCHANGED vars
+
+\* Replaces IsRemoved, OthersKnow or NeverAlone.
+NotRequired(j) == TRUE
+
+\* Replaces EarlierVotes.
+NoMessages(j) == {}
+
+\* These values for Electable and constraints shorten the searches.
+FirstThenThird == <<{s1}, {s3}>>
+OnlyToSecond == \A m \in msgs : m.type = "AppendEntriesRequest" => m.to = s2 /\ m.entries # <<>>
 =============================================================================

@@ -293,6 +293,7 @@ XAddLearner(i, j) == AddLearner(i, j) /\ Rest
 XAddServer(i, j) == AddServer(i, j) /\ EndLease(i) /\ Upkeep
 XRemoveServer(i, j) == RemoveServer(i, j) /\ EndLease(i) /\ Upkeep
 XRetire(i) == Either(TimedRetire(i), Retire(i)) /\ Upkeep
+XForgetProgress(i, j) == ForgetProgress(i, j) /\ Rest
 XTransferLeadership(i, j) == TransferLeadership(i, j) /\ Rest
 XSendTimeoutNow(i, j) == Either(TimedSendTimeoutNow(i, j), SendTimeoutNow(i, j)) /\ Upkeep
 XAbortTransfer(i) == AbortTransfer(i) /\ Rest
@@ -340,6 +341,7 @@ ExtendedNext ==
     \/ \E i, j \in Server : XAddServer(i, j)
     \/ \E i, j \in Server : XRemoveServer(i, j)
     \/ \E i \in Server : XRetire(i)
+    \/ \E i, j \in Server : XForgetProgress(i, j)
     \/ \E i, j \in Server : XTransferLeadership(i, j)
     \/ \E i, j \in Server : XSendTimeoutNow(i, j)
     \/ \E i \in Server : XAbortTransfer(i)

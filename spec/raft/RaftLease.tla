@@ -200,6 +200,7 @@ Untimed ==
        \/ \E i, j \in Server : HandleInstallSnapshotRequest(i, j)
        \/ \E i, j \in Server : HandleInstallSnapshotResponse(i, j)
        \/ \E i, j \in Server : AddLearner(i, j)
+       \/ \E i, j \in Server : ForgetProgress(i, j)
        \/ \E i, j \in Server : TransferLeadership(i, j)
        \/ \E i \in Server : AbortTransfer(i)
     /\ UNCHANGED leaseVars

@@ -467,6 +467,17 @@ LEMMA ResponseStep ==
   BY <1>2, <1>3, <1>4 DEF Tracks, HandleAppendEntriesResponse, HandleInstallSnapshotResponse
 <1> QED BY <1>1, <1>5 DEF LightStep, CoreStep, Leads
 
+LEMMA ForgetStep ==
+    ASSUME Facts, NEW i \in Server, NEW j \in Server, ForgetProgress(i, j) PROVE LightStep(i)
+<1>1. /\ state[i] = "Leader" /\ SameStores
+      /\ UNCHANGED <<currentTerm, votedFor, state, votesGranted, committed, msgs, nextIndex>>
+      /\ matchIndex' = [matchIndex EXCEPT ![i][j] = 0]
+  BY DEF ForgetProgress, SameStores
+<1>2. Fits(i, j, nextIndex[i][j], 0) BY <1>1, LeaderIs, WholeIs DEF Fits, Acked
+<1>3. nextIndex = [nextIndex EXCEPT ![i][j] = nextIndex[i][j]] BY DEF ProgressInv
+<1>4. Tracks(i, j, nextIndex[i][j], 0) BY <1>1, <1>2, <1>3 DEF Tracks
+<1> QED BY <1>1, <1>4 DEF LightStep, CoreStep, Leads
+
 \* The record of an entry that leader i commits at index k.
 RecordAt(i, k, entry) ==
     IF k <= Len(committed) /\ committed[k].entry = entry
@@ -806,7 +817,7 @@ LEMMA StepIsSafe ==
 <1>2. \E i : i \in Server BY BoundsAssumption, Zenon
 <1>3. \E i \in Server : SafeStep(i) \/ LightStep(i)
   BY <1>1, <1>2, VoteStep, CampaignStep, IdleStep, WriteStep, RequestStep, ResponseStep, AdvanceStep,
-     FollowerStep, ApplyStep, RestartStep, SnapshotStep, InstallStep, MembersAreFixed
+     FollowerStep, ApplyStep, RestartStep, SnapshotStep, InstallStep, ForgetStep, MembersAreFixed
   DEF Next, Campaigns, SendsOnlyNoise, SendsNothing, AddLearner, AddServer, RemoveServer,
       ChangeVoters, LeaveJoint
 <1>4. WholeLogs /\ FixedVoters

@@ -5,7 +5,7 @@
 (* also lists the changed variables, which must match TraceSeen.           *)
 (* docs/reference/trace-logs.md describes the format.                                 *)
 (***************************************************************************)
-EXTENDS RaftRejoin, TLC
+EXTENDS Raft, TLC
 
 CONSTANT
     Header    \* the servers' constants, from the first line of their logs

@@ -10,6 +10,7 @@ import {
   update,
 } from '../core/index.ts';
 import { sortedMembers } from '../core/members.ts';
+import { Alpha, CheckQuorum, MaxEntries } from './constants.ts';
 import {
   Base,
   Behind,
@@ -199,7 +200,8 @@ export function Propose(
   const members = wanted && sortedMembers(wanted);
   if (s.phase !== 'lead') return undefined;
   if (s.best.length > 0) return undefined;
-  if (c.alpha !== undefined && LastSlot(s) >= s.commit + c.alpha) return undefined;
+  const alpha = Alpha(c);
+  if (alpha !== undefined && LastSlot(s) >= s.commit + alpha) return undefined;
   if (members !== undefined && Behind(c, i, s, members) !== undefined) return undefined;
   if (c.bounds !== undefined && LastSlot(s) >= c.bounds.maxSlot) return undefined;
   if (c.bounds !== undefined && c.bounds.input[i]?.includes(v) !== true) return undefined;
@@ -373,11 +375,11 @@ export function HandleHeartbeatReply(
 ): Result {
   if (m.bal !== s.maxBal) return undefined;
   if (s.phase !== 'lead') return undefined;
-  const last =
-    m.missing === 0 ? -1 : Math.min(s.commit, m.missing + (c.maxEntries ?? s.commit) - 1);
+  const last = m.missing === 0 ? -1 : Math.min(s.commit, m.missing + MaxEntries(c) - 1);
   const confirms = s.reading.batch.length > 0 && m.round === s.reading.round;
   const confirmed = confirms ? withConfirmation(s.reading, m.from) : s.reading;
-  const reading = c.alpha === undefined ? confirmed : withReply(confirmed, m.from, m.missing === 0);
+  const reading =
+    Alpha(c) === undefined ? confirmed : withReply(confirmed, m.from, m.missing === 0);
   return { state: update(s, { reading }), send: requests(m.from, s, m.missing, last) };
 }
 
@@ -401,7 +403,7 @@ export function LoseQuorum(
   s: MultiPaxosState,
   heard: readonly string[],
 ): Result {
-  if (c.checkQuorum !== true) return undefined;
+  if (!CheckQuorum(c)) return undefined;
   if (s.phase !== 'lead') return undefined;
   const present = c.replicas.filter((j) => j === i || heard.includes(j));
   if (Electorates(c, s).every((voters) => IsQuorum(c, present, voters))) return undefined;

@@ -56,4 +56,5 @@ export {
   step,
   type Taken,
 } from './step.ts';
+export { restartsTimer } from './timer.ts';
 export type * from './types.ts';

@@ -9,6 +9,7 @@ import {
   replaced,
   spliced,
 } from '../core/index.ts';
+import { Alpha, Order } from './constants.ts';
 import type {
   Ballot,
   Entry,
@@ -47,7 +48,8 @@ const ROUND_SIZE = 2 ** 8;
  * NamedBallots!HashedPlace. A leader refuses to add a replica whose position is taken, because only
  * the first name at a position may lead.
  */
-export function PlaceOf({ order }: Pick<MultiPaxosConfig, 'order'>, name: string): number {
+export function PlaceOf(c: MultiPaxosConfig, name: string): number {
+  const order = Order(c);
   const place = order.indexOf(name);
   if (place >= 0) return place;
   let sum = 0;
@@ -62,7 +64,8 @@ export function PlaceOf({ order }: Pick<MultiPaxosConfig, 'order'>, name: string
  */
 export function Owner(c: MultiPaxosConfig, b: Ballot): string | undefined {
   if (b >= FIRST_BY_NAME) return c.replicas.find((name) => PlaceOf(c, name) === b % ROUND_SIZE);
-  return c.order[(b - 1) % c.order.length];
+  const order = Order(c);
+  return order[(b - 1) % order.length];
 }
 
 /** The first ballot after `maxBal` at the given position of a round. */
@@ -75,9 +78,9 @@ function nextOf(place: number, maxBal: Ballot, round: number): Ballot {
  * it has none within the bounds.
  */
 export function NextBallot(c: MultiPaxosConfig, i: string, maxBal: Ballot): Ballot | undefined {
-  const place = c.order.indexOf(i);
-  const byPlace = place < 0 ? FIRST_BY_NAME : nextOf(place, maxBal, c.order.length);
-  if (byPlace >= FIRST_BY_NAME && c.alpha === undefined) return undefined;
+  const place = Order(c).indexOf(i);
+  const byPlace = place < 0 ? FIRST_BY_NAME : nextOf(place, maxBal, Order(c).length);
+  if (byPlace >= FIRST_BY_NAME && Alpha(c) === undefined) return undefined;
   const b =
     byPlace < FIRST_BY_NAME
       ? byPlace
@@ -114,7 +117,7 @@ export function IsPrepareQuorum(
   voters: readonly string[] = c.replicas,
 ): boolean {
   const least =
-    c.alpha !== undefined && c.acceptSize !== undefined
+    Alpha(c) !== undefined && c.acceptSize !== undefined
       ? voters.length + 1 - c.acceptSize
       : c.prepareSize;
   return countIn(S, voters) >= (least ?? AcceptSize(c, voters));
@@ -181,9 +184,8 @@ export function Newest(c: MultiPaxosConfig, s: MultiPaxosDurable, n: Slot = s.co
  * `slot - alpha`.
  */
 export function VotersAt(c: MultiPaxosConfig, s: MultiPaxosDurable, slot: Slot): readonly string[] {
-  return c.alpha === undefined
-    ? c.replicas
-    : Newest(c, s, Math.max(slot - c.alpha, Base(s))).voters;
+  const alpha = Alpha(c);
+  return alpha === undefined ? c.replicas : Newest(c, s, Math.max(slot - alpha, Base(s))).voters;
 }
 
 /**
@@ -195,8 +197,9 @@ export function Electorates(
   s: MultiPaxosDurable,
   n: Slot = s.commit,
 ): readonly (readonly string[])[] {
-  if (c.alpha === undefined) return [c.replicas];
-  const changes = ChangeSlots(s, n + 1 - c.alpha, n);
+  const alpha = Alpha(c);
+  if (alpha === undefined) return [c.replicas];
+  const changes = ChangeSlots(s, n + 1 - alpha, n);
   return changes.reduce<readonly (readonly string[])[]>(
     (all, slot) => insert(all, VoteOf(s, slot).val?.members?.voters ?? none()),
     [VotersAt(c, s, n + 1)],
@@ -281,13 +284,14 @@ export function Proposed(s: MultiPaxosState): Slot {
  */
 export function LastAgain(c: MultiPaxosConfig, s: MultiPaxosState): Slot {
   const reported = Base(s) + s.best.length;
-  if (c.alpha === undefined) return reported;
+  const alpha = Alpha(c);
+  if (alpha === undefined) return reported;
   const { voters } = Newest(c, s);
-  const window = Array.from({ length: c.alpha }, (_, n) => s.commit + 1 + n);
+  const window = Array.from({ length: alpha }, (_, n) => s.commit + 1 + n);
   const before = window.findLast(
     (slot) => slot <= (c.bounds?.maxSlot ?? slot) && compare(VotersAt(c, s, slot), voters) !== 0,
   );
-  return Math.min(s.commit + c.alpha, Math.max(reported, before ?? 0));
+  return Math.min(s.commit + alpha, Math.max(reported, before ?? 0));
 }
 
 /** Finds a new voter that has not told leader i that it is caught up. */

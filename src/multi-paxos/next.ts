@@ -1,4 +1,5 @@
 import { type Assembly, moveOf, none, received, unlessRefused } from '../core/index.ts';
+import { CheckQuorum } from './constants.ts';
 import { delivered, delivery, isBetweenReplicas } from './messages.ts';
 import { protocol } from './protocol.ts';
 import { type MultiPaxosEvent, type MultiPaxosStepAction, step } from './step.ts';
@@ -51,7 +52,7 @@ function forHeard<T extends string>(
   c: Config,
   type: T,
 ): readonly { readonly type: T; readonly i: string; readonly heard: readonly string[] }[] {
-  const names = c.checkQuorum === true ? c.replicas : [];
+  const names = CheckQuorum(c) ? c.replicas : [];
   const sets = names.reduce<readonly (readonly string[])[]>(
     (all, j) => all.flatMap((set) => [set, [...set, j]]),
     [[]],

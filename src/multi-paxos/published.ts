@@ -10,4 +10,5 @@ export {
 } from './invariants.ts';
 export { protocol } from './protocol.ts';
 export { type MultiPaxosEvent, step, type Taken } from './step.ts';
+export { restartsTimer } from './timer.ts';
 export type * from './types.ts';

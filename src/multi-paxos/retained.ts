@@ -1,4 +1,5 @@
 import { items, none, type Outcome } from '../core/index.ts';
+import { MaxEntries } from './constants.ts';
 import { Base, unlessEmpty } from './log.ts';
 import { msg2a } from './messages.ts';
 import type {
@@ -45,6 +46,6 @@ export function SendRetained(
   if (m.missing <= RetainedBase(s) || m.missing > Base(s)) return undefined;
   const missed = (s.retained ?? none())
     .slice(m.missing - RetainedBase(s) - 1)
-    .slice(0, c.maxEntries);
+    .slice(0, MaxEntries(c));
   return { state: s, send: missed.map((val, n) => msg2a(m.from, s.maxBal, m.missing + n, val)) };
 }

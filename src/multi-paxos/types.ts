@@ -130,18 +130,18 @@ export interface MultiPaxosBounds {
   readonly successors?: readonly string[];
 }
 
-/** The constants that the protocol itself uses. */
+/** The constants that the protocol itself uses. The defaults are the settings of servers. */
 export interface MultiPaxosConfig {
   /** `Replica`: all known replicas. */
   readonly replicas: readonly string[];
   /**
    * `Order`: the initial replicas that may lead. They own the ballots in turn, so the list must be
-   * the same everywhere and never change.
+   * the same everywhere and never change. Default: `voters`, or else `replicas`, sorted.
    */
-  readonly order: readonly string[];
+  readonly order?: readonly string[];
   /**
    * `MaxEntries`: the most slots that a leader resends at once to a replica that is behind.
-   * Default: no limit.
+   * Default: 16.
    */
   readonly maxEntries?: number;
   /**
@@ -154,15 +154,18 @@ export interface MultiPaxosConfig {
    */
   readonly prepareSize?: number;
   /**
-   * `Alpha`: a membership change in slot s takes effect in slot s + alpha. Without it, the
-   * membership is fixed.
+   * `Alpha`: a membership change in slot s takes effect in slot s + alpha. It must be the same
+   * everywhere and never change. Default: 32.
    */
   readonly alpha?: number;
-  /** `FirstVoters`: the initial voters, if the membership can change. */
+  /**
+   * `FirstVoters`: the initial voters, which must be the same everywhere. Without them and `alpha`,
+   * all replicas vote, and the membership is fixed.
+   */
   readonly voters?: readonly string[];
   /**
    * `CheckQuorum`: a leader gives up its ballot when a `QuorumTimeout` says that it has heard from
-   * no quorum. Default: false.
+   * no quorum. Default: true.
    */
   readonly checkQuorum?: boolean;
   /** `FollowerReads`: a replica that follows a leader accepts reads. Default: false. */
@@ -179,6 +182,7 @@ export interface MultiPaxosConfig {
 
 /** All constants of a model, including the clients' requests. */
 export interface MultiPaxosModelConfig extends MultiPaxosConfig {
+  readonly order: readonly string[];
   readonly bounds: MultiPaxosBounds;
   readonly values: readonly Value[];
   /** `Read`: the IDs of the reads. */

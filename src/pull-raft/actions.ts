@@ -10,6 +10,7 @@
  * John Ousterhout, "In Search of an Understandable Consensus Algorithm" (extended version, 2014).
  * "Thesis" is Diego Ongaro, "Consensus: Bridging Theory and Practice" (2014).
  */
+
 import {
   append,
   castDraft,
@@ -24,6 +25,7 @@ import {
   update,
   within,
 } from '../core/index.ts';
+import { Cursor, DryRun } from './constants.ts';
 import {
   Agrees,
   Allowed,
@@ -148,7 +150,7 @@ export function StartElection(
 export function Timeout(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
   if (!MayStand(c, i, s)) return undefined;
   if (s.state === 'Primary') return undefined;
-  if (!c.dryRun) return StartElection(c, i, s);
+  if (!DryRun(c)) return StartElection(c, i, s);
   const state = update(s, { state: 'DryRunCandidate', votesGranted: same(s.votesGranted, [i]) });
   return { state, send: askForVotes(c, i, state, true) };
 }
@@ -197,6 +199,17 @@ export function BecomePrimary(c: PullRaftConfig, s: PullRaftState): PullRaftOutc
     state: { ...s, state: 'Primary', votesGranted: none(), lastPosition: NoPositions(c) },
     send: none(),
   };
+}
+
+/**
+ * PullRaft!ReturnToSecondary, Raft section 5.2. A candidate gives up its election or its dry run,
+ * because a heartbeat shows an entry of its term, which only that term's primary can have written.
+ */
+export function ReturnToSecondary(s: PullRaftState, m: HeartbeatRequest): PullRaftOutcome {
+  if (m.position.term !== s.currentTerm) return undefined;
+  if (s.currentTerm === 0) return undefined;
+  if (s.state !== 'DryRunCandidate' && s.state !== 'Candidate') return undefined;
+  return { state: { ...s, state: 'Secondary', votesGranted: none() }, send: none() };
 }
 
 // Writing.
@@ -274,10 +287,10 @@ export function HandlePullEntriesResponse(
 ): PullRaftOutcome {
   if (!Current(c, s, m)) return undefined;
   if (!Allowed(c, m)) return undefined;
-  if (!Agrees(s, m)) return undefined;
+  if (!Agrees(c, s, m)) return undefined;
   const log = Appended(s, m);
   const commitPoint = MaxPosition(s.commitPoint, LearnedFrom(m, LastPosition({ ...s, log })));
-  const cursor = c.cursor ? m.rollbackId : -1;
+  const cursor = Cursor(c) ? m.rollbackId : -1;
   return { state: update(s, { log, commitPoint, cursor }), send: none() };
 }
 
@@ -295,7 +308,7 @@ export function Rollback(
   if (!Current(c, s, m)) return undefined;
   if (!Allowed(c, m)) return undefined;
   if (m.exclusive) return undefined;
-  if (Agrees(s, m)) return undefined;
+  if (Agrees(c, s, m)) return undefined;
   if (!Newer(m.position, LastPosition(s))) return undefined;
   if (s.state === 'Primary') return undefined;
   const state: PullRaftState = {
@@ -454,7 +467,7 @@ export function HandleHeartbeatResponse(s: PullRaftState, m: HeartbeatResponse):
  * therefore counts a restart as a rollback, which makes the others compare logs with it again.
  */
 function MayHaveLost(c: PullRaftConfig, i: string | undefined, d: PullRaftDurable): boolean {
-  return c.cursor && i !== undefined && d.votedFor === i && LastTerm(d) === d.currentTerm;
+  return Cursor(c) && i !== undefined && d.votedFor === i && LastTerm(d) === d.currentTerm;
 }
 
 /**
@@ -489,7 +502,7 @@ export function Restart(c: PullRaftConfig, d: PullRaftDurable, i?: string): Pull
  * after its last one, without comparing the logs again.
  */
 export function GetMore(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
-  if (!c.cursor) return undefined;
+  if (!Cursor(c)) return undefined;
   if (s.cursor === -1) return undefined;
   // This guard only narrows the type, because a member with a cursor always has a sync source.
   if (s.syncSource === undefined) return undefined;

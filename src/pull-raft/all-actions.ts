@@ -16,6 +16,7 @@ export {
   LeaveSyncSource,
   PullEntries,
   Restart,
+  ReturnToSecondary,
   Rollback,
   Timeout,
   UpdatePosition,

@@ -95,6 +95,8 @@ function remember(
       });
     case 'WriteFirstEntry':
     case 'ClientRequest':
+    case 'Reconfigure':
+      if (after.log === before.log) return h;
       return {
         ...h,
         written: h.written.with(before.currentTerm - 1, wholeLog(after, h.committed)),

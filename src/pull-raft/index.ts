@@ -55,4 +55,5 @@ export {
   whyNotNow,
   whyRefused,
 } from './step.ts';
+export { restartsTimer } from './timer.ts';
 export type * from './types.ts';

@@ -1,5 +1,6 @@
 import { match } from 'ts-pattern';
 import { at, compare, items, kept, none } from '../core/index.ts';
+import { Chaining, DryRun, ReturningMembers, SourceTermChecked } from './constants.ts';
 import { IsQuorum, LastIndex, LastOf, LastTerm, Newer, NoPosition } from './log.ts';
 import { protocol } from './protocol.ts';
 import type {
@@ -362,11 +363,13 @@ export const PositionsAreReported: Invariant = (c, s) =>
     });
   });
 
-/** The first entry of each term is a no-op, and all other entries are clients' commands. */
+/** The first entry of each term is a no-op. Later no-ops exist only for returning members. */
 export const TermsBeginWithNoOp: Invariant = (c, s) =>
   eachMember(c, s, ({ log }) =>
-    items(log).every(
-      ({ term, value }, k) => (value === undefined) === (k === 0 || log.at(k - 1)?.term !== term),
+    items(log).every(({ term, value }, k) =>
+      k === 0 || log.at(k - 1)?.term !== term
+        ? value === undefined
+        : value !== undefined || ReturningMembers(c),
     ),
   );
 
@@ -406,7 +409,7 @@ export const VoteIsFinal: StepProperty = (c, s, t) =>
  * over to it, or it has seen that term in a message.
  */
 export const TermNeedsMajority: StepProperty = (c, s, t) =>
-  !c.dryRun ||
+  !DryRun(c) ||
   c.servers.every((i) => {
     const before = at(s.processes, i);
     const { currentTerm } = at(t.processes, i);
@@ -484,7 +487,7 @@ export const EntriesAreFromSource: StepProperty = (c, s, t) =>
     )
       return true;
     return sourceHasSent(s, i, (m) => {
-      if ((!c.chaining && !m.primary) || (c.sourceTermChecked && m.term !== currentTerm))
+      if ((!Chaining(c) && !m.primary) || (SourceTermChecked(c) && m.term !== currentTerm))
         return false;
       return items(m.entries).some((entry) => compare(entry, log.at(-1)) === 0);
     });
@@ -500,7 +503,7 @@ export const RollbackIsForNewer: StepProperty = (c, s, t) =>
     const last = LastOf(before.log);
     if (LastIndex(at(t.processes, i)) >= last.index) return true;
     return sourceHasSent(s, i, ({ position, primary }) => {
-      if (!c.chaining && !primary) return false;
+      if (!Chaining(c) && !primary) return false;
       const other =
         last.index <= position.index
           ? s.history.written[position.term - 1]?.at(last.index - 1)

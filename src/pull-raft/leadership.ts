@@ -2,8 +2,10 @@
  * The actions of spec/pull-raft/PullRaft.tla for dry runs, handover and CheckQuorum. actions.ts
  * lists the sources.
  */
+
 import { compare, none, within } from '../core/index.ts';
 import { MayStand, NoReading, StartElection } from './actions.ts';
+import { CheckQuorum } from './constants.ts';
 import { IsQuorum, LastPosition, Writable } from './log.ts';
 import { stepUpRequest } from './messages.ts';
 import type { PullRaftConfig, PullRaftOutcome, PullRaftState, StepUpRequest } from './types.ts';
@@ -56,8 +58,7 @@ export function HandleStepUpRequest(
 /**
  * PullRaft!LoseQuorum, thesis 6.2, as in MongoDB. During the last election timeout, the primary has
  * heard only from the members in `heard`. They are not a majority, so it steps down, and its
- * heartbeats no longer prevent an election. It keeps its term and its vote. A member gives up a dry
- * run that has found no majority in the same way.
+ * heartbeats no longer prevent an election. It keeps its term and its vote.
  */
 export function LoseQuorum(
   c: PullRaftConfig,
@@ -65,11 +66,11 @@ export function LoseQuorum(
   s: PullRaftState,
   heard: readonly string[],
 ): PullRaftOutcome {
-  if (c.checkQuorum !== true) return undefined;
-  if (s.state !== 'Primary' && s.state !== 'DryRunCandidate') return undefined;
+  if (!CheckQuorum(c)) return undefined;
+  if (s.state !== 'Primary') return undefined;
   if (IsQuorum(c, [...heard, i])) return undefined;
   return {
-    state: { ...s, state: 'Secondary', reading: NoReading, votesGranted: none() },
+    state: { ...s, state: 'Secondary', reading: NoReading },
     send: none(),
   };
 }

@@ -1,5 +1,6 @@
 import { sortedSet } from '../core/collections.ts';
 import { countIn, except, kept, type List, mapOf, none, spliced } from '../core/index.ts';
+import { Chaining, ReturningMembers, SourceTermChecked } from './constants.ts';
 import type {
   ConfigId,
   Entry,
@@ -156,13 +157,23 @@ export function IsAnswer(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResp
   if (m.term > s.currentTerm) return false;
   if (s.syncSource !== m.from) return false;
   if (m.index !== LastIndex(s)) return false;
-  if (c.sourceTermChecked && m.term !== s.currentTerm) return false;
+  if (SourceTermChecked(c) && m.term !== s.currentTerm) return false;
   return true;
 }
 
 /** PullRaft!Allowed: without chaining, a member may pull only from a primary. */
 export function Allowed(c: PullRaftConfig, m: PullEntriesResponse): boolean {
-  return c.chaining || m.primary;
+  return Chaining(c) || m.primary;
+}
+
+/**
+ * PullRaft!StaysInTerm. A source that has returned with an empty disk counts its rollbacks from 0
+ * again, so its `rollbackId` proves nothing. A new entry in the term of the member's last entry
+ * does, because one primary wrote both.
+ */
+function StaysInTerm(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): boolean {
+  const [first] = m.entries;
+  return !ReturningMembers(c) || first === undefined || first.term === LastTerm(s);
 }
 
 /**
@@ -170,8 +181,8 @@ export function Allowed(c: PullRaftConfig, m: PullEntriesResponse): boolean {
  * entry of m. A continued query only checks that the source has not rolled back since that
  * comparison.
  */
-export function Agrees(s: PullRaftState, m: PullEntriesResponse): boolean {
-  if (m.exclusive) return m.rollbackId === s.cursor;
+export function Agrees(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): boolean {
+  if (m.exclusive) return m.rollbackId === s.cursor && StaysInTerm(c, s, m);
   return m.index === 0 || m.entries[0]?.term === LastTerm(s);
 }
 
@@ -194,7 +205,7 @@ export function LearnedFrom(m: PullEntriesResponse, last: Position): Position {
 /**
  * PullRaft!Useless: true if the member should leave its sync source, for one of these reasons.
  * - The member may not pull from that source.
- * - The source has rolled back during the query.
+ * - The source's log may have changed during the query.
  * - The logs diverge, but the member cannot roll back, because it is primary or the source is not
  *   ahead (SERVER-27403).
  * - The source is not ahead and will not get ahead, because it is not primary and pulls from nobody
@@ -208,8 +219,8 @@ export function Useless(
 ): boolean {
   const ahead = Newer(m.position, LastPosition(s));
   if (!Allowed(c, m)) return true;
-  if (m.exclusive && !Agrees(s, m)) return true;
-  if (!Agrees(s, m) && (s.state === 'Primary' || !ahead)) return true;
+  if (m.exclusive && !Agrees(c, s, m)) return true;
+  if (!Agrees(c, s, m) && (s.state === 'Primary' || !ahead)) return true;
   return !ahead && (m.syncSource === undefined || m.syncSource === i) && !m.primary;
 }
 

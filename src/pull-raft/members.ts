@@ -3,15 +3,19 @@
  * need no change, because `protocol.step` passes them the voters of the member's current
  * configuration. reconfig.ts names the paper.
  */
-import { compare, insert, none, within } from '../core/index.ts';
+import { append, compare, insert, none, within } from '../core/index.ts';
 import { sortedMembers } from '../core/members.ts';
+import { ReturningMembers } from './constants.ts';
 import {
   among,
+  Base,
   ConfigOf,
+  EntryAt,
   HasCommittedInTerm,
   Id,
   IsMajority,
   IsQuorum,
+  LastIndex,
   NewerConfig,
   Overlap,
   Reported,
@@ -19,6 +23,7 @@ import {
 import type {
   ConfigRequest,
   ConfigResponse,
+  Index,
   MemberConfig,
   Members,
   PullRaftConfig,
@@ -63,9 +68,25 @@ export function LogIsHeld(c: PullRaftConfig, i: string, s: PullRaftState): boole
   return HasCommittedInTerm(s) && IsQuorum(among(c, s), Reported(c, i, s, s.commitPoint.index));
 }
 
+/** PullRaftReconfig!LastNoOp: the index of the last no-op, or the end of a snapshot that has it. */
+function LastNoOp(s: PullRaftState): Index {
+  let n = LastIndex(s);
+  while (n > Base(s) && EntryAt(s, n)?.value !== undefined) n--;
+  return n;
+}
+
+/**
+ * PullRaftReconfig!MayGetVote: the learners that have reported the primary's last no-op. A position
+ * that a member reported before it returned with an empty disk is older than that entry.
+ */
+export function MayGetVote(c: PullRaftConfig, i: string, s: PullRaftState): readonly string[] {
+  return Reported(c, i, s, LastNoOp(s)).filter((j) => ConfigOf(c, s).learners.includes(j));
+}
+
 /**
  * PullRaftReconfig!Reconfigure, as in the paper. The primary changes the voters and learners. It
- * may remove itself.
+ * may remove itself. Unlike in the paper, a new member joins as a learner, the primary writes a
+ * no-op when it does, and the learner gets a vote only after it has reported that entry.
  */
 export function Reconfigure(
   c: PullRaftConfig,
@@ -82,12 +103,14 @@ export function Reconfigure(
   if (!Overlap(config.voters, voters)) return undefined;
   if (!ConfigIsHeld(s)) return undefined;
   if (!LogIsHeld(c, i, s)) return undefined;
-  return {
-    state: withConfig(s, { voters, learners, version: config.version + 1, term: s.currentTerm }, [
-      i,
-    ]),
-    send: none(),
-  };
+  const allowed = ReturningMembers(c) ? [...config.voters, ...MayGetVote(c, i, s)] : voters;
+  if (!voters.every((j) => allowed.includes(j))) return undefined;
+  const known = [...config.voters, ...config.learners];
+  const hasNewMember = learners.some((j) => !known.includes(j));
+  const term = s.currentTerm;
+  const log = ReturningMembers(c) && hasNewMember ? append(s.log, { term }) : s.log;
+  const next = { voters, learners, version: config.version + 1, term };
+  return { state: withConfig({ ...s, log }, next, [i]), send: none() };
 }
 
 /**

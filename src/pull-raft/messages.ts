@@ -1,5 +1,6 @@
 import { match } from 'ts-pattern';
 import { type List, none, type TypeTest, typeTest } from '../core/index.ts';
+import { MaxEntries, PositionTerm } from './constants.ts';
 import { Base, Id, LastIndex, LastPosition, Positions, Retained } from './log.ts';
 import type {
   Delivery,
@@ -101,7 +102,7 @@ export function pullEntriesResponse(
 ): PullEntriesResponse {
   const { currentTerm: term, commitPoint, rollbackId, syncSource } = s;
   const first = exclusive ? index + 1 : Math.max(index, 1);
-  const last = Math.min(index + (c.maxEntries ?? LastIndex(s)), LastIndex(s));
+  const last = Math.min(index + MaxEntries(c), LastIndex(s));
   const snapshot = index < Retained(s).after.index ? s.snapshot : undefined;
   const entries: readonly Entry[] = snapshot === undefined ? entriesFrom(s, first, last) : none();
   const answer = {
@@ -131,7 +132,7 @@ export function updatePositionRequest(
   s: PullRaftState,
   j: string,
 ): UpdatePositionRequest {
-  const term = c.positionTerm ? s.currentTerm : 0;
+  const term = PositionTerm(c) ? s.currentTerm : 0;
   return { type: 'UpdatePositionRequest', to: j, from: i, term, positions: Positions(i, s) };
 }
 
@@ -206,7 +207,10 @@ export function inputs(message: MemberMessage): readonly Delivery[] {
       ...(m.snapshot === undefined ? [] : [{ type: 'InitialSync', m } as const]),
     ])
     .when(is('UpdatePositionRequest'), (m) => [{ type: 'HandleUpdatePositionRequest', m }])
-    .when(is('HeartbeatRequest'), (m) => [{ type: 'HandleHeartbeatRequest', m }])
+    .when(is('HeartbeatRequest'), (m) => [
+      { type: 'HandleHeartbeatRequest', m },
+      { type: 'ReturnToSecondary', m },
+    ])
     .when(is('HeartbeatResponse'), (m) => [{ type: 'HandleHeartbeatResponse', m }])
     .when(is('StepUpRequest'), (m) => [{ type: 'HandleStepUpRequest', m }])
     .when(is('ConfigRequest'), (m) => [{ type: 'HandleConfigRequest', m }])

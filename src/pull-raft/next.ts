@@ -3,8 +3,10 @@
  * handle a message come from the network, and the others from the constants. Only an action's
  * guards decide whether it is enabled.
  */
+
 import { type Assembly, insert, moveOf, none, received, unlessIdle } from '../core/index.ts';
 import type { MemberChange } from '../core/members.ts';
+import { CheckQuorum } from './constants.ts';
 import { inputs, isBetweenMembers } from './messages.ts';
 import { protocol } from './protocol.ts';
 import { subsets } from './reconfig.ts';
@@ -92,7 +94,7 @@ function eachHeard<const T>(
   c: Config,
   type: T,
 ): readonly { readonly type: T; readonly i: string; readonly heard: readonly string[] }[] {
-  const sets = subsets(c.checkQuorum === true ? c.servers : none());
+  const sets = subsets(CheckQuorum(c) ? c.servers : none());
   return each(c, type).flatMap((action) => sets.map((heard) => ({ ...action, heard })));
 }
 

@@ -86,7 +86,8 @@ export const NewsAreTaken: Enabledness = (c, s, enabled) =>
   c.servers.every((i) => {
     const state = at(s.processes, i);
     return answers(c, s, i).every(
-      (m) => !Allowed(c, m) || !Agrees(state, m) || can(enabled, 'HandlePullEntriesResponse', i, m),
+      (m) =>
+        !Allowed(c, m) || !Agrees(c, state, m) || can(enabled, 'HandlePullEntriesResponse', i, m),
     );
   });
 
@@ -102,7 +103,7 @@ export const ForkIsRolledBack: Enabledness = (c, s, enabled) =>
       if (
         m.exclusive ||
         !Allowed(c, m) ||
-        Agrees(state, m) ||
+        Agrees(c, state, m) ||
         !Newer(m.position, LastPosition(state))
       )
         return true;

@@ -72,6 +72,7 @@ export function step(
     .when(is('HandleRequestVoteRequest'), ({ m }) => actions.HandleRequestVoteRequest(i, s, m))
     .when(is('HandleRequestVoteResponse'), ({ m }) => actions.HandleRequestVoteResponse(s, m))
     .when(is('BecomePrimary'), () => actions.BecomePrimary(c, s))
+    .when(is('ReturnToSecondary'), ({ m }) => actions.ReturnToSecondary(s, m))
     .when(is('WriteFirstEntry'), () => actions.WriteFirstEntry(s))
     .when(is('ChooseSyncSource'), ({ j }) => actions.ChooseSyncSource(c, i, s, j))
     .when(is('PullEntries'), () => actions.PullEntries(i, s))

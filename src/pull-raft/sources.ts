@@ -3,7 +3,9 @@
  * affect only progress and traffic, because PullRaft!ChooseSyncSource allows any source at any
  * time. step.ts takes the actions.
  */
+
 import { compare, none } from '../core/index.ts';
+import { sourcesOf } from './constants.ts';
 import { LastIndex, LastPosition, Newer, NoPosition } from './log.ts';
 import type { Position, PullEntriesResponse, PullRaftConfig, PullRaftState } from './types.ts';
 
@@ -48,7 +50,8 @@ function reviewOf(s: Member): Review {
 }
 
 /** Records a heartbeat from the primary. */
-export function afterHeartbeat<S extends Member>({ sources }: PullRaftConfig, s: S): S {
+export function afterHeartbeat<S extends Member>(c: PullRaftConfig, s: S): S {
+  const sources = sourcesOf(c);
   return sources === undefined
     ? s
     : { ...s, review: { ...reviewOf(s), contact: sources.interval + 1 } };
@@ -62,7 +65,7 @@ function peers(c: PullRaftConfig, i: string): readonly string[] {
 
 /** The preferred sources that are listed before the member itself, the primary and `limit`. */
 function preferred(c: PullRaftConfig, i: string, s: Member, limit?: string): readonly string[] {
-  const names = c.sources?.preferred ?? none<string>();
+  const names = sourcesOf(c)?.preferred ?? none<string>();
   const end = names.findIndex((j) => j === i || j === s.primary || j === limit);
   return names.slice(0, end === -1 ? undefined : end).filter((j) => peers(c, i).includes(j));
 }
@@ -98,8 +101,8 @@ export function afterTimeout<S extends Member>(
   i: string,
   s: S,
 ): { readonly state: S; readonly candidates: readonly string[] } {
-  if (c.sources === undefined) return { state: s, candidates: none() };
-  const { interval } = c.sources;
+  const interval = sourcesOf(c)?.interval;
+  if (interval === undefined) return { state: s, candidates: none() };
   const last = reviewOf(s);
   const counted = {
     ...last,
@@ -128,7 +131,7 @@ export function shouldSwitch(
   s: Member,
   m: PullEntriesResponse,
 ): boolean {
-  if (c.sources === undefined || m.exclusive || m.from === s.syncSource) return false;
+  if (sourcesOf(c) === undefined || m.exclusive || m.from === s.syncSource) return false;
   // A member that is ahead cannot have got its last entry through this member.
   if (reviewOf(s).contact === 0)
     return m.index === LastIndex(s) && Newer(m.position, LastPosition(s));

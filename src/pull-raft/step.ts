@@ -16,6 +16,7 @@
  * - The primary carries out a membership change in as many steps as it needs. If it is deposed
  *   first, the operator must ask again. A primary that removes itself hands over at the end.
  */
+
 import { match } from 'ts-pattern';
 import { sortedSet } from '../core/collections.ts';
 import {
@@ -34,6 +35,7 @@ import {
   when,
 } from '../core/index.ts';
 import { changeMembers, type MemberChange, notCaughtUp } from '../core/members.ts';
+import { MaxEntries, ReturningMembers, sourcesOf } from './constants.ts';
 import {
   among,
   ConfigOf,
@@ -49,7 +51,7 @@ import {
   Overlap,
   Reported,
 } from './log.ts';
-import { ConfigIsHeld, LogIsHeld } from './members.ts';
+import { ConfigIsHeld, LogIsHeld, MayGetVote } from './members.ts';
 import { inputs, isBetweenMembers } from './messages.ts';
 import { protocol } from './protocol.ts';
 import { afterHeartbeat, afterTimeout, keepsSource, type Review, shouldSwitch } from './sources.ts';
@@ -168,7 +170,7 @@ function isUpToDate(s: RunningMember, m: PullEntriesRequest): boolean {
  */
 function mayWait(c: PullRaftConfig, s: RunningMember, m: PullEntriesRequest): boolean {
   const isEarly =
-    c.sources !== undefined && s.state !== 'Primary' && !m.exclusive && m.index > LastIndex(s);
+    sourcesOf(c) !== undefined && s.state !== 'Primary' && !m.exclusive && m.index > LastIndex(s);
   return isEarly || isUpToDate(s, m);
 }
 
@@ -266,7 +268,7 @@ function receiveEntries(c: PullRaftConfig, i: string, m: PullEntriesResponse): C
       const getMore = take(c, i, { type: 'GetMore' });
       return inTurn(taken.state.log === log ? ignore : report(c, i), getMore)(taken);
     }
-    const isAhead = c.sources !== undefined && Newer(m.position, LastPosition(run.state));
+    const isAhead = sourcesOf(c) !== undefined && Newer(m.position, LastPosition(run.state));
     const again = isAhead || (m.primary && m.term === currentTerm) ? follow(c, i, m.from) : ignore;
     const goBack = andThen(take(c, i, { type: 'Rollback', m }), again);
     const left = goBack(run);
@@ -312,12 +314,14 @@ function receiveReport(c: PullRaftConfig, i: string, m: UpdatePositionRequest): 
 
 /**
  * Handles a heartbeat. If it is in the member's term, its sender is the primary, so the member ends
- * its dry run. It pulls from the primary unless it has a working source that it prefers. A member
- * whose log has diverged from the primary's could wait forever for more entries, so it compares the
- * logs again.
+ * its election or its dry run. It pulls from the primary unless it has a working source that it
+ * prefers. A member whose log has diverged from the primary's could wait forever for more entries,
+ * so it compares the logs again.
  */
 function receiveHeartbeat(c: PullRaftConfig, i: string, m: HeartbeatRequest): Course {
-  return andThen(take(c, i, { type: 'HandleHeartbeatRequest', m }), (run) => {
+  const giveUp = when((s) => s.state !== 'Secondary', take(c, i, { type: 'ReturnToSecondary', m }));
+  const answer = inTurn(take(c, i, { type: 'HandleHeartbeatRequest', m }), giveUp);
+  return andThen(answer, (run) => {
     const { state } = run;
     if (m.term !== state.currentTerm) return run;
     const isForked = m.position.term > LastTerm(state) && m.position.index <= LastIndex(state);
@@ -327,15 +331,7 @@ function receiveHeartbeat(c: PullRaftConfig, i: string, m: HeartbeatRequest): Co
       state: afterHeartbeat(c, isKnown ? state : { ...state, primary: m.from }),
     };
     const choose = isKnown && keepsSource(c, i, state) ? ignore : follow(c, i, m.from);
-    const endDryRun =
-      state.state === 'DryRunCandidate'
-        ? take(c, i, { type: 'LoseQuorum', heard: none() })
-        : ignore;
-    return inTurn(
-      endDryRun,
-      choose,
-      isForked ? take(c, i, { type: 'PullEntries' }) : ignore,
-    )(known);
+    return inTurn(choose, isForked ? take(c, i, { type: 'PullEntries' }) : ignore)(known);
   });
 }
 
@@ -452,11 +448,10 @@ function changed(
   const members = whyNotNow(c, i, s) ?? changeMembers({ voters, learners }, change, c.servers);
   if (typeof members === 'string') return members;
   const { index } = s.commitPoint;
-  const caughtUp = [
-    ...voters,
-    ...Reported(c, i, s, index - MAX_RESPONSES_BEHIND * (c.maxEntries ?? 0)),
-  ];
-  const behind = members.voters.find((j) => !caughtUp.includes(j));
+  const close = Reported(c, i, s, index - MAX_RESPONSES_BEHIND * MaxEntries(c));
+  const allowed = ReturningMembers(c) ? MayGetVote(c, i, s) : learners;
+  const isReady = (j: string): boolean => close.includes(j) && allowed.includes(j);
+  const behind = members.voters.find((j) => !voters.includes(j) && !isReady(j));
   return behind === undefined
     ? members
     : notCaughtUp(behind, { has: s.lastPosition[behind]?.index ?? 0, needs: index });
@@ -644,6 +639,14 @@ function spreadConfig(c: PullRaftConfig, i: string, event: PullRaftEvent): Cours
   };
 }
 
+/**
+ * A snapshot waits for the end of a change, because a new voter would have to reach its position
+ * too (PullRaftReconfig!LastNoOp). If that member failed, nothing would be committed any more.
+ */
+export function mayTakeSnapshot(s: PullRaftState & Pick<RunningMember, 'wanted'>): boolean {
+  return s.wanted === undefined;
+}
+
 // Events.
 
 const is: TypeTest<PullRaftEvent> = typeTest();
@@ -660,7 +663,7 @@ function actionsForEvent(c: PullRaftConfig, i: string, event: PullRaftEvent): Co
       c.servers.includes(j) ? take(c, i, { type: 'StepDown', j }) : ignore,
     )
     .when(is('QuorumTimeout'), ({ heard }) => take(c, i, { type: 'LoseQuorum', heard }))
-    .when(is('TakeSnapshot'), (snapshot) => take(c, i, snapshot))
+    .when(is('TakeSnapshot'), (snapshot) => when(mayTakeSnapshot, take(c, i, snapshot)))
     .when(isChange, (change) => requestChange(c, i, change))
     .exhaustive();
 }
@@ -668,8 +671,7 @@ function actionsForEvent(c: PullRaftConfig, i: string, event: PullRaftEvent): Co
 /**
  * Applies one event to a running member. It is a pure function, and accepts any event in any state.
  * @example
- * const rules = { positionTerm: true, sourceTermChecked: true, dryRun: true };
- * const c = { servers: ['a'], voters: ['a'], chaining: true, cursor: true, ...rules };
+ * const c = { servers: ['a'], voters: ['a'] };
  * const after = step(c, 'a', runningProtocol.init(c, 'a'), { type: 'ElectionTimeout' });
  * console.log(after.state.state); // => Primary
  */
@@ -705,8 +707,7 @@ function started(s: PullRaftState): RunningMember {
  * A running member as a `Protocol` with one action per step. Its `init` and `restart` return the
  * states that `step` takes. Trace logs use it to find the states between the actions of an event.
  * @example
- * const rules = { positionTerm: true, sourceTermChecked: true, dryRun: true };
- * const c = { servers: ['a'], voters: ['a'], chaining: true, cursor: true, ...rules };
+ * const c = { servers: ['a'], voters: ['a'] };
  * console.log(runningProtocol.init(c, 'a').state); // => Secondary
  */
 export const runningProtocol: Protocol<

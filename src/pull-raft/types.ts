@@ -114,55 +114,63 @@ export interface PullRaftBounds {
   readonly maxVersion?: number;
 }
 
-/** The constants that the protocol itself uses. */
+/** How a running member chooses among the secondaries. */
+export interface SourceChoice {
+  /**
+   * The members to pull from instead of the primary, best first. A member ignores the names from
+   * its own name on.
+   */
+  readonly preferred: readonly string[];
+  /** The number of heartbeat timeouts between two reviews of the source. */
+  readonly interval: number;
+}
+
+/** The constants that the protocol itself uses. The defaults are the settings of servers. */
 export interface PullRaftConfig {
   /** `Server`: the members of the replica set. */
   readonly servers: readonly string[];
   /**
-   * `Voter`: the voters of the first configuration. The other members replicate the log, but do not
-   * count towards a quorum.
+   * `Voter`: the voters of the first configuration, which must be the same on all members. The
+   * other members replicate the log, but do not count towards a quorum.
    */
   readonly voters: readonly string[];
   /** The members that receive a running primary's heartbeats. The default is all servers. */
   readonly members?: readonly string[];
   /**
-   * UpdatePosition carries the sender's term (SERVER-22136). Turn this off only to see how
-   * committed entries get lost.
+   * UpdatePosition carries the sender's term (SERVER-22136). The default is true. Turn this off
+   * only to see how committed entries get lost.
    */
-  readonly positionTerm: boolean;
+  readonly positionTerm?: boolean;
+  /**
+   * The rules for a member that is removed, and returns with an empty disk. The default is true.
+   * Turn this off only to see how committed entries get lost.
+   */
+  readonly returningMembers?: boolean;
   /**
    * A member ignores responses from a sync source in an older term. The paper does not require
-   * this.
+   * this, and the default is false.
    */
-  readonly sourceTermChecked: boolean;
-  /** A member may pull from a secondary. */
-  readonly chaining: boolean;
+  readonly sourceTermChecked?: boolean;
+  /** A member may pull from a secondary. The default is true. */
+  readonly chaining?: boolean;
   /**
-   * How a running member chooses among the secondaries. This needs `chaining` and `cursor`. By
-   * default, it chooses only the primary.
+   * By default, a running member pulls from a secondary only if it does not hear the primary. With
+   * `false`, or without `chaining` or `cursor`, it chooses only the primary.
    */
-  readonly sources?: {
-    /**
-     * The members to pull from instead of the primary, best first. A member ignores the names from
-     * its own name on.
-     */
-    readonly preferred: readonly string[];
-    /** The number of heartbeat timeouts between two reviews of the source. */
-    readonly interval: number;
-  };
-  /** A member asks whether it would be elected before it raises its term. */
-  readonly dryRun: boolean;
+  readonly sources?: SourceChoice | false;
+  /** A member asks whether it would be elected before it raises its term. The default is true. */
+  readonly dryRun?: boolean;
   /**
    * A member may continue a query after the last entry that it received, without comparing the logs
-   * again.
+   * again. The default is true.
    */
-  readonly cursor: boolean;
+  readonly cursor?: boolean;
   /**
    * A primary steps down when a `QuorumTimeout` says that it has heard from no majority. The
-   * default is false.
+   * default is true.
    */
   readonly checkQuorum?: boolean;
-  /** `MaxEntries`: the maximum number of new entries in one response. The default is no limit. */
+  /** `MaxEntries`: the maximum number of new entries in one response. The default is 16. */
   readonly maxEntries?: number;
   /**
    * `MaxRetained`: how many of the entries that a snapshot covers are kept with it. The default is
@@ -415,6 +423,7 @@ export type Delivery =
     }
   | { readonly type: 'HandleUpdatePositionRequest'; readonly m: UpdatePositionRequest }
   | { readonly type: 'HandleHeartbeatRequest'; readonly m: HeartbeatRequest }
+  | { readonly type: 'ReturnToSecondary'; readonly m: HeartbeatRequest }
   | { readonly type: 'HandleHeartbeatResponse'; readonly m: HeartbeatResponse }
   | { readonly type: 'HandleStepUpRequest'; readonly m: StepUpRequest }
   | { readonly type: 'InitialSync'; readonly m: PullEntriesResponse }

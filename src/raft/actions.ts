@@ -11,6 +11,7 @@
  * Understandable Consensus Algorithm" (extended version, 2014). "Thesis 6.4" refers to Diego
  * Ongaro, "Consensus: Bridging Theory and Practice" (2014).
  */
+
 import {
   append,
   castDraft,
@@ -21,6 +22,7 @@ import {
   update,
   within,
 } from '../core/index.ts';
+import { MaxEntries, NoOp, Pipelining, PreVote } from './constants.ts';
 import {
   Base,
   Committable,
@@ -38,7 +40,6 @@ import {
   Merged,
   matchIndexOf,
   nextIndexOf,
-  type Pipelining,
   StopLeading,
   UpToDate,
 } from './log.ts';
@@ -115,7 +116,7 @@ export function Timeout(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
   if (!MayStand(c, i, s)) return undefined;
   if (s.state === 'Leader') return undefined;
   if (!MayBeNeeded(i, s)) return undefined;
-  if (!c.preVote) return StartElection(i, s);
+  if (!PreVote(c)) return StartElection(i, s);
   const votesGranted = compare(s.votesGranted, [i]) === 0 ? s.votesGranted : [i];
   const state = update(s, { state: 'PreCandidate', leaderId: undefined, votesGranted });
   return {
@@ -171,7 +172,7 @@ export function BecomeLeader(c: RaftConfig, i: string, s: RaftState): RaftOutcom
     votesGranted: none(),
     nextIndex: forEveryServer(c, LastIndex(s) + 1),
     matchIndex: forEveryServer(c, 0),
-    log: c.noOp ? append(s.log, { term: s.currentTerm, type: 'noop' }) : s.log,
+    log: NoOp(c) ? append(s.log, { term: s.currentTerm, type: 'noop' }) : s.log,
   };
   return { state, send: none() };
 }
@@ -208,10 +209,10 @@ export function AppendEntries(
   if (j === i || !Members(s).includes(j)) return undefined;
   const first = nextIndexOf(s, j);
   if (first <= Base(s)) return undefined;
-  const most = Math.min(c.maxEntries ?? s.log.length, LastIndex(s) + 1 - first);
+  const most = Math.min(MaxEntries(c), LastIndex(s) + 1 - first);
   // Only a faulty follower can move nextIndex past the end of the leader's log.
   if (most < 0) return undefined;
-  const length = c.pipelining === true ? (n ?? most) : most;
+  const length = Pipelining(c) ? (n ?? most) : most;
   if (length > most) return undefined;
   const offset = first - Base(s) - 1;
   const request = appendEntriesRequest(i, s, j, first - 1, s.log.slice(offset, offset + length));
@@ -259,7 +260,12 @@ export function HandleAppendEntriesRequest(
  * True if that rejection is not stale. Without pipelining, only the latest request counts. With it,
  * every unacknowledged request counts, because one lost request makes j reject all later ones.
  */
-function IsBehind(c: Pipelining, s: RaftState, j: string, prev: Index): boolean {
+function IsBehind(
+  c: Pick<RaftConfig, 'pipelining'>,
+  s: RaftState,
+  j: string,
+  prev: Index,
+): boolean {
   return IsPipelined(c, s, j)
     ? matchIndexOf(s, j) < prev && prev < nextIndexOf(s, j)
     : prev === nextIndexOf(s, j) - 1;
@@ -273,7 +279,7 @@ function IsBehind(c: Pipelining, s: RaftState, j: string, prev: Index): boolean 
 export function HandleAppendEntriesResponse(
   s: RaftState,
   m: AppendEntriesResponse,
-  c: Pipelining = {},
+  c: Pick<RaftConfig, 'pipelining'> = {},
 ): RaftOutcome {
   if (m.term !== s.currentTerm) return undefined;
   if (s.state !== 'Leader') return undefined;

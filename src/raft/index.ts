@@ -55,4 +55,5 @@ export {
 export { progress } from './progress.ts';
 export { protocol } from './protocol.ts';
 export { plan, type RaftEvent, step, type Taken } from './step.ts';
+export { restartsTimer } from './timer.ts';
 export type * from './types.ts';

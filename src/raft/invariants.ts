@@ -3,8 +3,10 @@
  * names, for checking the code in tests and simulations. The refinement properties are missing,
  * because they relate two specifications.
  */
+
 import { match } from 'ts-pattern';
 import { at, compare, items, within } from '../core/index.ts';
+import { CheckQuorum, Pipelining, PreVote } from './constants.ts';
 import { leaseOf, NoLease } from './leases.ts';
 import {
   Base,
@@ -475,7 +477,7 @@ export const MonotonicTerm: StepProperty = (c, s, t) =>
  * for events, because one event can both count the last PreVote and start the election.
  */
 export const TermNeedsMajority: StepProperty = (c, s, t) =>
-  !c.preVote ||
+  !PreVote(c) ||
   c.servers.every((i) => {
     const before = at(s.processes, i);
     const { currentTerm } = at(t.processes, i);
@@ -507,11 +509,14 @@ export const MonotonicCommitIndex: StepProperty = (c, s, t) =>
       at(t.processes, i).commitIndex >= at(s.processes, i).commitIndex || isRestart(c, s, t, i),
   );
 
-/** matchIndex never decreases while a server is leader. */
+/** While a server is leader, only the matchIndex of a learner can decrease. */
 export const MonotonicMatchIndex: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after) => {
     if (before.state !== 'Leader' || after.state !== 'Leader') return true;
-    return c.servers.every((j) => at(after.matchIndex, j) >= at(before.matchIndex, j));
+    const { learners } = Config(before);
+    return c.servers.every(
+      (j) => learners.includes(j) || at(after.matchIndex, j) >= at(before.matchIndex, j),
+    );
   });
 
 /**
@@ -524,7 +529,7 @@ export const NextIndexBackOnRefusal: StepProperty = (c, s, t) =>
     if (before.state !== 'Leader' || after.state !== 'Leader') return true;
     return c.servers.every((j) => {
       const next = at(before.nextIndex, j);
-      const first = c.pipelining === true ? at(before.matchIndex, j) + 1 : next - 1;
+      const first = Pipelining(c) ? at(before.matchIndex, j) + 1 : next - 1;
       const isRefusal = (m: RaftMessage): boolean =>
         m.type === 'AppendEntriesResponse' &&
         m.to === i &&
@@ -577,7 +582,7 @@ export const StatesInOrder: StepProperty = (c, s, t) =>
     if (before.state !== 'Leader') return true;
     if (after.state !== 'Follower') return false;
     if (after.currentTerm > before.currentTerm) return true;
-    if (c.checkQuorum === true && !Decides([i], Config(before))) return true;
+    if (CheckQuorum(c) && !Decides([i], Config(before))) return true;
     return (
       !Electors(CommittedConfig(c, t, t.history.committed.length)).includes(i) ||
       isRestart(c, s, t, i)

@@ -1,6 +1,8 @@
 /** The actions of spec/raft/Raft.tla for PreVote, leadership transfer and CheckQuorum. */
+
 import { insert, none, update, within } from '../core/index.ts';
 import { StartElection } from './actions.ts';
+import { CheckQuorum, PreVote } from './constants.ts';
 import {
   Config,
   Decides,
@@ -28,7 +30,7 @@ import type {
  * PreVote, and a candidate with a newer configuration may need its vote.
  */
 export function ForgetLeader(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
-  if (!c.preVote) return undefined;
+  if (!PreVote(c)) return undefined;
   if (s.leaderId === undefined) return undefined;
   if (s.state === 'Leader') return undefined;
   if (MayBeNeeded(i, s)) return undefined;
@@ -132,7 +134,7 @@ export function LoseQuorum(
   s: RaftState,
   heard: readonly string[],
 ): RaftOutcome {
-  if (c.checkQuorum !== true) return undefined;
+  if (!CheckQuorum(c)) return undefined;
   if (s.state !== 'Leader') return undefined;
   if (Decides([...heard, i], Config(s))) return undefined;
   return {

@@ -2,6 +2,7 @@
  * The operators of Raft.tla that are not actions. Most of them read entries, terms and
  * configurations from a server's log and snapshot.
  */
+
 import {
   compare,
   countIn,
@@ -14,6 +15,7 @@ import {
   spliced,
   within,
 } from '../core/index.ts';
+import { Pipelining } from './constants.ts';
 import type {
   AppendEntriesRequest,
   Configuration,
@@ -114,7 +116,7 @@ export function NoSnapshot(c: RaftConfig): Snapshot {
 const initialConfiguration = kept(
   (c: RaftConfig): Configuration => ({
     voters: c.initVoters.toSorted(compare),
-    learners: c.initLearners.toSorted(compare),
+    learners: c.initLearners?.toSorted(compare) ?? none(),
   }),
 );
 
@@ -226,15 +228,13 @@ export function matchIndexOf(s: RaftState, j: string): Index {
   return s.matchIndex[j] ?? 0;
 }
 
-export type Pipelining = Pick<RaftConfig, 'pipelining'>;
-
 /**
  * Raft!IsPipelined, thesis 10.2.2. True if the leader sends entries to j without waiting for
  * replies. Pipelining starts only after j has acknowledged an entry, because until then the leader
  * does not know where their logs match.
  */
-export function IsPipelined(c: Pipelining, s: RaftState, j: string): boolean {
-  return c.pipelining === true && matchIndexOf(s, j) > 0;
+export function IsPipelined(c: Pick<RaftConfig, 'pipelining'>, s: RaftState, j: string): boolean {
+  return Pipelining(c) && matchIndexOf(s, j) > 0;
 }
 
 /** Raft!Agree: the voters that the leader knows to have its entry at index n. */

@@ -2,7 +2,7 @@
  * The actions of spec/raft/Raft.tla for membership changes: one server at a time (thesis 4.1), and
  * joint consensus (thesis 4.3).
  */
-import { append, insert, none, within } from '../core/index.ts';
+import { append, except, insert, none, within } from '../core/index.ts';
 import {
   Config,
   ConfigIndexes,
@@ -15,7 +15,13 @@ import {
   StopLeading,
   Voters,
 } from './log.ts';
-import type { Configuration, RaftConfig, RaftOutcome, RaftState } from './types.ts';
+import type {
+  AppendEntriesResponse,
+  Configuration,
+  RaftConfig,
+  RaftOutcome,
+  RaftState,
+} from './types.ts';
 
 /**
  * Raft!MayReconfigure, thesis 4.1. The previous change must be committed, so that the majorities of
@@ -90,6 +96,22 @@ export function Retire(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
     state: { ...s, state: 'Follower', leaderId: undefined, ...StopLeading(c) },
     send: none(),
   };
+}
+
+/**
+ * Raft!ForgetProgress, thesis 4.2.1. A learner rejects an entry that it has acknowledged, so it may
+ * have returned with an empty disk. The leader forgets its progress, because it would otherwise
+ * never send the lost entries again. The thesis has no such rule.
+ */
+export function ForgetProgress(s: RaftState, m: AppendEntriesResponse): RaftOutcome {
+  const j = m.from;
+  if (m.term !== s.currentTerm) return undefined;
+  if (s.state !== 'Leader') return undefined;
+  if (m.success) return undefined;
+  if (m.prevLogIndex === 0 || m.prevLogIndex !== matchIndexOf(s, j)) return undefined;
+  if (!Config(s).learners.includes(j)) return undefined;
+  if (matchIndexOf(s, j) >= s.commitIndex) return undefined;
+  return { state: { ...s, matchIndex: except(s.matchIndex, j, 0) }, send: none() };
 }
 
 // Joint consensus.

@@ -3,7 +3,9 @@
  * the specification, the domains are constants, except that messages come from the network. Only
  * the guards decide whether an action is enabled.
  */
+
 import { type Assembly, type Move, moveOf, received, unlessRefused } from '../core/index.ts';
+import { CheckQuorum, MaxEntries, Pipelining } from './constants.ts';
 import { delivery, isBetweenServers, sender } from './messages.ts';
 import { protocol } from './protocol.ts';
 import { type EntryLimits, type RaftEvent, step } from './step.ts';
@@ -42,7 +44,7 @@ export type RaftExtendedStepAction = RaftStepAction | Extract<RaftLeaseAction, T
 
 /** Raft!Lengths: with pipelining, a request may carry fewer entries than fit. */
 function shorterLengths(c: RaftModelConfig): readonly number[] {
-  return c.pipelining === true ? Array.from({ length: c.maxEntries ?? 0 }, (_, n) => n) : [];
+  return Pipelining(c) ? Array.from({ length: MaxEntries(c) }, (_, n) => n) : [];
 }
 
 /**
@@ -50,7 +52,7 @@ function shorterLengths(c: RaftModelConfig): readonly number[] {
  * set shows that the action is disabled.
  */
 function heardSets(c: RaftModelConfig): readonly (readonly string[])[] {
-  const servers = c.checkQuorum === true ? c.servers : [];
+  const servers = CheckQuorum(c) ? c.servers : [];
   return servers.reduce<readonly (readonly string[])[]>(
     (sets, j) => sets.flatMap((set) => [set, [...set, j]]),
     [[]],
@@ -100,12 +102,15 @@ function voterChanges(
   );
 }
 
-/** The two actions that a message allows: its receiver adopts the term, or handles the message. */
+/** The actions that a message allows: its receiver adopts the term, or handles the message. */
 function deliveries(c: RaftModelConfig, m: RaftMessage): readonly RaftAction[] {
   if (!isBetweenServers(c, m)) return [];
   return [
     { type: 'UpdateTerm', i: m.to, t: m.term },
     { ...delivery(m), i: m.to, j: sender(m) },
+    ...(m.type === 'AppendEntriesResponse'
+      ? [{ type: 'ForgetProgress', m, i: m.to, j: m.from } as const]
+      : []),
   ];
 }
 
@@ -197,7 +202,7 @@ export const raftExtended: Assembly<
  * fewer entries than fit.
  */
 function entryLimits(c: RaftModelConfig): readonly EntryLimits[] {
-  if (c.pipelining !== true) return [];
+  if (!Pipelining(c)) return [];
   return [{}, ...c.servers.flatMap((j) => shorterLengths(c).map((n) => ({ [j]: n })))];
 }
 

@@ -4,7 +4,9 @@
  * enabled actions, or some reachable state. They do not prove liveness, but they catch the usual
  * ways in which an implementation gets stuck.
  */
+
 import { at, compare } from '../core/index.ts';
+import { Pipelining, PreVote } from './constants.ts';
 import type { Invariant, StepProperty } from './invariants.ts';
 import {
   Base,
@@ -167,7 +169,7 @@ export const LeaderIsForgotten: Enabledness = (c, s, enabled) =>
   c.servers.every((i) => {
     const state = at(s.processes, i);
     if (
-      !c.preVote ||
+      !PreVote(c) ||
       state.leaderId === undefined ||
       state.state === 'Leader' ||
       !MayStand(c, i, state)
@@ -239,7 +241,7 @@ function isRejected(
   j: string,
   next: Index,
 ): boolean {
-  const first = c.pipelining === true ? at(state.matchIndex, j) + 1 : next - 1;
+  const first = Pipelining(c) ? at(state.matchIndex, j) + 1 : next - 1;
   return s.network.some((m) => {
     if (m.type !== 'AppendEntriesResponse' || m.success || m.to !== i || m.from !== j) return false;
     return m.term === state.currentTerm && first <= m.prevLogIndex && m.prevLogIndex < next;

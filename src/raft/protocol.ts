@@ -104,6 +104,7 @@ function dispatch(c: RaftConfig, i: string, s: RaftState, input: RaftInput): Raf
     .when(is('AddServer'), ({ j }) => timed.TimedReconfigure(actions.AddServer(c, s, j)))
     .when(is('RemoveServer'), ({ j }) => timed.TimedReconfigure(actions.RemoveServer(c, s, j)))
     .when(is('Retire'), () => (leases ? timed.TimedRetire(c, i, s) : actions.Retire(c, i, s)))
+    .when(is('ForgetProgress'), ({ m }) => actions.ForgetProgress(s, m))
     .when(is('TransferLeadership'), ({ j }) => actions.TransferLeadership(c, i, s, j))
     .when(is('SendTimeoutNow'), ({ j }) =>
       leases ? timed.TimedSendTimeoutNow(i, s, j) : actions.SendTimeoutNow(i, s, j),
@@ -164,7 +165,7 @@ export function restart(c: RaftConfig, i: string, d: RaftDurable): RaftState {
 /**
  * One Raft server, which takes one action of the specification per step.
  * @example
- * const c = { servers: ['a'], initVoters: ['a'], initLearners: [], preVote: true, noOp: true };
+ * const c = { servers: ['a'], initVoters: ['a'] };
  * const disk = protocol.durable(protocol.init(c, 'a'));
  * console.log(protocol.restart(c, 'a', disk).state); // => Follower
  */

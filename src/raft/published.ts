@@ -11,4 +11,5 @@ export {
 export { type Progress, progress } from './progress.ts';
 export { protocol } from './protocol.ts';
 export { type RaftEvent, step, type Taken } from './step.ts';
+export { restartsTimer } from './timer.ts';
 export type * from './types.ts';

@@ -3,7 +3,9 @@
  * extended.ts decides which entries those are. Lockstep's servers do not use this option
  * (spec/storage/snapshot-files.md).
  */
+
 import { produce } from '../core/index.ts';
+import { MaxEntries, Pipelining } from './constants.ts';
 import { extendedOf, NeedsSnapshot, RetainedBase, RetainedTermAt } from './extended.ts';
 import { Base, IsPipelined, Members, nextIndexOf } from './log.ts';
 import { appendEntriesRequest } from './messages.ts';
@@ -26,8 +28,8 @@ export function AppendRetained(
   const first = nextIndexOf(s, j);
   if (NeedsSnapshot(s, j) || first > Base(s)) return undefined;
   const unsent = extendedOf(s).retained.entries.slice(first - RetainedBase(s) - 1);
-  const fitting = unsent.slice(0, c.maxEntries);
-  const length = c.pipelining === true ? (n ?? fitting.length) : fitting.length;
+  const fitting = unsent.slice(0, MaxEntries(c));
+  const length = Pipelining(c) ? (n ?? fitting.length) : fitting.length;
   if (length > fitting.length) return undefined;
   const request = {
     ...appendEntriesRequest(i, s, j, first - 1, fitting.slice(0, length)),

@@ -138,33 +138,37 @@ export interface LeaseTimes {
   readonly leaseTime: number;
 }
 
-/** The constants that the protocol itself uses. */
+/** The constants that the protocol itself uses. The defaults are the settings of servers. */
 export interface RaftConfig {
   /** `Server`: every server that can ever be a member. */
   readonly servers: readonly string[];
+  /** The first voters. The list must be the same on all servers, also on those that join later. */
   readonly initVoters: readonly string[];
-  readonly initLearners: readonly string[];
-  /** A server asks whether it would be elected before it raises its term (thesis 9.6). */
-  readonly preVote: boolean;
+  /** The servers that only receive the log at first. Default: none. */
+  readonly initLearners?: readonly string[];
+  /**
+   * A server asks whether it would be elected before it raises its term (thesis 9.6). Default:
+   * true.
+   */
+  readonly preVote?: boolean;
   /**
    * A leader appends a no-op at the start of its term (section 8). Reads and membership changes
-   * wait for a commit in that term.
+   * wait for a commit in that term. Default: true.
    */
-  readonly noOp: boolean;
-  /**
-   * A leader sends entries without waiting for replies (thesis 10.2.2). The caller then controls
-   * the flow: `step` sends entries only on a `HeartbeatTimeout`, within the limits of that event.
-   * Default: false.
-   */
+  readonly noOp?: boolean;
+  /** A leader sends entries without waiting for replies (thesis 10.2.2). Default: true. */
   readonly pipelining?: boolean | undefined;
   /**
+   * For a caller that batches entries and controls the flow itself. `step` then sends entries only
+   * on a `HeartbeatTimeout`, within the limits of that event. Default: false.
+   */
+  readonly batching?: boolean;
+  /**
    * A leader steps down when a `QuorumTimeout` says that it has heard from no quorum (thesis 6.2).
-   * Default: false.
+   * Default: true.
    */
   readonly checkQuorum?: boolean | undefined;
-  /**
-   * `MaxEntries`: the largest number of entries in one AppendEntries request. Default: no limit.
-   */
+  /** `MaxEntries`: the largest number of entries in one AppendEntries request. Default: 64. */
   readonly maxEntries?: number;
   /**
    * Shortens the list of applied values when a snapshot is taken. It must be a pure function. It is
@@ -500,6 +504,7 @@ export type RaftInput =
   | { readonly type: 'ChangeVoters'; readonly voters: readonly string[] }
   | { readonly type: 'LeaveJoint' }
   | { readonly type: 'Retire' }
+  | { readonly type: 'ForgetProgress'; readonly m: AppendEntriesResponse }
   // Leadership transfer.
   | { readonly type: 'TransferLeadership' | 'SendTimeoutNow'; readonly j: string }
   | { readonly type: 'AbortTransfer' }
@@ -545,11 +550,3 @@ export type RaftAction =
   | ({ readonly i: string } & Exclude<RaftInput, Delivery | TimedInput | ExtendedInput>)
   | ({ readonly i: string; readonly j: string } & Delivery)
   | { readonly type: 'Restart'; readonly i: string };
-
-/**
- * The inputs of a replica, which also takes the action of RaftRejoin.tla
- * (src/replica/protocols/raft.ts).
- */
-export type ReplicaInput =
-  | RaftInput
-  | { readonly type: 'ForgetProgress'; readonly m: AppendEntriesResponse };

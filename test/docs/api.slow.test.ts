@@ -74,6 +74,6 @@ for (const [file, source] of programs) {
       env: { ...process.env, FORCE_COLOR: '0' },
       signal: ctx.signal,
     });
-    expect(stdout.trimEnd().split('\n')).toEqual(statedOutput(source));
+    expect(stdout.trimEnd()).toBe(statedOutput(source).join('\n'));
   });
 }

@@ -35,6 +35,8 @@ const PARENTS: Readonly<Record<string, readonly string[]>> = {
   // `moduleOf` shortens MCServerSnapshots to this name.
   MCServer: ['MCSnapshotFiles'],
   MCRaftRejoin: ['MCRaft'],
+  MCMultiPaxosRejoin: ['MCMultiPaxos'],
+  MCPullRaftRejoin: ['MCPullRaft', 'MCPullRaftReconfig'],
   MCRaftRollback: ['MCRaft'],
   MCRaftExtended: ['MCRaft', 'MCRaftLease'],
   MCPullRaftInitialSync: ['MCPullRaft'],

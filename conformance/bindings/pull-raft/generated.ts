@@ -44,6 +44,7 @@ export const ACTIONS = {
   AdvanceCommitPoint: ['i'],
   Heartbeat: ['i', 'j'],
   HandleHeartbeatRequest: ['i', 'j'],
+  ReturnToSecondary: ['i', 'j'],
   HandleHeartbeatResponse: ['i', 'j'],
   ClientRead: ['i', 'r'],
   StartReadRound: ['i'],

@@ -97,6 +97,7 @@ export function pullRaftMembersBinding(
       { name: 'dryrun' },
       { name: 'handover' },
       { name: 'learner' },
+      { name: 'returning' },
       { name: 'leaves' },
       { name: 'three', size: 'small' },
       { name: 'again' },

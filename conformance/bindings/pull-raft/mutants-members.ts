@@ -111,6 +111,28 @@ const mutants: readonly Mutant[] = [
     model: 'learner',
   },
   {
+    id: 'D11',
+    title: 'no no-op when a member joins',
+    why: 'A member that has returned with an empty disk gets a vote on the strength of its old position, and can be elected without the committed entries.',
+    breaks: 'LeaderCompleteness',
+    file: MEMBERS,
+    in: 'Reconfigure',
+    find: 'ReturningMembers(c) && hasNewMember',
+    replace: 'false',
+    model: 'returning',
+  },
+  {
+    id: 'D12',
+    title: 'any position of the term is enough for a vote',
+    why: 'The position may be one that the member reported before it lost its disk.',
+    breaks: 'LeaderCompleteness',
+    file: MEMBERS,
+    in: 'MayGetVote',
+    find: 'LastNoOp(s)',
+    replace: '0',
+    model: 'returning',
+  },
+  {
     id: 'D8',
     title: 'the order of the conditions',
     why: 'A control: the configuration must be held, and the log, in either order.',
@@ -132,7 +154,7 @@ export const membersBounds: readonly Bound[] = [
   boundByModels('pull-raft/members-step', pullRaftMembersStepBinding),
 ];
 
-/** The mutants D1 to D10. D8 is the control. */
+/** The mutants D1 to D12. D8 is the control. */
 export const pullRaftMembersMutants: Catalogue = {
   ...members,
   entry: 'src/pull-raft/index.ts',

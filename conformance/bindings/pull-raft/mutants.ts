@@ -48,7 +48,7 @@ const mutants: readonly Mutant[] = [
     breaks: 'LeaderCompleteness',
     file: 'src/pull-raft/messages.ts',
     in: 'updatePositionRequest',
-    find: 'c.positionTerm ? s.currentTerm : 0',
+    find: 'PositionTerm(c) ? s.currentTerm : 0',
     replace: '0',
     model: 'small',
     story: modelStory('report'),
@@ -288,6 +288,28 @@ const mutants: readonly Mutant[] = [
     replace: 'reading: s.reading',
     model: 'heartbeats',
   },
+  {
+    id: 'P20',
+    title: 'a candidate does not follow the primary of its term',
+    why: 'A member that has lost an election stays a candidate, and so ignores a handover.',
+    breaks: '',
+    file: 'src/pull-raft/step.ts',
+    in: 'receiveHeartbeat',
+    find: "s.state !== 'Secondary'",
+    replace: "s.state === 'DryRunCandidate'",
+    model: 'defeat',
+  },
+  {
+    id: 'P21',
+    title: 'a query continues into a new term',
+    why: "A source that has returned with an empty disk has its old rollback id, but may have another log. The member appends that log's entries to its own.",
+    breaks: '',
+    file: 'src/pull-raft/log.ts',
+    in: 'Agrees',
+    find: 'StaysInTerm(c, s, m)',
+    replace: 'true',
+    model: 'returning',
+  },
 ];
 
 /**
@@ -310,7 +332,7 @@ const core = boundByModels('pull-raft', pullRaftBinding, {
   properties: pullRaftProperties,
 });
 
-/** The mutants P1 to P19. P16 is the control. */
+/** The mutants P1 to P21. P16 is the control. */
 export const pullRaftMutants: Catalogue = {
   ...core,
   entry: 'src/pull-raft/index.ts',

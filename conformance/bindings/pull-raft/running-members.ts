@@ -18,6 +18,7 @@ import {
   type RunningMember,
 } from '../../../src/pull-raft/index.ts';
 import { IsMajority, Overlap, Reported } from '../../../src/pull-raft/log.ts';
+import { MayGetVote } from '../../../src/pull-raft/members.ts';
 import { nextMembers } from '../../../src/pull-raft/step.ts';
 import { type Handled, type Rule, took } from './running.ts';
 
@@ -96,6 +97,11 @@ function newVotersHoldLog(
   );
 }
 
+/** True unless PullRaftReconfig!MayGetVote keeps learner j from voting. */
+function hasLastNoOp(c: PullRaftModelConfig, i: string, s: RunningMember, j: string): boolean {
+  return c.returningMembers === false || MayGetVote(c, i, s).includes(j);
+}
+
 /** True if the primary's own state allows it to begin this change. */
 function canBegin(
   c: PullRaftModelConfig,
@@ -114,7 +120,9 @@ function canBegin(
   const mayVote = (j: string): boolean => {
     const position = j === i ? commitPoint : at(lastPosition, j);
     const isClose = commitPoint.index - position.index <= RESPONSES_BEHIND * (c.maxEntries ?? 0);
-    return learners.includes(j) && position.term === currentTerm && isClose;
+    return (
+      learners.includes(j) && position.term === currentTerm && isClose && hasLastNoOp(c, i, s, j)
+    );
   };
   return match(change)
     .with({ type: 'AddLearner' }, ({ j }) => !voters.includes(j) && !learners.includes(j))
@@ -210,7 +218,10 @@ export const MEMBERS_RULES: Readonly<Record<string, Rule>> = {
       !ConfigIsHeld(state) ||
       config.version === c.bounds.maxVersion ||
       !LogIsHeld(c, a.i, state) ||
-      !newVotersHoldLog(c, a.i, state, wanted)
+      !newVotersHoldLog(c, a.i, state, wanted) ||
+      without(nextMembers(config, wanted).voters, config.voters).some(
+        (j) => !hasLastNoOp(c, a.i, state, j),
+      )
     );
   },
   /**
@@ -232,6 +243,9 @@ export const MEMBERS_RULES: Readonly<Record<string, Rule>> = {
     if ((isWaiting || isUnconfirmed) && commits.some((n) => n > changedAt)) return false;
     return !took(handled, 'Reconfigure') || state.state !== 'Primary' || LogIsHeld(c, a.i, state);
   },
+  /** A primary takes no snapshot during a change, because that could leave a new voter behind. */
+  PostponesSnapshots: (_, handled) =>
+    handled.before.wanted === undefined || !took(handled, 'TakeSnapshot'),
   /** A primary has stamped its configuration with its term exactly if it knows of any change. */
   StampsItsConfig: (c, handled) => {
     const { a, before, state } = handled;

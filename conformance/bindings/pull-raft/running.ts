@@ -3,6 +3,7 @@
  * specification only says which steps are allowed, so without these rules, code that did nothing
  * would pass.
  */
+
 import { match, P } from 'ts-pattern';
 import {
   at,
@@ -15,6 +16,7 @@ import {
   type System,
   within,
 } from '../../../src/core/index.ts';
+import { sourcesOf } from '../../../src/pull-raft/constants.ts';
 import {
   ConfigIsHeld,
   ConfigOf,
@@ -78,7 +80,7 @@ function waits(
   if (m.type !== 'PullEntriesRequest') return false;
   if (m.exclusive) return m.index === LastIndex(s);
   return (
-    c.sources !== undefined &&
+    sourcesOf(c) !== undefined &&
     a.type !== 'HeartbeatTimeout' &&
     s.state !== 'Primary' &&
     m.index > LastIndex(s)
@@ -86,7 +88,7 @@ function waits(
 }
 
 function isPreferred(c: PullRaftModelConfig, j: string | undefined): boolean {
-  return c.sources?.preferred.some((name) => name === j) === true;
+  return sourcesOf(c)?.preferred.some((name) => name === j) === true;
 }
 
 /** One event at one member, with the member's state before it and the code's result. */
@@ -174,10 +176,12 @@ const RULES: Readonly<Record<string, Rule>> = {
     if (chosen.length === 0) return true;
     // A review only queries the candidates.
     if (a.type === 'HeartbeatTimeout')
-      return c.sources !== undefined && [undefined, state.syncSource].includes(before.syncSource);
+      return (
+        sourcesOf(c) !== undefined && [undefined, state.syncSource].includes(before.syncSource)
+      );
     if (a.type !== 'Receive' || chosen.some((j) => j !== a.m.from)) return false;
     if (isOfPrimary(a.m, state)) return true;
-    if (c.sources === undefined || a.m.type !== 'PullEntriesResponse') return false;
+    if (sourcesOf(c) === undefined || a.m.type !== 'PullEntriesResponse') return false;
     return Newer(a.m.position, LastPosition(before)) || isPreferred(c, a.m.from);
   },
   /**
@@ -289,22 +293,12 @@ const RULES: Readonly<Record<string, Rule>> = {
    * A primary checks its majority only when that timer expires, and counts exactly the members that
    * it has heard.
    */
-  CountsWhomItHeard: (_, { a, before, taken }) =>
-    before.state !== 'Primary' ||
+  CountsWhomItHeard: (_, { a, taken }) =>
     taken.every(
       (input) =>
         input.type !== 'LoseQuorum' ||
         (a.type === 'QuorumTimeout' && compare(input.heard, a.heard) === 0),
     ),
-  /** A member gives up its dry run when it hears from the primary, and for no other message. */
-  EndsDryRuns: (c, handled) => {
-    const { a, before } = handled;
-    if (a.type !== 'Receive' || before.state !== 'DryRunCandidate' || c.checkQuorum !== true)
-      return true;
-    return (
-      took(handled, 'LoseQuorum') === (a.m.type === 'HeartbeatRequest' && isOfPrimary(a.m, before))
-    );
-  },
 };
 
 /** The properties of a binding of running members: the common rules, and `more`. */
@@ -354,13 +348,17 @@ export function owedSteps(
   specStep: StepOf<PullRaftAction>,
 ): (a: PullRaftStepAction, to: Running, from: Running) => readonly Owed[] {
   const settled = mapOf(config.servers, (i) => AT_ONCE.map((type) => specStep({ type, i })));
-  /** The actions that can handle a message. The receiver must take one of them. */
+  /** The actions that can handle a message. Those for a response exclude each other. */
   const answers = kept((m: PullRaftMessage): readonly Owed[] => {
     const steps = isBetweenMembers(config, m)
       ? inputs(m).map((input) => specStep(actionOf(m.to, input)))
       : [];
     // Only this message has been delivered, so the others are hidden.
-    return owedIn([m], ...steps.map((step) => ({ ...step, unless: steps })));
+    const isChoice = m.type === 'PullEntriesResponse';
+    return owedIn(
+      [m],
+      ...steps.map((step) => (isChoice ? { ...step, unless: steps } : once(step))),
+    );
   });
   const received = (
     a: Extract<MemberEvent, { readonly type: 'Receive' }>,
@@ -396,12 +394,11 @@ export function owedSteps(
       .with({ type: 'QuorumTimeout' }, ({ i, heard }) => [
         specStep({ type: 'LoseQuorum', i, heard }),
       ])
-      .with(
-        { type: 'ClientRequest' },
-        { type: 'ClientRead' },
-        { type: 'TakeSnapshot' },
-        { type: 'Restart' },
-        (a) => [once(specStep(a))],
+      .with({ type: 'ClientRequest' }, { type: 'ClientRead' }, { type: 'Restart' }, (a) => [
+        once(specStep(a)),
+      ])
+      .with({ type: 'TakeSnapshot' }, (a) =>
+        before.wanted === undefined ? [once(specStep(a))] : [],
       )
       // The properties say what these events require.
       .with(

@@ -91,9 +91,12 @@ export const membersStepRuns: Readonly<Record<string, Run>> = {
     { type: 'ElectionTimeout', i: 's1' },
     ...['s2', 's3'].flatMap((j) => [{ type: 'AddLearner', i: 's1', j }, ...follow('s1', j)]),
     ...confirm('s1', 's3', 3),
+    // s2 pulls the no-op that was written when s3 joined.
+    receive('s1', 's2', 'PullEntriesRequest', { index: 2 }),
+    receive('s2', 's1', 'PullEntriesResponse', { index: 2 }),
     { type: 'HeartbeatTimeout', i: 's3' },
     receive('s2', 's3', 'PullEntriesRequest'),
-    receive('s1', 's2', 'PullEntriesRequest', { index: 1 }),
+    receive('s1', 's2', 'PullEntriesRequest', { index: 3 }),
     ...write('s1', '1'),
   ],
   // s1 has begun to add a learner, and s2 has been elected before it heard of that.

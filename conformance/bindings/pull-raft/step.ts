@@ -42,6 +42,7 @@ const models = modelsOf('MCPullRaft_step', [
   { name: 'rollback' },
   { name: 'waiting' },
   { name: 'unchained' },
+  { name: 'defeat' },
   { name: 'walks', walks: { count: 3, depth: 60 } },
 ]);
 

@@ -3,7 +3,9 @@
  * handler are true or nearly true. The fields are in the order of src/pull-raft/messages.ts,
  * because `compare` depends on it.
  */
+
 import { at, mapOf, none } from '../../../src/core/index.ts';
+import { Cursor, DryRun, sourcesOf } from '../../../src/pull-raft/constants.ts';
 import type {
   ConfigId,
   MemberMessage,
@@ -62,7 +64,7 @@ const voteRequest: Maker = (occasion) => {
   return {
     type: 'RequestVoteRequest',
     ...header,
-    dryRun: past.c.dryRun && draw.oneIn(3),
+    dryRun: DryRun(past.c) && draw.oneIn(3),
     position,
     ...(config && { config }),
   };
@@ -84,7 +86,7 @@ const voteResponse: Maker = (occasion) => {
  * that ends near one of them.
  */
 const query: Maker = ({ draw, past, header, s, log }) => {
-  const { maxEntries = 0, maxRetained = 0, cursor } = past.c;
+  const { maxEntries = 0, maxRetained = 0, cursor = true } = past.c;
   const base = s.snapshot?.position.index ?? 0;
   const mark = draw.pick([
     log.length,
@@ -137,11 +139,11 @@ const response: Maker = (occasion) => {
   const { c } = past;
   const source = sourceLog(occasion);
   const from =
-    s.syncSource === undefined || draw.oneIn(c.sources === undefined ? 12 : 4)
+    s.syncSource === undefined || draw.oneIn(sourcesOf(c) === undefined ? 12 : 4)
       ? header.from
       : s.syncSource;
   const index = Math.max(0, log.length + (draw.oneIn(8) ? draw.pick([-1, 1]) : 0));
-  const exclusive = c.cursor && draw.oneIn(s.cursor === -1 ? 8 : 2);
+  const exclusive = Cursor(c) && draw.oneIn(s.cursor === -1 ? 8 : 2);
   const limit = c.bounds.compacting === undefined ? 0 : source.length;
   const oldest = index + 1 + (c.maxRetained ?? 0);
   const snapshot =

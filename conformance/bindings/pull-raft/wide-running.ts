@@ -3,7 +3,9 @@
  * enabled, and running.ts requires that after every event. So these members are at rest, and most
  * are one message away from such an action.
  */
+
 import { compare, mapOf, none } from '../../../src/core/index.ts';
+import { sourcesOf } from '../../../src/pull-raft/constants.ts';
 import {
   type Members,
   nextMembers,
@@ -31,7 +33,7 @@ function changed(member: Running, change: Partial<RunningMember>): Running {
 }
 
 function waitingAt(draw: Draw, { c }: Past, { i, s, log }: Member): readonly PullEntriesRequest[] {
-  const mayBeEarly = c.sources !== undefined && s.state !== 'Primary';
+  const mayBeEarly = sourcesOf(c) !== undefined && s.state !== 'Primary';
   const queries = (
     s.state === 'Primary' || draw.oneIn(3) ? subset(draw, without(c.servers, [i])) : []
   ).map((from): PullEntriesRequest => {
@@ -146,7 +148,7 @@ function withLaggards(draw: Draw, { c }: Past, member: Running): Running {
 export function runningMemberOf(draw: Draw, past: Past, i: string): Running {
   const member = memberOf(draw, past, i, true);
   const { s, leader } = member;
-  const { sources } = past.c;
+  const sources = sourcesOf(past.c);
   const isPrimary = s.state === 'Primary';
   const running: RunningMember = {
     ...s,

@@ -16,10 +16,10 @@ import type {
   RunningMember,
 } from '../../../src/pull-raft/index.ts';
 import {
-  Agrees,
   Base,
   EntryAt,
   LastPosition,
+  LastTerm,
   Newer,
   Writable,
 } from '../../../src/pull-raft/index.ts';
@@ -90,7 +90,7 @@ export function isPossible({ processes, network, history }: State<AnyMember>): b
     if (m.type !== 'PullEntriesResponse' || m.exclusive || m.snapshot !== undefined) return false;
     const s = at(processes, m.to);
     if (s.log.length > 0 || m.index !== Base(s)) return false;
-    return !Agrees(s, m) && Newer(m.position, LastPosition(s));
+    return m.index > 0 && m.entries[0]?.term !== LastTerm(s) && Newer(m.position, LastPosition(s));
   };
   return (
     Object.values(processes).every(

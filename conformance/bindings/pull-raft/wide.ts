@@ -62,6 +62,7 @@ const CORE: Family = {
     Value: setOf('v', 2),
     Read: setOf('r', 4),
     PositionTerm: true,
+    ReturningMembers: true,
     SourceTermChecked: false,
     Chaining: true,
     DryRun: true,
@@ -248,6 +249,8 @@ export const pullRaftMembersWide: WideOf<PullRaftState> = wide(
       Wanted: '<- SomeOfAll',
       VoterSets: `{${VOTER_SETS.join(', ')}}`,
       Heartbeating: '{s1, s9}',
+      // With these rules, hardly any generated member could get a vote.
+      ReturningMembers: false,
     },
   }),
 );

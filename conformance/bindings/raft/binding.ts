@@ -69,6 +69,7 @@ export function raftConfig(constant: (name: string) => Plain): RaftModelConfig {
     preVote: constant('PreVote') === true,
     noOp: constant('NoOp') === true,
     pipelining: constant('Pipelining') === true,
+    batching: constant('Batching') === true,
     checkQuorum: constant('CheckQuorum') === true,
     maxEntries: asNumber(constant('MaxEntries')),
     bounds: {
@@ -241,7 +242,8 @@ export function boundStory(name: string): BugScenario {
 export function sourceOf(name: string): { readonly file: string; readonly name: string } {
   if (/PreVote|ForgetLeader|BecomeCandidate|Transfer|TimeoutNow|LoseQuorum/.test(name))
     return { file: 'src/raft/leadership.ts', name };
-  if (/Learner|Server|Voters|Joint|Retire/.test(name)) return { file: 'src/raft/members.ts', name };
+  if (/Learner|Server|Voters|Joint|Retire|ForgetProgress/.test(name))
+    return { file: 'src/raft/members.ts', name };
   if (/Snapshot/.test(name)) return { file: 'src/raft/snapshots.ts', name };
   if (/Read/.test(name)) return { file: 'src/raft/reads.ts', name };
   return { file: 'src/raft/actions.ts', name };

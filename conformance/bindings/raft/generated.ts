@@ -52,6 +52,7 @@ export const ACTIONS = {
   AddServer: ['i', 'j'],
   RemoveServer: ['i', 'j'],
   Retire: ['i'],
+  ForgetProgress: ['i', 'j'],
   TransferLeadership: ['i', 'j'],
   SendTimeoutNow: ['i', 'j'],
   AbortTransfer: ['i'],

@@ -12,6 +12,7 @@ export const memberModels: readonly ListedModel[] = [
   { name: 'membership_terms', size: 'large' },
   { name: 'leaves' },
   { name: 'learner' },
+  { name: 'rejected' },
   { name: 'membership_large', size: 'large' },
   { name: 'joint' },
   { name: 'joint_terms' },

@@ -448,7 +448,7 @@ const coreMutants: readonly Mutant[] = [
     breaks: 'NewLeaderCommits',
     file: ACTIONS,
     in: 'BecomeLeader',
-    find: "c.noOp ? append(s.log, { term: s.currentTerm, type: 'noop' }) : s.log",
+    find: "NoOp(c) ? append(s.log, { term: s.currentTerm, type: 'noop' }) : s.log",
     replace: 's.log',
     model: 'pair',
     story: modelStory('membership'),
@@ -531,6 +531,17 @@ const coreMutants: readonly Mutant[] = [
     replace: 'n <= LastIndex(s) && (n < Base(s) || TermAt(s, n) !== entry.term)',
     model: 'behind',
   },
+  {
+    id: 'R58',
+    title: 'every reply causes another request',
+    why: 'Each write then starts an exchange that ends only when the writes stop, so the requests in flight grow without bound.',
+    breaks: '',
+    file: 'src/raft/step.ts',
+    in: 'receiveReply',
+    find: 'when(hasMoved, sendMore(c, i, j))',
+    replace: 'sendMore(c, i, j)',
+    model: 'rejected',
+  },
 ];
 
 type Code = typeof import('../../../src/raft/index.ts');
@@ -588,7 +599,7 @@ const extendedStep = boundByModels('raft/extended-step', (own?: Code) =>
   raftExtendedStepBinding(own),
 );
 
-/** The mutants R1 to R56 of Raft, of which R44 is the control. */
+/** The mutants R1 to R58 of Raft, of which R44 is the control. */
 export const raftMutants: Catalogue = {
   ...core,
   entry: 'src/raft/index.ts',

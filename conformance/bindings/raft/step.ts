@@ -4,7 +4,7 @@
  */
 
 import { match } from 'ts-pattern';
-import { at, find, kept, type Model, mapOf } from '../../../src/core/index.ts';
+import { at, compare, find, kept, type Model, mapOf } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import {
   delivery,
@@ -46,6 +46,8 @@ const models = modelsOf('MCRaft_step', [
   { name: 'reads' },
   { name: 'membership' },
   { name: 'pipelined' },
+  { name: 'defaults' },
+  { name: 'rejected', config: 'models/MCRaft_rejected.cfg' },
   { name: 'joint' },
   { name: 'walks', walks: raftWalks(4, 150) },
   { name: 'quorum', config: 'models/MCRaft_quorum_together.cfg' },
@@ -114,7 +116,30 @@ function newRequests(
   );
 }
 
-function properties({ bounds }: RaftModelConfig): NonNullable<Table['properties']> {
+/** True if this reply changes what the leader knows of its sender's log. */
+function movesProgress(c: RaftModelConfig, m: RaftMessage, before: RaftState): boolean {
+  if (m.type !== 'AppendEntriesResponse' && m.type !== 'InstallSnapshotResponse') return false;
+  const handled = code.protocol.step(c, m.to, before, delivery(m))?.state ?? before;
+  const forgotten = m.type === 'AppendEntriesResponse' && code.actions.ForgetProgress(handled, m);
+  const after = forgotten ? forgotten.state : handled;
+  return compare([after.nextIndex, after.matchIndex], [before.nextIndex, before.matchIndex]) !== 0;
+}
+
+/** A command goes at once only to the followers that were sent all earlier entries. */
+function needsNewEntries(
+  j: string,
+  a: RaftStepAction,
+  after: RaftState,
+  before: RaftState,
+): boolean {
+  if (after.state !== 'Leader') return false;
+  if (before.state !== 'Leader') return true;
+  if (LastIndex(after) === LastIndex(before)) return false;
+  return a.type !== 'ClientRequest' || at(before.nextIndex, j) > LastIndex(before);
+}
+
+function properties(config: RaftModelConfig): NonNullable<Table['properties']> {
+  const { bounds } = config;
   return {
     /**
      * A removed leader sends TimeoutNow to the first voter that has its whole log. The
@@ -175,6 +200,21 @@ function properties({ bounds }: RaftModelConfig): NonNullable<Table['properties'
       a.type !== 'Receive' ||
       a.m.type !== 'AppendEntriesResponse' ||
       newRequests(to, from).every((m) => m.entries.length > 0),
+    /**
+     * A command or a reply causes a request only where it is needed. Under steady writes, the
+     * requests in flight would otherwise multiply.
+     */
+    RequestsAreNeeded: (a, to, from) => {
+      const before = at(from.processes, a.i);
+      const after = at(to.processes, a.i);
+      const isReply = a.type === 'Receive' && a.m.type === 'AppendEntriesResponse';
+      if (a.type !== 'ClientRequest' && !isReply) return true;
+      return newRequests(to, from).every(
+        (m) =>
+          needsNewEntries(m.to, a, after, before) ||
+          (isReply && movesProgress(config, a.m, before)),
+      );
+    },
   };
 }
 
@@ -204,11 +244,11 @@ export interface Dialect {
 /**
  * The actions that a server must take for an event. The specification only says which actions are
  * allowed. A running server must take the action that the event asks for, and then those in
- * `AT_ONCE`. Without pipelining, a leader must also send new entries, and send more to a follower
- * that has replied and is still behind. With pipelining, the heartbeat event names the receivers.
+ * `AT_ONCE`. A leader must also send new entries, and send more to a follower whose reply has moved
+ * it and that is still behind. With batching, the heartbeat event names the receivers instead.
  */
 function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table['owed']> {
-  const { servers, pipelining = false } = config;
+  const { servers, batching = false } = config;
   const { specStep } = dialect;
   const replication = mapOf(servers, (i) =>
     mapOf(servers, (j) => {
@@ -218,7 +258,6 @@ function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table
       return unless.map((step): Owed => ({ ...step, unless }));
     }),
   );
-  const toAll = mapOf(servers, (i) => servers.flatMap((j) => at(at(replication, i), j)));
   const settled = mapOf(servers, (i) => [
     ...[...AT_ONCE, ...(dialect.atOnce ?? [])].map((type) => specStep({ type, i })),
     ...servers.map((j) => specStep({ type: 'SendTimeoutNow', i, j })),
@@ -230,16 +269,18 @@ function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table
       [m],
       specStep({ type: 'UpdateTerm', i: m.to, t: m.term }),
       once(specStep(actionOf(m.to, delivery(m)))),
+      ...(m.type === 'AppendEntriesResponse'
+        ? [specStep({ type: 'ForgetProgress', i: m.to, j: m.from })]
+        : []),
     ),
   );
-  const received = ({ i, m }: Received, after: RaftState): readonly Owed[] => {
+  const received = ({ i, m }: Received, after: RaftState, before: RaftState): readonly Owed[] => {
     if (!isBetweenServers(config, m)) return [];
     const { state, currentTerm, nextIndex } = after;
-    const isReply = m.type === 'AppendEntriesResponse' || m.type === 'InstallSnapshotResponse';
     const isBehind =
       state === 'Leader' && m.term === currentTerm && at(nextIndex, sender(m)) <= LastIndex(after);
     const owed = heard(m);
-    return isReply && isBehind && !pipelining
+    return isBehind && movesProgress(config, m, before) && !batching
       ? [...owed, ...at(at(replication, i), sender(m))]
       : owed;
   };
@@ -262,21 +303,18 @@ function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table
       .otherwise(() => [once(specStep(a))]),
   );
   return owedByServer((a: RaftStepAction, after: RaftState, before): readonly Owed[] => {
-    const hasNewEntries =
-      !pipelining &&
-      after.state === 'Leader' &&
-      (before.state !== 'Leader' || LastIndex(after) > LastIndex(before));
+    const receivers = batching ? [] : servers.filter((j) => needsNewEntries(j, a, after, before));
     const coversConfig = ConfigIndexes(after).every(
       (n) => n <= (Committable(a.i, after) ?? after.commitIndex),
     );
     const commit = coversConfig ? [at(commits, a.i)] : [];
-    const caused = a.type === 'Receive' ? received(a, after) : requested(a);
+    const caused = a.type === 'Receive' ? received(a, after, before) : requested(a);
     const more = dialect.moreOwed?.(a, after, before) ?? [];
     return [
       ...caused,
       ...commit,
       ...at(settled, a.i),
-      ...(hasNewEntries ? at(toAll, a.i) : []),
+      ...receivers.flatMap((j) => at(at(replication, a.i), j)),
       ...more,
     ];
   });

@@ -4,8 +4,8 @@
  */
 
 import { kept, type Tagged } from '../../../src/core/index.ts';
+import { MAX_ENTRIES } from '../../../src/raft/constants.ts';
 import type { ObservedRaft, RaftModelConfig } from '../../../src/raft/index.ts';
-import { MAX_ENTRIES } from '../../../src/replica/protocols/raft.ts';
 import type {
   FarRuns,
   Plain,

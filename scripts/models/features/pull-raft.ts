@@ -1,4 +1,5 @@
 /** Pull-based Raft: the features and settings that the default models must cover. */
+
 import {
   pullRaftBinding,
   pullRaftConfig,
@@ -14,6 +15,17 @@ import {
   pullRaftSyncStepBinding,
 } from '../../../conformance/bindings/pull-raft/snapshots.ts';
 import { pullRaftStepBinding } from '../../../conformance/bindings/pull-raft/step.ts';
+import {
+  Chaining,
+  CheckQuorum,
+  Cursor,
+  DryRun,
+  MaxEntries,
+  PositionTerm,
+  ReturningMembers,
+  SourceTermChecked,
+  sourcesOf,
+} from '../../../src/pull-raft/constants.ts';
 import type { PullRaftConfig, PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
 import { pullRaft } from '../../../src/replica/protocols/pull-raft.ts';
 import type { Features } from './coverage.ts';
@@ -46,6 +58,23 @@ function mixesSources({ bounds: { electable, syncFrom } }: PullRaftModelConfig):
 
 const THREE = ['a', 'b', 'c'];
 
+/** A server's settings, with their defaults written out. */
+function serverWith(voters: readonly string[]): PullRaftConfig {
+  const c = pullRaft.config(voters, (machine) => machine, THREE);
+  return {
+    ...c,
+    positionTerm: PositionTerm(c),
+    returningMembers: ReturningMembers(c),
+    sourceTermChecked: SourceTermChecked(c),
+    chaining: Chaining(c),
+    sources: sourcesOf(c) ?? false,
+    dryRun: DryRun(c),
+    cursor: Cursor(c),
+    checkQuorum: CheckQuorum(c),
+    maxEntries: MaxEntries(c),
+  };
+}
+
 // The bindings of reconfig.ts and arbiters.ts are absent, because servers do not run that code and
 // it has none of these settings.
 export const pullRaftFeatures: Features<PullRaftModelConfig, PullRaftConfig> = {
@@ -67,12 +96,12 @@ export const pullRaftFeatures: Features<PullRaftModelConfig, PullRaftConfig> = {
     'long log': ({ bounds }) => bounds.maxIndex > 10,
     'non-voter': ({ servers, voters }) => voters.length < servers.length,
     rollback: rollsBack,
-    'dry run': ({ dryRun }) => dryRun,
+    'dry run': DryRun,
     reads: ({ reads }) => reads.length > 0,
-    cursor: ({ cursor }) => cursor,
+    cursor: Cursor,
     'one entry a response': ({ maxEntries }) => maxEntries === 1,
     'no chaining': ({ chaining }) => !chaining,
-    "source's term checked": ({ sourceTermChecked }) => sourceTermChecked,
+    "source's term checked": SourceTermChecked,
     handover: ({ bounds }) => bounds.successor.length > 0,
     CheckQuorum: ({ checkQuorum }) => checkQuorum === true,
     crash: ({ bounds }) => bounds.crashable.length > 0,
@@ -94,6 +123,7 @@ export const pullRaftFeatures: Features<PullRaftModelConfig, PullRaftConfig> = {
       voters: true,
       members: true,
       positionTerm: true,
+      returningMembers: true,
       sourceTermChecked: true,
       chaining: true,
       sources: true,
@@ -105,8 +135,8 @@ export const pullRaftFeatures: Features<PullRaftModelConfig, PullRaftConfig> = {
       bounds: 'running servers have none',
     },
     servers: {
-      'the default server': pullRaft.config(THREE, (machine) => machine, THREE),
-      'a server that starts alone': pullRaft.config(['a'], (machine) => machine, THREE),
+      'the default server': serverWith(THREE),
+      'a server that starts alone': serverWith(['a']),
     },
   },
 };

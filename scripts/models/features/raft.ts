@@ -1,4 +1,5 @@
 /** Raft: the features and settings that the default models must cover. */
+
 import { raftBinding, raftConfig } from '../../../conformance/bindings/raft/binding.ts';
 import {
   raftExtendedBinding,
@@ -7,6 +8,7 @@ import {
 import { raftExtendedStepBinding } from '../../../conformance/bindings/raft/extended-step.ts';
 import { raftLeaseBinding, raftLeaseConfig } from '../../../conformance/bindings/raft/leases.ts';
 import { raftStepBinding } from '../../../conformance/bindings/raft/step.ts';
+import { CheckQuorum, MaxEntries, NoOp, Pipelining, PreVote } from '../../../src/raft/constants.ts';
 import type { LeaseTimes, RaftConfig, RaftModelConfig } from '../../../src/raft/index.ts';
 import { leaseTimesOf } from '../../../src/raft/leases.ts';
 import { raft } from '../../../src/replica/protocols/raft.ts';
@@ -20,6 +22,17 @@ const THREE = ['a', 'b', 'c'];
 /** The times of the servers that run with leases. */
 function timesIn(c: RaftModelConfig): readonly LeaseTimes[] {
   return c.servers.flatMap((i) => leaseTimesOf(c, i) ?? []);
+}
+
+function withDefaults(c: RaftConfig): RaftConfig {
+  return {
+    ...c,
+    preVote: PreVote(c),
+    noOp: NoOp(c),
+    pipelining: Pipelining(c),
+    checkQuorum: CheckQuorum(c),
+    maxEntries: MaxEntries(c),
+  };
 }
 
 export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
@@ -40,11 +53,11 @@ export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
     CheckQuorum: ({ checkQuorum }) => checkQuorum === true,
     leases: ({ leases }) => leases !== undefined,
     'third term': ({ bounds }) => bounds.electable.length > 2,
-    PreVote: ({ preVote }) => preVote,
+    PreVote,
     reads: ({ reads }) => reads.length > 0,
     snapshots: ({ bounds }) => bounds.compacting.length > 0,
     membership: ({ bounds }) => bounds.maxConfigs > 0,
-    learners: ({ initLearners }) => initLearners.length > 0,
+    learners: ({ initLearners = [] }) => initLearners.length > 0,
     transfer: ({ bounds }) => bounds.transferable.length > 0,
     crash: ({ bounds }) => bounds.crashable.length > 0,
     'one entry a request': ({ maxEntries }) => maxEntries === 1,
@@ -78,6 +91,7 @@ export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
       preVote: true,
       noOp: true,
       pipelining: true,
+      batching: true,
       checkQuorum: true,
       maxEntries: true,
       followerReads: true,
@@ -89,11 +103,14 @@ export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
       bounds: 'running servers have none',
     },
     servers: {
-      'the default server': raft.config(THREE, (machine) => machine, THREE),
-      'a server with leases': raft.config(THREE, (machine) => machine, THREE, {
-        electionTimeout: 1000,
-        leaseTime: 800,
-      }),
+      'the default configuration': withDefaults({ servers: THREE, initVoters: THREE }),
+      'the default server': withDefaults(raft.config(THREE, (machine) => machine, THREE)),
+      'a server with leases': withDefaults(
+        raft.config(THREE, (machine) => machine, THREE, {
+          electionTimeout: 1000,
+          leaseTime: 800,
+        }),
+      ),
     },
   },
 };

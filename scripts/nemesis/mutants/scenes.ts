@@ -2,8 +2,8 @@ import type { Change, Server } from '../../../src/node/server/contract/server.ts
 import type { Machines } from '../../../src/node/server/simulation/machines.ts';
 import type { Announcement, ProtocolEnvelope } from '../../../src/node/server/world/envelope.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
+import { MAX_ENTRIES } from '../../../src/raft/constants.ts';
 import type { NewVoters, View } from '../../../src/replica/contract/runnable.ts';
-import { MAX_ENTRIES } from '../../../src/replica/protocols/raft.ts';
 
 /** The number of recent messages that are kept for redelivery. */
 const REMEMBERED = 200;

@@ -1,6 +1,7 @@
 import { propertiesOf } from '../../core/assert.ts';
 import { compare, none, read, type Taken } from '../../core/index.ts';
 import { notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
+import { ALPHA } from '../../multi-paxos/constants.ts';
 import {
   Base,
   decode,
@@ -18,6 +19,7 @@ import {
   Newest,
   Owner,
   protocol,
+  restartsTimer,
   VoteOf,
   VotersAt,
 } from '../../multi-paxos/index.ts';
@@ -38,18 +40,6 @@ import type {
 
 /** Adapts src/multi-paxos to the replica loop. */
 
-/**
- * The most slots that a leader resends at once to a replica that is behind. Each slot contains a
- * batch of commands.
- */
-const MAX_ENTRIES = 16;
-
-/**
- * A membership change takes effect this many slots later, which also limits the number of
- * uncommitted slots. The value must be the same on all servers of a cluster, and must never change.
- */
-export const ALPHA = 32;
-
 const ROLES: Readonly<Record<MultiPaxosState['phase'], Role>> = {
   idle: 'follower',
   prepare: 'candidate',
@@ -64,24 +54,6 @@ function leaderOf(c: MultiPaxosConfig, self: string, s: MultiPaxosState): string
   if (s.phase === 'lead') return self;
   const owner = Owner(c, s.maxBal);
   return owner === self ? undefined : owner;
-}
-
-/**
- * The election timer restarts when the replica starts a ballot, makes a promise, or hears from a
- * leader.
- */
-function restartsTimer(
-  _: MultiPaxosState,
-  __: MultiPaxosState,
-  taken: readonly MultiPaxosInput[],
-): boolean {
-  const reasons: readonly MultiPaxosInput['type'][] = [
-    'Phase1a',
-    'Phase1b',
-    'Phase2b',
-    'HandleHeartbeat',
-  ];
-  return taken.some((input) => reasons.includes(input.type));
 }
 
 /**
@@ -219,9 +191,6 @@ export const multiPaxos: Runnable<
     replicas: servers,
     order: voters,
     voters,
-    alpha: ALPHA,
-    maxEntries: MAX_ENTRIES,
-    checkQuorum: true,
     ...(acceptQuorum !== undefined && {
       acceptSize: acceptQuorum,
       prepareSize: voters.length + 1 - acceptQuorum,

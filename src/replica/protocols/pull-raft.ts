@@ -1,5 +1,6 @@
 import { except, none, read } from '../../core/index.ts';
 import { type MemberChange, notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
+import { DEFAULT_SOURCES } from '../../pull-raft/constants.ts';
 import {
   Base,
   ConfigOf,
@@ -12,6 +13,7 @@ import {
   type PullRaftInput,
   type PullRaftMessage,
   type RunningMember,
+  restartsTimer,
   runningProtocol,
   step,
   Writable,
@@ -22,18 +24,8 @@ import { Id, LastTerm, NoPosition } from '../../pull-raft/log.ts';
 import { sharedDurable } from '../../pull-raft/protocol.ts';
 import { nextMembers } from '../../pull-raft/step.ts';
 import type { Payload, Recoverable, Role, Runnable, View } from '../contract/runnable.ts';
-import { stepWithRejoins, unconfirmedVoter } from './pull-raft-rejoin.ts';
 
 /** Adapts src/pull-raft/step.ts to the replica loop. */
-
-/** The maximum number of entries in one response. Each entry is a batch of commands. */
-const MAX_ENTRIES = 16;
-
-/**
- * A member reviews its source twice per election timeout, but a single late heartbeat must not make
- * it switch.
- */
-const MIN_REVIEW_INTERVAL = 2;
 
 /** A member without a vote is shown as a learner, unless it is still primary. */
 function roleOf(c: PullRaftConfig, self: string, s: RunningMember): Role {
@@ -51,27 +43,6 @@ const ROLES: Readonly<Record<RunningMember['state'], Role>> = {
   Candidate: 'candidate',
   Primary: 'leader',
 };
-
-/**
- * The election timer restarts when the member hears from the primary, grants a vote or runs for
- * election.
- */
-function restartsTimer(
-  before: RunningMember,
-  after: RunningMember,
-  taken: readonly PullRaftInput[],
-): boolean {
-  const votes =
-    after.votedFor !== undefined &&
-    (after.votedFor !== before.votedFor || after.currentTerm !== before.currentTerm);
-  return votes || taken.some((input) => input.type === 'Timeout' || isFromPrimary(after, input));
-}
-
-function isFromPrimary(s: RunningMember, input: PullRaftInput): boolean {
-  if (input.type === 'HandlePullEntriesResponse' || input.type === 'InitialSync')
-    return input.m.primary && input.m.term === s.currentTerm;
-  return input.type === 'HandleHeartbeatRequest' && input.m.term === s.currentTerm;
-}
 
 /**
  * A primary may send entries while it is still writing them to disk, as PullRaftOnDisk.tla shows.
@@ -113,11 +84,7 @@ function whyNoChange(
   s: RunningMember,
   change: MemberChange,
 ): string {
-  const unconfirmed = unconfirmedVoter(s, change);
-  return (
-    whyRefused(c, self, s, change) ??
-    (unconfirmed === undefined ? 'it makes no sense' : notCaughtUp(unconfirmed))
-  );
+  return whyRefused(c, self, s, change) ?? 'it makes no sense';
 }
 
 /**
@@ -175,24 +142,12 @@ export const pullRaft: Runnable<
   PullRaftDurable
 > = {
   name: 'pull-raft',
-  config: (voters, _, servers) => ({
-    servers,
-    voters,
-    members: voters,
-    positionTerm: true,
-    sourceTermChecked: false,
-    chaining: true,
-    sources: { preferred: none(), interval: MIN_REVIEW_INTERVAL },
-    dryRun: true,
-    cursor: true,
-    checkQuorum: true,
-    maxEntries: MAX_ENTRIES,
-  }),
+  config: (voters, _, servers) => ({ servers, voters, members: voters }),
   withSyncSources: (c, preferred, beatsPerElection) => ({
     ...c,
     sources: {
       preferred,
-      interval: Math.max(MIN_REVIEW_INTERVAL, Math.ceil(beatsPerElection / 2)),
+      interval: Math.max(DEFAULT_SOURCES.interval, Math.ceil(beatsPerElection / 2)),
     },
   }),
   init: runningProtocol.init,
@@ -201,12 +156,10 @@ export const pullRaft: Runnable<
   act: runningProtocol.step,
   // A handover takes one step, so there is never one to abort.
   step: (c, i, s, event) =>
-    event.type === 'AbortTransfer'
-      ? { state: s, send: [], taken: [] }
-      : stepWithRejoins(c, i, s, event),
+    event.type === 'AbortTransfer' ? { state: s, send: [], taken: [] } : step(c, i, s, event),
   checkQuorum: (c, i, s, heard) => step(c, i, s, { type: 'QuorumTimeout', heard }),
   newVoters: {
-    step: stepWithRejoins,
+    step,
     stages,
     whyRefused: (s, change, c, self) => whyNoChange(c, self, s, change),
   },

@@ -1,11 +1,7 @@
-/**
- * Raft as a replica runs it: src/raft/step.ts with PreVote, CheckQuorum, pipelining, and the no-op
- * that reads and membership changes need.
- */
+/** Adapts src/raft/step.ts to the replica loop. */
 import { assert, except, read, type Taken } from '../../core/index.ts';
 import { changeMembers, notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
 import {
-  type AppendEntriesResponse,
   Base,
   Config,
   ConfigIsCommitted,
@@ -22,14 +18,14 @@ import {
   type RaftConfig,
   type RaftDurable,
   type RaftEvent,
+  type RaftInput,
   type RaftMessage,
-  type RaftOutcome,
   type RaftState,
+  restartsTimer,
   step,
 } from '../../raft/index.ts';
 import { matchIndexOf, nextIndexOf } from '../../raft/log.ts';
 import { sharedDurable } from '../../raft/protocol.ts';
-import type { ReplicaInput } from '../../raft/types.ts';
 import type {
   NewVoters,
   Payload,
@@ -39,34 +35,10 @@ import type {
   Runnable,
 } from '../contract/runnable.ts';
 
-/** The largest number of entries in one message. Each entry is a batch of commands. */
-export const MAX_ENTRIES = 64;
-
 function roleOf(self: string, s: RaftState): Role {
   if (s.state === 'Leader') return 'leader';
   if (s.state !== 'Follower') return 'candidate';
   return Electors(Config(s)).includes(self) ? 'follower' : 'learner';
-}
-
-/**
- * Section 5.2: the election timer restarts when a server hears from its leader, grants a vote, or
- * runs for election.
- */
-function restartsTimer(
-  before: RaftState,
-  after: RaftState,
-  taken: readonly ReplicaInput[],
-): boolean {
-  const votes =
-    after.votedFor !== undefined &&
-    (after.votedFor !== before.votedFor || after.currentTerm !== before.currentTerm);
-  return votes || taken.some((input) => input.type === 'Timeout' || isFromLeader(after, input));
-}
-
-function isFromLeader(s: RaftState, input: ReplicaInput): boolean {
-  const isRequest =
-    input.type === 'HandleAppendEntriesRequest' || input.type === 'HandleInstallSnapshotRequest';
-  return isRequest && input.m.term === s.currentTerm;
 }
 
 /**
@@ -114,35 +86,14 @@ function checkState(self: string, s: RaftState): void {
   );
 }
 
-/**
- * RaftRejoin!ForgetProgress. A learner rejects an entry that it has acknowledged, so it may have
- * been added again with an empty disk.
- */
-function ForgetProgress(s: RaftState, m: AppendEntriesResponse): RaftOutcome {
-  if (m.term !== s.currentTerm || m.success) return undefined;
-  if (m.prevLogIndex === 0 || m.prevLogIndex !== matchIndexOf(s, m.from)) return undefined;
-  if (!Config(s).learners.includes(m.from) || matchIndexOf(s, m.from) >= s.commitIndex)
-    return undefined;
-  return { state: recovery.forget(s, m.from), send: [] };
-}
-
 function checkedStep(
   c: RaftConfig,
   self: string,
   s: RaftState,
   event: RaftEvent,
-): Taken<RaftState, RaftMessage, ReplicaInput> {
+): Taken<RaftState, RaftMessage, RaftInput> {
   checkState(self, s);
-  const result = step(c, self, s, event);
-  const [first] = result.taken;
-  if (first?.type !== 'HandleAppendEntriesResponse') return result;
-  const forgotten = ForgetProgress(result.state, first.m);
-  if (forgotten === undefined) return result;
-  return {
-    ...result,
-    state: forgotten.state,
-    taken: [...result.taken, { type: 'ForgetProgress', m: first.m }],
-  };
+  return step(c, self, s, event);
 }
 
 /** Says which guard of Raft!MayReconfigure fails on a leader, if any. */
@@ -214,17 +165,12 @@ const recovery: Recoverable<RaftState> = {
     matchIndexOf(s, j) === 0 ? s : { ...s, matchIndex: except(s.matchIndex, j, 0) },
 };
 
-export const raft: Runnable<RaftConfig, RaftState, RaftMessage, ReplicaInput, RaftDurable> = {
+export const raft: Runnable<RaftConfig, RaftState, RaftMessage, RaftInput, RaftDurable> = {
   name: 'raft',
   config: (initVoters, condense, servers, leases) => ({
     servers,
     initVoters,
-    initLearners: [],
-    preVote: true,
-    noOp: true,
-    pipelining: true,
-    checkQuorum: true,
-    maxEntries: MAX_ENTRIES,
+    batching: true,
     condense,
     ...(leases && { leases }),
   }),
@@ -233,8 +179,7 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, ReplicaInput, Ra
   init: (c, self) => protocol.restart(c, self, protocol.durable(protocol.init(c, self))),
   restart: protocol.restart,
   durable: sharedDurable,
-  act: (c, self, s, input) =>
-    input.type === 'ForgetProgress' ? ForgetProgress(s, input.m) : protocol.step(c, self, s, input),
+  act: protocol.step,
   step: checkedStep,
   newVoters: {
     step: checkedStep,

@@ -2,7 +2,9 @@
  * Formats MultiPaxos for trace logs, with the names of MultiPaxos.tla and the abbreviations of
  * TraceMultiPaxos.tla.
  */
+
 import { items, type Taken } from '../../core/index.ts';
+import { Alpha, MaxEntries, Order } from '../../multi-paxos/constants.ts';
 import {
   Base,
   delivered,
@@ -20,7 +22,7 @@ import {
   type Vote,
 } from '../../multi-paxos/index.ts';
 import type { ReplicaEvent } from '../contract/runnable.ts';
-import { commandId, NO_LIMIT, type Traced } from './tracer.ts';
+import { commandId, type Traced } from './tracer.ts';
 
 /**
  * Encodes members as one string, with commas around each voter and semicolons around each learner.
@@ -141,10 +143,10 @@ export const tracedMultiPaxos: Traced<
   protocol: 'multi-paxos',
   constants: (c) => ({
     Replica: c.replicas,
-    Order: c.order,
-    MaxEntries: c.maxEntries ?? NO_LIMIT,
-    ...(c.alpha !== undefined && {
-      Alpha: c.alpha,
+    Order: Order(c),
+    MaxEntries: MaxEntries(c),
+    ...(Alpha(c) !== undefined && {
+      Alpha: Alpha(c),
       FirstVoters: c.voters ?? c.replicas,
       Place: Object.fromEntries(c.replicas.map((name) => [name, PlaceOf(c, name)])),
     }),

@@ -2,8 +2,17 @@
  * Writes pull-based Raft to a trace log, with the names of spec/pull-raft/PullRaft.tla. Long
  * variables are abbreviated as in TracePullRaft.tla.
  */
+
 import { match, P } from 'ts-pattern';
 import { items, type Taken } from '../../core/index.ts';
+import {
+  Chaining,
+  Cursor,
+  DryRun,
+  MaxEntries,
+  PositionTerm,
+  SourceTermChecked,
+} from '../../pull-raft/constants.ts';
 import {
   Base,
   type Entry,
@@ -16,9 +25,9 @@ import {
   type PullRaftMessage,
   type PullRaftState,
 } from '../../pull-raft/index.ts';
-import { mayCommit } from '../../pull-raft/step.ts';
+import { mayCommit, mayTakeSnapshot } from '../../pull-raft/step.ts';
 import type { ReplicaEvent } from '../contract/runnable.ts';
-import { commandId, NO_LIMIT, type Traced } from './tracer.ts';
+import { commandId, type Traced } from './tracer.ts';
 
 function shortEntry(e: Entry): unknown {
   return { term: e.term, value: e.value === undefined ? 'Nil' : commandId(e.value) };
@@ -40,13 +49,18 @@ function message(m: PullRaftMessage): Readonly<Record<string, unknown>> {
   return { ...m, entries: m.entries.map(shortEntry), syncSource: m.syncSource ?? 'Nil' };
 }
 
+/** `revised` marks the actions whose rules were laxer in earlier releases. */
 function parameters(_: PullRaftConfig, input: PullRaftInput): Readonly<Record<string, unknown>> {
   return match(input)
     .with({ type: 'UpdateTerm' }, ({ t }) => ({ t }))
     .with({ type: 'ClientRequest' }, ({ v }) => ({ v: commandId(v) }))
     .with({ type: 'ClientRead' }, ({ r }) => ({ r }))
     .with({ type: 'LoseQuorum' }, ({ heard }) => ({ heard }))
-    .with({ type: 'Reconfigure' }, ({ wanted }) => ({ wanted }))
+    .with({ type: 'Reconfigure' }, ({ wanted }) => ({ wanted, revised: true }))
+    .with({ m: { type: 'PullEntriesResponse', exclusive: true } }, ({ m }) => ({
+      j: m.from,
+      revised: true,
+    }))
     .with({ type: 'HandleHeartbeatRequest' }, ({ m }) => ({ j: m.from, revised: true }))
     .with({ j: P.string }, ({ j }) => ({ j }))
     .otherwise((other) => ('m' in other ? { j: other.m.from } : {}));
@@ -78,7 +92,9 @@ function due(
       mayCommit(c, state) ? [{ type: 'AdvanceCommitPoint' }] : [],
     )
     .with({ type: 'ClientRequest' }, { type: 'ClientRead' }, (request) => [request])
-    .with({ type: 'TakeSnapshot' }, () => [{ type: 'TakeSnapshot' }])
+    .with({ type: 'TakeSnapshot' }, () =>
+      mayTakeSnapshot(state) ? [{ type: 'TakeSnapshot' }] : [],
+    )
     .with({ type: 'TransferLeadership' }, ({ j }) =>
       c.servers.includes(j) ? [{ type: 'StepDown', j }] : [],
     )
@@ -111,12 +127,12 @@ export const tracedPullRaft: Traced<PullRaftConfig, PullRaftState, PullRaftMessa
     constants: (c) => ({
       Server: c.servers,
       Voter: c.voters,
-      PositionTerm: c.positionTerm,
-      SourceTermChecked: c.sourceTermChecked,
-      Chaining: c.chaining,
-      DryRun: c.dryRun,
-      Cursor: c.cursor,
-      MaxEntries: c.maxEntries ?? NO_LIMIT,
+      PositionTerm: PositionTerm(c),
+      SourceTermChecked: SourceTermChecked(c),
+      Chaining: Chaining(c),
+      DryRun: DryRun(c),
+      Cursor: Cursor(c),
+      MaxEntries: MaxEntries(c),
     }),
     names: ['Server'],
     parameters,

@@ -2,8 +2,10 @@
  * Raft in a trace log. The names come from spec/raft/Raft.tla, and from spec/raft/TraceRaft.tla for
  * variables that are too long to log.
  */
+
 import { match, P } from 'ts-pattern';
 import { items, type Taken } from '../../core/index.ts';
+import { MaxEntries, NoOp, Pipelining, PreVote } from '../../raft/constants.ts';
 import {
   Base,
   delivery,
@@ -18,9 +20,8 @@ import {
   sender,
 } from '../../raft/index.ts';
 import { mayCommit } from '../../raft/step.ts';
-import type { ReplicaInput } from '../../raft/types.ts';
 import type { ReplicaEvent } from '../contract/runnable.ts';
-import { commandId, NO_LIMIT, type Traced } from './tracer.ts';
+import { commandId, type Traced } from './tracer.ts';
 
 function shortEntry(e: Entry): Entry {
   return e.type === 'value' ? { ...e, value: commandId(e.value) } : e;
@@ -45,10 +46,8 @@ function message(m: RaftMessage): Readonly<Record<string, unknown>> {
  * voters, whose rules differed in earlier releases, so that the validator does not blame such a
  * release for a wrong line.
  */
-function parameters(
-  { pipelining = false }: RaftConfig,
-  input: ReplicaInput,
-): Readonly<Record<string, unknown>> {
+function parameters(c: RaftConfig, input: RaftInput): Readonly<Record<string, unknown>> {
+  const pipelining = Pipelining(c);
   return match(input)
     .with({ type: 'AppendEntries' }, ({ j, n }) => ({ j, ...(pipelining && { n }) }))
     .with({ type: 'HandleAppendEntriesResponse' }, ({ m }) => ({
@@ -76,7 +75,7 @@ function due(
   c: RaftConfig,
   i: string,
   event: ReplicaEvent<RaftMessage>,
-  { state, taken }: Taken<RaftState, RaftMessage, ReplicaInput>,
+  { state, taken }: Taken<RaftState, RaftMessage, RaftInput>,
 ): readonly RaftInput[] {
   return match<ReplicaEvent<RaftMessage>, readonly RaftInput[]>(event)
     .with({ type: 'Receive' }, ({ m }) =>
@@ -117,15 +116,15 @@ function seen(s: RaftState): Readonly<Record<string, unknown>> {
   };
 }
 
-export const tracedRaft: Traced<RaftConfig, RaftState, RaftMessage, ReplicaInput> = {
+export const tracedRaft: Traced<RaftConfig, RaftState, RaftMessage, RaftInput> = {
   protocol: 'raft',
   constants: (c) => ({
     Server: c.servers,
     InitVoters: c.initVoters,
-    InitLearners: c.initLearners,
-    PreVote: c.preVote,
-    NoOp: c.noOp,
-    MaxEntries: c.maxEntries ?? NO_LIMIT,
+    InitLearners: c.initLearners ?? [],
+    PreVote: PreVote(c),
+    NoOp: NoOp(c),
+    MaxEntries: MaxEntries(c),
     ...(c.leases && { ElectionTimeout: c.leases.electionTimeout, LeaseTime: c.leases.leaseTime }),
   }),
   names: ['Server'],

@@ -12,9 +12,6 @@ import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { compare, mapOf, type Outcome, type Tagged, type Taken } from '../../core/index.ts';
 import type { NewVoters, ReplicaEvent } from '../contract/runnable.ts';
 
-/** The value of a model's bounds in a real run, which is unbounded. */
-export const NO_LIMIT: number = 2 ** 31 - 1;
-
 /**
  * The length of a command id in hexadecimal digits. Among a million commands, a collision has a
  * probability below 1 in 500,000.

@@ -240,7 +240,6 @@ describe('a binding that maps one code step to several specification steps', () 
         {
           name: 'a/step/m',
           relation: 'refines',
-          oneWay: true,
           verdict: 'identical',
           actions: { Jump: 2, Stay: 3 },
           sequences,

@@ -20,7 +20,7 @@ import { Stage, startOf } from '../stage.ts';
 export const replicas: readonly string[] = ['r1', 'r2', 'r3'];
 
 /** Three replicas, without model bounds. */
-export const cluster: MultiPaxosConfig = { replicas, order: replicas };
+export const cluster = { replicas, order: replicas } satisfies MultiPaxosConfig;
 
 /** Three replicas, with bounds that are wide enough for the tests. */
 export function config(changes: Partial<MultiPaxosModelConfig> = {}): MultiPaxosModelConfig {

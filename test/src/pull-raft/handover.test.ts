@@ -143,7 +143,7 @@ describe('LoseQuorum (thesis 6.2)', () => {
     );
   });
 
-  it('by default, a primary does not step down when it loses contact with all other members', () => {
+  it('without CheckQuorum, a primary does not step down when it loses contact with all other members', () => {
     expect(LoseQuorum(c, 's1', s, [])).toBeUndefined();
     expect(LoseQuorum(checking, 's1', candidate(2), [])).toBeUndefined();
   });

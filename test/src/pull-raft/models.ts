@@ -14,7 +14,7 @@ import { startOf } from '../stage.ts';
 
 export const servers: readonly string[] = ['s1', 's2', 's3'];
 
-/** Three voters, without model bounds. */
+/** Three voters with the protocol of the paper, without model bounds. */
 export const replicaSet: PullRaftConfig = {
   servers,
   voters: servers,
@@ -23,6 +23,9 @@ export const replicaSet: PullRaftConfig = {
   chaining: true,
   dryRun: true,
   cursor: true,
+  sources: false,
+  checkQuorum: false,
+  returningMembers: false,
 };
 
 /** Three voters, with bounds that are wide enough for the tests. */

@@ -48,7 +48,9 @@ const delivered = messages.map(
 
 /** The actions that the specification has for messages. */
 const forMessages = next.filter(
-  (name) => name.startsWith('Handle') || ['Rollback', 'LeaveSyncSource'].includes(name),
+  (name) =>
+    name.startsWith('Handle') ||
+    ['Rollback', 'LeaveSyncSource', 'ReturnToSecondary'].includes(name),
 );
 
 describe('PullRaft.tla and src/pull-raft', () => {

@@ -42,7 +42,7 @@ describe('thesis 6.2: CheckQuorum', () => {
     );
   });
 
-  it('by default, a leader does not step down for lack of contact with a quorum (CheckQuorum is off)', () => {
+  it('without CheckQuorum, a leader does not step down for lack of contact with a quorum (CheckQuorum is off)', () => {
     expect(afterTimeout(leader(2), [], c).state).toBe('Leader');
   });
 

@@ -33,6 +33,7 @@ import {
   noop,
   preCandidate,
   reading,
+  rejected,
   snapshot,
 } from './make.ts';
 
@@ -41,6 +42,7 @@ const {
   AddServer,
   BecomeLeader,
   ChangeVoters,
+  ForgetProgress,
   HandleAppendEntriesRequest,
   HandleInstallSnapshotRequest,
   LeaveJoint,
@@ -468,5 +470,28 @@ describe('thesis 4.3: a running server', () => {
     expect(types(two.taken)).toContain('LeaveJoint');
     expect(Config(two.state)).toEqual({ voters: ['s1', 's3'], learners: [] });
     expect(step(c, 's1', two.state, { type: 'ChangeVoters', voters: ['s1'] }).taken).toEqual([]);
+  });
+});
+
+describe('ForgetProgress (thesis 4.2.1)', () => {
+  const s = leader(2, {
+    log: [...entries(2, 2), members(2, ['s1', 's3'], ['s2'])],
+    commitIndex: 3,
+    matchIndex: { s1: 0, s2: 2, s3: 3 },
+  });
+
+  it('a leader forgets the progress of a learner that rejects an entry which it has acknowledged', () => {
+    expect(ForgetProgress(s, rejected(2, 2, 0))?.state.matchIndex).toEqual({ s1: 0, s2: 0, s3: 3 });
+  });
+
+  it('a leader keeps the progress of a voter, and of a learner that it could promote', () => {
+    const ofVoter = { ...s, log: entries(2, 2, 2) };
+    expect(ForgetProgress(ofVoter, rejected(2, 2, 0))).toBeUndefined();
+    expect(ForgetProgress({ ...s, commitIndex: 2 }, rejected(2, 2, 0))).toBeUndefined();
+  });
+
+  it('a leader keeps the progress after the rejection of another entry, or from another term', () => {
+    for (const m of [rejected(2, 1, 0), rejected(2, 3, 0), rejected(1, 2, 0)])
+      expect(ForgetProgress(s, m)).toBeUndefined();
   });
 });

@@ -14,13 +14,15 @@ import { startOf } from '../stage.ts';
 
 export const servers: readonly string[] = ['s1', 's2', 's3'];
 
-/** Three voters, without model bounds. */
+/** Three voters with the Raft of the paper, without model bounds. */
 export const cluster: RaftConfig = {
   servers,
   initVoters: servers,
   initLearners: [],
   preVote: false,
   noOp: true,
+  pipelining: false,
+  checkQuorum: false,
 };
 
 /** Three voters, with bounds that are wide enough for the tests. */

@@ -51,7 +51,7 @@ describe('Raft.tla and src/raft', () => {
     const domain = raft.actions({ ...c, bounds: { ...c.bounds, newVoters: [['s1']] } });
     const names = [...new Set(domain.map(({ type }) => type))];
     const withoutMessage = next.filter(
-      (name) => !name.startsWith('Handle') && name !== 'UpdateTerm',
+      (name) => !name.startsWith('Handle') && !['UpdateTerm', 'ForgetProgress'].includes(name),
     );
     expect(names).toEqual(withoutMessage);
     for (const action of domain)

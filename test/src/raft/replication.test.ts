@@ -476,7 +476,7 @@ describe('HandleAppendEntriesResponse (Figure 2, leaders, section 5.3)', () => {
       expect(HandleAppendEntriesResponse(t, rejected(3, prevLogIndex, 0), pipelining)?.state).toBe(
         t,
       );
-    expect(HandleAppendEntriesResponse(t, rejected(3, 3, 2))?.state).toBe(t);
+    expect(HandleAppendEntriesResponse(t, rejected(3, 3, 2), c)?.state).toBe(t);
   });
 
   it('an AppendEntries response is ignored unless it reaches the leader of the same term', () => {

@@ -10,7 +10,12 @@ it.each([
   (from, receivers) => {
     const members = ['a', 'b'];
     const node = createRawNode({ name: 'a', members, others: ['Aa'], protocol: 'multi-paxos' });
-    const m = { type: '1a', to: 'a', bal: 2 ** 30 + PlaceOf({ order: members }, from), first: 2 };
+    const m = {
+      type: '1a',
+      to: 'a',
+      bal: 2 ** 30 + PlaceOf({ replicas: [], order: members }, from),
+      first: 2,
+    };
     node.receive({ from, to: 'a', body: { kind: 'protocol', m, takesSignals: true } });
     expect(node.ready()?.sendAfterWrite.map(({ to }) => to)).toEqual(receivers);
   },

@@ -86,7 +86,7 @@ it('pull-raft: a member that returns with its storage gets its vote without a ne
   expect(validated('pull-raft', cluster)).toMatchObject({ verdict: 'explained' });
 });
 
-it("raft: an intact learner's delayed rejection makes the leader forget its progress, as RaftRejoin.tla allows", () => {
+it("raft: an intact learner's delayed rejection makes the leader forget its progress, as Raft.tla allows", () => {
   const { cluster, node, change } = afterRemoval('raft');
   const j = 'd';
   const replies = [] as Message[];

@@ -1,4 +1,5 @@
 import { compare } from '../../../../src/core/index.ts';
+import { ALPHA } from '../../../../src/multi-paxos/constants.ts';
 import {
   Base,
   Electorates,
@@ -9,7 +10,6 @@ import {
   VoteOf,
   VotersAt,
 } from '../../../../src/multi-paxos/index.ts';
-import { ALPHA } from '../../../../src/replica/protocols/multi-paxos.ts';
 import { type Electorate, Evidence, type Rules, type Step } from './evidence.ts';
 import { ensure } from './findings.ts';
 

@@ -1,10 +1,10 @@
 import { propertiesOf } from '../../../../src/core/assert.ts';
 import { compare, read } from '../../../../src/core/index.ts';
+import { ALPHA } from '../../../../src/multi-paxos/constants.ts';
 import { withFields } from '../../../../src/node/server/world/fields.ts';
 import type { Stored, View } from '../../../../src/replica/contract/runnable.ts';
 import { electors } from '../../../../src/replica/elections.ts';
 import type { ProtocolName } from '../../../../src/replica/protocols/index.ts';
-import { ALPHA } from '../../../../src/replica/protocols/multi-paxos.ts';
 import type { Electorate } from './evidence.ts';
 import { ensure, type Findings } from './findings.ts';
 

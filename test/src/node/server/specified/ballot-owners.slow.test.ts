@@ -21,7 +21,7 @@ interface Action {
   readonly kind: keyof typeof REQUESTS;
 }
 
-const ballotOf = (name: string): number => 2 ** 30 + PlaceOf({ order: ['n1'] }, name);
+const ballotOf = (name: string): number => 2 ** 30 + PlaceOf({ replicas: [], order: ['n1'] }, name);
 
 class Acceptor {
   private node: LoneReplica = new LoneReplica('multi-paxos', ['n1']);
