@@ -195,7 +195,7 @@ function haveBallots(own: Module, { bounds: _, ...c }: MultiPaxosModelConfig): b
   const open = { ...c, order, replicas };
   const start = own.protocol.init(open, first);
   // With fixed membership, a replica outside `order` owns no ballot.
-  const { alpha: __, ...closed } = open;
+  const { alpha: __, voters: ___, ...closed } = open;
   if (own.actions.Phase1a(closed, 'n', start) !== undefined) return false;
   const isLeast = (j: string, seen: number): boolean => {
     const b = own.actions.Phase1a(open, j, { ...start, maxBal: seen })?.state.maxBal ?? 0;
