@@ -39,9 +39,6 @@ RejoinSpec == MembersInit /\ [][MembersNext \/ \E j \in Replica : Wipe(j)]_membe
 \* The first replica leaves the second alone, and joins it again.
 LeavesAndReturns == v1 :> {r2} @@ v2 :> {r1, r2}
 
-\* For guided behaviours: any one of three replicas leaves, or all vote.
-OneLeaves == v1 :> {r1, r2, r3} @@ v2 :> {r2, r3} @@ "v3" :> {r1, r3} @@ "v4" :> {r1, r2}
-
 \* Replaces EarlierPromises.
 NoMessages(j) == {}
 =============================================================================

@@ -226,7 +226,7 @@ function haveBallots(own: Module, { bounds: _, ...c }: MultiPaxosModelConfig): b
 function haveQuorums(own: Module, c: MultiPaxosModelConfig): boolean {
   const voters = ['a', 'b', 'c', 'd'];
   const sizes = between(0, voters.length);
-  const { alpha: _, ...fixed } = c;
+  const { alpha: _, voters: __, ...fixed } = c;
   const elects = (config: MultiPaxosModelConfig, n: number): boolean =>
     own.IsPrepareQuorum(config, voters.slice(0, n), voters);
   return sizes.every((acceptSize) =>
