@@ -17,7 +17,12 @@ import { pullRaftMembersMutants } from './pull-raft/mutants-members.ts';
 import { pullRaftArbitersMutants, pullRaftReconfigMutants } from './pull-raft/mutants-reconfig.ts';
 import { pullRaftSyncMutants } from './pull-raft/mutants-snapshots.ts';
 import { raftKnown } from './raft/known.ts';
-import { raftExtendedMutants, raftLeaseMutants, raftMutants } from './raft/mutants.ts';
+import {
+  raftExtendedMutants,
+  raftLeaseMutants,
+  raftMutants,
+  raftStepMutants,
+} from './raft/mutants.ts';
 import { storageKnown } from './storage/known.ts';
 import { storageMutants } from './storage/mutants.ts';
 
@@ -30,6 +35,7 @@ export const catalogues: readonly Catalogue[] = [
   multiPaxosExtendedMutants,
   ...basicMutants,
   raftMutants,
+  raftStepMutants,
   raftLeaseMutants,
   raftExtendedMutants,
   pullRaftMutants,

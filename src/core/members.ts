@@ -1,6 +1,6 @@
 /**
- * The checks on an operator's request that are the same in every protocol. Each protocol adds its
- * own, such as when a learner has caught up.
+ * The checks on members and on an operator's request that are the same in every protocol. Each
+ * protocol adds its own, such as when a learner has caught up.
  */
 import { compare, insert, sortedSet } from './collections.ts';
 
@@ -83,4 +83,13 @@ export function notCaughtUp(
   entries?: { readonly has: number; readonly needs: number },
 ): string {
   return `${j} has not caught up${entries === undefined ? '' : `: it has ${entries.has} of ${entries.needs} entries`}`;
+}
+
+/** @throws TypeError if a list of a configuration repeats a name, whose vote would count twice */
+export function checkDistinct(...lists: readonly (readonly string[] | undefined)[]): void {
+  for (const names of lists) {
+    const repeated = names?.find((name, n) => names.indexOf(name) !== n);
+    if (repeated !== undefined)
+      throw new TypeError(`the configuration lists ${repeated} twice: ${names?.join(', ')}`);
+  }
 }

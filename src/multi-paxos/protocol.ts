@@ -1,6 +1,7 @@
 import { match } from 'ts-pattern';
 import { none, type Outcome, type Protocol, type TypeTest, typeTest } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
+import { checkDistinct } from '../core/members.ts';
 import * as actions from './actions.ts';
 import { ReceiveChunk, SendChunk } from './chunks.ts';
 import {
@@ -26,7 +27,8 @@ import type {
 const is: TypeTest<MultiPaxosInput> = typeTest();
 
 /** MultiPaxos!Init for one replica, which has seen no ballot and accepted nothing. */
-export function init(): MultiPaxosState {
+export function init(c: MultiPaxosConfig): MultiPaxosState {
+  checkDistinct(c.replicas, c.order);
   return actions.Restart({ maxBal: 0, votes: none(), commit: 0 });
 }
 
@@ -101,7 +103,8 @@ export function durable(s: MultiPaxosState): MultiPaxosDurable {
 }
 
 /** The state of a replica that restarts from its durable state. */
-export function restart(_: MultiPaxosConfig, __: string, d: MultiPaxosDurable): MultiPaxosState {
+export function restart(c: MultiPaxosConfig, _: string, d: MultiPaxosDurable): MultiPaxosState {
+  checkDistinct(c.replicas, c.order);
   return actions.Restart(d);
 }
 

@@ -2,6 +2,7 @@
 import { match } from 'ts-pattern';
 import { none, type Protocol, type TypeTest, typeTest } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
+import { checkDistinct } from '../core/members.ts';
 import * as actions from './all-actions.ts';
 import { among } from './log.ts';
 import * as members from './members.ts';
@@ -32,6 +33,7 @@ function isForPulledEntries(input: PullRaftInput): input is PullRaftInput & {
  * source.
  */
 export function init(c: PullRaftConfig): PullRaftState {
+  checkDistinct(c.servers, c.voters);
   return actions.Restart(c, { currentTerm: 0, votedFor: undefined, log: none(), rollbackId: 0 });
 }
 
@@ -117,6 +119,7 @@ export function durable(s: PullRaftState): PullRaftDurable {
 
 /** The member's state after a crash, rebuilt from its durable state. */
 export function restart(c: PullRaftConfig, i: string, d: PullRaftDurable): PullRaftState {
+  checkDistinct(c.servers, c.voters);
   return actions.Restart(c, d, i);
 }
 

@@ -5,6 +5,7 @@
 import { match } from 'ts-pattern';
 import { none, type Protocol, type TypeTest, typeTest } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
+import { checkDistinct } from '../core/members.ts';
 import * as actions from './all-actions.ts';
 import * as chunks from './chunks.ts';
 import { started, Upkeep } from './extended.ts';
@@ -26,6 +27,7 @@ const is: TypeTest<RaftInput> = typeTest();
 
 /** Raft!Init, for one server: a follower in term 0, with an empty log. */
 export function init(c: RaftConfig): RaftState {
+  checkDistinct(c.servers, c.initVoters, c.initLearners);
   const state = actions.Restart(c, {
     currentTerm: 0,
     votedFor: undefined,

@@ -24,17 +24,6 @@ export const memberMutants: readonly Mutant[] = [
     story: bugStory('Membership'),
   },
   {
-    id: 'R57',
-    title: 'a leader never forgets the progress of a learner',
-    why: 'A server that is removed and returns with an empty disk never gets the entries that it had acknowledged.',
-    breaks: '',
-    file: 'src/raft/step.ts',
-    in: 'receiveReply',
-    find: "take(c, i, { type: 'ForgetProgress', m })",
-    replace: 'ignore',
-    model: 'rejected',
-  },
-  {
     id: 'R38',
     title: 'overlapping changes',
     why: 'A leader changes the configuration before the last change is committed. Together, the two changes may allow disjoint majorities.',

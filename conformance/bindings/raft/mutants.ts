@@ -24,6 +24,7 @@ import { extendedMutants } from './mutants-extended.ts';
 import { leaseMutants } from './mutants-leases.ts';
 import { memberMutants } from './mutants-members.ts';
 import { snapshotMutants } from './mutants-snapshots.ts';
+import { stepMutants } from './mutants-step.ts';
 import {
   ccf3723,
   ccf5325,
@@ -531,17 +532,6 @@ const coreMutants: readonly Mutant[] = [
     replace: 'n <= LastIndex(s) && (n < Base(s) || TermAt(s, n) !== entry.term)',
     model: 'behind',
   },
-  {
-    id: 'R58',
-    title: 'every reply causes another request',
-    why: 'Each write then starts an exchange that ends only when the writes stop, so the requests in flight grow without bound.',
-    breaks: '',
-    file: 'src/raft/step.ts',
-    in: 'receiveReply',
-    find: 'when(hasMoved, sendMore(c, i, j))',
-    replace: 'sendMore(c, i, j)',
-    model: 'rejected',
-  },
 ];
 
 type Code = typeof import('../../../src/raft/index.ts');
@@ -599,7 +589,7 @@ const extendedStep = boundByModels('raft/extended-step', (own?: Code) =>
   raftExtendedStepBinding(own),
 );
 
-/** The mutants R1 to R58 of Raft, of which R44 is the control. */
+/** The mutants R1 to R56 of Raft, of which R44 is the control. */
 export const raftMutants: Catalogue = {
   ...core,
   entry: 'src/raft/index.ts',
@@ -607,6 +597,14 @@ export const raftMutants: Catalogue = {
     a.id.localeCompare(b.id, 'en', { numeric: true }),
   ),
   others: [step, lease, extended, extendedStep],
+};
+
+/** The mutants R57 to R59 of running servers, of which R59 is the control. */
+export const raftStepMutants: Catalogue = {
+  ...step,
+  entry: 'src/raft/index.ts',
+  mutants: stepMutants,
+  beside: 'raft',
 };
 
 /** The mutants L1 to L11 of Raft with leases, of which L9 is the control. */
