@@ -103,7 +103,7 @@ export const extendedStepModels: readonly BoundModel[] = modelsOf('MCRaftExtende
   { name: 'catch_up' },
   { name: 'read_waits' },
   { name: 'members' },
-  { name: 'rejected' },
+  { name: 'rejected', config: 'models/MCRaftExtended_step_rejected.cfg' },
   { name: 'voters' },
   { name: 'leases' },
   { name: 'walks', walks: raftWalks(3, 60, RARE) },

@@ -47,7 +47,7 @@ const models = modelsOf('MCRaft_step', [
   { name: 'membership' },
   { name: 'pipelined' },
   { name: 'defaults' },
-  { name: 'rejected', config: 'models/MCRaft_rejected.cfg' },
+  { name: 'rejected' },
   { name: 'joint' },
   { name: 'walks', walks: raftWalks(4, 150) },
   { name: 'quorum', config: 'models/MCRaft_quorum_together.cfg' },
