@@ -519,8 +519,10 @@ export class Loop<T> {
     return handled;
   }
 
-  private withholds({ to, m, invitesElection }: Outgoing): boolean {
+  private withholds({ to, m, invitesElection, replaceable }: Outgoing): boolean {
     if (invitesElection === true) return this.timers.hasLeader(this.replica.view(), to);
+    // A removed member hears no leader, so it would go on pulling each entry from several others.
+    if (replaceable === 'question' && this.remover !== undefined) return true;
     // After a partition, a member of pull-based Raft asks everyone for the same entries. It asks
     // again if it still hears no leader.
     return (
