@@ -232,7 +232,8 @@ export class Loop<T> {
 
   /** See `Timers.delayed`. */
   delayed(peer: string, delay: Delay): void {
-    this.timers.delayed(peer, delay, this.current);
+    // A silent leader stays in this view, or the packets of any peer would pause the timers.
+    this.timers.delayed(peer, delay, this.poll.isOpen ? this.current : this.replica.view());
     this.lateCommits.delayed(peer, delay, this.clock.now());
   }
 
