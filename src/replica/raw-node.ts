@@ -25,7 +25,9 @@ import { createTracer } from './trace/tracer.ts';
 
 export interface RawNodeOptions {
   /**
-   * The name of this replica. A replica that has lost its storage must come back under a new name.
+   * The name of this replica. A replica that has lost its storage should come back under a new
+   * name. It may keep its name only if it is removed first, and the assumptions of
+   * spec/raft/members.md hold.
    */
   readonly name: string;
   /**

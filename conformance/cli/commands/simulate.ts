@@ -143,7 +143,7 @@ export function registerSimulate(program: Command, host: Host): void {
     )
     .option(
       '--validate <n>',
-      'run trace validation on every n-th seed, as lockstep validate does, unless an old folder came back in it or its leases were mixed; 0 turns it off',
+      'run trace validation on every n-th seed, as lockstep validate does, unless an old or empty folder came back in it or its leases were mixed; 0 turns it off',
       naturalNumber('--validate'),
       VALIDATE,
     )

@@ -64,6 +64,8 @@ export interface Mix {
   /** Whether all machines lose their power together, as the last fault. */
   readonly hasBlackout: boolean;
   readonly hasOldFolders: boolean;
+  /** Whether removed members return empty. Ignored without `changes`. */
+  readonly hasEmptyFolders: boolean;
   /** Whether a run with slow links ends with the trial of one slow machine. */
   readonly hasSlowMachine: boolean;
   /**
@@ -119,7 +121,8 @@ export function mixOf(seed: number, without: readonly FaultKind[]): Mix {
   const share = isTargeted ? 0.8 : 0.25;
   const plan = planOf(seed, without);
   // Every tenth seed is left out, because its logs are validated by default.
-  const mayLeaveSpecification = !isTargeted && seed % 10 !== 0;
+  const isValidated = seed % 10 === 0;
+  const mayLeaveSpecification = !isTargeted && !isValidated;
   const operator = randomOf(seed, 'operations');
   const operations = OPERATIONS.filter((kind) =>
     kind === 'mixed-leases'
@@ -156,6 +159,10 @@ export function mixOf(seed: number, without: readonly FaultKind[]): Mix {
     },
     hasBlackout: has('crash', 0.4),
     hasOldFolders: mayLeaveSpecification && !without.includes('old-folder'),
+    hasEmptyFolders:
+      randomOf(seed, 'has empty folders').chance(0.5) &&
+      !isValidated &&
+      !without.includes('empty-folder'),
     hasSlowMachine: randomOf(seed, 'has slow machine').chance(0.5),
     messages: {
       hold: random.pick([0.1, 0.3]) * Number(has('hold', share / 2)),

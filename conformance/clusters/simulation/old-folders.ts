@@ -37,7 +37,7 @@ function ledgerOf({ records }: Folder): Ledger {
 export class OldFolders {
   private readonly cluster: Cluster;
   private readonly random: Random;
-  private readonly onRollback: (server: string) => void;
+  private readonly onRollback: (server: string, isEmpty: boolean) => void;
   private readonly copies: Map<string, readonly Copy[]> = new Map();
   /**
    * The servers with an old folder that have not recovered, and whether each has recorded that on
@@ -46,7 +46,7 @@ export class OldFolders {
   private readonly victims: Map<string, boolean> = new Map();
   private isOver = false;
 
-  constructor(cluster: Cluster, onRollback: (server: string) => void) {
+  constructor(cluster: Cluster, onRollback: (server: string, isEmpty: boolean) => void) {
     this.cluster = cluster;
     this.random = cluster.random('old folders');
     this.onRollback = onRollback;
@@ -98,6 +98,37 @@ export class OldFolders {
     }
   }
 
+  hasRecovered(server: string): boolean {
+    return !this.victims.has(server);
+  }
+
+  /**
+   * Empties a server's folder, if all others are intact and will notice. An empty folder skips the
+   * check at its start, so it would follow a leader that does not remember it.
+   */
+  empty(name: string): boolean {
+    const { machines, watch } = this.cluster;
+    const isWitness = (other: string): boolean =>
+      this.hasRecovered(other) &&
+      !machines.isWriting(other) &&
+      ledgerOf(machines.folder(other)).memoryOf(name) !== undefined;
+    const others = machines.names.filter((other) => other !== name);
+    if (!others.every(isWitness) || !watch.survivesLossOf([name])) return false;
+    // A server that went back to one of these copies would lack the removal.
+    this.copies.clear();
+    this.replace(name, { records: [], chunks: new Map() });
+    return true;
+  }
+
+  private replace(name: string, folder: Folder): void {
+    const { machines, watch } = this.cluster;
+    const isEmpty = folder.records.length === 0;
+    machines.replaceFolder(name, folder);
+    this.victims.set(name, false);
+    watch.rolledBack(name, isEmpty);
+    this.onRollback(name, isEmpty);
+  }
+
   private copy(): void {
     const { machines } = this.cluster;
     for (const name of machines.names) {
@@ -143,11 +174,8 @@ export class OldFolders {
     };
     if (!chosen.every(isRemembered)) return;
     for (const { name, folder } of chosen) {
-      machines.replaceFolder(name, folder);
-      this.victims.set(name, false);
-      watch.rolledBack(name);
-      this.onRollback(name);
-      happened('old-folder', `an old folder of ${name} comes back`, () => !this.victims.has(name));
+      this.replace(name, folder);
+      happened('old-folder', `an old folder of ${name} comes back`, () => this.hasRecovered(name));
     }
   }
 }

@@ -29,6 +29,7 @@ import {
   type Workload,
 } from './cluster.ts';
 import { Deployment } from './deployment.ts';
+import { EmptyFolders } from './empty-folders.ts';
 import { LeaderFaults } from './leaders.ts';
 import { librarySubject, Members } from './members.ts';
 import { hasSuddenFaults, type Mix, mixOf } from './mix.ts';
@@ -181,6 +182,7 @@ class Run implements Driver {
   private readonly workload: Workload;
   private readonly operators: Operators;
   private readonly oldFolders: OldFolders;
+  private readonly emptyFolders: EmptyFolders;
   private readonly oldMessages: OldMessages;
   private readonly leaderFaults: LeaderFaults;
   /** The simulated time of the last check after the faults, and how long the recovery has taken. */
@@ -230,7 +232,10 @@ class Run implements Driver {
       }),
     });
 
-    this.oldFolders = new OldFolders(cluster, (name) => this.servers.rolledBack(name));
+    this.oldFolders = new OldFolders(cluster, (name, isEmpty) =>
+      this.servers.rolledBack(name, isEmpty),
+    );
+    this.emptyFolders = new EmptyFolders(cluster, this.oldFolders);
     this.oldMessages = new OldMessages(cluster);
     this.leaderFaults = new LeaderFaults(cluster);
   }
@@ -334,6 +339,7 @@ class Run implements Driver {
     if (mix.operations.includes('mixed-leases'))
       happened('mixed-leases', 'each server has its own settings for leases', () => false);
     if (mix.hasOldFolders) this.oldFolders.begin();
+    if (mix.hasEmptyFolders && mix.changes > 0) this.emptyFolders.begin();
   }
 
   elected(name: string, group: number): void {
@@ -375,6 +381,7 @@ class Run implements Driver {
       faults,
       this.operators,
       this.oldFolders,
+      this.emptyFolders,
       this.oldMessages,
       this.leaderFaults,
     ])
@@ -391,6 +398,8 @@ class Run implements Driver {
     this.polledAt = this.cluster.machines.now;
     const answered = workload.answered + ANSWERS_AFTER_FAULTS;
     await this.wait('hardly any client gets an answer', () => workload.answered >= answered);
+    if (!this.emptyFolders.haveReturned)
+      await this.wait('an emptied member has no vote', () => this.emptyFolders.haveReturned);
     if (slowLinks !== undefined) {
       await this.judgeSlowLinks(slowLinks);
       if (this.cluster.mix.hasSlowMachine) await this.judgeSlowMachine(slowLinks);

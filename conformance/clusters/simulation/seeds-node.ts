@@ -182,6 +182,7 @@ async function simulateLogged(
     !isValidated ||
     report.violation !== undefined ||
     report.faults.has('old-folder') ||
+    report.faults.has('empty-folder') ||
     report.faults.has('mixed-leases')
   )
     return report;

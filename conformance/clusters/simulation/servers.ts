@@ -71,9 +71,13 @@ interface Replica<S, M> extends GroupChecks {
 
 /**
  * An envelope with the simulator's notes, which servers ignore. `elections` counts the group's
- * leaders until it was sent.
+ * leaders until it was sent, and `runs` the starts of all servers.
  */
-type Marked = Envelope & { readonly mark?: Mark; readonly elections?: number };
+type Marked = Envelope & {
+  readonly mark?: Mark;
+  readonly elections?: number;
+  readonly runs?: number;
+};
 
 const RULES = {
   raft: RaftRules,
@@ -91,6 +95,8 @@ export class Servers<C, S, M, I extends Tagged, D> {
   private readonly config: C;
   private readonly groups: readonly (GroupChecks & { readonly rules: Rules<S, M> })[];
   private readonly running: Map<string, readonly Replica<S, M>[]> = new Map();
+  /** The value of `runs` when each server's folder was last emptied. */
+  private readonly emptiedAt: Map<string, number> = new Map();
   private runs = 0;
 
   constructor(
@@ -134,7 +140,8 @@ export class Servers<C, S, M, I extends Tagged, D> {
       plant?.world?.(world) ?? world,
       this.tracer(settings, given, replicas),
     );
-    const receive: Node['receive'] = (from, envelopes) => {
+    const receive: Node['receive'] = (from, all) => {
+      const envelopes = all.filter((e) => !this.isEarlierVote(self, e));
       for (const e of envelopes) this.arrives(replicas[e.group], from, e);
       server.receive(from, envelopes);
     };
@@ -155,8 +162,15 @@ export class Servers<C, S, M, I extends Tagged, D> {
     return { ...common, ...own, self, servers, gateway, syncFrom, clockDrift: CLOCK_DRIFT };
   }
 
-  rolledBack(server: string): void {
+  rolledBack(server: string, isEmpty: boolean): void {
+    if (isEmpty) this.emptiedAt.set(server, this.runs);
     for (const { rules } of this.groups) rules.rolledBack?.(server);
+  }
+
+  /** The third assumption of spec/raft/members.md: an emptied member gets no earlier votes. */
+  private isEarlierVote(self: string, e: Marked): boolean {
+    const isEarlier = e.runs !== undefined && e.runs <= (this.emptiedAt.get(self) ?? -1);
+    return isEarlier && 'm' in e && this.runnable.recovery?.terms(e.m).isGrant === true;
   }
 
   /**
@@ -246,6 +260,7 @@ export class Servers<C, S, M, I extends Tagged, D> {
       ...e,
       mark: rounds.mark(self, to, clock.now(), lease),
       elections: this.cluster.watch.leadersOf(group).length,
+      runs: this.runs,
     };
   }
 

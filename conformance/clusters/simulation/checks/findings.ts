@@ -58,6 +58,7 @@ export const SITUATIONS = [
   'former-leader-elected',
   'read-at-deposed-leader',
   'removed-member-added',
+  'empty-member-votes-again',
   'entry-overwritten',
   'snapshot-installed',
   'restart-from-snapshot',

@@ -3,7 +3,7 @@ import { compare, read } from '../../../../src/core/index.ts';
 import { ALPHA } from '../../../../src/multi-paxos/constants.ts';
 import { withFields } from '../../../../src/node/server/world/fields.ts';
 import type { Stored, View } from '../../../../src/replica/contract/runnable.ts';
-import { electors } from '../../../../src/replica/elections.ts';
+import { electors, membersOf } from '../../../../src/replica/elections.ts';
 import type { ProtocolName } from '../../../../src/replica/protocols/index.ts';
 import type { Electorate } from './evidence.ts';
 import { ensure, type Findings } from './findings.ts';
@@ -109,8 +109,8 @@ export class Watch {
   private readonly findings: Findings;
   private readonly onElected: (server: string, group: number) => void;
   private readonly groups: readonly GroupHistory[];
-  /** The servers whose folders were replaced with old copies, and that have not recovered. */
-  private readonly old: Set<string> = new Set();
+  /** The servers whose folders were replaced, and that have not recovered. */
+  private readonly old: Map<string, 'copy' | 'empty'> = new Map();
 
   /** @param members the initial voters */
   constructor(
@@ -200,11 +200,35 @@ export class Watch {
   }
 
   /**
-   * A server's folder was replaced. Until it has recovered, the entries that it lacks do not count
-   * against their durability.
+   * The first two assumptions of spec/raft/members.md: in every group, all other servers have this
+   * server's removal, and it was never the only voter.
    */
-  rolledBack(server: string): void {
-    this.old.add(server);
+  mayReturnEmpty(server: string): boolean {
+    const { alpha = 1, config } = this.properties;
+    return this.groups.every((history) => {
+      const { configurations, changes, seen } = history;
+      const inForce = (changes.at(-1)?.index ?? 0) + alpha - 1;
+      const hasRemoval = ({ view, stored }: Seen): boolean =>
+        !membersOf(view).includes(server) &&
+        view.commit >= inForce &&
+        compare(config?.(stored), history.config) === 0;
+      return (
+        configurations.some((voters) => voters.includes(server)) &&
+        configurations.every((voters) => voters.join() !== server) &&
+        [...seen].every(([name, own]) =>
+          name === server ? own.view.role !== 'leader' : hasRemoval(own),
+        )
+      );
+    });
+  }
+
+  /**
+   * A server's folder was replaced. Until it has recovered, the entries that a copy lacks do not
+   * count against their durability. An empty folder has no such excuse, because its server must
+   * catch up before it gets a vote.
+   */
+  rolledBack(server: string, isEmpty: boolean): void {
+    this.old.set(server, isEmpty ? 'empty' : 'copy');
     for (const { seen } of this.groups) seen.delete(server);
   }
 
@@ -456,7 +480,9 @@ export class Watch {
     const content = committed[k - 1]?.content;
     const lacks = (name: string): boolean => {
       const stored = seen.get(name)?.stored;
-      return !this.old.has(name) && (stored === undefined || !this.holds(stored, k, content));
+      return (
+        this.old.get(name) !== 'copy' && (stored === undefined || !this.holds(stored, k, content))
+      );
     };
     const all = [...new Set(voters.flat())];
     const describe = (): string =>

@@ -32,7 +32,7 @@ const EPISODES = [
   'clock-jump',
 ] as const;
 /** Faults that depend on the servers' states. conformance/clusters/simulation injects them. */
-const TARGETED = ['old-folder', 'hold', 'replay', 'depose', 're-elect'] as const;
+const TARGETED = ['old-folder', 'empty-folder', 'hold', 'replay', 'depose', 're-elect'] as const;
 /** An operator's actions and choices, which conformance/clusters/simulation makes too. */
 export const OPERATIONS = [
   'settings',

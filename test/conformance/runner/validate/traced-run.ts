@@ -17,7 +17,7 @@ export async function tracedRun(
     nodes: 3,
     groups: 1,
     // No trace specification allows a disk to revert to an older state, or leases to differ.
-    without: ['old-folder', 'mixed-leases'],
+    without: ['old-folder', 'empty-folder', 'mixed-leases'],
     trace: (server, text) => {
       if (!logs.has(server)) logs.set(server, []);
       logs.get(server)?.push(...text.trimEnd().split('\n'));
