@@ -1,4 +1,5 @@
 /** The bindings of all protocols, in the order in which they are checked. */
+
 import { type AnyBinding, anyBinding, type ClusterState } from '../runner/index.ts';
 import { basicPullRaftBinding } from './basic/pull-raft.ts';
 import { basicRaftBinding } from './basic/raft.ts';
@@ -10,69 +11,42 @@ import { sharedReadsBinding } from './client/shared-reads.ts';
 import { clientWide } from './client/wide.ts';
 import { opened } from './common/opened.ts';
 import { multiPaxosBinding } from './multi-paxos/binding.ts';
-import { multiPaxosExtendedBinding } from './multi-paxos/extended.ts';
-import { multiPaxosExtendedStepBinding } from './multi-paxos/extended-step.ts';
-import { membersBinding, membersStepBinding } from './multi-paxos/members.ts';
-import { multiPaxosOnServers as multiPaxos } from './multi-paxos/server.ts';
-import { snapshotsBinding, snapshotsStepBinding } from './multi-paxos/snapshots.ts';
+import { multiPaxosCore } from './multi-paxos/core.ts';
+import { multiPaxosExtended } from './multi-paxos/extended.ts';
+import { multiPaxosMembers } from './multi-paxos/members.ts';
+import { multiPaxosOnServers } from './multi-paxos/server.ts';
+import { multiPaxosSnapshots } from './multi-paxos/snapshots.ts';
 import { multiPaxosStepBinding } from './multi-paxos/step.ts';
-import {
-  membersStepWide,
-  membersWide,
-  multiPaxosExtendedStepWide,
-  multiPaxosExtendedWide,
-  multiPaxosStepWide,
-  multiPaxosWide,
-  snapshotsStepWide,
-  snapshotsWide,
-} from './multi-paxos/wide.ts';
 import { deepPaxosBinding } from './paxos/extended.ts';
 import { paxosOnServers } from './paxos/server.ts';
 import { paxosWide } from './paxos/wide.ts';
 import { pullRaftArbitersBinding } from './pull-raft/arbiters.ts';
 import { pullRaftBinding } from './pull-raft/binding.ts';
-import { pullRaftMembersBinding, pullRaftMembersStepBinding } from './pull-raft/members.ts';
+import { pullRaftCore } from './pull-raft/core.ts';
+import { pullRaftMembers } from './pull-raft/members.ts';
 import { pullRaftReconfigBinding } from './pull-raft/reconfig.ts';
-import { pullRaftOnServers as pullRaft } from './pull-raft/server.ts';
-import { pullRaftSyncBinding, pullRaftSyncStepBinding } from './pull-raft/snapshots.ts';
+import { pullRaftOnServers } from './pull-raft/server.ts';
+import { pullRaftSync } from './pull-raft/snapshots.ts';
 import { pullRaftStepBinding } from './pull-raft/step.ts';
-import {
-  pullRaftArbitersWide,
-  pullRaftMembersStepWide,
-  pullRaftMembersWide,
-  pullRaftReconfigWide,
-  pullRaftStepWide,
-  pullRaftSyncStepWide,
-  pullRaftSyncWide,
-  pullRaftWide,
-} from './pull-raft/wide.ts';
+import { pullRaftArbitersWide, pullRaftReconfigWide } from './pull-raft/wide.ts';
 import { raftBinding } from './raft/binding.ts';
-import { raftExtendedBinding } from './raft/extended.ts';
-import { raftExtendedStepBinding } from './raft/extended-step.ts';
-import { raftLeaseBinding } from './raft/leases.ts';
-import { raftOnServers as raft } from './raft/server.ts';
-import { raftStepBinding } from './raft/step.ts';
-import {
-  raftExtendedStepWide,
-  raftExtendedWide,
-  raftLeaseWide,
-  raftStepWide,
-  raftWide,
-} from './raft/wide.ts';
+import { raftCore } from './raft/core.ts';
+import { raftExtended } from './raft/extended.ts';
+import { raftLease } from './raft/leases.ts';
+import { raftOnServers } from './raft/server.ts';
+import { hasSteps, raftStepBinding } from './raft/step.ts';
 import { logFileBinding, pageStoreBinding, raftOnDiskBinding } from './storage/binding.ts';
 import { recordsBinding } from './storage/records.ts';
 import { logFileWide, pageStoreWide, raftOnDiskWide } from './storage/wide.ts';
 
 export const bindings: readonly AnyBinding[] = [
   anyBinding({ ...deepPaxosBinding(paxosOnServers), wide: paxosWide }),
-  anyBinding({ ...multiPaxosBinding(multiPaxos.multiPaxos), wide: multiPaxosWide }),
-  anyBinding({ ...snapshotsBinding(multiPaxos), wide: snapshotsWide }),
-  anyBinding({ ...multiPaxosStepBinding(multiPaxos.multiPaxosStep), wide: multiPaxosStepWide }),
-  anyBinding({ ...snapshotsStepBinding(multiPaxos), wide: snapshotsStepWide }),
-  anyBinding({ ...membersBinding(multiPaxos), wide: membersWide }),
-  anyBinding({ ...membersStepBinding(multiPaxos), wide: membersStepWide }),
-  anyBinding({ ...multiPaxosExtendedBinding(multiPaxos), wide: multiPaxosExtendedWide }),
-  anyBinding({ ...multiPaxosExtendedStepBinding(multiPaxos), wide: multiPaxosExtendedStepWide }),
+  ...[multiPaxosCore, multiPaxosSnapshots, multiPaxosMembers, multiPaxosExtended].flatMap(
+    (module) => [
+      anyBinding(multiPaxosBinding(module, multiPaxosOnServers)),
+      anyBinding(multiPaxosStepBinding(module, multiPaxosOnServers)),
+    ],
+  ),
   anyBinding({
     ...opened<ClusterState>(basicRaftBinding(basicRaftOnServers)),
     wide: basicRaftWide,
@@ -81,17 +55,14 @@ export const bindings: readonly AnyBinding[] = [
     ...opened<ClusterState>(basicPullRaftBinding(basicPullRaftOnServers)),
     wide: basicPullRaftWide,
   }),
-  anyBinding({ ...raftBinding(raft.raft), wide: raftWide }),
-  anyBinding({ ...raftStepBinding(raft.raftStep), wide: raftStepWide }),
-  anyBinding({ ...raftLeaseBinding(raft.raftLease), wide: raftLeaseWide }),
-  anyBinding({ ...raftExtendedBinding(raft), wide: raftExtendedWide }),
-  anyBinding({ ...raftExtendedStepBinding(raft), wide: raftExtendedStepWide }),
-  anyBinding({ ...pullRaftBinding(pullRaft), wide: pullRaftWide }),
-  anyBinding({ ...pullRaftStepBinding(pullRaft), wide: pullRaftStepWide }),
-  anyBinding({ ...pullRaftSyncBinding(pullRaft), wide: pullRaftSyncWide }),
-  anyBinding({ ...pullRaftSyncStepBinding(pullRaft), wide: pullRaftSyncStepWide }),
-  anyBinding({ ...pullRaftMembersBinding(pullRaft), wide: pullRaftMembersWide }),
-  anyBinding({ ...pullRaftMembersStepBinding(pullRaft), wide: pullRaftMembersStepWide }),
+  ...[raftCore, raftLease, raftExtended].flatMap((module) => [
+    anyBinding(raftBinding(module, raftOnServers)),
+    ...(hasSteps(module) ? [anyBinding(raftStepBinding(module, raftOnServers))] : []),
+  ]),
+  ...[pullRaftCore, pullRaftSync, pullRaftMembers].flatMap((module) => [
+    anyBinding(pullRaftBinding(module, pullRaftOnServers)),
+    anyBinding(pullRaftStepBinding(module, pullRaftOnServers)),
+  ]),
   anyBinding({ ...pullRaftReconfigBinding(), wide: pullRaftReconfigWide }),
   anyBinding({ ...pullRaftArbitersBinding(), wide: pullRaftArbitersWide }),
   anyBinding({ ...clientBinding(clientOnServers), wide: clientWide }),

@@ -83,8 +83,6 @@ export {
   FAR_RUNS,
   type FarRuns,
   generatedCount,
-  type StateArbitrary,
-  type StateTools,
   type Wide,
   type WideModel,
   type WideSummary,

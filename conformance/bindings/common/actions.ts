@@ -78,26 +78,47 @@ export interface Named<A, N extends string = string> {
   readonly action: A;
 }
 
+/** The names of the code's actions in a module. Under these names, they have the type `B`. */
+export interface Naming<B extends Tagged> {
+  model<S>(code: Model<S, Tagged>): Model<S, B>;
+  stepOf<A extends Tagged>(original: StepOf<A>): StepOf<A>;
+  /** The binding's table of actions. @param specStep a result of `stepOf` */
+  table<A>(specStep: StepOf<A>): Readonly<Record<string, (a: never) => readonly SpecStep[]>>;
+  /** The code's name for an action of the module, or undefined if it stands for several. */
+  inCode(name: string): string | undefined;
+}
+
+/** For a module that has the code's names. It does not compile if the code has another action. */
+export function sameNames<A extends Tagged>(
+  actions: Readonly<Record<A['type'], unknown>>,
+): Naming<A> {
+  return {
+    model: (code) => asGiven(code),
+    stepOf: (original) => original,
+    table: <B>(specStep: StepOf<B>) => actionTable(Object.keys(actions), (a: B) => [specStep(a)]),
+    inCode: (name) => name,
+  };
+}
+
 /**
  * Gives the code's actions their names `N` in the specification of a feature, which wraps the
  * actions of the module that it extends.
  */
-export interface Renaming<N extends string> {
+export interface Renaming<N extends string> extends Naming<Named<Tagged, N>> {
   /** A renamed action wraps its fields, so they cannot be matched with choices. */
   readonly accept: Accepted;
   model<S, A extends Tagged>(code: Model<S, A>): Model<S, Named<A, N>>;
-  stepOf<A extends Tagged>(original: StepOf<A>): StepOf<A>;
-  /** The binding's table of actions. @param specStep a result of `stepOf` */
   table<A>(specStep: StepOf<A>): Readonly<Record<N, (a: Named<A>) => readonly SpecStep[]>>;
   /** @param unwrapped an action that the binding adds after the renaming */
   runs(runs: Readonly<Record<string, Run>>, unwrapped?: string): Readonly<Record<string, Run>>;
 }
 
 function renaming<N extends string>(
-  names: readonly N[],
+  types: readonly string[],
   nameOf: (type: string) => N,
   group?: N,
 ): Renaming<N> {
+  const names = [...types.map(nameOf), ...(group === undefined ? [] : [group])];
   const named = <A extends Tagged>(action: A) => ({ type: nameOf(action.type), action });
   return {
     accept: { unmatched: names },
@@ -115,6 +136,8 @@ function renaming<N extends string>(
     },
     table: <A>(specStep: StepOf<A>) =>
       actionTable(names, ({ action }: Named<A>) => [specStep(action)]),
+    inCode: (name) =>
+      name === group ? undefined : (types.find((type) => nameOf(type) === name) ?? name),
     runs: (runs, unwrapped) => {
       const pattern = (action: ActionPattern): ActionPattern =>
         action.type === unwrapped ? action : named(action);
@@ -133,7 +156,7 @@ export function grouped<N extends string>(
   names: Readonly<Record<string, N>>,
   group: N,
 ): Renaming<N> {
-  return renaming([...Object.values(names), group], (type) => names[type] ?? group, group);
+  return renaming(Object.keys(names), (type) => names[type] ?? group, group);
 }
 
 /**
@@ -147,5 +170,5 @@ export function prefixed<P extends string, K extends string, Added extends strin
 ): Renaming<Added | `${P}${Exclude<K, Added>}`> {
   const nameOf = (type: string) =>
     added.find((name) => name === type) ?? asGiven<`${P}${Exclude<K, Added>}`>(prefix + type);
-  return renaming(all.map(nameOf), nameOf);
+  return renaming(all, nameOf);
 }

@@ -1,22 +1,15 @@
 /**
- * Binds spec/multi-paxos/MultiPaxos.tla to src/multi-paxos, variable by variable and action by
- * action.
+ * The binding of the actions of src/multi-paxos, and the mapping of MultiPaxos.tla's variables, on
+ * which the other modules build. core.ts, snapshots.ts, members.ts and extended.ts describe the
+ * modules.
  */
+
 import { asGiven } from '../../../src/core/assert.ts';
-import {
-  type Assembly,
-  assert,
-  at,
-  items,
-  type List,
-  none,
-  type Tagged,
-} from '../../../src/core/index.ts';
+import type { Model } from '../../../src/core/index.ts';
+import { at, items, type List, type Tagged } from '../../../src/core/index.ts';
 import type {
   Cast,
   Entry,
-  ExtendedInput,
-  MembersInput,
   MultiPaxosAction,
   MultiPaxosConfig,
   MultiPaxosHistory,
@@ -25,7 +18,6 @@ import type {
   MultiPaxosState,
   ObservedMultiPaxos,
   Reading,
-  SnapshotInput,
   Vote,
   WaitingRead,
 } from '../../../src/multi-paxos/index.ts';
@@ -42,72 +34,16 @@ import {
   type Tla,
   type TlaValue,
 } from '../../runner/index.ts';
-import { actionTable, type StepOf } from '../common/actions.ts';
-import { withDeepModels } from '../common/deep.ts';
-import { modelsOf } from '../common/models.ts';
+import type { StepOf } from '../common/actions.ts';
+import { bindingOf, type ModelGroup, type SpecModule } from '../common/modules.ts';
 import { asked, type Helper, historyOf, networkOf, perProcess } from '../common/systems.ts';
 import { scalarFields } from '../common/values.ts';
 import { observedModel } from '../system/model.ts';
-import { coreDeepModels, coreRuns } from './deep.ts';
-import { ACTIONS, type Variable } from './generated.ts';
-import { readModels } from './reads.ts';
+import type { Variable } from './generated.ts';
+import { loseStep, lossy } from './losses.ts';
 
-/** The module to check. The mutation runner passes a mutated copy of it. */
-export type Module = typeof code;
-
-/** The functions that correspond to operators of the specification. */
-export type Operators = Pick<
-  Module,
-  'Owner' | 'IsQuorum' | 'IsPrepareQuorum' | 'VoteAt' | 'Put' | 'Higher' | 'NoVote'
->;
-
-/** The actions that MultiPaxosExtended.tla adds. They have the same names in the code. */
-export const EXTENDED_ACTIONS = [
-  'FollowerRead',
-  'RequestReadIndexes',
-  'HandleReadIndexRequest',
-  'HandleReadIndexResponse',
-  'AnswerFollowerReads',
-  'SendRetained',
-  'SendChunk',
-  'ReceiveChunk',
-] as const;
-
-export const CORE_ACTIONS: readonly (keyof typeof ACTIONS)[] = asGiven(Object.keys(ACTIONS));
-
-/** The actions of snapshots and membership changes. */
-export const FEATURE_ACTIONS = [
-  'TakeSnapshot',
-  'SendSnapshot',
-  'InstallSnapshot',
-  'GoOnProposing',
-  'HandOver',
-  'Retire',
-] as const;
-
-/** An action of MultiPaxos.tla. */
-type CoreAction = Exclude<MultiPaxosAction, SnapshotInput | MembersInput | ExtendedInput>;
-
-/**
- * Narrows an assembly's action type for a specification that lacks some actions, and fails if the
- * assembly offers one of them.
- */
-export function excluding<C, S, I extends Tagged, M, D, A extends Tagged, K extends A['type']>(
-  assembly: Assembly<C, S, I, M, D, A>,
-  types: readonly K[],
-): Assembly<C, S, I, M, D, Exclude<A, { readonly type: K }>> {
-  const isAllowed = (a: A): a is Exclude<A, { readonly type: K }> =>
-    !types.some((type) => type === a.type);
-  const checked = (all: readonly A[]): readonly Exclude<A, { readonly type: K }>[] => {
-    assert(all.every(isAllowed), `the specification has none of ${types.join(', ')}`);
-    return all;
-  };
-  return {
-    ...assembly,
-    actions: (c) => checked(assembly.actions(c)),
-    deliveries: (c, m) => checked(assembly.deliveries?.(c, m) ?? none()),
-  };
-}
+/** The exports of src/multi-paxos, or of a mutant of it. */
+export type Code = typeof code;
 
 /**
  * The operators of the specification that the code also has as functions. A report uses them to
@@ -116,7 +52,7 @@ export function excluding<C, S, I extends Tagged, M, D, A extends Tagged, K exte
 export function multiPaxosHelpers(
   t: Tla,
   c: MultiPaxosModelConfig,
-  own: Operators,
+  own: Code,
 ): Readonly<Record<string, Helper<MultiPaxosState, MultiPaxosMessage>>> {
   const v = encoders(t);
   const { ofSets } = asked<MultiPaxosState, MultiPaxosMessage>(t, v.message);
@@ -318,29 +254,8 @@ export function multiPaxosVariables(
   };
 }
 
-const multiPaxosModels = modelsOf('MCMultiPaxos', [
-  { name: 'small', size: 'small' },
-  { name: 'rounds' },
-  { name: 'pair' },
-  { name: 'learn' },
-  { name: 'gaps' },
-  { name: 'flexible' },
-  { name: 'recovery' },
-  { name: 'again' },
-  { name: 'ballots_small' },
-  { name: 'catchup', size: 'large' },
-  ...readModels,
-  { name: 'ballots', size: 'large' },
-  { name: 'slots', size: 'large' },
-  { name: 'walks', size: 'walks' },
-  {
-    name: 'walks_five',
-    walks: { count: 1, depth: 60, rare: ['Phase1a', 'Restart', 'LoseQuorum'] },
-  },
-]);
-
 /** The file that contains an action of the code. */
-export function fileOf(action: string): string {
+function fileOf(action: string): string {
   if (/FollowerRead|ReadIndex/.test(action)) return 'src/multi-paxos/follower-reads.ts';
   if (/Chunk/.test(action)) return 'src/multi-paxos/chunks.ts';
   if (action === 'SendRetained') return 'src/multi-paxos/retained.ts';
@@ -351,35 +266,56 @@ export function fileOf(action: string): string {
     : 'src/multi-paxos/actions.ts';
 }
 
-/**
- * The binding of MultiPaxos. The mutation runner passes a mutated `assembly`, and the module that
- * contains it.
- */
-export function multiPaxosBinding(
-  assembly: typeof code.multiPaxos = code.multiPaxos,
-  own: Operators = code,
-): Binding<ObservedMultiPaxos, CoreAction, Variable> {
-  const core = excluding(assembly, [...FEATURE_ACTIONS, ...EXTENDED_ACTIONS]);
-  const binding: Binding<ObservedMultiPaxos, CoreAction, Variable> = {
-    protocol: 'multi-paxos',
-    spec: 'spec/multi-paxos/MCMultiPaxos.tla',
-    models: multiPaxosModels,
-    // The code's messages for these actions have another form than the specification's.
-    accept: { unmatched: ['ReceivePromise', 'Phase2b'] },
-    code: (constant) => {
-      const config = multiPaxosConfig(constant);
-      return observedModel(core, config, code.multiPaxosObserver(config));
-    },
-    refinement: (t, constant) => {
-      const config = multiPaxosConfig(constant);
-      const specStep = multiPaxosSpecStep(t, config);
-      return {
-        variables: multiPaxosVariables(t, config),
-        actions: actionTable(CORE_ACTIONS, (a: CoreAction) => [specStep(a)]),
-        helpers: multiPaxosHelpers(t, config, own),
-      };
-    },
-    source: (name) => ({ file: fileOf(name), name }),
+/** MultiPaxos.tla, or a module that extends it. */
+export interface MultiPaxosModule<A extends Tagged = Tagged>
+  extends SpecModule<MultiPaxosModelConfig, ObservedMultiPaxos, A> {
+  /** Set if some actions have other parameters than in MultiPaxos.tla. */
+  readonly stepOf?: typeof multiPaxosSpecStep;
+  readonly helpers?: typeof multiPaxosHelpers;
+  /** Set if the network loses messages. */
+  readonly isLossy?: true;
+  readonly actions: ModelGroup<MultiPaxosModelConfig, ObservedMultiPaxos> & {
+    readonly assembly:
+      | 'multiPaxos'
+      | 'multiPaxosSnapshots'
+      | 'multiPaxosMembers'
+      | 'multiPaxosExtended';
   };
-  return withDeepModels(binding, coreRuns, coreDeepModels);
+}
+
+/** Maps an action to its step in a module. */
+export function stepIn(
+  { names, stepOf = multiPaxosSpecStep }: MultiPaxosModule,
+  t: Tla,
+  c: MultiPaxosConfig,
+): ToSpecStep {
+  return names.stepOf(stepOf(t, c));
+}
+
+/** Binds the actions of src/multi-paxos to a module. */
+export function multiPaxosBinding<A extends Tagged>(
+  module: MultiPaxosModule<A>,
+  own: Code = code,
+): Binding<ObservedMultiPaxos, A> {
+  const { names, isLossy, actions } = module;
+  return bindingOf(module, actions, {
+    protocol: 'multi-paxos',
+    code: (c, constant): Model<ObservedMultiPaxos, A> => {
+      const system = names.model(
+        observedModel(own[actions.assembly], c, code.multiPaxosObserver(c)),
+      );
+      // A lossy module leaves `A` as `Tagged`, which includes `Lose`.
+      return isLossy ? asGiven(lossy(system, c, constant)) : system;
+    },
+    rules: (t, c) => ({
+      actions: { ...names.table(stepIn(module, t, c)), ...(isLossy && { Lose: loseStep(t) }) },
+      helpers: module.helpers?.(t, c, own),
+    }),
+    source: (action) => {
+      const name = names.inCode(action);
+      return name === undefined
+        ? { file: 'src/multi-paxos/protocol.ts', name: 'step' }
+        : { file: fileOf(name), name };
+    },
+  });
 }

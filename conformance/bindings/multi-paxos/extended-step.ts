@@ -1,9 +1,9 @@
 /**
- * Binds running replicas to MultiPaxosExtended.tla. The models include the exact settings of
- * servers, with their ballots by name.
+ * What MultiPaxosExtended.tla demands of running replicas, and its models of them. The models
+ * include the exact settings of servers, with their ballots by name.
  */
 
-import { at, mapOf, mapValues, none } from '../../../src/core/index.ts';
+import { at, mapOf, none } from '../../../src/core/index.ts';
 import type {
   MultiPaxosInput,
   MultiPaxosMessage,
@@ -13,29 +13,16 @@ import type {
   ObservedMultiPaxos,
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
-import { asNumber, type Binding, type OwedStep, type Refinement } from '../../runner/index.ts';
-import { actionTable } from '../common/actions.ts';
-import { owedByServer, rememberingObserver, UNMATCHED_EVENTS } from '../common/by-server.ts';
-import { withDeepModels } from '../common/deep.ts';
+import type { OwedStep } from '../../runner/index.ts';
+import { owedByServer, UNMATCHED_EVENTS } from '../common/by-server.ts';
 import { modelsOf } from '../common/models.ts';
 import { once, owedIn, strangersOf } from '../common/systems.ts';
-import { observedModel } from '../system/model.ts';
-import type { Module, ToSpecStep } from './binding.ts';
+import type { ToSpecStep } from './binding.ts';
 import { stepDeepModels, stepRuns } from './deep.ts';
-import {
-  type ExtendedVariable,
-  extendedConfig,
-  extendedSpecStep,
-  extendedVariables,
-  type Lose,
-  loseStep,
-  lossy,
-} from './extended.ts';
 import { commandsFor, eventProperties, isIgnored, membershipProperties } from './running.ts';
-import { coreEvents, MEMBERSHIP_EVENTS, plannedSteps } from './step.ts';
+import type { RunningModule, StepRules } from './step.ts';
+import { multiPaxosExtendedStepWide } from './wide.ts';
 
-type Action = MultiPaxosStepAction | Lose;
-type Table = Refinement<ObservedMultiPaxos, Action, ExtendedVariable>;
 type Owed = OwedStep<ObservedMultiPaxos>;
 
 /**
@@ -88,11 +75,9 @@ function askedFor(
   }
 }
 
-function owedSteps(c: MultiPaxosModelConfig, specStep: ToSpecStep): NonNullable<Table['owed']> {
+function owedSteps(c: MultiPaxosModelConfig, specStep: ToSpecStep): StepRules['owed'] {
   const followUps = mapOf(c.replicas, (i) => FOLLOW_UPS.map((type) => specStep({ type, i })));
-  const after = (
-    changed: Changed,
-  ): NonNullable<Refinement<ObservedMultiPaxos, MultiPaxosStepAction, string>['owed']> =>
+  const after = (changed: Changed): NonNullable<StepRules['owed']> =>
     owedByServer((a, _, before): readonly Owed[] => {
       const steps = askedFor(c, a, before, changed).map((input) =>
         once(specStep({ ...input, i: a.i })),
@@ -106,7 +91,6 @@ function owedSteps(c: MultiPaxosModelConfig, specStep: ToSpecStep): NonNullable<
     });
   const owedIf = { nothing: after('nothing'), system: after('system'), history: after('history') };
   return (a, to, from) => {
-    if (a.type === 'Lose') return none();
     if (to === from) return owedIf.nothing(a, to, from);
     return (to.history === from.history ? owedIf.system : owedIf.history)(a, to, from);
   };
@@ -130,13 +114,6 @@ function misplacedPromise(
   });
 }
 
-/** The properties are about replicas, so they hold trivially when the network loses messages. */
-function exceptLosses(
-  properties: ReturnType<typeof eventProperties>,
-): NonNullable<Table['properties']> {
-  return mapValues(properties, (holds) => (a, to, from) => a.type === 'Lose' || holds(a, to, from));
-}
-
 /** The events that undo progress, so random walks take them rarely. */
 const rare = ['ElectionTimeout', 'Restart', 'QuorumTimeout', 'TakeSnapshot'];
 
@@ -149,58 +126,22 @@ const models = modelsOf('MCMultiPaxosExtended_step', [
   { name: 'options', walks: { count: 1, depth: 400, rare } },
 ]);
 
-/** The binding of running replicas with all options. */
-export function multiPaxosExtendedStepBinding(
-  own: Module = code,
-): Binding<ObservedMultiPaxos, Action, ExtendedVariable> {
-  const binding: Binding<ObservedMultiPaxos, Action, ExtendedVariable> = {
-    protocol: 'multi-paxos',
-    part: 'extended/step',
-    // The network need not lose a message. No model here reaches DoGoOnProposing.
-    accept: { unmatched: UNMATCHED_EVENTS, skippable: ['Lose'], untaken: ['DoGoOnProposing'] },
-    relation: 'refines',
-    spec: 'spec/multi-paxos/MCMultiPaxosExtended.tla',
-    models,
-    code: (constant) => {
-      const config = extendedConfig(constant);
-      const system = observedModel(
-        own.multiPaxosMembersStep,
-        config,
-        rememberingObserver(own.multiPaxosStepObserver(config)),
-      );
-      return lossy(system, config, asNumber(constant('MaxInbox')));
-    },
-    refinement: (t, constant): Table => {
-      const config = extendedConfig(constant);
-      const specStep = extendedSpecStep(t, config);
-      const planned = plannedSteps(config, own, specStep);
-      return {
-        variables: extendedVariables(t, config),
-        actions: {
-          ...coreEvents(planned, specStep),
-          ...actionTable(MEMBERSHIP_EVENTS, planned),
-          TakeSnapshot: planned,
-          Lose: loseStep(t),
-        },
-        owed: owedSteps(config, specStep),
-        properties: exceptLosses({
-          ...membershipProperties(config, own),
-          ...eventProperties(config, own),
-        }),
-        strangers: strangersOf(
-          config.replicas,
-          (to, from): MultiPaxosMessage => ({
-            type: 'ReadIndexRequest',
-            to,
-            from,
-            read: 'unknown',
-          }),
-          misplacedPromise(config, (s) => code.Base(s)),
-          misplacedPromise(config, (s) => code.Base(s) + s.best.length + 2),
-        ),
-      };
-    },
-    source: () => ({ file: 'src/multi-paxos/step.ts', name: 'step' }),
-  };
-  return withDeepModels(binding, stepRuns, stepDeepModels);
-}
+export const extendedSteps: RunningModule['steps'] = {
+  part: 'extended/step',
+  assembly: 'multiPaxosMembersStep',
+  rules: (c, specStep, own) => ({
+    owed: owedSteps(c, specStep),
+    properties: { ...membershipProperties(c, own), ...eventProperties(c, own) },
+    strangers: strangersOf(
+      c.replicas,
+      (to, from): MultiPaxosMessage => ({ type: 'ReadIndexRequest', to, from, read: 'unknown' }),
+      misplacedPromise(c, (s) => code.Base(s)),
+      misplacedPromise(c, (s) => code.Base(s) + s.best.length + 2),
+    ),
+  }),
+  // The network need not lose a message. No model here reaches DoGoOnProposing.
+  accept: { unmatched: UNMATCHED_EVENTS, skippable: ['Lose'], untaken: ['DoGoOnProposing'] },
+  models,
+  deep: { runs: stepRuns, models: stepDeepModels },
+  wide: multiPaxosExtendedStepWide,
+};

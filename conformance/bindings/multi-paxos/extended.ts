@@ -1,44 +1,25 @@
 /**
- * Binds spec/multi-paxos/MultiPaxosExtended.tla to the actions of src/multi-paxos. It covers every
- * feature, and its network loses messages, so the largest walks and the deep models are here.
- * extended-step.ts does the same for running replicas.
+ * MultiPaxosExtended.tla, and its models of actions. It covers every feature, and its network loses
+ * messages, so the largest walks and the deep models are here.
  */
-import { type Model, none, type Tagged } from '../../../src/core/index.ts';
-import type {
-  MultiPaxosAction,
-  MultiPaxosModelConfig,
-  ObservedMultiPaxos,
-} from '../../../src/multi-paxos/index.ts';
-import * as code from '../../../src/multi-paxos/index.ts';
+
+import { none } from '../../../src/core/index.ts';
+import type * as code from '../../../src/multi-paxos/index.ts';
+import type { MultiPaxosModelConfig, ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
 import type { PartialSnapshot } from '../../../src/multi-paxos/types.ts';
-import {
-  type Abstraction,
-  asNumber,
-  type Binding,
-  type Plain,
-  type SpecStep,
-  type Tla,
-} from '../../runner/index.ts';
-import { type Named, prefixed, specStepWith } from '../common/actions.ts';
-import { withDeepModels } from '../common/deep.ts';
+import { type Abstraction, asNumber, type Plain, type Tla } from '../../runner/index.ts';
+import { prefixed, specStepWith } from '../common/actions.ts';
 import { modelsOf } from '../common/models.ts';
 import { recordSet, scalarFields } from '../common/values.ts';
-import { observedModel } from '../system/model.ts';
-import {
-  CORE_ACTIONS,
-  EXTENDED_ACTIONS,
-  encoders,
-  FEATURE_ACTIONS,
-  fileOf,
-  type Module,
-  multiPaxosSpecStep,
-  perReplica,
-  type ToSpecStep,
-} from './binding.ts';
+import { encoders, multiPaxosSpecStep, perReplica, type ToSpecStep } from './binding.ts';
 import { extendedDeepModels, extendedRuns } from './deep.ts';
+import { extendedSteps } from './extended-step.ts';
+import { ACTIONS } from './generated.ts';
 import { type MembersVariable, membersConfig, membersVariables } from './members.ts';
+import type { RunningModule } from './step.ts';
+import { multiPaxosExtendedWide } from './wide.ts';
 
-export type ExtendedVariable =
+type ExtendedVariable =
   | MembersVariable
   | 'asking'
   | 'waiting'
@@ -62,7 +43,7 @@ export function extendedConfig(constant: (name: string) => Plain): MultiPaxosMod
 }
 
 /** Computes each variable of MultiPaxosExtended.tla from a state of the code. */
-export function extendedVariables(
+function extendedVariables(
   t: Tla,
   c: MultiPaxosModelConfig,
 ): Readonly<Record<ExtendedVariable, Abstraction<ObservedMultiPaxos>>> {
@@ -83,53 +64,34 @@ export function extendedVariables(
   };
 }
 
-/** MCMultiPaxosExtended!Lose: all messages on their way to replica `i` are lost. */
-export interface Lose {
-  readonly type: 'Lose';
-  readonly i: string;
-}
+/** The actions that the module adds. They have the same names in the code. */
+const ADDED = [
+  'FollowerRead',
+  'RequestReadIndexes',
+  'HandleReadIndexRequest',
+  'HandleReadIndexResponse',
+  'AnswerFollowerReads',
+  'SendRetained',
+  'SendChunk',
+  'ReceiveChunk',
+];
 
-function isLose(a: Tagged): a is Lose {
-  return a.type === 'Lose';
-}
+/** The actions of snapshots and membership changes. */
+const FEATURE_ACTIONS = [
+  'TakeSnapshot',
+  'SendSnapshot',
+  'InstallSnapshot',
+  'GoOnProposing',
+  'HandOver',
+  'Retire',
+];
 
-/** Adds `Lose` to a system. */
-export function lossy<A extends Tagged>(
-  system: Model<ObservedMultiPaxos, A>,
-  { replicas }: MultiPaxosModelConfig,
-  maxInbox: number,
-): Model<ObservedMultiPaxos, A | Lose> {
-  const losses = replicas.map((i): Lose => ({ type: 'Lose', i }));
-  const lose = (s: ObservedMultiPaxos, { i }: Lose): ObservedMultiPaxos | undefined => {
-    const network = s.network.filter((m) => m.to !== i);
-    return s.network.length - network.length > maxInbox ? { ...s, network } : undefined;
-  };
-  return {
-    init: () => system.init(),
-    actions: (s) => [...system.actions(s), ...losses],
-    next: (s, a) => (isLose(a) ? lose(s, a) : system.next(s, a)),
-  };
-}
-
-export function loseStep(t: Tla): (a: Lose) => readonly SpecStep[] {
-  return ({ i }) => [{ name: 'Lose', parameters: [t.model(i)] }];
-}
-
-type Added = (typeof EXTENDED_ACTIONS)[number];
-type Action =
-  | Named<MultiPaxosAction, Added | `Do${Exclude<MultiPaxosAction['type'], Added>}`>
-  | Lose;
-
-const names = prefixed(
-  'Do',
-  [...CORE_ACTIONS, ...FEATURE_ACTIONS, ...EXTENDED_ACTIONS],
-  EXTENDED_ACTIONS,
-);
+const names = prefixed('Do', [...Object.keys(ACTIONS), ...FEATURE_ACTIONS, ...ADDED], ADDED);
 
 /** An action that handles a message has only the replica as its parameter. */
-export function extendedSpecStep(t: Tla, c: MultiPaxosModelConfig): ToSpecStep {
+function stepOf(t: Tla, c: code.MultiPaxosConfig): ToSpecStep {
   const specStep = multiPaxosSpecStep(t, c);
-  return names.stepOf((a) => ('m' in a ? specStepWith(t, a.type, a.i) : specStep(a)));
+  return (a) => ('m' in a ? specStepWith(t, a.type, a.i) : specStep(a));
 }
 
 /** The actions that undo progress, so random walks take them rarely. */
@@ -145,29 +107,20 @@ const models = modelsOf('MCMultiPaxosExtended', [
   { name: 'walks_five', walks: { count: 1, depth: 300, rare } },
 ]);
 
-/** The binding of MultiPaxos with all its options. */
-export function multiPaxosExtendedBinding(
-  own: Module = code,
-): Binding<ObservedMultiPaxos, Action, ExtendedVariable> {
-  const binding: Binding<ObservedMultiPaxos, Action, ExtendedVariable> = {
-    protocol: 'multi-paxos',
+export const multiPaxosExtended: RunningModule = {
+  spec: 'spec/multi-paxos/MCMultiPaxosExtended.tla',
+  config: extendedConfig,
+  variables: extendedVariables,
+  names,
+  stepOf,
+  isLossy: true,
+  actions: {
     part: 'extended',
+    assembly: 'multiPaxosExtended',
     accept: names.accept,
-    spec: 'spec/multi-paxos/MCMultiPaxosExtended.tla',
     models,
-    code: (constant) => {
-      const config = extendedConfig(constant);
-      const system = observedModel(own.multiPaxosExtended, config, code.multiPaxosObserver(config));
-      return lossy(names.model(system), config, asNumber(constant('MaxInbox')));
-    },
-    refinement: (t, constant) => {
-      const config = extendedConfig(constant);
-      return {
-        variables: extendedVariables(t, config),
-        actions: { ...names.table(extendedSpecStep(t, config)), Lose: loseStep(t) },
-      };
-    },
-    source: (type) => ({ file: fileOf(type), name: type.replace(/^Do/, '') }),
-  };
-  return withDeepModels(binding, names.runs(extendedRuns, 'Lose'), extendedDeepModels);
-}
+    deep: { runs: names.runs(extendedRuns, 'Lose'), models: extendedDeepModels },
+    wide: multiPaxosExtendedWide,
+  },
+  steps: extendedSteps,
+};

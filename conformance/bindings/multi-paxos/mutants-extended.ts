@@ -2,10 +2,12 @@
  * Plausible bugs in follower reads, snapshots in chunks and retained slots, as edits to
  * src/multi-paxos.
  */
+
 import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
 import { bugStories } from '../common/models.ts';
-import { multiPaxosExtendedBinding } from './extended.ts';
-import { multiPaxosExtendedStepBinding } from './extended-step.ts';
+import { type Code, multiPaxosBinding } from './binding.ts';
+import { multiPaxosExtended } from './extended.ts';
+import { multiPaxosStepBinding } from './step.ts';
 
 const story = bugStories('multi-paxos', 'MultiPaxosExtended');
 
@@ -82,16 +84,22 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-const extended = boundByModels('multi-paxos/extended', multiPaxosExtendedBinding, {
-  limits: { states: 10_000, walks: 0, steps: 0 },
-  // The code's invariants assume fixed voters, so the bug models in `story` show which property
-  // each mutant violates.
-  properties: () => ({ states: {}, steps: {} }),
-});
+const extended = boundByModels(
+  'multi-paxos/extended',
+  (own?: Code) => multiPaxosBinding(multiPaxosExtended, own),
+  {
+    limits: { states: 10_000, walks: 0, steps: 0 },
+    // The code's invariants assume fixed voters, so the bug models in `story` show which property
+    // each mutant violates.
+    properties: () => ({ states: {}, steps: {} }),
+  },
+);
 
 export const extendedBounds: readonly Bound[] = [
   extended,
-  boundByModels('multi-paxos/extended/step', multiPaxosExtendedStepBinding),
+  boundByModels('multi-paxos/extended/step', (own?: Code) =>
+    multiPaxosStepBinding(multiPaxosExtended, own),
+  ),
 ];
 
 /** The mutants Y1 to Y6 of the options of MultiPaxos. Y6 is the control. */

@@ -1,7 +1,10 @@
 /** Plausible bugs in an implementation of membership changes, as edits to src/multi-paxos. */
+
 import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
 import { bugStories } from '../common/models.ts';
-import { membersBinding, membersStepBinding } from './members.ts';
+import { type Code, multiPaxosBinding } from './binding.ts';
+import { multiPaxosMembers } from './members.ts';
+import { multiPaxosStepBinding } from './step.ts';
 
 const ACTIONS = 'src/multi-paxos/actions.ts';
 const LOG = 'src/multi-paxos/log.ts';
@@ -152,16 +155,22 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-const members = boundByModels('multi-paxos/members', membersBinding, {
-  limits: { states: 10_000, walks: 0, steps: 0 },
-  // The code's invariants assume fixed voters, so the bug models in `story` show which property
-  // each mutant violates.
-  properties: () => ({ states: {}, steps: {} }),
-});
+const members = boundByModels(
+  'multi-paxos/members',
+  (own?: Code) => multiPaxosBinding(multiPaxosMembers, own),
+  {
+    limits: { states: 10_000, walks: 0, steps: 0 },
+    // The code's invariants assume fixed voters, so the bug models in `story` show which property
+    // each mutant violates.
+    properties: () => ({ states: {}, steps: {} }),
+  },
+);
 
 export const membersBounds: readonly Bound[] = [
   members,
-  boundByModels('multi-paxos/members/step', membersStepBinding),
+  boundByModels('multi-paxos/members/step', (own?: Code) =>
+    multiPaxosStepBinding(multiPaxosMembers, own),
+  ),
 ];
 
 /** The mutants W1 to W12 of MultiPaxos with membership changes. W10 is the control. */

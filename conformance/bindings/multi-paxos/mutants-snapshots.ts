@@ -1,4 +1,5 @@
 /** Plausible bugs in an implementation of snapshots, as edits to src/multi-paxos. */
+
 import type { Tagged } from '../../../src/core/index.ts';
 import {
   invariants,
@@ -15,7 +16,9 @@ import {
   propertiesOf,
 } from '../../mutation/index.ts';
 import { bugStories } from '../common/models.ts';
-import { snapshotsBinding, snapshotsConfig, snapshotsStepBinding } from './snapshots.ts';
+import { type Code, multiPaxosBinding } from './binding.ts';
+import { multiPaxosSnapshots, snapshotsConfig } from './snapshots.ts';
+import { multiPaxosStepBinding } from './step.ts';
 
 const ACTIONS = 'src/multi-paxos/actions.ts';
 const PROTOCOL = 'src/multi-paxos/protocol.ts';
@@ -114,20 +117,26 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-const snapshots = boundByModels('multi-paxos/snapshots', snapshotsBinding, {
-  limits: { states: 10_000, walks: 0, steps: 0 },
-  properties: (constant) => {
-    const core = propertiesOf<MultiPaxosModelConfig, ObservedMultiPaxos, Tagged>(
-      snapshotsConfig(constant),
-      { invariants, stepProperties },
-    );
-    return { ...core, states: { ...core.states, ...snapshotInvariants } };
+const snapshots = boundByModels(
+  'multi-paxos/snapshots',
+  (own?: Code) => multiPaxosBinding(multiPaxosSnapshots, own),
+  {
+    limits: { states: 10_000, walks: 0, steps: 0 },
+    properties: (constant) => {
+      const core = propertiesOf<MultiPaxosModelConfig, ObservedMultiPaxos, Tagged>(
+        snapshotsConfig(constant),
+        { invariants, stepProperties },
+      );
+      return { ...core, states: { ...core.states, ...snapshotInvariants } };
+    },
   },
-});
+);
 
 export const snapshotsBounds: readonly Bound[] = [
   snapshots,
-  boundByModels('multi-paxos/snapshots/step', snapshotsStepBinding),
+  boundByModels('multi-paxos/snapshots/step', (own?: Code) =>
+    multiPaxosStepBinding(multiPaxosSnapshots, own),
+  ),
 ];
 
 /** The mutants N1 to N7 of MultiPaxos with snapshots. N7 is the control. */

@@ -1,8 +1,10 @@
 /** Plausible bugs in an implementation of MultiPaxos, as edits to src/multi-paxos. */
+
 import { invariants, stepProperties } from '../../../src/multi-paxos/index.ts';
 import { boundByModels, type Catalogue, type Mutant, propertiesOf } from '../../mutation/index.ts';
 import { bugStories } from '../common/models.ts';
-import { type Module, multiPaxosBinding, multiPaxosConfig } from './binding.ts';
+import { type Code, multiPaxosBinding, multiPaxosConfig } from './binding.ts';
+import { multiPaxosCore } from './core.ts';
 import { extendedBounds } from './mutants-extended.ts';
 import { membersBounds } from './mutants-members.ts';
 import { snapshotsBounds } from './mutants-snapshots.ts';
@@ -284,7 +286,7 @@ const reads: readonly Mutant[] = [
   },
 ];
 
-const core = boundByModels('multi-paxos', (own?: Module) => multiPaxosBinding(own?.multiPaxos), {
+const core = boundByModels('multi-paxos', (own?: Code) => multiPaxosBinding(multiPaxosCore, own), {
   limits: { states: 50_000, walks: 300, steps: 40 },
   properties: (constant) =>
     propertiesOf(multiPaxosConfig(constant), { invariants, stepProperties }),
@@ -293,8 +295,8 @@ const core = boundByModels('multi-paxos', (own?: Module) => multiPaxosBinding(ow
 /**
  * Running replicas are judged by their models alone, because no property describes a skipped step.
  */
-const step = boundByModels('multi-paxos/step', (own?: Module) =>
-  multiPaxosStepBinding(own?.multiPaxosStep, own),
+const step = boundByModels('multi-paxos/step', (own?: Code) =>
+  multiPaxosStepBinding(multiPaxosCore, own),
 );
 
 /** The mutants of MultiPaxos: M1 to M11 are X1 to X11 of Paxos, M12 is the control. */

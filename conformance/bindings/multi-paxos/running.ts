@@ -28,7 +28,7 @@ import {
 import { IsPrepareQuorum } from '../../../src/multi-paxos/log.ts';
 import type { Refinement } from '../../runner/index.ts';
 import { propertiesByServer } from '../common/by-server.ts';
-import type { Module } from './binding.ts';
+import type { Code } from './binding.ts';
 
 /** The first ballot that is assigned by a hash of the replica's name. */
 const FIRST_BY_NAME = 2 ** 30;
@@ -187,7 +187,7 @@ function hasNewVoters(
  * that it has seen. Models reach only the low ballots that are assigned by position in `order`, so
  * this also tries the ballots that are assigned by name.
  */
-function haveBallots(own: Module, { bounds: _, ...c }: MultiPaxosModelConfig): boolean {
+function haveBallots(own: Code, { bounds: _, ...c }: MultiPaxosModelConfig): boolean {
   const [first = ''] = c.replicas;
   const order = [first, 'another'];
   // The model's own names may have the same hash, and only one of those can lead.
@@ -223,7 +223,7 @@ function haveBallots(own: Module, { bounds: _, ...c }: MultiPaxosModelConfig): b
  * Whether prepare quorums and accept quorums intersect for every `acceptSize`. With fixed members,
  * `prepareSize` applies as it is.
  */
-function haveQuorums(own: Module, c: MultiPaxosModelConfig): boolean {
+function haveQuorums(own: Code, c: MultiPaxosModelConfig): boolean {
   const voters = ['a', 'b', 'c', 'd'];
   const sizes = between(0, voters.length);
   const { alpha: _, voters: __, ...fixed } = c;
@@ -251,7 +251,7 @@ type Properties = NonNullable<Refinement<ObservedMultiPaxos, Action, string>['pr
  * The rules on members, elections and handovers.
  * @param own the module to check
  */
-export function membershipProperties(c: MultiPaxosModelConfig, own: Module): Properties {
+export function membershipProperties(c: MultiPaxosModelConfig, own: Code): Properties {
   const change = (
     a: Action,
     after: MultiPaxosState,
@@ -331,7 +331,7 @@ function acceptSize(c: MultiPaxosModelConfig, voters: readonly string[]): number
  * The rules on what a replica does for one event.
  * @param own the module to check
  */
-export function eventProperties(c: MultiPaxosModelConfig, own: Module): Properties {
+export function eventProperties(c: MultiPaxosModelConfig, own: Code): Properties {
   const handle = (
     a: Action,
     after: MultiPaxosState,

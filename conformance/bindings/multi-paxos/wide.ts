@@ -5,30 +5,14 @@
 
 import { compare } from '../../../src/core/index.ts';
 import type { MultiPaxosModelConfig, ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
-import type {
-  Draw,
-  Plain,
-  StateArbitrary,
-  StateTools,
-  Wide,
-  WideModel,
-} from '../../runner/index.ts';
+import type { Draw, WideModel } from '../../runner/index.ts';
+import type { WideModels } from '../common/modules.ts';
 import { varied } from '../common/varied.ts';
 import { asNetwork, setOf, times, withoutOld } from '../common/wide.ts';
-import { multiPaxosConfig } from './binding.ts';
-import { extendedConfig } from './extended.ts';
-import { membersConfig } from './members.ts';
-import { snapshotsConfig } from './snapshots.ts';
 import { isPossible } from './wide-possible.ts';
 import { announcements, anyState, restingState } from './wide-states.ts';
 
-/** The generator does not use the code's actions, so this type suits every binding. */
-interface MultiPaxosWide
-  extends Pick<Wide<ObservedMultiPaxos, never>, 'models' | 'isPossible' | 'lose'> {
-  states(
-    tools: Omit<StateTools<ObservedMultiPaxos, never>, 'code'>,
-  ): StateArbitrary<ObservedMultiPaxos>;
-}
+type MultiPaxosWide = WideModels<MultiPaxosModelConfig, ObservedMultiPaxos>;
 
 /**
  * The attempts to make a message for one state. A message costs little, and each one tests a
@@ -46,7 +30,6 @@ const FEW_MESSAGES = 6;
 type StateOf = (draw: Draw, c: MultiPaxosModelConfig, messages: number) => ObservedMultiPaxos;
 
 function wideOf(
-  config: (constant: (name: string) => Plain) => MultiPaxosModelConfig,
   state: StateOf,
   { messages, turn }: { readonly messages: number; readonly turn: number },
   models: readonly WideModel[],
@@ -55,10 +38,7 @@ function wideOf(
     models: varied('multi-paxos', models, turn),
     isPossible,
     lose: withoutOld,
-    states: ({ constant, drawn }) => {
-      const c = config(constant);
-      return drawn((draw) => state(draw, c, messages));
-    },
+    state: (draw, c) => state(draw, c, messages),
   };
 }
 
@@ -104,7 +84,6 @@ const NO_RUNS = { count: 0, depth: 0 };
 const SERVER = 'models/MCMultiPaxosExtended_step_server.cfg';
 
 export const multiPaxosExtendedStepWide: MultiPaxosWide = wideOf(
-  extendedConfig,
   restingState,
   { messages: MESSAGES, turn: 1 },
   [
@@ -132,7 +111,6 @@ export const multiPaxosExtendedStepWide: MultiPaxosWide = wideOf(
 );
 
 export const multiPaxosExtendedWide: MultiPaxosWide = wideOf(
-  extendedConfig,
   anyState,
   { messages: MESSAGES, turn: 2 },
   [
@@ -183,28 +161,22 @@ export const multiPaxosExtendedWide: MultiPaxosWide = wideOf(
 
 const MEMBERS = 'models/MCMultiPaxosMembers_walks.cfg';
 
-export const membersWide: MultiPaxosWide = wideOf(
-  membersConfig,
-  anyState,
-  { messages: MESSAGES / 4, turn: 2 },
-  [
-    {
-      name: 'wide',
-      config: MEMBERS,
-      constants: [
-        ...replicas(4, 'Compacting', 'Successor'),
-        `FirstVoters = ${setOf('r', 4)}`,
-        'Change <- LearnsAndVotes',
-        'MaxBallot = 6',
-      ],
-      far: { count: 1, depth: 40, rare: RARE_ACTIONS },
-      generated: 35,
-    },
-  ],
-);
+export const membersWide: MultiPaxosWide = wideOf(anyState, { messages: MESSAGES / 4, turn: 2 }, [
+  {
+    name: 'wide',
+    config: MEMBERS,
+    constants: [
+      ...replicas(4, 'Compacting', 'Successor'),
+      `FirstVoters = ${setOf('r', 4)}`,
+      'Change <- LearnsAndVotes',
+      'MaxBallot = 6',
+    ],
+    far: { count: 1, depth: 40, rare: RARE_ACTIONS },
+    generated: 35,
+  },
+]);
 
 export const membersStepWide: MultiPaxosWide = wideOf(
-  membersConfig,
   restingState,
   { messages: FEW_MESSAGES, turn: 0 },
   [
@@ -227,23 +199,17 @@ export const membersStepWide: MultiPaxosWide = wideOf(
 const SNAPSHOTS = 'models/MCMultiPaxosSnapshots_walks.cfg';
 const PAIR = [...replicas(2, 'Compacting'), 'Order <- TwoLead', 'MaxBallot = 4'];
 
-export const snapshotsWide: MultiPaxosWide = wideOf(
-  snapshotsConfig,
-  anyState,
-  { messages: MESSAGES / 2, turn: 1 },
-  [
-    {
-      name: 'wide',
-      config: SNAPSHOTS,
-      constants: [...PAIR, 'MaxSlot = 80', 'MaxEntries = 16'],
-      far: { count: 1, depth: 100, rare: RARE_ACTIONS },
-      generated: 40,
-    },
-  ],
-);
+export const snapshotsWide: MultiPaxosWide = wideOf(anyState, { messages: MESSAGES / 2, turn: 1 }, [
+  {
+    name: 'wide',
+    config: SNAPSHOTS,
+    constants: [...PAIR, 'MaxSlot = 80', 'MaxEntries = 16'],
+    far: { count: 1, depth: 100, rare: RARE_ACTIONS },
+    generated: 40,
+  },
+]);
 
 export const snapshotsStepWide: MultiPaxosWide = wideOf(
-  snapshotsConfig,
   restingState,
   { messages: FEW_MESSAGES, turn: 2 },
   [
@@ -260,7 +226,6 @@ export const snapshotsStepWide: MultiPaxosWide = wideOf(
 const CORE = 'models/MCMultiPaxos_step_walks.cfg';
 
 export const multiPaxosWide: MultiPaxosWide = wideOf(
-  multiPaxosConfig,
   anyState,
   { messages: MESSAGES / 2, turn: 0 },
   [
@@ -282,8 +247,8 @@ export const multiPaxosWide: MultiPaxosWide = wideOf(
 );
 
 /**
- * This binding owes a heartbeat after any event, unless the same heartbeat is in flight. So its
- * states have those, and never lose them.
+ * MultiPaxos.tla's rules owe a heartbeat after any event, unless the same heartbeat is in flight.
+ * So their states have those, and never lose them.
  */
 const announcedState: StateOf = (draw, c, messages) => {
   const state = restingState(draw, c, messages);
@@ -291,7 +256,7 @@ const announcedState: StateOf = (draw, c, messages) => {
 };
 
 export const multiPaxosStepWide: MultiPaxosWide = {
-  ...wideOf(multiPaxosConfig, announcedState, { messages: MESSAGES, turn: 1 }, [
+  ...wideOf(announcedState, { messages: MESSAGES, turn: 1 }, [
     {
       name: 'wide_alone',
       config: CORE,

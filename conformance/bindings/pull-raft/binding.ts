@@ -1,12 +1,13 @@
 /**
- * Binds src/pull-raft to spec/pull-raft/PullRaft.tla. The bindings of the features reuse this
- * mapping of states and messages.
+ * The binding of the actions of src/pull-raft, and the mapping of PullRaft.tla's variables, on
+ * which the other modules build. core.ts, snapshots.ts and members.ts describe the modules.
  */
-import { type Assembly, at, items, kept, type List, type Model } from '../../../src/core/index.ts';
+
+import type { Tagged } from '../../../src/core/index.ts';
+import { at, items, kept, type List } from '../../../src/core/index.ts';
 import type {
   CommittedEntry,
   ConfigId,
-  CoreAction,
   Election,
   Entry,
   MemberConfig,
@@ -14,8 +15,6 @@ import type {
   Position,
   PositionMap,
   PullRaftAction,
-  PullRaftDurable,
-  PullRaftInput,
   PullRaftMessage,
   PullRaftModelConfig,
   PullRaftSnapshot,
@@ -23,6 +22,7 @@ import type {
   Reading,
 } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
+import type { Refinement } from '../../runner/index.ts';
 import {
   type Abstraction,
   asMap,
@@ -35,17 +35,14 @@ import {
   type Tla,
   type TlaValue,
 } from '../../runner/index.ts';
-import { sameActions } from '../common/actions.ts';
-import { withDeepModels } from '../common/deep.ts';
-import { modelsOf } from '../common/models.ts';
+import { type Named, type StepOf, specStepOf } from '../common/actions.ts';
+import { bindingOf, type ModelGroup, type SpecModule } from '../common/modules.ts';
 import { asked, type Helper, historyOf, networkOf, perProcess } from '../common/systems.ts';
 import { recordSet, scalarFields } from '../common/values.ts';
 import { observedModel } from '../system/model.ts';
-import { ACTIONS, type Variable } from './generated.ts';
-import { readModels } from './reads.ts';
-import { coreRuns } from './runs.ts';
+import type { Variable } from './generated.ts';
 
-/** The module under test, which is src/pull-raft or a mutant of it. */
+/** The exports of src/pull-raft, or of a mutant of it. */
 export type Code = typeof code;
 
 type PullRaftHelper = Helper<PullRaftState, PullRaftMessage>;
@@ -224,40 +221,6 @@ export function pullRaftVariables(t: Tla, config: PullRaftModelConfig): Variable
   };
 }
 
-/** The models in spec/pull-raft. */
-const models = modelsOf('MCPullRaft', [
-  { name: 'small', size: 'small' },
-  { name: 'pair' },
-  { name: 'election', size: 'large' },
-  { name: 'chain' },
-  { name: 'batches' },
-  { name: 'catchup', size: 'large' },
-  { name: 'rollback', size: 'large' },
-  { name: 'terms' },
-  { name: 'behind' },
-  { name: 'cursor' },
-  { name: 'cycle' },
-  { name: 'unchained' },
-  { name: 'nonvoter' },
-  { name: 'handover', size: 'large' },
-  { name: 'report', size: 'large' },
-  { name: 'fourth' },
-  { name: 'rollback_crash' },
-  { name: 'rollback_dryrun' },
-  { name: 'terms_cursor' },
-  { name: 'together' },
-  { name: 'refused' },
-  { name: 'forked' },
-  { name: 'late' },
-  { name: 'commands' },
-  { name: 'defeat' },
-  { name: 'returning' },
-  ...readModels,
-  { name: 'deep', size: 'large' },
-  { name: 'walks', size: 'walks' },
-  { name: 'walks_strict', walks: { count: 1, depth: 200 } },
-]);
-
 const FILES: Partial<Readonly<Record<string, string>>> = {
   BecomeCandidate: 'leadership',
   StepDown: 'leadership',
@@ -275,54 +238,45 @@ const FILES: Partial<Readonly<Record<string, string>>> = {
   HandleConfigResponse: 'members',
 };
 
-/**
- * Finds the function of an action. The specifications of the features add a prefix to the actions
- * that they take over.
- */
-export function source(action: string): { readonly file: string; readonly name: string } {
-  const name = action.replace(/^(Sync|Config)/, '');
-  return { file: `src/pull-raft/${FILES[name] ?? 'actions'}.ts`, name };
-}
-
-/** The whole system with its history variables, one action per step. */
-export function systemOf<A extends PullRaftAction>(
-  assembly: Assembly<
-    PullRaftModelConfig,
-    PullRaftState,
-    PullRaftInput,
-    PullRaftMessage,
-    PullRaftDurable,
-    A
-  >,
-  config: PullRaftModelConfig,
-): Model<ObservedPullRaft, A> {
-  return observedModel(assembly, config, code.pullRaftObserver(config));
-}
-
-/** The binding of PullRaft.tla, action by action. */
-export function pullRaftBinding(own: Code = code): Binding<ObservedPullRaft, CoreAction, Variable> {
-  const binding: Binding<ObservedPullRaft, CoreAction, Variable> = {
-    protocol: 'pull-raft',
-    spec: 'spec/pull-raft/MCPullRaft.tla',
-    models,
-    // The code's messages for these actions have another form than the specification's.
-    accept: { unmatched: ['HandlePullEntriesResponse', 'Rollback'] },
-    code: (constant) => systemOf(own.pullRaft, pullRaftConfig(constant)),
-    refinement: (t, constant) => {
-      const config = pullRaftConfig(constant);
-      return {
-        variables: pullRaftVariables(t, config),
-        actions: sameActions(t, ACTIONS),
-        helpers: pullRaftHelpers(t, config, own),
-      };
-    },
-    source,
+/** PullRaft.tla, or a module that extends it. */
+export interface PullRaftModule<A extends Tagged = Tagged>
+  extends SpecModule<PullRaftModelConfig, ObservedPullRaft, A> {
+  /** Set if `specStepOf` does not find the parameters of all its actions. */
+  readonly stepOf?: (t: Tla) => StepOf<PullRaftAction>;
+  readonly helpers?: typeof pullRaftHelpers;
+  readonly actions: ModelGroup<PullRaftModelConfig, ObservedPullRaft> & {
+    readonly assembly: 'pullRaft' | 'pullRaftSnapshots' | 'pullRaftMembers';
+    readonly properties?: (
+      c: PullRaftModelConfig,
+    ) => Refinement<ObservedPullRaft, Named<PullRaftAction>, string>['properties'];
   };
-  return withDeepModels(binding, coreRuns, [
-    { name: 'long' },
-    { name: 'split' },
-    { name: 'twice' },
-    { name: 'stale' },
-    { name: 'figure8' },
-  ]);
+}
+
+/** Maps an action to its step in a module. */
+export function stepIn(
+  { names, stepOf = specStepOf }: PullRaftModule,
+  t: Tla,
+): StepOf<PullRaftAction> {
+  return names.stepOf(stepOf(t));
+}
+
+/** Binds the actions of src/pull-raft to a module. */
+export function pullRaftBinding<A extends Tagged>(
+  module: PullRaftModule<A>,
+  own: Code = code,
+): Binding<ObservedPullRaft, A> {
+  const { names, actions } = module;
+  return bindingOf(module, actions, {
+    protocol: 'pull-raft',
+    code: (c) => names.model(observedModel(own[actions.assembly], c, code.pullRaftObserver(c))),
+    rules: (t, c) => ({
+      actions: names.table(stepIn(module, t)),
+      properties: actions.properties?.(c),
+      helpers: module.helpers?.(t, c, own),
+    }),
+    source: (action) => {
+      const name = names.inCode(action) ?? action;
+      return { file: `src/pull-raft/${FILES[name] ?? 'actions'}.ts`, name };
+    },
+  });
 }

@@ -1,39 +1,24 @@
-/**
- * Binds membership changes to spec/pull-raft/PullRaftReconfig.tla, action by action and event by
- * event.
- */
+/** PullRaftReconfig.tla, which adds membership changes, and its models. */
 
 import { none } from '../../../src/core/index.ts';
 import type {
   Members,
-  ObservedPullRaft,
   PullRaftMessage,
   PullRaftModelConfig,
-  PullRaftStepAction,
+  PullRaftState,
 } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
-import {
-  asMaps,
-  asNames,
-  asNumber,
-  type Binding,
-  type Plain,
-  type Tla,
-} from '../../runner/index.ts';
-import { actionTable, type Named, prefixed, type StepOf, specStepOf } from '../common/actions.ts';
-import { MEMBER_CHANGES, UNMATCHED_EVENTS } from '../common/by-server.ts';
-import { withDeepModels } from '../common/deep.ts';
+import { asMaps, asNames, asNumber, type Plain, type Tla } from '../../runner/index.ts';
+import { prefixed, type StepOf, specStepOf } from '../common/actions.ts';
+import { UNMATCHED_EVENTS } from '../common/by-server.ts';
 import { modelsOf } from '../common/models.ts';
-import { strangersOf } from '../common/systems.ts';
-import { type Code, perMember, source, systemOf, type Variables, values } from './binding.ts';
-import { owedSteps, type Running, runningProperties } from './running.ts';
+import { perMember, type Variables, values } from './binding.ts';
 import { MEMBERS_RULES } from './running-members.ts';
 import { membersRuns } from './runs.ts';
 import { membersStepRuns } from './runs-step.ts';
 import { pullRaftSyncConfig, SYNC_ACTIONS, type SyncVariable, syncVariables } from './snapshots.ts';
-import { coreEvents, plannedSteps, runningSystemOf } from './step.ts';
-
-const SPEC = 'spec/pull-raft/MCPullRaftReconfig.tla';
+import type { RunningModule } from './step.ts';
+import { pullRaftMembersStepWide, pullRaftMembersWide } from './wide.ts';
 
 type MembersVariable = SyncVariable | 'config' | 'heldBy';
 
@@ -46,15 +31,14 @@ const ADDED = [
 ];
 const names = prefixed('Config', [...SYNC_ACTIONS, ...ADDED], ADDED);
 
-function membersStepOf(t: Tla): StepOf<code.PullRaftAction> {
+function stepOf(t: Tla): StepOf<code.PullRaftAction> {
   const specStep = specStepOf(t);
   const members = (x: Members) =>
     t.record({ voters: t.set(x.voters.map(t.model)), learners: t.set(x.learners.map(t.model)) });
-  return names.stepOf((a) =>
+  return (a) =>
     a.type === 'Reconfigure'
       ? { name: a.type, parameters: [t.model(a.i), members(a.wanted)] }
-      : specStep(a),
-  );
+      : specStep(a);
 }
 
 /** Reads the model's constants into the code's configuration. */
@@ -83,15 +67,26 @@ function variables(t: Tla, c: PullRaftModelConfig): Variables<MembersVariable> {
   };
 }
 
-/** The binding of PullRaftReconfig.tla, action by action. */
-export function pullRaftMembersBinding(
-  own: Code = code,
-): Binding<ObservedPullRaft, Named<code.PullRaftAction>, MembersVariable> {
-  const binding: Binding<ObservedPullRaft, Named<code.PullRaftAction>, MembersVariable> = {
-    protocol: 'pull-raft',
+function configRequest(to: string, from: string, { currentTerm }: PullRaftState): PullRaftMessage {
+  const config = { voters: [to], learners: none<string>(), version: 9, term: currentTerm + 1 };
+  return { type: 'ConfigRequest', to, from, term: currentTerm + 1, config };
+}
+
+function unknownCandidate(to: string, { currentTerm: term }: PullRaftState): PullRaftMessage {
+  const position = { term: 0, index: 0 };
+  return { type: 'RequestVoteRequest', to, from: 'somebody', term, dryRun: false, position };
+}
+
+export const pullRaftMembers: RunningModule = {
+  spec: 'spec/pull-raft/MCPullRaftReconfig.tla',
+  config: pullRaftMembersConfig,
+  variables,
+  names,
+  stepOf,
+  actions: {
     part: 'members',
+    assembly: 'pullRaftMembers',
     accept: names.accept,
-    spec: SPEC,
     models: modelsOf('MCPullRaftReconfig', [
       { name: 'small' },
       { name: 'dryrun' },
@@ -104,91 +99,47 @@ export function pullRaftMembersBinding(
       { name: 'rival' },
       { name: 'walks', walks: { count: 1, depth: 180 } },
     ]),
-    code: (constant) => names.model(systemOf(own.pullRaftMembers, pullRaftMembersConfig(constant))),
-    refinement: (t, constant) => ({
-      variables: variables(t, pullRaftMembersConfig(constant)),
-      actions: names.table(membersStepOf(t)),
-    }),
-    source,
-  };
-  return withDeepModels(binding, names.runs(membersRuns), [
-    { name: 'five' },
-    { name: 'five_short' },
-    { name: 'stale' },
-    { name: 'five_walks', walks: { count: 1, depth: 130 } },
-  ]);
-}
-
-/** The binding of PullRaftReconfig.tla, event by event. */
-export function pullRaftMembersStepBinding(
-  own: Code = code,
-): Binding<Running, PullRaftStepAction, MembersVariable> {
-  const binding: Binding<Running, PullRaftStepAction, MembersVariable> = {
-    protocol: 'pull-raft',
+    deep: {
+      runs: names.runs(membersRuns),
+      models: [
+        { name: 'five' },
+        { name: 'five_short' },
+        { name: 'stale' },
+        { name: 'five_walks', walks: { count: 1, depth: 130 } },
+      ],
+    },
+    wide: pullRaftMembersWide,
+  },
+  steps: {
     part: 'members-step',
+    assembly: 'pullRaftMembersStep',
+    rules: () => MEMBERS_RULES,
+    strangers: [configRequest, unknownCandidate],
     // It wraps Rollback, which only the models of pull-raft/step reach.
     accept: { unmatched: UNMATCHED_EVENTS, untaken: ['ConfigRollback'] },
-    relation: 'refines',
-    spec: SPEC,
     models: modelsOf('MCPullRaftReconfig_step', [
       { name: 'step', config: 'models/MCPullRaftReconfig_step.cfg' },
       { name: 'alone' },
       { name: 'leaves' },
       { name: 'walks', walks: { count: 2, depth: 80 } },
     ]),
-    code: (constant) =>
-      runningSystemOf(own.pullRaftMembersStep, pullRaftMembersConfig(constant), own),
-    refinement: (t, constant) => {
-      const config = pullRaftMembersConfig(constant);
-      const specStep = membersStepOf(t);
-      const planned = plannedSteps(config, own, specStep);
-      return {
-        variables: variables(t, config),
-        actions: {
-          ...coreEvents(planned),
-          TakeSnapshot: planned,
-          ...actionTable(MEMBER_CHANGES, planned),
+    deep: {
+      runs: membersStepRuns,
+      models: [
+        { name: 'unaware', config: 'models/MCPullRaftReconfigDeep_step_unaware.cfg' },
+        { name: 'lagging', config: 'models/MCPullRaftReconfigDeep_step_lagging.cfg' },
+        {
+          name: 'chained',
+          config: 'models/MCPullRaftReconfigDeep_step_chained.cfg',
+          walks: { count: 6, depth: 40 },
         },
-        properties: runningProperties(config, own, MEMBERS_RULES),
-        strangers: strangersOf(
-          config.servers,
-          (to, from, { currentTerm }): PullRaftMessage => {
-            const changed = {
-              voters: [to],
-              learners: none<string>(),
-              version: 9,
-              term: currentTerm + 1,
-            };
-            return { type: 'ConfigRequest', to, from, term: currentTerm + 1, config: changed };
-          },
-          (to, { currentTerm: term }) => {
-            return {
-              type: 'RequestVoteRequest',
-              to,
-              from: 'somebody',
-              term,
-              dryRun: false,
-              position: { term: 0, index: 0 },
-            };
-          },
-        ),
-        owed: owedSteps(config, specStep),
-      };
+        {
+          name: 'grown',
+          config: 'models/MCPullRaftReconfigDeep_step_grown.cfg',
+          walks: { count: 5, depth: 45 },
+        },
+      ],
     },
-    source: () => ({ file: 'src/pull-raft/step.ts', name: 'step' }),
-  };
-  return withDeepModels(binding, membersStepRuns, [
-    { name: 'unaware', config: 'models/MCPullRaftReconfigDeep_step_unaware.cfg' },
-    { name: 'lagging', config: 'models/MCPullRaftReconfigDeep_step_lagging.cfg' },
-    {
-      name: 'chained',
-      config: 'models/MCPullRaftReconfigDeep_step_chained.cfg',
-      walks: { count: 6, depth: 40 },
-    },
-    {
-      name: 'grown',
-      config: 'models/MCPullRaftReconfigDeep_step_grown.cfg',
-      walks: { count: 5, depth: 45 },
-    },
-  ]);
-}
+    wide: pullRaftMembersStepWide,
+  },
+};

@@ -1,7 +1,10 @@
 /** Bugs in membership changes, as changes to src/pull-raft. */
+
 import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
 import { bugStories } from '../common/models.ts';
-import { pullRaftMembersBinding, pullRaftMembersStepBinding } from './members.ts';
+import { type Code, pullRaftBinding } from './binding.ts';
+import { pullRaftMembers } from './members.ts';
+import { pullRaftStepBinding } from './step.ts';
 
 const MEMBERS = 'src/pull-raft/members.ts';
 
@@ -147,11 +150,15 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-const members = boundByModels('pull-raft/members', pullRaftMembersBinding);
+const members = boundByModels('pull-raft/members', (own?: Code) =>
+  pullRaftBinding(pullRaftMembers, own),
+);
 
 export const membersBounds: readonly Bound[] = [
   members,
-  boundByModels('pull-raft/members-step', pullRaftMembersStepBinding),
+  boundByModels('pull-raft/members-step', (own?: Code) =>
+    pullRaftStepBinding(pullRaftMembers, own),
+  ),
 ];
 
 /** The mutants D1 to D12. D8 is the control. */

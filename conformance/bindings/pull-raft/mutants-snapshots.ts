@@ -1,6 +1,9 @@
 /** Bugs in snapshots and initial sync, as changes to src/pull-raft. */
+
 import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
-import { pullRaftSyncBinding, pullRaftSyncStepBinding } from './snapshots.ts';
+import { type Code, pullRaftBinding } from './binding.ts';
+import { pullRaftSync } from './snapshots.ts';
+import { pullRaftStepBinding } from './step.ts';
 
 const SYNC = 'src/pull-raft/snapshots.ts';
 
@@ -95,11 +98,15 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-const sync = boundByModels('pull-raft/initial-sync', pullRaftSyncBinding);
+const sync = boundByModels('pull-raft/initial-sync', (own?: Code) =>
+  pullRaftBinding(pullRaftSync, own),
+);
 
 export const snapshotsBounds: readonly Bound[] = [
   sync,
-  boundByModels('pull-raft/initial-sync-step', pullRaftSyncStepBinding),
+  boundByModels('pull-raft/initial-sync-step', (own?: Code) =>
+    pullRaftStepBinding(pullRaftSync, own),
+  ),
 ];
 
 /** The mutants I1 to I8. I7 is the control. */

@@ -1,6 +1,7 @@
 /**
  * Bugs that implementations of pull-based Raft have had or could have, as changes to src/pull-raft.
  */
+
 import { mapValues } from '../../../src/core/index.ts';
 import {
   type CoreAction,
@@ -18,7 +19,9 @@ import {
 } from '../../mutation/index.ts';
 import type { Plain } from '../../runner/index.ts';
 import { bugStories } from '../common/models.ts';
+import type { Code } from './binding.ts';
 import { pullRaftBinding, pullRaftConfig } from './binding.ts';
+import { pullRaftCore } from './core.ts';
 import { membersBounds } from './mutants-members.ts';
 import { reconfigBounds } from './mutants-reconfig.ts';
 import { snapshotsBounds } from './mutants-snapshots.ts';
@@ -327,7 +330,7 @@ export function pullRaftProperties(
   };
 }
 
-const core = boundByModels('pull-raft', pullRaftBinding, {
+const core = boundByModels('pull-raft', (own?: Code) => pullRaftBinding(pullRaftCore, own), {
   limits: { states: 20_000, walks: 0, steps: 0 },
   properties: pullRaftProperties,
 });
@@ -338,7 +341,7 @@ export const pullRaftMutants: Catalogue = {
   entry: 'src/pull-raft/index.ts',
   mutants,
   others: [
-    boundByModels('pull-raft/step', pullRaftStepBinding),
+    boundByModels('pull-raft/step', (own?: Code) => pullRaftStepBinding(pullRaftCore, own)),
     ...snapshotsBounds,
     ...reconfigBounds,
     ...membersBounds,

@@ -1,40 +1,29 @@
-/**
- * Binds snapshots to spec/pull-raft/PullRaftInitialSync.tla, action by action and event by event.
- */
+/** PullRaftInitialSync.tla, which adds snapshots, and its models. */
 
 import { at, compare, kept } from '../../../src/core/index.ts';
 import type {
-  ObservedPullRaft,
   PullRaftMessage,
   PullRaftModelConfig,
   PullRaftSnapshot,
   PullRaftState,
-  SnapshotsEvent,
 } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
-import { asNames, asNumber, type Binding, type Plain, type Tla } from '../../runner/index.ts';
-import { type Named, prefixed, specStepOf } from '../common/actions.ts';
+import { asNames, asNumber, type Plain, type Tla } from '../../runner/index.ts';
+import { prefixed } from '../common/actions.ts';
 import { UNMATCHED_EVENTS } from '../common/by-server.ts';
-import { withDeepModels } from '../common/deep.ts';
 import { modelsOf } from '../common/models.ts';
-import { strangersOf } from '../common/systems.ts';
 import {
-  type Code,
   entriesIn,
   perMember,
   pullRaftConfig,
   pullRaftVariables,
-  source,
-  systemOf,
   type Variables,
 } from './binding.ts';
 import { ACTIONS, type Variable } from './generated.ts';
-import { owedSteps, type Running, runningProperties } from './running.ts';
 import { syncRuns } from './runs.ts';
 import { syncStepRuns } from './runs-step.ts';
-import { coreEvents, plannedSteps, runningSystemOf } from './step.ts';
-
-const SPEC = 'spec/pull-raft/MCPullRaftInitialSync.tla';
+import type { RunningModule } from './step.ts';
+import { pullRaftSyncStepWide, pullRaftSyncWide } from './wide.ts';
 
 export type SyncVariable = Variable | 'base';
 
@@ -81,15 +70,44 @@ function snapshotFits({ maxRetained = 0 }: PullRaftModelConfig): (s: PullRaftSta
   return ({ snapshot }) => snapshot === undefined || judged(snapshot).fits;
 }
 
-/** The binding of PullRaftInitialSync.tla, action by action. */
-export function pullRaftSyncBinding(
-  own: Code = code,
-): Binding<ObservedPullRaft, Named<code.PullRaftAction>, SyncVariable> {
-  const binding: Binding<ObservedPullRaft, Named<code.PullRaftAction>, SyncVariable> = {
-    protocol: 'pull-raft',
+function snapshotResponse(
+  to: string,
+  from: string,
+  { currentTerm }: PullRaftState,
+): PullRaftMessage {
+  const position = { term: 1, index: 1 };
+  const answer = {
+    index: 0,
+    exclusive: false,
+    entries: [],
+    position,
+    commitPoint: position,
+    rollbackId: 0,
+    primary: true,
+  };
+  return {
+    type: 'PullEntriesResponse',
+    to,
+    from,
+    term: currentTerm + 1,
+    ...answer,
+    snapshot: { position, machine: ['{"term":1}'] },
+  };
+}
+
+export const pullRaftSync: RunningModule = {
+  spec: 'spec/pull-raft/MCPullRaftInitialSync.tla',
+  config: pullRaftSyncConfig,
+  variables: syncVariables,
+  names,
+  actions: {
     part: 'initial-sync',
+    assembly: 'pullRaftSnapshots',
+    properties: (c) => {
+      const fits = snapshotFits(c);
+      return { SnapshotFitsItsEntries: ({ action }, to) => fits(at(to.processes, action.i)) };
+    },
     accept: names.accept,
-    spec: SPEC,
     models: modelsOf('MCPullRaftInitialSync', [
       { name: 'small', size: 'small' },
       { name: 'voters' },
@@ -100,86 +118,41 @@ export function pullRaftSyncBinding(
       { name: 'terms' },
       { name: 'together' },
     ]),
-    code: (constant) => names.model(systemOf(own.pullRaftSnapshots, pullRaftSyncConfig(constant))),
-    refinement: (t, constant) => {
-      const config = pullRaftSyncConfig(constant);
-      const fits = snapshotFits(config);
-      return {
-        variables: syncVariables(t, config),
-        actions: names.table(names.stepOf(specStepOf(t))),
-        properties: {
-          SnapshotFitsItsEntries: ({ action }, to) => fits(at(to.processes, action.i)),
-        },
-      };
+    deep: {
+      runs: names.runs(syncRuns),
+      models: [
+        { name: 'retained' },
+        { name: 'retained_two' },
+        { name: 'behind' },
+        { name: 'walks', walks: { count: 3, depth: 120 } },
+      ],
     },
-    source,
-  };
-  return withDeepModels(binding, names.runs(syncRuns), [
-    { name: 'retained' },
-    { name: 'retained_two' },
-    { name: 'behind' },
-    { name: 'walks', walks: { count: 3, depth: 120 } },
-  ]);
-}
-
-/** The binding of PullRaftInitialSync.tla, event by event. */
-export function pullRaftSyncStepBinding(
-  own: Code = code,
-): Binding<Running, SnapshotsEvent, SyncVariable> {
-  const binding: Binding<Running, SnapshotsEvent, SyncVariable> = {
-    protocol: 'pull-raft',
+    wide: pullRaftSyncWide,
+  },
+  steps: {
     part: 'initial-sync-step',
+    assembly: 'pullRaftSnapshotsStep',
+    rules: (c) => {
+      const fits = snapshotFits(c);
+      return { SnapshotFitsItsEntries: (_, { state }) => fits(state) };
+    },
+    strangers: [snapshotResponse],
     // These wrap actions that only the models of pull-raft/step reach.
     accept: {
       unmatched: UNMATCHED_EVENTS,
       untaken: ['SyncRollback', 'SyncAnswerReads', 'SyncHandleStepUpRequest'],
     },
-    relation: 'refines',
-    spec: SPEC,
     models: modelsOf('MCPullRaftInitialSync', [{ name: 'step' }]),
-    code: (constant) =>
-      runningSystemOf(own.pullRaftSnapshotsStep, pullRaftSyncConfig(constant), own),
-    refinement: (t, constant) => {
-      const config = pullRaftSyncConfig(constant);
-      const specStep = names.stepOf(specStepOf(t));
-      const planned = plannedSteps(config, own, specStep);
-      const fits = snapshotFits(config);
-      return {
-        variables: syncVariables(t, config),
-        actions: { ...coreEvents(planned), TakeSnapshot: planned },
-        strangers: strangersOf(config.servers, (to, from, { currentTerm }): PullRaftMessage => {
-          const position = { term: 1, index: 1 };
-          const answer = {
-            index: 0,
-            exclusive: false,
-            entries: [],
-            position,
-            commitPoint: position,
-            rollbackId: 0,
-            primary: true,
-          };
-          return {
-            type: 'PullEntriesResponse',
-            to,
-            from,
-            term: currentTerm + 1,
-            ...answer,
-            snapshot: { position, machine: ['{"term":1}'] },
-          };
-        }),
-        owed: owedSteps(config, specStep),
-        properties: runningProperties(config, own, {
-          SnapshotFitsItsEntries: (_, { state }) => fits(state),
-        }),
-      };
+    deep: {
+      runs: syncStepRuns,
+      models: [
+        {
+          name: 'walks',
+          config: 'models/MCPullRaftInitialSyncDeep_step_walks.cfg',
+          walks: { count: 3, depth: 40 },
+        },
+      ],
     },
-    source: () => ({ file: 'src/pull-raft/step.ts', name: 'step' }),
-  };
-  return withDeepModels(binding, syncStepRuns, [
-    {
-      name: 'walks',
-      config: 'models/MCPullRaftInitialSyncDeep_step_walks.cfg',
-      walks: { count: 3, depth: 40 },
-    },
-  ]);
-}
+    wide: pullRaftSyncStepWide,
+  },
+};

@@ -1,137 +1,82 @@
 /**
- * Binds running members (src/pull-raft/step.ts) to spec/pull-raft/PullRaft.tla. Each event
- * corresponds to the sequence of actions that `plan` returns for it, which may be empty.
+ * The binding of running members (src/pull-raft/step.ts). Each event corresponds to the sequence of
+ * actions that `plan` returns for it, which may be empty.
  */
-
-import type { Assembly, Model } from '../../../src/core/index.ts';
+import type { Tagged } from '../../../src/core/index.ts';
 import type {
-  CoreEvent,
-  PullRaftAction,
-  PullRaftDurable,
-  PullRaftEvent,
   PullRaftMessage,
   PullRaftModelConfig,
   PullRaftStepAction,
   RunningMember,
 } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
-import type { Binding, Refinement } from '../../runner/index.ts';
-import { type StepOf, specStepOf } from '../common/actions.ts';
-import {
-  type Planned,
-  plannedByServer,
-  rememberingObserver,
-  UNMATCHED_EVENTS,
-} from '../common/by-server.ts';
-import { withDeepModels } from '../common/deep.ts';
-import { modelsOf } from '../common/models.ts';
+import type { Binding } from '../../runner/index.ts';
+import { actionTable } from '../common/actions.ts';
+import { MEMBER_CHANGES, plannedByServer, rememberingObserver } from '../common/by-server.ts';
+import { bindingOf, type ModelGroup } from '../common/modules.ts';
 import { strangersOf } from '../common/systems.ts';
 import { observedModel } from '../system/model.ts';
-import { type Code, pullRaftConfig, pullRaftHelpers, pullRaftVariables } from './binding.ts';
-import type { Variable } from './generated.ts';
-import { actionOf, owedSteps, type Running, runningProperties } from './running.ts';
-import { coreStepRuns } from './runs-step.ts';
+import { type Code, type PullRaftModule, stepIn } from './binding.ts';
+import { actionOf, owedSteps, type Rule, type Running, runningProperties } from './running.ts';
 
-/**
- * One event sends several messages, so these models have higher bounds on messages. They still have
- * fewer states.
- */
-const models = modelsOf('MCPullRaft_step', [
-  { name: 'pulling', config: 'models/MCPullRaft_step.cfg' },
-  { name: 'reads' },
-  { name: 'rollback' },
-  { name: 'waiting' },
-  { name: 'unchained' },
-  { name: 'defeat' },
-  { name: 'walks', walks: { count: 3, depth: 60 } },
-]);
+const CORE_EVENTS = [
+  'Receive',
+  'ElectionTimeout',
+  'HeartbeatTimeout',
+  'ClientRequest',
+  'ClientRead',
+  'TransferLeadership',
+  'QuorumTimeout',
+  'Restart',
+];
 
-type Table = Refinement<Running, CoreEvent, Variable>;
+/** The events of each assembly. */
+const EVENTS = {
+  pullRaftStep: CORE_EVENTS,
+  pullRaftSnapshotsStep: [...CORE_EVENTS, 'TakeSnapshot'],
+  pullRaftMembersStep: [...CORE_EVENTS, 'TakeSnapshot', ...MEMBER_CHANGES],
+};
 
-/** The whole system of running members, one event per step. */
-export function runningSystemOf<A extends PullRaftStepAction>(
-  assembly: Assembly<
-    PullRaftModelConfig,
-    RunningMember,
-    PullRaftEvent,
-    PullRaftMessage,
-    PullRaftDurable,
-    A
-  >,
-  config: PullRaftModelConfig,
-  own: Code,
-): Model<Running, A> {
-  return observedModel(assembly, config, rememberingObserver(own.pullRaftStepObserver(config)));
-}
-
-/**
- * Maps an event to the actions that the code plans for it. `specStep` names each action in the
- * specification.
- */
-export function plannedSteps(
-  c: PullRaftModelConfig,
-  own: Code,
-  specStep: StepOf<PullRaftAction>,
-): Planned<RunningMember, PullRaftStepAction> {
-  return plannedByServer((before, a) =>
-    a.type === 'Restart'
-      ? [specStep(a)]
-      : own.plan(c, a.i, before, a).map((input) => specStep(actionOf(a.i, input))),
-  );
-}
-
-/** The rows of the action table that all bindings of running members share. */
-export function coreEvents(planned: Planned<RunningMember, PullRaftStepAction>): Table['actions'] {
-  return {
-    Receive: planned,
-    ElectionTimeout: planned,
-    HeartbeatTimeout: planned,
-    ClientRequest: planned,
-    ClientRead: planned,
-    TransferLeadership: planned,
-    QuorumTimeout: planned,
-    Restart: planned,
+/** A module with its models of running members. */
+export interface RunningModule<A extends Tagged = Tagged> extends PullRaftModule<A> {
+  readonly steps: ModelGroup<PullRaftModelConfig, Running> & {
+    readonly assembly: 'pullRaftStep' | 'pullRaftSnapshotsStep' | 'pullRaftMembersStep';
+    /** The module's additions to the rules of running.ts. */
+    readonly rules?: (c: PullRaftModelConfig) => Readonly<Record<string, Rule>>;
+    /** The messages for `strangersOf`. */
+    readonly strangers: readonly [
+      (to: string, from: string, p: RunningMember) => PullRaftMessage,
+      ...((to: string, p: RunningMember) => PullRaftMessage)[],
+    ];
   };
 }
 
-/** The binding of PullRaft.tla, event by event. */
-export function pullRaftStepBinding(own: Code = code): Binding<Running, CoreEvent, Variable> {
-  const binding: Binding<Running, CoreEvent, Variable> = {
+/** Binds running members to a module. */
+export function pullRaftStepBinding(
+  module: RunningModule,
+  own: Code = code,
+): Binding<Running, PullRaftStepAction> {
+  const { steps } = module;
+  return bindingOf(module, steps, {
     protocol: 'pull-raft',
-    part: 'step',
-    accept: { unmatched: UNMATCHED_EVENTS },
     relation: 'refines',
-    spec: 'spec/pull-raft/MCPullRaft.tla',
-    models,
-    code: (constant) => runningSystemOf(own.pullRaftStep, pullRaftConfig(constant), own),
-    refinement: (t, constant): Table => {
-      const config = pullRaftConfig(constant);
+    code: (c) =>
+      observedModel(own[steps.assembly], c, rememberingObserver(own.pullRaftStepObserver(c))),
+    rules: (t, c) => {
+      const specStep = stepIn(module, t);
+      const planned = plannedByServer((before: RunningMember, a: PullRaftStepAction) =>
+        a.type === 'Restart'
+          ? [specStep(a)]
+          : own.plan(c, a.i, before, a).map((input) => specStep(actionOf(a.i, input))),
+      );
       return {
-        variables: pullRaftVariables(t, config),
-        actions: coreEvents(plannedSteps(config, own, specStepOf(t))),
-        owed: owedSteps(config, specStepOf(t)),
-        properties: runningProperties(config, own),
-        strangers: strangersOf(config.servers, (to, from, { currentTerm }): PullRaftMessage => {
-          return {
-            type: 'RequestVoteRequest',
-            to,
-            from,
-            term: currentTerm + 1,
-            dryRun: false,
-            position: { term: 0, index: 0 },
-          };
-        }),
-        helpers: pullRaftHelpers(t, config, own),
+        actions: actionTable(EVENTS[steps.assembly], planned),
+        owed: owedSteps(c, specStep),
+        properties: runningProperties(c, own, steps.rules?.(c)),
+        strangers: strangersOf(c.servers, ...steps.strangers),
+        helpers: module.helpers?.(t, c, own),
       };
     },
     source: () => ({ file: 'src/pull-raft/step.ts', name: 'step' }),
-  };
-  return withDeepModels(binding, coreStepRuns, [
-    { name: 'outdated', config: 'models/MCPullRaftDeep_step_outdated.cfg' },
-    {
-      name: 'forked',
-      config: 'models/MCPullRaftDeep_step_forked.cfg',
-      walks: { count: 4, depth: 45 },
-    },
-  ]);
+  });
 }

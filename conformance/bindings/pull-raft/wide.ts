@@ -1,5 +1,5 @@
 /**
- * The wide models of pull-based Raft. Each model costs a compilation, so the bindings share the
+ * The wide models of pull-based Raft. Each model costs a compilation, so the modules share the
  * sizes and the switches between them.
  */
 
@@ -9,13 +9,11 @@ import type {
   RunningMember,
   reconfig,
 } from '../../../src/pull-raft/index.ts';
-import { asNames, type Plain, type Wide, type WideModel } from '../../runner/index.ts';
+import { asNames, type Wide, type WideModel } from '../../runner/index.ts';
+import type { WideModels } from '../common/modules.ts';
 import { varied } from '../common/varied.ts';
 import { setOf, times } from '../common/wide.ts';
-import { pullRaftConfig } from './binding.ts';
-import { pullRaftMembersConfig } from './members.ts';
 import { reconfigConfig } from './reconfig.ts';
-import { pullRaftSyncConfig } from './snapshots.ts';
 import { memberOf } from './wide-members.ts';
 import { runningMemberOf } from './wide-running.ts';
 import { replicaSetOf } from './wide-sets.ts';
@@ -131,14 +129,10 @@ const RARE_EVENTS = [
   'HeartbeatTimeout',
 ];
 
-/** The generators do not run the code, so they need no type of actions. */
-type WideOf<S> = Wide<State<S>, never>;
-
-type ConfigOf = (constant: (name: string) => Plain) => PullRaftModelConfig;
+type WideOf<S> = WideModels<PullRaftModelConfig, State<S>>;
 
 /** @param turn selects the names of the first model */
 function wide<S extends AnyMember>(
-  configOf: ConfigOf,
   member: MemberOf<S>,
   turn: number,
   all: readonly WideModel[],
@@ -147,10 +141,7 @@ function wide<S extends AnyMember>(
     models: varied('pull-raft', all, turn),
     isPossible,
     lose: withoutOldMessages,
-    states: ({ constant, code, drawn }) => {
-      const c = configOf(constant);
-      return drawn((draw) => stateOf(draw, c, draw.pick(code.init()), member));
-    },
+    state: (draw, c, code) => stateOf(draw, c, draw.pick(code.init()), member),
   };
 }
 
@@ -161,7 +152,6 @@ const actingMemberOf: MemberOf<PullRaftState> = (draw, past, i) => memberOf(draw
  * batches that are longer than a chunk.
  */
 export const pullRaftWide: WideOf<PullRaftState> = wide(
-  pullRaftConfig,
   actingMemberOf,
   0,
   models(CORE, RARE_ACTIONS, {
@@ -178,7 +168,6 @@ export const pullRaftWide: WideOf<PullRaftState> = wide(
 );
 
 export const pullRaftStepWide: WideOf<RunningMember> = wide(
-  pullRaftConfig,
   runningMemberOf,
   1,
   models(CORE, RARE_EVENTS, {
@@ -193,7 +182,6 @@ export const pullRaftStepWide: WideOf<RunningMember> = wide(
 );
 
 export const pullRaftSyncWide: WideOf<PullRaftState> = wide(
-  pullRaftSyncConfig,
   actingMemberOf,
   2,
   models(SYNC, RARE_ACTIONS, {
@@ -211,7 +199,6 @@ export const pullRaftSyncWide: WideOf<PullRaftState> = wide(
 );
 
 export const pullRaftSyncStepWide: WideOf<RunningMember> = wide(
-  pullRaftSyncConfig,
   runningMemberOf,
   1,
   models(
@@ -234,7 +221,6 @@ const VOTER_SETS = times(
 );
 
 export const pullRaftMembersWide: WideOf<PullRaftState> = wide(
-  pullRaftMembersConfig,
   actingMemberOf,
   2,
   models(MEMBERS, RARE_ACTIONS, {
@@ -260,7 +246,6 @@ export const pullRaftMembersWide: WideOf<PullRaftState> = wide(
  * these models have at most six servers.
  */
 export const pullRaftMembersStepWide: WideOf<RunningMember> = wide(
-  pullRaftMembersConfig,
   runningMemberOf,
   0,
   models(

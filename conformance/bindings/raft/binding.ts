@@ -1,25 +1,26 @@
-/** The binding between spec/raft/Raft.tla and src/raft. It maps every variable and every action. */
-import { type Assembly, at, items, type List, type Model } from '../../../src/core/index.ts';
-import * as code from '../../../src/raft/index.ts';
-import {
-  type CommittedEntry,
-  type Configuration,
-  type Election,
-  type Entry,
-  type Index,
-  type ObservedRaft,
-  type RaftAction,
-  type RaftDurable,
-  type RaftInput,
-  type RaftMessage,
-  type RaftModelConfig,
-  type RaftState,
-  type Reading,
-  raft,
-  raftObserver,
-  type Snapshot,
-  type WaitingRead,
+/**
+ * The binding of the actions of src/raft, and the mapping of Raft.tla's variables, on which the
+ * other modules build. core.ts, leases.ts and extended.ts describe the modules.
+ */
+
+import { asGiven } from '../../../src/core/assert.ts';
+import type { Tagged } from '../../../src/core/index.ts';
+import { at, items, type List, type Model } from '../../../src/core/index.ts';
+import type {
+  CommittedEntry,
+  Configuration,
+  Election,
+  Entry,
+  Index,
+  ObservedRaft,
+  RaftMessage,
+  RaftModelConfig,
+  RaftState,
+  Reading,
+  Snapshot,
+  WaitingRead,
 } from '../../../src/raft/index.ts';
+import * as code from '../../../src/raft/index.ts';
 import type { BugScenario } from '../../mutation/index.ts';
 import {
   type Abstraction,
@@ -32,31 +33,17 @@ import {
   type Tla,
   type TlaValue,
 } from '../../runner/index.ts';
-import { sameActions } from '../common/actions.ts';
-import { withDeepModels } from '../common/deep.ts';
-import { bugStories, modelsOf } from '../common/models.ts';
+import { type ServerAction, type StepOf, specStepOf } from '../common/actions.ts';
+import { bugStories } from '../common/models.ts';
+import { bindingOf, type Constants, type ModelGroup, type SpecModule } from '../common/modules.ts';
 import { asked, type Helper, historyOf, networkOf, perProcess } from '../common/systems.ts';
 import { recordSet, scalarFields } from '../common/values.ts';
 import { observedModel } from '../system/model.ts';
-import { deepModels, runs } from './deep.ts';
-import { ACTIONS, type Variable } from './generated.ts';
-import { memberModels } from './members.ts';
-import { readModels } from './reads.ts';
-import { snapshotModels } from './snapshots.ts';
-import { raftWalks } from './walks.ts';
+import { type Clocks, elapseStep, withClocks } from './clocks.ts';
+import type { Variable } from './generated.ts';
 
 /** The exports of src/raft, or of a mutant of it. */
 export type RaftCode = typeof code;
-
-/**
- * The actions of Raft.tla. `RaftAction` also has those that handle the messages of
- * RaftExtended.tla, which no server sends here.
- */
-type BasicAction = Exclude<RaftAction, code.ExtendedInput>;
-
-function isBasic(a: RaftAction): a is BasicAction {
-  return Object.hasOwn(ACTIONS, a.type);
-}
 
 /** Builds the code's configuration from the constants of a model. */
 export function raftConfig(constant: (name: string) => Plain): RaftModelConfig {
@@ -190,40 +177,6 @@ export function raftVariables(
   };
 }
 
-/** The models of Raft.tla. */
-const raftModels = modelsOf('MCRaft', [
-  { name: 'small' },
-  { name: 'pair', size: 'small' },
-  { name: 'election', size: 'large' },
-  { name: 'terms' },
-  { name: 'batches' },
-  { name: 'pipelined' },
-  { name: 'pipelined_batches' },
-  { name: 'pipelined_terms' },
-  { name: 'values' },
-  { name: 'replication', size: 'large' },
-  { name: 'figure8', size: 'large' },
-  { name: 'prevote', size: 'large' },
-  { name: 'transfer', size: 'large' },
-  { name: 'rivals' },
-  { name: 'four' },
-  { name: 'transfer_values' },
-  { name: 'transfer_rival' },
-  { name: 'refused' },
-  { name: 'alone' },
-  { name: 'together' },
-  { name: 'replication_large', size: 'large' },
-  { name: 'deep', size: 'large' },
-  { name: 'walks', size: 'walks' },
-  { name: 'three_walks', walks: raftWalks(3, 250) },
-  ...readModels,
-  ...snapshotModels,
-  ...memberModels,
-  // CheckQuorum.
-  { name: 'quorum' },
-  { name: 'quorum_together' },
-]);
-
 // The models in which a mutant's consequence is shown.
 
 export const bugStory: (name: string) => BugScenario = bugStories('raft', 'Raft');
@@ -238,59 +191,76 @@ export function boundStory(name: string): BugScenario {
   return { spec: 'spec/raft/MCRaftBug.tla', config: `spec/raft/models/MCRaft_${name}.cfg` };
 }
 
-/** The file that implements an action. */
-export function sourceOf(name: string): { readonly file: string; readonly name: string } {
+/** The file in src/raft that implements an action. */
+function fileOf(name: string): string {
+  if (/LeaseRead|Elapse/.test(name)) return 'leases';
+  if (/FollowerRead|ReadIndex/.test(name)) return 'follower-reads';
+  if (/Chunk/.test(name)) return 'chunks';
+  if (name === 'AppendRetained') return 'retained';
   if (/PreVote|ForgetLeader|BecomeCandidate|Transfer|TimeoutNow|LoseQuorum/.test(name))
-    return { file: 'src/raft/leadership.ts', name };
-  if (/Learner|Server|Voters|Joint|Retire|ForgetProgress/.test(name))
-    return { file: 'src/raft/members.ts', name };
-  if (/Snapshot/.test(name)) return { file: 'src/raft/snapshots.ts', name };
-  if (/Read/.test(name)) return { file: 'src/raft/reads.ts', name };
-  return { file: 'src/raft/actions.ts', name };
+    return 'leadership';
+  if (/Learner|Server|Voters|Joint|Retire|ForgetProgress/.test(name)) return 'members';
+  if (/Snapshot/.test(name)) return 'snapshots';
+  return /Read/.test(name) ? 'reads' : 'actions';
 }
 
-/**
- * Binds Lockstep's own Raft (src/raft) to Raft.tla.
- * @param assembly the code to check
- * @param own the module that `assembly` comes from, which may be a mutant
- */
-export function raftBinding(
-  assembly: typeof raft = raft,
-  own: RaftCode = code,
-): Binding<ObservedRaft, BasicAction, Variable> {
-  const binding: Binding<ObservedRaft, BasicAction, Variable> = {
-    protocol: 'raft',
-    spec: 'spec/raft/MCRaft.tla',
-    models: raftModels,
-    // The call for the longest batch has no `n`.
-    accept: { unmatched: ['AppendEntries'] },
-    code: (constant): Model<ObservedRaft, BasicAction> => {
-      const config = raftConfig(constant);
-      const basic: Assembly<
-        RaftModelConfig,
-        RaftState,
-        RaftInput,
-        RaftMessage,
-        RaftDurable,
-        BasicAction
-      > = {
-        ...assembly,
-        actions: (c) => assembly.actions(c).filter(isBasic),
-        deliveries: (c, m) => assembly.deliveries?.(c, m).filter(isBasic) ?? [],
-      };
-      return observedModel(basic, config, raftObserver(config));
-    },
-    refinement: (t, constant) => {
-      const config = raftConfig(constant);
-      return {
-        variables: raftVariables(t, config),
-        actions: sameActions(t, ACTIONS),
-        helpers: raftHelpers(t, own),
-      };
-    },
-    source: sourceOf,
+/** Raft.tla, or a module that extends it. */
+export interface RaftModule<A extends Tagged = Tagged>
+  extends SpecModule<RaftModelConfig, ObservedRaft, A> {
+  /** Set if some actions have other parameters than in Raft.tla. */
+  readonly stepOf?: (t: Tla) => StepOf<ServerAction>;
+  readonly helpers?: typeof raftHelpers;
+  /** Set if time passes. */
+  readonly clocks?: Clocks;
+  readonly actions: ModelGroup<RaftModelConfig, ObservedRaft> & {
+    readonly assembly: 'raft' | 'raftLease' | 'raftExtended';
+    readonly observer: typeof code.raftExtendedObserver;
+    /** Replaces the code's initial state. */
+    readonly start?: (s: ObservedRaft, c: RaftModelConfig, constant: Constants) => ObservedRaft;
+    /** Set if the code's functions have the module's names, and are all in this file. */
+    readonly file?: string;
   };
-  return withDeepModels(binding, runs, deepModels);
+}
+
+/** Maps an action of one server to its step in a module. */
+export function stepIn({ names, stepOf = specStepOf }: RaftModule, t: Tla): StepOf<ServerAction> {
+  return names.stepOf(stepOf(t));
+}
+
+/** Binds the actions of src/raft to a module. `own` is the code to check, which may be a mutant. */
+export function raftBinding<A extends Tagged>(
+  module: RaftModule<A>,
+  own: RaftCode = code,
+): Binding<ObservedRaft, A> {
+  const { names, clocks, actions } = module;
+  const { assembly, observer, start = (s) => s, file } = actions;
+  return bindingOf(module, actions, {
+    protocol: 'raft',
+    code: (c, constant): Model<ObservedRaft, A> => {
+      const system = withClocks(
+        names.model(observedModel(own[assembly], c, observer(c))),
+        c.servers,
+        clocks && { type: clocks.action, rates: clocks.rates(constant) },
+        (i, p, d) => own[assembly].protocol.step(c, i, p, { type: 'Elapse', d })?.state,
+      );
+      // A module with clocks leaves `A` as `Tagged`, which includes `Elapse`.
+      return asGiven({ ...system, init: () => system.init().map((s) => start(s, c, constant)) });
+    },
+    rules: (t, c) => ({
+      actions: {
+        ...names.table(stepIn(module, t)),
+        ...(clocks && { [clocks.action]: elapseStep(t, c.servers, clocks) }),
+      },
+      helpers: module.helpers?.(t, own),
+    }),
+    source: (action) => {
+      const name = action === clocks?.action ? 'Elapse' : names.inCode(action);
+      if (name === undefined) return { file: 'src/raft/protocol.ts', name: 'step' };
+      return file === undefined
+        ? { file: `src/raft/${fileOf(name)}.ts`, name }
+        : { file, name: action };
+    },
+  });
 }
 
 type RaftHelper = Helper<RaftState, RaftMessage>;

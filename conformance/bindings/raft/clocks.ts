@@ -1,11 +1,35 @@
 /** Adds the passing of time to a model of Raft's servers. */
-import { at, kept, type Model, mapOf, same, type Tagged } from '../../../src/core/index.ts';
-import type { ObservedRaft, RaftState } from '../../../src/raft/index.ts';
-import type { Tla, TlaValue } from '../../runner/index.ts';
+import {
+  at,
+  kept,
+  type Model,
+  mapOf,
+  mapValues,
+  same,
+  type Tagged,
+} from '../../../src/core/index.ts';
+import type {
+  ObservedRaft,
+  RaftExtendedStepAction,
+  RaftState,
+  RaftStepAction,
+} from '../../../src/raft/index.ts';
+import type { SpecStep, Tla } from '../../runner/index.ts';
+import type { ServerAction, StepOf } from '../common/actions.ts';
+import type { Constants, Rules } from '../common/modules.ts';
+import { once } from '../common/systems.ts';
+
+/** How time passes in a module. */
+export interface Clocks {
+  /** The module's name for `Elapse`. */
+  readonly action: string;
+  /** How far a clock may advance in one step. */
+  readonly rates: (constant: Constants) => readonly number[];
+}
 
 /** Time passes. `d` says how far each server's clock advances. */
-export interface Elapse {
-  readonly type: 'Elapse';
+interface Elapse<T extends string = string> {
+  readonly type: T;
   readonly d: Readonly<Record<string, number>>;
 }
 
@@ -17,22 +41,21 @@ function functions(servers: readonly string[], rates: readonly number[]): readon
   );
 }
 
-function isElapse<A extends Tagged>(action: A | Elapse): action is Elapse {
-  return action.type === 'Elapse';
-}
-
 /**
  * The whole system, with `Elapse` as one action of all servers together. Without any rates, time
  * does not pass.
  * @param advance returns the state of a server after its clock has advanced by `d`
  */
-export function withClocks<A extends Tagged>(
+export function withClocks<A extends Tagged, T extends string>(
   code: Model<ObservedRaft, A>,
   servers: readonly string[],
-  rates: readonly number[],
+  time: { readonly type: T; readonly rates: readonly number[] } | undefined,
   advance: (i: string, p: RaftState, d: number) => RaftState | undefined,
-): Model<ObservedRaft, A | Elapse> {
-  const elapses = functions(servers, rates).map((d): Elapse => ({ type: 'Elapse', d }));
+): Model<ObservedRaft, A | Elapse<T>> {
+  if (time === undefined) return code;
+  const { type, rates } = time;
+  const isElapse = (action: A | Elapse<T>): action is Elapse<T> => action.type === type;
+  const elapses = functions(servers, rates).map((d): Elapse<T> => ({ type, d }));
   // The same server state occurs in many states of the system, so the results are cached.
   const elapsed = kept((_: RaftState) => new Map<number, RaftState>());
   const elapse = (i: string, p: RaftState, d: number): RaftState => {
@@ -52,7 +75,33 @@ export function withClocks<A extends Tagged>(
   };
 }
 
-/** The parameter of `Elapse` in the specification. */
-export function elapsed(t: Tla, servers: readonly string[], { d }: Elapse): TlaValue {
-  return t.fn(servers, (i) => t.int(at(d, i)));
+type ElapseStep = (a: Elapse) => readonly SpecStep[];
+
+/** The row of `Elapse` in a table of actions. */
+export function elapseStep(t: Tla, servers: readonly string[], { action }: Clocks): ElapseStep {
+  return ({ d }) => [{ name: action, parameters: [t.fn(servers, (i) => t.int(at(d, i)))] }];
+}
+
+/** The events that running servers have only if time passes. */
+export type TimedEvent = Exclude<RaftExtendedStepAction, RaftStepAction> | Elapse<'Elapse'>;
+
+function isTimed(a: RaftStepAction | TimedEvent): a is TimedEvent {
+  return a.type === 'Elapse' || a.type === 'LeaseRead';
+}
+
+/** Adds these events to the rules for running servers. A read by lease is owed if it is enabled. */
+export function withTimedEvents(
+  { actions, owed, properties = {}, strangers }: Rules<ObservedRaft, RaftStepAction>,
+  specStep: StepOf<ServerAction>,
+  elapse: ElapseStep,
+): Rules<ObservedRaft, RaftStepAction | TimedEvent> {
+  return {
+    actions: { ...actions, LeaseRead: (a: ServerAction) => [specStep(a)], Elapse: elapse },
+    owed(a, to, from) {
+      if (a.type === 'LeaseRead') return [once(specStep(a))];
+      return isTimed(a) ? [] : (owed?.(a, to, from) ?? []);
+    },
+    properties: mapValues(properties, (holds) => (a, to, from) => isTimed(a) || holds(a, to, from)),
+    strangers,
+  };
 }

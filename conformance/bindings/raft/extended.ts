@@ -1,52 +1,48 @@
-/**
- * The binding between spec/raft/RaftExtended.tla and src/raft: follower reads, snapshots in chunks
- * and retained entries.
- */
-import type { Model } from '../../../src/core/index.ts';
+/** RaftExtended.tla, which adds follower reads, snapshots in chunks and retained entries. */
+import { match } from 'ts-pattern';
+import { none } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
+import type { OwedStep } from '../../runner/index.ts';
 import {
   type Abstraction,
   asNumber,
   asNumbers,
-  type Binding,
   type Plain,
-  type SpecStep,
   type Tla,
   type TlaValue,
 } from '../../runner/index.ts';
+import { prefixed, type ServerAction, type StepOf } from '../common/actions.ts';
+import { UNMATCHED_EVENTS } from '../common/by-server.ts';
+import { once, owedIn, perProcess } from '../common/systems.ts';
+import { raftConfig, values } from './binding.ts';
 import {
-  type Named,
-  prefixed,
-  type ServerAction,
-  type StepOf,
-  specStepOf,
-} from '../common/actions.ts';
-import { withDeepModels } from '../common/deep.ts';
-import { perProcess } from '../common/systems.ts';
-import { observedModel } from '../system/model.ts';
-import { raftConfig, sourceOf, values } from './binding.ts';
-import { type Elapse, elapsed, withClocks } from './clocks.ts';
-import { extendedDeepModels, extendedModels, extendedRuns } from './extended-models.ts';
+  extendedDeepModels,
+  extendedModels,
+  extendedRuns,
+  extendedStepModels,
+} from './extended-models.ts';
 import { ACTIONS } from './generated.ts';
 import { type Variable as LeaseVariable, leaseVariables, raftLeaseConfig } from './leases.ts';
+import type { RunningModule } from './step.ts';
+import { raftExtendedStepWide, raftExtendedWide } from './wide.ts';
 
-export type Variable = LeaseVariable | keyof code.Extended;
+type Variable = LeaseVariable | keyof code.Extended;
 
-type Action = Named<code.RaftExtendedAction | Elapse>;
+type Owed = OwedStep<code.ObservedRaft>;
 
-/** The new actions, each with its file in src/raft. */
-const FILES: Readonly<Record<string, string>> = {
-  FollowerRead: 'follower-reads',
-  RequestReadIndex: 'follower-reads',
-  HandleReadIndexRequest: 'follower-reads',
-  SendReadIndexes: 'follower-reads',
-  HandleReadIndexResponse: 'follower-reads',
-  AnswerFollowerReads: 'follower-reads',
-  AppendRetained: 'retained',
-  SendSnapshotChunk: 'chunks',
-  HandleSnapshotChunkRequest: 'chunks',
-  HandleSnapshotChunkResponse: 'chunks',
-} satisfies Readonly<Record<code.ExtendedInput['type'], string>>;
+const ADDED = [
+  'FollowerRead',
+  'RequestReadIndex',
+  'HandleReadIndexRequest',
+  'SendReadIndexes',
+  'HandleReadIndexResponse',
+  'AnswerFollowerReads',
+  'AppendRetained',
+  'SendSnapshotChunk',
+  'HandleSnapshotChunkRequest',
+  'HandleSnapshotChunkResponse',
+] satisfies readonly code.ExtendedInput['type'][];
+const names = prefixed('X', [...ADDED, ...Object.keys(ACTIONS), 'LeaseRead'], ADDED);
 
 /**
  * Builds the code's configuration from the constants of a model. An option that is off is left out,
@@ -61,26 +57,8 @@ export function raftExtendedConfig(constant: (name: string) => Plain): code.Raft
   };
 }
 
-/** How far a clock may advance in one step. Time does not pass without leases. */
-export function ratesOf(constant: (name: string) => Plain): readonly number[] {
-  return constant('Leases') === true ? asNumbers(constant('Rates')) : [];
-}
-
-const ADDED = Object.keys(FILES);
-const names = prefixed('X', [...ADDED, ...Object.keys(ACTIONS), 'LeaseRead', 'Elapse'], ADDED);
-
-/** Maps an action of one server to its step in the specification. */
-export function extendedStepOf(t: Tla): StepOf<ServerAction> {
-  return names.stepOf(specStepOf(t));
-}
-
-/** The step in which time passes. */
-export function elapseStep(t: Tla, servers: readonly string[], a: Elapse): SpecStep {
-  return { name: 'XElapse', parameters: [elapsed(t, servers, a)] };
-}
-
 /** Computes each variable of the specification from a state of the code. */
-export function extendedVariables(
+function extendedVariables(
   t: Tla,
   config: code.RaftModelConfig,
 ): Readonly<Record<Variable, Abstraction<code.ObservedRaft>>> {
@@ -106,40 +84,65 @@ export function extendedVariables(
   };
 }
 
-/** Binds RaftExtended.tla to src/raft. `own` is the code to check, which may be a mutant. */
-export function raftExtendedBinding(
-  own: typeof code = code,
-): Binding<code.ObservedRaft, Action, Variable> {
-  const binding: Binding<code.ObservedRaft, Action, Variable> = {
-    protocol: 'raft',
-    part: 'extended',
-    accept: names.accept,
-    spec: 'spec/raft/MCRaftExtended.tla',
-    models: extendedModels,
-    code: (constant): Model<code.ObservedRaft, Action> => {
-      const config = raftExtendedConfig(constant);
-      const servers = observedModel(own.raftExtended, config, code.raftExtendedObserver(config));
-      const timed = withClocks(
-        servers,
-        config.servers,
-        ratesOf(constant),
-        (i, p, d) => own.protocol.step(config, i, p, { type: 'Elapse', d })?.state,
-      );
-      return names.model(timed);
-    },
-    refinement: (t, constant) => {
-      const config = raftExtendedConfig(constant);
-      const specStep = extendedStepOf(t);
-      const actions = names.table((a: Action['action']) =>
-        a.type === 'Elapse' ? elapseStep(t, config.servers, a) : specStep(a),
-      );
-      return { variables: extendedVariables(t, config), actions };
-    },
-    source: (type) => {
-      const name = type.replace(/^X/, '');
-      const file = name === 'LeaseRead' || name === 'Elapse' ? 'leases' : FILES[name];
-      return file === undefined ? sourceOf(name) : { file: `src/raft/${file}.ts`, name };
-    },
-  };
-  return withDeepModels(binding, names.runs(extendedRuns), extendedDeepModels);
+/** What a server must do for an event, in addition to the duties in step.ts. */
+function moreOwed(
+  specStep: StepOf<ServerAction>,
+  a: code.RaftStepAction,
+  after: code.RaftState,
+  before: code.RaftState,
+): readonly Owed[] {
+  // A repeated message does not change the network, so the duty to repeat it is tested in an empty
+  // network.
+  const again = (action: ServerAction): readonly Owed[] =>
+    owedIn<never>(none(), once(specStep(action)));
+  return match<code.RaftStepAction, readonly Owed[]>(a)
+    .with({ type: 'ClientRead' }, ({ i, r }) =>
+      // No client uses a name twice, so that event never occurs for a read that the server still
+      // asks about.
+      code.extendedOf(before).asking.includes(r)
+        ? []
+        : ['FollowerRead', 'RequestReadIndex'].map((type) => once(specStep({ type, i, r }))),
+    )
+    .with({ type: 'HeartbeatTimeout' }, ({ i }) =>
+      code.extendedOf(after).asking.flatMap((r) => again({ type: 'RequestReadIndex', i, r })),
+    )
+    .with({ type: 'Receive', m: { type: 'SnapshotChunkResponse' } }, ({ i, m: { from: j } }) =>
+      code.extendedOf(after).offsets[j] === code.extendedOf(before).offsets[j]
+        ? []
+        : again({ type: 'SendSnapshotChunk', i, j }),
+    )
+    .otherwise(() => []);
 }
+
+export const raftExtended: RunningModule = {
+  spec: 'spec/raft/MCRaftExtended.tla',
+  config: raftExtendedConfig,
+  variables: extendedVariables,
+  names,
+  clocks: {
+    action: 'XElapse',
+    // Time does not pass without leases.
+    rates: (constant) => (constant('Leases') === true ? asNumbers(constant('Rates')) : []),
+  },
+  actions: {
+    part: 'extended',
+    assembly: 'raftExtended',
+    observer: code.raftExtendedObserver,
+    accept: names.accept,
+    models: extendedModels,
+    deep: { runs: names.runs(extendedRuns), models: extendedDeepModels },
+    wide: raftExtendedWide,
+  },
+  steps: {
+    part: 'extended-step',
+    assembly: 'raftExtendedStep',
+    observer: 'raftExtendedStepObserver',
+    atOnce: ['SendReadIndexes', 'AnswerFollowerReads'],
+    replication: ['AppendRetained', 'SendSnapshotChunk'],
+    owed: moreOwed,
+    // Time need not pass.
+    accept: { unmatched: UNMATCHED_EVENTS, skippable: ['Elapse'] },
+    models: extendedStepModels,
+    wide: raftExtendedStepWide,
+  },
+};

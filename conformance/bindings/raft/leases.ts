@@ -1,40 +1,35 @@
 /**
- * The binding between spec/raft/RaftLease.tla and src/raft/leases.ts. The specification calls every
- * step that does not involve time `Untimed`. The binding of Raft.tla checks those steps one by one.
+ * RaftLease.tla, which specifies src/raft/leases.ts, and its models. It calls every step that does
+ * not involve time `Untimed`. The models of Raft.tla check those steps one by one.
  */
-import { at, type Model, mapOf } from '../../../src/core/index.ts';
-import {
-  type Lease,
-  type ObservedRaft,
-  type RaftLeaseAction,
-  type RaftModelConfig,
-  raftLease,
-  raftLeaseObserver,
-} from '../../../src/raft/index.ts';
+
+import { at, mapOf } from '../../../src/core/index.ts';
+import type { Lease, ObservedRaft, RaftModelConfig } from '../../../src/raft/index.ts';
+import { raftLeaseObserver } from '../../../src/raft/index.ts';
+import type { Abstraction } from '../../runner/index.ts';
 import {
   asMap,
   asNames,
   asNumber,
   asNumbers,
-  type Binding,
   ofPart,
   type Plain,
-  type Refinement,
   type Tla,
 } from '../../runner/index.ts';
-import { grouped, type Named, specStepOf, specStepWith } from '../common/actions.ts';
+import type { ServerAction, StepOf } from '../common/actions.ts';
+import { grouped, specStepOf, specStepWith } from '../common/actions.ts';
 import { modelsOf } from '../common/models.ts';
 import { networkOf, processesOf } from '../common/systems.ts';
-import { observedModel } from '../system/model.ts';
+import type { RaftModule } from './binding.ts';
 import { raftConfig, raftVariables, values } from './binding.ts';
-import { type Elapse, elapsed, withClocks } from './clocks.ts';
 import type { Variable as RaftVariable } from './generated.ts';
 import { raftWalks } from './walks.ts';
+import { raftLeaseWide } from './wide.ts';
 
 export type Variable = RaftVariable | 'promise' | 'lease' | 'permitted';
 
 /** The names in RaftLease.tla of the actions that involve time. */
-const NAMES = {
+const NAMES: Readonly<Record<string, string>> = {
   Timeout: 'TimedTimeout',
   UpdateTerm: 'TimedUpdateTerm',
   HandleRequestPreVoteRequest: 'TimedHandleRequestPreVoteRequest',
@@ -53,16 +48,9 @@ const NAMES = {
   HandleTimeoutNowRequest: 'TimedHandleTimeoutNowRequest',
   Restart: 'TimedRestart',
   LoseQuorum: 'TimedLoseQuorum',
-} as const;
+};
 
-type Name = (typeof NAMES)[keyof typeof NAMES] | 'Untimed';
-const names = grouped<Name>(NAMES, 'Untimed');
-
-type Action =
-  | Named<RaftLeaseAction, Exclude<Name, 'TimedReconfigure'>>
-  | Named<RaftLeaseAction, 'TimedReconfigure'>
-  | Elapse;
-type Table = Refinement<ObservedRaft, Action, Variable>;
+const names = grouped(NAMES, 'Untimed');
 
 /** Builds the code's configuration from the constants of a model. */
 export function raftLeaseConfig(constant: (name: string) => Plain): RaftModelConfig {
@@ -112,35 +100,17 @@ function led({ servers }: RaftModelConfig, s: ObservedRaft): ObservedRaft {
   };
 }
 
-/** The whole system, with `Elapse` as one action of all servers together. */
-function timedModel(
-  assembly: typeof raftLease,
-  config: RaftModelConfig,
-  rates: readonly number[],
-  startsLed: boolean,
-): Model<ObservedRaft, Action> {
-  const servers = observedModel(assembly, config, raftLeaseObserver(config));
-  const named = names.model(servers);
-  const timed = withClocks(
-    named,
-    config.servers,
-    rates,
-    (i, p, d) => assembly.protocol.step(config, i, p, { type: 'Elapse', d })?.state,
-  );
-  return { ...timed, init: () => timed.init().map((s) => (startsLed ? led(config, s) : s)) };
-}
-
-/** The name and the parameters of each step in the specification. */
-function steps(t: Tla, { servers }: RaftModelConfig): Table['actions'] {
-  return {
-    ...names.table(names.stepOf(specStepOf(t))),
-    TimedReconfigure: ({ type, action }) => [specStepWith(t, type, action.i)],
-    Elapse: (a) => [{ name: 'Elapse', parameters: [elapsed(t, servers, a)] }],
-  };
+/** `TimedReconfigure` stands for every change of the voters, and has only the parameter `i`. */
+function stepOf(t: Tla): StepOf<ServerAction> {
+  const specStep = specStepOf(t);
+  return (a) => (NAMES[a.type] === 'TimedReconfigure' ? specStepWith(t, a.type, a.i) : specStep(a));
 }
 
 /** Computes the variables of RaftLease.tla. Without leases, they keep their initial values. */
-export function leaseVariables(t: Tla, config: RaftModelConfig): Table['variables'] {
+export function leaseVariables(
+  t: Tla,
+  config: RaftModelConfig,
+): Readonly<Record<Variable, Abstraction<ObservedRaft>>> {
   const { servers } = config;
   const { message } = values(t);
   const lease = t.cached((x: Lease) =>
@@ -165,8 +135,7 @@ export function leaseVariables(t: Tla, config: RaftModelConfig): Table['variable
 /** The actions that depose a leader. */
 const RARE = ['TimedTimeout', 'TimedRestart', 'TimedLoseQuorum', 'TimedSendTimeoutNow'];
 
-/** The models of RaftLease.tla. */
-const raftLeaseModels = modelsOf('MCRaftLease', [
+const models = modelsOf('MCRaftLease', [
   { name: 'small', size: 'small' },
   { name: 'lease', config: 'MCRaftLease.cfg' },
   { name: 'leaves' },
@@ -185,30 +154,21 @@ const raftLeaseModels = modelsOf('MCRaftLease', [
   { name: 'quorum' },
 ]);
 
-/** Binds RaftLease.tla to src/raft. `assembly` is the code to check, which may be a mutant. */
-export function raftLeaseBinding(
-  assembly: typeof raftLease = raftLease,
-): Binding<ObservedRaft, Action, Variable> {
-  return {
-    protocol: 'raft',
+export const raftLease: RaftModule = {
+  spec: 'spec/raft/MCRaftLease.tla',
+  config: raftLeaseConfig,
+  variables: leaseVariables,
+  names,
+  stepOf,
+  clocks: { action: 'Elapse', rates: (constant) => asNumbers(constant('Rates')) },
+  actions: {
     part: 'lease',
+    assembly: 'raftLease',
+    observer: raftLeaseObserver,
+    start: (s, c, constant) => (constant('StartsLed') === true ? led(c, s) : s),
+    file: 'src/raft/leases.ts',
     accept: names.accept,
-    spec: 'spec/raft/MCRaftLease.tla',
-    models: raftLeaseModels,
-    code: (constant) =>
-      timedModel(
-        assembly,
-        raftLeaseConfig(constant),
-        asNumbers(constant('Rates')),
-        constant('StartsLed') === true,
-      ),
-    refinement: (t, constant): Table => {
-      const config = raftLeaseConfig(constant);
-      return { variables: leaseVariables(t, config), actions: steps(t, config) };
-    },
-    source: (name) =>
-      name === 'Untimed'
-        ? { file: 'src/raft/protocol.ts', name: 'step' }
-        : { file: 'src/raft/leases.ts', name },
-  };
-}
+    models,
+    wide: raftLeaseWide,
+  },
+};

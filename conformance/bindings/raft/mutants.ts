@@ -1,4 +1,5 @@
 /** Bugs that implementations of Raft had, or could have, as edits to src/raft. */
+
 import { mapValues } from '../../../src/core/index.ts';
 import {
   invariants,
@@ -16,9 +17,9 @@ import {
 } from '../../mutation/index.ts';
 import type { Plain } from '../../runner/index.ts';
 import { boundStory, bugStory, modelStory, raftBinding, raftConfig } from './binding.ts';
-import { raftExtendedBinding, raftExtendedConfig } from './extended.ts';
-import { raftExtendedStepBinding } from './extended-step.ts';
-import { raftLeaseBinding, raftLeaseConfig } from './leases.ts';
+import { raftCore } from './core.ts';
+import { raftExtended, raftExtendedConfig } from './extended.ts';
+import { raftLease, raftLeaseConfig } from './leases.ts';
 import { quorumMutants } from './mutants-check-quorum.ts';
 import { extendedMutants } from './mutants-extended.ts';
 import { leaseMutants } from './mutants-leases.ts';
@@ -549,7 +550,7 @@ export function raftProperties(
   };
 }
 
-const core = boundByModels('raft', (own?: Code) => raftBinding(own?.raft, own), {
+const core = boundByModels('raft', (own?: Code) => raftBinding(raftCore, own), {
   limits: { states: 50_000, walks: 300, steps: 40 },
   properties: raftProperties,
 });
@@ -558,10 +559,10 @@ const core = boundByModels('raft', (own?: Code) => raftBinding(own?.raft, own), 
  * Running servers. Only the comparison with the specification judges their mutants, because the
  * properties describe single actions.
  */
-const step = boundByModels('raft/step', (own?: Code) => raftStepBinding(own?.raftStep, own));
+const step = boundByModels('raft/step', (own?: Code) => raftStepBinding(raftCore, own));
 
 /** Servers with leases. */
-const lease = boundByModels('raft/lease', (own?: Code) => raftLeaseBinding(own?.raftLease), {
+const lease = boundByModels('raft/lease', (own?: Code) => raftBinding(raftLease, own), {
   limits: { states: 10_000, walks: 0, steps: 0 },
   properties: (constant) => {
     const c = raftLeaseConfig(constant);
@@ -576,7 +577,7 @@ const lease = boundByModels('raft/lease', (own?: Code) => raftLeaseBinding(own?.
 });
 
 /** Servers with follower reads, chunks and retained entries. */
-const extended = boundByModels('raft/extended', (own?: Code) => raftExtendedBinding(own), {
+const extended = boundByModels('raft/extended', (own?: Code) => raftBinding(raftExtended, own), {
   limits: { states: 10_000, walks: 0, steps: 0 },
   properties: (constant) => {
     const c = raftExtendedConfig(constant);
@@ -586,7 +587,7 @@ const extended = boundByModels('raft/extended', (own?: Code) => raftExtendedBind
   },
 });
 const extendedStep = boundByModels('raft/extended-step', (own?: Code) =>
-  raftExtendedStepBinding(own),
+  raftStepBinding(raftExtended, own),
 );
 
 /** The mutants R1 to R56 of Raft, of which R44 is the control. */

@@ -1,9 +1,10 @@
 /**
- * The binding between spec/raft/Raft.tla and running servers (src/raft/step.ts). Each event is a
- * sequence of actions of the specification, and `plan` reports which ones.
+ * The binding of running servers (src/raft/step.ts). Each event is a sequence of actions of the
+ * specification, and `plan` reports which ones.
  */
 
 import { match } from 'ts-pattern';
+import type { Tagged } from '../../../src/core/index.ts';
 import { at, compare, find, kept, type Model, mapOf } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import {
@@ -17,47 +18,27 @@ import {
   type RaftModelConfig,
   type RaftState,
   type RaftStepAction,
-  raftStep,
   sender,
   Voters,
 } from '../../../src/raft/index.ts';
 import { Committable, ConfigIndexes } from '../../../src/raft/log.ts';
-import type { Binding, OwedStep, Refinement, Stranger } from '../../runner/index.ts';
-import { actionTable, type ServerAction, type StepOf, specStepOf } from '../common/actions.ts';
+import type { Binding, OwedStep, Refinement } from '../../runner/index.ts';
+import { actionTable, type ServerAction, type StepOf } from '../common/actions.ts';
 import {
   MEMBER_CHANGES,
   owedByServer,
   plannedByServer,
   rememberingObserver,
-  UNMATCHED_EVENTS,
 } from '../common/by-server.ts';
-import { withDeepModels } from '../common/deep.ts';
-import { modelsOf } from '../common/models.ts';
+import { bindingOf, type ModelGroup, type Rules } from '../common/modules.ts';
 import { once, owedIn, strangersOf } from '../common/systems.ts';
 import { observedModel } from '../system/model.ts';
-import { type RaftCode, raftConfig, raftHelpers, raftVariables } from './binding.ts';
-import { deepStepModels, stepRuns } from './deep.ts';
-import type { Variable } from './generated.ts';
-import { raftWalks } from './walks.ts';
-
-/** These models allow more messages than the others, because one event may send to every member. */
-const models = modelsOf('MCRaft_step', [
-  { name: 'replication', config: 'models/MCRaft_step.cfg' },
-  { name: 'reads' },
-  { name: 'membership' },
-  { name: 'pipelined' },
-  { name: 'defaults' },
-  { name: 'rejected' },
-  { name: 'joint' },
-  { name: 'walks', walks: raftWalks(4, 150) },
-  { name: 'quorum', config: 'models/MCRaft_quorum_together.cfg' },
-]);
+import { type RaftCode, type RaftModule, stepIn } from './binding.ts';
+import { elapseStep, type TimedEvent, withClocks, withTimedEvents } from './clocks.ts';
 
 type Owed = OwedStep<ObservedRaft>;
 type Received = Extract<RaftStepAction, { readonly type: 'Receive' }>;
-type Table = Omit<Refinement<ObservedRaft, RaftStepAction, Variable>, 'strangers'> & {
-  readonly strangers: (s: ObservedRaft) => readonly Stranger<ObservedRaft, Received>[];
-};
+type Table = Refinement<ObservedRaft, RaftStepAction, string>;
 
 /** Adds the parameters `i` and `j` of the specification to an input. */
 function actionOf(
@@ -230,15 +211,25 @@ const AT_ONCE = ['BecomeCandidate', 'BecomeLeader', 'Apply', 'AnswerReads', 'Lea
  */
 const REPLICATION = ['AppendEntries', 'InstallSnapshot'];
 
-/**
- * Adapts the binding to a module that extends Raft.tla, and that may add actions to `AT_ONCE` and
- * `REPLICATION`.
- */
-export interface Dialect {
-  readonly specStep: StepOf<ServerAction>;
-  readonly atOnce?: readonly string[];
-  readonly replication?: readonly string[];
-  readonly moreOwed?: (a: RaftStepAction, after: RaftState, before: RaftState) => readonly Owed[];
+/** A module that also has models of running servers. */
+export interface RunningModule<A extends Tagged = Tagged> extends RaftModule<A> {
+  readonly steps: ModelGroup<RaftModelConfig, ObservedRaft> & {
+    readonly assembly: 'raftStep' | 'raftExtendedStep';
+    readonly observer: 'raftStepObserver' | 'raftExtendedStepObserver';
+    /** The module's additions to `AT_ONCE`, `REPLICATION` and `owedSteps`. */
+    readonly atOnce?: readonly string[];
+    readonly replication?: readonly string[];
+    readonly owed?: (
+      specStep: StepOf<ServerAction>,
+      a: RaftStepAction,
+      after: RaftState,
+      before: RaftState,
+    ) => readonly Owed[];
+  };
+}
+
+export function hasSteps(module: RaftModule): module is RunningModule {
+  return 'steps' in module;
 }
 
 /**
@@ -247,19 +238,22 @@ export interface Dialect {
  * `AT_ONCE`. A leader must also send new entries, and send more to a follower whose reply has moved
  * it and that is still behind. With batching, the heartbeat event names the receivers instead.
  */
-function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table['owed']> {
+function owedSteps(
+  added: RunningModule['steps'],
+  specStep: StepOf<ServerAction>,
+  config: RaftModelConfig,
+): NonNullable<Table['owed']> {
   const { servers, batching = false } = config;
-  const { specStep } = dialect;
   const replication = mapOf(servers, (i) =>
     mapOf(servers, (j) => {
-      const unless = [...REPLICATION, ...(dialect.replication ?? [])].map((type) =>
+      const unless = [...REPLICATION, ...(added.replication ?? [])].map((type) =>
         specStep({ type, i, j }),
       );
       return unless.map((step): Owed => ({ ...step, unless }));
     }),
   );
   const settled = mapOf(servers, (i) => [
-    ...[...AT_ONCE, ...(dialect.atOnce ?? [])].map((type) => specStep({ type, i })),
+    ...[...AT_ONCE, ...(added.atOnce ?? [])].map((type) => specStep({ type, i })),
     ...servers.map((j) => specStep({ type: 'SendTimeoutNow', i, j })),
   ]);
   const commits = mapOf(servers, (i) => specStep({ type: 'AdvanceCommitIndex', i }));
@@ -309,7 +303,7 @@ function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table
     );
     const commit = coversConfig ? [at(commits, a.i)] : [];
     const caused = a.type === 'Receive' ? received(a, after, before) : requested(a);
-    const more = dialect.moreOwed?.(a, after, before) ?? [];
+    const more = added.owed?.(specStep, a, after, before) ?? [];
     return [
       ...caused,
       ...commit,
@@ -320,58 +314,45 @@ function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table
   });
 }
 
-/** Everything in the binding except the variables. */
-export function eventRules(
-  dialect: Dialect,
-  config: RaftModelConfig,
-  own: RaftCode,
-): Omit<Table, 'variables'> {
+function voteRequest(to: string, candidateId: string, { currentTerm }: RaftState): RaftMessage {
   return {
-    actions: steps(dialect.specStep, config, own),
-    owed: owedSteps(dialect, config),
-    properties: properties(config),
-    strangers: strangersOf(config.servers, (to, candidateId, { currentTerm }): RaftMessage => {
-      return {
-        type: 'RequestVoteRequest',
-        to,
-        term: currentTerm + 1,
-        candidateId,
-        lastLogIndex: 0,
-        lastLogTerm: 0,
-      };
-    }),
+    type: 'RequestVoteRequest',
+    to,
+    term: currentTerm + 1,
+    candidateId,
+    lastLogIndex: 0,
+    lastLogTerm: 0,
   };
 }
 
-/**
- * Binds Raft.tla to running servers.
- * @param assembly the code to check
- * @param own the module that `assembly` comes from, which may be a mutant
- */
+/** Binds running servers to a module. `own` is the code to check, which may be a mutant. */
 export function raftStepBinding(
-  assembly: typeof raftStep = raftStep,
+  module: RunningModule,
   own: RaftCode = code,
-): Binding<ObservedRaft, RaftStepAction, Variable> {
-  const binding: Binding<ObservedRaft, RaftStepAction, Variable> = {
+): Binding<ObservedRaft, RaftStepAction | TimedEvent> {
+  const { clocks } = module;
+  const { assembly, observer } = module.steps;
+  return bindingOf(module, module.steps, {
     protocol: 'raft',
-    part: 'step',
-    accept: { unmatched: UNMATCHED_EVENTS },
     relation: 'refines',
-    spec: 'spec/raft/MCRaft.tla',
-    models,
-    code: (constant): Model<ObservedRaft, RaftStepAction> => {
-      const config = raftConfig(constant);
-      return observedModel(assembly, config, rememberingObserver(own.raftStepObserver(config)));
-    },
-    refinement: (t, constant): Table => {
-      const config = raftConfig(constant);
-      return {
-        variables: raftVariables(t, config),
-        ...eventRules({ specStep: specStepOf(t) }, config, own),
-        helpers: raftHelpers(t, own),
+    code: (c, constant): Model<ObservedRaft, RaftStepAction | TimedEvent> =>
+      withClocks(
+        observedModel(own[assembly], c, rememberingObserver(own[observer](c))),
+        c.servers,
+        clocks && { type: 'Elapse' as const, rates: clocks.rates(constant) },
+        (i, p, d) => own.step(c, i, p, { type: 'Elapse', d }).state,
+      ),
+    rules: (t, c) => {
+      const specStep = stepIn(module, t);
+      const rules: Rules<ObservedRaft, RaftStepAction> = {
+        actions: steps(specStep, c, own),
+        owed: owedSteps(module.steps, specStep, c),
+        properties: properties(c),
+        strangers: strangersOf(c.servers, voteRequest),
+        helpers: module.helpers?.(t, own),
       };
+      return clocks ? withTimedEvents(rules, specStep, elapseStep(t, c.servers, clocks)) : rules;
     },
     source: () => ({ file: 'src/raft/step.ts', name: 'step' }),
-  };
-  return withDeepModels(binding, stepRuns, deepStepModels);
+  });
 }

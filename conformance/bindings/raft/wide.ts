@@ -1,24 +1,14 @@
 /**
- * The wide models of Raft's five bindings. A generated configuration has any number of voters, so
- * few sizes of `Server` are needed.
+ * The wide models of Raft. A generated configuration has any number of voters, so few sizes
+ * of `Server` are needed.
  */
 
-import { kept, type Tagged } from '../../../src/core/index.ts';
 import { MAX_ENTRIES } from '../../../src/raft/constants.ts';
 import type { ObservedRaft, RaftModelConfig } from '../../../src/raft/index.ts';
-import type {
-  FarRuns,
-  Plain,
-  StateArbitrary,
-  StateTools,
-  Wide,
-  WideModel,
-} from '../../runner/index.ts';
+import type { FarRuns, WideModel } from '../../runner/index.ts';
+import type { WideModels } from '../common/modules.ts';
 import { varied } from '../common/varied.ts';
 import { setOf, withoutOld } from '../common/wide.ts';
-import { raftConfig } from './binding.ts';
-import { raftExtendedConfig } from './extended.ts';
-import { raftLeaseConfig } from './leases.ts';
 import { isPossible, MAX_RECORDED_INDEX, raftState } from './wide-states.ts';
 
 /** The actions and events that depose a leader, stop its work, or change its voters. */
@@ -84,25 +74,17 @@ function leases(servers: number, rates: string): readonly string[] {
 
 const MIXED_TIMES = ['TimeoutOf <- ShorterOnSecond', 'LeaseTimeOf <- ShorterLeaseOnSecond'];
 
-/** The generator does not use the code, so this fits every binding, whatever its actions are. */
-interface RaftWide extends Pick<Wide<ObservedRaft, Tagged>, 'models' | 'isPossible' | 'lose'> {
-  states(tools: Omit<StateTools<ObservedRaft, Tagged>, 'code'>): StateArbitrary<ObservedRaft>;
-}
+type RaftWide = WideModels<RaftModelConfig, ObservedRaft>;
 
 function wide(
-  configOf: (constant: (name: string) => Plain) => RaftModelConfig,
   { isSettled, turn }: { readonly isSettled: boolean; readonly turn: number },
   models: readonly WideModel[],
 ): RaftWide {
-  const keptConfig = kept(configOf);
   return {
     models: varied('raft', models, turn),
-    isPossible: (state, constant) => isPossible(keptConfig(constant), state),
+    isPossible: (state, c) => isPossible(c, state),
     lose: withoutOld,
-    states: ({ constant, drawn }) => {
-      const c = configOf(constant);
-      return drawn((draw) => raftState(draw, c, isSettled));
-    },
+    state: (draw, c) => raftState(draw, c, isSettled),
   };
 }
 
@@ -112,7 +94,7 @@ const PLAIN = 'models/MCRaft_step_walks.cfg';
 const TIMED = 'models/MCRaftLease_walks.cfg';
 const EXTENDED = 'models/MCRaftExtended_walks.cfg';
 
-export const raftWide: RaftWide = wide(raftConfig, { isSettled: false, turn: 0 }, [
+export const raftWide: RaftWide = wide({ isSettled: false, turn: 0 }, [
   {
     name: 'wide_9',
     config: PLAIN,
@@ -144,7 +126,7 @@ export const raftWide: RaftWide = wide(raftConfig, { isSettled: false, turn: 0 }
   },
 ]);
 
-export const raftStepWide: RaftWide = wide(raftConfig, { isSettled: true, turn: 2 }, [
+export const raftStepWide: RaftWide = wide({ isSettled: true, turn: 2 }, [
   {
     name: 'wide_4',
     config: PLAIN,
@@ -160,7 +142,7 @@ export const raftStepWide: RaftWide = wide(raftConfig, { isSettled: true, turn: 
   },
 ]);
 
-export const raftLeaseWide: RaftWide = wide(raftLeaseConfig, { isSettled: false, turn: 1 }, [
+export const raftLeaseWide: RaftWide = wide({ isSettled: false, turn: 1 }, [
   {
     name: 'wide_4',
     config: TIMED,
@@ -170,7 +152,7 @@ export const raftLeaseWide: RaftWide = wide(raftLeaseConfig, { isSettled: false,
   },
 ]);
 
-export const raftExtendedWide: RaftWide = wide(raftExtendedConfig, { isSettled: false, turn: 2 }, [
+export const raftExtendedWide: RaftWide = wide({ isSettled: false, turn: 2 }, [
   {
     name: 'wide_6',
     config: EXTENDED,
@@ -206,42 +188,38 @@ export const raftExtendedWide: RaftWide = wide(raftExtendedConfig, { isSettled: 
   },
 ]);
 
-export const raftExtendedStepWide: RaftWide = wide(
-  raftExtendedConfig,
-  { isSettled: true, turn: 0 },
-  [
-    {
-      name: 'wide_5',
-      config: EXTENDED,
-      constants: [
-        ...cluster(5, 2),
-        ...LARGE_INDEXES,
-        ...leases(5, '{90}'),
-        SOME_TERMS,
-        TWO_VALUES,
-        'ChunkSize = 0',
-        'MaxRetained = 0',
-      ],
-      far: far(100, RARE_EVENTS),
-      generated: 40,
-    },
-    {
-      name: 'wide_7',
-      config: EXTENDED,
-      constants: [
-        ...cluster(7, 2),
-        ...LARGE_INDEXES,
-        ...UNPIPELINED,
-        SOME_TERMS,
-        TWO_VALUES,
-        'LeaseTime = 0',
-        'PreVote = FALSE',
-        'MaxEntries = 5',
-        'ChunkSize = 10',
-        'MaxRetained = 8',
-      ],
-      far: far(80, RARE_EVENTS),
-      generated: 30,
-    },
-  ],
-);
+export const raftExtendedStepWide: RaftWide = wide({ isSettled: true, turn: 0 }, [
+  {
+    name: 'wide_5',
+    config: EXTENDED,
+    constants: [
+      ...cluster(5, 2),
+      ...LARGE_INDEXES,
+      ...leases(5, '{90}'),
+      SOME_TERMS,
+      TWO_VALUES,
+      'ChunkSize = 0',
+      'MaxRetained = 0',
+    ],
+    far: far(100, RARE_EVENTS),
+    generated: 40,
+  },
+  {
+    name: 'wide_7',
+    config: EXTENDED,
+    constants: [
+      ...cluster(7, 2),
+      ...LARGE_INDEXES,
+      ...UNPIPELINED,
+      SOME_TERMS,
+      TWO_VALUES,
+      'LeaseTime = 0',
+      'PreVote = FALSE',
+      'MaxEntries = 5',
+      'ChunkSize = 10',
+      'MaxRetained = 8',
+    ],
+    far: far(80, RARE_EVENTS),
+    generated: 30,
+  },
+]);

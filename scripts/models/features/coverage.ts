@@ -4,6 +4,8 @@
  */
 
 import { dirname, join } from 'node:path';
+import type { SpecModule } from '../../../conformance/bindings/common/modules.ts';
+import { bindings } from '../../../conformance/bindings/index.ts';
 import { constantValue } from '../../../conformance/checker/index.ts';
 import {
   type AnyBinding,
@@ -20,6 +22,15 @@ import { ownSettingsOf, type ServerSetting } from './own-settings.ts';
 interface Source<C> {
   readonly binding: Omit<AnyBinding, 'open'>;
   readonly config: (constant: (name: string) => Plain) => C;
+}
+
+/** The models of these modules, for both bindings of their protocol. */
+export function sourcesIn<C>(
+  ...modules: readonly Pick<SpecModule<C, never>, 'spec' | 'config'>[]
+): readonly Source<C>[] {
+  return modules.flatMap(({ spec, config }) =>
+    bindings.filter((binding) => binding.spec === spec).map((binding) => ({ binding, config })),
+  );
 }
 
 /** The settings `S` that the protocol's code takes, and that running servers use. */

@@ -1,27 +1,11 @@
 /** MultiPaxos: the features and settings that the default models must cover. */
-import {
-  multiPaxosBinding,
-  multiPaxosConfig,
-} from '../../../conformance/bindings/multi-paxos/binding.ts';
-import {
-  extendedConfig,
-  multiPaxosExtendedBinding,
-} from '../../../conformance/bindings/multi-paxos/extended.ts';
-import { multiPaxosExtendedStepBinding } from '../../../conformance/bindings/multi-paxos/extended-step.ts';
-import {
-  membersBinding,
-  membersConfig,
-  membersStepBinding,
-} from '../../../conformance/bindings/multi-paxos/members.ts';
-import {
-  snapshotsBinding,
-  snapshotsConfig,
-  snapshotsStepBinding,
-} from '../../../conformance/bindings/multi-paxos/snapshots.ts';
-import { multiPaxosStepBinding } from '../../../conformance/bindings/multi-paxos/step.ts';
+import { multiPaxosCore } from '../../../conformance/bindings/multi-paxos/core.ts';
+import { multiPaxosExtended } from '../../../conformance/bindings/multi-paxos/extended.ts';
+import { multiPaxosMembers } from '../../../conformance/bindings/multi-paxos/members.ts';
+import { multiPaxosSnapshots } from '../../../conformance/bindings/multi-paxos/snapshots.ts';
 import type { MultiPaxosConfig, MultiPaxosModelConfig } from '../../../src/multi-paxos/index.ts';
 import { multiPaxos } from '../../../src/replica/protocols/multi-paxos.ts';
-import type { Features } from './coverage.ts';
+import { type Features, sourcesIn } from './coverage.ts';
 
 /**
  * The settings of a server in a cluster that started with three members, and that two more servers
@@ -39,16 +23,7 @@ function server(acceptQuorum?: number): MultiPaxosConfig {
 
 export const multiPaxosFeatures: Features<MultiPaxosModelConfig, MultiPaxosConfig> = {
   title: 'MultiPaxos',
-  sources: [
-    { binding: multiPaxosBinding(), config: multiPaxosConfig },
-    { binding: multiPaxosStepBinding(), config: multiPaxosConfig },
-    { binding: snapshotsBinding(), config: snapshotsConfig },
-    { binding: snapshotsStepBinding(), config: snapshotsConfig },
-    { binding: membersBinding(), config: membersConfig },
-    { binding: membersStepBinding(), config: membersConfig },
-    { binding: multiPaxosExtendedBinding(), config: extendedConfig },
-    { binding: multiPaxosExtendedStepBinding(), config: extendedConfig },
-  ],
+  sources: sourcesIn(multiPaxosCore, multiPaxosSnapshots, multiPaxosMembers, multiPaxosExtended),
   features: {
     'three voters': ({ replicas, voters = replicas }) => voters.length >= 3,
     'five members': ({ replicas }) => replicas.length >= 5,

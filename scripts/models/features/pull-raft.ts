@@ -1,20 +1,8 @@
 /** Pull-based Raft: the features and settings that the default models must cover. */
 
-import {
-  pullRaftBinding,
-  pullRaftConfig,
-} from '../../../conformance/bindings/pull-raft/binding.ts';
-import {
-  pullRaftMembersBinding,
-  pullRaftMembersConfig,
-  pullRaftMembersStepBinding,
-} from '../../../conformance/bindings/pull-raft/members.ts';
-import {
-  pullRaftSyncBinding,
-  pullRaftSyncConfig,
-  pullRaftSyncStepBinding,
-} from '../../../conformance/bindings/pull-raft/snapshots.ts';
-import { pullRaftStepBinding } from '../../../conformance/bindings/pull-raft/step.ts';
+import { pullRaftCore } from '../../../conformance/bindings/pull-raft/core.ts';
+import { pullRaftMembers } from '../../../conformance/bindings/pull-raft/members.ts';
+import { pullRaftSync } from '../../../conformance/bindings/pull-raft/snapshots.ts';
 import {
   Chaining,
   CheckQuorum,
@@ -28,7 +16,7 @@ import {
 } from '../../../src/pull-raft/constants.ts';
 import type { PullRaftConfig, PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
 import { pullRaft } from '../../../src/replica/protocols/pull-raft.ts';
-import type { Features } from './coverage.ts';
+import { type Features, sourcesIn } from './coverage.ts';
 
 /**
  * True if a member can pull from a primary after it has led or has pulled from an earlier primary.
@@ -79,14 +67,7 @@ function serverWith(voters: readonly string[]): PullRaftConfig {
 // it has none of these settings.
 export const pullRaftFeatures: Features<PullRaftModelConfig, PullRaftConfig> = {
   title: 'pull-based Raft',
-  sources: [
-    { binding: pullRaftBinding(), config: pullRaftConfig },
-    { binding: pullRaftStepBinding(), config: pullRaftConfig },
-    { binding: pullRaftSyncBinding(), config: pullRaftSyncConfig },
-    { binding: pullRaftSyncStepBinding(), config: pullRaftSyncConfig },
-    { binding: pullRaftMembersBinding(), config: pullRaftMembersConfig },
-    { binding: pullRaftMembersStepBinding(), config: pullRaftMembersConfig },
-  ],
+  sources: sourcesIn(pullRaftCore, pullRaftSync, pullRaftMembers),
   features: {
     'three voters': ({ voters }) => voters.length > 2,
     'five members': ({ servers }) => servers.length > 4,

@@ -1,18 +1,13 @@
 /** Raft: the features and settings that the default models must cover. */
 
-import { raftBinding, raftConfig } from '../../../conformance/bindings/raft/binding.ts';
-import {
-  raftExtendedBinding,
-  raftExtendedConfig,
-} from '../../../conformance/bindings/raft/extended.ts';
-import { raftExtendedStepBinding } from '../../../conformance/bindings/raft/extended-step.ts';
-import { raftLeaseBinding, raftLeaseConfig } from '../../../conformance/bindings/raft/leases.ts';
-import { raftStepBinding } from '../../../conformance/bindings/raft/step.ts';
+import { raftCore } from '../../../conformance/bindings/raft/core.ts';
+import { raftExtended } from '../../../conformance/bindings/raft/extended.ts';
+import { raftLease } from '../../../conformance/bindings/raft/leases.ts';
 import { CheckQuorum, MaxEntries, NoOp, Pipelining, PreVote } from '../../../src/raft/constants.ts';
 import type { LeaseTimes, RaftConfig, RaftModelConfig } from '../../../src/raft/index.ts';
 import { leaseTimesOf } from '../../../src/raft/leases.ts';
 import { raft } from '../../../src/replica/protocols/raft.ts';
-import type { Features } from './coverage.ts';
+import { type Features, sourcesIn } from './coverage.ts';
 import { differ } from './own-settings.ts';
 
 const CLOCKS = 'Clocks multiply the states, so only random walks combine these features.';
@@ -37,13 +32,7 @@ function withDefaults(c: RaftConfig): RaftConfig {
 
 export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
   title: 'Raft',
-  sources: [
-    { binding: raftLeaseBinding(), config: raftLeaseConfig },
-    { binding: raftBinding(), config: raftConfig },
-    { binding: raftStepBinding(), config: raftConfig },
-    { binding: raftExtendedBinding(), config: raftExtendedConfig },
-    { binding: raftExtendedStepBinding(), config: raftExtendedConfig },
-  ],
+  sources: sourcesIn(raftLease, raftCore, raftExtended),
   features: {
     'three voters': ({ initVoters }) => initVoters.length > 2,
     'two leaders': ({ bounds }) => new Set(bounds.electable.flat()).size > 1,

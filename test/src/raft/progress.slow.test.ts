@@ -2,10 +2,12 @@
  * The unmodified code satisfies the properties of src/raft/progress.ts, in the models where mutants
  * violate them.
  */
+
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { raftBinding } from '../../../conformance/bindings/raft/binding.ts';
+import { raftCore } from '../../../conformance/bindings/raft/core.ts';
 import { raftProperties } from '../../../conformance/bindings/raft/mutants.ts';
 import { constantValue, KeptProgram } from '../../../conformance/checker/index.ts';
 import { loadModel, type Model, type Source } from '../../../conformance/checker/published.ts';
@@ -42,7 +44,7 @@ function within(config: string) {
     module,
   );
   const constant = (name: string) => toPlain(model.heap, constantValue(model, name));
-  const code = raftBinding().code(constant);
+  const code = raftBinding(raftCore).code(constant);
   const starts = code.init().map((state) => ({ state, depth: 0 }));
   const kept = KeptProgram.ofBounds(model);
   const limits = { states: 100_000, walks: 0, steps: 0 };
@@ -50,7 +52,7 @@ function within(config: string) {
     kept.run((program) =>
       consequence(code, starts, raftProperties(constant), wanted, {
         limits,
-        within: boundsOf(program, raftBinding()),
+        within: boundsOf(program, raftBinding(raftCore)),
       }),
     );
 }

@@ -1,11 +1,14 @@
 /**
  * The wide models find bugs that need more replicas, votes or senders than the small models have.
  */
+
 import { Stream } from 'fast-check';
 import { expect, test } from 'vitest';
-import { multiPaxosExtendedBinding } from '../../../../conformance/bindings/multi-paxos/extended.ts';
-import { multiPaxosExtendedWide as wide } from '../../../../conformance/bindings/multi-paxos/wide.ts';
+import { multiPaxosBinding } from '../../../../conformance/bindings/multi-paxos/binding.ts';
+import { multiPaxosExtended } from '../../../../conformance/bindings/multi-paxos/extended.ts';
+import type { Binding } from '../../../../conformance/runner/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
+import type { Tagged } from '../../../../src/core/index.ts';
 import * as code from '../../../../src/multi-paxos/index.ts';
 
 type Step = typeof code.protocol.step;
@@ -36,10 +39,16 @@ const leadsWithThreePromises: Step = (c, i, s, input) => {
 };
 
 /** Shrinking takes most of the time and has its own tests, so these states do not shrink. */
-const unshrunk: typeof wide = {
-  ...wide,
-  states: (tools) => Object.assign(wide.states(tools), { shrink: () => Stream.nil() }),
-};
+function unshrunk<S>(binding: Binding<S, Tagged>): Binding<S, Tagged> {
+  const { wide } = binding;
+  const states = wide?.states;
+  if (wide === undefined || states === undefined) throw new Error('the binding has no generator');
+  const shrink = () => Stream.nil();
+  return {
+    ...binding,
+    wide: { ...wide, states: (tools) => Object.assign(states(tools), { shrink }) },
+  };
+}
 
 test.each([
   { bug: 'a promise reports at most four votes', action: 'DoPhase1b', buggy: reportsFourVotes },
@@ -54,10 +63,12 @@ test.each([
     buggy: leadsWithThreePromises,
   },
 ])('the model wide_nine finds that $bug', async ({ action, buggy }) => {
-  const multiPaxosExtended = {
+  const assembly = {
     ...code.multiPaxosExtended,
     protocol: { ...code.protocol, step: buggy },
   };
-  const binding = { ...multiPaxosExtendedBinding({ ...code, multiPaxosExtended }), wide: unshrunk };
+  const binding = unshrunk(
+    multiPaxosBinding(multiPaxosExtended, { ...code, multiPaxosExtended: assembly }),
+  );
   await expect(expectLockstep(binding, { model: 'wide_nine' })).rejects.toThrow(`${action}(`);
 });

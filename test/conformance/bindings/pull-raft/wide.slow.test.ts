@@ -2,15 +2,13 @@
  * The wide models of pull-based Raft must catch faults that need more members, or longer logs, than
  * the small models have.
  */
+
 import { describe, expect, it } from 'vitest';
 import { pullRaftBinding } from '../../../../conformance/bindings/pull-raft/binding.ts';
+import { pullRaftCore } from '../../../../conformance/bindings/pull-raft/core.ts';
 import { pullRaftReconfigBinding } from '../../../../conformance/bindings/pull-raft/reconfig.ts';
-import { pullRaftSyncBinding } from '../../../../conformance/bindings/pull-raft/snapshots.ts';
-import {
-  pullRaftReconfigWide,
-  pullRaftSyncWide,
-  pullRaftWide,
-} from '../../../../conformance/bindings/pull-raft/wide.ts';
+import { pullRaftSync } from '../../../../conformance/bindings/pull-raft/snapshots.ts';
+import { pullRaftReconfigWide } from '../../../../conformance/bindings/pull-raft/wide.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { at } from '../../../../src/core/index.ts';
 import * as code from '../../../../src/pull-raft/index.ts';
@@ -34,10 +32,7 @@ function faulty(fault: Fault): typeof code {
 describe('a wide model of pull-based Raft catches', () => {
   it('a primary that answers only 16 reads of a batch', async () => {
     const own = faulty((outcome) => outcome && { ...outcome, send: outcome.send.slice(0, 16) });
-    const checked = expectLockstep(
-      { ...pullRaftBinding(own), wide: pullRaftWide },
-      { root, model: 'wide_2' },
-    );
+    const checked = expectLockstep(pullRaftBinding(pullRaftCore, own), { root, model: 'wide_2' });
     await expect(checked).rejects.toThrow(/AnswerReads\(\S+\) leads to different states/);
   });
 
@@ -57,10 +52,7 @@ describe('a wide model of pull-based Raft catches', () => {
       };
       return { ...outcome, state: { ...outcome.state, snapshot: { ...snapshot, retained } } };
     });
-    const checked = expectLockstep(
-      { ...pullRaftSyncBinding(own), wide: pullRaftSyncWide },
-      { root, model: 'wide_4' },
-    );
+    const checked = expectLockstep(pullRaftBinding(pullRaftSync, own), { root, model: 'wide_4' });
     await expect(checked).rejects.toThrow(/SnapshotFitsItsEntries/);
   });
 

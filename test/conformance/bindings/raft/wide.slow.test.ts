@@ -2,10 +2,12 @@
  * Raft's wide models catch bugs that need a larger cluster, a longer batch or a larger number than
  * any small model has.
  */
+
 import { expect, test } from 'vitest';
+import type { RaftModule } from '../../../../conformance/bindings/raft/binding.ts';
 import { raftBinding } from '../../../../conformance/bindings/raft/binding.ts';
-import { raftExtendedBinding } from '../../../../conformance/bindings/raft/extended.ts';
-import { raftExtendedWide, raftWide } from '../../../../conformance/bindings/raft/wide.ts';
+import { raftCore } from '../../../../conformance/bindings/raft/core.ts';
+import { raftExtended } from '../../../../conformance/bindings/raft/extended.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import * as code from '../../../../src/raft/index.ts';
 
@@ -23,24 +25,26 @@ function protocolWith(bug: Bug): typeof code.protocol {
 }
 
 /** A difference from a far run takes longer to shrink, and the subject here is the generator. */
-function withoutRuns(wide: typeof raftWide): typeof raftWide {
-  return {
-    ...wide,
-    models: wide.models.map((model) => ({ ...model, far: { count: 0, depth: 0 } })),
-  };
+function withoutRuns(module: RaftModule): RaftModule {
+  const { wide } = module.actions;
+  const models = wide.models.map((model) => ({ ...model, far: { count: 0, depth: 0 } }));
+  return { ...module, actions: { ...module.actions, wide: { ...wide, models } } };
 }
 
 function plain(bug: Bug, model: string): Promise<unknown> {
-  const binding = raftBinding({ ...code.raft, protocol: protocolWith(bug) });
-  return expectLockstep({ ...binding, wide: withoutRuns(raftWide) }, { model });
+  const binding = raftBinding(withoutRuns(raftCore), {
+    ...code,
+    raft: { ...code.raft, protocol: protocolWith(bug) },
+  });
+  return expectLockstep(binding, { model });
 }
 
 function extended(bug: Bug, model: string): Promise<unknown> {
-  const binding = raftExtendedBinding({
+  const binding = raftBinding(withoutRuns(raftExtended), {
     ...code,
     raftExtended: { ...code.raftExtended, protocol: protocolWith(bug) },
   });
-  return expectLockstep({ ...binding, wide: withoutRuns(raftExtendedWide) }, { model });
+  return expectLockstep(binding, { model });
 }
 
 test('three votes elect a leader among any number of voters', async () => {

@@ -2,9 +2,13 @@
  * Tests the static analysis of which variables decide whether an action is enabled, and confirms it
  * on the states of our models.
  */
+
 import { describe, expect, test } from 'vitest';
+import { multiPaxosCore } from '../../../../conformance/bindings/multi-paxos/core.ts';
 import { multiPaxosStepBinding } from '../../../../conformance/bindings/multi-paxos/step.ts';
+import { pullRaftCore } from '../../../../conformance/bindings/pull-raft/core.ts';
 import { pullRaftStepBinding } from '../../../../conformance/bindings/pull-raft/step.ts';
+import { raftCore } from '../../../../conformance/bindings/raft/core.ts';
 import { raftStepBinding } from '../../../../conformance/bindings/raft/step.ts';
 import { decisiveVariables } from '../../../../conformance/checker/compile/actions/possible.ts';
 import { Analysis } from '../../../../conformance/checker/compile/analysis/analysis.ts';
@@ -134,9 +138,9 @@ function answersOf<S, A extends Tagged>(
 
 describe('the models of running servers', () => {
   test.each<[string, AnyBinding, string]>([
-    ['raft', anyBinding(raftStepBinding()), 'MCRaft_step'],
-    ['pull-raft', anyBinding(pullRaftStepBinding()), 'MCPullRaft_step'],
-    ['multi-paxos', anyBinding(multiPaxosStepBinding()), 'MCMultiPaxos_step'],
+    ['raft', anyBinding(raftStepBinding(raftCore)), 'MCRaft_step'],
+    ['pull-raft', anyBinding(pullRaftStepBinding(pullRaftCore)), 'MCPullRaft_step'],
+    ['multi-paxos', anyBinding(multiPaxosStepBinding(multiPaxosCore)), 'MCMultiPaxos_step'],
   ])(
     'an action is enabled in both of two states or in neither, if the variables that its guards read are equal in both (protocol %s)',
     async (protocol, binding, config) => {

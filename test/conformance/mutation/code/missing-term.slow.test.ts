@@ -2,10 +2,12 @@
  * The mutant P1 omits the term from UpdatePosition, so it behaves like the specification with
  * PositionTerm = FALSE.
  */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { pullRaftBinding } from '../../../../conformance/bindings/pull-raft/binding.ts';
+import { pullRaftCore } from '../../../../conformance/bindings/pull-raft/core.ts';
 import {
   pullRaftMutants,
   pullRaftProperties,
@@ -49,7 +51,7 @@ beforeAll(async () => {
   const copy = writeCopy(await readSources(root, pullRaftMutants), P1);
   try {
     const mutated: typeof import('../../../../src/pull-raft/index.ts') = await import(copy.url);
-    mutant = pullRaftBinding(mutated);
+    mutant = pullRaftBinding(pullRaftCore, mutated);
   } finally {
     copy.remove();
   }
@@ -91,7 +93,7 @@ function shortest(
   property: string,
 ): readonly string[] {
   return withProgram(withoutProperties(model), (program) =>
-    search(code, model, property, boundsOf(program, pullRaftBinding())),
+    search(code, model, property, boundsOf(program, pullRaftBinding(pullRaftCore))),
   );
 }
 
@@ -139,7 +141,7 @@ describe('the mutant P1', () => {
       return withProgram(noTerm, (program) => replay(program, withTerm(binding), [named])).verdict;
     };
     expect(verdict(mutant)).toBe('identical');
-    expect(verdict(pullRaftBinding())).toBe('divergent');
+    expect(verdict(pullRaftBinding(pullRaftCore))).toBe('divergent');
   });
 
   it('if pull-based Raft followers report their term with their log position, LeaderCompleteness holds in a search of up to 20,000 states', () => {
@@ -159,11 +161,11 @@ describe('the mutant P1', () => {
     );
     expect(bounds(story?.config ?? '')).toEqual(wanted);
     const constant = constantsOf(report);
-    const code = pullRaftBinding().code(constant);
+    const code = pullRaftBinding(pullRaftCore).code(constant);
     const start = code.init().map((state) => ({ state, depth: 0 }));
     const limits = { states: 20_000, walks: 0, steps: 0 };
     const found = withProgram(withoutProperties(report), (program) => {
-      const within = boundsOf(program, pullRaftBinding());
+      const within = boundsOf(program, pullRaftBinding(pullRaftCore));
       return consequence(code, start, pullRaftProperties(constant), 'LeaderCompleteness', {
         limits,
         within,

@@ -2,12 +2,16 @@
  * A divergence names the helper definition that causes it, if the code has a function of the same
  * name.
  */
+
 import { describe, expect, test } from 'vitest';
 import { multiPaxosBinding } from '../../../../conformance/bindings/multi-paxos/binding.ts';
+import { multiPaxosCore } from '../../../../conformance/bindings/multi-paxos/core.ts';
 import { multiPaxosMutants } from '../../../../conformance/bindings/multi-paxos/mutants.ts';
 import { pullRaftBinding } from '../../../../conformance/bindings/pull-raft/binding.ts';
+import { pullRaftCore } from '../../../../conformance/bindings/pull-raft/core.ts';
 import { pullRaftMutants } from '../../../../conformance/bindings/pull-raft/mutants.ts';
 import { raftBinding } from '../../../../conformance/bindings/raft/binding.ts';
+import { raftCore } from '../../../../conformance/bindings/raft/core.ts';
 import { raftMutants } from '../../../../conformance/bindings/raft/mutants.ts';
 import { raftStepBinding } from '../../../../conformance/bindings/raft/step.ts';
 import { withProgram } from '../../../../conformance/checker/index.ts';
@@ -23,19 +27,19 @@ import { type Bind, Variants } from './variant.ts';
 
 const raft: Bind = async (url) => {
   const own: typeof import('../../../../src/raft/index.ts') = await import(url);
-  return anyBinding(raftBinding(own.raft, own));
+  return anyBinding(raftBinding(raftCore, own));
 };
 const runningRaft: Bind = async (url) => {
   const own: typeof import('../../../../src/raft/index.ts') = await import(url);
-  return anyBinding(raftStepBinding(own.raftStep, own));
+  return anyBinding(raftStepBinding(raftCore, own));
 };
 const pullRaft: Bind = async (url) => {
   const own: typeof import('../../../../src/pull-raft/index.ts') = await import(url);
-  return anyBinding(pullRaftBinding(own));
+  return anyBinding(pullRaftBinding(pullRaftCore, own));
 };
 const multiPaxos: Bind = async (url) => {
   const own: typeof import('../../../../src/multi-paxos/index.ts') = await import(url);
-  return anyBinding(multiPaxosBinding(own.multiPaxos, own));
+  return anyBinding(multiPaxosBinding(multiPaxosCore, own));
 };
 
 /**
@@ -140,15 +144,21 @@ function differing<S, A extends Tagged>(
 
 describe('unmodified helpers', () => {
   test('the helper functions of Raft, pull-based Raft and MultiPaxos return the same values as their TLA+ definitions', () => {
-    expect(differing(new Variants(raftMutants, raft), 'MCRaft_terms', raftBinding())).toEqual([]);
     expect(
-      differing(new Variants(pullRaftMutants, pullRaft), 'MCPullRaft_pair', pullRaftBinding()),
+      differing(new Variants(raftMutants, raft), 'MCRaft_terms', raftBinding(raftCore)),
+    ).toEqual([]);
+    expect(
+      differing(
+        new Variants(pullRaftMutants, pullRaft),
+        'MCPullRaft_pair',
+        pullRaftBinding(pullRaftCore),
+      ),
     ).toEqual([]);
     expect(
       differing(
         new Variants(multiPaxosMutants, multiPaxos),
         'MCMultiPaxos_pair',
-        multiPaxosBinding(),
+        multiPaxosBinding(multiPaxosCore),
       ),
     ).toEqual([]);
   });

@@ -2,11 +2,15 @@
  * Servers that skip a required step, and report their steps truthfully. The check must detect the
  * omission.
  */
+
 import { describe, expect, test } from 'vitest';
+import { multiPaxosCore } from '../../../../conformance/bindings/multi-paxos/core.ts';
 import { multiPaxosMutants } from '../../../../conformance/bindings/multi-paxos/mutants.ts';
 import { multiPaxosStepBinding } from '../../../../conformance/bindings/multi-paxos/step.ts';
+import { pullRaftCore } from '../../../../conformance/bindings/pull-raft/core.ts';
 import { pullRaftMutants } from '../../../../conformance/bindings/pull-raft/mutants.ts';
 import { pullRaftStepBinding } from '../../../../conformance/bindings/pull-raft/step.ts';
+import { raftCore } from '../../../../conformance/bindings/raft/core.ts';
 import { raftMutants } from '../../../../conformance/bindings/raft/mutants.ts';
 import { raftStepBinding } from '../../../../conformance/bindings/raft/step.ts';
 import type { Catalogue } from '../../../../conformance/mutation/catalogue.ts';
@@ -45,7 +49,7 @@ const running: Readonly<Record<string, Running>> = {
     catalogue: raftMutants,
     bind: async (url) => {
       const own: typeof import('../../../../src/raft/index.ts') = await import(url);
-      return anyBinding(raftStepBinding(own.raftStep, own));
+      return anyBinding(raftStepBinding(raftCore, own));
     },
     changed: twoServers,
     bugs: [
@@ -76,7 +80,7 @@ const running: Readonly<Record<string, Running>> = {
     catalogue: pullRaftMutants,
     bind: async (url) => {
       const own: typeof import('../../../../src/pull-raft/index.ts') = await import(url);
-      return anyBinding(pullRaftStepBinding(own));
+      return anyBinding(pullRaftStepBinding(pullRaftCore, own));
     },
     bugs: [
       [
@@ -106,7 +110,7 @@ const running: Readonly<Record<string, Running>> = {
     catalogue: multiPaxosMutants,
     bind: async (url) => {
       const own: typeof import('../../../../src/multi-paxos/index.ts') = await import(url);
-      return anyBinding(multiPaxosStepBinding(own.multiPaxosStep, own));
+      return anyBinding(multiPaxosStepBinding(multiPaxosCore, own));
     },
     bugs: [
       ['commits', 'advance', 'andThen(commit, announce)', 'Commit(r1)', 'MCMultiPaxos_step'],

@@ -1,8 +1,10 @@
 /**
  * Replays the counterexample of the missing term (SERVER-22136) in the code, up to the lost entry.
  */
+
 import { beforeAll, describe, expect, it } from 'vitest';
 import { pullRaftBinding } from '../../../../conformance/bindings/pull-raft/binding.ts';
+import { pullRaftCore } from '../../../../conformance/bindings/pull-raft/core.ts';
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import type { Model } from '../../../../conformance/checker/published.ts';
 import type { TraceResult } from '../../../../conformance/runner/replay/index.ts';
@@ -62,7 +64,7 @@ describe('the counterexample of the specification without the term', () => {
 
   it("pull-based Raft code with no term in followers' progress reports reproduces all 18 steps of the saved counterexample", () => {
     expect(labels).toHaveLength(18);
-    expect(replayed(pullRaftBinding())).toMatchObject({
+    expect(replayed(pullRaftBinding(pullRaftCore))).toMatchObject({
       verdict: 'identical',
       steps: 18,
       divergence: undefined,
@@ -72,7 +74,10 @@ describe('the counterexample of the specification without the term', () => {
 
 describe('in the code without the term', () => {
   it("if followers' progress reports carry no term, the leader of term 1 accepts a report from a follower that has voted in term 2", () => {
-    const states = play(pullRaftBinding(), labels.slice(0, labels.indexOf(COUNTED) + 1));
+    const states = play(
+      pullRaftBinding(pullRaftCore),
+      labels.slice(0, labels.indexOf(COUNTED) + 1),
+    );
     const { processes } = last(states);
     expect(processes.s1).toMatchObject({ state: 'Primary', currentTerm: 1 });
     expect(processes.s3).toMatchObject({ currentTerm: 2, votedFor: 's2', log: [{ term: 1 }] });
@@ -80,7 +85,7 @@ describe('in the code without the term', () => {
   });
 
   it("if followers' progress reports carry no term, an old leader commits an entry that the new leader lacks", () => {
-    const states = play(pullRaftBinding(), labels);
+    const states = play(pullRaftBinding(pullRaftCore), labels);
     const { processes, history } = last(states);
     expect(history.committed).toEqual([{ entry: { term: 1 }, term: 1 }]);
     expect(processes.s1?.commitPoint).toEqual({ term: 1, index: 1 });
@@ -91,7 +96,7 @@ describe('in the code without the term', () => {
     const c = configOf(model);
     const violated = (s: ObservedPullRaft): readonly string[] =>
       Object.keys(invariants).filter((name) => invariants[name]?.(c, s) === false);
-    const found = play(pullRaftBinding(), labels).map(violated);
+    const found = play(pullRaftBinding(pullRaftCore), labels).map(violated);
     expect(found.slice(0, -1).flat()).toEqual([]);
     expect(found.at(-1)).toEqual(['LeaderCompleteness']);
   });
@@ -99,7 +104,7 @@ describe('in the code without the term', () => {
 
 describe('in the code with the term', () => {
   it("once pull-based Raft code includes the term in followers' progress reports, it no longer reproduces the saved counterexample", () => {
-    const result = replayed(withTerm(pullRaftBinding()));
+    const result = replayed(withTerm(pullRaftBinding(pullRaftCore)));
     // Replay compares all enabled steps, and s3 can report as soon as it has a sync source.
     expect(result).toMatchObject({
       verdict: 'divergent',
@@ -109,7 +114,7 @@ describe('in the code with the term', () => {
   });
 
   it("if followers' progress reports carry the term, a report from a newer term makes the old leader step down before it can commit", () => {
-    const binding = withTerm(pullRaftBinding());
+    const binding = withTerm(pullRaftBinding(pullRaftCore));
     const before = labels.slice(0, labels.indexOf(COUNTED));
     const enabled = enabledIn(binding, last(play(binding, before)));
     expect(enabled).toContain('UpdateTerm(s1, 2)');
