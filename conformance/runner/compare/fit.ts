@@ -266,7 +266,7 @@ class ActionNames {
   shown(name: string): string {
     const first = this.instances.get(name)?.[0];
     const loc = this.program.model.module.lookup(name)?.loc ?? first?.loc;
-    return `${callText(name, first?.parameters.map((p) => p.name) ?? [])}${loc === undefined ? '' : ` (${formatLoc(loc)})`}`;
+    return `${callText(name, first === undefined ? [] : this.parametersOf(first))}${loc === undefined ? '' : ` (${formatLoc(loc)})`}`;
   }
 
   /**
@@ -276,10 +276,10 @@ class ActionNames {
   wrong({ name, parameters }: SpecStep): string | undefined {
     const instances = this.instances.get(name);
     if (instances === undefined) return this.unknown(name);
-    const list = instances[0].parameters.map((p) => p.name);
+    const list = this.parametersOf(instances[0]);
     if (!Array.isArray(parameters))
       return `the step ${name} needs a list of its parameters: [${list.join(', ')}]`;
-    if (!instances.some((inst) => inst.parameters.length === parameters.length))
+    if (!instances.some((inst) => this.parametersOf(inst).length === parameters.length))
       return this.countError(name, list, parameters.length);
     const found = parameters
       .map((value, i) => this.parameterError(name, i, value))
@@ -287,6 +287,12 @@ class ActionNames {
     return found.length === 0
       ? undefined
       : `${found.join('; ')}; the action is ${this.shown(name)}`;
+  }
+
+  /** An action under a quantifier over an empty set has no arguments, but still has parameters. */
+  private parametersOf({ x, root, parameters }: ActionInstance): readonly string[] {
+    const isNeverTaken = root !== x && root.k === 'call' && root.op.k === 'op';
+    return (isNeverTaken ? root.op.params : parameters).map((p) => p.name);
   }
 
   private unknown(name: string): string | undefined {

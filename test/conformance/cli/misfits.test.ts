@@ -46,6 +46,15 @@ test('conform exits with 0 and prints no warning for a binding that matches its 
   expect(await told()).toEqual({ code: 0, err: '' });
 });
 
+test('an action that the model switches off with an empty set is a difference, not a fault of the binding', async () => {
+  const off = String.raw`(\E c \in Client : Ask(c) \/ Take(c)) \/ \E c \in {} : Release(c)`;
+  const spec = files['Lock.tla'].replace(/(?<=Next == ).*/, off);
+  folder.write({ 'Lock.tla': spec });
+  const result = await told();
+  folder.write(files);
+  expect(result).toEqual({ code: 20, err: '' });
+});
+
 describe('one mistake', () => {
   test.each<[what: string, right: string, wrong: string, says: string]>([
     [
