@@ -90,7 +90,6 @@ ProposeAnything(i, v) ==
 ProposeAfterCommit(i, v) ==
     /\ phase[i] = "lead"
     /\ commit[i] < MaxSlot
-    /\ v \in Input[i]
     /\ LET s == commit[i] + 1
        IN  /\ votes' = [votes EXCEPT ![i] = Put(@, s, Vote(maxBal[i], v))]
            /\ SendAll({Msg2a(j, maxBal[i], s, v) : j \in Others(i)})
@@ -181,14 +180,12 @@ StartReadRoundTooEarly(i) ==
 
 \* X5, X6. The highest ballot seen is not on disk, only the votes are. Replaces Restart.
 RestartForgetsBallot(i) ==
-    /\ i \in Crashable
     /\ maxBal' = [maxBal EXCEPT ![i] = Max({0} \cup {votes[i][s].bal : s \in 1 .. Len(votes[i])})]
     /\ StepDown(i)
     /\ UNCHANGED <<votes, commit, msgs, historyVars>>
 
 \* The votes are not on disk, only the highest ballot is. Replaces Restart.
 RestartForgetsVotes(i) ==
-    /\ i \in Crashable
     /\ votes' = [votes EXCEPT ![i] = <<>>]
     /\ commit' = [commit EXCEPT ![i] = 0]
     /\ StepDown(i)

@@ -11,7 +11,6 @@ Phase1bOfAll(i, b) == Phase1b(i, b) /\ UNCHANGED snapshotVars
 
 \* A replica discards all its votes, even in undecided slots. Replaces TakeSnapshot.
 TakeSnapshotOfAll(i) ==
-    /\ i \in Compacting
     /\ phase[i] = "idle"
     /\ Len(votes[i]) > Base(i)
     /\ snapshot' = [snapshot EXCEPT ![i] = [slot |-> Len(votes[i]), machine |-> MachineAt(i, Len(votes[i]))]]
@@ -37,7 +36,6 @@ InstallOldSnapshot(i, j) ==
 
 \* A snapshot is durable, but the commit index that covers it is not. Replaces RestartBehind.
 RestartBelowBase(i, n) ==
-    /\ i \in Crashable
     /\ n < commit[i]
     /\ StepDown(i)
     /\ commit' = [commit EXCEPT ![i] = n]

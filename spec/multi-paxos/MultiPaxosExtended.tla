@@ -258,18 +258,20 @@ DoRetire(i) == Retire(i) /\ Rest
 DoLoseQuorum(i, S) == LoseQuorumOfVoters(i, S) /\ Rest
 
 ExtendedNext ==
-    \E i \in Replica :
+    \/ \E i \in Replica :
         \/ DoPhase1a(i) \/ DoPhase1b(i) \/ DoReceivePromise(i) \/ DoBecomeLeader(i) \/ DoGoOnProposing(i)
-        \/ \E v \in Value : DoPropose(i, v)
+        \/ \E v \in Input[i] : DoPropose(i, v)
         \/ DoResend(i) \/ DoPhase2b(i) \/ DoReceiveAccepted(i) \/ DoCommit(i)
         \/ DoHeartbeat(i) \/ DoHandleHeartbeat(i) \/ DoHandleHeartbeatReply(i) \/ SendRetained(i)
         \/ \E r \in Read : DoClientRead(i, r) \/ FollowerRead(i, r)
         \/ DoStartReadRound(i) \/ DoAnswerReads(i)
         \/ RequestReadIndexes(i) \/ HandleReadIndexRequest(i) \/ HandleReadIndexResponse(i) \/ AnswerFollowerReads(i)
-        \/ DoTakeSnapshot(i) \/ DoSendSnapshot(i) \/ DoInstallSnapshot(i) \/ SendChunk(i) \/ ReceiveChunk(i)
-        \/ \E j \in Replica : DoHandOver(i, j)
-        \/ DoRetire(i) \/ DoRestart(i)
+        \/ DoSendSnapshot(i) \/ DoInstallSnapshot(i) \/ SendChunk(i) \/ ReceiveChunk(i)
+        \/ \E j \in Successor : DoHandOver(i, j)
+        \/ DoRetire(i)
         \/ \E S \in SUBSET Replica : DoLoseQuorum(i, S)
+    \/ \E i \in Compacting : DoTakeSnapshot(i)
+    \/ \E i \in Crashable : DoRestart(i)
 
 ExtendedSpec == ExtendedInit /\ [][ExtendedNext]_extendedVars
 

@@ -155,7 +155,6 @@ HearReply(i, j) ==
 \* Leader i asks j, a voter that is caught up, to start a ballot. Only a leader knows which replicas are caught up.
 HandOverMsg(i, j) == [type |-> "HandOver", to |-> j, from |-> i, bal |-> maxBal[i]]
 HandOver(i, j) ==
-    /\ j \in Successor
     /\ j \in Newest(i, commit[i]) \cap current[i]
     /\ Send(HandOverMsg(i, j))
     /\ UNCHANGED <<maxBal, votes, commit, leaderVars, historyVars, snapshotVars>>
@@ -222,21 +221,21 @@ AsBefore ==
              \/ \E i \in Replica : Heartbeat(i)
              \/ \E i \in Replica, b \in 1 .. MaxBallot : HandleHeartbeat(i, b)
              \/ \E i \in Replica : StartReadRound(i)
-             \/ \E i \in Replica : Restart(i)
+             \/ \E i \in Crashable : Restart(i)
           /\ UNCHANGED snapshotVars
     /\ KeepCurrent
 
 MembersNext ==
     \/ \E i \in Replica : BecomeLeaderOfVoters(i)
     \/ \E i \in Replica : GoOnProposing(i)
-    \/ \E i \in Replica, v \in Value : ProposeToVoters(i, v)
+    \/ \E i \in Replica : \E v \in Input[i] : ProposeToVoters(i, v)
     \/ \E i \in Replica : CommitByVoters(i)
     \/ \E i, j \in Replica : HearReply(i, j)
-    \/ \E i, j \in Replica : HandOver(i, j)
+    \/ \E i \in Replica, j \in Successor : HandOver(i, j)
     \/ \E i \in Replica : Retire(i)
     \/ \E i \in Replica, r \in Read : ReadOfVoters(i, r)
     \/ \E i \in Replica : AnswerReadsOfVoters(i)
-    \/ \E i \in Replica : TakeSettledSnapshot(i)
+    \/ \E i \in Compacting : TakeSettledSnapshot(i)
     \/ \E i \in Replica, S \in SUBSET Replica : LoseQuorumOfVoters(i, S)
     \/ AsBefore
 

@@ -12,14 +12,13 @@ EXTENDS MultiPaxos
 \* Replica i restarts with the commit index n that it last wrote. That index covers its snapshot,
 \* because both are written together.
 RestartBehind(i, n) ==
-    /\ i \in Crashable
     /\ n < commit[i]
     /\ n >= Base(i)
     /\ StepDown(i)
     /\ commit' = [commit EXCEPT ![i] = n]
     /\ UNCHANGED <<maxBal, votes, msgs, historyVars>>
 
-OnDiskNext == Next \/ \E i \in Replica, n \in 0 .. MaxSlot : RestartBehind(i, n)
+OnDiskNext == Next \/ \E i \in Crashable, n \in 0 .. MaxSlot : RestartBehind(i, n)
 
 OnDiskSpec == Init /\ [][OnDiskNext]_vars
 
@@ -36,7 +35,6 @@ WrittenBallot(i) == maxBal[i]
 
 \* Replica i sends proposals, and crashes before its own votes are on disk.
 CrashWhileProposing(i) ==
-    /\ i \in Crashable
     /\ phase[i] = "lead" \/ IsPrepareQuorum(promised[i])
     /\ \E values \in TurnProposals(i) :
         SendAll({Msg2a(j, maxBal[i], Proposed(i) + k, values[k]) : j \in Others(i), k \in DOMAIN values})
@@ -44,5 +42,5 @@ CrashWhileProposing(i) ==
     /\ StepDown(i)
     /\ UNCHANGED <<votes, commit, historyVars>>
 
-EarlyProposalsSpec == Init /\ [][OnDiskNext \/ \E i \in Replica : CrashWhileProposing(i)]_vars
+EarlyProposalsSpec == Init /\ [][OnDiskNext \/ \E i \in Crashable : CrashWhileProposing(i)]_vars
 =============================================================================

@@ -49,7 +49,6 @@ SnapshotsInit ==
 
 \* Replica i replaces all that it knows to be decided by its machine. One that collects promises waits: it has asked about its own slots, too.
 TakeSnapshot(i) ==
-    /\ i \in Compacting
     /\ phase[i] # "prepare"
     /\ commit[i] > Base(i)
     /\ snapshot' = [snapshot EXCEPT ![i] = [slot |-> commit[i], machine |-> MachineAt(i, commit[i])]]
@@ -89,7 +88,7 @@ Otherwise ==
     /\ \/ \E i \in Replica : Phase1a(i)
        \/ \E i, j \in Replica : ReceivePromise(i, j)
        \/ \E i \in Replica : BecomeLeader(i)
-       \/ \E i \in Replica, v \in Value : Propose(i, v)
+       \/ \E i \in Replica : \E v \in Input[i] : Propose(i, v)
        \/ \E i \in Replica : Resend(i)
        \/ \E i \in Replica, b \in 1 .. MaxBallot, s \in 1 .. MaxSlot : Phase2b(i, b, s)
        \/ \E i, j \in Replica, s \in 1 .. MaxSlot : ReceiveAccepted(i, j, s)
@@ -100,13 +99,13 @@ Otherwise ==
        \/ \E i \in Replica, r \in Read : ClientRead(i, r)
        \/ \E i \in Replica : StartReadRound(i)
        \/ \E i \in Replica : AnswerReads(i)
-       \/ \E i \in Replica : Restart(i)
+       \/ \E i \in Crashable : Restart(i)
        \/ \E i \in Replica, S \in SUBSET Replica : LoseQuorum(i, S)
     /\ UNCHANGED snapshotVars
 
 SnapshotsNext ==
     \/ \E i \in Replica, b \in 1 .. MaxBallot : Phase1bSinceBase(i, b)
-    \/ \E i \in Replica : TakeSnapshot(i)
+    \/ \E i \in Compacting : TakeSnapshot(i)
     \/ \E i, j \in Replica : SendSnapshot(i, j)
     \/ \E i, j \in Replica : InstallSnapshot(i, j)
     \/ Otherwise

@@ -594,9 +594,9 @@ LEMMA BecomeLeaderKeeps == ASSUME Inv, NEW i \in Replica, BecomeLeader(i) PROVE 
 -----------------------------------------------------------------------------
 \* Phase 2
 
-LEMMA ProposeKeeps == ASSUME Inv, NEW i \in Replica, NEW v \in Value, Propose(i, v) PROVE Keeps
+LEMMA ProposeKeeps == ASSUME Inv, NEW i \in Replica, NEW v \in Input[i], Propose(i, v) PROVE Keeps
 <1> DEFINE n == Len(votes[i])  log == Append(votes[i], Vote(maxBal[i], v))
-<1>1. phase[i] = "lead" /\ v \in Commands BY DEF Propose, Commands, Entries
+<1>1. phase[i] = "lead" /\ v \in Commands BY BoundsAssumption DEF Propose, Commands, Entries
 <1>2. votes[i] \in Seq(Records) /\ Vote(maxBal[i], v) \in Records /\ n = Proposed(i)
   BY <1>1 DEF Inv, Typed, Proposed, Vote, Records
 <1>3. /\ log \in Seq(Records) /\ n \in Nat /\ Len(log) = n + 1 /\ n + 1 .. Len(log) = {n + 1}
@@ -871,7 +871,8 @@ LEMMA NextKeeps == ASSUME Inv, [Next]_vars PROVE Keeps
   BY <1>1 DEF Quiet, StartReadRound, AnswerReads, Restart, vars, ClientRead, LoseQuorum, MessageOK,
               ReadResponse
 <1>2. \E i \in Replica : TRUE BY DEF Inv, QuorumsOK
-<1>3. 1 .. MaxBallot \subseteq Pos /\ 1 .. MaxSlot \subseteq Pos BY Constants
+<1>3. 1 .. MaxBallot \subseteq Pos /\ 1 .. MaxSlot \subseteq Pos /\ Crashable \subseteq Replica
+  BY Constants, BoundsAssumption
 <1> QED
   BY <1>1, <1>2, <1>3, Phase1aKeeps, Phase1bKeeps, ReceivePromiseKeeps, BecomeLeaderKeeps,
      ProposeKeeps, Phase2bKeeps, ReceiveAcceptedKeeps, CommitKeeps, HandleHeartbeatKeeps,

@@ -57,9 +57,9 @@ StopFaults ==
 Fault ==
     /\ MayFail(msgs)
     /\ \E i \in Replica :
-        \/ Restart(i)
+        \/ i \in Crashable /\ Restart(i)
         \/ Phase1a(i) /\ maxBal'[i] <= FaultyTerms
-        \/ Len(votes[i]) < FaultyIndex /\ \E v \in Value \ {Command} : Propose(i, v)
+        \/ Len(votes[i]) < FaultyIndex /\ \E v \in Input[i] \ {Command} : Propose(i, v)
     /\ UNCHANGED timingVars
 
 \* After the faults, only a server without a leader starts an election.

@@ -56,7 +56,7 @@ StopFaults ==
 Fault ==
     /\ MayFail(msgs)
     /\ \E i \in Server :
-        \/ Restart(i)
+        \/ i \in Crashable /\ Restart(i)
         \/ currentTerm[i] < FaultyTerms /\ Timeout(i)
         \/ LastIndex(i) < FaultyIndex /\ \E v \in Value \ {Command} : ClientRequest(i, v)
     /\ UNCHANGED timingVars

@@ -240,22 +240,18 @@ RestartWith(i, term, vote, entries, id) ==
 
 \* The term was not on the disk, and so neither was the vote in it. Replaces Restart.
 RestartForgetsTerm(i) ==
-    /\ i \in Crashable
     /\ RestartWith(i, 0, Nil, log[i], rollbackId[i])
 
 \* The vote was not on the disk. Replaces Restart.
 RestartForgetsVote(i) ==
-    /\ i \in Crashable
     /\ RestartWith(i, currentTerm[i], Nil, log[i], rollbackId[i])
 
 \* P5. The last entry was reported before it was on the disk. Replaces Restart.
 RestartForgetsEntry(i) ==
-    /\ i \in Crashable
     /\ RestartWith(i, currentTerm[i], votedFor[i], SubSeq(log[i], 1, LastIndex(i) - 1), rollbackId[i])
 
 \* The rollbackId was not on the disk, and counts from zero again. Replaces Restart.
 RestartForgetsRollbackId(i) ==
-    /\ i \in Crashable
     /\ RestartWith(i, currentTerm[i], votedFor[i], log[i], 0)
 
 -----------------------------------------------------------------------------
@@ -309,7 +305,7 @@ AnswerToAnother(i, j) ==
 \* A primary hands over to a member that may lack its last entries. Replaces StepDown.
 StepDownAtOnce(i, j) ==
     /\ Writable(i)
-    /\ j \in (Successor \cap Voter) \ {i}
+    /\ j \in Voter \ {i}
     /\ state' = [state EXCEPT ![i] = "Secondary"]
     /\ reading' = [reading EXCEPT ![i] = NoReading]
     /\ Send(StepUpRequest(i, j))

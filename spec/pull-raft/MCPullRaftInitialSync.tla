@@ -31,7 +31,6 @@ FirstIsLate ==
 
 \* A snapshot includes uncommitted entries. Replaces TakeSnapshot.
 SnapshotOfAll(i) ==
-    /\ i \in Compacting
     /\ LastIndex(i) > base[i]
     /\ base' = [base EXCEPT ![i] = LastIndex(i)]
     /\ UNCHANGED vars
@@ -39,7 +38,6 @@ SnapshotOfAll(i) ==
 \* A snapshot ends one entry before the commit point, so its last entry may be older than the term
 \* that committed it. Replaces TakeSnapshot.
 SnapshotBeforeCommitPoint(i) ==
-    /\ i \in Compacting
     /\ commitPoint[i].index > base[i] + 1
     /\ base' = [base EXCEPT ![i] = commitPoint[i].index - 1]
     /\ UNCHANGED vars
@@ -92,7 +90,6 @@ InitialSyncFromAnybody(i, j) ==
 
 \* A new snapshot counts the entries of the old snapshot twice. Replaces TakeSnapshot.
 SnapshotCountsAgain(i) ==
-    /\ i \in Compacting
     /\ commitPoint[i].index > 0
     /\ base' = [base EXCEPT ![i] = @ + commitPoint[i].index]
     /\ UNCHANGED vars

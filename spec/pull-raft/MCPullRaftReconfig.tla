@@ -9,6 +9,9 @@ CONSTANT MaxConfigs    \* how many different messages with a configuration may b
 
 ConfigsBound == Sent("ConfigRequest") <= MaxConfigs /\ Sent("ConfigResponse") <= MaxConfigs
 
+\* For running members, which take the later steps of a change by themselves, and so need room in MaxVersion.
+ThreeVersions == \A i \in Server : config[i].version <= 3
+
 \* With ReturningMembers, each change may write a no-op. Replaces Indexes.
 IndexesWithNoOps == 0 .. MaxIndex + MaxTerm + MaxVersion
 
@@ -150,7 +153,6 @@ FirstIsHeld(i) == config[i].version = 1 \/ IsQuorumOf(i, heldBy[i])
 
 \* A member tells others of the first configuration, too. Replaces SendConfig.
 TellsTheFirst(i, j) ==
-    /\ i \in Heartbeating
     /\ j # i
     /\ Send([type |-> "ConfigRequest", to |-> j, from |-> i, term |-> currentTerm[i], config |-> config[i]])
     /\ UNCHANGED <<durableVars, electionVars, sourceVars, positionVars, reading, historyVars, base, configVars>>

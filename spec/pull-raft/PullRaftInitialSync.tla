@@ -64,7 +64,6 @@ Oldest(i) == Max2(base[i] - MaxRetained, 0)
 
 \* Member i replaces its committed entries with a snapshot.
 TakeSnapshot(i) ==
-    /\ i \in Compacting
     /\ commitPoint[i].index > base[i]
     /\ base' = [base EXCEPT ![i] = commitPoint[i].index]
     /\ UNCHANGED vars
@@ -115,7 +114,6 @@ InitialSync(i, j) ==
 
 \* Member i crashes and restarts. It still knows that its snapshot is committed.
 SyncCrash(i, hasLost) ==
-    /\ i \in Crashable
     /\ rollbackId' = [rollbackId EXCEPT ![i] = IF hasLost THEN @ + 1 ELSE @]
     /\ state' = [state EXCEPT ![i] = "Secondary"]
     /\ votesGranted' = [votesGranted EXCEPT ![i] = {}]
@@ -168,7 +166,7 @@ Other ==
     \/ \E i \in Server : SyncBecomePrimary(i)
     \/ \E i \in Server : SyncWriteFirstEntry(i)
     \/ \E i \in Server, v \in Value : SyncClientRequest(i, v)
-    \/ \E i, j \in Server : SyncChooseSyncSource(i, j)
+    \/ \E i \in Server : \E j \in SyncFrom[i] : SyncChooseSyncSource(i, j)
     \/ \E i \in Server : SyncPullEntries(i)
     \/ \E i \in Server : SyncGetMore(i)
     \/ \E i, j \in Server : SyncHandlePullEntriesResponse(i, j)
@@ -177,22 +175,22 @@ Other ==
     \/ \E i \in Server : SyncUpdatePosition(i)
     \/ \E i, j \in Server : SyncHandleUpdatePositionRequest(i, j)
     \/ \E i \in Server : SyncAdvanceCommitPoint(i)
-    \/ \E i, j \in Server : SyncHeartbeat(i, j)
+    \/ \E i \in Heartbeating, j \in Server : SyncHeartbeat(i, j)
     \/ \E i, j \in Server : SyncHandleHeartbeatRequest(i, j)
     \/ \E i, j \in Server : SyncReturnToSecondary(i, j)
     \/ \E i, j \in Server : SyncHandleHeartbeatResponse(i, j)
     \/ \E i \in Server, r \in Read : SyncClientRead(i, r)
     \/ \E i \in Server : SyncStartReadRound(i)
     \/ \E i \in Server : SyncAnswerReads(i)
-    \/ \E i, j \in Server : SyncStepDown(i, j)
+    \/ \E i \in Server, j \in Successor : SyncStepDown(i, j)
     \/ \E i, j \in Server : SyncHandleStepUpRequest(i, j)
     \/ \E i \in Server, heard \in SUBSET Server : SyncLoseQuorum(i, heard)
 
 SyncNext ==
-    \/ \E i \in Server : TakeSnapshot(i)
+    \/ \E i \in Compacting : TakeSnapshot(i)
     \/ \E i, j \in Server : SyncHandlePullEntriesRequest(i, j)
     \/ \E i, j \in Server : InitialSync(i, j)
-    \/ \E i \in Server : SyncRestart(i)
+    \/ \E i \in Crashable : SyncRestart(i)
     \/ Other
 
 SyncSpec == SyncInit /\ [][SyncNext]_syncVars

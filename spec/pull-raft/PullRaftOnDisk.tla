@@ -31,7 +31,7 @@ CrashWhileWriting(i, v) ==
     /\ Crash(i, MayHaveLost(i))
     /\ UNCHANGED <<elections, committed, asked>>
 
-OnDiskNext == Next \/ \E i \in Server, v \in Value : CrashWhileWriting(i, v)
+OnDiskNext == Next \/ \E i \in Crashable, v \in Value : CrashWhileWriting(i, v)
 
 OnDiskSpec == Init /\ [][OnDiskNext]_vars
 =============================================================================

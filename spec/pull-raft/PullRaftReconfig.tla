@@ -190,7 +190,6 @@ Reconfigure(i, wanted) ==
 
 \* Member i tells j which configuration it has.
 SendConfig(i, j) ==
-    /\ i \in Heartbeating
     /\ j # i
     /\ config[i] # FirstConfig
     /\ Send([type |-> "ConfigRequest", to |-> j, from |-> i, term |-> currentTerm[i], config |-> config[i]])
@@ -246,7 +245,7 @@ Same ==
     \/ \E i, j \in Server : ConfigHandleRequestVoteResponse(i, j)
     \/ \E i \in Server : ConfigWriteFirstEntry(i)
     \/ \E i \in Server, v \in Value : ConfigClientRequest(i, v)
-    \/ \E i, j \in Server : ConfigChooseSyncSource(i, j)
+    \/ \E i \in Server : \E j \in SyncFrom[i] : ConfigChooseSyncSource(i, j)
     \/ \E i \in Server : ConfigPullEntries(i)
     \/ \E i \in Server : ConfigGetMore(i)
     \/ \E i, j \in Server : ConfigHandlePullEntriesResponse(i, j)
@@ -254,7 +253,7 @@ Same ==
     \/ \E i, j \in Server : ConfigLeaveSyncSource(i, j)
     \/ \E i \in Server : ConfigUpdatePosition(i)
     \/ \E i, j \in Server : ConfigHandleUpdatePositionRequest(i, j)
-    \/ \E i, j \in Server : ConfigHeartbeat(i, j)
+    \/ \E i \in Heartbeating, j \in Server : ConfigHeartbeat(i, j)
     \/ \E i, j \in Server : ConfigHandleHeartbeatRequest(i, j)
     \/ \E i, j \in Server : ConfigReturnToSecondary(i, j)
     \/ \E i, j \in Server : ConfigHandleHeartbeatResponse(i, j)
@@ -267,7 +266,7 @@ ConfigHandlePullEntriesRequest(i, j) == SyncHandlePullEntriesRequest(i, j) /\ UN
 ConfigInitialSync(i, j) == InitialSync(i, j) /\ UNCHANGED configVars
 
 SameSync ==
-    \/ \E i \in Server : ConfigTakeSnapshot(i)
+    \/ \E i \in Compacting : ConfigTakeSnapshot(i)
     \/ \E i, j \in Server : ConfigHandlePullEntriesRequest(i, j)
     \/ \E i, j \in Server : ConfigInitialSync(i, j)
 
@@ -278,13 +277,13 @@ ReconfigNext ==
     \/ \E i \in Server : ConfigBecomePrimary(i)
     \/ \E i \in Server : ConfigAdvanceCommitPoint(i)
     \/ \E i \in Server : ConfigAnswerReads(i)
-    \/ \E i, j \in Server : ConfigStepDown(i, j)
+    \/ \E i \in Server, j \in Successor : ConfigStepDown(i, j)
     \/ \E i, j \in Server : ConfigHandleStepUpRequest(i, j)
     \/ \E i \in Server, heard \in SUBSET Server : ConfigLoseQuorum(i, heard)
-    \/ \E i \in Server : ConfigRestart(i)
+    \/ \E i \in Crashable : ConfigRestart(i)
     \/ \E i \in Server : BringConfig(i)
     \/ \E i \in Server, wanted \in Wanted : Reconfigure(i, wanted)
-    \/ \E i, j \in Server : SendConfig(i, j)
+    \/ \E i \in Heartbeating, j \in Server : SendConfig(i, j)
     \/ \E i, j \in Server : HandleConfigRequest(i, j)
     \/ \E i, j \in Server : HandleConfigResponse(i, j)
     \/ Same

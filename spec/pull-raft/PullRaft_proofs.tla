@@ -192,6 +192,14 @@ LEMMA Constants ==
     /\ Voter \subseteq Server
   BY BoundsAssumption, ElectableAssumption DEF MaxTerm
 
+LEMMA OnlyMembersAct ==
+    /\ \A i \in Crashable : i \in Server
+    /\ \A i \in Compacting : i \in Server
+    /\ \A i \in Heartbeating : i \in Server
+    /\ \A i \in Successor : i \in Server
+    /\ \A i \in Server : \A j \in SyncFrom[i] : j \in Server
+  BY ONLY BoundsAssumption, CompactingAssumption
+
 USE Constants DEF Inv, LogFacts, Terms, Begins, LastIndex
 
 LEMMA LastOfIs ==
@@ -631,7 +639,7 @@ LEMMA StepRefines == ASSUME Inv, LogFacts, [Next]_vars PROVE Refines
                HandleUpdatePositionRequest, ChooseSyncSource, LeaveSyncSource, ReturnToSecondary
 <1>11. UNCHANGED vars => Quiet BY DEF vars, Quiet
 <1> QED BY <1>1, <1>2, <1>3, <1>4, <1>5, <1>6, <1>7, <1>8, <1>9, <1>10, <1>11,
-           QuietRefines, VoteRefines, PullRefines, RollbackRefines, CommitRefines
+           QuietRefines, VoteRefines, PullRefines, RollbackRefines, CommitRefines, OnlyMembersAct
         DEF Next, WriteFirstEntry, ClientRequest, Writable, Refines, L!Next
 
 -----------------------------------------------------------------------------
@@ -646,17 +654,21 @@ Common(i) ==
     \/ \E r \in Read : ClientRead(i, r)
     \/ \E heard \in SUBSET Server : LoseQuorum(i, heard)
     \/ \E j \in Server :
-        \/ HandleRequestVoteRequest(i, j) \/ HandleRequestVoteResponse(i, j) \/ ChooseSyncSource(i, j)
+        \/ HandleRequestVoteRequest(i, j) \/ HandleRequestVoteResponse(i, j)
         \/ HandlePullEntriesResponse(i, j) \/ Rollback(i, j) \/ LeaveSyncSource(i, j)
-        \/ HandleUpdatePositionRequest(i, j) \/ Heartbeat(i, j) \/ HandleHeartbeatRequest(i, j)
-        \/ HandleHeartbeatResponse(i, j) \/ StepDown(i, j) \/ HandleStepUpRequest(i, j)
-        \/ ReturnToSecondary(i, j)
+        \/ HandleUpdatePositionRequest(i, j) \/ HandleHeartbeatRequest(i, j)
+        \/ HandleHeartbeatResponse(i, j) \/ HandleStepUpRequest(i, j) \/ ReturnToSecondary(i, j)
+        \/ j \in SyncFrom[i] /\ ChooseSyncSource(i, j)
+        \/ i \in Heartbeating /\ Heartbeat(i, j)
+        \/ j \in Successor /\ StepDown(i, j)
 
 LEMMA CommonIs ==
     /\ Other <=> UNCHANGED base /\ \E i \in Server : Common(i)
     /\ Next <=> \E i \in Server :
-                    Common(i) \/ Restart(i) \/ \E j \in Server : HandlePullEntriesRequest(i, j)
-  BY DEF Other, Next, Common, SyncTimeout, SyncBecomeCandidate, SyncUpdateTerm, SyncBecomePrimary,
+                    \/ Common(i) \/ (i \in Crashable /\ Restart(i))
+                    \/ \E j \in Server : HandlePullEntriesRequest(i, j)
+  BY OnlyMembersAct
+     DEF Other, Next, Common, SyncTimeout, SyncBecomeCandidate, SyncUpdateTerm, SyncBecomePrimary,
          SyncHandleRequestVoteRequest, SyncHandleRequestVoteResponse, SyncWriteFirstEntry,
          SyncClientRequest, SyncChooseSyncSource, SyncPullEntries, SyncGetMore, SyncRollback,
          SyncHandlePullEntriesResponse, SyncLeaveSyncSource, SyncUpdatePosition, SyncHeartbeat,
@@ -780,7 +792,8 @@ LEMMA SyncRefines ==
 <1>2. ASSUME NEW i \in Server, SyncRestart(i) PROVE Recalls(i, BasePosition(i))
   BY <1>2, BaseIs, RolesAre, Unchanged DEF SyncRestart, SyncCrash, Recalls
 <1> QED
-  BY <1>1, <1>2, SyncIs, CommonIs, StepRefines, QuietRefines DEF SyncNext, syncVars, TakeSnapshot
+  BY <1>1, <1>2, SyncIs, CommonIs, StepRefines, QuietRefines, OnlyMembersAct
+  DEF SyncNext, syncVars, TakeSnapshot
 
 NoSnapshots == base = [i \in Server |-> 0]
 
@@ -897,7 +910,8 @@ LEMMA Changes ==
          SourceChanges, PositionChanges
 <1>3. \A i : (SyncRestart(i) => UNCHANGED base) /\ (TakeSnapshot(i) => UNCHANGED vars)
   BY DEF SyncRestart, SyncCrash, TakeSnapshot
-<1> QED BY <1>1, <1>2, <1>3, CommonIs, CommonChanges DEF SyncNext, syncVars, BaseChanges
+<1> QED BY <1>1, <1>2, <1>3, CommonIs, CommonChanges, OnlyMembersAct
+        DEF SyncNext, syncVars, BaseChanges
 
 -----------------------------------------------------------------------------
 \* Every step keeps Inv

@@ -473,8 +473,8 @@ DeepInit ==
        /\ leaderId = (s1 :> Nil @@ s2 :> s2 @@ s3 :> Nil)
        /\ votesGranted = (s1 :> {} @@ s2 :> {} @@ s3 :> {})
        /\ commitIndex = (s1 :> 2 @@ s2 :> 1 @@ s3 :> 0)
-       /\ lastApplied = (s1 :> 0 @@ s2 :> 1 @@ s3 :> 0)
-       /\ machine = (s1 :> <<>> @@ s2 :> <<>> @@ s3 :> <<>>)
+       /\ lastApplied = (s1 :> 2 @@ s2 :> 1 @@ s3 :> 0)
+       /\ machine = (s1 :> <<v1>> @@ s2 :> <<>> @@ s3 :> <<>>)
        /\ nextIndex = (s1 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1) @@
               s2 :> (s1 :> 3 @@ s2 :> 3 @@ s3 :> 3) @@
               s3 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1))

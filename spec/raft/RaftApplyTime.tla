@@ -81,7 +81,6 @@ ProposeChange(i, config) ==
 
 \* Rule 2, which replaces Restart. The state machine starts again from the snapshot, and so does the configuration.
 RestartWithCommitIndex(i) ==
-    /\ i \in Crashable
     /\ state' = [state EXCEPT ![i] = "Follower"]
     /\ leaderId' = [leaderId EXCEPT ![i] = Nil]
     /\ votesGranted' = [votesGranted EXCEPT ![i] = {}]
@@ -124,19 +123,19 @@ ApplyTimeNext ==
     \/ \E i, j \in Server : AppendEntries(i, j)
     \/ \E i, j \in Server : HandleAppendEntriesRequest(i, j)
     \/ \E i, j \in Server : HandleAppendEntriesResponse(i, j)
-    \/ \E i \in Server : Apply(i)
+    \/ \E i \in Applying : Apply(i)
     \/ \E i \in Server, r \in Read : ClientRead(i, r)
     \/ \E i \in Server : StartReadRound(i)
     \/ \E i \in Server : AnswerReads(i)
-    \/ \E i \in Server : TakeSnapshot(i)
+    \/ \E i \in Compacting : TakeSnapshot(i)
     \/ \E i, j \in Server : InstallSnapshot(i, j)
     \/ \E i, j \in Server : HandleInstallSnapshotRequest(i, j)
     \/ \E i, j \in Server : HandleInstallSnapshotResponse(i, j)
     \/ \E i \in Server : Retire(i)
-    \/ \E i, j \in Server : TransferLeadership(i, j)
+    \/ \E i \in Server, j \in Transferable : TransferLeadership(i, j)
     \/ \E i, j \in Server : SendTimeoutNow(i, j)
     \/ \E i \in Server : AbortTransfer(i)
-    \/ \E i \in Server : Restart(i)
+    \/ \E i \in Crashable : Restart(i)
     \/ \E i \in Server, heard \in SUBSET Server : LoseQuorum(i, heard)
 
 ApplyTimeSpec == Init /\ [][ApplyTimeNext]_vars

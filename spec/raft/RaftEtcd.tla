@@ -361,7 +361,6 @@ RaftRestart(i) == Restart(i) /\ Reset(i)
 \* Deviation: a server restarts with commit index n instead of 0. etcd writes the commit index without waiting for the disk, so n may
 \* be any earlier value.
 RestartWithCommitIndex(i, n) ==
-    /\ i \in Crashable
     /\ n \in 1 .. commitIndex[i]
     /\ commitIndex' = [commitIndex EXCEPT ![i] = n]
     /\ lastApplied' = [lastApplied EXCEPT ![i] = 0]
@@ -387,9 +386,9 @@ RaftStep ==
     \/ \E i, j \in Server : RaftHandleAppendEntriesResponse(i, j)
     \/ \E i, j \in Server : RaftHandleStaleResponse(i, j)
     \/ \E i \in Server : RaftAdvanceCommitIndex(i)
-    \/ \E i \in Server : RaftApply(i)
+    \/ \E i \in Applying : RaftApply(i)
     \/ \E i \in Server : RaftLoseQuorum(i)
-    \/ \E i \in Server : RaftRestart(i)
+    \/ \E i \in Crashable : RaftRestart(i)
 
 Deviation ==
     \/ \E i, j \in Server : RefuseVote(i, j)
@@ -410,7 +409,7 @@ Deviation ==
     \/ \E i, j \in Server : HandleHeartbeatRequest(i, j)
     \/ \E i, j \in Server : HandleHeartbeatResponse(i, j)
     \/ \E i \in Server : KeepQuorum(i)
-    \/ \E i \in Server, n \in Indexes : RestartWithCommitIndex(i, n)
+    \/ \E i \in Crashable, n \in Indexes : RestartWithCommitIndex(i, n)
 
 EtcdNext == RaftStep \/ Deviation
 

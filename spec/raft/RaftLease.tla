@@ -146,7 +146,7 @@ EndLease(i) ==
 \* before the change is committed, because a quorum of the new configuration overlaps every quorum of the previous one.
 TimedReconfigure(i) ==
     /\ \/ \E j \in Server : AddServer(i, j)
-       \/ \E j \in Server : RemoveServer(i, j)
+       \/ \E j \in Removable : RemoveServer(i, j)
        \/ \E voters \in NewVoters : ChangeVoters(i, voters)
        \/ LeaveJoint(i)
     /\ EndLease(i)
@@ -193,15 +193,15 @@ Untimed ==
        \/ \E i \in Server, v \in Value : ClientRequest(i, v)
        \/ \E i, j \in Server : AppendEntries(i, j)
        \/ \E i \in Server : AdvanceCommitIndex(i)
-       \/ \E i \in Server : Apply(i)
+       \/ \E i \in Applying : Apply(i)
        \/ \E i \in Server, r \in Read : ClientRead(i, r)
-       \/ \E i \in Server : TakeSnapshot(i)
+       \/ \E i \in Compacting : TakeSnapshot(i)
        \/ \E i, j \in Server : InstallSnapshot(i, j)
        \/ \E i, j \in Server : HandleInstallSnapshotRequest(i, j)
        \/ \E i, j \in Server : HandleInstallSnapshotResponse(i, j)
        \/ \E i, j \in Server : AddLearner(i, j)
        \/ \E i, j \in Server : ForgetProgress(i, j)
-       \/ \E i, j \in Server : TransferLeadership(i, j)
+       \/ \E i \in Server, j \in Transferable : TransferLeadership(i, j)
        \/ \E i \in Server : AbortTransfer(i)
     /\ UNCHANGED leaseVars
 
@@ -219,7 +219,7 @@ TimedNext ==
     \/ \E i \in Server : TimedRetire(i)
     \/ \E i, j \in Server : TimedSendTimeoutNow(i, j)
     \/ \E i, j \in Server : TimedHandleTimeoutNowRequest(i, j)
-    \/ \E i \in Server : TimedRestart(i)
+    \/ \E i \in Crashable : TimedRestart(i)
     \/ \E i \in Server, heard \in SUBSET Server : TimedLoseQuorum(i, heard)
     \/ Untimed
     \/ \E d \in [Server -> Rates] : Elapse(d)

@@ -217,7 +217,9 @@ GuardedRaft ==
     \/ \E i, j \in Server : AppendEntries(i, j) \/ InstallSnapshot(i, j)
     \/ \E i, j \in Server : MayFollow(i) /\ (HandleAppendEntriesRequest(i, j) \/ HandleInstallSnapshotRequest(i, j))
     \/ \E i, j \in Server : HandleAppendEntriesResponse(i, j) \/ HandleInstallSnapshotResponse(i, j)
-    \/ \E i \in Server : AdvanceCommitIndex(i) \/ Apply(i) \/ TakeSnapshot(i)
+    \/ \E i \in Server : AdvanceCommitIndex(i)
+    \/ \E i \in Applying : Apply(i)
+    \/ \E i \in Compacting : TakeSnapshot(i)
 
 RollbackNext ==
     \/ GuardedRaft /\ UNCHANGED <<recoveryVars, operatorVars>>
@@ -228,7 +230,7 @@ RollbackNext ==
     \/ \E i \in Server : Pass(i)
     \/ \E i \in Server : Rejoin(i)
     \/ \E i \in Server : Recover(i)
-    \/ \E i \in Server : RestartAndAsk(i)
+    \/ \E i \in Crashable : RestartAndAsk(i)
 
 RollbackSpec == RollbackInit /\ [][RollbackNext]_rollbackVars
 

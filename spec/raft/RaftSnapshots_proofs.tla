@@ -685,7 +685,7 @@ LEMMA FollowerStep ==
 -----------------------------------------------------------------------------
 \* State machines and snapshots
 
-LEMMA ApplyStep == ASSUME Facts, NEW i \in Server, Apply(i) PROVE SafeStep(i)
+LEMMA ApplyStep == ASSUME Facts, NEW i \in Server, i \in Applying, Apply(i) PROVE SafeStep(i)
 <1>1. PICK n \in Nat : /\ n = lastApplied[i] /\ Base(i) <= n /\ n < commitIndex[i]
                        /\ machine[i] = Commands(committed, n)
   BY DEF Apply, StoresInv, StoreOK
@@ -814,7 +814,9 @@ LEMMA StepIsSafe ==
     ASSUME Facts, [HistoryNext]_varsAndHistory PROVE \E i \in Server : InStep(i) /\ SafeStep(i)
 <1>1. [Next]_vars /\ Remembers
   BY WholesStay DEF HistoryNext, varsAndHistory, vars, Remembers
-<1>2. \E i : i \in Server BY BoundsAssumption, Zenon
+<1>2. /\ \E i : i \in Server
+      /\ \A i \in Crashable \cup Applying \cup Compacting : i \in Server
+  BY BoundsAssumption, Zenon
 <1>3. \E i \in Server : SafeStep(i) \/ LightStep(i)
   BY <1>1, <1>2, VoteStep, CampaignStep, IdleStep, WriteStep, RequestStep, ResponseStep, AdvanceStep,
      FollowerStep, ApplyStep, RestartStep, SnapshotStep, InstallStep, ForgetStep, MembersAreFixed

@@ -118,6 +118,11 @@ export interface Assembly<C, S, I extends Tagged, M, D, A extends Tagged> {
    */
   deliveries?(config: C, message: M): readonly A[];
   move(config: C, action: A): Move<I, M>;
+  /**
+   * The model's bounds that depend on the state of a process, such as a last term. The process gets
+   * an input only if this returns true, so the protocol itself needs no bounds.
+   */
+  allows?(config: C, self: string, state: S, input: I): boolean;
 }
 
 /** A system's state together with its history variables. */

@@ -23,7 +23,6 @@ import {
   same,
   spliced,
   update,
-  within,
 } from '../core/index.ts';
 import { Cursor, DryRun } from './constants.ts';
 import {
@@ -101,17 +100,6 @@ export function UpdateTerm(s: PullRaftState, t: Term): PullRaftOutcome {
 // Elections follow Raft, section 5.2.
 
 /**
- * PullRaft!MayStand: any voter may run for election, unless the bounds of a model exclude it from
- * the next term.
- */
-export function MayStand(c: PullRaftConfig, i: string, s: PullRaftState): boolean {
-  return (
-    c.voters.includes(i) &&
-    (c.bounds === undefined || within(c.bounds.electable[s.currentTerm] ?? none(), i))
-  );
-}
-
-/**
  * The vote requests that candidate i sends to the other voters. `s` is its state after the action.
  */
 function askForVotes(
@@ -148,7 +136,7 @@ export function StartElection(
  * its term, so that a member that was cut off does not depose the primary when it returns.
  */
 export function Timeout(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
-  if (!MayStand(c, i, s)) return undefined;
+  if (!c.voters.includes(i)) return undefined;
   if (s.state === 'Primary') return undefined;
   if (!DryRun(c)) return StartElection(c, i, s);
   const state = update(s, { state: 'DryRunCandidate', votesGranted: same(s.votesGranted, [i]) });
@@ -229,9 +217,8 @@ export function WriteFirstEntry(s: PullRaftState): PullRaftOutcome {
 }
 
 /** PullRaft!ClientRequest, Raft section 5.3. The primary appends a client's command to its log. */
-export function ClientRequest(c: PullRaftConfig, s: PullRaftState, v: Value): PullRaftOutcome {
+export function ClientRequest(_c: PullRaftConfig, s: PullRaftState, v: Value): PullRaftOutcome {
   if (!Writable(s)) return undefined;
-  if (c.bounds !== undefined && LastIndex(s) >= c.bounds.maxIndex) return undefined;
   return { state: { ...s, log: append(s.log, { term: s.currentTerm, value: v }) }, send: none() };
 }
 
@@ -242,13 +229,13 @@ export function ClientRequest(c: PullRaftConfig, s: PullRaftState, v: Value): Pu
  * allowed, because safety must not depend on it. A primary that accepts writes has no sync source.
  */
 export function ChooseSyncSource(
-  c: PullRaftConfig,
+  _c: PullRaftConfig,
   i: string,
   s: PullRaftState,
   j: string,
 ): PullRaftOutcome {
   if (Writable(s)) return undefined;
-  if (j === i || !within(c.bounds?.syncFrom[i], j)) return undefined;
+  if (j === i) return undefined;
   if (s.syncSource === j) return undefined;
   return { state: { ...s, syncSource: j, cursor: -1 }, send: none() };
 }
@@ -421,12 +408,11 @@ function LearnByHeartbeat(
 
 /** PullRaft!Heartbeat, the paper. The member sends a heartbeat to another member j. */
 export function Heartbeat(
-  c: PullRaftConfig,
+  _c: PullRaftConfig,
   i: string,
   s: PullRaftState,
   j: string,
 ): PullRaftOutcome {
-  if (!within(c.bounds?.heartbeating, i)) return undefined;
   if (j === i) return undefined;
   return { state: s, send: [heartbeatRequest(i, s, j)] };
 }

@@ -3,8 +3,8 @@
  * lists the sources.
  */
 
-import { compare, none, within } from '../core/index.ts';
-import { MayStand, NoReading, StartElection } from './actions.ts';
+import { compare, none } from '../core/index.ts';
+import { NoReading, StartElection } from './actions.ts';
 import { CheckQuorum } from './constants.ts';
 import { IsQuorum, LastPosition, Writable } from './log.ts';
 import { stepUpRequest } from './messages.ts';
@@ -31,7 +31,7 @@ export function StepDown(
   j: string,
 ): PullRaftOutcome {
   if (!Writable(s)) return undefined;
-  if (!within(c.bounds?.successor, j) || !c.voters.includes(j) || j === i) return undefined;
+  if (!c.voters.includes(j) || j === i) return undefined;
   if (compare(s.lastPosition[j], LastPosition(s)) !== 0) return undefined;
   return {
     state: { ...s, state: 'Secondary', reading: NoReading },
@@ -51,7 +51,7 @@ export function HandleStepUpRequest(
 ): PullRaftOutcome {
   if (m.term !== s.currentTerm) return undefined;
   if (s.state !== 'Secondary') return undefined;
-  if (!MayStand(c, i, s)) return undefined;
+  if (!c.voters.includes(i)) return undefined;
   return StartElection(c, i, s);
 }
 

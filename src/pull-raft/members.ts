@@ -3,7 +3,7 @@
  * need no change, because `protocol.step` passes them the voters of the member's current
  * configuration. reconfig.ts names the paper.
  */
-import { append, compare, insert, none, within } from '../core/index.ts';
+import { append, compare, insert, none } from '../core/index.ts';
 import { sortedMembers } from '../core/members.ts';
 import { ReturningMembers } from './constants.ts';
 import {
@@ -97,7 +97,6 @@ export function Reconfigure(
   const { voters, learners } = sortedMembers(wanted);
   const config = ConfigOf(c, s);
   if (s.state !== 'Primary') return undefined;
-  if (config.version >= (c.bounds?.maxVersion ?? Number.POSITIVE_INFINITY)) return undefined;
   if (voters.length === 0) return undefined;
   if (compare([voters, learners], [config.voters, config.learners]) === 0) return undefined;
   if (!Overlap(config.voters, voters)) return undefined;
@@ -118,13 +117,12 @@ export function Reconfigure(
  * not sent, because every member has it.
  */
 export function SendConfig(
-  c: PullRaftConfig,
+  _c: PullRaftConfig,
   i: string,
   s: PullRaftState,
   j: string,
 ): PullRaftOutcome {
   const { currentTerm: term, config } = s;
-  if (!within(c.bounds?.heartbeating, i)) return undefined;
   if (j === i) return undefined;
   if (config === undefined) return undefined;
   return { state: s, send: [{ type: 'ConfigRequest', to: j, from: i, term, config }] };

@@ -1,11 +1,11 @@
 /**
  * The whole system for each specification: the domains of the quantifiers in its Next. Actions that
- * handle a message come from the network, and the others from the constants. Only an action's
- * guards decide whether it is enabled.
+ * handle a message come from the network, and the others from the constants.
  */
 
-import { type Assembly, insert, moveOf, none, received, unlessIdle } from '../core/index.ts';
+import { type Assembly, at, insert, moveOf, none, received, unlessIdle } from '../core/index.ts';
 import type { MemberChange } from '../core/members.ts';
+import { isWithinBounds } from './bounds.ts';
 import { CheckQuorum } from './constants.ts';
 import { inputs, isBetweenMembers } from './messages.ts';
 import { protocol } from './protocol.ts';
@@ -78,12 +78,22 @@ function each<const T>(
   return servers.map((i) => ({ type, i }));
 }
 
-/** The action of this type for each pair of members i and j. */
+/** The action of this type for each member i, and each of its partners j. */
 function pairs<const T>(
   c: Config,
   type: T,
+  partnersOf: (i: string) => readonly string[] = () => c.servers,
 ): readonly { readonly type: T; readonly i: string; readonly j: string }[] {
-  return each(c, type).flatMap((action) => c.servers.map((j) => ({ ...action, j })));
+  return each(c, type).flatMap((action) => partnersOf(action.i).map((j) => ({ ...action, j })));
+}
+
+/** The members to which i sends heartbeats and configurations. */
+function receiversOf({ servers, bounds }: Config): (i: string) => readonly string[] {
+  return (i) => (bounds.heartbeating.includes(i) ? servers : none());
+}
+
+function snapshots(c: Config): readonly { readonly type: 'TakeSnapshot'; readonly i: string }[] {
+  return (c.bounds.compacting ?? c.servers).map((i) => ({ type: 'TakeSnapshot', i }));
 }
 
 /**
@@ -129,16 +139,16 @@ export const pullRaft: Actions<CoreAction> = {
     ...each(c, 'BecomePrimary'),
     ...each(c, 'WriteFirstEntry'),
     ...each(c, 'ClientRequest').flatMap((action) => c.values.map((v) => ({ ...action, v }))),
-    ...pairs(c, 'ChooseSyncSource'),
+    ...pairs(c, 'ChooseSyncSource', (i) => at(c.bounds.syncFrom, i)),
     ...each(c, 'PullEntries'),
     ...each(c, 'GetMore'),
     ...each(c, 'UpdatePosition'),
     ...each(c, 'AdvanceCommitPoint'),
-    ...pairs(c, 'Heartbeat'),
+    ...pairs(c, 'Heartbeat', receiversOf(c)),
     ...each(c, 'ClientRead').flatMap((action) => c.reads.map((r) => ({ ...action, r }))),
     ...each(c, 'StartReadRound'),
     ...each(c, 'AnswerReads'),
-    ...pairs(c, 'StepDown'),
+    ...pairs(c, 'StepDown', () => c.bounds.successor),
     ...c.bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
     ...eachHeard(c, 'LoseQuorum'),
   ],
@@ -152,12 +162,13 @@ export const pullRaft: Actions<CoreAction> = {
       input: (m) => (m.to === action.i && m.term === action.t ? action : undefined),
     };
   },
+  allows: isWithinBounds,
 };
 
 /** The system of PullRaftInitialSync.tla, which adds snapshots. */
 export const pullRaftSnapshots: Actions<PullRaftAction> = {
   ...pullRaft,
-  actions: (c) => [...pullRaft.actions(c), ...each(c, 'TakeSnapshot')],
+  actions: (c) => [...pullRaft.actions(c), ...snapshots(c)],
   deliveries,
 };
 
@@ -170,7 +181,7 @@ export const pullRaftMembers: Actions<PullRaftAction> = {
     ...each(c, 'Reconfigure').flatMap((action) =>
       (c.bounds.wanted ?? none()).map((wanted) => ({ ...action, wanted })),
     ),
-    ...pairs(c, 'SendConfig'),
+    ...pairs(c, 'SendConfig', receiversOf(c)),
   ],
 };
 
@@ -185,12 +196,13 @@ export const pullRaftStep: Events<CoreEvent> = {
     ),
     ...each(c, 'ClientRequest').flatMap((event) => c.values.map((v) => ({ ...event, v }))),
     ...each(c, 'ClientRead').flatMap((event) => c.reads.map((r) => ({ ...event, r }))),
-    ...pairs(c, 'TransferLeadership'),
+    ...pairs(c, 'TransferLeadership', () => c.bounds.successor),
     ...c.bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
     ...eachHeard(c, 'QuorumTimeout'),
   ],
   deliveries: received,
   move: moveOf<PullRaftMessage, PullRaftEvent>,
+  allows: isWithinBounds,
 };
 
 /**
@@ -198,7 +210,7 @@ export const pullRaftStep: Events<CoreEvent> = {
  */
 export const pullRaftSnapshotsStep: Events<SnapshotsEvent> = {
   ...pullRaftStep,
-  actions: (c) => [...pullRaftStep.actions(c), ...each(c, 'TakeSnapshot')],
+  actions: (c) => [...pullRaftStep.actions(c), ...snapshots(c)],
 };
 
 /**

@@ -1,5 +1,5 @@
 /** Log compaction and initial sync: the actions of spec/pull-raft/PullRaftInitialSync.tla. */
-import { none, within } from '../core/index.ts';
+import { none } from '../core/index.ts';
 import { Allowed, Base, IsAnswer, Retained } from './log.ts';
 import type {
   PullEntriesResponse,
@@ -27,11 +27,10 @@ function lastOf(known: RetainedEntries, count: number): RetainedEntries {
  */
 export function TakeSnapshot(
   c: PullRaftConfig,
-  i: string,
+  _i: string,
   s: PullRaftState,
   machine?: readonly string[],
 ): PullRaftOutcome {
-  if (!within(c.bounds?.compacting, i)) return undefined;
   if (s.commitPoint.index <= Base(s)) return undefined;
   const { commitPoint: position } = s;
   const covered = position.index - Base(s);

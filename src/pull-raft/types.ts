@@ -177,7 +177,6 @@ export interface PullRaftConfig {
    * 0, which servers use.
    */
   readonly maxRetained?: number;
-  readonly bounds?: PullRaftBounds;
 }
 
 /** The constants of a model, which include the clients' requests. */

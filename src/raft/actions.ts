@@ -12,16 +12,7 @@
  * Ongaro, "Consensus: Bridging Theory and Practice" (2014).
  */
 
-import {
-  append,
-  castDraft,
-  compare,
-  insert,
-  none,
-  produce,
-  update,
-  within,
-} from '../core/index.ts';
+import { append, castDraft, compare, insert, none, produce, update } from '../core/index.ts';
 import { MaxEntries, NoOp, Pipelining, PreVote } from './constants.ts';
 import {
   Base,
@@ -35,7 +26,6 @@ import {
   LastIndex,
   LogOk,
   MayBeNeeded,
-  MayStand,
   Members,
   Merged,
   matchIndexOf,
@@ -113,7 +103,6 @@ export function StartElection(i: string, s: RaftState): RaftOutcome {
  * not depose the leader when it returns.
  */
 export function Timeout(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
-  if (!MayStand(c, i, s)) return undefined;
   if (s.state === 'Leader') return undefined;
   if (!MayBeNeeded(i, s)) return undefined;
   if (!PreVote(c)) return StartElection(i, s);
@@ -183,10 +172,9 @@ export function BecomeLeader(c: RaftConfig, i: string, s: RaftState): RaftOutcom
  * Raft!ClientRequest, Figure 2, leaders. The leader appends a client's command to its log. It
  * accepts no commands during a leadership transfer (thesis 3.10).
  */
-export function ClientRequest(c: RaftConfig, s: RaftState, v: Value): RaftOutcome {
+export function ClientRequest(_c: RaftConfig, s: RaftState, v: Value): RaftOutcome {
   if (s.state !== 'Leader') return undefined;
   if (s.transferee !== undefined) return undefined;
-  if (c.bounds !== undefined && LastIndex(s) >= c.bounds.maxIndex) return undefined;
   return {
     state: { ...s, log: append(s.log, { term: s.currentTerm, type: 'value', value: v }) },
     send: none(),
@@ -309,8 +297,7 @@ export function AdvanceCommitIndex(i: string, s: RaftState): RaftOutcome {
  * Raft!Apply, Figure 2, all servers. The server applies the next committed entry to its state
  * machine.
  */
-export function Apply(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
-  if (!within(c.bounds?.applying, i)) return undefined;
+export function Apply(_c: RaftConfig, _i: string, s: RaftState): RaftOutcome {
   if (s.lastApplied >= s.commitIndex) return undefined;
   const entry = EntryAt(s, s.lastApplied + 1);
   if (entry === undefined) return undefined;

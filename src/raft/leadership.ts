@@ -1,6 +1,6 @@
 /** The actions of spec/raft/Raft.tla for PreVote, leadership transfer and CheckQuorum. */
 
-import { insert, none, update, within } from '../core/index.ts';
+import { insert, none, update } from '../core/index.ts';
 import { StartElection } from './actions.ts';
 import { CheckQuorum, PreVote } from './constants.ts';
 import {
@@ -8,7 +8,6 @@ import {
   Decides,
   LastIndex,
   MayBeNeeded,
-  MayStand,
   matchIndexOf,
   StopLeading,
   UpToDate,
@@ -80,9 +79,13 @@ export function HandleRequestPreVoteResponse(
  * Raft!TransferLeadership, thesis 3.10. The leader chooses j as its successor and stops accepting
  * commands.
  */
-export function TransferLeadership(c: RaftConfig, i: string, s: RaftState, j: string): RaftOutcome {
+export function TransferLeadership(
+  _c: RaftConfig,
+  i: string,
+  s: RaftState,
+  j: string,
+): RaftOutcome {
   if (s.state !== 'Leader') return undefined;
-  if (!within(c.bounds?.transferable, j)) return undefined;
   if (j === i || !Voters(s).includes(j)) return undefined;
   if (s.transferee !== undefined) return undefined;
   return { state: { ...s, transferee: j }, send: none() };
@@ -112,14 +115,13 @@ export function AbortTransfer(s: RaftState): RaftOutcome {
  * its leader asked for it.
  */
 export function HandleTimeoutNowRequest(
-  c: RaftConfig,
+  _c: RaftConfig,
   i: string,
   s: RaftState,
   m: TimeoutNowRequest,
 ): RaftOutcome {
   if (m.term !== s.currentTerm) return undefined;
   if (s.state !== 'Follower') return undefined;
-  if (!MayStand(c, i, s)) return undefined;
   return StartElection(i, s);
 }
 

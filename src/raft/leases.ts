@@ -3,7 +3,7 @@
  * each `Timed` action replaces the action of Raft.tla that it calls. A server never reads a clock.
  * Instead, `Elapse` tells it how much time has passed.
  */
-import { none, type Step, update, within } from '../core/index.ts';
+import { none, type Step, update } from '../core/index.ts';
 import {
   AnswerReads,
   HandleAppendEntriesRequest,
@@ -38,12 +38,9 @@ import type {
 /** RaftLease!NoLease: the `lease` of a new leader, and of every server that is not a leader. */
 export const NoLease: Lease = { left: 0, claim: 0, yielded: false };
 
-/**
- * The times of server i, if it runs with leases. The servers of a model share one configuration, so
- * its bounds say how they differ.
- */
+/** The times of server i, if it runs with leases. */
 export function leaseTimesOf(c: RaftConfig, i: string): LeaseTimes | undefined {
-  return within(c.bounds?.promising, i) ? (c.bounds?.leaseTimes?.[i] ?? c.leases) : undefined;
+  return c.leasesOf === undefined ? c.leases : c.leasesOf[i];
 }
 
 function promiseOf(s: RaftState): number {

@@ -13,7 +13,6 @@ import {
   mapOf,
   none,
   spliced,
-  within,
 } from '../core/index.ts';
 import { Pipelining } from './constants.ts';
 import type {
@@ -184,14 +183,6 @@ export function Members(s: RaftState): readonly string[] {
 /** Raft!ConfigIsCommitted. True if the latest configuration in the log is committed. */
 export function ConfigIsCommitted(s: RaftState): boolean {
   return ConfigIndexes(s).every((n) => n <= s.commitIndex);
-}
-
-/**
- * Raft!MayStand. True if the bounds of a model let the server run for election in the next term.
- * Always true without bounds.
- */
-export function MayStand(c: RaftConfig, i: string, s: RaftState): boolean {
-  return c.bounds === undefined || within(c.bounds.electable[s.currentTerm] ?? none(), i);
 }
 
 /**

@@ -2,10 +2,9 @@
  * The actions of spec/raft/Raft.tla for membership changes: one server at a time (thesis 4.1), and
  * joint consensus (thesis 4.3).
  */
-import { append, except, insert, none, within } from '../core/index.ts';
+import { append, except, insert, none } from '../core/index.ts';
 import {
   Config,
-  ConfigIndexes,
   ConfigIsCommitted,
   Electors,
   HasCommittedInTerm,
@@ -28,10 +27,9 @@ import type {
  * all configurations in use overlap. The leader must also have committed an entry of its own term.
  * Otherwise two leaders could each make a change that the other one does not know.
  */
-function MayReconfigure(c: RaftConfig, s: RaftState): boolean {
+function MayReconfigure(s: RaftState): boolean {
   if (s.state !== 'Leader') return false;
   if (s.transferee !== undefined) return false;
-  if (c.bounds !== undefined && ConfigIndexes(s).length >= c.bounds.maxConfigs) return false;
   if (IsJoint(Config(s))) return false;
   if (!ConfigIsCommitted(s)) return false;
   return HasCommittedInTerm(s);
@@ -51,15 +49,15 @@ function Reconfigure(s: RaftState, config: Configuration): RaftOutcome {
  * Raft!AddLearner, thesis 4.2.1. A new server joins as a learner, which receives the log but does
  * not vote.
  */
-export function AddLearner(c: RaftConfig, s: RaftState, j: string): RaftOutcome {
-  if (!MayReconfigure(c, s)) return undefined;
+export function AddLearner(_c: RaftConfig, s: RaftState, j: string): RaftOutcome {
+  if (!MayReconfigure(s)) return undefined;
   if (Members(s).includes(j)) return undefined;
   return Reconfigure(s, { voters: Voters(s), learners: insert(Config(s).learners, j) });
 }
 
 /** Raft!AddServer, thesis 4.2.1. A learner that has caught up becomes a voter. */
-export function AddServer(c: RaftConfig, s: RaftState, j: string): RaftOutcome {
-  if (!MayReconfigure(c, s)) return undefined;
+export function AddServer(_c: RaftConfig, s: RaftState, j: string): RaftOutcome {
+  if (!MayReconfigure(s)) return undefined;
   if (!Config(s).learners.includes(j)) return undefined;
   if (matchIndexOf(s, j) < s.commitIndex) return undefined;
   return Reconfigure(s, {
@@ -72,9 +70,8 @@ export function AddServer(c: RaftConfig, s: RaftState, j: string): RaftOutcome {
  * Raft!RemoveServer, thesis 4.1. The leader removes a voter or a learner. It may remove itself, but
  * not the last voter.
  */
-export function RemoveServer(c: RaftConfig, s: RaftState, j: string): RaftOutcome {
-  if (!MayReconfigure(c, s)) return undefined;
-  if (!within(c.bounds?.removable, j)) return undefined;
+export function RemoveServer(_c: RaftConfig, s: RaftState, j: string): RaftOutcome {
+  if (!MayReconfigure(s)) return undefined;
   if (!Members(s).includes(j)) return undefined;
   const { voters, learners } = Config(s);
   if (voters.length === 1 && voters.includes(j)) return undefined;
@@ -121,13 +118,12 @@ export function ForgetProgress(s: RaftState, m: AppendEntriesResponse): RaftOutc
  * new voters decide together. Each added voter must have caught up. Only a learner can have done
  * so, because the leader sends entries only to members.
  */
-export function ChangeVoters(c: RaftConfig, s: RaftState, voters: readonly string[]): RaftOutcome {
-  if (!MayReconfigure(c, s)) return undefined;
+export function ChangeVoters(_c: RaftConfig, s: RaftState, voters: readonly string[]): RaftOutcome {
+  if (!MayReconfigure(s)) return undefined;
   const { voters: old, learners } = Config(s);
   const added = voters.filter((j) => !old.includes(j));
   const removed = old.filter((j) => !voters.includes(j));
   if (voters.length === 0 || added.length + removed.length === 0) return undefined;
-  if (!removed.every((j) => within(c.bounds?.removable, j))) return undefined;
   if (!added.every((j) => matchIndexOf(s, j) >= s.commitIndex)) return undefined;
   const sorted = voters.reduce<readonly string[]>(insert, none());
   return Reconfigure(s, {

@@ -1,10 +1,10 @@
 /**
  * The domains of the quantifiers in `Next`, which turn single servers into a whole system. As in
- * the specification, the domains are constants, except that messages come from the network. Only
- * the guards decide whether an action is enabled.
+ * the specification, the domains are constants, except that messages come from the network.
  */
 
 import { type Assembly, type Move, moveOf, received, unlessRefused } from '../core/index.ts';
+import { isWithinBounds } from './bounds.ts';
 import { CheckQuorum, MaxEntries, Pipelining } from './constants.ts';
 import { delivery, isBetweenServers, sender } from './messages.ts';
 import { protocol } from './protocol.ts';
@@ -74,17 +74,17 @@ function actions(c: RaftModelConfig): readonly RaftAction[] {
     ...pairs((i, j) => ({ type: 'AppendEntries', i, j })),
     ...shorterLengths(c).flatMap((n) => pairs((i, j) => ({ type: 'AppendEntries', i, j, n }))),
     ...each((i) => ({ type: 'AdvanceCommitIndex', i })),
-    ...each((i) => ({ type: 'Apply', i })),
+    ...bounds.applying.map((i) => ({ type: 'Apply', i }) as const),
     ...servers.flatMap((i) => reads.map((r) => ({ type: 'ClientRead', i, r }) as const)),
     ...each((i) => ({ type: 'StartReadRound', i })),
     ...each((i) => ({ type: 'AnswerReads', i })),
-    ...each((i) => ({ type: 'TakeSnapshot', i })),
+    ...bounds.compacting.map((i) => ({ type: 'TakeSnapshot', i }) as const),
     ...pairs((i, j) => ({ type: 'InstallSnapshot', i, j })),
     ...pairs((i, j) => ({ type: 'AddLearner', i, j })),
     ...pairs((i, j) => ({ type: 'AddServer', i, j })),
-    ...pairs((i, j) => ({ type: 'RemoveServer', i, j })),
+    ...towards(c, 'RemoveServer', bounds.removable),
     ...each((i) => ({ type: 'Retire', i })),
-    ...pairs((i, j) => ({ type: 'TransferLeadership', i, j })),
+    ...towards(c, 'TransferLeadership', bounds.transferable),
     ...pairs((i, j) => ({ type: 'SendTimeoutNow', i, j })),
     ...each((i) => ({ type: 'AbortTransfer', i })),
     ...bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
@@ -92,6 +92,15 @@ function actions(c: RaftModelConfig): readonly RaftAction[] {
     ...each((i) => ({ type: 'LeaveJoint', i })),
     ...heardSets(c).flatMap((heard) => each((i) => ({ type: 'LoseQuorum', i, heard }))),
   ];
+}
+
+/** The action of this type for each server i, and each of the servers j. */
+function towards<const T>(
+  c: RaftModelConfig,
+  type: T,
+  others: readonly string[],
+): readonly { readonly type: T; readonly i: string; readonly j: string }[] {
+  return c.servers.flatMap((i) => others.map((j) => ({ type, i, j })));
 }
 
 function voterChanges(
@@ -145,6 +154,7 @@ export const raft: Assembly<
   actions,
   deliveries,
   move,
+  allows: isWithinBounds,
 };
 
 /** RaftLease!TimedNext, without `Elapse`. */
@@ -209,13 +219,7 @@ function entryLimits(c: RaftModelConfig): readonly EntryLimits[] {
 /** Every event that does not need a message. */
 function events(c: RaftModelConfig): readonly RaftStepAction[] {
   const { servers, values, reads, bounds } = c;
-  const withoutParameter = [
-    'ElectionTimeout',
-    'HeartbeatTimeout',
-    'TakeSnapshot',
-    'AbortTransfer',
-  ] as const;
-  const withServer = ['AddLearner', 'AddServer', 'RemoveServer', 'TransferLeadership'] as const;
+  const withoutParameter = ['ElectionTimeout', 'HeartbeatTimeout', 'AbortTransfer'] as const;
   return [
     ...servers.flatMap((i) => withoutParameter.map((type) => ({ type, i }))),
     ...servers.flatMap((i) =>
@@ -223,7 +227,11 @@ function events(c: RaftModelConfig): readonly RaftStepAction[] {
     ),
     ...servers.flatMap((i) => values.map((v) => ({ type: 'ClientRequest', i, v }) as const)),
     ...servers.flatMap((i) => reads.map((r) => ({ type: 'ClientRead', i, r }) as const)),
-    ...servers.flatMap((i) => withServer.flatMap((type) => servers.map((j) => ({ type, i, j })))),
+    ...towards(c, 'AddLearner', servers),
+    ...towards(c, 'AddServer', servers),
+    ...towards(c, 'RemoveServer', bounds.removable),
+    ...towards(c, 'TransferLeadership', bounds.transferable),
+    ...bounds.compacting.map((i) => ({ type: 'TakeSnapshot', i }) as const),
     ...bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
     ...voterChanges(c),
     ...heardSets(c).flatMap((heard) =>
@@ -249,6 +257,7 @@ export const raftStep: Assembly<
   actions: events,
   deliveries: (c, m) => (isBetweenServers(c, m) ? received(c, m) : []),
   move: moveOf<RaftMessage, RaftEvent>,
+  allows: isWithinBounds,
 };
 
 /** Running servers that also get reads by lease. */

@@ -6,6 +6,7 @@
  */
 
 import { at, compare } from '../core/index.ts';
+import { MayStand } from './bounds.ts';
 import { Pipelining, PreVote } from './constants.ts';
 import type { Invariant, StepProperty } from './invariants.ts';
 import {
@@ -17,7 +18,6 @@ import {
   HasCommittedInTerm,
   LastIndex,
   LastTerm,
-  MayStand,
   Members,
   TermAt,
   UpToDate,

@@ -1,5 +1,5 @@
 /** The actions of spec/raft/Raft.tla for snapshots: section 7 and Figure 13. */
-import { items, none, produce, update, within } from '../core/index.ts';
+import { items, none, produce, update } from '../core/index.ts';
 import { NeedsSnapshot } from './extended.ts';
 import { Base, ConfigAt, Members, matchIndexOf, nextIndexOf, TermAt } from './log.ts';
 import { installSnapshotRequest, installSnapshotResponse } from './messages.ts';
@@ -20,11 +20,10 @@ import type {
  */
 export function TakeSnapshot(
   c: RaftConfig,
-  i: string,
+  _i: string,
   s: RaftState,
   condensed?: readonly Value[],
 ): RaftOutcome {
-  if (!within(c.bounds?.compacting, i)) return undefined;
   if (s.lastApplied <= Base(s)) return undefined;
   const n = s.lastApplied;
   const lastIncludedTerm = TermAt(s, n);

@@ -3,7 +3,7 @@ import type { RaftInput, RaftState } from './types.ts';
 
 /**
  * Section 5.2: the election timer restarts when a server hears from its leader, grants a vote, or
- * runs for election.
+ * runs for election. A leader also restarts it to time a transfer of leadership.
  * @example
  * const c = { servers: ['a', 'b'], initVoters: ['a', 'b'] };
  * const before = protocol.init(c, 'a');
@@ -18,7 +18,11 @@ export function restartsTimer(
   const votes =
     after.votedFor !== undefined &&
     (after.votedFor !== before.votedFor || after.currentTerm !== before.currentTerm);
-  return votes || taken.some((input) => input.type === 'Timeout' || isFromLeader(after, input));
+  return votes || taken.some((input) => startsWaiting(input) || isFromLeader(after, input));
+}
+
+function startsWaiting({ type }: RaftInput): boolean {
+  return type === 'Timeout' || type === 'TransferLeadership';
 }
 
 function isFromLeader(s: RaftState, input: RaftInput): boolean {

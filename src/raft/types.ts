@@ -115,10 +115,6 @@ export interface RaftBounds {
   readonly compacting: readonly string[];
   readonly transferable: readonly string[];
   readonly removable: readonly string[];
-  /** `Promising`: the servers that run with leases if leases are on. Default: all. */
-  readonly promising?: readonly string[];
-  /** `TimeoutOf` and `LeaseTimeOf`: each server's own times. Default: `leases`. */
-  readonly leaseTimes?: Readonly<Record<string, LeaseTimes>>;
   /** `NewVoters`: the sets of voters that `ChangeVoters` may switch to. Default: none. */
   readonly newVoters?: readonly (readonly string[])[];
   /** The highest index at which a client's command may be appended. */
@@ -181,6 +177,11 @@ export interface RaftConfig {
    */
   readonly leases?: LeaseTimes;
   /**
+   * For servers that share one configuration, but not their `leases`: the times of each server that
+   * runs with leases (`Promising`, `TimeoutOf` and `LeaseTimeOf`).
+   */
+  readonly leasesOf?: Readonly<Record<string, LeaseTimes>>;
+  /**
    * Followers and learners accept reads, and ask the leader only for a read index (thesis 6.4).
    * Default: false.
    */
@@ -195,7 +196,6 @@ export interface RaftConfig {
    * behind. Default: 0.
    */
   readonly maxRetained?: number | undefined;
-  readonly bounds?: RaftBounds;
 }
 
 /** All constants of a model, including the commands and reads that clients send. */

@@ -9,6 +9,7 @@ import {
   none,
   type Observed,
   type Observer,
+  type Outcome,
   type Protocol,
   type System,
   same,
@@ -62,6 +63,18 @@ export function restart<C, S extends object, I extends Tagged, M, D>(
   return update(system, name, restarted(protocol, config, name, before), system.network);
 }
 
+/** One step of a process, unless the model's bounds rule it out. */
+export function stepWithinBounds<C, S, I extends Tagged, M, D, A extends Tagged>(
+  assembly: Assembly<C, S, I, M, D, A>,
+  config: C,
+  name: string,
+  state: S,
+  input: I,
+): Outcome<S, M> {
+  if (assembly.allows?.(config, name, state, input) === false) return undefined;
+  return assembly.protocol.step(config, name, state, input);
+}
+
 /** Performs one move. Returns `undefined` if the move is not enabled. */
 export function perform<C, S extends object, I extends Tagged, M, D, A extends Tagged>(
   assembly: Assembly<C, S, I, M, D, A>,
@@ -71,7 +84,7 @@ export function perform<C, S extends object, I extends Tagged, M, D, A extends T
 ): System<S, M> | undefined {
   const { protocol, network: kind } = assembly;
   const stepProcess = (name: string, input: I, received?: M): System<S, M> | undefined => {
-    const step = protocol.step(config, name, at(system.processes, name), input);
+    const step = stepWithinBounds(assembly, config, name, at(system.processes, name), input);
     return (
       step && update(system, name, step.state, afterStep(kind, system.network, step, received))
     );

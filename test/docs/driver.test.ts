@@ -84,6 +84,8 @@ async function clusterOf(protocol: Name, seed: number, changes: object = {}) {
   return {
     network,
     boot,
+    /** Offers the event to each server, and returns the one that takes it. */
+    offer: (event: object) => servers.find((name) => running.get(name)?.handle(event)),
     logs: () => [...running.values()].map((server) => committed(server.state())),
     crash(name: string): void {
       running.get(name)?.stop();
@@ -133,6 +135,18 @@ describe.each(['raft', 'pull-raft', 'multi-paxos'] as const)('%s', (protocol) =>
       for (const earlier of seen) expect(log.slice(0, earlier.length)).toEqual(earlier);
     },
   );
+});
+
+test('a Raft leader takes commands again after it has tried to hand over to a dead server', async () => {
+  const cluster = await clusterOf('raft', 1);
+  const leader = cluster.offer({ type: 'ClientRequest', v: 'before' });
+  const j = servers.find((name) => name !== leader) ?? '';
+  cluster.crash(j);
+  expect(cluster.offer({ type: 'TransferLeadership', j })).toBe(leader);
+  vi.advanceTimersByTime(499);
+  expect(cluster.offer({ type: 'ClientRequest', v: 'during' })).toBeUndefined();
+  vi.advanceTimersByTime(502);
+  expect(cluster.offer({ type: 'ClientRequest', v: 'after' })).toBe(leader);
 });
 
 test.each([

@@ -31,7 +31,6 @@ function onServers<S extends { readonly id: string }, M extends object, I extend
   const none: readonly string[] = [];
   const checked = asServer<readonly string[], S, I, M, S>(protocolOf(code), {
     config: (servers) => servers,
-    loosened: (servers) => servers,
     decode: unchecked,
     decodeDurable: unchecked,
   });

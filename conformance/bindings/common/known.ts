@@ -8,9 +8,6 @@ export function alike(reason: string, ids: readonly string[]): readonly Equivale
   return ids.map((id) => ({ id, reason }));
 }
 
-/** Why a mutant of a check for missing bounds survives. */
-export const BOUNDS =
-  'It matters without bounds. Only conform also takes each step that way, and it reports the exception.';
 /** Why a mutant of a check that a message has a recipient is equivalent. */
 export const NOBODY =
   'No server sends a message without a recipient, and no server would read one.';

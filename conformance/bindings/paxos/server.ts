@@ -4,6 +4,6 @@ import { onServers } from '../server/as-server.ts';
 
 /** A configuration of Paxos has no bounds. */
 export const paxosOnServers: { paxos: typeof paxos; majorities: typeof majorities } = {
-  paxos: onServers(paxos, { config: (c) => c, loosened: (c) => c, decode, decodeDurable }),
+  paxos: onServers(paxos, { config: (c) => c, decode, decodeDurable }),
   majorities,
 };

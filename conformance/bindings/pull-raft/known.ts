@@ -1,5 +1,5 @@
 /** The generated mutants of src/pull-raft that no model catches. */
-import { alike, BOUNDS, type KnownMutants, SAVES_DISPATCH, SHORT_LOGS } from '../common/known.ts';
+import { alike, type KnownMutants, SAVES_DISPATCH, SHORT_LOGS } from '../common/known.ts';
 
 /** The lists, by catalogue. */
 export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
@@ -118,7 +118,6 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       },
     ],
     surviving: [
-      ...alike(BOUNDS, ['MayStand-no-operand-6yyui', 'ClientRequest-no-operand-g8lwl']),
       ...alike(
         'The member sends the same report twice, which the specification allows. sources.test.ts counts the reports.',
         ['receiveResponse-no-operand-i2sct', 'receiveResponse-no-operand-3391b'],

@@ -3,7 +3,7 @@
  * when it takes each action.
  */
 import { match } from 'ts-pattern';
-import { at, compare, none, within } from '../../../src/core/index.ts';
+import { at, compare, none } from '../../../src/core/index.ts';
 import type { MemberChange } from '../../../src/core/members.ts';
 import {
   ConfigIsHeld,
@@ -109,14 +109,12 @@ function canBegin(
   s: RunningMember,
   change: MemberChange,
 ): boolean {
-  const { voters, learners, version, term } = ConfigOf(c, s);
+  const { voters, learners, term } = ConfigOf(c, s);
   const { currentTerm, lastPosition, commitPoint } = s;
   const isOld = term < currentTerm;
   const isReady =
     s.state === 'Primary' && s.wanted === undefined && HasCommittedInTerm(s) && LogIsHeld(c, i, s);
-  const mustWait = !newVotersHoldLog(c, i, s, requested({ voters, learners }, change));
-  const isInBounds = mustWait ? within(c.bounds.heartbeating, i) : version !== c.bounds.maxVersion;
-  if (!isReady || !(isOld || (isInBounds && ConfigIsHeld(s)))) return false;
+  if (!isReady || !(isOld || ConfigIsHeld(s))) return false;
   const mayVote = (j: string): boolean => {
     const position = j === i ? commitPoint : at(lastPosition, j);
     const isClose = commitPoint.index - position.index <= RESPONSES_BEHIND * (c.maxEntries ?? 0);
@@ -216,7 +214,6 @@ export const MEMBERS_RULES: Readonly<Record<string, Rule>> = {
     if (wanted === undefined || config === undefined || isSame(config, wanted)) return true;
     return (
       !ConfigIsHeld(state) ||
-      config.version === c.bounds.maxVersion ||
       !LogIsHeld(c, a.i, state) ||
       !newVotersHoldLog(c, a.i, state, wanted) ||
       without(nextMembers(config, wanted).voters, config.voters).some(
@@ -262,9 +259,7 @@ export const MEMBERS_RULES: Readonly<Record<string, Rule>> = {
   TellsWhoHasToKnow: (c, handled) => {
     const { a, taken } = handled;
     const told = taken.flatMap((input) => (input.type === 'SendConfig' ? [input.j] : []));
-    const due = within(c.bounds.heartbeating, a.i)
-      ? without(configReceivers(c, handled), [a.i])
-      : [];
+    const due = without(configReceivers(c, handled), [a.i]);
     return compare([...new Set(told)].toSorted(), [...new Set(due)].toSorted()) === 0;
   },
 };

@@ -14,8 +14,8 @@ import {
   none,
   type Observed,
   type System,
-  within,
 } from '../../../src/core/index.ts';
+import { isWithinBounds } from '../../../src/pull-raft/bounds.ts';
 import { sourcesOf } from '../../../src/pull-raft/constants.ts';
 import {
   ConfigIsHeld,
@@ -232,9 +232,7 @@ const RULES: Readonly<Record<string, Rule>> = {
       took(handled, 'BecomePrimary') ||
       (a.type === 'HeartbeatTimeout' && before.state === 'Primary');
     const due = (s: RunningMember): readonly string[] =>
-      isDue && within(c.bounds.heartbeating, a.i)
-        ? heartbeatReceivers(c, s).filter((j) => j !== a.i)
-        : [];
+      isDue ? heartbeatReceivers(c, s).filter((j) => j !== a.i) : [];
     const told = send.flatMap((m) => (m.type === 'HeartbeatRequest' ? [m.to] : []));
     return (
       due(state).every((j) => told.includes(j)) &&
@@ -312,7 +310,9 @@ export function runningProperties(
     _: RunningMember,
     before: RunningMember,
   ): Handled | undefined =>
-    a.type === 'Restart' ? undefined : { a, before, ...own.step(config, a.i, before, a) };
+    a.type === 'Restart' || !isWithinBounds(config, a.i, before, a)
+      ? undefined
+      : { a, before, ...own.step(config, a.i, before, a) };
   const rules = mapValues(
     { ...RULES, ...more },
     (holds) => (handled: Handled) => holds(config, handled),
@@ -366,6 +366,7 @@ export function owedSteps(
     before: RunningMember,
   ): readonly Owed[] => {
     const { i, m } = a;
+    if (!isWithinBounds(config, i, before, a)) return [];
     // A member that has left the primary, for example to roll back, must choose it again.
     const hasLeft = before.syncSource === m.from && after.syncSource === undefined;
     const follows =

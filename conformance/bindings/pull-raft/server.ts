@@ -1,11 +1,10 @@
 /** The assemblies of pull-based Raft, with each step checked as a server takes it. */
 import { asGiven } from '../../../src/core/assert.ts';
-import { mapOf } from '../../../src/core/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
 import { pullRaft as runnable } from '../../../src/replica/protocols/pull-raft.ts';
 import { onServers } from '../server/as-server.ts';
 import { recordDisk } from '../server/disk.ts';
-import { inEveryTerm, type Server, withoutEntries } from '../server/server.ts';
+import { type Server, withoutEntries } from '../server/server.ts';
 
 const disk = recordDisk<code.PullRaftConfig, code.PullRaftState, code.PullRaftDurable>({
   ...runnable,
@@ -24,19 +23,6 @@ const pullRaftServer: Server<
   code.PullRaftDurable
 > = {
   config: ({ bounds: _bounds, values: _values, reads: _reads, ...settings }) => settings,
-  loosened: (c) => ({
-    ...c,
-    bounds: {
-      ...c.bounds,
-      electable: inEveryTerm(c.servers),
-      syncFrom: mapOf(c.servers, () => c.servers),
-      heartbeating: c.servers,
-      successor: c.servers,
-      compacting: c.servers,
-      maxIndex: Number.POSITIVE_INFINITY,
-      maxVersion: Number.POSITIVE_INFINITY,
-    },
-  }),
   decode: runnable.decode,
   decodeDurable: code.decodeDurable,
   // Only a program with its own storage can retain entries, because the records have no place for

@@ -82,7 +82,7 @@ const stepModels = modelsOf('MCRaft_step', [
   { name: 'rejected' },
   { name: 'joint' },
   { name: 'walks', walks: raftWalks(4, 150) },
-  { name: 'quorum', config: 'models/MCRaft_quorum_together.cfg' },
+  { name: 'quorum' },
 ]);
 
 export const raftCore: RunningModule<CoreAction> = {

@@ -50,7 +50,7 @@ export const ACTIONS = {
   HandleInstallSnapshotResponse: ['i', 'j'],
   AddLearner: ['i', 'j'],
   AddServer: ['i', 'j'],
-  RemoveServer: ['i', 'j'],
+  RemoveServer: [],
   Retire: ['i'],
   ForgetProgress: ['i', 'j'],
   TransferLeadership: ['i', 'j'],

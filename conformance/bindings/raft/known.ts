@@ -1,7 +1,6 @@
 /** The generated mutants of src/raft that no model catches. */
 import {
   alike,
-  BOUNDS,
   type KnownMutants,
   NOBODY,
   OFFERED_EVENTS,
@@ -112,11 +111,6 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
       ),
     ],
     surviving: [
-      ...alike(BOUNDS, [
-        'MayStand-no-operand-eu9e7',
-        'MayReconfigure-no-operand-7amgd',
-        'ClientRequest-no-operand-agpt7',
-      ]),
       ...alike(
         'The specification allows both orders. They differ in the commit index that a request carries, if the same event commits.',
         ['propose-swap-stages-9kd4e', 'receive-swap-stages-kvtr3'],

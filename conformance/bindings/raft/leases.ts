@@ -57,7 +57,7 @@ export function raftLeaseConfig(constant: (name: string) => Plain): RaftModelCon
   const config = raftConfig(constant);
   const own = (name: string, i: string): number =>
     asNumber(at(Object.fromEntries(asMap(constant(name))), i));
-  const leaseTimes = mapOf(config.servers, (i) => ({
+  const leasesOf = mapOf(asNames(constant('Promising')), (i) => ({
     electionTimeout: own('TimeoutOf', i),
     leaseTime: own('LeaseTimeOf', i),
   }));
@@ -67,7 +67,7 @@ export function raftLeaseConfig(constant: (name: string) => Plain): RaftModelCon
       electionTimeout: asNumber(constant('ElectionTimeout')),
       leaseTime: asNumber(constant('LeaseTime')),
     },
-    bounds: { ...config.bounds, promising: asNames(constant('Promising')), leaseTimes },
+    leasesOf,
   };
 }
 

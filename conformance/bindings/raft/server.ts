@@ -4,7 +4,7 @@ import { leaseTimesOf } from '../../../src/raft/leases.ts';
 import { raft as runnable } from '../../../src/replica/protocols/raft.ts';
 import { onServers } from '../server/as-server.ts';
 import { recordDisk } from '../server/disk.ts';
-import { inEveryTerm, type Server, withoutEntries } from '../server/server.ts';
+import { type Server, withoutEntries } from '../server/server.ts';
 
 export const raftServer: Server<
   code.RaftModelConfig,
@@ -13,24 +13,12 @@ export const raftServer: Server<
   code.RaftDurable
 > = {
   config(c, self) {
-    const { bounds: _bounds, values: _values, reads: _reads, leases: _leases, ...settings } = c;
+    const { bounds: _bounds, values: _values, reads: _reads, ...shared } = c;
+    const { leases: _leases, leasesOf: _leasesOf, ...settings } = shared;
     const condense = (machine: readonly string[]): readonly string[] => [...machine];
     const leases = leaseTimesOf(c, self);
     return { ...runnable.config(c.initVoters, condense, c.servers, leases), ...settings };
   },
-  loosened: (c) => ({
-    ...c,
-    bounds: {
-      ...c.bounds,
-      electable: inEveryTerm(c.servers),
-      applying: c.servers,
-      compacting: c.servers,
-      transferable: c.servers,
-      removable: c.servers,
-      maxIndex: Number.POSITIVE_INFINITY,
-      maxConfigs: Number.POSITIVE_INFINITY,
-    },
-  }),
   decode: runnable.decode,
   decodeDurable: code.decodeDurable,
   diskFor: () => recordDisk<code.RaftConfig, code.RaftState, code.RaftDurable>(runnable),

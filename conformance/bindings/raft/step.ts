@@ -6,6 +6,7 @@
 import { match } from 'ts-pattern';
 import type { Tagged } from '../../../src/core/index.ts';
 import { at, compare, find, kept, type Model, mapOf } from '../../../src/core/index.ts';
+import { isWithinBounds } from '../../../src/raft/bounds.ts';
 import * as code from '../../../src/raft/index.ts';
 import {
   delivery,
@@ -120,7 +121,6 @@ function needsNewEntries(
 }
 
 function properties(config: RaftModelConfig): NonNullable<Table['properties']> {
-  const { bounds } = config;
   return {
     /**
      * A removed leader sends TimeoutNow to the first voter that has its whole log. The
@@ -136,7 +136,7 @@ function properties(config: RaftModelConfig): NonNullable<Table['properties']> {
         after.currentTerm === before.currentTerm;
       if (a.type !== 'Receive' || !isRemoved || before.transferee !== undefined) return true;
       const next = Voters(after).find((j) => isCaughtUp(j, a, before, after));
-      if (next === undefined || !bounds.transferable.includes(next)) return true;
+      if (next === undefined) return true;
       return to.network.some(
         (m) =>
           m.type === 'TimeoutNowRequest' &&
@@ -268,8 +268,9 @@ function owedSteps(
         : []),
     ),
   );
-  const received = ({ i, m }: Received, after: RaftState, before: RaftState): readonly Owed[] => {
-    if (!isBetweenServers(config, m)) return [];
+  const received = (a: Received, after: RaftState, before: RaftState): readonly Owed[] => {
+    const { i, m } = a;
+    if (!isBetweenServers(config, m) || !isWithinBounds(config, i, before, a)) return [];
     const { state, currentTerm, nextIndex } = after;
     const isBehind =
       state === 'Leader' && m.term === currentTerm && at(nextIndex, sender(m)) <= LastIndex(after);
@@ -283,6 +284,7 @@ function owedSteps(
       .with({ type: 'ElectionTimeout' }, ({ i }) => [
         once(specStep({ type: 'Timeout', i })),
         specStep({ type: 'ForgetLeader', i }),
+        specStep({ type: 'AbortTransfer', i }),
       ])
       .with({ type: 'HeartbeatTimeout' }, ({ i, entries }) => {
         const receivers = servers.filter((j) => entries === undefined || Object.hasOwn(entries, j));

@@ -2,6 +2,7 @@
  * The messages of a generated state. Each is made for its receiver, and lists its fields in the
  * order of src/raft/messages.ts.
  */
+
 import type {
   Index,
   RaftModelConfig,
@@ -10,6 +11,7 @@ import type {
   Snapshot,
   Term,
 } from '../../../src/raft/index.ts';
+import { leaseTimesOf } from '../../../src/raft/leases.ts';
 import { sharedLength } from '../common/wide.ts';
 import {
   between,
@@ -22,7 +24,7 @@ import {
   termAt,
 } from './wide-past.ts';
 import { isElector } from './wide-quorums.ts';
-import { otherThan, type Scene, type Server, timesOf } from './wide-servers.ts';
+import { otherThan, type Scene, type Server } from './wide-servers.ts';
 
 /** What a message is made from. */
 interface Occasion extends Scene {
@@ -128,7 +130,7 @@ const appendResponse: Maker = (at) => {
     ? acknowledged(at)
     : near(draw, [prevLogIndex, match, snapshot.lastIncludedIndex], 0, prevLogIndex - 1);
   const round = Math.max(0, reading.round - draw.pick([0, 0, 0, 0, 1, 1, -1, 2 ** 8]));
-  const promise = timesOf(c, from)?.electionTimeout;
+  const promise = leaseTimesOf(c, from)?.electionTimeout;
   const reply = {
     type: 'AppendEntriesResponse',
     to,

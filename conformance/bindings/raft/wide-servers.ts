@@ -6,6 +6,7 @@
  * (step.ts, `AT_ONCE`). For the bindings of running servers, the generator therefore stops one
  * reply short of each quorum.
  */
+
 import { compare, type List, mapOf, none, spliced } from '../../../src/core/index.ts';
 import type {
   Configuration,
@@ -13,13 +14,13 @@ import type {
   Extended,
   Index,
   Lease,
-  LeaseTimes,
   RaftModelConfig,
   RaftState,
   Reading,
   Term,
   WaitingRead,
 } from '../../../src/raft/index.ts';
+import { leaseTimesOf } from '../../../src/raft/leases.ts';
 import type { Draw } from '../../runner/index.ts';
 import { belowBoundary, upTo } from '../common/wide.ts';
 import {
@@ -53,11 +54,6 @@ export interface Server {
   /** The latest configuration in the line. */
   readonly config: Configuration;
   readonly state: RaftState;
-}
-
-/** The times of server i, if it runs with leases. */
-export function timesOf({ bounds }: RaftModelConfig, i: string): LeaseTimes | undefined {
-  return bounds.promising?.includes(i) === true ? bounds.leaseTimes?.[i] : undefined;
 }
 
 function hasOptions(c: RaftModelConfig): boolean {
@@ -244,7 +240,7 @@ function timed(
   { draw, c }: Scene,
   { id, state }: Server,
 ): { readonly promise: number; readonly lease: Lease } {
-  const { electionTimeout = 0, leaseTime = 0 } = timesOf(c, id) ?? {};
+  const { electionTimeout = 0, leaseTime = 0 } = leaseTimesOf(c, id) ?? {};
   const left = (most: number): number =>
     draw.oneIn(3) ? 0 : near(draw, [1, most, Math.floor(most / 3)], 0, most);
   const mayHold = state.state === 'Leader' && leaseTime > 0;

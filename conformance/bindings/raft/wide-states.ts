@@ -2,6 +2,7 @@
  * Generates the states of all bindings of Raft. The constants of a model decide which features a
  * state has.
  */
+
 import { at, mapOf, none } from '../../../src/core/index.ts';
 import type {
   CommittedEntry,
@@ -11,11 +12,12 @@ import type {
   RaftState,
   ServerMessage,
 } from '../../../src/raft/index.ts';
+import { leaseTimesOf } from '../../../src/raft/leases.ts';
 import type { Draw } from '../../runner/index.ts';
 import { asNetwork, times } from '../common/wide.ts';
 import { messageFor } from './wide-messages.ts';
 import { between, endOf, near, pastOf } from './wide-past.ts';
-import { type Scene, type Server, serverOf, timesOf } from './wide-servers.ts';
+import { type Scene, type Server, serverOf } from './wide-servers.ts';
 
 /** A message costs little, and each one tests a handler. */
 const MESSAGES = 28;
@@ -57,7 +59,7 @@ function withPermits(
   servers: readonly Server[],
   messages: readonly ServerMessage[],
 ): readonly ServerMessage[] {
-  const promising = servers.filter(({ id }) => timesOf(c, id) !== undefined);
+  const promising = servers.filter(({ id }) => leaseTimesOf(c, id) !== undefined);
   const since = new Map(
     promising.map(({ id, state }) => [id, draw.oneIn(4) ? 0 : state.currentTerm + 1]),
   );

@@ -81,7 +81,7 @@ class AsServer<
     this.protocol = protocol;
     this.server = server;
     this.c = c;
-    this.loosened = server.loosened(c);
+    this.loosened = server.loosened?.(c) ?? c;
     this.codecs = new Codecs(protocol, server, c);
     this.writes = writes;
   }

@@ -6,8 +6,8 @@ import type { Disk } from './disk.ts';
 export interface Server<C, S, M, D> {
   /** The configuration that this process would have as a server. */
   config(c: C, self: string): object;
-  /** The model's configuration with bounds that rule out nothing. */
-  loosened(c: C): C;
+  /** For a protocol that reads the bounds itself: a configuration whose bounds rule out nothing. */
+  loosened?(c: C): C;
   readonly decode: Reader<M>;
   readonly decodeDurable: Reader<D>;
   /** Without a disk, the result of `durable` is stored as one JSON text. */
@@ -24,11 +24,6 @@ export interface Server<C, S, M, D> {
 
 /** For a protocol without decoders. */
 export const unchecked: <T>(x: unknown) => T = asGiven;
-
-/** A value for the bound `electable` that lets these servers stand in every term, however high. */
-export function inEveryTerm(servers: readonly string[]): readonly (readonly string[])[] {
-  return new Proxy([], { get: () => servers });
-}
 
 export function withoutEntries<V>(
   table: Readonly<Record<string, V>>,

@@ -17,6 +17,7 @@ import {
   unreachable,
 } from '../../../src/core/index.ts';
 import { inFlight, initial, observed, perform, restarted } from '../../../src/system/index.ts';
+import { stepWithinBounds } from '../../../src/system/lift.ts';
 import { afterStep } from '../../../src/system/network.ts';
 import { Distinct } from './distinct.ts';
 import { Memory } from './remember.ts';
@@ -183,7 +184,7 @@ class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A 
 
   private readonly process = (name: string, state: S, input: I | undefined): Outcome<S, M> => {
     const { assembly, config } = this;
-    if (input !== undefined) return assembly.protocol.step(config, name, state, input);
+    if (input !== undefined) return stepWithinBounds(assembly, config, name, state, input);
     return { state: restarted(assembly.protocol, config, name, state), send: none() };
   };
 

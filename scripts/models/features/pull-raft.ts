@@ -113,7 +113,6 @@ export const pullRaftFeatures: Features<PullRaftModelConfig, PullRaftConfig> = {
       checkQuorum: true,
       maxEntries: true,
       maxRetained: true,
-      bounds: 'running servers have none',
     },
     servers: {
       'the default server': serverWith(THREE),

@@ -89,7 +89,7 @@ export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
       condense:
         'it replaces applied commands, which the specification keeps; the unit tests of snapshots cover it',
       leases: true,
-      bounds: 'running servers have none',
+      leasesOf: 'each running server has its own configuration',
     },
     servers: {
       'the default configuration': withDefaults({ servers: THREE, initVoters: THREE }),

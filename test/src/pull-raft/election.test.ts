@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { actions, type PullRaftConfig } from '../../../src/pull-raft/index.ts';
 import {
-  bounded,
   c,
   candidate,
   dryRunCandidate,
@@ -85,14 +84,6 @@ describe('Timeout (the paper, dry run, and thesis 9.6)', () => {
     expect(Timeout(twoVote, 's3', secondary())).toBeUndefined();
     expect(Timeout({ ...twoVote, dryRun: false }, 's3', secondary())).toBeUndefined();
   });
-
-  it('in a model that lists the allowed candidates for each term, an unlisted member starts no election', () => {
-    const electable = [['s1'], ['s2']];
-    expect(Timeout(bounded({ electable }), 's1', secondary())).toBeDefined();
-    expect(Timeout(bounded({ electable }), 's1', secondary({ currentTerm: 1 }))).toBeUndefined();
-    expect(Timeout(bounded({ electable }), 's1', secondary({ currentTerm: 2 }))).toBeUndefined();
-    expect(Timeout(c, 's1', secondary({ currentTerm: 99 }))).toBeDefined();
-  });
 });
 
 describe('Timeout without the dry run (Raft section 5.2, leader election)', () => {
@@ -161,13 +152,6 @@ describe('BecomeCandidate (the paper, dry run, and thesis 9.6)', () => {
       primary(2, { votesGranted }),
     ])
       expect(BecomeCandidate(c, 's1', s)).toBeUndefined();
-  });
-
-  it('in a model that restricts who may run for election, a permitted member becomes a candidate after winning the pre-vote', () => {
-    const one = bounded({ electable: [['s1'], []] });
-    expect(
-      BecomeCandidate(one, 's1', dryRunCandidate(0, { votesGranted: ['s1', 's2'] })),
-    ).toBeDefined();
   });
 });
 

@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { actions } from '../../../src/pull-raft/index.ts';
 import {
-  bounded,
   c,
   candidate,
   dryRunCandidate,
@@ -72,11 +71,6 @@ describe('StepDown (the paper, handover, and thesis 3.10)', () => {
     // This also holds when all logs are empty, and therefore equal.
     expect(StepDown(c, 's1', primary(1), 's2')).toBeUndefined();
   });
-
-  it('in a model that lists the allowed successors, a primary cannot transfer leadership to an unlisted member', () => {
-    expect(StepDown(bounded({ successor: ['s3'] }), 's1', s, 's2')).toBeUndefined();
-    expect(StepDown(bounded({ successor: ['s2'] }), 's1', s, 's2')).toBeDefined();
-  });
 });
 
 describe('HandleStepUpRequest (the paper, handover, and thesis 3.10)', () => {
@@ -111,12 +105,6 @@ describe('HandleStepUpRequest (the paper, handover, and thesis 3.10)', () => {
 
   it('a member that is not eligible for election, such as a non-voter, ignores a request to take over as primary', () => {
     expect(HandleStepUpRequest({ ...c, voters: ['s2', 's3'] }, 's1', s, stepUp(2))).toBeUndefined();
-    expect(
-      HandleStepUpRequest(bounded({ electable: [['s1'], ['s1'], ['s2']] }), 's1', s, stepUp(2)),
-    ).toBeUndefined();
-    expect(
-      HandleStepUpRequest(bounded({ electable: [[], [], ['s1']] }), 's1', s, stepUp(2)),
-    ).toBeDefined();
   });
 });
 

@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { actions } from '../../../src/pull-raft/index.ts';
 import {
-  bounded,
   c,
   candidate,
   dryRunCandidate,
@@ -36,11 +35,6 @@ describe('Heartbeat (the paper, heartbeats)', () => {
         's2',
         's3',
       ]);
-  });
-
-  it('in a model that lists which members may send heartbeats, an unlisted member sends none', () => {
-    expect(Heartbeat(bounded({ heartbeating: ['s2'] }), 's1', s, 's2')).toBeUndefined();
-    expect(Heartbeat(bounded({ heartbeating: ['s1'] }), 's1', s, 's2')).toBeDefined();
   });
 });
 

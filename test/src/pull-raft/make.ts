@@ -12,7 +12,6 @@ import {
   type PullEntriesRequest,
   type PullEntriesResponse,
   type PullRaftConfig,
-  type PullRaftModelConfig,
   type PullRaftState,
   protocol,
   type Reading,
@@ -22,16 +21,10 @@ import {
   type UpdatePositionRequest,
 } from '../../../src/pull-raft/index.ts';
 import { deepFreeze } from '../freeze.ts';
-import { config, replicaSet } from './models.ts';
+import { replicaSet } from './models.ts';
 
 /** Three voters, without model bounds. */
 export const c: PullRaftConfig = deepFreeze(replicaSet);
-
-/** Three voters with model bounds, which `changes` overrides. */
-export function bounded(changes: Partial<PullRaftModelConfig['bounds']>): PullRaftModelConfig {
-  const model = config();
-  return deepFreeze({ ...model, bounds: { ...model.bounds, ...changes } });
-}
 
 /** Commands of these terms; the one at index k is `xk`. */
 export function entries(...terms: readonly number[]): readonly Entry[] {

@@ -56,9 +56,7 @@ const forMessages = next.filter(
 describe('PullRaft.tla and src/pull-raft', () => {
   it('the code defines the TLA+ specification’s actions, in the same order', () => {
     expect(next.length).toBeGreaterThan(0);
-    const byFile = files.map((code) =>
-      exported(code).filter((name) => !['MayStand', 'StartElection'].includes(name)),
-    );
+    const byFile = files.map((code) => exported(code).filter((name) => name !== 'StartElection'));
     expect(byFile.flat().toSorted()).toEqual(next.toSorted());
     for (const names of byFile)
       expect(names).toEqual(names.toSorted((a, b) => placeOf(a) - placeOf(b)));

@@ -10,7 +10,6 @@ import {
 import { deepFreeze } from '../freeze.ts';
 import { anyMeeting } from './arbitrary.ts';
 import {
-  bounded,
   c,
   candidate,
   dryRunCandidate,
@@ -65,13 +64,6 @@ describe('ChooseSyncSource (the paper, sync source)', () => {
     for (const s of [dryRunCandidate(2), candidate(2), primary(2), primary(2, { log: entries(1) })])
       expect(ChooseSyncSource(c, 's1', s, 's2')).toBeDefined();
     expect(ChooseSyncSource(c, 's1', primary(2, { log }), 's2')).toBeUndefined();
-  });
-
-  it('in a model that lists the peers that a member may pull from, the member cannot pick an unlisted peer', () => {
-    const some = bounded({ syncFrom: { s1: ['s1', 's3'], s2: [], s3: [] } });
-    expect(
-      ['s1', 's2', 's3'].filter((j) => ChooseSyncSource(some, 's1', secondary(), j) !== undefined),
-    ).toEqual(['s3']);
   });
 });
 

@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { actions, Writable } from '../../../src/pull-raft/index.ts';
 import {
-  bounded,
   c,
   candidate,
   dryRunCandidate,
@@ -74,15 +73,6 @@ describe('ClientRequest (the paper, writing, and Raft section 5.3)', () => {
       candidate(2, rest),
     ])
       expect(ClientRequest(c, s, 'x')).toBeUndefined();
-  });
-
-  it("in a model that limits logs to two entries, a primary with two entries refuses a client's command", () => {
-    expect(
-      ClientRequest(bounded({ maxIndex: 2 }), primary(2, { log: entries(2) }), 'x'),
-    ).toBeDefined();
-    expect(
-      ClientRequest(bounded({ maxIndex: 2 }), primary(2, { log: entries(2, 2) }), 'x'),
-    ).toBeUndefined();
   });
 });
 

@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { actions, type RaftState } from '../../../src/raft/index.ts';
 import {
-  bounded,
   c,
   candidate,
   entries,
@@ -145,7 +144,5 @@ describe('Apply (Figure 2, all servers, section 5.3)', () => {
     const rest = { log: entries(1), commitIndex: 1 };
     for (const t of [leader(1, rest), candidate(1, rest), preCandidate(1, rest)])
       expect(Apply(c, 's1', t)).toBeDefined();
-    expect(Apply(bounded({ applying: ['s2'] }), 's1', s)).toBeUndefined();
-    expect(Apply(bounded({ applying: ['s1'] }), 's1', s)).toBeDefined();
   });
 });

@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { actions, LastTerm, type RaftConfig, UpToDate } from '../../../src/raft/index.ts';
 import {
-  bounded,
   c,
   candidate,
   entries,
@@ -101,14 +100,6 @@ describe('Timeout (section 5.2, leader election)', () => {
   it('a candidate requests votes only from the voters of its latest configuration (thesis 4.1)', () => {
     const log = [members(1, ['s1', 's3'], ['s2'])];
     expect(Timeout(c, 's1', follower({ log }))?.send.map((m) => m.to)).toEqual(['s3']);
-  });
-
-  it('in a model that lists the allowed candidates for each term, an unlisted server starts no election', () => {
-    const electable = [['s1'], ['s2']];
-    expect(Timeout(bounded({ electable }), 's1', follower())).toBeDefined();
-    expect(Timeout(bounded({ electable }), 's1', follower({ currentTerm: 1 }))).toBeUndefined();
-    expect(Timeout(bounded({ electable }), 's1', follower({ currentTerm: 2 }))).toBeUndefined();
-    expect(Timeout(c, 's1', follower({ currentTerm: 99 }))).toBeDefined();
   });
 });
 

@@ -10,7 +10,6 @@ import {
   type InstallSnapshotResponse,
   protocol,
   type RaftConfig,
-  type RaftModelConfig,
   type RaftState,
   type Reading,
   type Snapshot,
@@ -19,16 +18,10 @@ import {
   type VoteResponse,
 } from '../../../src/raft/index.ts';
 import { deepFreeze } from '../freeze.ts';
-import { cluster, config, servers } from './models.ts';
+import { cluster, servers } from './models.ts';
 
 /** Three voters, without model bounds. */
 export const c: RaftConfig = deepFreeze(cluster);
-
-/** Three voters with model bounds, which `changes` overrides. */
-export function bounded(changes: Partial<RaftModelConfig['bounds']>): RaftModelConfig {
-  const model = config();
-  return deepFreeze({ ...model, bounds: { ...model.bounds, ...changes } });
-}
 
 /** Commands of these terms; the one at index k is `xk`. */
 export function entries(...terms: readonly number[]): readonly Entry[] {

@@ -22,7 +22,6 @@ import {
 import {
   append,
   appended,
-  bounded,
   c,
   candidate,
   entries,
@@ -194,20 +193,6 @@ describe('thesis 4.1: when a leader may change the configuration', () => {
   it('a membership change is refused during a leadership transfer (thesis 3.10)', () => {
     for (const result of changes({ ...three, transferee: 's2' })) expect(result).toBeUndefined();
   });
-
-  it('in a model that allows one configuration entry in the log, a leader refuses a second membership change', () => {
-    const log = [members(2, ['s1', 's2', 's3'])];
-    const s = leader(2, { log, commitIndex: 1 });
-    expect(RemoveServer(bounded({ maxConfigs: 1 }), s, 's2')).toBeUndefined();
-    expect(RemoveServer(bounded({ maxConfigs: 2 }), s, 's2')).toBeDefined();
-    expect(
-      RemoveServer(
-        bounded({ maxConfigs: 1 }),
-        leader(2, { snapshot: snapshot(1, 2), commitIndex: 1 }),
-        's2',
-      ),
-    ).toBeDefined();
-  });
 });
 
 describe('AddLearner (thesis 4.2.1, catching up new servers)', () => {
@@ -282,11 +267,6 @@ describe('RemoveServer (thesis 4.1)', () => {
       voters: ['s1'],
       learners: [],
     });
-  });
-
-  it('in a model that lists the removable servers, a leader cannot remove an unlisted server', () => {
-    expect(RemoveServer(bounded({ removable: ['s3'] }), three, 's2')).toBeUndefined();
-    expect(RemoveServer(bounded({ removable: ['s3'] }), three, 's3')).toBeDefined();
   });
 });
 
@@ -377,7 +357,6 @@ describe('ChangeVoters (thesis 4.3)', () => {
     ).toBeUndefined();
     expect(ChangeVoters(c, withLearner, [])).toBeUndefined();
     expect(ChangeVoters(c, withLearner, ['s2', 's1'])).toBeUndefined();
-    expect(ChangeVoters(bounded({ removable: ['s1'] }), withLearner, ['s1', 's3'])).toBeUndefined();
   });
 
   it('no other membership change is allowed during a joint configuration', () => {

@@ -48,7 +48,10 @@ describe('Raft.tla and src/raft', () => {
 
   it('the code lists actions in the same order and with the same parameters as Next in the TLA+ specification', () => {
     const c = config();
-    const domain = raft.actions({ ...c, bounds: { ...c.bounds, newVoters: [['s1']] } });
+    const all = c.servers;
+    const domains = { applying: all, compacting: all, removable: all, transferable: all };
+    const bounds = { ...c.bounds, ...domains, newVoters: [['s1']] };
+    const domain = raft.actions({ ...c, bounds });
     const names = [...new Set(domain.map(({ type }) => type))];
     const withoutMessage = next.filter(
       (name) => !name.startsWith('Handle') && !['UpdateTerm', 'ForgetProgress'].includes(name),

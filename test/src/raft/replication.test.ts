@@ -8,7 +8,6 @@ import { Conflict, LogOk, Merged } from '../../../src/raft/log.ts';
 import {
   append,
   appended,
-  bounded,
   c,
   candidate,
   entries,
@@ -46,14 +45,6 @@ describe('ClientRequest (Figure 2, leaders, section 5.3)', () => {
 
   it('a leader refuses commands during a leadership transfer (thesis 3.10)', () => {
     expect(ClientRequest(c, leader(2, { transferee: 's2' }), 'y')).toBeUndefined();
-  });
-
-  it('a leader refuses commands once its log has reached the model’s `maxIndex` limit', () => {
-    const two = bounded({ maxIndex: 2 });
-    expect(ClientRequest(two, leader(1, { log: entries(1) }), 'y')).toBeDefined();
-    expect(ClientRequest(two, leader(1, { log: entries(1, 1) }), 'y')).toBeUndefined();
-    expect(ClientRequest(two, leader(1, { snapshot: snapshot(2, 1) }), 'y')).toBeUndefined();
-    expect(ClientRequest(c, leader(1, { log: entries(1, 1) }), 'y')).toBeDefined();
   });
 });
 

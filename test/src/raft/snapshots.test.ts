@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { actions, Base, EntryAt, LastIndex, protocol, TermAt } from '../../../src/raft/index.ts';
 import {
-  bounded,
   c,
   candidate,
   entries,
@@ -103,8 +102,6 @@ describe('TakeSnapshot (section 7, log compaction)', () => {
       snapshot: snapshot(1, 1),
       log: [],
     });
-    expect(TakeSnapshot(bounded({ compacting: ['s2'] }), 's1', s)).toBeUndefined();
-    expect(TakeSnapshot(bounded({ compacting: ['s1'] }), 's1', s)).toBeDefined();
   });
 
   it('a server takes no snapshot if lastApplied is beyond the end of its log', () => {

@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { actions } from '../../../src/raft/index.ts';
 import {
-  bounded,
   c,
   candidate,
   entries,
@@ -42,11 +41,6 @@ describe('TransferLeadership (thesis 3.10, step 1)', () => {
   it('a leader cannot start a transfer while another is in progress', () => {
     for (const j of ['s2', 's3'])
       expect(TransferLeadership(c, 's1', { ...s, transferee: 's2' }, j)).toBeUndefined();
-  });
-
-  it('in a model that lists the allowed successors, a leader cannot transfer leadership to an unlisted server', () => {
-    expect(TransferLeadership(bounded({ transferable: ['s3'] }), 's1', s, 's2')).toBeUndefined();
-    expect(TransferLeadership(bounded({ transferable: ['s3'] }), 's1', s, 's3')).toBeDefined();
   });
 });
 
@@ -119,13 +113,5 @@ describe('HandleTimeoutNowRequest (thesis 3.10, step 4)', () => {
   it('only a follower handles TimeoutNow', () => {
     for (const t of [preCandidate(2), candidate(2), leader(2)])
       expect(HandleTimeoutNowRequest(c, 's1', t, timeoutNow(2))).toBeUndefined();
-  });
-
-  it('in a model that lists the allowed candidates for each term, an unlisted server ignores TimeoutNow', () => {
-    const electable = [['s1'], ['s1'], ['s2']];
-    expect(HandleTimeoutNowRequest(bounded({ electable }), 's1', s, timeoutNow(2))).toBeUndefined();
-    expect(
-      HandleTimeoutNowRequest(bounded({ electable: [[], [], ['s1']] }), 's1', s, timeoutNow(2)),
-    ).toBeDefined();
   });
 });

@@ -64,7 +64,7 @@ test('finds that an acceptance which arrives twice counts twice', async () => {
   const binding = deepPaxosBinding({
     paxos: onServers(
       { ...paxos, protocol: { ...paxos.protocol, step: counting } },
-      { config: (c) => c, loosened: (c) => c, decode, decodeDurable },
+      { config: (c) => c, decode, decodeDurable },
     ),
     majorities,
   });

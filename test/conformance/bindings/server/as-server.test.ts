@@ -65,41 +65,29 @@ describe('correct code', () => {
     const c = { ...config, bounds: { ...config.bounds, maxIndex: 1000 } };
     expect(checked().step(c, 'b', s, REQUEST)).toEqual(step(c, 'b', s, REQUEST));
   });
-
-  test('is still refused a step beyond the bounds, in any term', () => {
-    expect(checked().step(config, 'b', withEntries(99), REQUEST)).toBeUndefined();
-    const late = { ...start, currentTerm: 2 ** 20 };
-    expect(checked().step(config, 'b', late, { type: 'Timeout' })).toBeUndefined();
-  });
 });
 
 describe('without bounds', () => {
+  const isServer = (c: raft.RaftConfig) => !('bounds' in c);
+
   test('a guard is skipped', () => {
     const bug: Raft['step'] = (c, i, s, input) =>
-      step(c, i, c.bounds === undefined ? { ...s, state: 'Leader' } : s, input);
+      step(c, i, isServer(c) ? { ...s, state: 'Leader' } : s, input);
     expect(() => checked({ step: bug }).step(config, 'b', start, REQUEST)).toThrow(
       "with a server's configuration, which has no bounds, the step is taken instead of refused",
     );
   });
 
   test('a step is refused', () => {
-    const bug: Raft['step'] = (c, i, s, input) => c.bounds && step(c, i, s, input);
+    const bug: Raft['step'] = (c, i, s, input) => (isServer(c) ? undefined : step(c, i, s, input));
     expect(() => checked({ step: bug }).step(config, 'b', leader, REQUEST)).toThrow(
       'which has no bounds, the step is refused',
     );
   });
 
-  test('a step is wrong that the bounds rule out', () => {
-    const bug: Raft['step'] = (c, i, s, input) =>
-      step(c, i, s, c.bounds === undefined ? { ...REQUEST, v: 'y' } : input);
-    expect(() => checked({ step: bug }).step(config, 'b', withEntries(99), REQUEST)).toThrow(
-      'another result.state.log[100].value',
-    );
-  });
-
   test('a restart forgets the vote', () => {
     const restart: Raft['restart'] = (c, i, d) =>
-      raft.protocol.restart(c, i, c.bounds === undefined ? { ...d, votedFor: undefined } : d);
+      raft.protocol.restart(c, i, isServer(c) ? { ...d, votedFor: undefined } : d);
     const disk = raft.protocol.durable(leader);
     expect(() => checked({ restart }).restart(config, 'b', disk)).toThrow('state.votedFor');
   });
