@@ -269,7 +269,7 @@ export class Monitor {
       const advice =
         blockedBy === undefined
           ? ''
-          : `. No voter has the change of voters that ${blockedBy} has: if no leader is elected, stop ${blockedBy} and recover without it`;
+          : `. No voter that can win has the list of voters that ${blockedBy} has: if no leader is elected, stop ${blockedBy} and recover without it`;
       const reason = `the folder is an old copy, because it lacks writes that ${noticedBy} remembers; this server ${next}${advice}`;
       this.enter(
         subject,

@@ -60,8 +60,8 @@ export interface Recovery {
   /** The servers whose answers are missing. The server takes no part until there are none. */
   readonly waitingFor: readonly string[];
   /**
-   * A server without a vote that has the newest list of voters, while no voter has it. Then this
-   * server can support no voter.
+   * A server without a vote that has the newest list of voters, while no voter that has this list
+   * can be elected. Then this server can support no winner.
    */
   readonly blockedBy: string | undefined;
   /** Whether the recovery goes on without a voter that is gone. */
@@ -121,18 +121,35 @@ export function recoveryOf(unsorted: Survey): Recovery {
     [own, ...answers].some((leader) => hasLeadersLog(leader) && hasLeadersVoters(leader));
 
   const takesPart = waitingFor.length === 0;
-  const informed = [{ ...own, server: self }, ...answers].filter((one) =>
-    knowsVoters(survey, one, newest),
-  );
-  const isBlocked =
-    takesPart && !informed.some((one) => electoratesOf(one).flat().includes(one.server));
   return {
     waitingFor,
-    blockedBy: isBlocked ? informed.find(({ server }) => server !== self)?.server : undefined,
+    blockedBy: takesPart ? blockerOf(survey, newest) : undefined,
     isForced: takesPart && silent.length > 0,
     limits: { takesPart, floor, ...electionLimits(survey, newest, heard) },
     hasCaughtUp: takesPart && isComplete,
   };
+}
+
+/** See `Recovery.blockedBy`. */
+function blockerOf(survey: Survey, newest: Standing): string | undefined {
+  const { self, own, answers } = survey;
+  const all = [{ ...own, server: self }, ...answers];
+  const informed = all.filter((one) => knowsVoters(survey, one, newest));
+  const isVoter = (one: (typeof all)[number]): boolean =>
+    electoratesOf(one).flat().includes(one.server);
+
+  // In the Rafts, a voter refuses an older log, and old folders vote only to complete a quorum.
+  const intact = answers.filter(({ isOld }) => !isOld);
+  const isRefused = (candidate: Standing): boolean =>
+    own.promised === undefined &&
+    electoratesOf(candidate).some((set) => {
+      const voters = intact.filter(({ server }) => set.includes(server));
+      const areAllNeeded = voters.length <= votesToWin(survey, set);
+      return areAllNeeded && voters.some(({ rank }) => compare(rank, candidate.rank) > 0);
+    });
+
+  if (informed.some((one) => isVoter(one) && !isRefused(one))) return undefined;
+  return informed.find((one) => one.server !== self && !isVoter(one))?.server;
 }
 
 /** @param voters the answers of the newest voters */

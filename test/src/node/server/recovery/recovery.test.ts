@@ -197,3 +197,22 @@ it('a recovering server names the learner that blocks elections by being alone i
     blockedBy: undefined,
   });
 });
+
+it('a recovering server names the learner whose log outdates the change of the only intact voter', () => {
+  const voters = [[...'abc']];
+  const survey = {
+    self: 'a',
+    own: standing('a', 1, 4, voters, true),
+    commit: 0,
+    floor: 0,
+    witness: 'c',
+    gone: [],
+    acceptQuorum: undefined,
+  };
+  const changing = standing('c', 1, 8, [[...'ade'], [...'abc']]);
+  const learner = standing('d', 1, 9, voters);
+  const blockerWith = (b: Answer) =>
+    recoveryOf({ ...survey, answers: [b, changing, learner] }).blockedBy;
+  expect(blockerWith(standing('b', 1, 5, voters, true))).toBe('d');
+  expect(blockerWith(standing('b', 1, 8, voters))).toBeUndefined();
+});
