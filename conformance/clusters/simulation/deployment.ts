@@ -28,9 +28,10 @@ interface Installed {
 
 /**
  * With `slow-apply`, a batch takes a whole slice of work (src/node/server/world/steps.ts), which
- * lasts this many milliseconds.
+ * lasts this many milliseconds. Now and then one takes several slices, so that a read can be
+ * confirmed while the entries before it are still being applied.
  */
-const SLOW = { steps: 500, time: 10 } as const;
+const SLOW = { steps: 500, time: 10, longEvery: 8, longSlices: 8 } as const;
 /**
  * The operator waits this long after the faults before helping a blocked recovery, and keeps the
  * blocking server away for as long again.
@@ -90,9 +91,14 @@ export class Deployment {
       return { app, world };
     this.cluster.happened('slow-apply', `${name} applies commands slowly`, () => false);
     let busyUntil = 0;
+    let batches = 0;
     const slowly: typeof executeInSteps = function* (...command) {
-      busyUntil = world.now() + SLOW.time;
-      for (let n = 0; n < SLOW.steps; n++) yield;
+      batches += 1;
+      const slices = batches % SLOW.longEvery === 0 ? SLOW.longSlices : 1;
+      for (let slice = 0; slice < slices; slice++) {
+        busyUntil = world.now() + SLOW.time;
+        for (let n = 0; n < SLOW.steps; n++) yield;
+      }
       return yield* executeInSteps(...command);
     };
     const soon: World['soon'] = (f) =>
