@@ -15,7 +15,6 @@ HeartbeatsBound == \A m \in msgs : m.type = "HeartbeatRequest" => m.leaderId \in
 HeartbeatsToLast == \A m \in msgs : m.type = "HeartbeatRequest" => m.to = s4
 
 \* More values for Electable.
-OneTwice == <<{s1}, {s1}>>
 OneThreeTimes == <<{s1}, {s1}, {s1}>>
 AllOnce == <<Server>>
 ThreeInTurn == <<{s1}, {s2}, {s3}>>

@@ -97,6 +97,7 @@ export const pullRaftMembers: RunningModule = {
       { name: 'three', size: 'small' },
       { name: 'again' },
       { name: 'rival' },
+      { name: 'defeat' },
       { name: 'walks', walks: { count: 1, depth: 180 } },
     ]),
     deep: {
