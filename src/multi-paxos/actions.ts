@@ -203,8 +203,6 @@ export function Propose(
   const alpha = Alpha(c);
   if (alpha !== undefined && LastSlot(s) >= s.commit + alpha) return undefined;
   if (members !== undefined && Behind(c, i, s, members) !== undefined) return undefined;
-  if (c.bounds !== undefined && LastSlot(s) >= c.bounds.maxSlot) return undefined;
-  if (c.bounds !== undefined && c.bounds.input[i]?.includes(v) !== true) return undefined;
   const slot = LastSlot(s) + 1;
   const val: Entry =
     members === undefined ? { type: 'value', value: v } : { type: 'value', value: v, members };

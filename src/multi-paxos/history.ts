@@ -10,6 +10,7 @@ import {
   observerOfEvents,
   update,
 } from '../core/index.ts';
+import { withCommand } from './bounds.ts';
 import { Base, VoteOf } from './log.ts';
 import { protocol } from './protocol.ts';
 import { type MultiPaxosEvent, type MultiPaxosStepAction, plan } from './step.ts';
@@ -120,7 +121,7 @@ export function multiPaxosStepObserver(
   return observerOfEvents(
     () => initHistory(c),
     remember,
-    (i, state, event: MultiPaxosEvent) => plan(c, i, state, event),
+    (i, state, event: MultiPaxosEvent) => plan(c, i, state, withCommand(c, i, state, event)),
     (i, state, input) => protocol.step(c, i, state, input),
   );
 }

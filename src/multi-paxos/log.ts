@@ -75,7 +75,7 @@ function nextOf(place: number, maxBal: Ballot, round: number): Ballot {
 
 /**
  * The minimum of MultiPaxos!OwnBallots: replica i's next ballot above `maxBal`, or `undefined` if
- * it has none within the bounds.
+ * it owns none.
  */
 export function NextBallot(c: MultiPaxosConfig, i: string, maxBal: Ballot): Ballot | undefined {
   const place = Order(c).indexOf(i);
@@ -85,8 +85,7 @@ export function NextBallot(c: MultiPaxosConfig, i: string, maxBal: Ballot): Ball
     byPlace < FIRST_BY_NAME
       ? byPlace
       : nextOf(PlaceOf(c, i) - 1, Math.max(maxBal, FIRST_BY_NAME - 1), ROUND_SIZE);
-  if (Owner(c, b) !== i) return undefined;
-  return b > (c.bounds?.maxBallot ?? b) ? undefined : b;
+  return Owner(c, b) === i ? b : undefined;
 }
 
 /** MultiPaxos!AcceptSize: a majority, unless the configuration sets another size. */
@@ -288,9 +287,7 @@ export function LastAgain(c: MultiPaxosConfig, s: MultiPaxosState): Slot {
   if (alpha === undefined) return reported;
   const { voters } = Newest(c, s);
   const window = Array.from({ length: alpha }, (_, n) => s.commit + 1 + n);
-  const before = window.findLast(
-    (slot) => slot <= (c.bounds?.maxSlot ?? slot) && compare(VotersAt(c, s, slot), voters) !== 0,
-  );
+  const before = window.findLast((slot) => compare(VotersAt(c, s, slot), voters) !== 0);
   return Math.min(s.commit + alpha, Math.max(reported, before ?? 0));
 }
 

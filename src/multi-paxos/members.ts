@@ -1,4 +1,4 @@
-import { none, type Outcome, within } from '../core/index.ts';
+import { none, type Outcome } from '../core/index.ts';
 import { changeMembers, type MemberChange, notCaughtUp } from '../core/members.ts';
 import { ProposeAgain } from './actions.ts';
 import {
@@ -12,7 +12,13 @@ import {
   Proposed,
   StepDown,
 } from './log.ts';
-import type { Members, MultiPaxosConfig, MultiPaxosMessage, MultiPaxosState } from './types.ts';
+import type {
+  Members,
+  MultiPaxosConfig,
+  MultiPaxosMessage,
+  MultiPaxosState,
+  Value,
+} from './types.ts';
 
 /**
  * The actions that spec/multi-paxos/MultiPaxosMembers.tla adds, and a leader's checks before it
@@ -35,7 +41,6 @@ export function GoOnProposing(c: MultiPaxosConfig, i: string, s: MultiPaxosState
 
 /** MultiPaxosMembers!HandOver. The leader asks a voter that is caught up to start a ballot. */
 export function HandOver(c: MultiPaxosConfig, i: string, s: MultiPaxosState, j: string): Result {
-  if (!within(c.bounds?.successors, j)) return undefined;
   if (!Newest(c, s).voters.includes(j)) return undefined;
   if (s.reading.current?.includes(j) !== true) return undefined;
   return { state: s, send: [{ type: 'HandOver', to: j, from: i, bal: s.maxBal }] };
@@ -52,9 +57,12 @@ export function Retire(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Resu
   return { state: { ...s, ...StepDown }, send: none() };
 }
 
+/** The log stores the command `v` with the change, but no state machine executes it. */
+export type ChangeRequest = MemberChange & { readonly v?: Value };
+
 /** An operator's request to change the members or the leader. */
 export type MembershipRequest =
-  | MemberChange
+  | ChangeRequest
   | { readonly type: 'TransferLeadership'; readonly j: string };
 
 /**

@@ -1,4 +1,5 @@
-import { type Assembly, moveOf, none, received, unlessRefused } from '../core/index.ts';
+import { type Assembly, at, moveOf, none, received, unlessRefused } from '../core/index.ts';
+import { allowsAction, allowsEvent, withCommand } from './bounds.ts';
 import { CheckQuorum } from './constants.ts';
 import { delivered, delivery, isBetweenReplicas } from './messages.ts';
 import { protocol } from './protocol.ts';
@@ -60,6 +61,19 @@ function forHeard<T extends string>(
   return forReplicas(c, type).flatMap((a) => sets.map((heard) => ({ ...a, heard })));
 }
 
+function snapshots(c: Config): readonly { readonly type: 'TakeSnapshot'; readonly i: string }[] {
+  return (c.bounds.compacting ?? c.replicas).map((i) => ({ type: 'TakeSnapshot', i }));
+}
+
+/** For each replica, one action of this type for each replica that may succeed it. */
+function forSuccessors<T extends string>(
+  c: Config,
+  type: T,
+): readonly { readonly type: T; readonly i: string; readonly j: string }[] {
+  const successors = c.bounds.successors ?? c.replicas;
+  return forReplicas(c, type).flatMap((a) => successors.map((j) => ({ ...a, j })));
+}
+
 /** MultiPaxos!Next. The network is a set, like `msgs`. */
 export const multiPaxos: OfActions = {
   protocol,
@@ -68,7 +82,7 @@ export const multiPaxos: OfActions = {
   actions: (c) => [
     ...forReplicas(c, 'Phase1a'),
     ...forReplicas(c, 'BecomeLeader'),
-    ...forReplicas(c, 'Propose').flatMap((a) => c.values.map((v) => ({ ...a, v }))),
+    ...forReplicas(c, 'Propose').flatMap((a) => at(c.bounds.input, a.i).map((v) => ({ ...a, v }))),
     ...forReplicas(c, 'Resend'),
     ...forReplicas(c, 'Commit'),
     ...forReplicas(c, 'Heartbeat'),
@@ -80,6 +94,7 @@ export const multiPaxos: OfActions = {
   ],
   deliveries: (c, m) => (isBetweenReplicas(c, m) ? [{ ...delivery(m), i: m.to }] : none()),
   move: moveOf,
+  allows: allowsAction,
 };
 
 /** The actions that a message in flight makes possible, once there are snapshots. */
@@ -90,14 +105,14 @@ function deliveriesOf(c: Config, m: MultiPaxosMessage): readonly MultiPaxosActio
 /** MultiPaxosSnapshots!SnapshotsNext. */
 export const multiPaxosSnapshots: OfActions = {
   ...multiPaxos,
-  actions: (c) => [...multiPaxos.actions(c), ...forReplicas(c, 'TakeSnapshot')],
+  actions: (c) => [...multiPaxos.actions(c), ...snapshots(c)],
   deliveries: deliveriesOf,
 };
 
 /** Adds the new members to a proposal if its command is one of the model's membership changes. */
 function withMembers(c: Config, a: MultiPaxosAction): MultiPaxosAction {
   if (a.type !== 'Propose') return a;
-  const voters = c.bounds.changes?.[a.v];
+  const voters = c.changes?.[a.v];
   return voters === undefined ? a : { ...a, members: { voters, learners: none() } };
 }
 
@@ -107,7 +122,7 @@ export const multiPaxosMembers: OfActions = {
   actions: (c) => [
     ...multiPaxosSnapshots.actions(c).map((a) => withMembers(c, a)),
     ...forReplicas(c, 'GoOnProposing', 'Retire'),
-    ...forReplicas(c, 'HandOver').flatMap((a) => c.replicas.map((j) => ({ ...a, j }))),
+    ...forSuccessors(c, 'HandOver'),
   ],
 };
 
@@ -127,27 +142,36 @@ export const multiPaxosExtended: OfActions = {
 
 /** Running replicas, with the events that MultiPaxos.tla covers. */
 export const multiPaxosStep: OfEvents = {
-  protocol: { ...protocol, step: (c, i, s, event) => unlessRefused(step(c, i, s, event)) },
+  protocol: {
+    ...protocol,
+    step: (c, i, s, event) => unlessRefused(step(c, i, s, withCommand(c, i, s, event))),
+  },
   network: 'set',
   processes: (c) => c.replicas,
   actions: (c) => [
     ...forReplicas(c, 'ElectionTimeout', 'HeartbeatTimeout'),
-    ...forReplicas(c, 'ClientRequest').flatMap((a) => c.values.map((v) => ({ ...a, v }))),
+    // Membership changes come from operators, so clients submit only the other commands.
+    ...forReplicas(c, 'ClientRequest').flatMap((a) =>
+      at(c.bounds.input, a.i)
+        .filter((v) => c.changes?.[v] === undefined)
+        .map((v) => ({ ...a, v })),
+    ),
     ...forReplicas(c, 'ClientRead').flatMap((a) => c.reads.map((r) => ({ ...a, r }))),
     ...c.bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
     ...forHeard(c, 'QuorumTimeout'),
   ],
   deliveries: received,
   move: moveOf,
+  allows: allowsEvent,
 };
 
 /** Running replicas that also take snapshots. */
 export const multiPaxosSnapshotsStep: OfEvents = {
   ...multiPaxosStep,
-  actions: (c) => [...multiPaxosStep.actions(c), ...forReplicas(c, 'TakeSnapshot')],
+  actions: (c) => [...multiPaxosStep.actions(c), ...snapshots(c)],
 };
 
-const CHANGES = ['TransferLeadership', 'AddLearner', 'AddServer', 'RemoveServer'] as const;
+const CHANGES = ['AddLearner', 'AddServer', 'RemoveServer'] as const;
 
 /**
  * Running replicas that also take snapshots and change their membership. The options of
@@ -156,16 +180,13 @@ const CHANGES = ['TransferLeadership', 'AddLearner', 'AddServer', 'RemoveServer'
 export const multiPaxosMembersStep: OfEvents = {
   ...multiPaxosStep,
   actions: (c) => [
-    // Membership changes come from operators, so clients submit only the other commands.
-    ...multiPaxosSnapshotsStep.actions({
-      ...c,
-      values: c.values.filter((v) => c.bounds.changes?.[v] === undefined),
-    }),
+    ...multiPaxosSnapshotsStep.actions(c),
+    ...forSuccessors(c, 'TransferLeadership'),
     ...c.replicas.flatMap((i) =>
       c.replicas.flatMap((j) => CHANGES.map((type) => ({ type, i, j }))),
     ),
     ...forReplicas(c, 'ChangeVoters').flatMap((a) =>
-      Object.values(c.bounds.changes ?? {}).map((voters) => ({ ...a, voters })),
+      Object.values(c.changes ?? {}).map((voters) => ({ ...a, voters })),
     ),
   ],
 };

@@ -1,4 +1,4 @@
-import { type List, none, type Outcome, within } from '../core/index.ts';
+import { type List, none, type Outcome } from '../core/index.ts';
 import { Base, IsSettled, LastChange, LastSlot, StepDown, VoteOf } from './log.ts';
 import { sender, snapshotChunk } from './messages.ts';
 import { Retain, RetainedBase } from './retained.ts';
@@ -46,11 +46,10 @@ function Forget(s: MultiPaxosState, n: Slot): List<Vote> {
  */
 export function TakeSnapshot(
   c: MultiPaxosConfig,
-  i: string,
+  _i: string,
   s: MultiPaxosState,
   machine?: readonly Value[],
 ): Result {
-  if (!within(c.bounds?.compacting, i)) return undefined;
   if (s.commit <= Base(s)) return undefined;
   if (!IsSettled(c, s)) return undefined;
   if (s.best.length > 0) return undefined;

@@ -2,7 +2,6 @@ import { match } from 'ts-pattern';
 import {
   andThen,
   type Course as CourseOf,
-  compare,
   inTurn,
   none,
   type Taken as TakenBy,
@@ -11,9 +10,8 @@ import {
   typeTest,
   when,
 } from '../core/index.ts';
-import type { MemberChange } from '../core/members.ts';
 import { Electorates, IsPrepareQuorum, IsQuorum, Newest, Owner } from './log.ts';
-import { type MembershipRequest, membersAfter, Retire } from './members.ts';
+import { type ChangeRequest, type MembershipRequest, membersAfter, Retire } from './members.ts';
 import { asksForSlots, delivery, isBetweenReplicas, sender } from './messages.ts';
 import { protocol } from './protocol.ts';
 import type {
@@ -219,22 +217,16 @@ function read(c: MultiPaxosConfig, i: string, r: string): Actions {
   );
 }
 
-/**
- * Proposes a membership change, unless the leader refuses it. Its command is empty, except in a
- * model that has a name for the change.
- */
+/** Proposes a membership change, unless the leader refuses it. */
 function changeMembers(
   c: MultiPaxosConfig,
   i: string,
   s: MultiPaxosState,
-  change: MemberChange,
+  change: ChangeRequest,
 ): Actions {
   const members = membersAfter(c, i, s, change);
   if (typeof members === 'string') return nothing;
-  const named = Object.entries(c.bounds?.changes ?? {}).find(
-    ([, voters]) => compare(voters, members.voters) === 0,
-  );
-  return takeAndAdvance(c, i, { type: 'Propose', v: named?.[0] ?? '', members });
+  return takeAndAdvance(c, i, { type: 'Propose', v: change.v ?? '', members });
 }
 
 const is: TypeTest<MultiPaxosEvent> = typeTest();

@@ -119,13 +119,11 @@ export interface MultiPaxosBounds {
   readonly maxBallot: Ballot;
   /** `Input`: the commands that clients submit to each replica. */
   readonly input: Readonly<Record<string, readonly Value[]>>;
-  /** The last slot in which a client's command may be proposed. */
+  /** The last slot in which a leader may propose. */
   readonly maxSlot: Slot;
   readonly crashable: readonly string[];
   /** `Compacting`: the replicas that may take snapshots. Default: all. */
   readonly compacting?: readonly string[];
-  /** `Change`: the commands that change the membership, each with its new voters. */
-  readonly changes?: Readonly<Record<Value, readonly string[]>>;
   /** `Successor`: the replicas to which leadership may be transferred. Default: all. */
   readonly successors?: readonly string[];
 }
@@ -177,7 +175,6 @@ export interface MultiPaxosConfig {
   readonly chunkSize?: number;
   /** `MaxRetained`: how many slots a replica keeps in memory behind its snapshot. Default: 0. */
   readonly maxRetained?: number;
-  readonly bounds?: MultiPaxosBounds;
 }
 
 /** All constants of a model, including the clients' requests. */
@@ -185,6 +182,8 @@ export interface MultiPaxosModelConfig extends MultiPaxosConfig {
   readonly order: readonly string[];
   readonly bounds: MultiPaxosBounds;
   readonly values: readonly Value[];
+  /** `Change`: the commands that change the membership, each with its new voters. */
+  readonly changes?: Readonly<Record<Value, readonly string[]>>;
   /** `Read`: the IDs of the reads. */
   readonly reads: readonly string[];
 }

@@ -52,7 +52,8 @@ export function membersConfig(constant: (name: string) => Plain): MultiPaxosMode
     ),
     ...model,
     alpha: asNumber(constant('Alpha')),
-    bounds: { ...model.bounds, changes, successors: asNames(constant('Successor')) },
+    changes,
+    bounds: { ...model.bounds, successors: asNames(constant('Successor')) },
   };
 }
 

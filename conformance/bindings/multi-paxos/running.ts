@@ -86,7 +86,7 @@ export function commandsFor(
   s: MultiPaxosState,
 ): readonly string[] {
   const voters = s.phase === 'lead' ? granted(c, a, s)?.voters : undefined;
-  return Object.entries(c.bounds.changes ?? {}).flatMap(([v, named]) =>
+  return Object.entries(c.changes ?? {}).flatMap(([v, named]) =>
     compare(named, voters) === 0 ? [v] : [],
   );
 }
@@ -375,24 +375,9 @@ export function eventProperties(c: MultiPaxosModelConfig, own: Code): Properties
       );
       return state.phase === (isCutOff && c.checkQuorum === true ? 'idle' : 'lead');
     },
-    /**
-     * A leader hands over when it retires, unless the model forbids that successor. Otherwise it
-     * does so only at an operator's request.
-     */
-    HandsOver: ({ a, result }) => {
-      const missing = count(result, 'Retire') - count(result, 'HandOver');
-      return (
-        a.type === 'TransferLeadership' ||
-        missing === 0 ||
-        (missing === 1 && compare(c.bounds.successors, c.replicas) !== 0)
-      );
-    },
-    /** A server has no bounds, so it proposes every command that a model does. */
-    ProposesWithoutBounds: ({ a, result, before }) => {
-      if (a.type !== 'ClientRequest' || count(result, 'Propose') === 0) return true;
-      const { bounds: _, ...unbounded } = c;
-      return count(own.step(unbounded, a.i, before, a), 'Propose') === 1;
-    },
+    /** A leader hands over when it retires. Otherwise it does so only at an operator's request. */
+    HandsOver: ({ a, result }) =>
+      a.type === 'TransferLeadership' || count(result, 'Retire') === count(result, 'HandOver'),
     /** A snapshot contains the state machine that the server passes. */
     StoresTheMachine: ({ a, result: { state }, before }) => {
       if (a.type !== 'TakeSnapshot' || state.snapshot === before.snapshot) return true;

@@ -1,5 +1,4 @@
 /** The assemblies of MultiPaxos, with each step checked as a server takes it. */
-import { mapOf } from '../../../src/core/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
 import { multiPaxos as runnable } from '../../../src/replica/protocols/multi-paxos.ts';
 import { onServers } from '../server/as-server.ts';
@@ -13,19 +12,6 @@ const multiPaxosServer: Server<
   code.MultiPaxosDurable
 > = {
   config: ({ bounds: _bounds, values: _values, reads: _reads, ...settings }) => settings,
-  loosened: (c) => ({
-    ...c,
-    bounds: {
-      ...c.bounds,
-      // A model names each change of the members, and a server proposes it as the empty command.
-      changes: {},
-      input: mapOf(c.replicas, () => ['', ...c.values]),
-      compacting: c.replicas,
-      successors: c.replicas,
-      maxBallot: Number.POSITIVE_INFINITY,
-      maxSlot: Number.POSITIVE_INFINITY,
-    },
-  }),
   decode: runnable.decode,
   decodeDurable: code.decodeDurable,
   diskFor: () =>

@@ -79,15 +79,15 @@ function ballotsOf(draw: Draw, c: MultiPaxosModelConfig): readonly Owned[] {
   return found;
 }
 
-function commandOf(draw: Draw, { values, bounds }: MultiPaxosModelConfig): Entry {
+function commandOf(draw: Draw, { values, changes }: MultiPaxosModelConfig): Entry {
   return draw.oneIn(6)
     ? NO_OP
-    : { type: 'value', value: draw.pick(values.filter((v) => bounds.changes?.[v] === undefined)) };
+    : { type: 'value', value: draw.pick(values.filter((v) => changes?.[v] === undefined)) };
 }
 
 /** A change of members, if the model has any. */
 function changeOf(draw: Draw, c: MultiPaxosModelConfig): Entry {
-  const changes = Object.entries(c.bounds.changes ?? {});
+  const changes = Object.entries(c.changes ?? {});
   if (changes.length === 0) return commandOf(draw, c);
   const [value, voters] = draw.pick(changes);
   const others = sortedSet(c.replicas).filter((j) => !voters.includes(j));

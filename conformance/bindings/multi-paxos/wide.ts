@@ -54,8 +54,7 @@ function replicas(count: number, ...more: readonly string[]): readonly string[] 
 function cluster(count: number, voters: number, reads: number): readonly string[] {
   const changes = times(2 * count - 1, (k) => `c${k + 1}`);
   return [
-    ...replicas(count, 'Compacting'),
-    `Successor = {r1, r2, r${count}}`,
+    ...replicas(count, 'Compacting', 'Successor'),
     `FirstVoters = ${setOf('r', voters)}`,
     `Value = {v1, v2, ${changes.join(', ')}}`,
     `Read = ${setOf('q', reads)}`,

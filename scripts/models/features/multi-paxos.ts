@@ -34,7 +34,7 @@ export const multiPaxosFeatures: Features<MultiPaxosModelConfig, MultiPaxosConfi
     reads: ({ reads }) => reads.length > 0,
     crash: ({ bounds }) => bounds.crashable.length > 0,
     snapshots: ({ bounds: { compacting = [] } }) => compacting.length > 0,
-    membership: ({ bounds: { changes = {} } }) => Object.keys(changes).length > 0,
+    membership: ({ changes = {} }) => Object.keys(changes).length > 0,
     handover: ({ bounds: { successors = [] } }) => successors.length > 0,
     'flexible quorums': ({ acceptSize }) => acceptSize !== undefined,
     CheckQuorum: ({ checkQuorum }) => checkQuorum === true,
@@ -60,7 +60,6 @@ export const multiPaxosFeatures: Features<MultiPaxosModelConfig, MultiPaxosConfi
       followerReads: true,
       chunkSize: true,
       maxRetained: true,
-      bounds: 'running servers have none',
     },
     servers: {
       'the default server': server(),
