@@ -1,4 +1,4 @@
-import { type Assembly, at, moveOf, none, received, unlessRefused } from '../core/index.ts';
+import { type Assembly, at, moveOf, none, received, unlessIdle } from '../core/index.ts';
 import { allowsAction, allowsEvent, withCommand } from './bounds.ts';
 import { CheckQuorum } from './constants.ts';
 import { delivered, delivery, isBetweenReplicas } from './messages.ts';
@@ -144,7 +144,7 @@ export const multiPaxosExtended: OfActions = {
 export const multiPaxosStep: OfEvents = {
   protocol: {
     ...protocol,
-    step: (c, i, s, event) => unlessRefused(step(c, i, s, withCommand(c, i, s, event))),
+    step: (c, i, s, event) => unlessIdle(s, step(c, i, s, withCommand(c, i, s, event))),
   },
   network: 'set',
   processes: (c) => c.replicas,

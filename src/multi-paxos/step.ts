@@ -8,14 +8,15 @@ import {
   type TypeTest,
   take as takeAction,
   typeTest,
+  update,
   when,
 } from '../core/index.ts';
 import { Electorates, IsPrepareQuorum, IsQuorum, Newest, Owner } from './log.ts';
 import { type ChangeRequest, type MembershipRequest, membersAfter, Retire } from './members.ts';
 import { asksForSlots, delivery, isBetweenReplicas, sender } from './messages.ts';
 import { protocol } from './protocol.ts';
+import { restartsTimer } from './timer.ts';
 import type {
-  Ballot,
   Members,
   MultiPaxosConfig,
   MultiPaxosInput,
@@ -26,7 +27,7 @@ import type {
 
 /**
  * A running replica handles one event at a time, and takes all actions that follow from it. It
- * changes its state only through actions of the specification, so the specification's safety
+ * changes the specification's variables only through its actions, so the specification's safety
  * properties also hold for running replicas.
  */
 
@@ -101,12 +102,13 @@ function isVoter(c: MultiPaxosConfig, s: MultiPaxosState, j: string): boolean {
 
 /**
  * Whether replica i may run for election. A learner or a replica that has not joined yet may not,
- * unless it is already collecting promises. A removed replica may, because it can be the only one
- * that knows the new members.
+ * unless it is already collecting promises or must reveal its ballot (see `noteRejection`). A
+ * removed replica may, because it can be the only one that knows the new members.
  */
 export function mayRunForElection(c: MultiPaxosConfig, i: string, s: MultiPaxosState): boolean {
+  if (s.phase === 'prepare' || s.hasRejected === true) return true;
   const { learners } = Newest(c, s);
-  return isVoter(c, s, i) || s.phase === 'prepare' || (s.commit > 0 && !learners.includes(i));
+  return isVoter(c, s, i) || (s.commit > 0 && !learners.includes(i));
 }
 
 /**
@@ -125,24 +127,25 @@ export function isFromRemovedReplica(
   return ![...Electorates(c, s).flat(), ...voters, ...learners, Owner(c, s.maxBal)].includes(from);
 }
 
-/** Whether replica i is an idle non-voter that has promised a higher ballot than `bal`. */
-export function hasHiddenBallot(
-  c: MultiPaxosConfig,
-  i: string,
-  s: MultiPaxosState,
-  bal: Ballot,
-): boolean {
-  return bal < s.maxBal && s.phase === 'idle' && !isVoter(c, s, i);
-}
-
 /**
  * A non-voter may have promised a ballot that only it and a removed replica know about. It then has
- * to reject the leader and every candidate, so it starts a higher ballot to make them aware of it.
- * A server first makes sure that the message is not just late (src/replica/late-messages.ts).
+ * to reject the leader and every candidate, until it starts a higher ballot to make them aware of
+ * it. It waits for its election timeout, because the request may just be late: starting at once
+ * would depose a working leader, whose messages would then be late too.
  */
-function revealBallot(c: MultiPaxosConfig, i: string, m: MultiPaxosMessage): Actions {
+function noteRejection(c: MultiPaxosConfig, i: string, m: MultiPaxosMessage): Actions {
   if (m.type !== 'Heartbeat' && m.type !== '1a') return nothing;
-  return startBallotIf(c, i, (s) => hasHiddenBallot(c, i, s, m.bal));
+  return when(
+    (s) => m.bal < s.maxBal && s.phase === 'idle' && !isVoter(c, s, i),
+    (run) => ({ ...run, state: update(run.state, { hasRejected: true }) }),
+  );
+}
+
+/** The ballot is no longer hidden once the replica hears a leader or a candidate, or is one. */
+function forgetRejection(before: MultiPaxosState, run: Taken): Taken {
+  if (before.hasRejected !== true || !restartsTimer(before, run.state, run.taken)) return run;
+  const { hasRejected: _, ...state } = run.state;
+  return { ...run, state };
 }
 
 /**
@@ -197,7 +200,7 @@ function receive(
     i,
     (s) => m.type === '1a' && before.phase === 'lead' && !isVoter(c, s, sender(c, m) ?? ''),
   );
-  return inTurn(revealBallot(c, i, m), andThen(handle(c, i, before, m), regainLead));
+  return inTurn(noteRejection(c, i, m), andThen(handle(c, i, before, m), regainLead));
 }
 
 function requestReadIndexes(c: MultiPaxosConfig, i: string): Actions {
@@ -315,7 +318,7 @@ export function step(
   const run = actionsForEvent(c, i, state, event)(start);
   if (run === start) return run;
   const answer = when((s) => s.waiting !== undefined, take(c, i, { type: 'AnswerFollowerReads' }));
-  return answer(advanceMembership(c, i, run));
+  return forgetRejection(state, answer(advanceMembership(c, i, run)));
 }
 
 /** The actions of the specification that an event leads to, in order. */

@@ -223,6 +223,11 @@ export interface MultiPaxosState extends MultiPaxosDurable {
   readonly incoming?: readonly PartialSnapshot[] | undefined;
   /** The decided values of the last slots that the snapshot covers. */
   readonly retained?: readonly Entry[] | undefined;
+  /**
+   * Set if this non-voter has rejected a request of a lower ballot since its election timer last
+   * restarted. It belongs to that timer, so the specification has no such variable.
+   */
+  readonly hasRejected?: true;
 }
 
 /** A "prepare request" (section 2.2) for all slots from `first` on (section 3). */

@@ -4,7 +4,6 @@ import { DivergedError } from './diverged.ts';
 import { type Clock, electors, membersOf, Timers, type Timing } from './elections.ts';
 import { Flow } from './flow.ts';
 import { LateCommits } from './late-commits.ts';
-import { LateMessages } from './late-messages.ts';
 import { admits, type Limits, mayVoteFor, NO_LIMITS } from './limits.ts';
 import { isLong } from './links/length.ts';
 import { type Delay, SIZES } from './links/signals.ts';
@@ -95,7 +94,6 @@ export class Loop<T> {
   private readonly resends: Resends;
   private readonly earlierPromise: EarlierPromise;
   private readonly outsiders: Outsiders;
-  private readonly lateMessages: LateMessages;
   private readonly poll: Poll = new Poll();
   private readonly readers: Readers<Reader<T>> = new Readers();
   private readonly run: string;
@@ -131,7 +129,6 @@ export class Loop<T> {
     this.flow = new Flow(timing.heartbeat);
     this.lateCommits = new LateCommits(timing.election);
     this.resends = new Resends(replica, timing.election);
-    this.lateMessages = new LateMessages(timing.election);
     this.earlierPromise = new EarlierPromise(replica.storedPromise, timing, clock);
     this.timers = new Timers(timing, clock, this.current);
     this.outsiders = new Outsiders(
@@ -435,7 +432,6 @@ export class Loop<T> {
       return;
     }
     if (this.earlierPromise.isRunning && replica.terms(event.m).election !== undefined) return;
-    if (this.mayBeLate(event.m)) return;
     const value = replica.value(commit);
     this.collect(replica.handle(event, event.from));
     this.resends.heard(event.from, event.m, this.clock.now());
@@ -449,12 +445,6 @@ export class Loop<T> {
       throw new DivergedError(
         `the leader lacks the committed entry ${commit}, so other servers must have lost data`,
       );
-  }
-
-  private mayBeLate(m: unknown): boolean {
-    if (!this.replica.provokesElection(m)) return false;
-    const hasLeader = this.timers.hasLeader(this.replica.view(), this.timing.self);
-    return this.lateMessages.mayBeLate(hasLeader, this.clock.now());
   }
 
   private get mayCampaign(): boolean {
@@ -512,10 +502,7 @@ export class Loop<T> {
     if (this.poll.isOpen && (handled.restartsTimer || this.replica.view().role === 'leader'))
       this.poll.close();
     // A candidate's vote for itself does not restart its timer.
-    if (handled.restartsTimer && this.replica.view().role !== 'candidate') {
-      this.timers.led();
-      this.lateMessages.heardLeader();
-    }
+    if (handled.restartsTimer && this.replica.view().role !== 'candidate') this.timers.led();
     for (const { read, index } of handled.reads) this.readers.answer(read, index);
     return handled;
   }

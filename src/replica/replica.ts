@@ -235,11 +235,6 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     return this.p.runnable.poll?.wouldElect(this.config, this.state, supporters) === true;
   }
 
-  /** See `Runnable.provokesElection`. */
-  provokesElection(m: unknown): boolean {
-    return this.p.runnable.provokesElection?.(this.config, this.p.self, this.state, m) === true;
-  }
-
   /** Whether the next heartbeat would start a round of reads, if the protocol tells. */
   awaitsRound(): boolean | undefined {
     const reading = this.p.runnable.reading?.(this.state);

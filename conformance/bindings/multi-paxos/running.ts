@@ -132,7 +132,8 @@ function isReasonToRun(
 ): boolean {
   const { isVoter } = statusOf(c, s, a.i);
   const wasRemoved = s.commit > 0 && !Newest(c, s).learners.includes(a.i);
-  const mayLead = s.phase !== 'lead' && (isVoter || wasRemoved || s.phase === 'prepare');
+  const mayLead =
+    s.phase !== 'lead' && (isVoter || wasRemoved || s.phase === 'prepare' || s.hasRejected === true);
   if (a.type === 'ElectionTimeout') return mayLead;
   if (a.type !== 'Receive') return false;
   const { m } = a;
@@ -140,15 +141,11 @@ function isReasonToRun(
     // The leader has chosen this replica as its successor.
     case 'HandOver':
       return mayLead && m.bal === s.maxBal;
-    // This non-voter has promised a higher ballot, and no voter will tell the leader about it.
-    case 'Heartbeat':
-      return s.phase === 'idle' && m.bal < s.maxBal && !isVoter;
-    // Either a non-voter has outbid this leader, or a candidate does not know about the higher
-    // ballot that this non-voter promised.
+    // A non-voter has outbid this leader.
     case '1a':
-      if (s.phase === 'lead')
-        return mustPromise(c, s, m) && !statusOf(c, s, Owner(c, m.bal) ?? '').isVoter;
-      return s.phase === 'idle' && m.bal < s.maxBal && !isVoter && !isIgnored(c, s, m);
+      return (
+        s.phase === 'lead' && mustPromise(c, s, m) && !statusOf(c, s, Owner(c, m.bal) ?? '').isVoter
+      );
     // This candidate has installed a snapshot, and asks again for the slots after it, unless it
     // would win alone.
     case 'Snapshot':
@@ -356,6 +353,24 @@ export function eventProperties(c: MultiPaxosModelConfig, own: Code): Properties
         (last.commit === state.commit &&
           (state.phase !== 'lead' || last.round === state.reading.round));
       return sent.length === due * (c.replicas.length - 1) && isUpToDate;
+    },
+    /**
+     * A non-voter remembers that it has rejected a leader or a candidate, until its election timer
+     * restarts. No voter would tell them about its higher ballot.
+     */
+    RemembersRejections: ({ a, result, before }) => {
+      const isRejected =
+        a.type === 'Receive' &&
+        (a.m.type === 'Heartbeat' || a.m.type === '1a') &&
+        a.m.bal < before.maxBal &&
+        before.phase === 'idle' &&
+        !statusOf(c, before, a.i).isVoter &&
+        !isIgnored(c, before, a.m);
+      const isOver = ['Phase1a', 'Phase1b', 'Phase2b', 'HandleHeartbeat'].some(
+        (type) => count(result, type) > 0,
+      );
+      const remembers = isRejected || (before.hasRejected === true && !isOver);
+      return remembers === (result.state.hasRejected === true);
     },
     /** A round of reads waits for the next heartbeat, unless the leader is a quorum by itself. */
     BatchesReads: ({ a, result, before }) => {

@@ -326,11 +326,6 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
   /** Whether the message grants a pre-vote. The loop drops it while the replica hears a leader. */
   invitesElection?(m: M): boolean;
   /**
-   * Whether a message of an earlier term makes the replica run for election. The loop drops it
-   * while it may just be late. The message is not validated yet.
-   */
-  provokesElection?(c: C, self: string, state: S, m: unknown): boolean;
-  /**
    * For a protocol without a pre-vote: the loop polls the other servers before each
    * `ElectionTimeout` (../poll.ts).
    */

@@ -26,7 +26,7 @@ import {
 import { IsPrepareQuorum } from '../../multi-paxos/log.ts';
 import { whyNotNow } from '../../multi-paxos/members.ts';
 import { sharedDurable } from '../../multi-paxos/protocol.ts';
-import { hasHiddenBallot, mayRunForElection } from '../../multi-paxos/step.ts';
+import { mayRunForElection } from '../../multi-paxos/step.ts';
 import type {
   NewVoters,
   Payload,
@@ -148,17 +148,6 @@ function heartbeatKind(m: unknown): 'request' | 'reply' | undefined {
   return type === 'HeartbeatReply' ? 'reply' : undefined;
 }
 
-function provokesElection(
-  c: MultiPaxosConfig,
-  self: string,
-  s: MultiPaxosState,
-  m: unknown,
-): boolean {
-  const type = read.peek(m, 'type');
-  if (type !== 'Heartbeat' && type !== '1a') return false;
-  return hasHiddenBallot(c, self, s, read.index(read.peek(m, 'bal')) ?? s.maxBal);
-}
-
 const recovery: Recoverable<MultiPaxosState> = {
   terms: (m) => {
     const type = read.peek(m, 'type');
@@ -263,7 +252,6 @@ export const multiPaxos: Runnable<
     });
     return durable !== undefined && first === Base(durable) + 1 ? durable : undefined;
   },
-  provokesElection,
   poll: {
     mayRun: (c, self, s) => s.phase !== 'lead' && mayRunForElection(c, self, s),
     wouldElect: (c, s, supporters) =>
