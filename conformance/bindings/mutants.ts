@@ -9,6 +9,7 @@ import { multiPaxosMutants } from './multi-paxos/mutants.ts';
 import { multiPaxosExtendedMutants } from './multi-paxos/mutants-extended.ts';
 import { multiPaxosMembersMutants } from './multi-paxos/mutants-members.ts';
 import { multiPaxosSnapshotsMutants } from './multi-paxos/mutants-snapshots.ts';
+import { multiPaxosStepMutants } from './multi-paxos/mutants-step.ts';
 import { paxosKnown } from './paxos/known.ts';
 import { paxosMutants } from './paxos/mutants.ts';
 import { pullRaftKnown } from './pull-raft/known.ts';
@@ -32,6 +33,7 @@ export const catalogues: readonly Catalogue[] = [
   multiPaxosMutants,
   multiPaxosSnapshotsMutants,
   multiPaxosMembersMutants,
+  multiPaxosStepMutants,
   multiPaxosExtendedMutants,
   ...basicMutants,
   raftMutants,

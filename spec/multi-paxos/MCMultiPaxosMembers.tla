@@ -42,6 +42,9 @@ DecidedFirst == (\E i \in Replica : maxBal[i] > 1) => committed # <<>>
 \* The second command follows the first one.
 InOrder == \A c \in cast : (c.slot = 1 => c.val # v1) /\ (c.slot = 2 => c.val # v2)
 
+\* Only the first slot gets a command. The others are for the no-ops before a change takes effect.
+OneCommand == \A c \in cast : c.slot > 1 => c.val = NoOp
+
 \* For random walks: only two of every five slots may change the members, so that leaders also commit other commands.
 FewChanges == \A c \in cast : IsChange(c.val) => c.slot % 5 \in {2, 3}
 

@@ -32,6 +32,7 @@ CommitAndGoOn(i) ==
 BecomeLeaderOfFirst(i) ==
     /\ phase[i] = "prepare"
     /\ IsMajority(promised[i], FirstVoters)
+    /\ LastAgain(i) <= MaxSlot
     /\ ProposeAgain(i, LastAgain(i))
     /\ UNCHANGED snapshotVars
     /\ KeepCurrent

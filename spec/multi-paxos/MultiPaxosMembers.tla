@@ -76,8 +76,14 @@ AcceptQuorum == 0
 Choose(S, voters) == IF AcceptQuorum = 0 THEN IsMajority(S, voters) ELSE Cardinality(S \cap voters) >= AcceptQuorum
 Promise(S, voters) == IF AcceptQuorum = 0 THEN IsMajority(S, voters) ELSE Cardinality(voters \ S) < AcceptQuorum
 
+\* The last slot before all changes that i has committed take effect, and at least commit[i]. Up to that slot, a deposed leader
+\* that did not know them may have proposed a change that undoes them. So a change counts even if it keeps the voters.
+LastPending(i) ==
+    LET changes == {s \in Max2(commit[i] - Alpha, Base(i)) + 1 .. commit[i] : IsChange(votes[i][s].val)}
+    IN  IF changes = {} THEN commit[i] ELSE Max(changes) + Alpha - 1
+
 \* Every change that i has committed has taken effect.
-IsSettled(i) == Electorates(i, commit[i]) = {Newest(i, commit[i])}
+IsSettled(i) == LastPending(i) = commit[i]
 
 \* Only a leader tracks which replicas are caught up.
 KeepCurrent ==
@@ -92,7 +98,7 @@ MembersInit == SnapshotsInit /\ current = [i \in Replica |-> {}] /\ heard = [i \
 \* The last slot that a new leader fills right away. It fills all slots with a reported vote, and all slots before a pending
 \* change takes effect, but no slot whose voters are still unknown.
 LastAgain(i) ==
-    LET before == {s \in Window(i) : s <= MaxSlot /\ VotersAt(i, s) # Newest(i, commit[i])}
+    LET before == {s \in Window(i) : VotersAt(i, s) # Newest(i, commit[i])}
     IN  Min2(commit[i] + Alpha, Max({Len(best[i])} \cup before))
 
 \* Replica i leads once it has promises from a quorum of every voter set of the slots in which it may propose. Only a candidate
@@ -100,16 +106,19 @@ LastAgain(i) ==
 BecomeLeaderOfVoters(i) ==
     /\ phase[i] = "prepare"
     /\ \A voters \in Electorates(i, commit[i]) : Promise(promised[i], voters)
+    /\ LastAgain(i) <= MaxSlot
     /\ ProposeAgain(i, LastAgain(i))
     /\ UNCHANGED snapshotVars
     /\ KeepCurrent
 
 \* A new leader can propose only Alpha slots ahead. As those slots are committed, it proposes the remaining reported votes.
+\* After those, a leader fills the slots before a committed change takes effect with no-ops.
 GoOnProposing(i) ==
     /\ phase[i] = "lead"
-    /\ best[i] # <<>>
-    /\ Proposed(i) < LastAgain(i)
-    /\ ProposeAgain(i, LastAgain(i))
+    /\ LET last == IF best[i] = <<>> THEN LastPending(i) ELSE LastAgain(i)
+       IN  /\ Proposed(i) < last
+           /\ last <= MaxSlot
+           /\ ProposeAgain(i, last)
     /\ UNCHANGED snapshotVars
     /\ KeepCurrent
 

@@ -149,6 +149,9 @@ TraceLastAgain(i) ==
                   ELSE {s \in first .. commit[i] : Newest(i, s) # Newest(i, commit[i])}
     IN  Min2(commit[i] + Alpha, Max({Len(best[i])} \cup {s + Alpha : s \in before}))
 
+\* In the logs of earlier releases, a snapshot waits only for changes that replace the voters.
+TraceIsSettled(i) == Electorates(i, commit[i]) = {Newest(i, commit[i])}
+
 \* The end of the longest prefix of m .. n that satisfies IsRight.
 TraceLast(m, n, IsRight(_)) ==
     IF \A s \in m .. n : IsRight(s) THEN n ELSE (CHOOSE s \in m .. n : ~ IsRight(s) /\ \A k \in m .. s - 1 : IsRight(k)) - 1

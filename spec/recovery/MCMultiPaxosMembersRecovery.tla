@@ -11,6 +11,11 @@ WithoutSecond == [v \in {v1} |-> {s1, s3}]
 OnlySecond == [v \in {v1} |-> {s2}]
 WithAll == [v \in {v1} |-> Replica]
 
+\* Replaces LastAgain. These models end soon after the election, so a new leader leaves out the no-ops beyond MaxSlot.
+LastAgainInModel(i) ==
+    LET before == {s \in Members!Window(i) : s <= MaxSlot /\ Members!VotersAt(i, s) # Members!Newest(i, commit[i])}
+    IN  Min2(commit[i] + Alpha, Max({Len(best[i])} \cup before))
+
 BothVotes == <<Vote(1, v1), Vote(1, v2)>>
 
 \* s1 has committed the change v1 and the command v2. That ended its ballot, and only s3 got its last

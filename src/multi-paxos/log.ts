@@ -205,9 +205,18 @@ export function Electorates(
   );
 }
 
-/** MultiPaxosMembers!IsSettled: whether every committed change of voters has taken effect. */
+/**
+ * MultiPaxosMembers!LastPending: the last slot before all committed changes have taken effect, and
+ * at least `commit`. Up to that slot, a deposed leader may have proposed a change that undoes them.
+ */
+export function LastPending(c: MultiPaxosConfig, s: MultiPaxosDurable): Slot {
+  const last = ChangeSlots(s, 0, s.commit).at(-1);
+  return last === undefined ? s.commit : Math.max(s.commit, last + (Alpha(c) ?? 0) - 1);
+}
+
+/** MultiPaxosMembers!IsSettled: whether every committed change has taken effect. */
 export function IsSettled(c: MultiPaxosConfig, s: MultiPaxosDurable): boolean {
-  return Electorates(c, s).length === 1;
+  return LastPending(c, s) === s.commit;
 }
 
 /**

@@ -6,6 +6,7 @@ import {
   ChangeSlots,
   IsSettled,
   LastAgain,
+  LastPending,
   LastSlot,
   Newest,
   PlaceOf,
@@ -29,12 +30,12 @@ type Result = Outcome<MultiPaxosState, MultiPaxosMessage>;
 
 /**
  * MultiPaxosMembers!GoOnProposing. A new leader can propose only `alpha` slots ahead. As those
- * slots are committed, it proposes the remaining reported votes.
+ * slots are committed, it proposes the remaining reported votes. After those, a leader fills the
+ * slots before a committed change takes effect with no-ops.
  */
 export function GoOnProposing(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Result {
   if (s.phase !== 'lead') return undefined;
-  if (s.best.length === 0) return undefined;
-  const last = LastAgain(c, s);
+  const last = s.best.length === 0 ? LastPending(c, s) : LastAgain(c, s);
   if (Proposed(s) >= last) return undefined;
   return ProposeAgain(c, i, s, last);
 }

@@ -39,7 +39,7 @@ function Forget(s: MultiPaxosState, n: Slot): List<Vote> {
 
 /**
  * MultiPaxosSnapshots!TakeSnapshot and MultiPaxosMembers!TakeSettledSnapshot. The replica replaces
- * its committed slots with its state machine. It waits until all changes of voters have taken
+ * its committed slots with its state machine. It waits until all membership changes have taken
  * effect, because a snapshot does not record the slot of a change. It also waits until `best` is
  * empty, because `best` must start at the same slot as `votes`. That guard also excludes every
  * candidate.

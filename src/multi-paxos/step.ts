@@ -11,7 +11,7 @@ import {
   update,
   when,
 } from '../core/index.ts';
-import { Electorates, IsPrepareQuorum, IsQuorum, Newest, Owner } from './log.ts';
+import { Electorates, IsPrepareQuorum, IsQuorum, IsSettled, Newest, Owner } from './log.ts';
 import { type ChangeRequest, type MembershipRequest, membersAfter, Retire } from './members.ts';
 import { asksForSlots, delivery, isBetweenReplicas, sender } from './messages.ts';
 import { protocol } from './protocol.ts';
@@ -268,10 +268,10 @@ function actionsForEvent(
 }
 
 /**
- * Proposes more of the reported votes again, and commits them at once if the leader is a quorum by
- * itself.
+ * Proposes more of the reported votes again, or the no-ops after a change, and commits them at once
+ * if the leader is a quorum by itself.
  */
-function continueRecovery(c: MultiPaxosConfig, i: string): Actions {
+function goOnProposing(c: MultiPaxosConfig, i: string): Actions {
   return andThen(
     take(c, i, { type: 'GoOnProposing' }),
     andThen(take(c, i, { type: 'Commit' }), take(c, i, { type: 'Heartbeat' })),
@@ -291,7 +291,7 @@ function retire(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Actions {
 function advanceMembership(c: MultiPaxosConfig, i: string, run: Taken): Taken {
   const { state, taken } = run;
   const asLeader = (): Actions =>
-    state.best.length > 0 ? continueRecovery(c, i) : retire(c, i, state);
+    state.best.length > 0 || !IsSettled(c, state) ? goOnProposing(c, i) : retire(c, i, state);
   // Committing a change of voters ends the leader's ballot, so it starts the next one at once.
   const next =
     state.phase === 'lead'

@@ -168,23 +168,29 @@ export const extendedDeepModels: readonly DeepModel[] = [
   { name: 'five' },
 ];
 
-/** Running replicas receive all messages except the replies to heartbeats. */
-const deliveries: readonly ActionPattern[] = ['2a', '2b', 'Heartbeat', '1a', '1b'].map((type) => ({
-  type: 'Receive',
-  m: { type },
-}));
+/**
+ * Running replicas receive all messages of a ballot, except the replies to heartbeats. With two
+ * ballots at once, a learner would reject and accept heartbeats in turn for ever.
+ */
+function deliveries(bal: number): readonly ActionPattern[] {
+  return ['2a', '2b', 'Heartbeat', '1a', '1b'].map((type) => ({
+    type: 'Receive',
+    m: { type, bal },
+  }));
+}
 
 export const stepRuns: Readonly<Record<string, Run>> = {
   // r1 has added r3 as a learner, and has removed itself. It leads until it hears that the voter r2
   // is caught up.
   removed: [
     { type: 'ElectionTimeout', i: 'r1' },
-    deliveries,
+    deliveries(1),
     { type: 'AddLearner', i: 'r1', j: 'r3' },
-    deliveries,
+    deliveries(1),
     [{ type: 'Lose' }],
     { type: 'RemoveServer', i: 'r1', j: 'r1' },
-    deliveries,
+    deliveries(1),
+    deliveries(3),
     [{ type: 'Lose' }],
     { type: 'HeartbeatTimeout', i: 'r1' },
   ],

@@ -15,6 +15,7 @@ import {
   asNumber,
   type OwedStep,
   type Plain,
+  type Refinement,
   type Tla,
   type TlaValue,
 } from '../../runner/index.ts';

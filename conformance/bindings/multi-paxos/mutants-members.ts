@@ -153,6 +153,17 @@ const mutants: readonly Mutant[] = [
     replace: 'Electorates(c, s).some',
     model: 'reads',
   },
+  {
+    id: 'W13',
+    title: 'a change that keeps the voters is finished once it is committed',
+    why: 'An old proposal to promote a learner can then give it a vote, after its removal was reported and its disk was wiped.',
+    breaks: '',
+    file: LOG,
+    in: 'IsSettled',
+    find: 'LastPending(c, s) === s.commit',
+    replace: 'Electorates(c, s).length === 1',
+    model: 'waits',
+  },
 ];
 
 const members = boundByModels(
@@ -173,7 +184,9 @@ export const membersBounds: readonly Bound[] = [
   ),
 ];
 
-/** The mutants W1 to W12 of MultiPaxos with membership changes. W10 is the control. */
+export const membersBounds: readonly Bound[] = [members, membersStep];
+
+/** The mutants W1 to W13 of MultiPaxos with membership changes. W10 is the control. */
 export const multiPaxosMembersMutants: Catalogue = {
   ...members,
   entry: 'src/multi-paxos/index.ts',

@@ -1,26 +1,41 @@
 /** A model leaves out an event whose actions need more ballots or slots than it has. */
-import { none } from '../../../src/core/index.ts';
+import { at, kept, mapValues, none } from '../../../src/core/index.ts';
 import { needsMoreRoom } from '../../../src/multi-paxos/bounds.ts';
 import type {
   MultiPaxosModelConfig,
   MultiPaxosState,
   MultiPaxosStepAction,
+  ObservedMultiPaxos,
 } from '../../../src/multi-paxos/index.ts';
-import { owedByServer } from '../common/by-server.ts';
-import type { Processes } from '../common/systems.ts';
+import type { Refinement } from '../../runner/index.ts';
+import type { Lose } from './extended.ts';
+
+type Action = MultiPaxosStepAction | Lose;
+type Rules<A extends Action> = Pick<
+  Refinement<ObservedMultiPaxos, A, string>,
+  'owed' | 'properties'
+>;
 
 /**
- * Like `owedByServer`, but an event that the model leaves out owes nothing. The unchanged code
- * decides that, so a mutant cannot excuse itself by going beyond the bounds.
+ * Exempts the events that a model leaves out from the rules, which would take them for refusals.
+ * The unchanged code says which they are, so a mutant cannot excuse itself by exceeding a bound.
  */
-export function owedWithRoom<A extends MultiPaxosStepAction, O>(
-  c: MultiPaxosModelConfig,
-  owed: (a: A, after: MultiPaxosState, before: MultiPaxosState) => readonly O[],
-): (a: A, to: Processes<MultiPaxosState>, from: Processes<MultiPaxosState>) => readonly O[] {
-  return owedByServer((a: A, after: MultiPaxosState, before: MultiPaxosState) => {
-    const event: MultiPaxosStepAction = a;
-    return event.type !== 'Restart' && needsMoreRoom(c, a.i, before, event)
-      ? none<O>()
-      : owed(a, after, before);
-  });
+export function withinRoom<A extends Action, R>(c: MultiPaxosModelConfig, rules: R & Rules<A>): R {
+  const known = kept((_: MultiPaxosState) => new WeakMap<Action, boolean>());
+  const isLeftOut = (a: Action, to: ObservedMultiPaxos, from: ObservedMultiPaxos): boolean => {
+    if (to !== from || a.type === 'Restart' || a.type === 'Lose') return false;
+    const before = at(from.processes, a.i);
+    const answer = known(before).get(a) ?? needsMoreRoom(c, a.i, before, a);
+    known(before).set(a, answer);
+    return answer;
+  };
+  const { owed, properties = {} } = rules;
+  const exempted: Rules<A> = {
+    owed: owed && ((a, to, from) => (isLeftOut(a, to, from) ? none() : owed(a, to, from))),
+    properties: mapValues(
+      properties,
+      (holds) => (a, to, from) => holds(a, to, from) || isLeftOut(a, to, from),
+    ),
+  };
+  return { ...rules, ...exempted };
 }

@@ -13,6 +13,7 @@ import {
   type OwedStep,
   ofPart,
   type Plain,
+  type Refinement,
   type Tla,
 } from '../../runner/index.ts';
 import { grouped } from '../common/actions.ts';

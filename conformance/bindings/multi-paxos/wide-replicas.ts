@@ -312,12 +312,11 @@ function hasWorkLeft(scene: Scene, replica: Replica): boolean {
   )
     return true;
   if (state.best.length > 0) return acks.length !== scene.c.alpha;
+  const changed = 1 + replica.entries.slice(0, commit).findLastIndex((entry) => entry?.members);
+  const pending = changed > replica.base ? changed + (scene.c.alpha ?? 0) - 1 - commit : 0;
+  if (pending > 0) return acks.length < pending;
   const { voters } = membersAfter(scene, replica, commit);
-  return (
-    electorates.length === 1 &&
-    !voters.includes(i) &&
-    voters.some((j) => reading.current?.includes(j))
-  );
+  return !voters.includes(i) && voters.some((j) => reading.current?.includes(j));
 }
 
 /**

@@ -9,6 +9,7 @@ import {
   Base,
   delivered,
   type Entry,
+  IsSettled,
   isFromRemovedReplica,
   LastSlot,
   type Members,
@@ -107,7 +108,8 @@ function due(
     case 'ClientRead':
       return [event];
     case 'TakeSnapshot':
-      return [{ type: 'TakeSnapshot' }];
+      // TraceMultiPaxos!TraceIsSettled allows more snapshots than a replica takes.
+      return IsSettled(c, state) ? [{ type: 'TakeSnapshot' }] : [];
     case 'TransferLeadership':
       return [{ type: 'HandOver', j: event.j }];
     default:

@@ -42,13 +42,16 @@ function leader(c: MultiPaxosConfig = config, absent: readonly string[] = []): M
     }, promised);
 }
 
-/** The leader's state after the initial voters have accepted a change. */
-function changedBy(s: MultiPaxosState, change: MembershipRequest): MultiPaxosState {
-  const asked = step(config, 'n1', s, change).state;
+/** The leader's state after the initial voters have accepted a slot. */
+function accepted(s: MultiPaxosState, slot: number): MultiPaxosState {
   return FIRST.slice(1).reduce((state, from) => {
-    const m = { type: '2b', to: 'n1', from, bal: s.maxBal, slot: s.commit + 1 } as const;
+    const m = { type: '2b', to: 'n1', from, bal: s.maxBal, slot } as const;
     return step(config, 'n1', state, { type: 'Receive', m }).state;
-  }, asked);
+  }, s);
+}
+
+function changedBy(s: MultiPaxosState, change: MembershipRequest): MultiPaxosState {
+  return accepted(step(config, 'n1', s, change).state, s.commit + 1);
 }
 
 describe('ballots', () => {
@@ -83,7 +86,8 @@ describe('ballots', () => {
 
 describe('a leader', () => {
   it('a leader promotes a learner only after the learner has caught up', () => {
-    const learning = changedBy(leader(config, ['n4']), { type: 'AddLearner', j: 'n4' });
+    const added = changedBy(leader(config, ['n4']), { type: 'AddLearner', j: 'n4' });
+    const learning = [2, 3, 4].reduce(accepted, added);
     expect(membersAfter(config, 'n1', learning, { type: 'AddServer', j: 'n4' })).toBe(
       'n4 has not caught up',
     );
@@ -152,24 +156,23 @@ describe('a server', () => {
     expect([promises(learning.commit + 1), promises(learning.commit + 2)]).toEqual([false, true]);
   });
 
-  it('a non-voting replica raises its own ballot when it receives a prepare request for a lower ballot, whereas a voter does not', () => {
+  it('a learner that has rejected a lower ballot runs at its timeout, unless it hears a leader first', () => {
     const learning = {
       ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }),
       phase: 'idle',
       maxBal: 100,
     } as const;
-    const told = (i: string, from: string): number | undefined => {
-      const bal =
-        Array.from({ length: 99 }, (_, n) => n + 1).findLast((b) => Owner(config, b) === from) ?? 0;
-      const { state } = step(config, i, learning, {
+    const hear = (s: MultiPaxosState, bal: number): MultiPaxosState =>
+      step(config, 'n4', s, {
         type: 'Receive',
-        m: { type: '1a', to: i, bal, first: learning.commit + 1 },
-      });
-      return state.maxBal > 100 ? state.maxBal : undefined;
-    };
-    expect(told('n4', 'n2')).toBeGreaterThan(100);
-    // A voter waits for its own timeout instead.
-    expect(told('n3', 'n2')).toBeUndefined();
+        m: { type: 'Heartbeat', to: 'n4', bal, commit: 0, round: 0 },
+      }).state;
+    const timeOut = (s: MultiPaxosState): MultiPaxosState =>
+      step(config, 'n4', s, { type: 'ElectionTimeout' }).state;
+    const rejected = hear(learning, 98);
+    expect([rejected, timeOut(rejected), timeOut(hear(rejected, 100))].map((s) => s.phase)).toEqual(
+      ['idle', 'prepare', 'idle'],
+    );
   });
 
   it('durable state with a valid membership is decoded, and an invalid membership is rejected', () => {

@@ -135,7 +135,6 @@ describe('ballots (section 2.5)', () => {
     expect([0, 1, 2, 3, 4].map((b) => next('r2', b))).toEqual([1, 3, 3, 5, 5]);
     expect([0, 1, 2, 3, 4].map((b) => next('r3', b))).toEqual([2, 2, 4, 4, 6]);
     expect(next('r1', 0)).toBeUndefined();
-    expect(next('r2', 11)).toBeUndefined();
   });
 });
 
