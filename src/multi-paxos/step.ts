@@ -267,17 +267,6 @@ function actionsForEvent(
     .exhaustive();
 }
 
-/**
- * Proposes more of the reported votes again, or the no-ops after a change, and commits them at once
- * if the leader is a quorum by itself.
- */
-function goOnProposing(c: MultiPaxosConfig, i: string): Actions {
-  return andThen(
-    take(c, i, { type: 'GoOnProposing' }),
-    andThen(take(c, i, { type: 'Commit' }), take(c, i, { type: 'Heartbeat' })),
-  );
-}
-
 /** A leader that has lost its vote hands over to a voter that is caught up, and steps down. */
 function retire(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Actions {
   if (Retire(c, i, s) === undefined) return nothing;
@@ -291,7 +280,9 @@ function retire(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Actions {
 function advanceMembership(c: MultiPaxosConfig, i: string, run: Taken): Taken {
   const { state, taken } = run;
   const asLeader = (): Actions =>
-    state.best.length > 0 || !IsSettled(c, state) ? goOnProposing(c, i) : retire(c, i, state);
+    state.best.length > 0 || !IsSettled(c, state)
+      ? takeAndAdvance(c, i, { type: 'GoOnProposing' })
+      : retire(c, i, state);
   // Committing a change of voters ends the leader's ballot, so it starts the next one at once.
   const next =
     state.phase === 'lead'
