@@ -139,8 +139,8 @@ export const extendedSteps: RunningModule['steps'] = {
       misplacedPromise(c, (s) => code.Base(s) + s.best.length + 2),
     ),
   }),
-  // The network need not lose a message. No model here reaches DoGoOnProposing.
-  accept: { unmatched: UNMATCHED_EVENTS, skippable: ['Lose'], untaken: ['DoGoOnProposing'] },
+  // The network need not lose a message.
+  accept: { unmatched: UNMATCHED_EVENTS, skippable: ['Lose'] },
   models,
   deep: { runs: stepRuns, models: stepDeepModels },
   wide: multiPaxosExtendedStepWide,

@@ -15,7 +15,6 @@ import {
   asNumber,
   type OwedStep,
   type Plain,
-  type Refinement,
   type Tla,
   type TlaValue,
 } from '../../runner/index.ts';

@@ -177,12 +177,9 @@ const members = boundByModels(
   },
 );
 
-export const membersBounds: readonly Bound[] = [
-  members,
-  boundByModels('multi-paxos/members/step', (own?: Code) =>
-    multiPaxosStepBinding(multiPaxosMembers, own),
-  ),
-];
+export const membersStep: Bound = boundByModels('multi-paxos/members/step', (own?: Code) =>
+  multiPaxosStepBinding(multiPaxosMembers, own),
+);
 
 export const membersBounds: readonly Bound[] = [members, membersStep];
 

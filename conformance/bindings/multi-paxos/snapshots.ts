@@ -13,7 +13,6 @@ import {
   type OwedStep,
   ofPart,
   type Plain,
-  type Refinement,
   type Tla,
 } from '../../runner/index.ts';
 import { grouped } from '../common/actions.ts';

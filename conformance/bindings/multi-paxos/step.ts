@@ -3,6 +3,7 @@
  * of the specification's actions, which the code reports through `plan`.
  */
 import type { Tagged } from '../../../src/core/index.ts';
+import { withCommand } from '../../../src/multi-paxos/bounds.ts';
 import type {
   MultiPaxosEvent,
   MultiPaxosModelConfig,
@@ -18,6 +19,7 @@ import { bindingOf, type ModelGroup, type Rules } from '../common/modules.ts';
 import { observedModel } from '../system/model.ts';
 import { type Code, type MultiPaxosModule, stepIn, type ToSpecStep } from './binding.ts';
 import { type Lose, lossy, withLosses } from './losses.ts';
+import { withinRoom } from './room.ts';
 
 /** The events of MultiPaxos.tla other than a message or a restart. */
 const REQUESTS = [
@@ -71,7 +73,9 @@ export function multiPaxosStepBinding(
     rules: (t, c) => {
       const specStep = stepIn(module, t, c);
       const planned = plannedByServer((before: MultiPaxosState, a: ReplicaEvent) =>
-        own.plan(c, a.i, before, a).map((input) => specStep({ ...input, i: a.i })),
+        own
+          .plan(c, a.i, before, withCommand(c, a.i, before, a))
+          .map((input) => specStep({ ...input, i: a.i })),
       );
       const rules = {
         actions: {
@@ -79,7 +83,7 @@ export function multiPaxosStepBinding(
           Restart: (a: code.MultiPaxosAction) => [specStep(a)],
           ...actionTable(ADDED_EVENTS[steps.assembly], planned),
         },
-        ...steps.rules(c, specStep, own),
+        ...withinRoom(c, steps.rules(c, specStep, own)),
         helpers: module.helpers?.(t, c, own),
       };
       return isLossy ? withLosses(t, rules) : rules;
