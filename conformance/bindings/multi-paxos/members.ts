@@ -169,6 +169,7 @@ export const multiPaxosMembers: RunningModule = {
       { name: 'asks' },
       { name: 'returns' },
       { name: 'open' },
+      { name: 'fills' },
     ]),
     wide: membersStepWide,
   },

@@ -36,7 +36,7 @@ const mutants: readonly Mutant[] = [
     in: 'advanceMembership',
     find: 'state.best.length > 0 || !IsSettled(c, state)',
     replace: 'state.best.length > 0',
-    model: 'open',
+    model: 'fills',
   },
   {
     id: 'W17',
