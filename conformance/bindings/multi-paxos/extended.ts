@@ -103,6 +103,7 @@ const models = modelsOf('MCMultiPaxosExtended', [
   { name: 'names' },
   { name: 'names_learned', size: 'large' },
   { name: 'whole' },
+  { name: 'full' },
   { name: 'walks_three', walks: { count: 2, depth: 500, rare } },
   { name: 'walks_five', walks: { count: 1, depth: 300, rare } },
 ]);

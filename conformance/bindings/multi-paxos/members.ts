@@ -97,6 +97,7 @@ const models = modelsOf('MCMultiPaxosMembers', [
   { name: 'batches' },
   { name: 'successor' },
   { name: 'waits' },
+  { name: 'full' },
   { name: 'forgets' },
   { name: 'leaders' },
   { name: 'behind', size: 'large' },
