@@ -45,6 +45,11 @@ InOrder == \A c \in cast : (c.slot = 1 => c.val # v1) /\ (c.slot = 2 => c.val # 
 \* Only the first slot gets a command. The others are for the no-ops before a change takes effect.
 OneCommand == \A c \in cast : c.slot > 1 => c.val = NoOp
 
+\* Each further ballot follows a commit, and only the last leader is asked to read.
+LastReads ==
+    /\ \A i \in Replica : maxBal[i] <= Len(committed) + 1
+    /\ \A r \in Read : asked[r] \in {-1, MaxSlot}
+
 \* For random walks: only two of every five slots may change the members, so that leaders also commit other commands.
 FewChanges == \A c \in cast : IsChange(c.val) => c.slot % 5 \in {2, 3}
 
