@@ -76,10 +76,11 @@ ReceivePromiseOfAnyBallot(i, j) ==
     /\ UNCHANGED <<maxBal, votes, commit, phase, acks, reading, msgs, historyVars>>
 
 \* A leader that proposes commands that no client asked for. Replaces Propose.
-ProposeAnything(i, v) ==
+ProposeAnything(i, wanted) ==
     /\ phase[i] = "lead"
     /\ Len(votes[i]) < MaxSlot
-    /\ LET s == Len(votes[i]) + 1
+    /\ \E v \in Value :
+       LET s == Len(votes[i]) + 1
        IN  /\ votes' = [votes EXCEPT ![i] = Append(@, Vote(maxBal[i], v))]
            /\ SendAll({Msg2a(j, maxBal[i], s, v) : j \in Others(i)})
            /\ cast' = cast \cup Votes(i, maxBal[i], [k \in {s} |-> v])

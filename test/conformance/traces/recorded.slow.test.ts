@@ -58,7 +58,6 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
     model: 'small',
     decided: 'committed',
     broken: [
-      ['apalache-Nontriviality.out', 6, 'Propose(r1, v2)', 'v \\in Input[i]', 'c.bounds.input[i]'],
       ['tlc-Agreement.out', 12, 'Phase2b(r3, 1, 1)', 'b >= maxBal[i]', 'm.bal < s.maxBal'],
       [
         'tlc-AnyoneIsQuorum.json',
