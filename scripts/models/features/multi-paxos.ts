@@ -3,6 +3,7 @@ import { multiPaxosCore } from '../../../conformance/bindings/multi-paxos/core.t
 import { multiPaxosExtended } from '../../../conformance/bindings/multi-paxos/extended.ts';
 import { multiPaxosMembers } from '../../../conformance/bindings/multi-paxos/members.ts';
 import { multiPaxosSnapshots } from '../../../conformance/bindings/multi-paxos/snapshots.ts';
+import { ALPHA, CheckQuorum, MaxEntries } from '../../../src/multi-paxos/constants.ts';
 import type { MultiPaxosConfig, MultiPaxosModelConfig } from '../../../src/multi-paxos/index.ts';
 import { multiPaxos } from '../../../src/replica/protocols/multi-paxos.ts';
 import { type Features, sourcesIn } from './coverage.ts';
@@ -12,13 +13,14 @@ import { type Features, sourcesIn } from './coverage.ts';
  * may join.
  */
 function server(acceptQuorum?: number): MultiPaxosConfig {
-  return multiPaxos.config(
+  const c = multiPaxos.config(
     ['a', 'b', 'c'],
     (machine) => machine,
     ['a', 'b', 'c', 'd', 'e'],
     undefined,
     acceptQuorum,
   );
+  return { ...c, alpha: ALPHA, checkQuorum: CheckQuorum(c), maxEntries: MaxEntries(c) };
 }
 
 export const multiPaxosFeatures: Features<MultiPaxosModelConfig, MultiPaxosConfig> = {
