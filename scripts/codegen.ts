@@ -18,7 +18,7 @@ const sources: Readonly<Record<string, { readonly spec: string; readonly config:
     spec: 'spec/multi-paxos/MCMultiPaxos.tla',
     config: 'spec/multi-paxos/models/MCMultiPaxos_small.cfg',
   },
-  raft: { spec: 'spec/raft/MCRaft.tla', config: 'spec/raft/models/MCRaft_joint_together.cfg' },
+  raft: { spec: 'spec/raft/MCRaft.tla', config: 'spec/raft/models/MCRaft_quorum_together.cfg' },
   'pull-raft': {
     spec: 'spec/pull-raft/MCPullRaft.tla',
     config: 'spec/pull-raft/models/MCPullRaft_together.cfg',

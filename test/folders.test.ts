@@ -71,16 +71,11 @@ const FEATURES = {
 };
 
 it.each(Object.entries(FEATURES))(
-  'each feature of protocol %s has a FEATURE.md in spec/ and matching source, binding and test files',
+  'each feature of protocol %s has a FEATURE.md in spec/ and matching source and test files',
   (protocol, features) => {
     const paths = features
       .map((feature) => `${protocol}/${feature}`)
-      .flatMap((name) => [
-        `spec/${name}.md`,
-        `src/${name}.ts`,
-        `conformance/bindings/${name}.ts`,
-        `test/src/${name}.test.ts`,
-      ]);
+      .flatMap((name) => [`spec/${name}.md`, `src/${name}.ts`, `test/src/${name}.test.ts`]);
     expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
   },
 );

@@ -59,7 +59,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14]
+        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16]
     env:
       SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
       LOCKSTEP_ENGINES: ${{ github.workspace }}/.ci/engines

@@ -26,13 +26,13 @@ test("Raft's snapshot is what `condense` makes of the applied values", () => {
   expect([state.snapshot.machine, state.machine]).toEqual([['0+1+2'], ['0+1+2']]);
 });
 
-test("without `maxEntries`, only the heartbeat's limit cuts a batch of Raft", () => {
+test("a batch of Raft ends at the heartbeat's limit, or at 64 entries", () => {
   const sent = (limit: number) =>
-    run({ ...alone, pipelining: true }, ...requests(99), {
+    run({ ...alone, batching: true }, ...requests(99), {
       type: 'HeartbeatTimeout',
       entries: { b: limit },
     }).send.map((m) => m.type === 'AppendEntriesRequest' && m.entries.length);
-  expect([sent(70), sent(1000)]).toEqual([[70], [100]]);
+  expect([sent(50), sent(1000)]).toEqual([[50], [64]]);
 });
 
 test('a leader of Raft without entries hands over to a voter that it has met since its election', () => {

@@ -32,7 +32,7 @@ export const ACTIONS = {
   BecomePrimary: ['i'],
   WriteFirstEntry: ['i'],
   ClientRequest: ['i', 'v'],
-  ChooseSyncSource: [],
+  ChooseSyncSource: ['i', 'j'],
   PullEntries: ['i'],
   GetMore: ['i'],
   HandlePullEntriesRequest: ['i', 'j'],

@@ -50,7 +50,7 @@ export const ACTIONS = {
   HandleInstallSnapshotResponse: ['i', 'j'],
   AddLearner: ['i', 'j'],
   AddServer: ['i', 'j'],
-  RemoveServer: [],
+  RemoveServer: ['i', 'j'],
   Retire: ['i'],
   ForgetProgress: ['i', 'j'],
   TransferLeadership: ['i', 'j'],

@@ -17,10 +17,15 @@ export function handledInstances({ instances, model }: Program): readonly Action
     const { name, parameters } = paths[i]?.find((label) => !groups.has(label.name)) ?? instance;
     return { ...instance, name, parameters };
   });
+  return withKnownParameters(named);
+}
+
+/** Leaves out an instance over an empty set if another instance shows the action's parameters. */
+export function withKnownParameters(all: readonly ActionInstance[]): readonly ActionInstance[] {
   const withSteps = new Set(
-    named.filter((instance) => !isOverEmptySet(instance)).map(({ name }) => name),
+    all.filter((instance) => !isOverEmptySet(instance)).map(({ name }) => name),
   );
-  return named.filter((instance) => !isOverEmptySet(instance) || !withSteps.has(instance.name));
+  return all.filter((instance) => !isOverEmptySet(instance) || !withSteps.has(instance.name));
 }
 
 /**

@@ -33,7 +33,7 @@ import { fieldName, Witnesses } from '../../runner/index.ts';
 import { getOrCompute, groupBy } from '../../support/index.ts';
 import { type ApalacheType, readType, scalarOf } from '../../traces/index.ts';
 import { type Choice, choicesByAction, type Part, variablesIn } from './choices.ts';
-import { handledInstances } from './handler-names.ts';
+import { handledInstances, withKnownParameters } from './handler-names.ts';
 
 export interface LearnedAction {
   readonly name: string;
@@ -237,7 +237,7 @@ function learnedActions(
   instances: Instances,
   shapeOf: (values: ReadonlySet<number>) => Shape,
 ): readonly LearnedAction[] {
-  const actions = groupBy(instances, ({ name, parameters }) =>
+  const actions = groupBy(withKnownParameters(instances), ({ name, parameters }) =>
     JSON.stringify([name, ...parameters.map((p) => p.name)]),
   );
   return [...actions.values()].map((own) => ({

@@ -27,8 +27,7 @@ function named(
 describe('action names', () => {
   it.each([
     ['paxos/MCPaxos', PAXOS],
-    // The generated file's model has no reads, so it lacks the parameters of ClientRead.
-    ['raft/MCRaft', { ...RAFT, ClientRead: ['i', 'r'] }],
+    ['raft/MCRaft', RAFT],
     ['pull-raft/MCPullRaft', PULL_RAFT],
   ])(
     'the actions and parameters parsed from the specification %s match those in its generated TypeScript file',
