@@ -133,7 +133,8 @@ function isReasonToRun(
   const { isVoter } = statusOf(c, s, a.i);
   const wasRemoved = s.commit > 0 && !Newest(c, s).learners.includes(a.i);
   const mayLead =
-    s.phase !== 'lead' && (isVoter || wasRemoved || s.phase === 'prepare' || s.hasRejected === true);
+    s.phase !== 'lead' &&
+    (isVoter || wasRemoved || s.phase === 'prepare' || s.hasRejected === true);
   if (a.type === 'ElectionTimeout') return mayLead;
   if (a.type !== 'Receive') return false;
   const { m } = a;
