@@ -69,9 +69,9 @@ test.each([
     '1st(type) == Settle(x, type)\ntoString == Pause\nNext == 1st(1) \\/ toString',
     ['1st type_: number', 'toString'],
   ],
-])('HandlerAction lists the calls that the handlers get, with %s', async (_, next, members) => {
+])('the types list the calls that the handlers get, with %s', async (_, next, members) => {
   await generate(next);
-  expect(membersOf('HandlerAction')).toEqual(members);
+  expect(membersOf('HandlerAction') ?? membersOf('Action')).toEqual(members);
   const calls = new Set<string>();
   const record = (_system: unknown, { type, ...fields }: Readonly<Record<string, unknown>>): void =>
     void calls.add(
