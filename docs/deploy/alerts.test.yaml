@@ -21,6 +21,10 @@ tests:
           values: 0+10x10 100x20,
         }
       - { series: 'lockstep_group_rolled_back{instance="a",group="0"}', values: 0x10 1x20 }
+      - {
+          series: 'lockstep_member_clock_ahead_seconds{instance="a",member="n2"}',
+          values: 0x10 -60x20,
+        }
       - { series: 'lockstep_limit_used{instance="a",limit="heap_bytes"}', values: 70x10 90x20 }
       - { series: 'lockstep_limit_max{instance="a",limit="heap_bytes"}', values: 100x31 }
       - {
@@ -55,6 +59,7 @@ tests:
           - { labels: '{alertname="LockstepMemberBehind"}', value: 1 }
           - { labels: '{alertname="LockstepSnapshotStalled"}', value: 1 }
           - { labels: '{alertname="LockstepRolledBack"}', value: 1 }
+          - { labels: '{alertname="LockstepClockWrong"}', value: 1 }
           - { labels: '{alertname="LockstepLimitNear"}', value: 1 }
           - { labels: '{alertname="LockstepLimitReached"}', value: 1 }
           - { labels: '{alertname="LockstepDiskNearlyFull"}', value: 1 }

@@ -51,6 +51,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} runs on an old copy of its folder."
           description: It may not vote until it has caught up. Keep all other servers running.
+      - alert: LockstepClockWrong
+        expr: lockstep_member_clock_ahead_seconds != 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The clock of {{ $labels.member }} differs from the cluster's date."
+          description: Correct it, because a majority of wrong clocks can make keys expire early.
       - alert: LockstepLimitNear
         expr: lockstep_limit_used / lockstep_limit_max > 0.8
         for: 5m

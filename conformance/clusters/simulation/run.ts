@@ -42,6 +42,7 @@ import { type ServerHooks, Servers } from './servers.ts';
 import { SlowLinks } from './slow-links.ts';
 import { SlowMachine } from './slow-machine.ts';
 import { loadMachine } from './user-machine.ts';
+import { WrongClock } from './wrong-clock.ts';
 
 /**
  * One simulated run. Its seed determines the settings, the clients, the operators and the faults.
@@ -185,6 +186,7 @@ class Run implements Driver {
   private readonly emptyFolders: EmptyFolders;
   private readonly oldMessages: OldMessages;
   private readonly leaderFaults: LeaderFaults;
+  private readonly wrongClock: WrongClock;
   /** The simulated time of the last check after the faults, and how long the recovery has taken. */
   private polledAt = 0;
   private recoveryTime = 0;
@@ -238,6 +240,7 @@ class Run implements Driver {
     this.emptyFolders = new EmptyFolders(cluster, this.oldFolders);
     this.oldMessages = new OldMessages(cluster);
     this.leaderFaults = new LeaderFaults(cluster);
+    this.wrongClock = new WrongClock(cluster);
   }
 
   async report(): Promise<RunReport> {
@@ -280,6 +283,7 @@ class Run implements Driver {
     this.oldFolders.handled(name);
     this.deployment.handled(name);
     this.progress.handled(name);
+    this.wrongClock.handled(name);
     this.cluster.overlaps.look();
   }
 
@@ -343,6 +347,7 @@ class Run implements Driver {
   }
 
   elected(name: string, group: number): void {
+    this.wrongClock.elected(name);
     this.oldMessages.elected(name);
     this.leaderFaults.elected(name, group);
     this.operators.elected(group);
@@ -384,6 +389,7 @@ class Run implements Driver {
       this.emptyFolders,
       this.oldMessages,
       this.leaderFaults,
+      this.wrongClock,
     ])
       source.end();
   }

@@ -85,8 +85,8 @@ export interface StateMachine<S, C, R = undefined> extends Evolving<S> {
   readonly initial: S;
   /**
    * Gives the next state, and a result for the caller of `submit`. Every member runs it for every
-   * command, so it must depend on its arguments alone. `time` is the leader's clock when it took
-   * the command, in milliseconds since 1970. It never goes back.
+   * command, so it must depend on its arguments alone. `time` is the cluster's time when the leader
+   * took the command, in milliseconds since 1970. It never goes back.
    *
    * Throw `RejectedError` to refuse a command. Any other exception stops the member, because
    * another member might not throw. To recover, correct `apply` and start the member again.

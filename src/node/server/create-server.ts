@@ -26,6 +26,7 @@ import { STOPPING, type Withdraw } from './requests/gateway.ts';
 import { Group, type GroupParts } from './requests/group.ts';
 import { type Components, Router } from './router.ts';
 import { condenser, Replicated } from './state/state-machine.ts';
+import { Dates } from './time/dates.ts';
 import { Turns } from './turns.ts';
 import { isFormatRecord, Versions } from './upgrades/versions.ts';
 import type { Envelope } from './world/envelope.ts';
@@ -95,6 +96,7 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
   readonly firstGroup: Group<V, O, R>;
   readonly versions: Versions<V, O> | undefined;
   readonly reports: Reports;
+  readonly dates: Dates;
   readonly rollbacks: Rollbacks;
   readonly cuts: Cuts<V>;
   readonly membership: Membership;
@@ -129,10 +131,13 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
     this.reports = new Reports({
       ...shared,
       positions: () => this.groups.map((g) => g.position()),
+      clockAhead: () => this.firstGroup.clock.ahead,
     });
+    this.dates = new Dates(world);
     const forGroups: SharedByGroups<V, O, R> = {
       ...shared,
       app,
+      dates: this.dates,
       admit: (kind, op, leader) => this.versions?.admit(kind, op, leader) ?? 'send',
       guard: (f) => (turns.state === 'stopped' ? undefined : turns.guard(f)),
       sendAtOnce: (to, message) => this.router.transmit(to, [message]),

@@ -7,6 +7,7 @@ import type { Reports } from './monitoring/reports.ts';
 import type { Rollbacks } from './recovery/rollbacks.ts';
 import type { Cuts } from './requests/consistent-cuts.ts';
 import type { Group } from './requests/group.ts';
+import { type Dates, isDated } from './time/dates.ts';
 import type { Versions } from './upgrades/versions.ts';
 import type { Envelope, ReplyEnvelope, RequestEnvelope } from './world/envelope.ts';
 import { type PeerMessage, toEnvelope, toMessage } from './world/messages.ts';
@@ -22,6 +23,7 @@ export interface Components<V, O, R> {
   readonly firstGroup: Group<V, O, R>;
   readonly versions: Versions<V, O> | undefined;
   readonly reports: Reports;
+  readonly dates: Dates;
   readonly rollbacks: Rollbacks;
   readonly cuts: Cuts<V>;
   readonly membership: Membership;
@@ -66,7 +68,12 @@ export class Router<V, O, R> {
     this.counts.sent += messages.length;
     const { stamp } = this.server.rollbacks;
     const announcement = this.server.versions?.announcement;
-    const marked = messages.map((message) => ({ stamp, ...announcement, ...toEnvelope(message) }));
+    const date = this.server.world.time();
+    const marked = messages.map((message) =>
+      isDated(message)
+        ? { stamp, date, ...announcement, ...toEnvelope(message) }
+        : { stamp, ...announcement, ...toEnvelope(message) },
+    );
     this.server.world.send(to, marked);
   }
 
@@ -83,7 +90,8 @@ export class Router<V, O, R> {
 
   /** Routes a message to its handler. */
   private take(from: string, message: PeerMessage): void {
-    const { groups, firstGroup, versions, reports, rollbacks, control } = this.server;
+    const { groups, firstGroup, versions, reports, rollbacks, control, dates } = this.server;
+    if (isDated(message)) dates.heard(from, message.date);
     const isCensus = versions?.heard(from, message) === true;
     const isDigests = firstGroup.digests?.disputes.heard(from, message) === true;
     if (rollbacks.heard(from, message) || isCensus || isDigests || reports.heard(from, message))

@@ -118,6 +118,8 @@ export interface GroupStatus extends View {
   /** The first key of the group's range. It is '' for the first group. */
   readonly from: string;
   readonly applied: number;
+  /** The time that this server would write into the log now, in milliseconds since 1970. */
+  readonly time: number;
   /** Commands (not entries) that the state machine has executed or answered. */
   readonly commands: number;
   readonly sessions: number;

@@ -31,6 +31,11 @@ export interface Overview extends Status {
     readonly isConnected: boolean;
     readonly reportSeconds?: number;
   }[];
+  /**
+   * By how many seconds the clock of this server, and of each member that has sent a report, is
+   * ahead of the cluster's date. It is 0 for a clock that agrees with that date.
+   */
+  readonly clocks: readonly { readonly server: string; readonly secondsAhead: number }[];
   /** Absent until the first measurement. */
   readonly bytes?: Space;
   readonly disk: {
@@ -129,6 +134,10 @@ export class Monitor {
         ...(at !== undefined && { reportSeconds: Math.round(now - at) / 1000 }),
       };
     });
+    const clocks = [status.self, ...others].flatMap((server) => {
+      const report = server === status.self ? control.reports : control.reports.of(server);
+      return report === undefined ? [] : [{ server, secondsAhead: report.clockAhead / 1000 }];
+    });
     const disk = {
       isSlow: this.states.get('disk speed') === 'disk-slow',
       isNearlyFull: this.states.get('disk space') === 'disk-nearly-full',
@@ -144,6 +153,7 @@ export class Monitor {
       groups,
       isStopping: control.isStopping,
       peers,
+      clocks,
       ...(this.space && { bytes: this.space }),
       disk,
       limits,
@@ -169,8 +179,9 @@ export class Monitor {
   }
 
   private look(): void {
-    const { groups, peers, limits } = this.overview();
+    const { groups, peers, clocks, limits } = this.overview();
     for (const { server } of peers) this.logPeer(server);
+    for (const { server, secondsAhead } of clocks) this.logClock(server, secondsAhead);
     for (const [n, controlled] of this.p.control.groups.entries()) this.logHistory(n, controlled);
     for (const group of groups) {
       this.logSnapshot(group);
@@ -241,6 +252,17 @@ export class Monitor {
         { level: 'warn', event: 'peer-down', peer, reason },
         performance.now() - this.began < GRACE,
       );
+  }
+
+  private logClock(member: string, secondsAhead: number): void {
+    const subject = `clock ${member}`;
+    if (secondsAhead === 0) {
+      const reason = `the clock of ${member} agrees with the cluster's date`;
+      return this.enter(subject, { level: 'info', event: 'clock-right', member, reason }, true);
+    }
+    const difference = `${Math.abs(secondsAhead)} s ${secondsAhead > 0 ? 'ahead of' : 'behind'}`;
+    const reason = `the clock of ${member} is ${difference} the cluster's date: check the clocks of the members`;
+    this.enter(subject, { level: 'error', event: 'clock-wrong', member, secondsAhead, reason });
   }
 
   private logSnapshot({ group, snapshot }: GroupStatus): void {

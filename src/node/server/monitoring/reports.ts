@@ -17,6 +17,8 @@ export interface Report {
   /** When it arrived, by `World.now`. */
   readonly at: number;
   readonly groups: readonly Position[];
+  /** See `GroupClock.ahead`. */
+  readonly clockAhead: number;
 }
 
 /** A report is sent with one of this many heartbeats. */
@@ -29,6 +31,7 @@ interface ReportParts {
   /** The servers to report to. */
   readonly others: () => readonly string[];
   readonly positions: () => readonly Position[];
+  readonly clockAhead: () => number;
   readonly send: Send;
 }
 
@@ -66,13 +69,23 @@ export class Reports {
     );
   }
 
+  /** See `GroupClock.ahead`. */
+  get clockAhead(): number {
+    return this.p.clockAhead();
+  }
+
   /** Call it with each heartbeat. */
   beat(): void {
     if (this.beats++ % BEATS > 0) return;
     const groups = this.p.positions();
     const others = this.p.others();
+    const { clockAhead } = this;
     for (const to of new Set([...others, ...this.callers])) {
-      const report = { groups, ...(!others.includes(to) && { isAnswer: true }) };
+      const report = {
+        groups,
+        ...(clockAhead !== 0 && { clockAhead }),
+        ...(!others.includes(to) && { isAnswer: true }),
+      };
       this.p.send(to, { kind: 'report', report });
     }
     this.callers.clear();
@@ -83,7 +96,9 @@ export class Reports {
     if (message.kind !== 'report') return false;
     const groups = readPositions(read.peek(message.report, 'groups'));
     if (groups === undefined) return false;
-    this.latest.set(from, { at: this.p.world.now(), groups });
+    const ahead = read.peek(message.report, 'clockAhead');
+    const clockAhead = typeof ahead === 'number' ? ahead : 0;
+    this.latest.set(from, { at: this.p.world.now(), groups, clockAhead });
     if (read.peek(message.report, 'isAnswer') !== true) this.callers.add(from);
     return true;
   }

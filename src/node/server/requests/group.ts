@@ -24,11 +24,14 @@ import { ChangeQueue } from '../membership/change-queue.ts';
 import { type SnapshotParts, Snapshots } from '../snapshots/snapshots.ts';
 import { encodeBatch, encodeEntry } from '../state/batch.ts';
 import type { Replicated } from '../state/state-machine.ts';
+import type { Dates } from '../time/dates.ts';
+import { GroupClock } from '../time/group-clock.ts';
+import { LogClock } from '../time/log-clock.ts';
 import type { Send } from '../world/messages.ts';
 import { runSlice, type Steps } from '../world/steps.ts';
 import type { Change } from '../world/world.ts';
 import { type Admit, Gateway, type Request, type Withdraw } from './gateway.ts';
-import { Commands, LogClock, Pace } from './leader.ts';
+import { Commands, Pace } from './leader.ts';
 
 /**
  * One group on one server. It connects the replica loop (src/replica/loop.ts) to the clients and
@@ -45,6 +48,7 @@ import { Commands, LogClock, Pace } from './leader.ts';
 export interface GroupParts<V, O, R> extends SnapshotParts<V, O, R> {
   readonly send: Send;
   readonly admit: Admit<O>;
+  readonly dates: Dates;
   readonly journal?: Journal<V, R> | undefined;
 }
 
@@ -80,6 +84,7 @@ export class Group<V, O, R> {
   readonly snapshots: Snapshots<V, O, R>;
   readonly gateway: Gateway<O, R>;
   readonly digests: Digests<V, R> | undefined;
+  readonly clock: GroupClock;
   private readonly p: GroupParts<V, O, R>;
   private readonly commands: Commands = new Commands();
   private readonly pace: Pace;
@@ -88,7 +93,7 @@ export class Group<V, O, R> {
    * is full, and clients then retry.
    */
   private readonly origins: Map<string, string> = new Map();
-  private readonly clock: LogClock;
+  private readonly logClock: LogClock;
   /** The work of the turn that is under way. */
   private work: Turn<Reader<O> | Surveyor> | undefined;
   /** The state machine's unfinished work. The loop hands out no more entries until it is done. */
@@ -114,7 +119,16 @@ export class Group<V, O, R> {
     );
     this.changes = new ChangeQueue(this.loop, settings, world);
     this.pace = new Pace(settings.pipeline, world, p.wake);
-    this.clock = new LogClock(world);
+    this.clock = new GroupClock({
+      self: settings.self,
+      world,
+      dates: p.dates,
+      voters: () => this.view.voters,
+    });
+    this.logClock = new LogClock(
+      () => world.now(),
+      () => this.clock.date(),
+    );
     this.gateway = new Gateway(settings.gateway, settings.sessionTimeout / 3, p.admit);
     this.digests = p.journal && this.digestsOf(p.journal);
     const isConfirmed = (position: number): boolean =>
@@ -202,15 +216,27 @@ export class Group<V, O, R> {
           ? `${client} ${request.session} ${request.serial}`
           : client;
       if (known !== undefined) this.answer(from, known);
-      else if (!this.commands.has(key, machine.applied(), this.view.last))
-        this.commands.add({
-          client,
-          key,
-          text: encodeEntry(EntryOf(request, this.clock.time(machine.time()))),
-          arrivedAt: this.p.world.now(),
-        });
+      else if (!this.commands.has(key, machine.applied(), this.view.last)) this.queue(key, request);
     }
     wake();
+  }
+
+  private queue(key: string, request: LoggedRequest<O>): void {
+    const time = this.logClock.time(this.machine.time());
+    // A leader that has not heard a majority cannot commit either. The sender repeats its request.
+    if (time === undefined) return;
+    this.commands.add({
+      client: request.client,
+      key,
+      text: encodeEntry(EntryOf(request, time)),
+      arrivedAt: this.p.world.now(),
+    });
+  }
+
+  /** The time that this server would write into the log now. */
+  private time(): number {
+    const known = this.machine.time();
+    return this.logClock.time(known) ?? known;
   }
 
   /** Handles a message from another replica. */
@@ -284,6 +310,8 @@ export class Group<V, O, R> {
   /** Time has passed. See `Timers.due`. */
   tick(beat: boolean, period: number): void {
     this.isTicked = true;
+    // A jump of the date is noticed only against an earlier reading.
+    if (beat) this.clock.date();
     this.snapshots.tick();
     this.digests?.tick(beat);
     if (this.digests?.needsEntry === true) this.touchLog();
@@ -359,6 +387,7 @@ export class Group<V, O, R> {
     return {
       ...this.loop.status(),
       applied: machine.applied(),
+      time: this.time(),
       commands: machine.commands(),
       sessions: machine.sessions(),
       snapshot: this.snapshots.status(),
@@ -433,7 +462,7 @@ export class Group<V, O, R> {
 
   private answerReads(readers: readonly (Reader<O> | Surveyor)[]): void {
     const { machine } = this.p;
-    const time = this.clock.time(machine.time());
+    const time = this.time();
     const early: Reader<O>[] = [];
     for (const reader of readers) {
       if ('tell' in reader) reader.tell(machine.applied());

@@ -1,6 +1,6 @@
 import type { World } from '../world/world.ts';
 
-/** A leader's bookkeeping for clients: queued commands, batch pacing and the log's clock. */
+/** A leader's bookkeeping for clients: queued commands and batch pacing. */
 
 /** An encoded command that is not appended yet. */
 interface Pending {
@@ -156,29 +156,5 @@ export class Pace {
   private goOn(): void {
     this.isWaiting = false;
     if (this.open.length > 0) this.wake();
-  }
-}
-
-/**
- * The clock whose time a leader writes into entries. Log time never goes back. If an earlier
- * leader's clock was ahead, log time advances at half speed until the local clock catches up, so
- * that data still expires.
- */
-export class LogClock {
-  private readonly world: Pick<World, 'now' | 'time'>;
-  private shown = 0;
-  private shownAt: number;
-
-  constructor(world: Pick<World, 'now' | 'time'>) {
-    this.world = world;
-    this.shownAt = world.now();
-  }
-
-  /** @param known the latest time in the log */
-  time(known: number): number {
-    const now = this.world.now();
-    this.shown = Math.max(this.world.time(), known, this.shown + (now - this.shownAt) / 2);
-    this.shownAt = now;
-    return Math.floor(this.shown);
   }
 }

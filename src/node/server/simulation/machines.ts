@@ -74,7 +74,7 @@ interface Machine<P> {
 }
 
 /** The wall-clock time at which every simulation starts, in milliseconds since 1970. */
-const EPOCH = 1_700_000_000_000;
+export const EPOCH = 1_700_000_000_000;
 
 export class Machines<P extends Process> {
   readonly network: Network;

@@ -80,6 +80,8 @@ export const NO_GROUP = 1_000_000;
 export interface Announcement {
   /** The sender's run, and the number of durable writes in its folder. */
   readonly stamp?: readonly [run: number, writes: number];
+  /** What the sender's clock says, in milliseconds since 1970. See `isDated`. */
+  readonly date?: number;
   /** The sender's log formats. */
   readonly formats?: readonly [supported: number, enabled: number];
   /**
@@ -130,9 +132,9 @@ function isRefusal({ client, leader, removed, deaf }: Readonly<Record<string, un
 }
 
 function isEnvelope(x: unknown): x is Envelope {
-  const { kind, group, m, request, reply, failure, formats, stamp, names, name, data } =
+  const { kind, group, m, request, reply, failure, formats, stamp, date, names, name, data } =
     propertiesOf(x);
-  if (!isIndex(group)) return false;
+  if (!isIndex(group) || (date !== undefined && !Number.isFinite(date))) return false;
   if (!isPairOrAbsent(formats) || !isPairOrAbsent(stamp)) return false;
   switch (kind) {
     case 'protocol':

@@ -246,6 +246,7 @@ function ofSnapshots({ groups }: NodeOverview): readonly string[] {
 function ofResources({
   groups,
   peers,
+  clocks,
   limits,
   bytes,
   disk,
@@ -268,6 +269,12 @@ function ofResources({
       'gauge',
       'Whether this node is connected to another member.',
       connections,
+    ),
+    family(
+      'lockstep_member_clock_ahead_seconds',
+      'gauge',
+      "How far the member's clock is ahead of the cluster's date, or 0 if they agree.",
+      clocks.map(({ server, secondsAhead }): Sample => [{ member: server }, secondsAhead]),
     ),
     perGroup(groups, 'keys', 'gauge', 'Keys in the state of this node.', (g) => g.keys),
     gauge('folder_bytes', 'The size of the data folder.', bytes?.folder),

@@ -164,6 +164,7 @@ export class Waits {
     if (state !== undefined && state.type !== 'done') return state;
     const [first, awaited] = (state && blocking.from?.(state.response)) ?? [op, blocking.awaited];
     const one = queue.add(awaited, blocking);
+    const time = (): number => this.server.status().groups[group]?.time ?? 0;
     try {
       let result = await submit(this.server, first);
       while (
@@ -172,7 +173,8 @@ export class Waits {
         !gone.aborted &&
         performance.now() < end
       ) {
-        const ready = await turn(queue, one, Math.min(end - performance.now(), LONGEST), gone);
+        const left = Math.min(end - performance.now(), LONGEST);
+        const ready = await turn(queue, one, left, gone, time);
         if (ready !== undefined && !gone.aborted) result = await this.retry(ready, blocking);
       }
       return result;
@@ -219,17 +221,19 @@ const GROUP_GONE: KvResponse = {
 /**
  * Waits until a key is ready, the time is up, or the client disconnects. Returns the key to retry,
  * if any.
+ * @param time returns the time of the group's log
  */
 function turn(
   queue: Queue,
   one: Waiting,
   milliseconds: number,
   gone: AbortSignal,
+  time: () => number,
 ): Promise<Awaited | undefined> {
   // An idle log does not show that a key has expired, so a consumer retries at its stream's expiry
   // time.
   const expiring = one.blocking.hasGroup && one.keys.reduce((a, b) => (b.due < a.due ? b : a));
-  const left = expiring ? Math.max(EXPIRY_POLL, expiring.due - Date.now()) : NEVER;
+  const left = expiring ? Math.max(EXPIRY_POLL, expiring.due - time()) : NEVER;
   return new Promise((resolve) => {
     let stop = (): void => {};
     const go = (ready: Awaited | undefined): void => {

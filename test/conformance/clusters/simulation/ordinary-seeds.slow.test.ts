@@ -7,6 +7,7 @@ import { simulate } from '../../../../conformance/clusters/simulation/run.ts';
 import { Sender } from '../../../../src/node/library/sender.ts';
 import { Directory } from '../../../../src/node/server/membership/directory.ts';
 import { Machines } from '../../../../src/node/server/simulation/machines.ts';
+import { GroupClock } from '../../../../src/node/server/time/group-clock.ts';
 import { Versions } from '../../../../src/node/server/upgrades/versions.ts';
 import { keyStore } from '../../../../src/node/store/kv/key-store.ts';
 import { Config } from '../../../../src/raft/log.ts';
@@ -93,7 +94,14 @@ function firstAddressStays() {
   });
 }
 
+function ownDateCounts() {
+  vi.spyOn(GroupClock.prototype, 'date').mockImplementation(function (this: GroupClock) {
+    return Reflect.get(this, 'p').world.time();
+  });
+}
+
 it.each([
+  ['a leader writes its own date into the log', /^TimeIsBounded/, ownDateCounts],
   [
     'only the new voters confirm a read during a joint change',
     /^ReadIsConfirmed/,

@@ -155,9 +155,9 @@ export class ServerScripts implements Scripts {
   private async attempt(group: number, batch: readonly Waiting[]): Promise<void> {
     // A leader's local state is probably current. If it is not, the conditional write fails and the
     // batch runs again.
-    const isSure =
-      this.server.status().groups[group]?.role !== 'leader' || batch.some(({ runs }) => runs > 0);
-    const state = isSure ? await this.latest(group) : this.own(group);
+    const status = this.server.status().groups[group];
+    const isSure = status?.role !== 'leader' || batch.some(({ runs }) => runs > 0);
+    const state = isSure ? await this.latest(group) : this.own(group, status.time);
     if ('message' in state)
       return this.goOn(batch, () => ({ failure: reply.error('CLUSTERDOWN', state.message) }));
     const { store, isEarly } = state;
@@ -183,13 +183,13 @@ export class ServerScripts implements Scripts {
     this.goOn(batch, (_, n) => results[n]);
   }
 
-  /** Returns this server's local state of a group, at its own clock's time. */
-  private own(group: number): Noticing {
+  /** Returns this server's local state of a group, at this time. */
+  private own(group: number, time: number): Noticing {
     let store = Store.EMPTY;
     this.server.watch(group, (latest) => {
       store = latest;
     })();
-    return store.noticing(Math.max(store.now, Date.now()));
+    return store.noticing(Math.max(store.now, time));
   }
 
   /** Returns a group's state with all acknowledged writes, at the leader's time. */

@@ -202,3 +202,38 @@ it('a logged event takes exactly one line, whatever characters its fields contai
     reason: text,
   });
 });
+
+it.each(PROTOCOLS)(
+  'with %s, a leader whose date is wrong keeps it out of the log, and every server reports it',
+  async (protocol) => {
+    const m = new Monitored(protocol);
+    const member = m.leader;
+    const logTime = () => {
+      const asked = ask(m.cluster, member, { key: 'a', n: 1 });
+      m.cluster.run(100);
+      expect(asked.result?.type).toBe('done');
+      return m.server(member).firstGroup.machine.time();
+    };
+    for (const secondsAhead of [31_536_000, -600]) {
+      const before = logTime();
+      m.cluster.ahead.set(member, 1000 * secondsAhead);
+      expect(logTime() - before).toBeLessThan(1000);
+      const wrong = [
+        { event: 'clock-wrong', member, secondsAhead: expect.closeTo(secondsAhead, 1) },
+      ];
+      expect(await m.log(member, /clock/, 10_000)).toMatchObject(wrong);
+      expect(logTime() - before).toBeGreaterThanOrEqual(10_000);
+      for (const name of m.followers) {
+        expect(await m.log(name, /clock/, 0)).toMatchObject(wrong);
+        const off = m.monitors
+          .get(name)
+          ?.overview()
+          .clocks.filter((one) => one.secondsAhead !== 0);
+        expect(off).toMatchObject([{ server: member }]);
+      }
+      m.cluster.ahead.clear();
+      for (const name of NAMES)
+        expect(await m.log(name, /clock/)).toMatchObject([{ event: 'clock-right', member }]);
+    }
+  },
+);

@@ -21,6 +21,7 @@ const STATUS: Status = {
       voters: ['n1', 'n2'],
       learners: [],
       applied: 4,
+      time: 0,
       commands: 3,
       sessions: 1,
       snapshot: { index: 0, bytes: 0, isChunked: false, isLoading: false },

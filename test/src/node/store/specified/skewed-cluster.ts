@@ -3,11 +3,11 @@
  * Redis client reaches them.
  */
 import { setImmediate } from 'node:timers/promises';
-import { expect, onTestFinished, vi } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { asGiven } from '../../../../../src/core/assert.ts';
 import type { Group } from '../../../../../src/node/server/requests/group.ts';
-import { LogClock } from '../../../../../src/node/server/requests/leader.ts';
 import type { Replicated } from '../../../../../src/node/server/state/state-machine.ts';
+import { LogClock } from '../../../../../src/node/server/time/log-clock.ts';
 import type { Store } from '../../../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
 import type { KvResponse, StoreOp } from '../../../../../src/node/store/kv/operations.ts';
@@ -27,8 +27,11 @@ export class SkewedCluster {
     for (const name of NAMES)
       Reflect.set(
         this.group(name),
-        'clock',
-        new LogClock({ now: () => 0, time: () => this.clock(name) }),
+        'logClock',
+        new LogClock(
+          () => 0,
+          () => this.clock(name),
+        ),
       );
     this.until(() => this.cluster.leader() !== undefined);
   }
@@ -112,15 +115,12 @@ export class SteppedClient {
   /** Sends commands, and returns when they need the cluster. */
   async begin(...commands: readonly (readonly string[])[]): Promise<void> {
     const client = await this.client;
-    // A script on the leader starts with the local time.
-    const clock = vi.spyOn(Date, 'now').mockReturnValue(this.cluster.clock(this.via));
     this.reply = undefined;
     client.send([...commands, ['echo', 'end']].map((words) => command(...words)).join(''));
     void client.until('$3\r\nend\r\n').then((text) => {
       this.reply = text;
     });
     await this.settle();
-    clock.mockRestore();
   }
 
   /** Runs one held operation, and returns it. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { LogClock } from '../../../../../src/node/server/requests/leader.ts';
+import { LogClock } from '../../../../../src/node/server/time/log-clock.ts';
 
 it('the clock that timestamps log entries never goes back, and runs at half speed while it is ahead of the wall clock', () => {
   const world = {
@@ -8,8 +8,8 @@ it('the clock that timestamps log entries never goes back, and runs at half spee
     now: () => world.moment,
     time: () => 1000 + world.moment + world.ahead,
   };
-  const clock = new LogClock(world);
-  const after = (milliseconds: number, known = 0): number => {
+  const clock = new LogClock(world.now, world.time);
+  const after = (milliseconds: number, known = 0) => {
     world.moment += milliseconds;
     return clock.time(known);
   };

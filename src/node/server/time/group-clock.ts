@@ -1,0 +1,86 @@
+import type { World } from '../world/world.ts';
+import type { Dates } from './dates.ts';
+
+/**
+ * The date of a group, as one server sees it (docs/adr/0024-time-is-in-the-log.md). It is the
+ * server's own date as long as a majority of the voters agrees with that. Otherwise it is the
+ * latest date that a majority's clocks have reached, or the monotonic clock continues the last
+ * agreed date.
+ */
+
+/** Dates that differ by at most this many milliseconds agree. */
+export const TOLERANCE = 1000;
+/** How long the monotonic clock overrules the dates, in milliseconds. */
+export const PATIENCE = 600_000;
+/** A difference is reported only after this time, because late messages cause short ones. */
+const LASTING = 2000;
+
+interface GroupClockParts {
+  readonly self: string;
+  readonly world: Pick<World, 'now' | 'time'>;
+  readonly dates: Dates;
+  readonly voters: () => readonly string[];
+}
+
+export class GroupClock {
+  private readonly p: GroupClockParts;
+  /** The offset of the last date that was agreed. See `Dates`. */
+  private agreed: number | undefined;
+  private overruledSince: number | undefined;
+  private off: { readonly by: number; readonly since: number } | undefined;
+
+  constructor(p: GroupClockParts) {
+    this.p = p;
+  }
+
+  /** In milliseconds since 1970. It is `undefined` until the clocks of a majority are known. */
+  date(): number | undefined {
+    const now = this.p.world.now();
+    const own = this.p.world.time() - now;
+    const offset = this.offset(own, now);
+    if (offset === undefined) return undefined;
+    const by = own - offset;
+    this.off = Math.abs(by) > TOLERANCE ? { by, since: this.off?.since ?? now } : undefined;
+    return Math.round(now + offset);
+  }
+
+  /** How many milliseconds this server's clock is ahead of the group's date, or 0 if they agree. */
+  get ahead(): number {
+    const { off } = this;
+    return off !== undefined && this.p.world.now() - off.since >= LASTING ? Math.round(off.by) : 0;
+  }
+
+  private offset(own: number, now: number): number | undefined {
+    const { self, dates } = this.p;
+    const voters = this.p.voters();
+    const majority = Math.floor(voters.length / 2) + 1;
+    const known = voters
+      .map((name) => (name === self ? own : dates.offsetOf(name, own, now)))
+      .filter((offset) => offset !== undefined)
+      .sort((a, b) => a - b);
+    // A majority's clocks are at or after `earliest`, and at or before `latest`. Both are the
+    // median if an odd number of voters are all known.
+    const earliest = known[known.length - majority];
+    const latest = known[majority - 1];
+    if (earliest === undefined || latest === undefined) return this.agreed;
+
+    const said = Math.abs(own - earliest) <= TOLERANCE ? own : earliest;
+    const { agreed = said } = this;
+    // Several clocks that jump ahead show a real gap, as after a suspension of all machines. One
+    // clock alone shows nothing, and neither does a jump back, which late messages also cause.
+    const isConfirmed = said > agreed && voters.length > 1;
+    if (isConfirmed || Math.abs(said - agreed) <= TOLERANCE) return this.agree(said);
+
+    this.overruledSince ??= now;
+    if (now - this.overruledSince >= PATIENCE)
+      return this.agree(Math.max(said, Math.min(agreed, latest)));
+    // An earlier date does no harm to the log, whose time never goes back.
+    return Math.min(agreed, Math.max(own, latest));
+  }
+
+  private agree(offset: number): number {
+    this.agreed = offset;
+    this.overruledSince = undefined;
+    return offset;
+  }
+}
