@@ -224,7 +224,7 @@ commandTest(
 commandTest(['node'], 'an acknowledged write survives kill -9', async () => {
   const [peer, http = 0] = await new Ports().any(2);
   const line = `node --name n1 --peers n1=127.0.0.1:${peer} --data data --resp-port 0 --http-port ${http}`;
-  const first = serve(line);
+  const first = serve(`${line} --bootstrap`);
   await put(http, 'kept');
   await first.stop('SIGKILL');
   const second = serve(line);

@@ -2,8 +2,10 @@
  * One member of `bench-large-state`, in its own process. It answers each order of its parent with a
  * report.
  */
+
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Member, MemberOptions, StateMachine } from '../../src/node/library/index.ts';
 
@@ -71,7 +73,11 @@ setInterval(() => {
 }, 5);
 
 const { state, length, ...place }: Setup = JSON.parse(process.argv[2] ?? '');
-const options = { ...place, timeout: 300_000 };
+const options = {
+  ...place,
+  bootstrap: !existsSync(join(place.data, 'server.json')),
+  timeout: 300_000,
+};
 const member: Pick<Member<Iterable<unknown>, Put>, 'submit' | 'read' | 'addMember'> = state ===
 'map'
   ? await replicate({ ...map, ...options })

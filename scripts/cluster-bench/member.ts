@@ -2,6 +2,8 @@
  * One member of the library's benchmark, in its own process. It answers each order of its parent
  * with a number.
  */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import type { StateMachine } from '../../src/node/library/index.ts';
 import { type Load, pairsOf, run } from './load.ts';
 
@@ -33,7 +35,8 @@ async function serve<S>(
   sizeOf: (state: S) => number,
   group: number,
 ): Promise<void> {
-  const member = await replicate({ ...machine, ...place, timeout: 60_000 });
+  const bootstrap = !existsSync(join(place.data, 'server.json'));
+  const member = await replicate({ ...machine, ...place, bootstrap, timeout: 60_000 });
   const client = {
     put: (key: string, value: string) => member.submit([[key, value]]),
     get: () => member.read(() => undefined),

@@ -50,7 +50,18 @@ export class Servers {
       '--http-port',
       `${this.port + 20 + server}`,
     ];
-    const args = [...node, PROGRAM, 'node', '--peers', peers, ...own, ...ports, ...command];
+    const first = existsSync(join(this.folder, name)) ? [] : ['--bootstrap'];
+    const args = [
+      ...node,
+      PROGRAM,
+      'node',
+      '--peers',
+      peers,
+      ...own,
+      ...first,
+      ...ports,
+      ...command,
+    ];
     this.stopped.delete(server);
     void this.nodes.relaunch({ name, args, log: join(this.folder, `${name}.log`) });
   }

@@ -32,6 +32,7 @@ class Members {
       members,
       protocol,
       data: join(folder, name),
+      bootstrap: clone !== to,
     };
     const child = fork(new URL('./member.ts', import.meta.url), [JSON.stringify(setup)]);
     this.children.set(name, child);

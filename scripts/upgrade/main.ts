@@ -98,6 +98,7 @@ async function faultsIn(cluster: Cluster, load: Load, folder: string): Promise<r
     self: 'alone',
     peers,
     data: join(folder, 'reference'),
+    bootstrap: true,
     respPort: 0,
     httpPort: 0,
   });

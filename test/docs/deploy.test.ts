@@ -19,7 +19,7 @@ async function optionsOf(name: string): Promise<readonly (string | undefined)[]>
 }
 
 interface Service {
-  readonly command: readonly string[];
+  readonly command: string;
   readonly ports: readonly string[];
 }
 
@@ -34,14 +34,20 @@ it('the deployment files use only CLI options that exist, and publish ports only
     /^ENTRYPOINT (.*)$/m.exec(read('Containerfile'))?.[1] ?? '',
   ) as readonly string[];
   expect(entry.slice(0, 2)).toEqual(['lockstep', 'node']);
-  for (const words of [start, entry, ...Object.values(services).map(({ command }) => command)]) {
+  for (const words of [
+    start,
+    entry,
+    ...Object.values(services).map(({ command }) => command.split(' ')),
+  ]) {
     const options = words.filter((word) => word.startsWith('--'));
     expect(options.length).toBeGreaterThan(2);
     expect(options.filter((option) => !known.includes(option))).toEqual([]);
+    // A permanent request would found a second cluster on an empty volume.
+    expect(options).not.toContain('--bootstrap');
   }
   // These servers have no authentication, so other machines must not reach them.
   for (const [name, { command, ports }] of Object.entries(services)) {
-    expect(command[command.indexOf('--name') + 1]).toBe(name);
+    expect(command).toContain(`--name ${name} `);
     expect(ports.filter((port) => !port.startsWith('127.0.0.1:'))).toEqual([]);
   }
 });

@@ -55,7 +55,7 @@ test('the shell commands that docs/library.md says this test file covers match t
       .filter((command) => command.test === 'test/docs/library.slow.test.ts')
       .map(({ line }) => line),
   ).toEqual([
-    'node --import tsx todo.ts a',
+    'node --import tsx todo.ts a bootstrap',
     'node --import tsx todo.ts d 127.0.0.1:7004',
     'node --import tsx raw-todo.ts a',
     'npx lockstep validate a.ndjson b.ndjson c.ndjson',
@@ -87,7 +87,7 @@ test('the backup.ts example restores its counter', async () => {
 test('a failure ends the process unless the member has a listener for errors', async () => {
   const program = `import { replicate } from 'lockstep-consensus';
     const [, , data] = process.argv;
-    const a = await replicate({ name: 'a', members: { a: '127.0.0.1:7001' }, data, protocol: 'raft', initial: 0, apply: () => JSON.parse('{') });
+    const a = await replicate({ name: 'a', members: { a: '127.0.0.1:7001' }, data, bootstrap: true, protocol: 'raft', initial: 0, apply: () => JSON.parse('{') });
     if (data === 'listening') a.on('error', () => console.log('failed'));
     await a.submit(1).catch(() => {});`;
   const { cwd } = await project.place('failing.mjs', program, 'raft');
@@ -102,7 +102,7 @@ test('a failure ends the process unless the member has a listener for errors', a
 
 test('the todo.ts example survives kill -9 of the leader, and adds a fourth member', async () => {
   const { start, spare } = await project.place('todo.ts', example('todo.ts'), 'raft');
-  const first = NAMES.map((name) => start(name));
+  const first = NAMES.map((name) => start(name, 'bootstrap'));
   const fourth = start('d', spare);
   const leader = await leaderOf(first);
   const [one = leader, two = leader] = first.filter((terminal) => terminal !== leader);
@@ -150,7 +150,7 @@ test('the raw-todo.ts example survives kill -9 and a torn write, and its trace l
 
 test('a project created by init has the library as a runtime dependency, and starts with the command that init prints', async () => {
   const { out } = await project.run(['init', 'other', '--example', 'replicated-list']);
-  expect(out).toContain('  npm test\n  npm start a ');
+  expect(out).toContain('  npm test\n  npm start a bootstrap ');
   const { scripts, dependencies, devDependencies } = JSON.parse(project.read('other/package.json'));
   const own = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
   expect(dependencies).toEqual({
@@ -162,6 +162,6 @@ test('a project created by init has the library as a runtime dependency, and sta
 
   const main = project.read('other/src/main.ts').replace('./list.ts', '../other/src/list.ts');
   const { start } = await project.place('main.ts', main, 'multi-paxos');
-  const leader = await leaderOf(NAMES.map((name) => start(name)));
+  const leader = await leaderOf(NAMES.map((name) => start(name, 'bootstrap')));
   expect(await leader.ask('add milk')).toBe("[ 'milk' ]");
 });

@@ -35,12 +35,12 @@ const SERVERS = `
   import { startNode } from 'lockstep-consensus/node';
   async function main(a, data) {
     for (const word of ['one', 'two']) {
-      const member = await replicate({ name: 'a', members: { a }, data, initial: '', apply: (text, more) => ({ state: text + more }), log() {} });
+      const member = await replicate({ name: 'a', members: { a }, data, bootstrap: true, initial: '', apply: (text, more) => ({ state: text + more }), log() {} });
       await member.submit(word);
       console.log(await member.read());
       await member.stop();
     }
-    const node = await startNode({ self: 'a', peers: { a }, data: data + '-store', respPort: 0, httpPort: 0 });
+    const node = await startNode({ self: 'a', peers: { a }, data: data + '-store', bootstrap: true, respPort: 0, httpPort: 0 });
     const socket = connect(node.respPort, '127.0.0.1');
     for (const command of ['EVAL return 0', 'INCR n']) {
       socket.write(command + '\\r\\n');

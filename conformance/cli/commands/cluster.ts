@@ -138,6 +138,7 @@ class Session {
       const rows = await look(members.places, (name) => nodes.life(name), this.rows, POLL_MS);
       this.show(rows);
       this.rows = rows;
+      members.endFounding(nodes, rows);
       members.settle(rows);
       if (!this.isServing && isReady(rows)) this.serve();
       const end = performance.now() + POLL_MS;

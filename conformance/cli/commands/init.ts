@@ -141,7 +141,7 @@ async function init(host: Host, dir: string, flags: InitFlags): Promise<string> 
   if (from === undefined) {
     const start =
       example === APPLICATION
-        ? ['npm start a   # and b and c, each in its own terminal; then type: add milk']
+        ? ['npm start a bootstrap   # and b and c, each in its own terminal; then type: add milk']
         : [];
     return write({
       title: EXAMPLES[example],

@@ -52,11 +52,12 @@ const PATIENCE_MS = 15_000;
 const EXAMPLE = `
 Example with three servers on one machine, each in its own terminal:
   P=n1=127.0.0.1:7001,n2=127.0.0.1:7002,n3=127.0.0.1:7003
-  ${lockstepCommand()} node --name n1 --peers $P --data n1 --resp-port 6379
-  ${lockstepCommand()} node --name n2 --peers $P --data n2 --resp-port 6380
-  ${lockstepCommand()} node --name n3 --peers $P --data n3 --resp-port 6381
+  ${lockstepCommand()} node --name n1 --peers $P --data n1 --resp-port 6379 --bootstrap
+  ${lockstepCommand()} node --name n2 --peers $P --data n2 --resp-port 6380 --bootstrap
+  ${lockstepCommand()} node --name n3 --peers $P --data n3 --resp-port 6381 --bootstrap
   redis-cli -p 6380 set greeting hello
 
+Leave out --bootstrap at later starts, so that a wrong or lost folder cannot found a second cluster.
 On its first start, a server waits until all other servers confirm that they have never seen it. A server that has lost its data folder
 must not rejoin under its old name, because it has forgotten its votes and its log.
 
@@ -136,9 +137,10 @@ export function registerNode(program: Command, host: Host): void {
       'declare that this server has never been in the cluster, so that it starts without waiting for all other servers',
     )
     .option(
-      '--no-bootstrap',
-      'never found a cluster: an initial member refuses to start with an empty data folder',
+      '--bootstrap',
+      'found a cluster: give it to each initial member, for its first start only',
     )
+    .option('--no-bootstrap', 'an initial member refuses an empty data folder (the default)')
     .option(
       '--recover-without <names>',
       'servers that are gone for ever: if the data folder is an old copy, recover without them, and lose the writes that only they had',

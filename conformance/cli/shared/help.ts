@@ -84,7 +84,7 @@ const GROUPS: Readonly<Record<string, Groups>> = {
   node: {
     'This server': 'name peers data config resp-port http-port host listen',
     'The cluster': 'cluster protocol members groups boundaries accept-quorum sync-from',
-    'First start and recovery': 'new no-bootstrap recover-without',
+    'First start and recovery': 'bootstrap no-bootstrap new recover-without',
     Security: 'key-file tls-cert tls-key tls-ca users password-file insecure',
     Timing: 'heartbeat election lease-reads clock-drift',
   },

@@ -65,7 +65,7 @@ export function openFolder(path: string | undefined, wanted: Partial<Shape>): Fo
       `${folder} has no cluster, but is not empty: it contains ${JSON.stringify(foreign)}`,
     );
   const shape = { ...DEFAULT, ...wanted };
-  writeFileSync(join(folder, FILE), `${JSON.stringify(shape)}\n`);
+  writeFileSync(join(folder, FILE), `${JSON.stringify({ ...shape, isFounding: true })}\n`);
   return { path: folder, isTemporary, shape };
 }
 
@@ -80,6 +80,8 @@ interface Membership {
   readonly leaving: readonly string[];
   /** The nodes that have never been voters, so that they may safely start with an empty folder. */
   readonly fresh: readonly string[];
+  /** Set until all nodes have run. Afterwards, empty folders must not found another cluster. */
+  readonly isFounding: boolean;
 }
 
 const nameOf = (_: unknown, n: number): string => `n${n + 1}`;
@@ -99,6 +101,7 @@ function membershipIn(x: unknown, nodes: number): Membership {
     joining,
     leaving,
     fresh,
+    isFounding: peek(x, 'isFounding') === true,
   };
 }
 
@@ -128,6 +131,7 @@ export class Roster {
     const { names, count, joining, leaving, fresh } = this.kept;
     const next = nameOf(undefined, count);
     this.keep({
+      ...this.kept,
       names: names.map((name) => (name === old ? next : name)),
       count: count + 1,
       joining: [...without(joining, old), next],
@@ -141,6 +145,10 @@ export class Roster {
   votes(name: string): void {
     if (this.kept.fresh.includes(name))
       this.keep({ ...this.kept, fresh: without(this.kept.fresh, name) });
+  }
+
+  founded(): void {
+    this.keep({ ...this.kept, isFounding: false });
   }
 
   /** Records that all changes of members are complete. */

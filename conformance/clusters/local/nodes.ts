@@ -95,10 +95,15 @@ export class Nodes {
     }
   }
 
+  /** Sets the arguments of a node's later starts. */
+  prepare(launch: Launch): void {
+    this.launches.set(launch.name, launch);
+  }
+
   /** Starts a node with new arguments. A running node is stopped gracefully first. */
   async relaunch(launch: Launch): Promise<void> {
     const { name } = launch;
-    this.launches.set(name, launch);
+    this.prepare(launch);
     if (this.life(name).is === 'running') await this.end(name, 'SIGTERM');
     if (!this.isEnding) this.start(name);
   }
@@ -278,6 +283,7 @@ export class Members {
       ...data,
       ...what,
       ...fresh,
+      ...(this.roster.now.isFounding ? ['--bootstrap'] : []),
       ...this.more,
       ...log,
     ];
@@ -308,6 +314,13 @@ export class Members {
     }
     for (const place of this.current)
       if (nodes.life(place.name).is === 'down') await nodes.relaunch(this.launch(place));
+  }
+
+  /** Withdraws the request to found the cluster, once all nodes have answered. */
+  endFounding(nodes: Nodes, rows: readonly Row[]): void {
+    if (!this.roster.now.isFounding || rows.some(({ said }) => said === undefined)) return;
+    this.roster.founded();
+    for (const place of this.current) nodes.prepare(this.launch(place));
   }
 
   /**

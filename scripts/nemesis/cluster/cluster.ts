@@ -11,6 +11,17 @@ import { RedisClient } from './redis-client.ts';
 /** `shut` holds back a link's data, and `slow` delays it by that many milliseconds. */
 export type Condition = 'open' | 'shut' | { readonly slow: number };
 
+const helpOf: Map<string, string> = new Map();
+
+/** Release 0.5.0, from which upgrades start, founds a cluster unasked and lacks the option. */
+function foundingFlags(program: string): readonly string[] {
+  const help =
+    helpOf.get(program) ??
+    spawnSync(process.execPath, [program, 'node', '--help'], { encoding: 'utf8' }).stdout;
+  helpOf.set(program, help);
+  return help.includes(' --bootstrap') ? ['--bootstrap'] : [];
+}
+
 /** A one-way link. Each server sends on its own outgoing connections. */
 class Link {
   private readonly server: Server;
@@ -246,6 +257,7 @@ export class Cluster {
     ];
     const times = ['--heartbeat', String(ELECTION / 10), '--election', String(ELECTION)];
     const trace = traces ? ['--trace', this.traceOf(name)] : [];
+    const first = this.started.has(name) ? [] : foundingFlags(program);
     this.started.add(name);
     const { node, command } = this.options.args(server);
     const args = [
@@ -253,6 +265,7 @@ export class Cluster {
       program,
       'node',
       ...flags,
+      ...first,
       ...times,
       ...trace,
       '--protocol',

@@ -27,6 +27,7 @@ const node = await startNode({
   respPort: Number(values['resp-port']),
   httpPort: Number(values['http-port']),
   isNew: values.new,
+  bootstrap: true,
   ...(values.members === '' ? {} : { members: values.members.split(',') }),
   protocol: protocolName(values.protocol) ?? 'raft',
   leaseReads: values['lease-reads'],

@@ -65,8 +65,8 @@ export interface MemberOptions {
    */
   readonly isNew?: boolean | undefined;
   /**
-   * With `false`, a member that `members` lists refuses an empty folder instead of founding a
-   * cluster. `restore` still works. Default: true.
+   * Founds a cluster. Set it on each member that `members` lists, for its first start only. Without
+   * it, such a member refuses an empty folder. `restore` does not need it.
    */
   readonly bootstrap?: boolean | undefined;
   /**
@@ -200,7 +200,8 @@ function explained(error: unknown, signal: AbortSignal | undefined): never {
  * `members` run, so start them at the same time. Later, a majority is enough.
  * @throws OptionError if an option is wrong
  * @throws InvalidValueError if the initial state would not survive its codec
- * @throws StoreError if the folder is in use, damaged, or belongs to another member or cluster
+ * @throws StoreError if the folder is in use, damaged, or belongs to another member or cluster, or
+ *   if a first member's folder is empty without `bootstrap`
  * @throws AbortError if the signal ends the wait
  * @throws Error if the port is taken
  * @example
@@ -208,6 +209,7 @@ function explained(error: unknown, signal: AbortSignal | undefined): never {
  *   name: 'a',
  *   members: { a: '127.0.0.1:7001' },
  *   data: 'data/total',
+ *   bootstrap: true, // for the first start only
  *   initial: 0,
  *   apply: (sum: number, n: number) => ({ state: sum + n }),
  * });

@@ -57,7 +57,7 @@ async function readSource<S, C>(path: string, prepared: Prepared<S, C>): Promise
  *   initial: 0,
  *   apply: (sum: number, n: number) => ({ state: sum + n }),
  * };
- * const old = await replicate({ ...options, data: 'data/old' });
+ * const old = await replicate({ ...options, data: 'data/old', bootstrap: true });
  * await old.submit(5);
  * await old.stop();
  *

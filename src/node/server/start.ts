@@ -1,4 +1,6 @@
 import { randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { whyNoSources } from '../../replica/names.ts';
 import { protocolName, withProtocol } from '../../replica/protocols/index.ts';
@@ -15,7 +17,7 @@ import {
 } from './contract/options.ts';
 import type { Server, Settings } from './contract/server.ts';
 import { type Cutting, configFor, createEmbedded, type LockstepServer } from './create-server.ts';
-import { type DataFolder, openDataFolder } from './disk/data-folder.ts';
+import { checkUnused, type DataFolder, openDataFolder } from './disk/data-folder.ts';
 import { type Identity, readIdentity, StoreError } from './disk/identity.ts';
 import { openTraceFile, type TraceFile } from './disk/trace-file.ts';
 import { SecondClusterError } from './membership/directory.ts';
@@ -57,8 +59,8 @@ async function closeFolder(
   emit: Emit,
 ): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<'late'>((resolve) => {
-    timer = setTimeout(resolve, CLOSING_MS[isStalled ? 'stalled' : 'normal'], 'late');
+  const late = new Promise<'late'>((done) => {
+    timer = setTimeout(done, CLOSING_MS[isStalled ? 'stalled' : 'normal'], 'late');
   });
   const closed = trace === undefined ? store.close() : trace.close().then(() => store.close());
   if ((await Promise.race([closed, late]).finally(() => clearTimeout(timer))) === 'late')
@@ -202,11 +204,13 @@ function forbidFounding(
   firstMembers: readonly string[] | undefined,
 ): void {
   const stored = readIdentity(data);
+  // An unfinished restore, or a folder with other files, needs other advice.
+  if (stored === undefined && existsSync(data)) checkUnused(data);
   const founders =
     firstMembers ?? members ?? stored?.agreed.members?.split(',') ?? Object.keys(peers);
   if (stored?.joined !== true && founders.includes(self))
     throw new StoreError(
-      `${data} contains no cluster, and ${self} may not found a cluster because bootstrap is off: check the path, or repeat an unfinished restore. If the folder is lost, join under a new name`,
+      `${resolve(data)} contains no cluster. If ${self} has run before, check the path and its volume; if its folder is lost, join the cluster under a new name. To found a new cluster, start each first member once with the option bootstrap: true, or --bootstrap`,
     );
 }
 
@@ -296,7 +300,7 @@ export async function startEmbedded<V, O, R>(
   checkOptions(options);
   // A member of the library may prefer a source that joins later.
   if (!isLibraryMember) checkSources(options);
-  if (options.bootstrap === false && !isRestoring) forbidFounding(options, firstMembers);
+  if (options.bootstrap !== true && !isRestoring) forbidFounding(options, firstMembers);
   const emit = eventLog(options.self, options.log);
   const warn = (reason: string, event: string): void => emit({ level: 'warn', event, reason });
   const closers: (() => Promise<void> | void)[] = [];
@@ -319,6 +323,11 @@ export async function startEmbedded<V, O, R>(
     const { agreed } = store.identity;
     checkProtocol(options, agreed);
     checkMembers(options, firstMembers ?? [], store.identity);
+    if (options.bootstrap === true && store.identity.joined)
+      warn(
+        'the cluster exists, so leave out bootstrap: it would found another one if this folder were missing',
+        'bootstrap-left-on',
+      );
 
     const connections = new Connections(options, store, isLibraryMember, emit);
     closers.push(() => connections.close());
@@ -335,8 +344,8 @@ export async function startEmbedded<V, O, R>(
       ? { ...listed, servers, acceptsUnlisted: true, followerReads: true }
       : listed;
     let fail = (_: Error): void => {};
-    const failed = new Promise<Error>((resolve) => {
-      fail = resolve;
+    const failed = new Promise<Error>((done) => {
+      fail = done;
     });
     server = create(app, settings, agreed.protocol, worldOf(store, connections, fail), trace);
     const { turns, control } = server;

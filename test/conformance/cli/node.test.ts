@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { Ports } from '../../../conformance/clusters/local/nodes.ts';
 import { Folder } from './support.ts';
 
-it.each(['--no-bootstrap', '--config=node.json'])(
+it.each(['--new', '--no-bootstrap', '--config=node.json'])(
   'with %s, lockstep node refuses to found a cluster, and creates nothing',
   async (flag) => {
     const folder = new Folder();
@@ -21,7 +21,7 @@ it.each(['--no-bootstrap', '--config=node.json'])(
     ]);
     expect(ran).toMatchObject({
       code: 1,
-      err: expect.stringContaining('n1 may not found a cluster'),
+      err: expect.stringMatching(/data contains no cluster.*new name.*--bootstrap/s),
     });
     expect(folder.list()).toEqual(['node.json']);
   },

@@ -19,7 +19,7 @@ const folder = (line: string, ...chosen: readonly string[]): Writer => ({
 });
 const repeated = (writer: Writer): Writer => ({ ...writer, repeats: true });
 
-const NODE = 'node --name n1 --peers n1=127.0.0.1:PORT --resp-port 0 --http-port 0';
+const NODE = 'node --name n1 --peers n1=127.0.0.1:PORT --resp-port 0 --http-port 0 --bootstrap';
 
 export const WRITERS: readonly Writer[] = [
   file('backup URL --out PLACE'),

@@ -51,8 +51,8 @@ export interface ServerOptions {
    */
   readonly isNew?: boolean;
   /**
-   * With `false`, a first member refuses an empty folder instead of founding a cluster. Set it once
-   * the cluster exists. Default: true.
+   * Founds a cluster. Set it on each first member, for its first start only. Without it, a first
+   * member refuses an empty folder.
    */
   readonly bootstrap?: boolean;
   /**

@@ -174,7 +174,7 @@ function beginRestore(folder: string, { name, asked, defaults }: Owner): Identit
 }
 
 /** @throws StoreError unless a server can begin in this folder, which has no identity */
-function checkUnused(folder: string): void {
+export function checkUnused(folder: string): void {
   // A server that was killed during its first start may have left an unfinished identity file.
   const files = foreignFiles(folder).filter((file) => file !== `${FILE}.new`);
   if (files.includes(RESTORING))

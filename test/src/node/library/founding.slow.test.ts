@@ -56,6 +56,8 @@ const optionsOf = (name: Name, more: Options) => ({
   members: { a: at('a') },
   address: at(name),
   data: folder(name),
+  // These tests are about the safeguards that remain if an operator leaves the request in.
+  bootstrap: true,
   ...tuning,
   timeout: 30_000,
   log: (line: string) => void logged.push(`${name} logs ${line}`),
@@ -132,7 +134,7 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
       const { data, log } = optionsOf(self, {});
       const peers = Object.fromEntries(names.map((name) => [name, at(name)]));
       const one = await startServer(
-        { self, peers, members: ['a'], protocol, data, log, tuning },
+        { self, peers, members: ['a'], protocol, data, bootstrap: true, log, tuning },
         counters,
       );
       running.push(one);
@@ -230,38 +232,38 @@ it.each([{ cluster: 'other' }, { key: 'another long secret' }])(
 
 const FORBIDDEN = {
   name: 'StoreError',
-  message: expect.stringContaining('may not found a cluster'),
+  message: expect.stringMatching(/a contains no cluster.*new name.*bootstrap: true/),
 };
 
-it('bootstrap: false refuses a first member with a missing or empty folder, and leaves nothing behind', async () => {
+it('by default a first member refuses a missing or empty folder, and leaves nothing behind', async () => {
   const server: ServerOptions = {
     self: 'a',
     peers: { a: at('a') },
     data: folder('a'),
-    bootstrap: false,
   };
-  await expect(start('a', { bootstrap: false })).rejects.toMatchObject(FORBIDDEN);
+  for (const bootstrap of [undefined, false])
+    await expect(start('a', { bootstrap })).rejects.toMatchObject(FORBIDDEN);
   await expect(startServer(server, counters)).rejects.toMatchObject(FORBIDDEN);
   expect(existsSync(folder('a'))).toBe(false);
   mkdirSync(folder('a'));
   await expect(
-    start('a', { bootstrap: false, isNew: true, members: { a: at('a'), b: at('b') } }),
+    start('a', { bootstrap: undefined, isNew: true, members: { a: at('a'), b: at('b') } }),
   ).rejects.toMatchObject(FORBIDDEN);
   expect(readdirSync(folder('a'))).toEqual([]);
   await found([], { isNew: false });
 });
 
-it('bootstrap: false refuses a folder whose first start was aborted', async () => {
+it('by default a first member refuses a folder whose first start was aborted', async () => {
   await expect(
     start('a', { members: { a: at('a'), b: at('b') }, signal: AbortSignal.timeout(50) }),
   ).rejects.toThrow('abort');
-  await expect(start('a', { bootstrap: false })).rejects.toMatchObject(FORBIDDEN);
+  await expect(start('a', { bootstrap: undefined })).rejects.toMatchObject(FORBIDDEN);
 });
 
-it('bootstrap: false allows restore, restarts and joining members, and refuses the restored founder once it is wiped', async () => {
+it('restore, restarts and joining members need no bootstrap, and the restored founder is refused once it is wiped', async () => {
   await found([]);
   await loseFounder();
-  const options = { cluster: 'restored', bootstrap: false };
+  const options = { cluster: 'restored', bootstrap: undefined };
   await (await restore(folder('lost'), { ...optionsOf('a', {}), ...options })).stop();
   const [a, b] = await Promise.all([start('a', options), start('b', options)]);
   await a.addMember('b', at('b'));
@@ -269,6 +271,16 @@ it('bootstrap: false allows restore, restarts and joining members, and refuses t
   await stopAll();
   rmSync(folder('a'), { recursive: true });
   await expect(start('a', options)).rejects.toMatchObject(FORBIDDEN);
+});
+
+it('a member warns if it is asked to found a cluster that exists', async () => {
+  const warnings = async (options: Options): Promise<number> => {
+    await (await start('a', options)).stop();
+    return logged.splice(0).filter((line) => line.includes('"bootstrap-left-on"')).length;
+  };
+  expect(await warnings({})).toBe(0);
+  expect(await warnings({ bootstrap: undefined })).toBe(0);
+  expect(await warnings({})).toBe(1);
 });
 
 describe('with a restore that is repeated under the same name', () => {

@@ -45,6 +45,7 @@ async function start(
     members: first('abc'),
     address: at[name],
     data: join(scratch, name),
+    bootstrap: true,
     heartbeat: 30,
     election: 300,
     timeout: 30_000,

@@ -57,6 +57,7 @@ function options(cluster: string, name: string, first = 'a', protocol: ProtocolN
     ...list,
     ...timing,
     cluster,
+    bootstrap: cluster === 'old',
     name,
     members,
     protocol,

@@ -94,6 +94,7 @@ const options = (name: string) => ({
   name,
   members: { [name]: at(name) },
   data: join(scratch, name),
+  bootstrap: true,
   timeout: 30_000,
   log() {},
 });

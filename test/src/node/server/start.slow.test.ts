@@ -42,6 +42,7 @@ const optionsFor = (
   self,
   peers,
   data: join(scratch, cluster, self),
+  bootstrap: true,
   respPort: 0,
   httpPort: 0,
   tuning: { heartbeat: 50, election: 500 },
@@ -203,7 +204,10 @@ describe('starting a server', () => {
     };
     const tuning = { heartbeat: 50, election: 2000, snapshotSize: 40_000 };
     const begin = (self: string) =>
-      startEmbedded({ self, peers, data: join(scratch, 'newer', self), tuning }, app);
+      startEmbedded(
+        { self, peers, data: join(scratch, 'newer', self), bootstrap: true, tuning },
+        app,
+      );
     const servers = await Promise.all(NAMES.map(begin));
     const statusOf = (n: number) => servers[n]?.server.status().groups[0];
     const write = async (count: number): Promise<void> => {

@@ -92,6 +92,7 @@ class Members extends Cluster<ListService> {
       members: addressesOf(this.founders),
       address: addressesOf(name)[name],
       data: this.folderOf(name),
+      bootstrap: true,
     };
     const { cluster = 'first', ...extra } = this.extra[name] ?? {};
     return {

@@ -61,6 +61,7 @@ class Nodes extends Cluster<Service> {
       self,
       peers: addressesOf(self),
       data: this.folderOf(self),
+      bootstrap: true,
       httpPort: httpPortOf(self),
       respPort: portOf(self) + 2000,
     };

@@ -33,6 +33,7 @@ beforeAll(async () => {
   const options = {
     peers,
     users,
+    bootstrap: true,
     respPort: 0,
     httpPort: 0,
     groups: 2,

@@ -43,6 +43,7 @@ it.each([
         peers,
         protocol,
         data: join(scratch, cluster, self),
+        bootstrap: true,
         isNew: true,
         tuning: { heartbeat: 30, election: 300 },
         log,

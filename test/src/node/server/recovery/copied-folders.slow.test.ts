@@ -25,6 +25,7 @@ it('if two of three servers restart from old copies of their data folders, they 
       join(folder, name),
       '--http-port',
       portOf(name),
+      '--bootstrap',
       '--groups',
       '2',
     ];

@@ -28,6 +28,7 @@ beforeAll(async () => {
   const peers = Object.fromEntries(names.map((name, n) => [name, `127.0.0.1:${own[n]}`]));
   const options = {
     peers,
+    bootstrap: true,
     respPort: 0,
     httpPort: 0,
     boundaries: ['m', 's'],

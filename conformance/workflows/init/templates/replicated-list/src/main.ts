@@ -6,11 +6,12 @@ import { createInterface } from 'node:readline';
 import { replicate } from 'lockstep-consensus';
 import { list } from './list.ts';
 
-const [name = 'a', address] = process.argv.slice(2);
+const [name = 'a', more] = process.argv.slice(2);
 const member = await replicate({
   ...list,
   name,
-  address, // only for a member that joins later
+  bootstrap: more === 'bootstrap', // only for the first start, which founds the cluster
+  address: more?.includes(':') ? more : undefined, // only for a member that joins later
   members: { a: '127.0.0.1:7001', b: '127.0.0.1:7002', c: '127.0.0.1:7003' },
   data: `data/${name}`,
   protocol: 'raft', // or 'pull-raft', or 'multi-paxos'
