@@ -2,11 +2,18 @@ import { asGiven } from '../../../src/core/assert.ts';
 import { read } from '../../../src/core/index.ts';
 import { parsed } from '../../../src/core/json.ts';
 import type { Batch } from '../../../src/node/library/batch.ts';
-import { RejectedError, StoppedError, TimeoutError } from '../../../src/node/library/errors.ts';
+import {
+  InvalidValueError,
+  RejectedError,
+  StoppedError,
+  TimeoutError,
+} from '../../../src/node/library/errors.ts';
 import { type Box, type Codec, encoded, type Outcome } from '../../../src/node/library/machine.ts';
 import { MemberHandle } from '../../../src/node/library/member.ts';
 import { prepare } from '../../../src/node/library/prepare.ts';
+import { checkedData } from '../../../src/node/library/saving.ts';
 import { simulatedHost } from '../../../src/node/library/test-cluster.ts';
+import { messageOf } from '../../../src/node/server/world/errors.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import { membersOf } from '../../../src/replica/elections.ts';
 import type { ClusterChange } from '../../../src/replica/loop.ts';
@@ -38,9 +45,14 @@ type Member = MemberHandle<unknown, Ticketed, unknown>;
 /** @throws Violation if the value would not survive its codec */
 function dataOf(value: unknown, codec: Codec<unknown> | undefined, name: string): unknown {
   if (value === undefined || codec === undefined) return value;
-  const data = encoded(value, codec, name);
-  if (data.fault !== undefined) throw new Violation('safety', 'CodecRestores', data.fault.message);
-  return data.copy;
+  try {
+    if (name === 'state') return checkedData(value, codec, name);
+    const data = encoded(value, codec, name);
+    if (data.fault !== undefined) throw new InvalidValueError(data.fault);
+    return data.copy;
+  } catch (error) {
+    throw new Violation('safety', 'CodecRestores', messageOf(error));
+  }
 }
 
 /** The caller's result has the defaults that `decode` adds, and the replay's result lacks them. */

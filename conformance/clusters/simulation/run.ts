@@ -1,5 +1,6 @@
 import { asGiven } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
+import { InvalidValueError } from '../../../src/node/library/errors.ts';
 import type { GroupStatus } from '../../../src/node/server/contract/server.ts';
 import {
   FAULT_KINDS,
@@ -288,6 +289,8 @@ class Run implements Driver {
   }
 
   ended(name: string, error: Error | undefined): void {
+    if (error instanceof InvalidValueError)
+      throw new Violation('safety', 'CodecRestores', error.message);
     // Only a disk fault or an outdated version may make a server stop itself.
     if (
       error !== undefined &&

@@ -69,6 +69,7 @@ export function inVersion(
   const state: Codec<unknown> | undefined = own && {
     encode: (x) => labelled(own.encode(opened(x, version, 'state')), version),
     decode: (x) => labelled(own.decode(opened(x, version, 'state')), version),
+    contents: own.contents,
   };
   return {
     initial: labelled(machine.initial, version),

@@ -1,13 +1,13 @@
-import { asRecord } from '../../core/assert.ts';
 import type { Digest } from '../server/digests/digester.ts';
 import { cloneJson } from '../server/values/json.ts';
-import { isSortedMap } from '../server/values/sorted-map.ts';
 import type { Steps } from '../server/world/steps.ts';
 import { digestOf, mix } from './digest.ts';
+import { InvalidValueError } from './errors.ts';
 import type { Codec } from './machine.ts';
-import { keepsData } from './same-state.ts';
+import { restored } from './same-state.ts';
+import { valueDigestOf } from './value-digest.ts';
 
-/** Hashes a state that has a codec, with and without the defaults that `decode` adds. */
+/** Hashes a value that has a codec, with and without the defaults that `decode` adds. */
 
 /**
  * A state with fewer values always gets a full digest, which is cheap and settles a difference at
@@ -15,35 +15,51 @@ import { keepsData } from './same-state.ts';
  */
 const SMALL = 1000;
 
-/**
- * A rough sum over JSON data, which is much faster than a digest. It shows whether a codec has
- * added or replaced values.
- */
-export function weightOf(data: unknown): number {
-  if (typeof data === 'string') return mix(data.length, data.charCodeAt(0));
-  if (typeof data === 'number' || typeof data === 'boolean') return mix(-1, Number(data) * 1001);
-  if (typeof data !== 'object' || data === null) return Number(data === null);
-  let sum = 2;
-  if (Array.isArray(data) || isSortedMap(data))
-    for (const item of data.values()) sum = (sum + weightOf(item)) | 0;
-  else for (const key in data) sum = (sum + weightOf(asRecord(data)[key])) | 0;
-  return sum;
+/** See `Digest` for `digest` and `exact`. */
+interface Hashes {
+  readonly digest: number;
+  readonly exact: number;
+  /** The number of values in the encoded data. */
+  readonly size: number;
+  readonly cost: number;
+  readonly isReadable: boolean;
 }
 
-/** @param isFull whether to hash the state also as a snapshot would restore it */
+/**
+ * Where possible, the exact hash does not depend on the codec, so that a corrected codec raises no
+ * alarm.
+ * @param data the output of `encode`
+ */
+export function* hashesOf<T>(value: T, data: unknown, codec: Codec<T>): Steps<Hashes> {
+  const { digest, cost: size } = yield* digestOf(data, 'encoded');
+  const own = yield* valueDigestOf(value, codec.contents);
+  const found = { digest, size, cost: size + own.cost, isReadable: own.digest !== undefined };
+  if (own.digest === undefined) return { ...found, exact: (yield* digestOf(data, 'plain')).digest };
+  // Only the encoded data tells one class or function from another.
+  return { ...found, exact: own.hasCode ? mix(own.digest, digest) >>> 0 : own.digest };
+}
+
+/**
+ * @param isFull whether to hash the state also as a snapshot would restore it
+ * @throws InvalidValueError if a full digest finds that a snapshot would not restore the state
+ */
 export function* digestWith<S>(codec: Codec<S>, state: S, isFull: boolean): Steps<Digest> {
   const data = codec.encode(state);
-  const own = yield* digestOf(data, 'encoded');
-  if (!isFull && own.cost >= SMALL) return { ...own, isQuick: true };
+  const { digest, exact, size, cost, isReadable } = yield* hashesOf(state, data, codec);
+  const own = { digest, exact: { digest: exact }, cost };
+  if (!isFull && size >= SMALL && isReadable) return { ...own, isQuick: true };
   try {
-    const copy = codec.decode(cloneJson(data));
+    const { copy } = restored(state, codec, 'state', cloneJson(data));
     yield;
-    const again = codec.encode(copy);
-    const { digest, cost } = yield* digestOf(again, 'encoded');
-    const onlyAdds =
-      digest !== own.digest && keepsData({ state, data }, { state: copy, data: again });
-    return { digest: own.digest, cost: own.cost + 2 * cost, ...(onlyAdds && { reloaded: digest }) };
-  } catch {
+    const again = yield* hashesOf(copy, codec.encode(copy), codec);
+    return {
+      digest,
+      ...(again.digest !== digest && { reloaded: again.digest }),
+      exact: { digest: exact, ...(again.exact !== exact && { reloaded: again.exact }) },
+      cost: cost + 2 * again.cost,
+    };
+  } catch (error) {
+    if (error instanceof InvalidValueError) throw error;
     // A snapshot reports a `decode` that fails.
     return own;
   }

@@ -14,12 +14,13 @@ import type { Steps } from '../server/world/steps.ts';
 /**
  * `frozen` data cannot change, so the hashes of its large parts are reused. In `encoded` data the
  * order of lists is ignored too, because a codec may list equal maps or sets in different orders.
+ * `valueDigestOf` covers the order that matters.
  */
 export type Source = 'plain' | 'frozen' | 'encoded';
 
 /** The cost of one step, and the least cost of a part whose hash is kept. */
-const STEP = 2000;
-const LARGE = 128;
+export const STEP = 2000;
+export const LARGE = 128;
 /** Longer strings are hashed by native code. */
 const SHORT_TEXT = 128;
 
@@ -35,6 +36,18 @@ export function mix(a: number, b: number): number {
   const x = Math.imul((Math.imul(a, 0x9e3779b1) + 0x7f4a7c15) ^ b, 0x85ebca6b);
   const y = Math.imul(x ^ (x >>> 15), 0xc2b2ae35);
   return y ^ (y >>> 16);
+}
+
+export function hashOfNumber(x: number): number {
+  bits.setFloat64(0, x + 0);
+  return mix(mix(SEEDS.number, bits.getInt32(0)), bits.getInt32(4));
+}
+
+export function hashOfText(x: string): number {
+  if (x.length > SHORT_TEXT) return mix(SEEDS.string, crc32(x));
+  let hash = mix(SEEDS.string, x.length);
+  for (let n = 0; n < x.length; n++) hash = Math.imul(hash ^ x.charCodeAt(n), 0x01000193);
+  return mix(SEEDS.string, hash);
 }
 
 /** A list or object that is being hashed. */
@@ -163,16 +176,12 @@ class Hasher {
     if (typeof x === 'boolean') return mix(SEEDS.boolean, Number(x));
     if (x === null) return mix(SEEDS.null, 0);
     if (typeof x !== 'number' || !Number.isFinite(x)) throw new TypeError(NOT_JSON);
-    bits.setFloat64(0, x + 0);
-    return mix(mix(SEEDS.number, bits.getInt32(0)), bits.getInt32(4));
+    return hashOfNumber(x);
   }
 
   private text(x: string): number {
     this.cost += x.length >> 5;
-    if (x.length > SHORT_TEXT) return mix(SEEDS.string, crc32(x));
-    let hash = mix(SEEDS.string, x.length);
-    for (let n = 0; n < x.length; n++) hash = Math.imul(hash ^ x.charCodeAt(n), 0x01000193);
-    return mix(SEEDS.string, hash);
+    return hashOfText(x);
   }
 }
 

@@ -57,8 +57,16 @@ export class InvalidValueError extends ReplicationError {
   /** The location of the invalid value, such as `command.items[2].due`. */
   readonly path: string;
 
-  constructor({ path, message }: Fault, mayHaveApplied = false) {
-    super(mayHaveApplied ? `the command was applied, but ${message}` : message, mayHaveApplied);
+  constructor(
+    { path, message }: Fault,
+    mayHaveApplied = false,
+    options?: { readonly cause?: unknown },
+  ) {
+    super(
+      mayHaveApplied ? `the command was applied, but ${message}` : message,
+      mayHaveApplied,
+      options,
+    );
     this.name = 'InvalidValueError';
     this.path = path;
   }

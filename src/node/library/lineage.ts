@@ -3,7 +3,8 @@ import { UnreadableError } from '../server/contract/application.ts';
 import { OptionError } from '../server/contract/options.ts';
 import { cloneJson, frozenCopy, isPlain } from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';
-import { type Box, type Codec, type Machine, reloaded } from './machine.ts';
+import type { Box, Codec, Machine } from './machine.ts';
+import { restored } from './same-state.ts';
 
 const CODECS = ['state', 'command', 'result'] as const;
 
@@ -115,10 +116,11 @@ export class Lineage<S, C> {
 
   /**
    * Passes a state through its codec, if it has one. `migrate` may change such a state in place.
+   * @throws InvalidValueError if the codec does not restore the state
    */
   copied(box: Box<S>): Box<S> {
     const codec = this.at(box.version).codec?.state;
-    return codec === undefined ? box : { ...box, state: reloaded(box.state, codec) };
+    return codec === undefined ? box : { ...box, state: restored(box.state, codec, 'state').copy };
   }
 
   private migrate(state: S, version: number): S {

@@ -22,6 +22,12 @@ export interface Codec<T> {
    * command.
    */
   decode(data: unknown): T;
+  /**
+   * Is called for each object in a state, and returns the data that stands for it in comparisons
+   * and digests, or `undefined` for the object's own properties. It serves for classes with private
+   * fields, closures or caches. Data that it leaves out is not protected from a lossy codec.
+   */
+  readonly contents?: ((part: object) => unknown) | undefined;
 }
 
 /** The return type of `apply`: the next state and the command's result. */
@@ -154,13 +160,9 @@ export function decoded<T>(data: unknown, codec: Codec<T> | undefined): T {
   return codec === undefined ? asGiven(data) : codec.decode(data);
 }
 
-/** The value as a snapshot would restore it. */
-export function reloaded<T>(value: T, codec: Codec<T>): T {
-  return codec.decode(cloneJson(codec.encode(value)));
-}
-
 /**
- * Encodes a value as JSON data, and checks that decoding restores it.
+ * Encodes a command or a result as JSON data, and checks that decoding restores it. Replaying a log
+ * depends on this check, so it must not change.
  * @param root the value's name in error paths
  */
 export function encoded<T>(value: T, codec: Codec<T> | undefined, root: string): Copied {

@@ -15,7 +15,7 @@ import { CommandQueue, type Queued, type Scheduler } from './commands.ts';
 import { AbortError, QueryError, RejectedError, StoppedError, TimeoutError } from './errors.ts';
 import { type Box, type Outcome, resultOf } from './machine.ts';
 import type { Prepared } from './prepare.ts';
-import { saved } from './saving.ts';
+import { exported, saved } from './saving.ts';
 import { Sender } from './sender.ts';
 import { snapshotLines } from './snapshot-file.ts';
 
@@ -373,7 +373,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
       return this.look(options, (box) => keepExport(path, saved(box, this.lineage)));
     const linesOf = (box: Box<S>): Iterable<Buffer> => {
       const origin = { cluster, time: this.host.server.firstGroup.machine.time() };
-      return snapshotLines(origin, saved(box, this.lineage));
+      return snapshotLines(origin, exported(box, this.lineage));
     };
     this.checkRunning();
     this.pendingExports += 1;

@@ -1,21 +1,23 @@
 import { assert } from '../../core/index.ts';
 import { type EmbeddedApplication, loadAll } from '../server/contract/application.ts';
 import type { Digester } from '../server/digests/digester.ts';
-import { runAll } from '../server/world/steps.ts';
+import { cloneJson } from '../server/values/json.ts';
+import { runAll, type Steps } from '../server/world/steps.ts';
 import { type Batch, batchOf, decodeInitial, encodeInitial, headerOf, readBatch } from './batch.ts';
-import { digestWith } from './codec-digest.ts';
+import { digestWith, hashesOf } from './codec-digest.ts';
 import { digestOf, mix } from './digest.ts';
 import { InvalidValueError } from './errors.ts';
 import { Lineage } from './lineage.ts';
 import {
   type Box,
+  type Codec,
   checkIgnoredWrites,
   executeBatch,
   type Machine,
   type Outcome,
   tooLong,
 } from './machine.ts';
-import { initialText, loaded, loaderOf, saved } from './saving.ts';
+import { initialText, loaded, loaderOf, saved, unsavable } from './saving.ts';
 
 /** Adapts a user's state machine to the server's `Application` interface. */
 
@@ -92,6 +94,15 @@ function executorOf<S, C>(lineage: Lineage<S, C>, warn: Warn): App<S>['executeIn
   };
 }
 
+/** @param data the result as JSON data */
+function* resultHashes(
+  data: unknown,
+  codec: Codec<unknown> | undefined,
+): Steps<{ readonly digest: number; readonly exact?: number }> {
+  if (codec === undefined) return { digest: (yield* digestOf(data, 'plain')).digest };
+  return yield* hashesOf(codec.decode(cloneJson(data)), data, codec);
+}
+
 function digesterOf<S, C>(
   lineage: Lineage<S, C>,
   warn: Warn,
@@ -99,17 +110,18 @@ function digesterOf<S, C>(
   return {
     isOn: lineage.at(lineage.latest).digests !== false,
     *outcome(outcomes, { version }) {
-      const source = lineage.at(version).codec?.result === undefined ? 'plain' : 'encoded';
+      const codec = lineage.at(version).codec?.result;
       let sum = 0;
+      let exact = 0;
       for (const { result, rejected, invalid, isApplied } of outcomes) {
         // The wording of a refusal may change.
         const isRefused = rejected !== undefined || (invalid !== undefined && isApplied !== true);
-        sum = mix(
-          sum,
-          result === undefined ? Number(isRefused) : (yield* digestOf(result, source)).digest,
-        );
+        const hashes =
+          result === undefined ? { digest: Number(isRefused) } : yield* resultHashes(result, codec);
+        sum = mix(sum, hashes.digest);
+        exact = mix(exact, hashes.exact ?? hashes.digest);
       }
-      return sum >>> 0;
+      return { digest: sum >>> 0, ...(codec && { exact: { digest: exact >>> 0 } }) };
     },
     *state({ state, version, isLocal }, isFull) {
       if (isLocal) return { digest: 0, cost: 0 };
@@ -117,14 +129,16 @@ function digesterOf<S, C>(
       if (codec === undefined) return yield* digestOf(state, 'frozen');
       try {
         const digest = yield* digestWith(codec, state, isFull || lineage.isChangedByLoading);
-        lineage.isChangedByLoading ||= digest.reloaded !== undefined;
+        lineage.isChangedByLoading ||= (digest.reloaded ?? digest.exact?.reloaded) !== undefined;
         return digest;
-      } catch {
+      } catch (error) {
+        if (error instanceof InvalidValueError) throw unsavable(error);
         // A snapshot reports a codec that fails. Without a digest, the corrected codec raises no
         // alarm.
         return undefined;
       }
     },
+    isFaultOfCodec: (error) => error instanceof InvalidValueError,
     isChangedByLoading: () => lineage.isChangedByLoading,
     isImmutable: ({ version }) => lineage.at(version).codec?.state === undefined,
     warn: (reason) => warn('digests-differ', reason),

@@ -11,6 +11,7 @@ import type { Apply, Box, Inferred, Machine, Next, ResultOf } from './machine.ts
 import type { Member } from './member.ts';
 import { type Prepared, prepare } from './prepare.ts';
 import { type MemberOptions, serverOptions, startMember, warnerOf } from './replicate.ts';
+import { digestOfLoaded } from './saving.ts';
 import { readSnapshotFile } from './snapshot-file.ts';
 
 /** Founds a new cluster with the state of an old one. */
@@ -26,6 +27,20 @@ export function salvaging<S, C>({ app, withInitial }: Prepared<S, C>): Prepared<
   };
 }
 
+/** @throws StoreError unless the file restores the state that was exported */
+async function readExport<S, C>(
+  path: string,
+  { app, lineage }: Prepared<S, C>,
+): Promise<Salvaged<Box<S>>> {
+  const file = await inBackupFolder(path, () => readSnapshotFile(path, app.loader()));
+  const { digest, value } = file;
+  if (app.digester.isOn && digest !== undefined && digest !== digestOfLoaded(value, lineage))
+    throw new StoreError(
+      `${path}: the codec gives another state than the one that was exported. Restore with the earlier codec, or with digests: false if the change is intended`,
+    );
+  return file;
+}
+
 async function readSource<S, C>(path: string, prepared: Prepared<S, C>): Promise<Salvaged<Box<S>>> {
   const found = await inBackupFolder(path, () => stat(path)).catch(() => undefined);
   if (found === undefined)
@@ -34,7 +49,7 @@ async function readSource<S, C>(path: string, prepared: Prepared<S, C>): Promise
     );
   try {
     if (found.isDirectory()) return await salvage(path, salvaging(prepared));
-    return await inBackupFolder(path, () => readSnapshotFile(path, prepared.app.loader()));
+    return await readExport(path, prepared);
   } catch (error) {
     throw error instanceof UnreadableError || error instanceof ChunkError
       ? new StoreError(`${path}: ${error.message}`)

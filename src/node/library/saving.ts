@@ -2,14 +2,16 @@ import { asGiven } from '../../core/assert.ts';
 import { read } from '../../core/index.ts';
 import { parsed } from '../../core/json.ts';
 import type { Loader } from '../server/contract/application.ts';
-import { frozenCopy } from '../server/values/json.ts';
+import { cloneJson, frozenCopy, jsonCopy } from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';
 import { withFields } from '../server/world/fields.ts';
-import { weightOf } from './codec-digest.ts';
+import { runAll } from '../server/world/steps.ts';
+import { hashesOf } from './codec-digest.ts';
 import { InvalidValueError } from './errors.ts';
 import type { Lineage } from './lineage.ts';
-import { type Box, type Codec, decoded, encoded } from './machine.ts';
+import { type Box, type Codec, decoded } from './machine.ts';
 import { Joiner, split } from './pieces.ts';
+import { restored } from './same-state.ts';
 
 /**
  * Saves a state as pieces, and loads it again. From version 2 of a state machine on, the first
@@ -22,11 +24,30 @@ import { Joiner, split } from './pieces.ts';
  */
 const TOKENS = 'tokens:';
 
+/**
+ * Encodes a state as JSON data, and checks that decoding restores it.
+ * @param root the state's name in error paths
+ * @throws InvalidValueError
+ */
+export function checkedData<S>(state: S, codec: Codec<S>, root: string): unknown {
+  try {
+    const data = jsonCopy(codec.encode(state), `encode(${root})`);
+    if (data.fault !== undefined) throw new InvalidValueError(data.fault);
+    restored(state, codec, root, cloneJson(data.copy));
+    return data.copy;
+  } catch (error) {
+    if (error instanceof InvalidValueError) throw error;
+    const message = `the codec threw for the ${root}: ${messageOf(error)}`;
+    throw new InvalidValueError({ path: root, message });
+  }
+}
+
 /** Writes an initial state for the log. @throws InvalidValueError */
 export function initialText<S>(initial: S, codec: Codec<S> | undefined): string {
-  const data = encoded(initial, codec, 'initial');
+  if (codec !== undefined) return JSON.stringify(checkedData(initial, codec, 'initial'));
+  const data = jsonCopy(initial, 'initial');
   if (data.fault === undefined) return JSON.stringify(data.copy);
-  const state = codec === undefined ? frozenCopy(initial, 'initial') : data;
+  const state = frozenCopy(initial, 'initial');
   if (state.fault !== undefined) throw new InvalidValueError(state.fault);
   return TOKENS + JSON.stringify([...split(state.copy, 'initial')].flat());
 }
@@ -44,58 +65,77 @@ export function loaded<S>(text: string, codec: Codec<S> | undefined): Box<S> | u
   return state.fault === undefined ? { state: asGiven(state.copy) } : undefined;
 }
 
-/**
- * Splits the encoded state in one go, because it may share objects with the state, which `apply`
- * changes in place.
- */
-function captured<S>(state: S, codec: Codec<S>): readonly unknown[] {
-  try {
-    return [...split(codec.encode(state), 'encode(state)')];
-  } catch (error) {
-    throw new Error(
-      `the state cannot be saved: ${messageOf(error)}. Correct the codec, and start the member again`,
-      { cause: error },
-    );
-  }
+/** Explains a failure of a state's codec to the operator. */
+export function unsavable(cause: unknown): InvalidValueError {
+  const path = cause instanceof InvalidValueError ? cause.path : 'state';
+  const advice =
+    'The log is kept. Correct the codec, and start the member again (see "Codecs" in docs/library.md)';
+  const message = `the state cannot be saved: ${messageOf(cause)}. ${advice}`;
+  return new InvalidValueError({ path, message }, false, { cause });
 }
 
 /**
- * Saves a state that has a codec, as it is when the first piece is taken. The last step tries
- * `decode`, so that the two pauses do not add up.
- * @throws Error if the state could not be loaded again. The log is still complete at that point.
+ * Splits a state that has a codec, and checks that the pieces restore it. It cannot pause, because
+ * `apply` may change the state in place.
+ * @throws InvalidValueError
  */
-function* savedWith<S, C>(
+function savedWith<S, C>(
   state: S,
   codec: Codec<S>,
   lineage: Lineage<S, C>,
-): Generator<unknown, undefined> {
-  const joiner = new Joiner(false);
-  for (const piece of captured(state, codec)) {
-    joiner.add(piece);
-    yield piece;
-  }
-  const data = joiner.finish();
-  // `decode` may change its argument.
-  const weight = weightOf(data);
-  const copy = codec.decode(data);
+  see?: (copy: S) => void,
+): readonly unknown[] {
   try {
-    lineage.isChangedByLoading ||= weightOf(codec.encode(copy)) !== weight;
-  } catch {
-    lineage.isChangedByLoading = true;
+    const pieces = [...split(codec.encode(state), 'encode(state)')];
+    const joiner = new Joiner(false);
+    for (const piece of pieces) joiner.add(piece);
+    const { copy, isChanged } = restored(state, codec, 'state', joiner.finish());
+    lineage.isChangedByLoading ||= isChanged;
+    see?.(copy);
+    return pieces;
+  } catch (error) {
+    throw unsavable(error);
   }
 }
 
-/** Saves the state as it is when the first piece is taken. */
+/**
+ * Saves the state as it is when the first piece is taken.
+ * @param see gets a state with a codec as the pieces restore it
+ * @throws InvalidValueError instead of the first piece, if the pieces would not restore the state
+ */
 export function* saved<S, C>(
   { state, version = 1, floor }: Box<S>,
   lineage: Lineage<S, C>,
+  see?: (copy: S) => void,
 ): Generator<unknown, undefined> {
   const codec = lineage.at(version).codec?.state;
-  const pieces = codec === undefined ? split(state, 'state') : savedWith(state, codec, lineage);
+  const pieces =
+    codec === undefined ? split(state, 'state') : savedWith(state, codec, lineage, see).values();
   const first = pieces.next().value;
   if (version > 1) yield { version, ...(floor !== undefined && { floor }) };
   yield first;
   return yield* pieces;
+}
+
+/** Hashes a state that was just decoded, if it has a codec. */
+export function digestOfLoaded<S, C>(
+  { state, version }: Box<S>,
+  lineage: Lineage<S, C>,
+): number | undefined {
+  const codec = lineage.at(version).codec?.state;
+  return codec && runAll(hashesOf(state, codec.encode(state), codec)).exact;
+}
+
+/** Like `saved`. It returns the digest that the state must have when it is loaded again. */
+export function* exported<S, C>(
+  box: Box<S>,
+  lineage: Lineage<S, C>,
+): Generator<unknown, number | undefined> {
+  let copy = box;
+  yield* saved(box, lineage, (state) => {
+    copy = { ...box, state };
+  });
+  return digestOfLoaded(copy, lineage);
 }
 
 function stateLoader<S>(codec: Codec<S> | undefined): Loader<Box<S>> {

@@ -22,6 +22,7 @@ type Origin = Omit<Salvaged<unknown>, 'value'>;
 /**
  * Returns the lines of a file. The first piece is taken before this function returns, which fixes
  * the state that is saved.
+ * @param pieces may return a digest of the state, which is stored beside the checksum
  */
 export function snapshotLines(
   { cluster, time }: Origin,
@@ -39,8 +40,9 @@ export function snapshotLines(
   };
   function* lines(): Generator<Buffer> {
     yield line({ format: FORMAT, version: VERSION, cluster, time });
-    for (let piece = first; piece.done !== true; piece = source.next()) yield line(piece.value);
-    yield line({ sha256: hash.copy().digest('hex') });
+    let piece = first;
+    for (; piece.done !== true; piece = source.next()) yield line(piece.value);
+    yield line({ sha256: hash.copy().digest('hex'), digest: piece.value });
   }
   return lines();
 }
@@ -64,11 +66,15 @@ async function* linesIn(path: string): AsyncGenerator<string> {
 }
 
 /** @throws StoreError unless the file is complete and unchanged */
-export async function readSnapshotFile<V>(path: string, loader: Loader<V>): Promise<Salvaged<V>> {
+export async function readSnapshotFile<V>(
+  path: string,
+  loader: Loader<V>,
+): Promise<Salvaged<V> & { readonly digest: number | undefined }> {
   const damaged = new StoreError(`${path} is truncated or damaged: restore another copy`);
   const hash = createHash('sha256');
   let origin: Origin | undefined;
   let isWhole = false;
+  let digest: number | undefined;
   for await (const line of linesIn(path)) {
     const data = parsed(line);
     const checksum = read.text(read.peek(data, 'sha256'));
@@ -76,9 +82,10 @@ export async function readSnapshotFile<V>(path: string, loader: Loader<V>): Prom
     else if (!isWhole && checksum !== undefined && checksum === hash.copy().digest('hex'))
       isWhole = true;
     else if (isWhole || !loader.add(data)) throw damaged;
+    digest = read.index(read.peek(data, 'digest'));
     hash.update(`${line}\n`);
   }
   const value = isWhole ? loader.finish() : undefined;
   if (origin === undefined || value === undefined) throw damaged;
-  return { ...origin, value };
+  return { ...origin, value, digest };
 }

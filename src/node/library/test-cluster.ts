@@ -6,20 +6,12 @@ import { createEmbedded } from '../server/create-server.ts';
 import { DivergenceError } from '../server/digests/digester.ts';
 import { Machines } from '../server/simulation/machines.ts';
 import type { World } from '../server/world/world.ts';
-import { InvalidValueError } from './errors.ts';
-import {
-  type Apply,
-  type Codec,
-  encoded,
-  type Inferred,
-  type Machine,
-  type Next,
-  type ResultOf,
-} from './machine.ts';
+import type { Apply, Codec, Inferred, Machine, Next, ResultOf } from './machine.ts';
 import { type Host, type Member, MemberHandle } from './member.ts';
 import { prepare } from './prepare.ts';
 import { checkCommon, checkKeys } from './replicate.ts';
 import { stateDifference } from './same-state.ts';
+import { checkedData } from './saving.ts';
 
 /** Real members on a simulated clock, network and disks, for tests of a user's state machine. */
 
@@ -235,8 +227,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
       leader,
     );
     const codec = this.codecOf(newest);
-    const fault = codec && encoded(newest.state, codec, 'state').fault;
-    if (fault !== undefined) throw new InvalidValueError(fault);
+    if (codec !== undefined) checkedData(newest.state, codec, 'state');
     return newest.state;
   }
 
@@ -257,14 +248,15 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
       `${this.versionOf(member)} ${this.runs.get(member.name)?.server.status().groups[0]?.applied}`;
     for (const member of members) {
       const first = members.find((other) => progressKey(other) === progressKey(member)) ?? member;
-      const path = stateDifference(
+      const difference = stateDifference(
         { state: first.state, codec: this.codecOf(first) },
         { state: member.state, codec: this.codecOf(member) },
         'state',
       );
-      if (path !== undefined)
+      // `checkedData` explains a part that cannot be compared.
+      if (difference?.isHidden === false)
         throw new Error(
-          `${first.name} and ${member.name} differ at ${path}: apply depends on more than its arguments, or a codec loses data`,
+          `${first.name} and ${member.name} differ at ${difference.path}: apply depends on more than its arguments, or a codec loses data`,
           options,
         );
     }

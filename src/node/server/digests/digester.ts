@@ -1,18 +1,29 @@
 import type { Steps } from '../world/steps.ts';
 
-/** A hash, and the number of values that were visited for it. */
-export interface Digest {
+interface Hash {
   readonly digest: number;
   /**
    * The hash that the state would have after it is saved and loaded, if that is different but
    * equally right.
    */
   readonly reloaded?: number;
+}
+
+export interface Hashes extends Hash {
+  /**
+   * A second hash of a value that has a codec, which also covers the order of its arrays. It
+   * decides whenever both sides have one. Releases up to 0.5.0 know only the first hash.
+   */
+  readonly exact?: Hash;
   /**
    * A quick digest omits the costly `reloaded`. So it can show that two servers agree, but only
    * full digests show that they differ.
    */
   readonly isQuick?: boolean;
+}
+
+/** The hashes of a state, and the number of values that were visited for them. */
+export interface Digest extends Hashes {
   readonly cost: number;
 }
 
@@ -24,9 +35,14 @@ export interface Digester<V, R> {
   /** If false, the server takes no digests, and deletes those on its disk. */
   readonly isOn: boolean;
   /** @param value the state after the operation */
-  outcome(response: R, value: V): Steps<number>;
+  outcome(response: R, value: V): Steps<Hashes>;
   /** Gives `undefined` if the state cannot be read. @param isFull forbids a quick digest */
   state(value: V, isFull: boolean): Steps<Digest | undefined>;
+  /**
+   * Whether an error of `state` or `Application.save` means that a snapshot would not restore the
+   * state.
+   */
+  isFaultOfCodec?(error: unknown): error is Error;
   /**
    * Whether a snapshot of this run may load as a different state. It must be known by the time that
    * snapshot is saved.
@@ -36,6 +52,16 @@ export interface Digester<V, R> {
   isImmutable(value: V): boolean;
   /** Reports that another server differs. */
   warn(reason: string): void;
+}
+
+/** Stops a server with the application's own error. See `Digester.isFaultOfCodec`. */
+export class CodecFault extends Error {
+  override readonly cause: Error;
+
+  constructor(cause: Error) {
+    super(cause.message);
+    this.cause = cause;
+  }
 }
 
 /**

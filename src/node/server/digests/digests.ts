@@ -8,6 +8,12 @@ interface Machine<V> {
   value(): V;
 }
 
+/**
+ * A server with a faulty codec stops after this many heartbeats. The others need it to commit
+ * the same entries, so that they find the fault and delete their digests too.
+ */
+const LAST_BEATS = 3;
+
 /** Fits the work on digests into the turns of a group. */
 export class Digests<V, R> {
   readonly journal: Journal<V, R>;
@@ -26,6 +32,7 @@ export class Digests<V, R> {
   /** The position when a planned stop began. */
   private final: number | undefined;
   private failure: Error | undefined;
+  private beatsSinceFault = 0;
 
   constructor(journal: Journal<V, R>, disputes: Disputes<V, R>, machine: Machine<V>) {
     [this.journal, this.disputes, this.machine] = [journal, disputes, machine];
@@ -33,7 +40,10 @@ export class Digests<V, R> {
 
   /** Whether the state may be wrong. A snapshot of it must not replace the log then. */
   get isInDoubt(): boolean {
-    return this.disputes.isOpen || this.journal.isReplaying(this.machine.commands());
+    const { disputes, journal, machine } = this;
+    return (
+      disputes.isOpen || journal.failure !== undefined || journal.isReplaying(machine.commands())
+    );
   }
 
   /**
@@ -50,6 +60,8 @@ export class Digests<V, R> {
   /** Asks for a last digest before a planned stop. Returns true once it is on the disk. */
   finish(): boolean {
     this.final ??= this.machine.commands();
+    // The stop must not hide the failure.
+    if (this.journal.failure !== undefined) return false;
     return (
       !this.journal.isOn ||
       this.journal.isReplaying(this.machine.commands()) ||
@@ -63,6 +75,7 @@ export class Digests<V, R> {
     this.ticked = position;
     this.isWriteDue = true;
     if (beat) this.disputes.beat();
+    if (beat && this.journal.failure !== undefined) this.beatsSinceFault += 1;
   }
 
   /** Returns the work to do before the next entry, if there is any. */
@@ -80,7 +93,7 @@ export class Digests<V, R> {
    * own would delay the next command.
    */
   changes(hasData: boolean, base: number): readonly Change[] {
-    this.failure = this.disputes.defeat;
+    this.failure = this.beatsSinceFault >= LAST_BEATS ? this.journal.failure : this.disputes.defeat;
     if (!hasData && !this.isWriteDue && this.failure === undefined && this.final === undefined)
       return [];
     this.isWriteDue = false;
@@ -88,7 +101,7 @@ export class Digests<V, R> {
     return this.journal.changes(base);
   }
 
-  /** Call it when the turn's write is durable. @throws DivergenceError */
+  /** Call it when the turn's write is durable. @throws DivergenceError, CodecFault */
   advance(): void {
     if (this.failure !== undefined) throw this.failure;
     this.durable = this.writing;

@@ -1,7 +1,7 @@
 import type { Records } from '../../../replica/records.ts';
 import { runSlice, type Steps } from '../world/steps.ts';
 import type { Change, World } from '../world/world.ts';
-import { type Digester, DivergenceError } from './digester.ts';
+import { CodecFault, type Digest, type Digester, DivergenceError } from './digester.ts';
 import { agree, KINDS, type Kind, type Sample, sampleOf, Track } from './track.ts';
 
 /**
@@ -53,6 +53,8 @@ export class Journal<V, R> {
   /** The latest `Witness.doubt`. */
   doubt: number | undefined;
   isOn = true;
+  /** Set by `giveUp`. */
+  failure: CodecFault | undefined;
   private readonly digester: Digester<V, R>;
   private readonly world: Pick<World, 'now'>;
   private background: Steps | undefined;
@@ -85,7 +87,10 @@ export class Journal<V, R> {
   *applied(position: number, value: V, executed: { readonly response: R } | undefined): Steps {
     if (!this.isOn) return;
     if (executed !== undefined)
-      this.record('outcome', [position, yield* this.digester.outcome(executed.response, value)]);
+      this.record(
+        'outcome',
+        sampleOf(position, yield* this.digester.outcome(executed.response, value)),
+      );
     if (this.isDue(position)) yield* this.takeState(position, value);
   }
 
@@ -110,6 +115,17 @@ export class Journal<V, R> {
   discard(): void {
     this.isOn = false;
     for (const kind of KINDS) this.tracks[kind].dropBefore(Number.POSITIVE_INFINITY);
+  }
+
+  /**
+   * Makes the server fail soon, and deletes the digests, because they could stop the corrected
+   * codec at its start.
+   * @throws the error itself, unless it is a fault of the codec
+   */
+  giveUp(error: unknown): void {
+    if (!this.digester.isFaultOfCodec?.(error)) throw error;
+    this.failure ??= new CodecFault(error);
+    this.discard();
   }
 
   /**
@@ -167,15 +183,20 @@ export class Journal<V, R> {
   }
 
   private *digestState(position: number, value: V): Steps {
-    const [, stored] = this.tracks.state.at(position) ?? [];
-    let found = yield* this.digester.state(value, this.isFull);
-    if (found?.isQuick === true && stored !== undefined && stored !== found.digest)
-      found = yield* this.digester.state(value, true);
-    const { digest, reloaded, isQuick, cost = this.cost } = found ?? {};
+    const stored = this.tracks.state.at(position);
+    let found: Digest | undefined;
+    try {
+      found = yield* this.digester.state(value, this.isFull);
+      if (found?.isQuick === true && stored && !agree(stored, sampleOf(position, found)))
+        found = yield* this.digester.state(value, true);
+    } catch (error) {
+      return this.giveUp(error);
+    }
+    const cost = found?.cost ?? this.cost;
     if (!this.isRegular(position))
       this.saved = { amount: this.credit() - cost, at: this.world.now() };
     this.cost = cost;
-    if (digest !== undefined) this.record('state', sampleOf(position, digest, reloaded, isQuick));
+    if (found !== undefined) this.record('state', sampleOf(position, found));
   }
 
   private record(kind: Kind, sample: Sample): void {

@@ -1,7 +1,9 @@
+import { asRead } from '../../../core/assert.ts';
 import { read } from '../../../core/index.ts';
 import { isIndex, parsed } from '../../../core/json.ts';
 import type { Records } from '../../../replica/records.ts';
 import type { Change, Key } from '../world/world.ts';
+import type { Hashes } from './digester.ts';
 
 /**
  * A digest, and the number of client entries that were applied when it was taken. That position
@@ -11,7 +13,9 @@ export type Sample = readonly [
   position: number,
   digest: number,
   reloaded?: number,
-  quick?: typeof QUICK,
+  quick?: number,
+  exact?: number,
+  exactReloaded?: number,
 ];
 
 const QUICK = 1;
@@ -21,31 +25,26 @@ export function isQuick(sample: Sample): boolean {
   return sample[3] === QUICK;
 }
 
-/** Whether two samples of one position agree. See `Digest.reloaded`. */
-export function agree([, a, reloadedA = a]: Sample, [, b, reloadedB = b]: Sample): boolean {
-  return a === b || reloadedA === reloadedB;
+/** Whether two samples of one position agree. See `Hashes`. */
+export function agree(a: Sample, b: Sample): boolean {
+  const n = a[4] !== undefined && b[4] !== undefined ? 4 : 1;
+  return a[n] === b[n] || (a[n + 1] ?? a[n]) === (b[n + 1] ?? b[n]);
 }
 
-export function sampleOf(
-  position: number,
-  digest: number,
-  reloaded: number | undefined,
-  quick = false,
-): Sample {
-  if (quick) return [position, digest, digest, QUICK];
-  return reloaded === undefined ? [position, digest] : [position, digest, reloaded];
+export function sampleOf(position: number, { digest, reloaded, exact, isQuick }: Hashes): Sample {
+  const long = [position, digest, reloaded ?? digest, isQuick === true ? QUICK : 0] as const;
+  if (exact?.reloaded !== undefined) return [...long, exact.digest, exact.reloaded];
+  if (exact !== undefined) return [...long, exact.digest];
+  return isQuick === true || reloaded !== undefined ? long : [position, digest];
 }
 
 /** A digest covers the outcome of one operation, or the whole state. */
 export const KINDS = ['outcome', 'state'] as const;
 export type Kind = (typeof KINDS)[number];
 
-export const readSamples: read.Reader<readonly Sample[]> = read.list((x): Sample | undefined => {
-  const [position, digest, reloaded, quick] = Array.isArray(x) && x.every(isIndex) ? x : [];
-  return position === undefined || digest === undefined
-    ? undefined
-    : sampleOf(position, digest, reloaded, quick === QUICK);
-});
+export const readSamples: read.Reader<readonly Sample[]> = read.list((x): Sample | undefined =>
+  Array.isArray(x) && x.length >= 2 && x.every(isIndex) ? asRead(x) : undefined,
+);
 
 /** The index of the first record with digests. */
 const FIRST_RECORD = 1000;

@@ -49,7 +49,6 @@ export interface GroupParts<V, O, R> extends SnapshotParts<V, O, R> {
   readonly send: Send;
   readonly admit: Admit<O>;
   readonly dates: Dates;
-  readonly journal?: Journal<V, R> | undefined;
 }
 
 /** A client's read that waits for its answer, and the server that it came from. */

@@ -5,6 +5,7 @@ import type { Loop } from '../../../replica/loop.ts';
 import type { Replica } from '../../../replica/replica.ts';
 import { type EmbeddedApplication, UnreadableError } from '../contract/application.ts';
 import type { Settings, SnapshotStatus } from '../contract/server.ts';
+import type { Journal } from '../digests/journal.ts';
 import { linesOf, splitSnapshot } from '../state/snapshot-format.ts';
 import type { Replicated } from '../state/state-machine.ts';
 import type { ChunkEnvelope, FetchEnvelope, OfferEnvelope } from '../world/envelope.ts';
@@ -38,6 +39,7 @@ export interface SnapshotParts<V, O, R> {
   readonly world: World;
   readonly replica: Replica;
   readonly machine: Replicated<V, O, R>;
+  readonly journal?: Journal<V, R> | undefined;
   readonly guard: Guard;
   /** Schedules a turn. */
   readonly wake: () => void;
@@ -158,7 +160,12 @@ export class Snapshots<V, O, R> {
   shorten(): void {
     const { replica, machine } = this.p;
     const isBehind = (this.held.at?.index ?? 0) > machine.applied();
-    if (replica.hasSnapshots && !this.owner.isBusy() && !isBehind) this.takeIfDue();
+    try {
+      if (replica.hasSnapshots && !this.owner.isBusy() && !isBehind) this.takeIfDue();
+    } catch (error) {
+      if (this.p.journal === undefined) throw error;
+      this.p.journal.giveUp(error);
+    }
   }
 
   /**

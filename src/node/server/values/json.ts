@@ -41,7 +41,8 @@ class NotJson {
 
 const TOO_DEEP = `contains itself, or is nested more than ${MAX_DEPTH} levels deep`;
 
-function step(path: string, key: string | number): string {
+/** Extends a path such as `state.items` by a key. */
+export function step(path: string, key: string | number): string {
   return typeof key === 'string' && /^[A-Za-z_$][\w$]*$/.test(key)
     ? `${path}.${key}`
     : `${path}[${JSON.stringify(key)}]`;

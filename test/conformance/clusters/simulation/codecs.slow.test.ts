@@ -6,7 +6,7 @@ import type { UserMachine } from '../../../../conformance/clusters/simulation/us
 import { createTestCluster } from '../../../../src/node/library/index.ts';
 import type { Codec, Machine } from '../../../../src/node/library/machine.ts';
 import { randomOf } from '../../../../src/replica/random.ts';
-import { answerOf, restart } from '../../../src/node/library/changes.ts';
+import { restart } from '../../../src/node/library/changes.ts';
 
 interface Job {
   readonly id: number;
@@ -68,7 +68,11 @@ function hiding(change: (list: readonly Job[]) => readonly Job[]): AnyMachine {
     initial: new Queue([]),
     apply: (queue, next) => ({ state: new Queue(listed(applied(byId(queue.list()), next))) }),
     codec: {
-      state: { encode: (queue) => queue.list(), decode: (list: Job[]) => new Queue(change(list)) },
+      state: {
+        encode: (queue) => queue.list(),
+        decode: (list: Job[]) => new Queue(change(list)),
+        contents: (x) => (x instanceof Queue ? x.list() : undefined),
+      },
     },
   };
   return machine as AnyMachine;
@@ -143,14 +147,14 @@ async function afterSnapshot(machine: AnyMachine) {
 /** The other two checks run without digests, which could find a loss in their place. */
 async function verdicts(machine: AnyMachine) {
   const alone = { ...machine, digests: false };
-  const answer = await answerOf((await afterSnapshot(machine)).member('a'));
-  const settled = (await afterSnapshot(alone)).settle();
-  return {
-    digests: typeof answer === 'string' ? answer : undefined,
-    testCluster: await settled.then(
+  const failureOf = (run: Promise<unknown>) =>
+    run.then(
       () => undefined,
       (error) => error.message,
-    ),
+    );
+  return {
+    digests: await failureOf(afterSnapshot(machine).then((cluster) => cluster.member('a').read())),
+    testCluster: await failureOf(afterSnapshot(alone).then((cluster) => cluster.settle())),
     simulator: await simulatorVerdict(alone),
   };
 }
@@ -177,37 +181,24 @@ it.each([
     'changes the type of a value',
     decoding((list) => list.map((job) => ({ ...job, retries: String(job.retries) as never }))),
   ],
-])('the digests, the test cluster and the simulator report a codec that %s', async (_, machine) => {
-  expect(await verdicts(machine)).toEqual({
-    digests: 'DivergenceError',
-    testCluster: expect.stringContaining('a codec loses data'),
-    simulator: 'CodecRestores',
-  });
-});
-
-it('the test cluster and the simulator report a property that encode() leaves out and decode() fills in', async () => {
-  const machine = jobsWith({
-    encode: (jobs) => [...jobs.keys()],
-    decode: (ids: number[]) => byId(ids.map((id) => filled({ id }))),
-  });
-  expect(await verdicts(machine)).toMatchObject({
-    testCluster: expect.stringContaining('a codec loses data'),
-    simulator: 'CodecRestores',
-  });
-});
-
-it.each([
+  [
+    'leaves out a property and fills it in',
+    jobsWith({
+      encode: (jobs) => [...jobs.keys()],
+      decode: (ids: number[]) => byId(ids.map((id) => filled({ id }))),
+    }),
+  ],
   ['overwrites a value in a private field', hiding((list) => list.map(reset))],
   ['drops an item in a private field', hiding((list) => list.slice(0, 2).map(filled))],
   ['reverses a list in a private field', hiding((list) => list.toReversed())],
-])(
-  'the simulator reports a codec that %s, although a comparison of the states cannot see that',
-  async (_, machine) => {
-    expect(await simulatorVerdict({ ...machine, digests: false })).toMatch(
-      /MachinesAgree|ReadIsFresh|RestoreKeepsLog/,
-    );
-  },
-);
+])('the digests, the test cluster and the simulator report a codec that %s', async (_, machine) => {
+  const lost = expect.stringContaining('is different after encode and decode');
+  expect(await verdicts(machine)).toEqual({
+    digests: lost,
+    testCluster: lost,
+    simulator: 'CodecRestores',
+  });
+});
 
 it('the simulator reports an apply() that treats a default unlike a missing property', async () => {
   const machine = decoding((list) => list.map(filled));
@@ -220,5 +211,7 @@ it('the simulator reports an apply() that treats a default unlike a missing prop
       }),
     };
   };
-  expect(await simulatorVerdict({ ...machine, apply, digests: false })).toBe('MachinesAgree');
+  expect(await simulatorVerdict({ ...machine, apply, digests: false })).toMatch(
+    /MachinesAgree|RestoreKeepsLog/,
+  );
 });

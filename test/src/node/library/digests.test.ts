@@ -49,13 +49,13 @@ describe('after a restart', () => {
     }
   });
 
-  it('a member stops after a restart if its codec lost part of the state in a snapshot', async () => {
-    const state = { encode: (n: number) => n, decode: (n: number) => Math.floor(n) };
+  it('a member stops if it is restarted with a codec that loses part of its snapshot', async () => {
+    const state = { encode: (n: number) => n, decode: (n: number) => n };
     const cluster = createTestCluster({ ...sum, codec: { state }, members: ['a'] });
     await cluster.member('a').submit(1.5);
     await cluster.member('a').snapshot();
     await cluster.advance(300);
-    restart(cluster, 'a');
+    restart(cluster.deploy({ ...sum, codec: { state: { ...state, decode: Math.floor } } }), 'a');
     expect(await answerOf(cluster.member('a'))).toBe(STOPPED);
   });
 });

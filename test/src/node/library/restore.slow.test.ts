@@ -67,6 +67,36 @@ function options(cluster: string, name: string, first = 'a', protocol: ProtocolN
   };
 }
 
+const keeping = { encode: (items: string[]) => items, decode: (items: string[]) => items };
+const shortening = { ...keeping, decode: (items: string[]) => items.slice(0, 2000) };
+const long = Array.from({ length: 2000 }, String);
+
+it('exportSnapshot() fails and keeps the earlier file if the codec would lose a part of the state', async () => {
+  const machine = { initial: long, codec: { state: shortening }, digests: false };
+  const a = await kept(replicate({ ...options('old', 'a'), ...machine, bootstrap: true }));
+  const file = join(scratch, 'backup');
+  writeFileSync(file, 'earlier');
+  await a.submit('x');
+  await expect(a.exportSnapshot(file)).rejects.toMatchObject({ name: 'InvalidValueError' });
+  expect(readFileSync(file, 'utf8')).toBe('earlier');
+});
+
+it.each(['backup', 'old/a'])(
+  'restore() refuses a codec that loses a part of the saved state (from %s)',
+  async (source) => {
+    const machine = { initial: long, codec: { state: keeping } };
+    const a = await kept(replicate({ ...options('old', 'a'), ...machine, bootstrap: true }));
+    await a.submit('x');
+    await a.snapshot();
+    await a.exportSnapshot(join(scratch, 'backup'));
+    await stopAll();
+    const restoring = (state: typeof keeping) =>
+      restore(join(scratch, source), { ...options('new', 'a'), ...machine, codec: { state } });
+    await expect(restoring(shortening)).rejects.toThrow('another state');
+    expect(await (await kept(restoring(keeping))).read()).toEqual([...long, 'x']);
+  },
+);
+
 it.each(PROTOCOLS)(
   'restore() starts a new %s cluster with all writes from one surviving data folder, and old members cannot join it',
   async (protocol) => {

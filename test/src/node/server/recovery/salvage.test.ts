@@ -23,7 +23,7 @@ const app: EmbeddedApplication<Counters, Add, number> = {
 
 const digester: Digester<Counters, number> = {
   isOn: true,
-  outcome: (response) => after(response),
+  outcome: (response) => after({ digest: response }),
   state: ({ a = 0 }) => after({ digest: a, cost: 1 }),
   isImmutable: () => true,
   warn: () => {},

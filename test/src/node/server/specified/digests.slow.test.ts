@@ -21,7 +21,7 @@ const digester: Digester<number, number> = {
   isOn: true,
   *outcome(response) {
     yield;
-    return response;
+    return { digest: response };
   },
   *state(digest) {
     yield;
