@@ -124,7 +124,7 @@ export class Members implements Workload {
       asGiven(server),
       world,
       () => settled,
-      () => {},
+      async (halt) => halt(),
     );
     const keepExport = async (path: string, pieces: Iterable<unknown>): Promise<void> =>
       void this.files.set(path, linesOf(pieces));

@@ -127,7 +127,8 @@ export interface Member<S, C, R = undefined> {
   ): Promise<void>;
   /**
    * Removes a member, which may be the leader or this member. Stop the removed member afterwards.
-   * Removing a name that is not a member succeeds.
+   * Removing a name that is not a member succeeds. A pending `addMember` of that name fails with
+   * `RejectedError`.
    */
   removeMember(name: string, options?: ChangeOptions): Promise<void>;
   /**

@@ -4,6 +4,7 @@ import { type ProtocolName, withProtocol } from '../../replica/protocols/index.t
 import { OptionError, settingsFor } from '../server/contract/options.ts';
 import { createEmbedded } from '../server/create-server.ts';
 import { DivergenceError } from '../server/digests/digester.ts';
+import { type Clients, prepareStop } from '../server/planned-stop.ts';
 import { Machines } from '../server/simulation/machines.ts';
 import type { World } from '../server/world/world.ts';
 import type { Apply, Codec, Inferred, Machine, Next, ResultOf } from './machine.ts';
@@ -88,13 +89,12 @@ const SLICE = 10_000;
 
 /**
  * The environment of a member on a simulated machine. `lockstep simulate` uses it too.
- * @param kill ends the member's process
  */
 export function simulatedHost<S>(
   server: Host<S>['server'],
   world: World,
   track: () => () => void,
-  kill: () => void,
+  stop: Host<S>['stop'],
 ): Host<S> {
   return {
     server,
@@ -103,10 +103,7 @@ export function simulatedHost<S>(
     afterCallers: world.soon,
     track,
     whyNotAt: () => undefined,
-    stop: async (halt) => {
-      halt();
-      kill();
-    },
+    stop,
   };
 }
 
@@ -124,6 +121,8 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   private readonly handles: Map<string, MemberHandle<S, C, R>> = new Map();
   private readonly failures: Map<string, Error> = new Map();
   private readonly cuts: { readonly names: readonly string[]; mend: () => void }[] = [];
+  /** For each member in a planned stop, a function to call when its process has ended. */
+  private readonly stopping: Map<string, () => void> = new Map();
   private starts = 0;
   private calls = 0;
   private settled = 0;
@@ -139,7 +138,10 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     this.deployed = options;
     this.machines = new Machines(seed, [], (name, world) => this.boot(name, world), {
       handled: () => {},
-      ended: (name) => this.handles.get(name)?.halt(`${name} has crashed`),
+      ended: (name) => {
+        this.handles.get(name)?.halt(`${name} has crashed`);
+        this.stopping.get(name)?.();
+      },
     });
     for (const name of this.members) this.start(name);
   }
@@ -263,7 +265,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   }
 
   private boot(name: string, world: World): Host<S>['server'] {
-    const { options, machines } = this;
+    const { options } = this;
     const { protocol = 'raft' } = options;
     const peers = Object.fromEntries([...this.members, name].map((server) => [server, '']));
     const given = { self: name, peers, protocol, tuning: { snapshotSize: SNAPSHOT_SIZE } };
@@ -277,10 +279,12 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     const server = withProtocol(protocol, (runnable) =>
       createEmbedded(settings, runnable, prepared.app, world),
     );
-    const kill = (): void => {
-      if (machines.process(name) === server) machines.crash(name);
-    };
-    const host = simulatedHost(server, world, () => this.track(), kill);
+    const host = simulatedHost(
+      server,
+      world,
+      () => this.track(),
+      (halt, isIdle) => this.stop(name, server, { halt, isIdle }),
+    );
     const handle = new MemberHandle<S, C, R>(name, prepared, host, options.timeout);
     // `settle` reports failures, so they need not end the process.
     handle.on('error', () => {});
@@ -288,6 +292,31 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     this.handles.set(name, handle);
     this.runs.set(name, { machine: this.deployed, server });
     return server;
+  }
+
+  /** Takes the steps of a real member's planned stop, unless the process ends first. */
+  private async stop(name: string, server: Host<S>['server'], clients: Clients): Promise<void> {
+    const { machines } = this;
+    if (machines.process(name) !== server) return clients.halt();
+    const untrack = this.track();
+    const ended = new Promise<void>((resolve) =>
+      this.stopping.set(name, () => {
+        this.stopping.delete(name);
+        untrack();
+        resolve();
+      }),
+    );
+    const parts = {
+      server,
+      control: server.control,
+      isConnected: (other: string) =>
+        machines.process(other) !== undefined && !machines.network.isCut(name, other),
+      hasFailed: () => server.turns.failure !== undefined,
+      emit: () => {},
+    };
+    const close = (): void => server.stop(() => machines.crash(name));
+    await Promise.race([ended, prepareStop(parts, clients).then(close)]);
+    await ended;
   }
 
   private cutOff(names: readonly string[]): () => void {
@@ -363,7 +392,9 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     this.isRunning = true;
     for (await yieldToCallers(); this.settled < this.calls; await yieldToCallers()) {
       const { settled } = this;
-      for (let n = 0; n < SLICE && this.settled === settled; n++) this.machines.step();
+      // A planned stop waits with promises, which continue only between slices.
+      const slice = this.stopping.size > 0 ? 1 : SLICE;
+      for (let n = 0; n < slice && this.settled === settled; n++) this.machines.step();
     }
     this.isRunning = false;
   }

@@ -10,11 +10,13 @@ import type { ReplyEnvelope, RequestEnvelope } from '../world/envelope.ts';
 import { oneOf, withFields } from '../world/fields.ts';
 import type { Cancel, World } from '../world/world.ts';
 import type { ChangeQueue } from './change-queue.ts';
+import { type SeenGoal, SeenGoals } from './seen-goals.ts';
 
 /**
  * Changes of the members and of the leader, asked for at any server. That server repeats its goal
- * until a leader reports that it is reached. The leader keeps nothing: each time it takes the next
- * step towards the goal, so a new leader goes on where the last one stopped.
+ * until a leader reports that it is reached. Each time the leader takes the next step towards the
+ * goal, so a new leader goes on where the last one stopped. A removal ends the pending additions of
+ * that name, which would otherwise undo it.
  */
 
 /** The desired role of a server: voter, learner, removed or leader. */
@@ -25,18 +27,25 @@ export interface Goal {
   readonly address?: string | undefined;
   /** See `ClusterChange`. */
   readonly force?: boolean;
+  /**
+   * A leader has reported `Progress.isLearner`. If the server is no member now, it was removed,
+   * which a leader that has restarted since could not know otherwise.
+   */
+  readonly wasLearner?: boolean;
 }
 
 const ROLES = ['voter', 'learner', 'removed', 'leader'] as const;
 const readGoal = withFields(
   { be: oneOf(ROLES), name: read.name },
-  { address: read.name, force: read.flag },
+  { address: read.name, force: read.flag, wasLearner: read.flag },
 );
 
 /** The leader's report on a goal. `reason` says why it is not reached. */
 export interface Progress {
   readonly state: (typeof STATES)[number];
   readonly reason: string;
+  /** Set once the server is a learner in a committed configuration. */
+  readonly isLearner?: boolean;
 }
 
 const STATES = ['reached', 'waiting', 'impossible'] as const;
@@ -83,10 +92,20 @@ function nextStep({ be, name: j, force = false }: Goal, view: View): ClusterChan
   return be === 'voter' ? { type: 'AddServer', j, force } : REACHED;
 }
 
+/** Returns a report if the goal is an unfinished addition that a removal has superseded. */
+function superseded(goal: Goal, seen: SeenGoal, view: View): Progress | undefined {
+  const { be, name, wasLearner } = goal;
+  const isRemoved = seen.isSuperseded || (wasLearner === true && !isMember(view, name));
+  return (be === 'voter' || be === 'learner') && isRemoved && 'type' in nextStep(goal, view)
+    ? impossible(`the removal of ${name} has superseded its addition`)
+    : undefined;
+}
+
 export class Membership {
   private readonly p: MembershipParts;
   private readonly client: string;
   private readonly asked: Map<number, (progress: Progress) => void> = new Map();
+  private readonly seen: SeenGoals = new SeenGoals();
   private serial = 0;
   /** The number of changes that this server has made for goals. */
   private changes = 0;
@@ -100,19 +119,29 @@ export class Membership {
   pursue(goal: Goal, tell: (progress: Progress) => void): Cancel {
     const { settings, group, world, send } = this.p;
     const serial = ++this.serial;
-    const request = readRequest(this.client, serial, { type: GOAL, ...goal });
+    const seen = this.see(this.client, serial, goal);
+    let wasLearner = false;
     let cancelTimer: Cancel;
     const ask = (): void => {
       const { view } = group.loop;
+      // The leader may get this server's goals in another order. The view may lag, so `wasLearner`
+      // is left to the leader.
+      const refusal = superseded(goal, seen, view);
+      if (refusal !== undefined) return tell(refusal);
+      const latest = { ...goal, wasLearner };
+      const request = readRequest(this.client, serial, { type: GOAL, ...latest });
       // A server that is being removed no longer hears who leads, so it asks all who might.
       for (const to of new Set([...electors(view), view.leader ?? settings.self])) {
         if (to === settings.self)
-          this.consider(goal, (progress) => this.asked.get(serial)?.(progress));
+          this.consider(latest, seen, (progress) => this.asked.get(serial)?.(progress));
         else send(to, { kind: 'request', group: 0, request });
       }
       cancelTimer = world.after(settings.heartbeat, ask);
     };
-    this.asked.set(serial, tell);
+    this.asked.set(serial, (progress) => {
+      wasLearner ||= progress.isLearner === true;
+      tell(progress);
+    });
     ask();
     return () => {
       this.asked.delete(serial);
@@ -132,7 +161,7 @@ export class Membership {
     const { client, serial, op } = request;
     const goal = readGoal(op);
     if (goal !== undefined)
-      this.consider(goal, (progress) =>
+      this.consider(goal, this.see(client, serial, goal), (progress) =>
         send(from, { kind: 'reply', group: 0, reply: answer(client, serial, progress) }),
       );
     return true;
@@ -146,20 +175,25 @@ export class Membership {
       this.asked.get(reply.serial)?.({
         state,
         reason: read.text(read.peek(reply.response, 'reason')) ?? '',
+        isLearner: read.peek(reply.response, 'isLearner') === true,
       });
     return true;
   }
 
+  private see(client: string, serial: number, { be, name }: Goal): SeenGoal {
+    return this.seen.see(`${client} ${serial}`, name, be === 'removed');
+  }
+
   /** Only a leader answers, once it is sure that it still leads. */
-  private consider(goal: Goal, tell: (progress: Progress) => void): void {
+  private consider(goal: Goal, seen: SeenGoal, tell: (progress: Progress) => void): void {
     const { group } = this.p;
     if (group.loop.view.role !== 'leader') return;
     const { changes } = this;
     group.survey(() => {
       // Another goal's step in this turn is not on disk yet, even if the only voter has already
       // committed it.
-      if (changes !== this.changes) this.consider(goal, tell);
-      else if (group.loop.view.role === 'leader') tell(this.step(goal));
+      if (changes !== this.changes) this.consider(goal, seen, tell);
+      else if (group.loop.view.role === 'leader') tell(this.answerTo(goal, seen));
     });
   }
 
@@ -171,6 +205,16 @@ export class Membership {
     const { loop, replica } = this.p.group;
     const { match = 0 } = replica.followers()?.find(({ server }) => server === name) ?? {};
     return match > 0 && loop.view.commit - match <= MAX_LAG && loop.timers.hears(name);
+  }
+
+  private answerTo(goal: Goal, seen: SeenGoal): Progress {
+    const { loop, replica } = this.p.group;
+    if (seen.isReached) return REACHED;
+    const progress = superseded(goal, seen, loop.view) ?? this.step(goal);
+    seen.isReached = goal.be === 'removed' && progress === REACHED;
+    const isLearner =
+      loop.view.learners.includes(goal.name) && replica.whyUnsettled() === undefined;
+    return isLearner ? { ...progress, isLearner } : progress;
   }
 
   private step(goal: Goal): Progress {
@@ -201,6 +245,8 @@ export class Membership {
     const outcome = group.loop.change(change);
     if (outcome.accepted) {
       this.changes += 1;
+      // An addition may have begun while this removal was waiting.
+      if (change.type === 'RemoveServer') this.seen.supersede(name);
       wake();
     } else if (
       change.type === 'TransferLeadership' ||
