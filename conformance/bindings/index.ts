@@ -34,19 +34,22 @@ import { raftCore } from './raft/core.ts';
 import { raftExtended } from './raft/extended.ts';
 import { raftLease } from './raft/leases.ts';
 import { raftOnServers } from './raft/server.ts';
-import { hasSteps, raftStepBinding } from './raft/step.ts';
+import { raftStepBinding } from './raft/step.ts';
 import { logFileBinding, pageStoreBinding, raftOnDiskBinding } from './storage/binding.ts';
 import { recordsBinding } from './storage/records.ts';
 import { logFileWide, pageStoreWide, raftOnDiskWide } from './storage/wide.ts';
 
+// Each binding is written out, so that `review` can tell which code it uses.
 export const bindings: readonly AnyBinding[] = [
   anyBinding({ ...deepPaxosBinding(paxosOnServers), wide: paxosWide }),
-  ...[multiPaxosCore, multiPaxosSnapshots, multiPaxosMembers, multiPaxosExtended].flatMap(
-    (module) => [
-      anyBinding(multiPaxosBinding(module, multiPaxosOnServers)),
-      anyBinding(multiPaxosStepBinding(module, multiPaxosOnServers)),
-    ],
-  ),
+  anyBinding(multiPaxosBinding(multiPaxosCore, multiPaxosOnServers)),
+  anyBinding(multiPaxosStepBinding(multiPaxosCore, multiPaxosOnServers)),
+  anyBinding(multiPaxosBinding(multiPaxosSnapshots, multiPaxosOnServers)),
+  anyBinding(multiPaxosStepBinding(multiPaxosSnapshots, multiPaxosOnServers)),
+  anyBinding(multiPaxosBinding(multiPaxosMembers, multiPaxosOnServers)),
+  anyBinding(multiPaxosStepBinding(multiPaxosMembers, multiPaxosOnServers)),
+  anyBinding(multiPaxosBinding(multiPaxosExtended, multiPaxosOnServers)),
+  anyBinding(multiPaxosStepBinding(multiPaxosExtended, multiPaxosOnServers)),
   anyBinding({
     ...opened<ClusterState>(basicRaftBinding(basicRaftOnServers)),
     wide: basicRaftWide,
@@ -55,14 +58,17 @@ export const bindings: readonly AnyBinding[] = [
     ...opened<ClusterState>(basicPullRaftBinding(basicPullRaftOnServers)),
     wide: basicPullRaftWide,
   }),
-  ...[raftCore, raftLease, raftExtended].flatMap((module) => [
-    anyBinding(raftBinding(module, raftOnServers)),
-    ...(hasSteps(module) ? [anyBinding(raftStepBinding(module, raftOnServers))] : []),
-  ]),
-  ...[pullRaftCore, pullRaftSync, pullRaftMembers].flatMap((module) => [
-    anyBinding(pullRaftBinding(module, pullRaftOnServers)),
-    anyBinding(pullRaftStepBinding(module, pullRaftOnServers)),
-  ]),
+  anyBinding(raftBinding(raftCore, raftOnServers)),
+  anyBinding(raftStepBinding(raftCore, raftOnServers)),
+  anyBinding(raftBinding(raftLease, raftOnServers)),
+  anyBinding(raftBinding(raftExtended, raftOnServers)),
+  anyBinding(raftStepBinding(raftExtended, raftOnServers)),
+  anyBinding(pullRaftBinding(pullRaftCore, pullRaftOnServers)),
+  anyBinding(pullRaftStepBinding(pullRaftCore, pullRaftOnServers)),
+  anyBinding(pullRaftBinding(pullRaftSync, pullRaftOnServers)),
+  anyBinding(pullRaftStepBinding(pullRaftSync, pullRaftOnServers)),
+  anyBinding(pullRaftBinding(pullRaftMembers, pullRaftOnServers)),
+  anyBinding(pullRaftStepBinding(pullRaftMembers, pullRaftOnServers)),
   anyBinding({ ...pullRaftReconfigBinding(), wide: pullRaftReconfigWide }),
   anyBinding({ ...pullRaftArbitersBinding(), wide: pullRaftArbitersWide }),
   anyBinding({ ...clientBinding(clientOnServers), wide: clientWide }),

@@ -228,10 +228,6 @@ export interface RunningModule<A extends Tagged = Tagged> extends RaftModule<A> 
   };
 }
 
-export function hasSteps(module: RaftModule): module is RunningModule {
-  return 'steps' in module;
-}
-
 /**
  * The actions that a server must take for an event. The specification only says which actions are
  * allowed. A running server must take the action that the event asks for, and then those in

@@ -74,7 +74,7 @@ const ACCESSED = '*.';
 export class Declarations {
   /** A module is parsed when it is first needed. */
   private readonly modules: Map<string, () => Module> = new Map();
-  /** Every name that follows a dot in any module. */
+  /** Every name that follows a dot in any module, or a quote, because a string can be a key. */
   private readonly accessed: Set<string> = new Set();
 
   /**
@@ -97,7 +97,8 @@ export class Declarations {
         path,
         once(() => getOrCompute(read, `${path}\n${[...files]}\n${text}`, parse)),
       );
-      for (const [, name = ''] of text.matchAll(/\.([A-Za-z_$][\w$]*)/g)) this.accessed.add(name);
+      for (const [, name = ''] of text.matchAll(/[.'"`]([A-Za-z_$][\w$]*)/g))
+        this.accessed.add(name);
     }
   }
 
@@ -351,10 +352,12 @@ class Reader {
     for (const declared of statement.declarationList.declarations) {
       for (const name of this.namesIn(declared.name)) this.declare(name, declared, statement);
       const { initializer } = declared;
-      if (initializer !== undefined && this.ts.isArrayLiteralExpression(initializer))
-        initializer.elements.forEach((element, i) =>
-          this.nodes.set(`${declared.name.getText(this.file)}[${i}]`, [element]),
-        );
+      if (initializer === undefined || !this.ts.isArrayLiteralExpression(initializer)) continue;
+      for (const [i, element] of initializer.elements.entries()) {
+        // A spread can have any length, so the indexes from there on are unknown.
+        if (this.ts.isSpreadElement(element)) break;
+        this.nodes.set(`${declared.name.getText(this.file)}[${i}]`, [element]);
+      }
     }
   }
 

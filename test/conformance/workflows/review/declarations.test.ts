@@ -46,6 +46,28 @@ test('`lockstep review` considers only the functions, classes and constants that
   expect(neededBy(1)).toEqual(['binding.ts other']);
 });
 
+test('a binding in or after a spread depends on the whole list, because its place in the text is unknown', () => {
+  const declarations = declarationsOf({
+    'binding.ts': `const a = 1, b = [2, 3], c = 4, d = 5; export const all = [a, ...b, c, d];`,
+  });
+  const neededBy = (element: number): string =>
+    [...declarations.neededBy(declarations.rootsOf('binding.ts', 'all', element)).values()]
+      .map(({ name }) => name)
+      .sort()
+      .join(' ');
+  expect([0, 1, 2, 3, 4].map(neededBy)).toEqual(['a', ...Array(4).fill('a all b c d')]);
+});
+
+test('a binding depends on an export that it selects with a string', () => {
+  const declarations = declarationsOf({
+    ...modules,
+    'binding.ts': `import * as code from './src/index.ts';
+      export const bound = (own = code, key = 'decode') => own[key];`,
+  });
+  const needed = declarations.neededBy([{ file: 'binding.ts', name: 'bound' }]);
+  expect([...needed.keys()]).toContain('src/rest.ts decode');
+});
+
 test.each([
   ['a comment', '/** One step. */', '// Indeed.', true],
   ['a type', 'n: number', 'n: Kind', true],
