@@ -431,7 +431,7 @@ EtcdTypeOK ==
     /\ votesRefused \in [Server -> SUBSET Server]
     /\ flow \in [Server -> [Server -> [probing : BOOLEAN, paused : BOOLEAN, inflight : SUBSET Indexes, active : BOOLEAN]]]
 
-Restarts(i) == Restart(i) \/ \E n \in Indexes : RestartWithCommitIndex(i, n)
+Restarts(i) == i \in Crashable /\ (Restart(i) \/ \E n \in Indexes : RestartWithCommitIndex(i, n))
 
 EtcdMonotonicCommitIndex == [][\A i \in Server : commitIndex'[i] >= commitIndex[i] \/ Restarts(i)]_commitIndex
 

@@ -26,7 +26,11 @@ function far(depth: number, rare: readonly string[]): FarRuns {
  * Generated servers are all alike, so it is enough that a few may take over or be removed.
  * Those actions are almost always enabled, and would take most of the time.
  */
-function cluster(servers: number, voters: number): readonly string[] {
+function cluster(
+  servers: number,
+  voters: number,
+  transferable: string = servers > 5 ? `{s1, s4, s${servers}}` : setOf('s', servers),
+): readonly string[] {
   const all = setOf('s', servers);
   const newVoters = [
     '{s2}',
@@ -37,7 +41,7 @@ function cluster(servers: number, voters: number): readonly string[] {
   ];
   return [
     ...['Server', 'Applying', 'Compacting', 'Crashable'].map((name) => `${name} = ${all}`),
-    `Transferable = ${servers > 5 ? `{s1, s4, s${servers}}` : all}`,
+    `Transferable = ${transferable}`,
     `Removable = {s1, s2, s${servers}}`,
     `InitVoters = ${setOf('s', voters)}`,
     `InitLearners = {s${voters + 1}}`,
@@ -208,7 +212,8 @@ export const raftExtendedStepWide: RaftWide = wide({ isSettled: true, turn: 0 },
     name: 'wide_7',
     config: EXTENDED,
     constants: [
-      ...cluster(7, 2),
+      // A running leader that retires chooses its successor among all voters.
+      ...cluster(7, 2, setOf('s', 7)),
       ...LARGE_INDEXES,
       ...UNPIPELINED,
       SOME_TERMS,

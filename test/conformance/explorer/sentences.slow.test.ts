@@ -177,7 +177,7 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
   ],
   [
     'multi-paxos/extended extended_IncomingIsPrefix_bug',
-    '0.0.0.1.1.0.1.4.2.6',
+    '0.0.0.1.1.0.4.5.2.6',
     'A step of r2 breaks the rule that the commands that a replica has received of a snapshot are the first commands of that snapshot',
   ],
   [
@@ -233,7 +233,7 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
   ['multi-paxos/members members_MembersTypeOK_bug', '0.0.0.0.0', 'MembersTypeOK is violated'],
   [
     'multi-paxos/extended extended_RetainedAreDecided_bug',
-    '0.0.0.1.1.1',
+    '0.0.0.1.1.4',
     'A step of r1 breaks the rule that the retained values are the values that were decided in their slots',
   ],
   [
@@ -401,7 +401,7 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
   [
     'pull-raft TermsBeginWithNoOp_bug',
     '0.0.1',
-    "A step of s1 breaks the rule that the first entry of each term is a no-op, and all other entries are clients' commands",
+    'TermsBeginWithNoOp is violated: log[s1][1].value is v1, so log[i][n].value = Nil is false for i = s1, n = 1',
   ],
   [
     'pull-raft ReadsWaitOnce_bug',

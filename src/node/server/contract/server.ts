@@ -130,8 +130,8 @@ export interface GroupStatus extends View {
     readonly waitingFor: readonly string[];
     readonly noticedBy?: string;
     /**
-     * A server without a vote that knows of a change of voters which no voter knows of. That may
-     * prevent an election.
+     * A server without a vote that has a newer list of voters than any voter that could win. That
+     * may prevent an election.
      */
     readonly blockedBy?: string;
   };
