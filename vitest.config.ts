@@ -14,7 +14,6 @@ const REPLACING: readonly string[] = [
     (name) => `test/conformance/cli/${name}`,
   ),
   ...['init', 'init-from'].map((name) => `test/conformance/workflows/init/${name}`),
-  'test/src/node/server/specified/log-folder',
   // These files use V8's debugger, and are much slower in a worker that they share with others.
   'test/conformance/cli/model-modules',
   'test/conformance/traces/recorded',

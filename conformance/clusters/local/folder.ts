@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { propertiesOf } from '../../../src/core/assert.ts';
 import { read } from '../../../src/core/index.ts';
 import { parsed } from '../../../src/core/json.ts';
+import { PRIVATE } from '../../../src/node/server/disk/files.ts';
 import { foreignFiles } from '../../../src/node/server/disk/foreign-files.ts';
 import { type ProtocolName, protocolName } from '../../../src/replica/protocols/index.ts';
 import { usageError } from '../../checker/index.ts';
@@ -47,7 +48,7 @@ function shapeIn(path: string): Shape {
 export function openFolder(path: string | undefined, wanted: Partial<Shape>): Folder {
   const isTemporary = path === undefined;
   const folder = path ?? mkdtempSync(join(tmpdir(), 'lockstep-cluster-'));
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(folder, { recursive: true, mode: PRIVATE.folder });
   if (existsSync(join(folder, FILE))) {
     const shape = shapeIn(folder);
     const { nodes = shape.nodes, protocol = shape.protocol, groups = shape.groups } = wanted;
@@ -65,7 +66,9 @@ export function openFolder(path: string | undefined, wanted: Partial<Shape>): Fo
       `${folder} has no cluster, but is not empty: it contains ${JSON.stringify(foreign)}`,
     );
   const shape = { ...DEFAULT, ...wanted };
-  writeFileSync(join(folder, FILE), `${JSON.stringify({ ...shape, isFounding: true })}\n`);
+  writeFileSync(join(folder, FILE), `${JSON.stringify({ ...shape, isFounding: true })}\n`, {
+    mode: PRIVATE.file,
+  });
   return { path: folder, isTemporary, shape };
 }
 

@@ -5,6 +5,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, rmSync } from 'node:fs';
+import { PRIVATE } from '../../../src/node/server/disk/files.ts';
 import type { FromKeeper, Launch, ToKeeper } from './nodes.ts';
 
 /** The folder to remove at the end, if any. */
@@ -18,7 +19,7 @@ function say(message: FromKeeper): void {
 }
 
 function start({ name, args, log }: Launch): void {
-  const output = openSync(log, 'a');
+  const output = openSync(log, 'a', PRIVATE.file);
   const node = spawn(process.execPath, args, {
     stdio: ['ignore', output, output],
     windowsHide: true,

@@ -2,6 +2,7 @@
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { PRIVATE } from '../../../src/node/server/disk/files.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { checkSeries, checkWritable } from '../../support/index-node.ts';
@@ -63,7 +64,7 @@ export async function startCluster(
   const folder = openFolder(data === undefined ? undefined : resolve(cwd, data), wanted);
   try {
     // The trace folder may be inside the data folder, so it is created after that folder is opened.
-    if (trace !== undefined) mkdirSync(trace, { recursive: true });
+    if (trace !== undefined) mkdirSync(trace, { recursive: true, mode: PRIVATE.folder });
     const count = folder.shape.nodes;
     const ports = new Ports();
     const resp = await ports.from('--resp-port', respPort, count);

@@ -103,7 +103,13 @@ export class Cluster {
     this.watch = new Watch(groups, members, PROPERTIES[protocol], this.findings, (name, group) =>
       driver.elected(name, group),
     );
-    this.machines = new Machines(seed, servers, (name, world) => driver.start(name, world), driver);
+    this.machines = new Machines(
+      seed,
+      servers,
+      (name, world) => driver.start(name, world),
+      driver,
+      mix.logSize,
+    );
     this.faults = new Faults(
       mix.plan,
       this.machines,

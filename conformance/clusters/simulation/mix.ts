@@ -1,4 +1,5 @@
 import type { Settings } from '../../../src/node/server/contract/server.ts';
+import { BLOCK } from '../../../src/node/server/disk/records.ts';
 import {
   type FaultKind,
   isSuddenFault,
@@ -48,6 +49,8 @@ export interface Mix {
    * turns to apply its log.
    */
   readonly padding: number;
+  /** The least size of a log file, in bytes. It is small, so that logs are compacted often. */
+  readonly logSize: number;
   /** The number of servers that start as non-members. */
   readonly spares: number;
   /**
@@ -146,6 +149,7 @@ export function mixOf(seed: number, without: readonly FaultKind[]): Mix {
       : Math.max(leastPause, random.pick([30, 100, 300, 1000])),
     changes,
     padding: randomOf(seed, 'padding').pick([0, 0, 9000]),
+    logSize: BLOCK * randomOf(seed, 'log size').pick([4, 8, 32]),
     preference: randomOf(seed, 'preference').pick([0, 0.4, 1]),
     spares: changes > 0 && random.chance(0.3) ? 1 : 0,
     hasExpiry: operator.chance(0.6),

@@ -29,7 +29,7 @@ interface Copy {
   readonly voters: readonly string[];
 }
 
-function ledgerOf({ records }: Folder): Ledger {
+function ledgerOf(records: Folder['records']): Ledger {
   const own = records.filter(([key]) => isLedgerRecord(key));
   return new Ledger(own, 'the next start', 0);
 }
@@ -88,7 +88,7 @@ export class OldFolders {
     const isOld = groups?.some(({ recovery }) => recovery?.noticedBy !== undefined) ?? hadNoticed;
     if (
       isOld === hadNoticed ||
-      (ledgerOf(machines.folder(server)).own.noticedBy !== undefined) !== isOld
+      (ledgerOf(machines.disk(server).records()).own.noticedBy !== undefined) !== isOld
     )
       return;
     if (isOld) this.victims.set(server, true);
@@ -111,12 +111,12 @@ export class OldFolders {
     const isWitness = (other: string): boolean =>
       this.hasRecovered(other) &&
       !machines.isWriting(other) &&
-      ledgerOf(machines.folder(other)).memoryOf(name) !== undefined;
+      ledgerOf(machines.disk(other).records()).memoryOf(name) !== undefined;
     const others = machines.names.filter((other) => other !== name);
     if (!others.every(isWitness) || !watch.survivesLossOf([name])) return false;
     // A server that went back to one of these copies would lack the removal.
     this.copies.clear();
-    this.replace(name, { records: [], chunks: new Map() });
+    this.replace(name, { records: [], files: new Map() });
     return true;
   }
 
@@ -165,11 +165,11 @@ export class OldFolders {
       (name) => !names.includes(name) && !this.victims.has(name),
     );
     const isRemembered = ({ name, folder, voters }: (typeof chosen)[number]): boolean => {
-      const { runs } = ledgerOf(folder).own;
+      const { runs } = ledgerOf(folder.records).own;
       return intact.some(
         (other) =>
           voters.includes(other) &&
-          examine(runs, ledgerOf(machines.folder(other)).memoryOf(name)) !== 'intact',
+          examine(runs, ledgerOf(machines.disk(other).records()).memoryOf(name)) !== 'intact',
       );
     };
     if (!chosen.every(isRemembered)) return;

@@ -2,13 +2,14 @@ import { asGiven } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
 import { InvalidValueError } from '../../../src/node/library/errors.ts';
 import type { GroupStatus } from '../../../src/node/server/contract/server.ts';
+import { DiskFault } from '../../../src/node/server/simulation/disk.ts';
 import {
   FAULT_KINDS,
   type FaultKind,
   isSuddenFault,
   NOISES,
 } from '../../../src/node/server/simulation/faults.ts';
-import { DiskFault, type Machines } from '../../../src/node/server/simulation/machines.ts';
+import type { Machines } from '../../../src/node/server/simulation/machines.ts';
 import { realTimers, type World } from '../../../src/node/server/world/world.ts';
 import { withProtocol } from '../../../src/replica/protocols/index.ts';
 import type { Random } from '../../../src/replica/random.ts';
@@ -294,7 +295,7 @@ class Run implements Driver {
     // Only a disk fault or an outdated version may make a server stop itself.
     if (
       error !== undefined &&
-      !(error instanceof DiskFault) &&
+      !(error instanceof DiskFault || error.cause instanceof DiskFault) &&
       !this.deployment.excuses(name, error)
     )
       throw error;

@@ -9,6 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, join } from 'node:path';
+import { Files } from '../../../src/node/server/disk/files.ts';
 import { isLockFile } from '../../../src/node/server/disk/folder-lock.ts';
 import { MARK, MarkFile } from '../../../src/node/server/disk/high-water-mark.ts';
 import {
@@ -71,7 +72,10 @@ function contentsOf(folder: string): Contents {
       )
       .sort((a, b) => a - b);
   const base = numbers('base').at(-1) ?? 0;
-  const mark = new MarkFile(folder, storeOf(folder)).read() ?? { log: base + 1, count: 1 };
+  const mark = new MarkFile(new Files(folder), storeOf(folder)).read() ?? {
+    log: base + 1,
+    count: 1,
+  };
   // The text after the object is excluded, because the file is valid without it in an earlier
   // format.
   const known: Piece[] = [

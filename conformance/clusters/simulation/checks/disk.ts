@@ -15,8 +15,8 @@ export function isSameData(a: string | undefined, b: string | undefined): boolea
 }
 
 /**
- * Compares a replica's memory with the records that a crash would leave. It shares no code with the
- * server's own reading and writing.
+ * Compares a replica's memory with the records that its log has acknowledged. It shares no code
+ * with the server's own reading and writing.
  */
 export class ReplicaDisk {
   private readonly contents: DiskContents;

@@ -2,6 +2,8 @@
  * The results of the checks: violated properties, and the rare situations that a run has reached.
  */
 
+import { LostWrite } from '../../../../src/node/server/simulation/acknowledged.ts';
+
 /** A violated property, as plain data. */
 export interface Found {
   /** `divergence` means that the servers' logs are not a behaviour of the specification. */
@@ -27,6 +29,8 @@ export class Violation extends Error {
  */
 export function foundBy(error: unknown): Found {
   if (error instanceof Violation) return error.found;
+  if (error instanceof LostWrite)
+    return { kind: 'safety', property: 'AcknowledgedIsDurable', message: error.message };
   // The server wraps exceptions, including those of the checks and of a user's code.
   if (error instanceof Error && error.cause !== undefined) return foundBy(error.cause);
   return {

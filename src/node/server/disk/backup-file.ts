@@ -1,11 +1,12 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { close, fsync, open } from 'node:fs';
-import { readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { chmod, lstat, readdir, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { read } from '../../../core/index.ts';
 import { inBackupFolder } from './backup-folders.ts';
-import { fillFile, hasCode, type Portions } from './files.ts';
+import { hasCode, Output, PRIVATE } from './files.ts';
+import { promised, type Task } from './tasks.ts';
 
 /**
  * Replaces a backup atomically, while other processes may do the same. Each writer lists the
@@ -35,9 +36,39 @@ async function withFile(
   await use(fd).finally(() => promisify(close)(fd));
 }
 
+function* fill(output: Output, portions: Iterable<Uint8Array>): Task {
+  for (const bytes of portions) yield* output.add(bytes);
+  yield* output.finish();
+}
+
 /** Writes a draft of `replaceBackup` durably. */
-export function fillDraft(draft: string, portions: Portions): Promise<void> {
-  return inBackupFolder(draft, () => withFile(draft, 'r+', (fd) => fillFile(fd, portions)));
+export function fillDraft(draft: string, portions: Iterable<Uint8Array>): Promise<void> {
+  return inBackupFolder(draft, () =>
+    withFile(draft, 'r+', (fd) => promised(fill(new Output(fd), portions))),
+  );
+}
+
+function unlessMissing(error: unknown): undefined {
+  if (!hasCode(error, 'ENOENT')) throw error;
+}
+
+/**
+ * Returns the file to replace, after following links, and the mode of its successor. The mode gives
+ * the group no access, because the new file may belong to another group.
+ * @throws Error if the path leads to something other than a file
+ */
+async function targetOf(path: string): Promise<{ readonly target: string; readonly mode: number }> {
+  const entry = await lstat(path).catch(unlessMissing);
+  if (entry === undefined) return { target: path, mode: PRIVATE.file };
+  const isLink = entry.isSymbolicLink();
+  // Unlike `realpath`, `stat` obeys the kernel's rules for other users' links in shared folders.
+  const found = isLink ? await stat(path).catch(unlessMissing) : entry;
+  // The link may lead to a volume that is not mounted.
+  if (found === undefined)
+    throw new Error(`${path} is a link to a missing file: give the path of that file instead`);
+  if (!found.isFile())
+    throw new Error(`${path} is not a regular file, so a backup cannot replace it`);
+  return { target: isLink ? await realpath(path) : path, mode: found.mode & PRIVATE.file };
 }
 
 /**
@@ -49,7 +80,8 @@ export async function replaceBackup<T>(
   path: string,
   write: (draft: string) => Promise<T>,
 ): Promise<T> {
-  const target = resolve(path);
+  const given = resolve(path);
+  const { target, mode } = await inBackupFolder(given, () => targetOf(given));
   const folder = dirname(target);
   // The name itself may be too long to be part of another name.
   const prefix = `.lockstep-${createHash('sha256').update(basename(target)).digest('hex').slice(0, 16)}-`;
@@ -61,10 +93,11 @@ export async function replaceBackup<T>(
         earlier = (await readdir(folder)).flatMap((name) =>
           name.startsWith(prefix) ? [join(folder, name)] : [],
         );
-        await writeFile(draft, '');
+        await writeFile(draft, '', { mode: PRIVATE.file });
       });
       const result = await write(draft);
       await inBackupFolder(target, async () => {
+        if (mode !== PRIVATE.file) await chmod(draft, mode);
         await removeAll(earlier);
         await rename(draft, target);
         await withFile(folder, 'r', promisify(fsync));

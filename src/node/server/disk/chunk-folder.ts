@@ -1,49 +1,33 @@
-import { readdirSync, rmSync } from 'node:fs';
-import { readFile, unlink } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { ChunkStore, Done } from '../world/world.ts';
 import { compress, expand } from './compression.ts';
-import { makeFile } from './files.ts';
+import { type Files, hasCode } from './files.ts';
+import { call, promised, Queue, type Task } from './tasks.ts';
 
-const PREFIX = 'chunk-';
+export const CHUNK_PREFIX = 'chunk-';
 
-function unlessMissing(error: NodeJS.ErrnoException): void {
-  if (error.code !== 'ENOENT') throw error;
+function awaited<T>(start: () => Promise<T>): Task<T> {
+  return call((done) => void start().then((result) => done(null, result), done));
 }
 
-/** Runs jobs one after another, so that they leave threads of the pool for the log's writes. */
-class Queue {
-  private last: Promise<void> = Promise.resolve();
-  private isClosed = false;
-
-  add<T>(job: () => Promise<T>, done: Done<T>): void {
-    this.last = this.last.then(async () => {
-      if (!this.isClosed) done(await job().catch((error: Error) => error));
-    });
-  }
-
-  /** Finishes the current job, and drops the others. */
-  close(): Promise<void> {
-    this.isClosed = true;
-    return this.last;
-  }
-}
-
-/** The chunks of all groups, as files in the data folder. */
+/**
+ * The chunks of all groups, as files in the data folder. Jobs of one kind run one after another, so
+ * that they leave threads of the pool for the log's writes.
+ */
 export class ChunkFolder implements ChunkStore {
-  private readonly folder: string;
+  private readonly files: Files;
   private readonly found: readonly string[];
   private readonly changes: Queue = new Queue();
   private readonly reads: Queue = new Queue();
   private readonly codec: Queue = new Queue();
+  private isClosed = false;
 
-  constructor(folder: string) {
-    this.folder = folder;
-    const files = readdirSync(folder).filter((file) => file.startsWith(PREFIX));
-    for (const file of files) if (file.endsWith('.new')) rmSync(join(folder, file));
-    this.found = files
-      .filter((file) => !file.endsWith('.new'))
-      .map((file) => file.slice(PREFIX.length));
+  constructor(files: Files) {
+    this.files = files;
+    const names = files.names().filter((name) => name.startsWith(CHUNK_PREFIX));
+    for (const name of names) if (name.endsWith('.new')) files.fs.unlinkSync(files.path(name));
+    this.found = names
+      .filter((name) => !name.endsWith('.new'))
+      .map((name) => name.slice(CHUNK_PREFIX.length));
   }
 
   names(): readonly string[] {
@@ -51,29 +35,41 @@ export class ChunkFolder implements ChunkStore {
   }
 
   write(name: string, bytes: Uint8Array, done: Done<void>): void {
-    this.changes.add(async () => {
-      await makeFile(this.folder, PREFIX + name, [bytes]);
-    }, done);
+    const task = this.files.make(CHUNK_PREFIX + name, (output) => output.add(bytes));
+    this.add(this.changes, task, done);
   }
 
   remove(name: string, done: Done<void>): void {
-    // `rm` would first examine the file, which takes more rounds of the event loop.
-    this.changes.add(() => unlink(join(this.folder, PREFIX + name)).catch(unlessMissing), done);
+    this.add(this.changes, this.files.remove(CHUNK_PREFIX + name), (result) =>
+      done(hasCode(result, 'ENOENT') ? undefined : result),
+    );
   }
 
   read(name: string, done: Done<Uint8Array>): void {
-    this.reads.add(() => readFile(join(this.folder, PREFIX + name)), done);
+    const { files } = this;
+    const task = call<Buffer>((read) => files.fs.readFile(files.path(CHUNK_PREFIX + name), read));
+    this.add(this.reads, task, done);
   }
 
   compress(text: Uint8Array, done: Done<Uint8Array>, prefersSpeed: boolean = false): void {
-    this.codec.add(() => compress(text, prefersSpeed), done);
+    const task = awaited(() => compress(text, prefersSpeed));
+    this.add(this.codec, task, done);
   }
 
   expand(bytes: Uint8Array, done: Done<Uint8Array>): void {
-    this.codec.add(() => expand(bytes), done);
+    const task = awaited(() => expand(bytes));
+    this.add(this.codec, task, done);
   }
 
+  /** Finishes the current jobs, and drops the others. */
   async close(): Promise<void> {
-    await Promise.all([this.changes, this.reads, this.codec].map((queue) => queue.close()));
+    const queues = [this.changes, this.reads, this.codec];
+    if (!this.isClosed) for (const queue of queues) queue.clear();
+    this.isClosed = true;
+    for (const queue of queues) await promised(queue.finish());
+  }
+
+  private add<T>(queue: Queue, task: Task<T>, done: Done<T>): void {
+    if (!this.isClosed) queue.add(task, done);
   }
 }

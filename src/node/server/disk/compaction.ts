@@ -1,7 +1,5 @@
-import { type FileHandle, open } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { Key } from '../world/world.ts';
-import { makeFile } from './files.ts';
+import type { Files, Output } from './files.ts';
 import {
   BLOCK,
   changesIn,
@@ -13,6 +11,7 @@ import {
   seedOf,
   spaceFor,
 } from './records.ts';
+import { call, type Task } from './tasks.ts';
 
 /**
  * Indexes the live values on the disk, and compacts them into one file, called a base. The index
@@ -20,7 +19,7 @@ import {
  */
 
 /** The position of a live value. Compaction updates it. */
-interface Held {
+export interface Held {
   readonly key: Key;
   /** How many values were written before this one. */
   readonly order: number;
@@ -98,45 +97,48 @@ const PORTION = 2 ** 20;
  * checksum in the base.
  */
 class Reader {
-  private readonly folder: string;
+  private readonly files: Files;
   private readonly store: string;
-  private file: { readonly name: string; readonly handle: FileHandle } | undefined;
+  private file: { readonly name: string; readonly fd: number } | undefined;
   /** The read buffer. `begin` is its offset in the file. */
   private window: Buffer = Buffer.alloc(0);
   private begin = 0;
   private last: { readonly at: number; readonly bytes: Buffer } | undefined;
 
-  constructor(folder: string, store: string) {
-    [this.folder, this.store] = [folder, store];
+  constructor(files: Files, store: string) {
+    [this.files, this.store] = [files, store];
   }
 
   /** Reads the record at this offset. @throws Error if it is corrupted */
-  async record(name: string, at: number): Promise<Buffer> {
+  *record(name: string, at: number): Task<Buffer> {
     if (this.file?.name !== name) {
-      await this.close();
-      this.file = { name, handle: await open(join(this.folder, name), 'r') };
+      this.close();
+      this.file = { name, fd: yield* this.files.open(name, 'r') };
     }
     if (this.last?.at === at) return this.last.bytes;
-    const block = await this.bytes(at, BLOCK);
+    const { fd } = this.file;
+    const block = yield* this.bytes(fd, at, BLOCK);
     const head = headOf(block);
-    const bytes = head === undefined ? undefined : await this.bytes(at, spaceFor(head.length));
+    const bytes = head === undefined ? undefined : yield* this.bytes(fd, at, spaceFor(head.length));
     if (head === undefined || bytes === undefined || !isGood(seedOf(this.store, name), head, bytes))
       throw new Error(`a record of ${name} has changed on the disk since it was written`);
     this.last = { at, bytes };
     return bytes;
   }
 
-  async close(): Promise<void> {
+  close(): void {
     const { file } = this;
     [this.file, this.last, this.window] = [undefined, undefined, Buffer.alloc(0)];
-    await file?.handle.close();
+    if (file !== undefined) this.files.fs.closeSync(file.fd);
   }
 
-  private async bytes(at: number, length: number): Promise<Buffer> {
+  private *bytes(fd: number, at: number, length: number): Task<Buffer> {
     if (at < this.begin || at + length > this.begin + this.window.length) {
       const window = Buffer.allocUnsafe(Math.max(length, PORTION));
-      const found = await this.file?.handle.read(window, 0, window.length, at);
-      [this.window, this.begin] = [window.subarray(0, found?.bytesRead ?? 0), at];
+      const found = yield* call<number>((done) =>
+        this.files.fs.read(fd, window, 0, window.length, at, done),
+      );
+      [this.window, this.begin] = [window.subarray(0, found), at];
     }
     return this.window.subarray(at - this.begin, at - this.begin + length);
   }
@@ -152,38 +154,38 @@ interface Portion {
  * Copies the values into a new base, and updates their positions.
  * @param isOver polled during the copy, which is aborted when it returns true
  */
-export async function makeBase(
-  folder: string,
+export function* makeBase(
+  files: Files,
   store: string,
   name: string,
   values: readonly Held[],
   isOver: () => boolean,
-): Promise<void> {
-  const reader = new Reader(folder, store);
+): Task {
+  const reader = new Reader(files, store);
   const seed = seedOf(store, name);
   const written: Portion[] = [];
-  async function* portions(): AsyncGenerator<Buffer> {
+  function* fill(output: Output): Task {
     let at: number = 0;
     let first: number = 0;
     let length: number = 0;
     let changes: RawChange[] = [];
     for (const [n, { key, file, at: place, from, to }] of values.entries()) {
-      changes.push({ key, value: (await reader.record(file, place)).subarray(from, to) });
+      changes.push({ key, value: (yield* reader.record(file, place)).subarray(from, to) });
       length += to - from;
       if (length < PORTION) continue;
       if (isOver()) throw new Error('closed');
       const bytes = encodeRecord(seed, written.length, 'changes', changes);
-      yield bytes;
+      yield* output.add(bytes);
       written.push({ at, first });
       [at, first, length, changes] = [at + bytes.length, n + 1, 0, []];
     }
-    yield encodeRecord(seed, written.length, 'end', changes);
+    yield* output.add(encodeRecord(seed, written.length, 'end', changes));
     written.push({ at, first });
   }
   try {
-    await makeFile(folder, name, portions());
+    yield* files.make(name, fill);
   } finally {
-    await reader.close();
+    reader.close();
   }
   for (const [k, { at, first }] of written.entries()) {
     const moved = values.slice(first, written[k + 1]?.first);

@@ -2,7 +2,7 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync
 import { dirname, join, resolve } from 'node:path';
 import { type Draft, produce } from '../../../core/index.ts';
 import { ChunkFolder } from './chunk-folder.ts';
-import { syncFolder } from './files.ts';
+import { Files, PRIVATE, syncFolder } from './files.ts';
 import { lockFolder } from './folder-lock.ts';
 import { foreignFiles } from './foreign-files.ts';
 import {
@@ -109,7 +109,7 @@ export class DataFolder extends IdentityStore {
   ) {
     super(identity, (changed) => writeIdentity(folder, changed, this.file));
     [this.folder, this.disk, this.unlock, this.file] = [folder, disk, unlock, file];
-    this.chunks = new ChunkFolder(folder);
+    this.chunks = new ChunkFolder(new Files(folder));
   }
 
   /** Records that this server has joined, so other servers may now rely on its promises. */
@@ -218,10 +218,10 @@ function recognize(folder: string, { name, asked, defaults, isComplete }: Owner)
  * crash.
  */
 function makeFolder(folder: string, isRestoring: boolean): void {
-  const first = mkdirSync(folder, { recursive: true });
+  const first = mkdirSync(folder, { recursive: true, mode: PRIVATE.folder });
   // Locking takes time and can fail, and an empty folder would start as an empty cluster.
   if (isRestoring && (first !== undefined || foreignFiles(folder).length === 0))
-    appendFileSync(join(folder, RESTORING), '');
+    appendFileSync(join(folder, RESTORING), '', { mode: PRIVATE.file });
   if (first === undefined) return;
   for (let made = resolve(folder); made.length >= resolve(first).length; made = dirname(made))
     syncFolder(dirname(made));
@@ -241,11 +241,17 @@ export async function openDataFolder(
   const unlock = await lockFolder(folder, (reason) => warn?.(reason, 'weak-lock'));
   try {
     const identity = isRestoring ? beginRestore(folder, owner) : recognize(folder, owner);
-    const disk = new LogDisk(folder, identity.store, undefined, (reason) =>
+    const disk = new LogDisk(new Files(folder), identity.store, undefined, (reason) =>
       warn?.(reason, 'disk-repaired'),
     );
     if (!identity.joined) await disk.begin();
-    const opened = new DataFolder(folder, identity, disk, unlock, isRestoring ? RESTORING : FILE);
+    const opened = new DataFolder(
+      resolve(folder),
+      identity,
+      disk,
+      unlock,
+      isRestoring ? RESTORING : FILE,
+    );
     opened.raiseFormat();
     return opened;
   } catch (error) {

@@ -1,8 +1,9 @@
-import { closeSync, existsSync, openSync } from 'node:fs';
-import { join } from 'node:path';
 import { assert } from '../../../core/index.ts';
-import { closeQuietly, makeFile, openDurably, writeDurably } from './files.ts';
+import type { Cancel } from '../world/world.ts';
+import { DurableFile } from './durable-file.ts';
+import type { Files } from './files.ts';
 import { BLOCK, changesIn, encodeRecord, headOf, isGood, readAt, seedOf } from './records.ts';
+import { call, Queue, type Task } from './tasks.ts';
 
 /**
  * Records in a separate file how far the log is known to be durable. This detects a lost end of the
@@ -26,21 +27,21 @@ interface Numbered extends Mark {
 }
 
 export class MarkFile {
-  private readonly folder: string;
+  private readonly files: Files;
   private readonly seed: number;
-  private fd: number | undefined;
+  private file: DurableFile | undefined;
   private last: Numbered | undefined;
-  private timer: NodeJS.Timeout | undefined;
-  private writing: Promise<unknown> | undefined;
+  private cancel: Cancel | undefined;
+  private readonly writes: Queue = new Queue();
 
-  constructor(folder: string, store: string) {
-    this.folder = folder;
+  constructor(files: Files, store: string) {
+    this.files = files;
     this.seed = seedOf(store, MARK);
   }
 
   /** Creates or replaces the file. */
-  async make(mark: Mark): Promise<void> {
-    await makeFile(this.folder, MARK, [this.next(mark)[0]], 2 * BLOCK);
+  make(mark: Mark): Task {
+    return this.files.make(MARK, (output) => output.add(this.next(mark)[0]), 2 * BLOCK);
   }
 
   /**
@@ -48,53 +49,51 @@ export class MarkFile {
    * missing, as in folders of earlier versions.
    */
   read(): Mark | undefined {
-    if (!existsSync(this.path)) return undefined;
-    const fd = openSync(this.path, 'r');
-    try {
-      const found = [0, 1].flatMap((place) => this.markIn(readAt(fd, place * BLOCK, BLOCK)) ?? []);
-      this.last = found.sort((a, b) => b.number - a.number)[0];
-      return this.last;
-    } finally {
-      closeSync(fd);
-    }
+    if (!this.exists()) return undefined;
+    const found = this.files.reading(MARK, (fd) =>
+      [0, BLOCK].flatMap((at) => this.markIn(readAt(this.files.fs, fd, at, BLOCK)) ?? []),
+    );
+    this.last = found.sort((a, b) => b.number - a.number)[0];
+    return this.last;
   }
 
   /** Opens the file, and creates it if it is missing. */
-  async open(mark: Mark): Promise<void> {
-    if (!existsSync(this.path)) await this.make(mark);
-    this.fd = openDurably(this.path);
+  *open(mark: Mark): Task {
+    if (!this.exists()) yield* this.make(mark);
+    this.file = new DurableFile(this.files, MARK);
   }
 
-  /** Schedules an update of the mark. `reached` is called when the update is written. */
+  /** Schedules an update of the mark. `reached` is called when the update is due. */
   moved(reached: () => Mark | undefined): void {
-    this.timer ??= setTimeout(() => {
-      this.timer = undefined;
-      const mark = reached();
-      if (this.fd !== undefined && this.writing === undefined && mark !== undefined)
-        void this.write(this.fd, mark);
-    }, PAUSE).unref();
+    this.cancel ??= this.files.system.after(PAUSE, () => {
+      this.cancel = undefined;
+      if (this.writes.isIdle) this.update(reached());
+    });
   }
 
   /** Writes the final mark, and closes the file. */
-  async close(reached: Mark | undefined): Promise<void> {
-    clearTimeout(this.timer);
-    const { fd } = this;
-    this.fd = undefined;
-    if (fd === undefined) return;
-    await this.writing;
-    if (reached !== undefined) await this.write(fd, reached);
-    closeQuietly(fd);
+  *close(reached: Mark | undefined): Task {
+    this.cancel?.();
+    this.update(reached);
+    const { file } = this;
+    this.file = undefined;
+    yield* this.writes.finish();
+    file?.close();
   }
 
   /** A failed write is harmless, because the previous mark remains valid. */
-  private async write(fd: number, mark: Mark): Promise<void> {
-    this.writing = new Promise((done) => writeDurably(fd, ...this.next(mark), done));
-    await this.writing;
-    this.writing = undefined;
+  private update(mark: Mark | undefined): void {
+    const { file } = this;
+    if (file === undefined || mark === undefined) return;
+    const [bytes, at] = this.next(mark);
+    this.writes.add(
+      call((done) => file.write(bytes, at, done)),
+      () => {},
+    );
   }
 
-  private get path(): string {
-    return join(this.folder, MARK);
+  private exists(): boolean {
+    return this.files.fs.existsSync(this.files.path(MARK));
   }
 
   private next({ log, count }: Mark): [bytes: Buffer, at: number] {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { read } from '../../../core/index.ts';
 import { messageOf } from '../world/errors.ts';
-import { syncFolder } from './files.ts';
+import { PRIVATE, syncFolder } from './files.ts';
 
 /** The JSON file that says which server and cluster a data folder belongs to. */
 
@@ -98,7 +98,7 @@ export function writeDurably(folder: string, file: string, text: string): void {
   const path = join(folder, file);
   const temporary = `${path}.new`;
   try {
-    writeFileSync(temporary, text, { flush: true });
+    writeFileSync(temporary, text, { flush: true, mode: PRIVATE.file });
     renameSync(temporary, path);
   } catch (error) {
     rmSync(temporary, { force: true });

@@ -1,18 +1,8 @@
-import { closeSync, fstatSync, openSync, readdirSync, rmSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { assert } from '../../../core/index.ts';
 import type { Change, Disk, Key } from '../world/world.ts';
-import { Contents, makeBase } from './compaction.ts';
-import {
-  closeQuietly,
-  closingOnError,
-  makeFile,
-  openDurably,
-  syncFolder,
-  Writer,
-  writeAtOnce,
-} from './files.ts';
+import { Contents, type Held, makeBase } from './compaction.ts';
+import { DurableFile, Writer } from './durable-file.ts';
+import { type Files, syncFolder } from './files.ts';
 import { MARK, type Mark, MarkFile } from './high-water-mark.ts';
 import { StoreError } from './identity.ts';
 import {
@@ -26,6 +16,7 @@ import {
   roundUp,
   seedOf,
 } from './records.ts';
+import { asError, call, promised, Queue, type Task } from './tasks.ts';
 
 /**
  * A server's disk as an append-only log of records (spec/storage/LogFolder.tla), with one sync per
@@ -54,9 +45,8 @@ const LENGTH_GROUP = 0xffff_ffff;
 /** The log file that is being written. */
 interface Current {
   readonly number: number;
-  readonly fd: number;
+  readonly file: DurableFile;
   readonly seed: number;
-  readonly size: number;
   /** The number of the next record. `end` is its offset. */
   readonly count: number;
   readonly end: number;
@@ -65,15 +55,15 @@ interface Current {
 type Kind = 'base' | 'log';
 
 /** Lists the numbers of all bases or all logs in the folder, in ascending order. */
-function numbersOf(folder: string, kind: Kind): readonly number[] {
-  const names = readdirSync(folder).flatMap(
-    (name) => new RegExp(`^${kind}-(\\d+)$`).exec(name)?.[1] ?? [],
-  );
+function numbersOf(files: Files, kind: Kind): readonly number[] {
+  const names = files
+    .names()
+    .flatMap((name) => new RegExp(`^${kind}-(\\d+)$`).exec(name)?.[1] ?? []);
   return names.map(Number).sort((a, b) => a - b);
 }
 
 export class LogDisk implements Disk {
-  private readonly folder: string;
+  private readonly files: Files;
   private readonly store: string;
   private readonly leastSize: number;
   /** The index of all values that are written or being written. */
@@ -82,13 +72,13 @@ export class LogDisk implements Disk {
   private isNextReady = false;
   private isWriting = false;
   /** Background work, which compacts and preallocates the next file. */
-  private work: Promise<void> = Promise.resolve();
+  private readonly work: Queue = new Queue();
   private failure: Error | undefined;
   private isClosed = false;
   private closing: Promise<void> | undefined;
   private onWritten: () => void = () => {};
   private readonly mark: MarkFile;
-  private readonly writer: Writer = new Writer();
+  private readonly writer: Writer;
   /** Whether any loaded log comes from a version that writes a mark. */
   private isMarked = false;
   /** The last record that is known to be durable. */
@@ -100,41 +90,46 @@ export class LogDisk implements Disk {
    *   are rejected
    */
   constructor(
-    folder: string,
+    files: Files,
     store: string,
     leastSize: number = LEAST_SIZE,
     say: (message: string) => void = () => {},
   ) {
-    [this.folder, this.store, this.leastSize, this.say] = [folder, store, leastSize, say];
-    this.mark = new MarkFile(folder, store);
+    [this.files, this.store, this.leastSize, this.say] = [files, store, leastSize, say];
+    this.mark = new MarkFile(files, store);
+    this.writer = new Writer(files.system.now);
   }
 
   /**
    * Creates the first log, replacing any files from an unfinished first start.
    * @throws StoreError if the folder contains records
    */
-  async begin(): Promise<void> {
+  begin(): Promise<void> {
+    return promised(this.makeFirstLog());
+  }
+
+  private *makeFirstLog(): Task {
     const isUsed =
-      numbersOf(this.folder, 'base').length > 0 ||
-      numbersOf(this.folder, 'log').some((n) => this.load('log', n).count > 1);
+      numbersOf(this.files, 'base').length > 0 ||
+      numbersOf(this.files, 'log').some((n) => this.load('log', n).count > 1);
     if (isUsed)
       throw this.damaged(
         'there are records, though the server has never taken part: an old server.json was put back',
       );
     for (const kind of ['base', 'log'] as const)
-      for (const n of numbersOf(this.folder, kind)) rmSync(this.path(kind, n));
+      for (const n of numbersOf(this.files, kind)) yield* this.files.remove(`${kind}-${n}`);
     // The mark comes first, because `read` requires one as soon as a log exists.
-    await this.mark.make({ log: 1, count: 1 });
-    await this.makeLog(1);
+    yield* this.mark.make({ log: 1, count: 1 });
+    yield* this.makeLog(1);
   }
 
   read(): readonly (readonly [key: Key, value: string])[] {
     // After a kill, some files may exist only in the page cache.
-    syncFolder(this.folder);
-    const base = numbersOf(this.folder, 'base').at(-1) ?? 0;
+    syncFolder(this.files.folder, this.files.fs);
+    const base = numbersOf(this.files, 'base').at(-1) ?? 0;
     if (base > 0 && !this.load('base', base).isEnded)
       throw this.damaged(`base-${base} cannot be read to its end`);
-    const logs = numbersOf(this.folder, 'log').filter((number) => number > base);
+    const logs = numbersOf(this.files, 'log').filter((number) => number > base);
     let number = base + 1;
     let found = this.loadLog(number, logs);
     let previous: FileContents | undefined;
@@ -160,14 +155,11 @@ export class LogDisk implements Disk {
     // data.
     this.current = this.resume(number, found);
     // The end record of the previous log may also exist only in the page cache.
-    if (previous !== undefined && count === 1) closeSync(this.resume(number - 1, previous).fd);
+    if (previous !== undefined && count === 1) this.resume(number - 1, previous).file.close();
     this.isNextReady = next?.count === 1;
     this.reached = { log: number, count };
-    const { reached } = this;
-    this.work = this.work.then(async () => {
-      await this.mark.open(reached);
-      await this.tidy(base);
-    });
+    this.inBackground(this.mark.open(this.reached));
+    this.inBackground(this.tidy(base));
     this.workOn(number > base + 1 ? number - 1 : undefined);
     return this.contents.take().toSorted(([a], [b]) => compareKeys(a, b));
   }
@@ -175,7 +167,7 @@ export class LogDisk implements Disk {
   write(changes: readonly Change[], done: (error?: Error) => void): void {
     const { current, failure } = this;
     if (current === undefined || failure !== undefined)
-      return void setImmediate(() => done(failure ?? new Error('nothing was read')));
+      return void this.files.system.after(0, () => done(failure ?? new Error('nothing was read')));
     // Concurrent writes could leave a record on the disk without its predecessor, which would look
     // like corruption.
     assert(!this.isWriting, 'two writes at once');
@@ -194,7 +186,7 @@ export class LogDisk implements Disk {
   /** Closes the files once all writes have ended. On a stalled disk, that may be never. */
   closed(): Promise<void> {
     this.isClosed = true;
-    this.closing ??= this.closeFiles();
+    this.closing ??= promised(this.closeFiles());
     return this.closing;
   }
 
@@ -203,14 +195,14 @@ export class LogDisk implements Disk {
     this.writer.mayBlock = false;
   }
 
-  private async closeFiles(): Promise<void> {
+  private *closeFiles(): Task {
     if (this.isWriting)
-      await new Promise<void>((resolve) => {
-        this.onWritten = resolve;
+      yield* call((done) => {
+        this.onWritten = done;
       });
-    await this.work;
-    await this.mark.close(this.reached);
-    if (this.current !== undefined) closeQuietly(this.current.fd);
+    yield* this.work.finish();
+    yield* this.mark.close(this.reached);
+    this.current?.file.close();
   }
 
   /** Appends a record, and moves on to the next file if the current one is full. */
@@ -221,11 +213,11 @@ export class LogDisk implements Disk {
   ): void {
     const bytes = encodeRecord(current.seed, current.count, 'changes', changes);
     // The record that ends a file needs room, too.
-    if (current.end + bytes.length + BLOCK > current.size && this.isNextReady)
+    if (current.end + bytes.length + BLOCK > current.file.size && this.isNextReady)
       return this.turnOver(current, changes, done);
     this.contents.apply(`log-${current.number}`, current.end, bytes);
     this.current = { ...current, count: current.count + 1, end: current.end + bytes.length };
-    this.writer.write(current.fd, bytes, current.end, (error) => {
+    this.writer.write(current.file, bytes, current.end, (error) => {
       if (error === undefined) {
         this.reached = { log: current.number, count: current.count + 1 };
         this.mark.moved(() => this.reached);
@@ -241,7 +233,7 @@ export class LogDisk implements Disk {
     done: (error?: Error) => void,
   ): void {
     this.writer.write(
-      current.fd,
+      current.file,
       encodeRecord(current.seed, current.count, 'end', []),
       current.end,
       (error) => {
@@ -249,9 +241,9 @@ export class LogDisk implements Disk {
         try {
           this.current = this.open(current.number + 1, 1, BLOCK);
         } catch (failure) {
-          return done(failure instanceof Error ? failure : new Error(String(failure)));
+          return done(asError(failure));
         }
-        closeQuietly(current.fd);
+        current.file.close();
         this.isNextReady = false;
         this.workOn(current.number);
         this.append(this.current, changes, done);
@@ -264,35 +256,41 @@ export class LogDisk implements Disk {
    * log.
    */
   private workOn(base: number | undefined): void {
-    const all = base === undefined ? [] : this.contents.all();
-    this.work = this.work
-      .then(async () => {
-        if (base !== undefined) {
-          await makeBase(this.folder, this.store, `base-${base}`, all, () => this.isClosed);
-          await this.tidy(base);
-        }
-        if (!this.isNextReady && this.current !== undefined)
-          await this.makeLog(this.current.number + 1);
-        this.isNextReady = true;
-      })
-      .catch((error: Error) => {
-        if (!this.isClosed) this.failure = error;
-      });
+    if (base !== undefined) this.inBackground(this.compact(base, this.contents.all()));
+    this.inBackground(this.prepareNext());
   }
 
-  private async makeLog(number: number): Promise<void> {
+  /** A failure cancels the remaining work, and fails the next write. */
+  private inBackground(task: Task): void {
+    this.work.add(this.unlessFailed(task), (result) => {
+      if (result instanceof Error) this.failure = result;
+    });
+  }
+
+  private *unlessFailed(task: Task): Task {
+    if (this.failure === undefined) yield* task;
+  }
+
+  private *compact(base: number, values: readonly Held[]): Task {
+    yield* makeBase(this.files, this.store, `base-${base}`, values, () => this.isClosed);
+    yield* this.tidy(base);
+  }
+
+  private *prepareNext(): Task {
+    if (!this.isNextReady && this.current !== undefined)
+      yield* this.makeLog(this.current.number + 1);
+    this.isNextReady = true;
+  }
+
+  private *makeLog(number: number): Task {
     const name = `log-${number}`;
     const size = roundUp(Math.max(this.leastSize, 2 * this.contents.length));
     const length: Change = {
       key: { group: LENGTH_GROUP, part: 'meta', index: size },
       value: undefined,
     };
-    await makeFile(
-      this.folder,
-      name,
-      [encodeRecord(seedOf(this.store, name), 0, 'begin', [length])],
-      size,
-    );
+    const first = encodeRecord(seedOf(this.store, name), 0, 'begin', [length]);
+    yield* this.files.make(name, (output) => output.add(first), size);
   }
 
   /**
@@ -311,11 +309,11 @@ export class LogDisk implements Disk {
   /** Loads a file's records into the index. @throws StoreError if the file is truncated */
   private load(kind: Kind, number: number): FileContents {
     const name = `${kind}-${number}`;
-    const fd = openSync(this.path(kind, number), 'r');
-    try {
-      const { size } = fstatSync(fd);
+    const { fs } = this.files;
+    return this.files.reading(name, (fd) => {
+      const size = Number(fs.fstatSync(fd, { bigint: true }).size);
       let made = kind === 'log' ? this.leastSize : 0;
-      const found = readRecords(fd, size, seedOf(this.store, name), (record, at) => {
+      const found = readRecords(fs, fd, size, seedOf(this.store, name), (record, at) => {
         const length = changesIn(record).find(({ key }) => key.group === LENGTH_GROUP)?.key.index;
         this.isMarked ||= length !== undefined;
         made = length ?? made;
@@ -326,9 +324,7 @@ export class LogDisk implements Disk {
           `${name} was cut short: it has ${size} bytes, but was created with ${made}`,
         );
       return found;
-    } finally {
-      closeSync(fd);
-    }
+    });
   }
 
   /**
@@ -341,43 +337,37 @@ export class LogDisk implements Disk {
       this.say(
         `log-${number}: dropped the last write, which was incomplete when the server stopped; nobody had been told of it`,
       );
-    closingOnError(current.fd, () => {
-      for (const at of behind) writeAtOnce(current.fd, Buffer.alloc(BLOCK), at);
-      writeAtOnce(current.fd, readAt(current.fd, last, end - last), last);
-    });
+    const { file } = current;
+    try {
+      for (const at of behind) file.writeAtOnce(Buffer.alloc(BLOCK), at);
+      file.writeAtOnce(readAt(this.files.fs, file.fd, last, end - last), last);
+    } catch (error) {
+      file.close();
+      throw error;
+    }
     return current;
   }
 
   private open(number: number, count: number, end: number): Current {
-    const fd = openDurably(this.path('log', number));
-    return {
-      number,
-      fd,
-      seed: seedOf(this.store, `log-${number}`),
-      size: closingOnError(fd, () => fstatSync(fd).size),
-      count,
-      end,
-    };
+    const name = `log-${number}`;
+    const file = new DurableFile(this.files, name);
+    return { number, file, seed: seedOf(this.store, name), count, end };
   }
 
   /**
    * Deletes the files that a base replaces, and unfinished files. It is asynchronous because
    * deleting a large file is slow.
    */
-  private async tidy(base: number): Promise<void> {
+  private *tidy(base: number): Task {
     const old = [
-      ...numbersOf(this.folder, 'log').flatMap((n) => (n <= base ? [`log-${n}`] : [])),
-      ...numbersOf(this.folder, 'base').flatMap((n) => (n < base ? [`base-${n}`] : [])),
-      ...readdirSync(this.folder).filter((name) => /^(base|log)-\d+\.new$/.test(name)),
+      ...numbersOf(this.files, 'log').flatMap((n) => (n <= base ? [`log-${n}`] : [])),
+      ...numbersOf(this.files, 'base').flatMap((n) => (n < base ? [`base-${n}`] : [])),
+      ...this.files.names().filter((name) => /^(base|log)-\d+\.new$/.test(name)),
     ];
-    for (const name of old) await rm(join(this.folder, name));
-  }
-
-  private path(kind: Kind, number: number): string {
-    return join(this.folder, `${kind}-${number}`);
+    for (const name of old) yield* this.files.remove(name);
   }
 
   private damaged(how: string): StoreError {
-    return new StoreError(`the store in ${this.folder} is damaged: ${how}`);
+    return new StoreError(`the store in ${this.files.folder} is damaged: ${how}`);
   }
 }

@@ -1,7 +1,7 @@
-import { readSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { assert } from '../../../core/index.ts';
 import type { Key } from '../world/world.ts';
+import type { FileSystem } from './system.ts';
 
 /**
  * The binary format of records. Each record starts on its own block, so a torn write cannot damage
@@ -174,14 +174,14 @@ export interface FileContents {
 }
 
 /** Reads `length` bytes, or fewer at the end of the file. */
-export function readAt(fd: number, at: number, length: number): Buffer {
-  return readInto(Buffer.allocUnsafe(length), fd, at);
+export function readAt(fs: FileSystem, fd: number, at: number, length: number): Buffer {
+  return readInto(fs, Buffer.allocUnsafe(length), fd, at);
 }
 
-function readInto(bytes: Buffer, fd: number, at: number): Buffer {
+function readInto(fs: FileSystem, bytes: Buffer, fd: number, at: number): Buffer {
   let done = 0;
   while (done < bytes.length) {
-    const n = readSync(fd, bytes, done, bytes.length - done, at + done);
+    const n = fs.readSync(fd, bytes, done, bytes.length - done, at + done);
     if (n === 0) break;
     done += n;
   }
@@ -192,14 +192,14 @@ function readInto(bytes: Buffer, fd: number, at: number): Buffer {
 type Read = (at: number, length: number) => Buffer;
 
 /** Reads many blocks at once, because a log has thousands of records of one block. */
-function readingAhead(fd: number): Read {
+function readingAhead(fs: FileSystem, fd: number): Read {
   const buffer = Buffer.allocUnsafe(64 * BLOCK);
   let begin: number = 0;
   let known: Buffer = buffer.subarray(0, 0);
   return (at, length) => {
-    if (length > buffer.length) return readAt(fd, at, length);
+    if (length > buffer.length) return readAt(fs, fd, at, length);
     if (at < begin || at + length > begin + known.length)
-      [begin, known] = [at, readInto(buffer, fd, at)];
+      [begin, known] = [at, readInto(fs, buffer, fd, at)];
     return known.subarray(at - begin, at - begin + length);
   };
 }
@@ -231,12 +231,13 @@ const EMPTY = Buffer.alloc(BLOCK);
  * @param take gets each record, and must not keep its bytes
  */
 export function readRecords(
+  fs: FileSystem,
   fd: number,
   size: number,
   seed: number,
   take: (record: Buffer, at: number) => void,
 ): FileContents {
-  const read = readingAhead(fd);
+  const read = readingAhead(fs, fd);
   let count = 0;
   let last = 0;
   let end = 0;

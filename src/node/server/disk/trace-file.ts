@@ -1,5 +1,6 @@
 import { close, fstat, open, read, writeFile } from 'node:fs';
 import { promisify } from 'node:util';
+import { PRIVATE } from './files.ts';
 
 /**
  * A trace log on disk. Every call is asynchronous, so that a slow folder does not block the
@@ -35,7 +36,7 @@ export async function openTraceFile(
   path: string,
   onError: (error: unknown) => void,
 ): Promise<TraceFile> {
-  const fd = await promisify(open)(path, 'a+');
+  const fd = await promisify(open)(path, 'a+', PRIVATE.file);
   let isBroken = false;
   let pending = 0;
   let written = Promise.resolve();

@@ -1,5 +1,6 @@
 import { type Random, randomOf } from '../../../replica/random.ts';
-import type { Machines, Process, WriteFault } from './machines.ts';
+import type { WriteFault } from './disk.ts';
+import type { Machines, Process } from './machines.ts';
 import { CALM, type Conditions } from './network.ts';
 
 /**
@@ -26,6 +27,7 @@ const EPISODES = [
   'crash-at-write',
   'disk-error',
   'disk-stall',
+  'lost-folder',
   'pause',
   'partition',
   'one-way',
@@ -68,6 +70,9 @@ export function isFault(kind: FaultKind): boolean {
 export function isSuddenFault(kind: FaultKind): boolean {
   return isFault(kind) && !NOISES.some((noise) => noise === kind);
 }
+
+/** A compaction and the creation of the next log make about this many changes. */
+const BACKGROUND_CALLS = 12;
 
 /** The faults of one run. */
 export interface Plan {
@@ -215,6 +220,7 @@ export class Faults<P extends Process> {
     const { machines, plan } = this;
     const victim = this.victim(random);
     const length = plan.length * random.between(0.1, 2);
+    if (kind === 'lost-folder' && machines.process(victim) === undefined) return;
     this.count(kind);
     switch (kind) {
       case 'crash':
@@ -222,13 +228,15 @@ export class Faults<P extends Process> {
         this.onEpisode(kind, machines.hasRestarted(victim));
         return machines.crash(victim);
       case 'crash-at-write':
-        return this.failWrite(kind, victim, {
+        return this.failWrite(kind, victim, random, {
           type: random.chance(0.5) ? 'crash-before' : 'crash-after',
         });
       case 'disk-error':
-        return this.failWrite(kind, victim, { type: 'error', isMade: random.chance(0.5) });
+        return this.failWrite(kind, victim, random, { type: 'error', isMade: random.chance(0.5) });
       case 'disk-stall':
-        return this.failWrite(kind, victim, { type: 'stall', for: length });
+        return this.failWrite(kind, victim, random, { type: 'stall', for: length });
+      case 'lost-folder':
+        return this.loseFolder(victim, length);
       case 'pause':
         this.say(`${victim} stands still for ${Math.round(length)} ms`);
         if (machines.process(victim) !== undefined)
@@ -247,15 +255,35 @@ export class Faults<P extends Process> {
     }
   }
 
-  private failWrite(kind: FaultKind, victim: string, fault: WriteFault): void {
+  private failWrite(kind: FaultKind, victim: string, random: Random, fault: WriteFault): void {
     const { machines } = this;
-    this.say(`the next write of ${victim}: ${fault.type}`);
-    machines.failWrite(victim, fault, () =>
+    const inBackground = random.chance(0.5) ? random.below(BACKGROUND_CALLS) : undefined;
+    const target = inBackground === undefined ? 'the next write' : 'a call in the background';
+    this.say(`${target} of ${victim}: ${fault.type}`);
+    const strikes = (): void =>
       this.onEpisode(
         kind,
-        fault.type === 'stall' ? () => !machines.isWriting(victim) : machines.hasRestarted(victim),
-      ),
-    );
+        fault.type === 'stall' ? machines.hasPassed(fault.for) : machines.hasRestarted(victim),
+      );
+    machines.failWrite(victim, {
+      ...fault,
+      strikes,
+      ...(inBackground !== undefined && { inBackground }),
+    });
+  }
+
+  /** The operator restarts the server with its moved folder, unless it has stopped by itself. */
+  private loseFolder(victim: string, length: number): void {
+    const { machines } = this;
+    const hasRestarted = machines.hasRestarted(victim);
+    const mend = (): void => {
+      if (!hasRestarted()) machines.crash(victim);
+    };
+    this.say(`the folder of ${victim} is moved away`);
+    machines.loseFolder(victim);
+    this.onEpisode('lost-folder', hasRestarted);
+    this.mends.push(mend);
+    machines.after(length, mend);
   }
 
   /** Restarts a process after a delay. Call it for every process that ends. */

@@ -1,9 +1,9 @@
 import { type Random, randomOf } from '../../../replica/random.ts';
-import { idOf } from '../disk/compaction.ts';
 import type { Identity } from '../disk/identity.ts';
-import { compareKeys } from '../disk/records.ts';
+import { BLOCK } from '../disk/records.ts';
 import type { Envelope } from '../world/envelope.ts';
-import type { Cancel, Change, ChunkStore, Done, Key, World } from '../world/world.ts';
+import type { Cancel, World } from '../world/world.ts';
+import { type DiskCopy, type DiskUser, SimulatedDisk, type WriteFault } from './disk.ts';
 import { Network } from './network.ts';
 
 /**
@@ -31,20 +31,12 @@ interface Clock {
 }
 
 /** A copy of a machine's disk. */
-export interface Folder {
-  readonly records: readonly (readonly [Key, string])[];
-  readonly chunks: ReadonlyMap<string, Uint8Array>;
+export interface Folder extends DiskCopy {
   readonly identity?: Identity | undefined;
 }
 
-/** A live view of the data that a machine would keep in a crash. */
-export interface DiskContents {
-  record(key: Key): string | undefined;
-  hasChunk(name: string): boolean;
-}
-
-/** The error of a simulated failed write. */
-export class DiskFault extends Error {}
+/** A live view of the data that a machine must keep in a crash. */
+export type DiskContents = Pick<SimulatedDisk, 'record' | 'records' | 'hasChunk'>;
 
 /** One run of a process, from its start to its end. */
 interface Run<P> {
@@ -55,21 +47,16 @@ interface Run<P> {
    * runs.
    */
   held: Pick<Due<Run<P>>, 'f'>[] | undefined;
-  /** The number of pending writes. `written` is the time at which the last one completes. */
+  /** The number of pending writes. */
   writes: number;
-  written: number;
 }
 
 interface Machine<P> {
   readonly name: string;
-  records: Records;
-  /** The chunks of snapshots, which belong to the same disk as the records. */
-  readonly chunks: Map<string, Uint8Array>;
+  readonly disk: SimulatedDisk;
   identity?: Identity | undefined;
   clock: Clock;
   run: Run<P> | undefined;
-  /** The fault to inject into the next write. */
-  fault: (WriteFault & { readonly strikes?: () => void }) | undefined;
   starts: number;
 }
 
@@ -80,6 +67,7 @@ export class Machines<P extends Process> {
   readonly network: Network;
   /** The range of disk write times, in milliseconds. */
   latency: readonly [least: number, most: number] = [0.1, 2];
+  private readonly logSize: number;
   private time = 0;
   private readonly seed: number;
   private readonly events: Events<Run<P>> = new Events();
@@ -88,14 +76,18 @@ export class Machines<P extends Process> {
   private readonly listener: Listener;
   private readonly start: (self: string, world: World) => P;
 
-  /** @param start starts a process from the data on its machine's disk */
+  /**
+   * @param start starts a process from the data on its machine's disk
+   * @param logSize the least size of a log file, in bytes
+   */
   constructor(
     seed: number,
     names: readonly string[],
     start: (self: string, world: World) => P,
     listener: Listener,
+    logSize: number = 64 * BLOCK,
   ) {
-    [this.seed, this.start, this.listener] = [seed, start, listener];
+    [this.seed, this.start, this.listener, this.logSize] = [seed, start, listener, logSize];
     this.random = randomOf(seed, 'machines');
     this.network = new Network(randomOf(seed, 'network'));
     for (const name of names) this.add(name);
@@ -106,11 +98,9 @@ export class Machines<P extends Process> {
     const clock = { rate: 1, ahead: 0 };
     this.machines.set(name, {
       name,
-      records: new Records(),
-      chunks: new Map(),
+      disk: new SimulatedDisk(name, randomOf(this.seed, `${name}.disk`), this.logSize),
       clock,
       run: undefined,
-      fault: undefined,
       starts: 0,
     });
   }
@@ -155,29 +145,32 @@ export class Machines<P extends Process> {
     const machine = this.machine(name);
     if (machine.run !== undefined) return;
     machine.starts += 1;
-    const run: Run<P> = { machine, process: undefined, held: undefined, writes: 0, written: 0 };
+    const run: Run<P> = { machine, process: undefined, held: undefined, writes: 0 };
     machine.run = run;
     run.process = this.start(name, this.world(machine, run));
     this.listener.handled(name);
   }
 
-  /** Kills the machine's process. */
+  /** Cuts the machine's power, which ends its process and may undo unsynced changes. */
   crash(name: string): void {
-    this.end(this.machine(name), undefined);
+    const machine = this.machine(name);
+    machine.disk.losePower();
+    this.end(machine, undefined);
   }
 
   disk(name: string): DiskContents {
-    const machine = this.machine(name);
-    return {
-      record: (key) => machine.records.get(key),
-      hasChunk: (file) => machine.chunks.has(file),
-    };
+    return this.machine(name).disk;
   }
 
   /** Copies the machine's disk at one moment. */
   folder(name: string): Folder {
-    const { records, chunks, identity } = this.machine(name);
-    return { records: records.read(), chunks: new Map(chunks), identity };
+    const { disk, identity } = this.machine(name);
+    return { ...disk.copy(), identity };
+  }
+
+  /** See `SimulatedDisk.loseFolder`. */
+  loseFolder(name: string): void {
+    this.machine(name).disk.loseFolder();
   }
 
   writeIdentity(name: string, identity: Identity): void {
@@ -185,14 +178,11 @@ export class Machines<P extends Process> {
   }
 
   /** Kills the machine's process, and replaces its disk with a copy. */
-  replaceFolder(name: string, { records, chunks, identity }: Folder): void {
+  replaceFolder(name: string, folder: Folder): void {
     const machine = this.machine(name);
     this.end(machine, undefined);
-    machine.identity = identity;
-    machine.records = new Records();
-    machine.records.apply(records.map(([key, value]) => ({ key, value })));
-    machine.chunks.clear();
-    for (const [file, bytes] of chunks) machine.chunks.set(file, bytes);
+    machine.identity = folder.identity;
+    machine.disk.replace(folder);
   }
 
   /** Pauses the machine's process. Its events are delivered when it resumes. */
@@ -203,9 +193,9 @@ export class Machines<P extends Process> {
     this.events.push(this.time + milliseconds, undefined, () => this.resume(run));
   }
 
-  /** Injects a fault into the machine's next write. @param strikes called when that write begins */
-  failWrite(name: string, fault: WriteFault, strikes?: () => void): void {
-    this.machine(name).fault = { ...fault, ...(strikes && { strikes }) };
+  /** Injects a fault into one of the machine's next file calls. */
+  failWrite(name: string, fault: WriteFault): void {
+    this.machine(name).disk.fault = fault;
   }
 
   /** Sets the speed of a machine's clocks and the offset of its wall-clock time. */
@@ -218,7 +208,7 @@ export class Machines<P extends Process> {
   /** Starts or resumes every process, and cancels pending write faults. Clocks are not changed. */
   mend(): void {
     for (const machine of this.machines.values()) {
-      machine.fault = undefined;
+      machine.disk.fault = undefined;
       if (machine.run !== undefined) this.resume(machine.run);
       else this.boot(machine.name);
     }
@@ -308,6 +298,7 @@ export class Machines<P extends Process> {
         isOn = false;
       };
     };
+    const { disk, chunks } = machine.disk.open(this.diskUser(machine, run));
     return {
       now: () => this.time * rate,
       time: () => Math.floor(EPOCH + this.time * rate + machine.clock.ahead),
@@ -323,115 +314,40 @@ export class Machines<P extends Process> {
           this.deliver(machine.name, to, text, delay);
       },
       disk: {
-        read: () => machine.records.read(),
-        write: (changes, done) => this.write(machine, run, changes, done),
-        close: () => {},
+        ...disk,
+        write: (changes, done) => {
+          if (machine.run !== run) return;
+          run.writes += 1;
+          disk.write(changes, (error) => {
+            run.writes -= 1;
+            done(error);
+          });
+        },
       },
-      chunks: this.chunkStore(machine, run),
+      chunks,
+      // The page cache outlives a process that stops itself.
       fail: (error) => this.end(machine, error),
     };
   }
 
-  /**
-   * Simulates the files of snapshots. Each operation takes effect some time before the process is
-   * told. Chunks are not compressed.
-   */
-  private chunkStore(machine: Machine<P>, run: Run<P>): ChunkStore {
-    const { chunks } = machine;
-    const random = randomOf(this.seed, `${machine.name}.${machine.starts}.chunks`);
-    let free = 0;
-    const onDisk = <T>(effect: () => T | Error, done: Done<T>): void => {
-      free = Math.max(this.time, free) + random.between(...this.latency) / 4;
-      this.events.push(free, undefined, () => {
-        if (machine.run !== run) return;
-        const result = effect();
-        this.events.push(this.time + random.next() * 0.1, run, () => done(result));
-      });
-    };
+  private diskUser(machine: Machine<P>, run: Run<P>): DiskUser {
     return {
-      names: () => [...chunks.keys()],
-      write: (name, bytes, done) => onDisk(() => void chunks.set(name, bytes), done),
-      read: (name, done) => onDisk(() => chunks.get(name) ?? new Error('no such file'), done),
-      remove: (name, done) => onDisk(() => void chunks.delete(name), done),
-      compress: (text, done) => this.events.push(this.time, run, () => done(Buffer.from(text))),
-      expand: (bytes, done) => this.events.push(this.time, run, () => done(bytes)),
+      now: () => this.time,
+      after: (milliseconds, f) => {
+        let isOn = true;
+        this.after(milliseconds, () => {
+          if (isOn && machine.run === run) f();
+        });
+        return () => {
+          isOn = false;
+        };
+      },
+      latency: () => this.latency,
+      tell: (milliseconds, f) => this.events.push(this.time + milliseconds, run, f),
+      crash: () => this.crash(machine.name),
     };
   }
-
-  /**
-   * Simulates a write, which becomes durable some time before the process is told. A crash in
-   * between leaves data that was never acknowledged.
-   */
-  private write(
-    machine: Machine<P>,
-    run: Run<P>,
-    changes: readonly Change[],
-    done: (error?: Error) => void,
-  ): void {
-    if (machine.run !== run) return;
-    const { fault } = machine;
-    machine.fault = undefined;
-    fault?.strikes?.();
-    run.writes += 1;
-    if (fault?.type === 'crash-before') return this.after(0, () => this.endRun(machine, run));
-    const [least, most] = this.latency;
-    run.written =
-      Math.max(this.time, run.written) +
-      this.random.between(least, most) +
-      (fault?.type === 'stall' ? fault.for : 0);
-    const made = run.written - this.time;
-    const told = made + this.random.between(0, least);
-    const isMade = fault?.type !== 'error' || fault.isMade;
-    this.after(made, () => {
-      // The write proceeds if the process is paused, but not if it has ended.
-      if (machine.run !== run) return;
-      if (isMade) machine.records.apply(changes);
-      if (fault?.type === 'crash-after') this.endRun(machine, run);
-    });
-    this.events.push(this.time + told, run, () => {
-      run.writes -= 1;
-      done(fault?.type === 'error' ? new DiskFault('the disk has failed') : undefined);
-    });
-  }
-
-  private endRun(machine: Machine<P>, run: Run<P>): void {
-    if (machine.run === run) this.end(machine, undefined);
-  }
 }
-
-/** The contents of a machine's disk, which survive its processes. */
-class Records {
-  private readonly records: Map<string, readonly [Key, string]> = new Map();
-
-  read(): readonly (readonly [Key, string])[] {
-    return [...this.records.values()].sort(([a], [b]) => compareKeys(a, b));
-  }
-
-  get(key: Key): string | undefined {
-    return this.records.get(idOf(key))?.[1];
-  }
-
-  /** Applies the changes atomically, as the real disk does. */
-  apply(changes: readonly Change[]): void {
-    for (const { key, value } of changes) {
-      const id = idOf(key);
-      if (value === undefined) this.records.delete(id);
-      else this.records.set(id, [key, value]);
-    }
-  }
-}
-
-/** A fault that affects one write. */
-export type WriteFault =
-  /**
-   * The machine loses power, either before the write, or after the write but before its
-   * acknowledgement.
-   */
-  | { readonly type: 'crash-before' | 'crash-after' }
-  /** The write reports an error. `isMade` says whether it reached the disk anyway. */
-  | { readonly type: 'error'; readonly isMade: boolean }
-  /** The write takes this many extra milliseconds. */
-  | { readonly type: 'stall'; readonly for: number };
 
 /** A scheduled event. `R` is the run of a process. */
 interface Due<R> {

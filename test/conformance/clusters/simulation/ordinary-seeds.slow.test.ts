@@ -3,10 +3,14 @@
  * them.
  */
 import { afterEach, expect, it, vi } from 'vitest';
+import { Backups } from '../../../../conformance/clusters/simulation/backups.ts';
 import { simulate } from '../../../../conformance/clusters/simulation/run.ts';
 import { Sender } from '../../../../src/node/library/sender.ts';
+import { DurableFile } from '../../../../src/node/server/disk/durable-file.ts';
+import { Files } from '../../../../src/node/server/disk/files.ts';
+import type { Task } from '../../../../src/node/server/disk/tasks.ts';
 import { Directory } from '../../../../src/node/server/membership/directory.ts';
-import { Machines } from '../../../../src/node/server/simulation/machines.ts';
+import { SimulatedDisk } from '../../../../src/node/server/simulation/disk.ts';
 import { GroupClock } from '../../../../src/node/server/time/group-clock.ts';
 import { Versions } from '../../../../src/node/server/upgrades/versions.ts';
 import { keyStore } from '../../../../src/node/store/kv/key-store.ts';
@@ -66,17 +70,42 @@ function ownVersionCounts() {
 
 /** A restore reads its copy of the folder on a machine of its own. */
 function restoreDropsLog() {
-  const { replaceFolder } = Machines.prototype;
-  vi.spyOn(Machines.prototype, 'replaceFolder').mockImplementation(function (
-    this: Machines<never>,
-    name,
-    folder,
-  ) {
-    replaceFolder.call(this, name, {
-      ...folder,
-      records: folder.records.filter(([{ part }]) => this.names.length > 1 || part !== 'log'),
+  const { salvage } = Backups.prototype;
+  const { open } = SimulatedDisk.prototype;
+  vi.spyOn(Backups.prototype, 'salvage').mockImplementation(function (this: Backups) {
+    const spy = vi.spyOn(SimulatedDisk.prototype, 'open');
+    spy.mockImplementation(function (this: SimulatedDisk, user) {
+      const { disk, chunks } = open.call(this, user);
+      const read = () => disk.read().filter(([{ part }]) => part !== 'log');
+      return { disk: { ...disk, read }, chunks };
     });
+    salvage.call(this);
+    spy.mockRestore();
   });
+}
+
+/** Replaces the sync of the folder that follows the renaming of a new file of this kind. */
+function insteadOfSync(kind: string, replacement: (files: Files, number: string) => Task) {
+  const { make } = Files.prototype;
+  vi.spyOn(Files.prototype, 'make').mockImplementation(function (this: Files, name, ...rest) {
+    if (!name.startsWith(`${kind}-`)) return make.call(this, name, ...rest);
+    const syncNames = () => replacement(this, name.slice(kind.length + 1));
+    return make.call(Object.assign(Object.create(this), { syncNames }), name, ...rest);
+  });
+}
+
+/** The base is complete and has its name, so only a reordering in the crash loses data. */
+function logGoesEarly() {
+  insteadOfSync('base', function* (files, number) {
+    yield* files.remove(`log-${number}`);
+    yield* files.syncNames();
+  });
+}
+
+const skipsSync = (kind: string) => () => insteadOfSync(kind, function* () {});
+
+function placeIsNotChecked() {
+  vi.spyOn(DurableFile.prototype, 'checkPlace').mockImplementation((done) => done());
 }
 
 function firstAddressStays() {
@@ -129,6 +158,11 @@ it.each([
     /^Recovers/,
     firstAddressStays,
   ],
+  ['a full log is deleted before its base is durable', /^AcknowledgedIsDurable/, logGoesEarly],
+  ['the folder is not synced after a new log', /^AcknowledgedIsDurable/, skipsSync('log')],
+  ['the folder is not synced after a new base', /^AcknowledgedIsDurable/, skipsSync('base')],
+  ['the folder is not synced after a new chunk', /^StateIsOnDisk/, skipsSync('chunk')],
+  ['a server goes on writing to a deleted log', /^AcknowledgedIsDurable/, placeIsNotChecked],
 ])('the simulator finds within 20 seeds that %s', async (_, property, plant) => {
   const violated = async (seed: number) =>
     (await simulate({ protocol: 'raft', nodes: 3, groups: 1, steps: 1000, seed })).violation

@@ -1,25 +1,27 @@
 /** Bugs modelled on real systems. Each wraps a server's protocol or its environment. */
 import type { Plant } from '../../../../conformance/clusters/simulation/servers.ts';
 import { propertiesOf } from '../../../../src/core/assert.ts';
+import { call, Queue } from '../../../../src/node/server/disk/tasks.ts';
 import { readGreeting } from '../../../../src/node/server/recovery/greeting.ts';
 import type { Envelope } from '../../../../src/node/server/world/envelope.ts';
+import type { Disk } from '../../../../src/node/server/world/world.ts';
 
 /**
  * The disk reports a write before it is durable, so a crash can undo changes that were already
  * acknowledged.
  */
 export const earlyRelease: Plant = {
-  world: (world) => ({
-    ...world,
-    disk: {
-      read: () => world.disk.read(),
-      write(changes, done) {
-        world.disk.write(changes, (error) => error !== undefined && done(error));
-        world.soon(() => done());
-      },
-      close: () => world.disk.close(),
-    },
-  }),
+  world: (world) => {
+    const buffered = new Queue();
+    const write: Disk['write'] = (changes, done) => {
+      buffered.add(
+        call((written) => world.disk.write(changes, written)),
+        (error) => error instanceof Error && done(error),
+      );
+      world.soon(() => done());
+    };
+    return { ...world, disk: { ...world.disk, write } };
+  },
 };
 
 /** The disk reports the completion of each write twice. */

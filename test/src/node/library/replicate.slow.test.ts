@@ -168,6 +168,19 @@ it('a member that is stopped while a disk write hangs keeps its data folder lock
     .toBeGreaterThanOrEqual(30);
 });
 
+it('a member whose data folder is deleted reports a failed disk instead of acknowledging a command', async () => {
+  const events: string[] = [];
+  const log = (line: string): void => void events.push(JSON.parse(line).event);
+  const a = await start('a', { members: first('a'), log });
+  const failed = new Promise<Error>((resolve) => a.on('error', resolve));
+  await a.submit('x');
+  await expect.poll(() => readdirSync(join(scratch, 'a'))).toContain('log-2');
+  rmSync(join(scratch, 'a'), { recursive: true });
+  await expect(a.submit('y')).rejects.toThrow('log-1 was deleted, moved or replaced');
+  await failed;
+  expect(events).toContain('disk-failed');
+});
+
 it.each(['a', 'd'])(
   'a member that restarts after its data folder was deleted stops with a StoreError (member "%s")',
   async (name) => {

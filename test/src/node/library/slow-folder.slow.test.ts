@@ -42,6 +42,7 @@ function interceptFiles(): void {
   for (const name of [
     'exists',
     'stat',
+    'lstat',
     'fstat',
     'readdir',
     'open',

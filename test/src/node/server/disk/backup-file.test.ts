@@ -1,4 +1,16 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import {
+  chmodSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -72,4 +84,43 @@ it.each([
     replaceBackup(path, () => Promise.reject(Object.assign(new Error(code), { code }))),
   ).rejects.toThrow(code);
   expect(readdirSync(folder)).toHaveLength(count);
+});
+
+const modeOf = (file: string): string => (statSync(file).mode & 0o777).toString(8);
+
+it.each([
+  [undefined, '600'],
+  ['600', '600'],
+  ['640', '600'],
+  ['666', '600'],
+  ['440', '400'],
+])('after a file of mode %s, a backup has mode %s, and its draft is private', async (old, mode) => {
+  if (old !== undefined) {
+    writeFileSync(path, 'old');
+    chmodSync(path, old);
+  }
+  const ofDraft = await replaceBackup(path, async (draft) => modeOf(draft));
+  expect([ofDraft, modeOf(path)]).toEqual(['600', mode]);
+});
+
+it('a backup replaces the file that its links lead to, and keeps the links', async () => {
+  mkdirSync(join(folder, 'volume'));
+  const file = join(folder, 'volume', 'file');
+  writeFileSync(file, 'old');
+  symlinkSync('volume/file', join(folder, 'middle'));
+  symlinkSync('middle', path);
+  await replaceBackup(path, writing('new'));
+  expect([readFileSync(file, 'utf8'), modeOf(file)]).toEqual(['new', '600']);
+  for (const link of [path, join(folder, 'middle')])
+    expect(lstatSync(link).isSymbolicLink()).toBe(true);
+});
+
+it.each([
+  ['a broken link', 'is a link to a missing file', () => symlinkSync('nowhere', path)],
+  ['a link to a folder', 'is not a regular file', () => symlinkSync('.', path)],
+  ['a pipe', 'is not a regular file', () => execFileSync('mkfifo', [path])],
+])('a backup refuses to replace %s', async (_, message, make) => {
+  make();
+  await expect(replaceBackup(path, writing('new'))).rejects.toThrow(message);
+  expect([readdirSync(folder), lstatSync(path).isFile()]).toEqual([['backup'], false]);
 });

@@ -19,6 +19,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Files } from '../../../../../src/node/server/disk/files.ts';
 import { LogDisk } from '../../../../../src/node/server/disk/log-disk.ts';
 import {
   BLOCK,
@@ -28,6 +29,7 @@ import {
   readRecords,
   seedOf,
 } from '../../../../../src/node/server/disk/records.ts';
+import { realSystem } from '../../../../../src/node/server/disk/system.ts';
 import type { Change } from '../../../../../src/node/server/world/world.ts';
 
 const STORE = 'a store';
@@ -62,7 +64,7 @@ const after = (before: Content, changes: readonly Change[]): Content => {
 
 /** Reads a folder as a starting server does. */
 async function contentOf(folder: string): Promise<Content> {
-  const disk = new LogDisk(folder, STORE, SIZE);
+  const disk = new LogDisk(new Files(folder), STORE, SIZE);
   try {
     return Object.fromEntries(
       disk.read().map(([{ group, part, index }, value]) => [`${group} ${part} ${index}`, value]),
@@ -81,7 +83,7 @@ async function writtenTo(
   isKilled = false,
 ): Promise<string> {
   const folder = mkdtempSync(join(scratch, 'd'));
-  const disk = new LogDisk(folder, STORE, SIZE);
+  const disk = new LogDisk(new Files(folder), STORE, SIZE);
   await disk.begin();
   const mark = readFileSync(join(folder, 'mark'));
   disk.read();
@@ -95,7 +97,13 @@ async function writtenTo(
 function recordsOf(path: string): FileContents {
   const fd = openSync(path, 'r');
   try {
-    return readRecords(fd, statSync(path).size, seedOf(STORE, basename(path)), () => {});
+    return readRecords(
+      realSystem.fs,
+      fd,
+      statSync(path).size,
+      seedOf(STORE, basename(path)),
+      () => {},
+    );
   } finally {
     closeSync(fd);
   }
@@ -186,7 +194,7 @@ describe('the disk of a server', () => {
     const folder = await writtenTo(writes.slice(0, 9));
     const older = mkdtempSync(join(scratch, 'o'));
     cpSync(folder, older, { recursive: true });
-    const disk = new LogDisk(folder, STORE, SIZE);
+    const disk = new LogDisk(new Files(folder), STORE, SIZE);
     disk.read();
     for (const changes of writes.slice(9)) await write(disk, changes);
     await disk.closed();
@@ -355,7 +363,7 @@ describe('the disk of a server', () => {
       return process.memoryUsage().heapUsed;
     };
     const folder = mkdtempSync(join(scratch, 'v'));
-    const disk = new LogDisk(folder, STORE, SIZE);
+    const disk = new LogDisk(new Files(folder), STORE, SIZE);
     await disk.begin();
     disk.read();
     const before = used();
@@ -372,7 +380,7 @@ describe('the disk of a server', () => {
 
   it('compaction fails on a corrupted record instead of giving it a new checksum', async () => {
     const folder = mkdtempSync(join(scratch, 'b'));
-    const disk = new LogDisk(folder, STORE, SIZE);
+    const disk = new LogDisk(new Files(folder), STORE, SIZE);
     await disk.begin();
     disk.read();
     const put = (index: number): Promise<void> =>
@@ -397,7 +405,7 @@ describe('the disk of a server', () => {
 
   it('starting a disk write while another is in progress throws, and only the first write is stored', async () => {
     const folder = mkdtempSync(join(scratch, 'd'));
-    const disk = new LogDisk(folder, STORE, SIZE);
+    const disk = new LogDisk(new Files(folder), STORE, SIZE);
     await disk.begin();
     disk.read();
     const change = (value: string): readonly Change[] => [
@@ -415,7 +423,7 @@ describe('the disk of a server', () => {
 
   it('a write-ahead log file is reported as damaged if it was written under the id of another data folder', async () => {
     const folder = await writtenTo([[{ key: { group: 0, part: 'meta', index: 0 }, value: '1' }]]);
-    expect(() => new LogDisk(folder, 'another store', SIZE).read()).toThrow(
+    expect(() => new LogDisk(new Files(folder), 'another store', SIZE).read()).toThrow(
       'damaged: log-1 cannot be read',
     );
   });

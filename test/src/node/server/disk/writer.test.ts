@@ -1,18 +1,20 @@
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { openDurably, Writer } from '../../../../../src/node/server/disk/files.ts';
+import { DurableFile, Writer } from '../../../../../src/node/server/disk/durable-file.ts';
+import { Files } from '../../../../../src/node/server/disk/files.ts';
+import { realSystem } from '../../../../../src/node/server/disk/system.ts';
 
 let scratch = '';
-let fd = -1;
+let opened: DurableFile;
 beforeAll(() => {
   scratch = mkdtempSync(join(tmpdir(), 'lockstep-writer-'));
   writeFileSync(join(scratch, 'file'), '');
-  fd = openDurably(join(scratch, 'file'));
+  opened = new DurableFile(new Files(scratch), 'file');
 });
 afterAll(() => {
-  closeSync(fd);
+  opened.close();
   rmSync(scratch, { recursive: true, force: true });
 });
 
@@ -22,7 +24,7 @@ interface Written {
   readonly error: Error | undefined;
 }
 
-function write(writer: Writer, file: number, bytes: Buffer, at = 0): Promise<Written> {
+function write(writer: Writer, file: DurableFile, bytes: Buffer, at = 0): Promise<Written> {
   return new Promise((resolve) => {
     let hasReturned = false;
     writer.write(file, bytes, at, (error) => resolve({ isAtOnce: !hasReturned, error }));
@@ -45,7 +47,7 @@ function onDisk(disk: { takes: number }): Writer {
 async function howMany(writer: Writer, count: number): Promise<number> {
   let atOnce = 0;
   for (let n = 0; n < count; n++)
-    if ((await write(writer, fd, Buffer.from('some bytes'))).isAtOnce) atOnce += 1;
+    if ((await write(writer, opened, Buffer.from('some bytes'))).isAtOnce) atOnce += 1;
   return atOnce;
 }
 
@@ -63,9 +65,9 @@ it('the disk writer writes a large buffer asynchronously, even on a fast disk', 
   const writer = onDisk({ takes: 0.2 });
   await howMany(writer, 50);
   const long = Buffer.alloc(2 ** 20, 'long');
-  expect(await write(writer, fd, long, 512)).toEqual({ isAtOnce: false, error: undefined });
+  expect(await write(writer, opened, long, 512)).toEqual({ isAtOnce: false, error: undefined });
   expect(readFileSync(join(scratch, 'file')).subarray(512).equals(long)).toBe(true);
-  expect(await write(writer, fd, Buffer.from('short'), 2)).toEqual({
+  expect(await write(writer, opened, Buffer.from('short'), 2)).toEqual({
     isAtOnce: true,
     error: undefined,
   });
@@ -74,11 +76,12 @@ it('the disk writer writes a large buffer asynchronously, even on a fast disk', 
 
 it('the disk writer reports errors from both synchronous and asynchronous writes', async () => {
   const writer = onDisk({ takes: 0.2 });
-  const readOnly = openSync(join(scratch, 'file'), 'r');
+  const fs = { ...realSystem.fs, openSync: (path: string) => realSystem.fs.openSync(path, 'r') };
+  const readOnly = new DurableFile(new Files(scratch, { ...realSystem, fs }), 'file');
   const first = await write(writer, readOnly, Buffer.from('x'));
   await howMany(writer, 50);
   const last = await write(writer, readOnly, Buffer.from('x'));
-  closeSync(readOnly);
+  readOnly.close();
   expect([first, last]).toMatchObject([
     { isAtOnce: false, error: { code: 'EBADF' } },
     { isAtOnce: true, error: { code: 'EBADF' } },

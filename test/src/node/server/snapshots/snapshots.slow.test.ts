@@ -61,7 +61,10 @@ function clusterOf(protocol: ProtocolName, boundaries: readonly string[] = []) {
           store.write(name, bytes, done),
         ],
         remove: (name, done) => {
-          const isNeeded = machines.folder(self).records.some(([, value]) => value.includes(name));
+          const isNeeded = machines
+            .disk(self)
+            .records()
+            .some(([, value]) => value.includes(name));
           expect(isNeeded, 'a chunk of the durable snapshot is deleted').toBe(false);
           own?.delete(name);
           store.remove(name, done);
@@ -425,16 +428,18 @@ describe('the chunks on the disk', () => {
     const follower = c.start();
     c.write(60);
     c.machines.run(100);
-    const { records, chunks } = c.machines.folder(follower);
-    const orphan = `0-${'0'.repeat(32)}`;
+    const { records, files } = c.machines.folder(follower);
+    const chunksIn = (names: Iterable<string>) =>
+      [...names].filter((name) => name.startsWith('chunk-'));
+    const orphan = `chunk-0-${'0'.repeat(32)}`;
     c.machines.replaceFolder(follower, {
       records,
-      chunks: new Map([...chunks, [orphan, Buffer.from('x')]]),
+      files: new Map([...files, [orphan, Buffer.from('x')]]),
     });
     c.machines.boot(follower);
     c.write(1);
     c.machines.run(1000);
-    expect([...c.machines.folder(follower).chunks.keys()]).toEqual([...chunks.keys()]);
+    expect(chunksIn(c.machines.folder(follower).files.keys())).toEqual(chunksIn(files.keys()));
   });
 
   it('two concurrent requests to store the same snapshot chunk cause only one disk write', () => {

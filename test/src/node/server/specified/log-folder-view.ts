@@ -8,7 +8,7 @@ import {
   seedOf,
   spaceFor,
 } from '../../../../../src/node/server/disk/records.ts';
-import { type Files, filesOf, type Image, imageOf } from './file-system.ts';
+import { type Files, filesOf, type Image, imageOf } from './folder-images.ts';
 
 export const STORE = 'a store';
 export const KEYS: readonly number[] = [1, 2, 3];

@@ -3,21 +3,28 @@
  * validates all steps.
  */
 import { crc32 } from 'node:zlib';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
+import { Files } from '../../../../../src/node/server/disk/files.ts';
 import { StoreError } from '../../../../../src/node/server/disk/identity.ts';
 import { LogDisk } from '../../../../../src/node/server/disk/log-disk.ts';
 import { BLOCK } from '../../../../../src/node/server/disk/records.ts';
+import {
+  type FileCall,
+  FOLDER,
+  SimulatedFileSystem,
+} from '../../../../../src/node/server/simulation/file-system.ts';
+import type { SimulatedFolder } from '../../../../../src/node/server/simulation/folder.ts';
 import type { Change } from '../../../../../src/node/server/world/world.ts';
 import { type Random, randomOf } from '../../../../../src/replica/random.ts';
 import { SEED } from '../../../../seed.ts';
 import {
   afterPowerFailure,
-  FOLDER,
-  fileSystem,
   filesOf,
+  folderOf,
   type Image,
+  imageNow,
   imageOf,
-} from './file-system.ts';
+} from './folder-images.ts';
 import {
   ABSENT,
   afterDamage,
@@ -29,19 +36,6 @@ import {
   viewOf,
 } from './log-folder-view.ts';
 import { expectValid, type Line } from './validate.ts';
-
-vi.mock('node:fs', async (original) => ({
-  ...(await original()),
-  ...(await import('./file-system.ts')).fileSystem.calls,
-}));
-vi.mock('node:fs/promises', async (original) => ({
-  ...(await original()),
-  ...(await import('./file-system.ts')).fileSystem.promises,
-}));
-vi.mock('node:timers/promises', () => ({ setTimeout: async () => {} }));
-
-beforeAll(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));
-afterAll(() => void vi.useRealTimers());
 
 /** A log has room for two blocks between its first and its last record. */
 const SIZE = 4 * BLOCK;
@@ -70,24 +64,64 @@ function changesOf(change: readonly number[]): readonly Change[] {
   );
 }
 
-/** Ends pending system calls in a random order, until `work` is done or none is left. */
-async function drive(random: Random, work?: Promise<unknown>): Promise<void> {
-  const { pending } = fileSystem;
-  const turn = (): Promise<boolean> => new Promise((resolve) => setImmediate(resolve, false));
-  const ends = work === undefined ? [] : [work.then(() => true)];
-  while (!(await Promise.race([...ends, turn()]))) {
-    if (pending.length === 0)
-      return expect(work, 'the code waits, but no system call is under way').toBeUndefined();
-    if (random.chance(0.2)) vi.runOnlyPendingTimers();
-    pending.splice(random.below(pending.length), 1)[0]?.();
+/** A process on a folder. The test ends its asynchronous calls in any order. */
+class Process {
+  /** Whether writes to logs reach only the cache, and report an error. */
+  isFailing = false;
+  readonly disk: LogDisk;
+  private readonly folder: SimulatedFolder;
+  private readonly changed: () => void;
+  private readonly pending: (() => void)[] = [];
+  private readonly timers: Set<() => void> = new Set();
+
+  constructor(image: Image, changed: () => void) {
+    [this.folder, this.changed] = [folderOf(image), changed];
+    const fs = new SimulatedFileSystem(this.folder, (call) => this.schedule(call));
+    const after = (milliseconds: number, f: () => void) => {
+      if (milliseconds === 0) this.pending.push(f);
+      else this.timers.add(f);
+      return () => void this.timers.delete(f);
+    };
+    const system = { fs, after, now: () => 0, syncsWrites: true };
+    this.disk = new LogDisk(new Files(FOLDER, system), STORE, SIZE);
+  }
+
+  get image(): Image {
+    return imageNow(this.folder);
+  }
+
+  /** Ends pending calls in a random order, until `work` is done or none is left. */
+  async drive(random: Random, work?: Promise<unknown>): Promise<void> {
+    const { pending, timers } = this;
+    const turn = (): Promise<boolean> => new Promise((resolve) => setImmediate(resolve, false));
+    const ends = work === undefined ? [] : [work.then(() => true)];
+    while (!(await Promise.race([...ends, turn()]))) {
+      if (pending.length === 0)
+        return expect(work, 'the code waits, but no system call is under way').toBeUndefined();
+      if (random.chance(0.2)) for (const f of [...timers]) if (timers.delete(f)) f();
+      pending.splice(random.below(pending.length), 1)[0]?.();
+    }
+  }
+
+  private schedule(call: FileCall): void {
+    const end = (): void => {
+      if (this.isFailing && call.kind === 'write' && call.name !== 'mark')
+        return call.answer(new Error('EIO'));
+      call.perform();
+      if (call.kind !== 'read') this.changed();
+      call.answer();
+    };
+    if (call.kind !== 'read') this.changed();
+    if (call.isBlocking) end();
+    else this.pending.push(end);
   }
 }
 
 async function run(image: Image, script: Script, random: Random): Promise<readonly Step[]> {
   const steps: Step[] = [];
-  const log = (line: Line): void => void steps.push({ line, image: fileSystem.image });
-  fileSystem.mount(image, () => log({ action: 'SystemCall' }));
-  const disk = new LogDisk(FOLDER, STORE, SIZE);
+  const log = (line: Line): void => void steps.push({ line, image: process.image });
+  const process: Process = new Process(image, () => log({ action: 'SystemCall' }));
+  const { disk } = process;
   try {
     const texts = new Map(disk.read().map(([key, text]) => [key.index, text]));
     log({ action: 'Start', values: KEYS.map((k) => numberOf(texts.get(k))) });
@@ -101,15 +135,15 @@ async function run(image: Image, script: Script, random: Random): Promise<readon
       log({ action: 'Submit', change });
       disk.write(changesOf(change), (error) => {
         if (error === undefined) log({ action: 'Acknowledge' });
-        else if (!fileSystem.isFailing) reject(error);
+        else if (!process.isFailing) reject(error);
         resolve();
       });
     });
   for (const next of script) {
-    if (next === 'fail') fileSystem.isFailing = true;
-    else await drive(random, next === 'settle' ? undefined : write(next));
+    if (next === 'fail') process.isFailing = true;
+    else await process.drive(random, next === 'settle' ? undefined : write(next));
   }
-  await drive(random, disk.closed());
+  await process.drive(random, disk.closed());
   return steps;
 }
 
@@ -142,10 +176,10 @@ class CrashTree {
    * before.
    */
   async grow(scripts: readonly Script[]): Promise<void> {
-    fileSystem.mount(imageOf([]), () => {});
-    await drive(this.random, new LogDisk(FOLDER, STORE, SIZE).begin());
-    this.log({ action: 'Restart' }, fileSystem.image);
-    await this.explore(fileSystem.image, scripts);
+    const first = new Process(imageOf([]), () => {});
+    await first.drive(this.random, first.disk.begin());
+    this.log({ action: 'Restart' }, first.image);
+    await this.explore(first.image, scripts);
   }
 
   private async explore(start: Image, [script = [], ...later]: readonly Script[]): Promise<void> {

@@ -1,0 +1,143 @@
+import { constants } from 'node:fs';
+import { closeQuietly, type Files, hasCode, PORTION } from './files.ts';
+import type { FileId, System } from './system.ts';
+import { asError } from './tasks.ts';
+
+type Written = (error?: Error) => void;
+
+const EXACT = { bigint: true } as const;
+
+/** An open file in which every write is durable. */
+export class DurableFile {
+  readonly fd: number;
+  /** The size when the file was opened, in bytes. */
+  readonly size: number;
+  private readonly id: FileId;
+  private readonly path: string;
+  private readonly system: System;
+
+  constructor(files: Files, name: string) {
+    const { fs, syncsWrites } = files.system;
+    [this.path, this.system] = [files.path(name), files.system];
+    this.fd = fs.openSync(this.path, constants.O_RDWR | (syncsWrites ? constants.O_DSYNC : 0));
+    try {
+      const found = fs.fstatSync(this.fd, EXACT);
+      [this.id, this.size] = [found, Number(found.size)];
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  /** Blocks until the bytes are durable. */
+  writeAtOnce(bytes: Buffer, at: number): void {
+    const { fs, syncsWrites } = this.system;
+    for (let done = 0; done < bytes.length; )
+      done += fs.writeSync(this.fd, bytes, done, bytes.length - done, at + done);
+    if (!syncsWrites) fs.fsyncSync(this.fd);
+  }
+
+  /** Writes the bytes in portions, and calls `done` when they are durable. */
+  write(bytes: Buffer, at: number, done: Written): void {
+    const { fs, syncsWrites } = this.system;
+    fs.write(this.fd, bytes, 0, Math.min(bytes.length, PORTION), at, (error, written = 0) => {
+      if (error) done(error);
+      else if (written < bytes.length) this.write(bytes.subarray(written), at + written, done);
+      else if (syncsWrites) done();
+      else fs.fsync(this.fd, (failed) => done(failed ?? undefined));
+    });
+  }
+
+  /**
+   * Returns an error unless this file is still the one at its path. Writes to a file that was
+   * deleted, moved or replaced succeed, but the next start would not find them.
+   */
+  checkPlaceAtOnce(): Error | undefined {
+    try {
+      return this.placeError(undefined, this.system.fs.statSync(this.path, EXACT));
+    } catch (error) {
+      return this.placeError(asError(error));
+    }
+  }
+
+  /** Like `checkPlaceAtOnce`, without blocking. */
+  checkPlace(done: Written): void {
+    this.system.fs.stat(this.path, EXACT, (error, found) => done(this.placeError(error, found)));
+  }
+
+  close(): void {
+    closeQuietly(this.fd, this.system.fs);
+  }
+
+  private placeError(error: Error | null | undefined, found?: FileId): Error | undefined {
+    if (error && !hasCode(error, 'ENOENT', 'ENOTDIR')) return error;
+    if (found?.ino === this.id.ino && found.dev === this.id.dev) return undefined;
+    const message = `${this.path} was deleted, moved or replaced while the server was running`;
+    // The monitor recognizes a failure of the disk by this property.
+    return Object.assign(new Error(message), { syscall: 'stat' });
+  }
+}
+
+/** Writes up to this many bytes take about equally long. */
+const SHORT = 2 ** 16;
+/** A disk counts as fast if a short write takes fewer milliseconds than this. */
+const QUICK = 4;
+/** The weight of the latest write in the moving average of the latency. */
+const WEIGHT = 0.1;
+
+/**
+ * Writes synchronously while the disk is fast, because handing a write to another thread would take
+ * as long as the write itself. On a slow disk it writes asynchronously, so that the server stays
+ * responsive.
+ */
+export class Writer {
+  /**
+   * Whether writes may be synchronous. If the disk stalls during such a write, the whole process
+   * stands still.
+   */
+  mayBlock = true;
+  /**
+   * The average latency of a short write, in milliseconds. The disk is assumed to be slow at first.
+   */
+  private pace = 2 * QUICK;
+  private readonly now: () => number;
+
+  /** @param now a monotonic clock, in milliseconds */
+  constructor(now: () => number) {
+    this.now = now;
+  }
+
+  /**
+   * Calls `done` when the bytes are durable, possibly before it returns. The write fails if the
+   * file had left its path before.
+   */
+  write(file: DurableFile, bytes: Buffer, at: number, done: Written): void {
+    if (bytes.length > SHORT)
+      return file.write(bytes, at, (error) => (error ? done(error) : file.checkPlace(done)));
+    const began = this.now();
+    const ended: Written = (error) => {
+      this.pace += WEIGHT * (this.now() - began - this.pace);
+      done(error);
+    };
+    if (!this.mayBlock || this.pace >= QUICK) return writeAndCheck(file, bytes, at, ended);
+    try {
+      file.writeAtOnce(bytes, at);
+    } catch (error) {
+      return ended(asError(error));
+    }
+    ended(file.checkPlaceAtOnce());
+  }
+}
+
+/** The two calls overlap, because a second trip to the thread pool would delay every write. */
+function writeAndCheck(file: DurableFile, bytes: Buffer, at: number, done: Written): void {
+  let pending = 2;
+  let failure: Error | undefined;
+  const ended: Written = (error) => {
+    failure ??= error;
+    pending -= 1;
+    if (pending === 0) done(failure);
+  };
+  file.write(bytes, at, ended);
+  file.checkPlace(ended);
+}
