@@ -154,7 +154,7 @@ describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handl
     expect(messages).toBeGreaterThanOrEqual(100_000);
     // The test would also pass if every message were refused. Only pull requests are always
     // accepted.
-    expect([counts.accepted.size, counts.refused.size]).toEqual([10, 9]);
+    expect([counts.accepted.size, counts.refused.size]).toEqual([11, 10]);
     for (const count of [...counts.accepted.values(), ...counts.refused.values()])
       expect(count).toBeGreaterThan(numRuns / 200);
   });
