@@ -40,6 +40,13 @@ function keysOfArray(x: object): readonly (string | symbol)[] {
   return ownKeys(list).filter((key) => typeof key === 'symbol' || !/^(\d+|length)$/.test(key));
 }
 
+const timeOf = (x: object): readonly unknown[] => [asGiven<Date>(x).getTime()];
+
+/** Listing all keys of a `Date` takes longer than saving it, so only a subclass pays for that. */
+function keysOfDate(x: object): readonly (string | symbol)[] {
+  return x.constructor === Date ? Object.keys(x) : ownKeys(x);
+}
+
 function bytesOf(x: object): readonly unknown[] {
   const bytes = ArrayBuffer.isView(x)
     ? Buffer.from(x.buffer, x.byteOffset, x.byteLength)
@@ -68,7 +75,7 @@ function builtInForm(x: object): Form | undefined {
   if (Array.isArray(x)) return ARRAY;
   if (types.isMap(x)) return { kind: 'map', items: iterated, keys: ownKeys };
   if (types.isSet(x)) return { kind: 'set', items: iterated, keys: ownKeys };
-  if (types.isDate(x)) return { kind: 'list', items: (date) => [Number(date)], keys: ownKeys };
+  if (types.isDate(x)) return { kind: 'list', items: timeOf, keys: keysOfDate };
   if (types.isRegExp(x)) return { kind: 'list', items: (text) => [String(text)], keys: ownKeys };
   if (ArrayBuffer.isView(x) || types.isAnyArrayBuffer(x))
     return { kind: 'list', items: bytesOf, keys: none };

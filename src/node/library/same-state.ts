@@ -135,7 +135,8 @@ class Comparison {
       const loss = this.at(key, value, Reflect.get(theirs, key));
       if (loss !== undefined) return loss;
     }
-    if (this.isChanged) return undefined;
+    // Listing keys is slow, and the defaults of `decode` are not properties of lists.
+    if (this.isChanged || form.kind === 'list') return undefined;
     const keys = form.keys(theirs);
     this.isChanged =
       keys.length > defined &&
