@@ -36,6 +36,15 @@ const LARGE = 128;
 const DIFFERENT = 'is different after encode and decode';
 const ADVICE = 'Use ordinary properties and methods, or give the codec a function `contents`';
 
+function areSameNames(ours: readonly unknown[], theirs: readonly unknown[]): boolean {
+  return (
+    ours.length === theirs.length &&
+    ours.every(
+      (key, n) => key === theirs[n] && (typeof key === 'string' || typeof key === 'number'),
+    )
+  );
+}
+
 class Comparison {
   /** Whether the copy has further properties, or lists a map or a set in another order. */
   isChanged = false;
@@ -146,6 +155,12 @@ class Comparison {
 
   private items({ kind, items }: Form, a: object, b: object): Loss | undefined {
     if (kind === 'object') return undefined;
+    if (a instanceof Map && b instanceof Map) {
+      // This common case needs no pairs, which would keep the garbage collector busy.
+      const keys = [...a.keys()];
+      if (areSameNames(keys, [...b.keys()]))
+        return this.named(keys, [...a.values()], [...b.values()]);
+    }
     const ours = items(a);
     const listed = items(b);
     if (ours.length !== listed.length) return this.lost();
@@ -155,6 +170,14 @@ class Comparison {
         kind === 'map'
           ? this.entries(n, asGiven(ours[n]), asGiven(theirs[n]))
           : this.at(n, ours[n], theirs[n]);
+      if (loss !== undefined) return loss;
+    }
+    return undefined;
+  }
+
+  private named(keys: readonly Key[], ours: unknown[], theirs: unknown[]): Loss | undefined {
+    for (let n = 0; n < keys.length; n++) {
+      const loss = this.at(keys[n] ?? n, ours[n], theirs[n]);
       if (loss !== undefined) return loss;
     }
     return undefined;
