@@ -1,28 +1,30 @@
 import { constants } from 'node:fs';
-import { closeQuietly, type Files, hasCode, PORTION } from './files.ts';
-import type { FileId, System } from './system.ts';
+import { closeQuietly, type Files, PORTION } from './files.ts';
+import { EXACT, Place } from './place.ts';
+import type { System } from './system.ts';
 import { asError } from './tasks.ts';
 
 type Written = (error?: Error) => void;
-
-const EXACT = { bigint: true } as const;
 
 /** An open file in which every write is durable. */
 export class DurableFile {
   readonly fd: number;
   /** The size when the file was opened, in bytes. */
   readonly size: number;
-  private readonly id: FileId;
-  private readonly path: string;
+  readonly place: Place;
   private readonly system: System;
 
   constructor(files: Files, name: string) {
     const { fs, syncsWrites } = files.system;
-    [this.path, this.system] = [files.path(name), files.system];
-    this.fd = fs.openSync(this.path, constants.O_RDWR | (syncsWrites ? constants.O_DSYNC : 0));
+    this.system = files.system;
+    this.fd = fs.openSync(
+      files.path(name),
+      constants.O_RDWR | (syncsWrites ? constants.O_DSYNC : 0),
+    );
     try {
       const found = fs.fstatSync(this.fd, EXACT);
-      [this.id, this.size] = [found, Number(found.size)];
+      this.size = Number(found.size);
+      this.place = new Place(files, name, found);
     } catch (error) {
       this.close();
       throw error;
@@ -48,33 +50,8 @@ export class DurableFile {
     });
   }
 
-  /**
-   * Returns an error unless this file is still the one at its path. Writes to a file that was
-   * deleted, moved or replaced succeed, but the next start would not find them.
-   */
-  checkPlaceAtOnce(): Error | undefined {
-    try {
-      return this.placeError(undefined, this.system.fs.statSync(this.path, EXACT));
-    } catch (error) {
-      return this.placeError(asError(error));
-    }
-  }
-
-  /** Like `checkPlaceAtOnce`, without blocking. */
-  checkPlace(done: Written): void {
-    this.system.fs.stat(this.path, EXACT, (error, found) => done(this.placeError(error, found)));
-  }
-
   close(): void {
     closeQuietly(this.fd, this.system.fs);
-  }
-
-  private placeError(error: Error | null | undefined, found?: FileId): Error | undefined {
-    if (error && !hasCode(error, 'ENOENT', 'ENOTDIR')) return error;
-    if (found?.ino === this.id.ino && found.dev === this.id.dev) return undefined;
-    const message = `${this.path} was deleted, moved or replaced while the server was running`;
-    // The monitor recognizes a failure of the disk by this property.
-    return Object.assign(new Error(message), { syscall: 'stat' });
   }
 }
 
@@ -113,7 +90,7 @@ export class Writer {
    */
   write(file: DurableFile, bytes: Buffer, at: number, done: Written): void {
     if (bytes.length > SHORT)
-      return file.write(bytes, at, (error) => (error ? done(error) : file.checkPlace(done)));
+      return file.write(bytes, at, (error) => (error ? done(error) : file.place.check(done)));
     const began = this.now();
     const ended: Written = (error) => {
       this.pace += WEIGHT * (this.now() - began - this.pace);
@@ -125,7 +102,7 @@ export class Writer {
     } catch (error) {
       return ended(asError(error));
     }
-    ended(file.checkPlaceAtOnce());
+    ended(file.place.checkAtOnce());
   }
 }
 
@@ -139,5 +116,5 @@ function writeAndCheck(file: DurableFile, bytes: Buffer, at: number, done: Writt
     if (pending === 0) done(failure);
   };
   file.write(bytes, at, ended);
-  file.checkPlace(ended);
+  file.place.check(ended);
 }

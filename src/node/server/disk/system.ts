@@ -8,13 +8,18 @@ export interface FileId {
   readonly ino: bigint;
 }
 
+export interface Status extends FileId {
+  /** The time of the last change. For a folder, that includes every change of its names. */
+  readonly ctimeNs: bigint;
+}
+
 /** The functions of `node:fs` that the log and the chunks use. */
 export interface FileSystem {
   readdirSync(folder: string): string[];
   existsSync(path: string): boolean;
   openSync(path: string, flags: 'r' | number): number;
   closeSync(fd: number): void;
-  statSync(path: string, options: { bigint: true }): FileId;
+  statSync(path: string, options: { bigint: true }): Status;
   fstatSync(fd: number, options: { bigint: true }): FileId & { readonly size: bigint };
   readSync(fd: number, into: Buffer, from: number, length: number, at: number): number;
   writeSync(fd: number, bytes: Buffer, from: number, length: number, at: number): number;
@@ -22,7 +27,7 @@ export interface FileSystem {
   unlinkSync(path: string): void;
 
   open(path: string, flags: 'r' | 'w', mode: number, done: Callback<number>): void;
-  stat(path: string, options: { bigint: true }, done: Callback<FileId>): void;
+  stat(path: string, options: { bigint: true }, done: Callback<Status>): void;
   read(fd: number, into: Buffer, from: 0, length: number, at: number, done: Callback<number>): void;
   readFile(path: string, done: Callback<Buffer>): void;
   write(

@@ -1,6 +1,6 @@
 import { constants } from 'node:fs';
 import { basename } from 'node:path';
-import type { FileId, FileSystem } from '../disk/system.ts';
+import type { FileId, FileSystem, Status } from '../disk/system.ts';
 import { asError, type Callback } from '../disk/tasks.ts';
 import { SimulatedFile, type SimulatedFolder } from './folder.ts';
 
@@ -42,6 +42,8 @@ export class SimulatedFileSystem implements FileSystem {
   private readonly descriptors: Map<number, Descriptor> = new Map();
   private readonly inodes: WeakMap<SimulatedFile, bigint> = new WeakMap();
   private numbers = 0;
+  /** The folder's timestamp, which counts the changes of its names. */
+  private changed = 1n;
 
   /** @param schedule decides when and how each call ends */
   constructor(folder: SimulatedFolder, schedule: (call: FileCall) => void) {
@@ -59,7 +61,10 @@ export class SimulatedFileSystem implements FileSystem {
   openSync(path: string, flags: 'r' | 'w' | number): number {
     const names = this.names();
     const name = path === FOLDER ? '' : basename(path);
-    if (flags === 'w') names.set(name, new SimulatedFile());
+    if (flags === 'w') {
+      names.set(name, new SimulatedFile());
+      this.changed += 1n;
+    }
     const file = name === '' ? undefined : this.fileAt(path);
     const syncsWrites = typeof flags === 'number' && (flags & constants.O_DSYNC) !== 0;
     this.descriptors.set(++this.numbers, { name, file, syncsWrites });
@@ -70,8 +75,10 @@ export class SimulatedFileSystem implements FileSystem {
     if (!this.descriptors.delete(fd)) throw systemError('EBADF', fd);
   }
 
-  statSync(path: string): FileId {
-    return this.idOf(this.fileAt(path));
+  statSync(path: string): Status {
+    if (this.folder.isDeleted) throw systemError('ENOENT', path);
+    const id = path === FOLDER ? { dev: 0n, ino: 0n } : this.idOf(this.fileAt(path));
+    return { ...id, ctimeNs: this.changed };
   }
 
   fstatSync(fd: number): FileId & { readonly size: bigint } {
@@ -102,7 +109,7 @@ export class SimulatedFileSystem implements FileSystem {
     this.begin({ kind, name: basename(path) }, () => this.openSync(path, flags), done);
   }
 
-  stat(path: string, _options: object, done: Callback<FileId>): void {
+  stat(path: string, _options: object, done: Callback<Status>): void {
     this.begin({ kind: 'read', name: basename(path) }, () => this.statSync(path), done);
   }
 
@@ -197,6 +204,7 @@ export class SimulatedFileSystem implements FileSystem {
 
   private move(from: string, to?: string): void {
     const file = this.fileAt(from);
+    this.changed += 1n;
     this.names().delete(basename(from));
     if (to !== undefined) this.names().set(basename(to), file);
   }

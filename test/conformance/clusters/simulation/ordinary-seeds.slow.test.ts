@@ -6,8 +6,8 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { Backups } from '../../../../conformance/clusters/simulation/backups.ts';
 import { simulate } from '../../../../conformance/clusters/simulation/run.ts';
 import { Sender } from '../../../../src/node/library/sender.ts';
-import { DurableFile } from '../../../../src/node/server/disk/durable-file.ts';
 import { Files } from '../../../../src/node/server/disk/files.ts';
+import { Place } from '../../../../src/node/server/disk/place.ts';
 import type { Task } from '../../../../src/node/server/disk/tasks.ts';
 import { Directory } from '../../../../src/node/server/membership/directory.ts';
 import { SimulatedDisk } from '../../../../src/node/server/simulation/disk.ts';
@@ -105,7 +105,7 @@ function logGoesEarly() {
 const skipsSync = (kind: string) => () => insteadOfSync(kind, function* () {});
 
 function placeIsNotChecked() {
-  vi.spyOn(DurableFile.prototype, 'checkPlace').mockImplementation((done) => done());
+  vi.spyOn(Place.prototype, 'check').mockImplementation((done) => done());
 }
 
 function firstAddressStays() {

@@ -1,6 +1,7 @@
 import { chmodSync, cpSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   type DataFolder,
@@ -54,12 +55,16 @@ describe.each([
     ['the folder is replaced by its copy', () => replace(folder)],
   ])('fails after %s', async (_, lose) => {
     // The disk seems fast, so that the writer blocks if it may.
-    vi.spyOn(realSystem, 'now').mockReturnValue(0);
+    const now = vi.spyOn(realSystem, 'now').mockReturnValue(0);
     const data = await opened();
     if (!mayBlock) data.disk.neverBlock();
     data.disk.read();
     await expect.poll(() => readdirSync(folder)).toContain('log-2');
-    for (let n = 0; n < 10; n++) expect((await write(data, value))[0]).toBeUndefined();
+    for (let n = 0; n < 10; n++) {
+      // The folder's timestamp must really be old when the disk begins to trust it.
+      if (n === 5) now.mockReturnValue(await sleep(30, 30));
+      expect((await write(data, value))[0]).toBeUndefined();
+    }
     lose();
     expect(await write(data, value)).toEqual([
       `${log()} was deleted, moved or replaced while the server was running`,

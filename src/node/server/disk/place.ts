@@ -1,0 +1,91 @@
+import { type Files, hasCode } from './files.ts';
+import type { FileId, Status } from './system.ts';
+import { asError } from './tasks.ts';
+
+/**
+ * Checks that an open file is still the one at its path. Writes to a file that was deleted, moved
+ * or replaced succeed, but the next start would not find them.
+ *
+ * Since Linux 6.13, a `stat` of the file makes its next write update the inode, which takes much
+ * longer. So the file is examined only if its folder has changed, or may have changed.
+ */
+
+export const EXACT = { bigint: true } as const;
+
+/** Changes that are this many milliseconds apart get different timestamps. */
+const TICK = 20;
+const SECOND = 1_000_000_000n;
+
+function isSameFile(a: FileId | undefined, b: FileId): boolean {
+  return a?.ino === b.ino && a.dev === b.dev;
+}
+
+/** A state of the folder, and the time at which it was first seen. */
+interface Seen {
+  readonly status: Status;
+  readonly since: number;
+}
+
+export class Place {
+  private readonly files: Files;
+  private readonly path: string;
+  private readonly id: FileId;
+  private seen: Seen | undefined;
+  /** While the folder is in this state, the file is in its place. */
+  private trusted: Seen | undefined;
+
+  constructor(files: Files, name: string, id: FileId) {
+    [this.files, this.path, this.id] = [files, files.path(name), id];
+  }
+
+  /** Returns an error if the file has left its place. */
+  checkAtOnce(): Error | undefined {
+    const { fs, folder } = this.files;
+    try {
+      const settled = this.settled(fs.statSync(folder, EXACT));
+      if (settled !== undefined && settled === this.trusted) return undefined;
+      return this.compare(fs.statSync(this.path, EXACT), settled);
+    } catch (error) {
+      return this.explain(asError(error));
+    }
+  }
+
+  /** Like `checkAtOnce`, without blocking. */
+  check(done: (error?: Error) => void): void {
+    const { fs, folder } = this.files;
+    fs.stat(folder, EXACT, (error, status) => {
+      if (error) return done(this.explain(error));
+      const settled = status && this.settled(status);
+      if (settled !== undefined && settled === this.trusted) return done();
+      fs.stat(this.path, EXACT, (failure, found) =>
+        done(failure ? this.explain(failure) : this.compare(found, settled)),
+      );
+    });
+  }
+
+  /** Returns the folder's state, if any further change will give it another timestamp. */
+  private settled(status: Status): Seen | undefined {
+    const now = this.files.system.now();
+    const known = this.seen?.status;
+    if (this.seen === undefined || !isSameFile(known, status) || known?.ctimeNs !== status.ctimeNs)
+      this.seen = { status, since: now };
+    // Some file systems store only whole seconds.
+    return now - this.seen.since >= TICK && status.ctimeNs % SECOND !== 0n ? this.seen : undefined;
+  }
+
+  private compare(found: FileId | undefined, settled: Seen | undefined): Error | undefined {
+    if (!isSameFile(found, this.id)) return this.lost();
+    this.trusted = settled;
+    return undefined;
+  }
+
+  private explain(error: Error): Error {
+    return hasCode(error, 'ENOENT', 'ENOTDIR') ? this.lost() : error;
+  }
+
+  private lost(): Error {
+    const message = `${this.path} was deleted, moved or replaced while the server was running`;
+    // The monitor recognizes a failure of the disk by this property.
+    return Object.assign(new Error(message), { syscall: 'stat' });
+  }
+}
