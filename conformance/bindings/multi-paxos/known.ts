@@ -60,7 +60,7 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
         'withCaughtUp-compare-v8zdz',
       ]),
       {
-        id: 'Propose-no-operand-km5x6',
+        id: 'Propose-no-operand-i5gxh',
         reason: 'Without `alpha`, the comparison is with NaN and is always false.',
       },
       {
@@ -85,7 +85,7 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
         'The early return only saves time. The rest of the function computes an equal result.',
         [
           'ChangeSlots-no-guard-2q75y',
-          'Electorates-no-guard-e0jgx',
+          'Electorates-no-guard-1ez2i',
           'Put-no-guard-78u0j',
           'Highest-no-guard-kfb5x',
         ],
@@ -97,7 +97,7 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
         'whyNotNow-off-by-one-7h2ln',
       ]),
       {
-        id: 'VotersAt-no-bound-snxjk',
+        id: 'VotersAt-no-bound-rhjwc',
         reason:
           "For every slot up to the snapshot's, `Newest` returns the members of the snapshot.",
       },
@@ -112,7 +112,7 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
         'The swapped stages commute. Only the order of the messages changes, and the network may reorder them anyway.',
         [
           'handle-swap-stages-k1m6a',
-          'receive-swap-stages-v2fpt',
+          'receive-swap-stages-d8rxt',
           'actionsForEvent-swap-stages-z74ti',
           'actionsForEvent-swap-stages-0t230',
           'actionsForEvent-swap-stages-wae1s',
@@ -149,7 +149,7 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
         reason:
           'The mutant also offers `Phase1a` for a HandOver message, and a replica may start a ballot at any time.',
       },
-      { id: 'multiPaxosSnapshotsStep-keep-field-4vlth', reason: OFFERED_EVENTS },
+      { id: 'multiPaxosSnapshotsStep-keep-field-4stgd', reason: OFFERED_EVENTS },
       {
         id: 'BecomeLeader-no-guard-5ixll',
         reason:

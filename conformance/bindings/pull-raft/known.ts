@@ -36,7 +36,7 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
           'The actions only ask for an index that the second log has, but callers of IsHeld may not.',
       },
       {
-        id: 'StepDown-no-operand-5y96e',
+        id: 'StepDown-no-operand-fpz8k',
         reason:
           'A member has no position for itself, unless it receives a heartbeat in its own name.',
       },
@@ -46,7 +46,7 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
           'The highest index that a majority has reported in a term belongs to an entry of that term.',
       },
       {
-        id: 'GetMore-no-guard-8wyni',
+        id: 'GetMore-no-guard-h9uqt',
         reason:
           'If cursors are turned off in a model, no member gets one, so the next guard refuses.',
       },
@@ -84,14 +84,9 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
           'If one majority needs no common member, the other cannot need more than all of them, so the result is false either way.',
       },
       ...alike('The end of a slice is cut to the length of the log anyway.', [
-        'pullEntriesResponse-no-bound-gjshf',
-        'pullEntriesResponse-off-by-one-a2b9x',
-        'pullEntriesResponse-off-by-one-3aurn',
+        'pullEntriesResponse-no-bound-w0eij',
+        'pullEntriesResponse-off-by-one-ammtf',
       ]),
-      {
-        id: 'Reconfigure-same-field-qfhus',
-        reason: 'ConfigIsHeld requires that the configuration already has the current term.',
-      },
       ...alike('One of the two logs has an entry at that index, and Holds is then symmetric.', [
         'Pull-swap-arguments-fnmqf',
         'Rollback-swap-arguments-1xuwa',
@@ -134,7 +129,7 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       ...alike(
         'It changes only which sync source a member chooses, and the specification allows any. sources.test.ts tests the choice.',
         [
-          'receiveEntries-no-operand-7e0se',
+          'receiveEntries-no-operand-j3x8e',
           'receiveEntries-no-operand-3rjkt',
           'receiveHeartbeat-no-operand-0qwal',
           'receiveHeartbeat-no-operand-i9typ',
@@ -142,7 +137,7 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       ),
       ...alike(
         'It matters if logs diverge in a chain. A query then waits longer, which the specification allows. sources.test.ts tests that.',
-        ['mayWait-no-operand-dcs89', 'mayWait-no-operand-lgw48'],
+        ['mayWait-no-operand-2a8iv', 'mayWait-no-operand-dc7a6'],
       ),
       {
         id: 'EntryAt-no-guard-xb1q5',

@@ -93,11 +93,11 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
       ]),
       ...alike('At most one of the two stages is enabled, and neither enables the other.', [
         'answerReads-swap-stages-2cnov',
-        'followUp-swap-stages-pplf8',
+        'receiveReply-swap-stages-jgv0t',
         'receive-swap-stages-cc571',
         'read-swap-stages-mxxfy',
         'heartbeat-swap-stages-7j3i2',
-        'actionsForEvent-swap-stages-qxzgq',
+        'actionsForEvent-swap-stages-1ji92',
       ]),
       ...alike(
         'The mutant only changes when the empty field `extended` is created. Reads and chunks create it when they need it.',
@@ -113,7 +113,7 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
     surviving: [
       ...alike(
         'The specification allows both orders. They differ in the commit index that a request carries, if the same event commits.',
-        ['propose-swap-stages-9kd4e', 'receive-swap-stages-kvtr3'],
+        ['propose-swap-stages-90kaa', 'receiveReply-swap-stages-m0p9x'],
       ),
       {
         id: 'settle-swap-stages-s7k39',
@@ -132,11 +132,6 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
         reason: 'The specification does not condense the state machine. The snapshot tests do.',
       },
       { id: 'isBetweenServers-no-operand-gn3kq', reason: NOBODY },
-      {
-        id: 'entryLimits-compare-jz0mr',
-        reason:
-          'The models then never limit the entries of a heartbeat, so they only check fewer events.',
-      },
     ],
   },
 };

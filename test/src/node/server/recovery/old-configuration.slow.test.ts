@@ -67,7 +67,7 @@ describe('a former only voter, restored from a backup', () => {
     boot(cluster, (envelope) => isLossy && envelope.includes('ConfigRequest'));
     cluster.run(ELECTION);
     expect(cluster.servers.get('n1')?.status().groups[0]).toMatchObject({
-      commit: 2,
+      commit: 4,
       voters: ['n1'],
     });
     cluster.cut.add('n1');
