@@ -28,11 +28,11 @@ export {
 } from './loader/find-bindings.ts';
 export { importBindings } from './loader/import-bindings.ts';
 export { importFile } from './loader/import-file.ts';
-export { outdatedBuilds } from './loader/outdated-builds.ts';
-export { importsIn, type Resolve, resolverFor } from './loader/resolve.ts';
+export { importsIn, type Resolve, Resolver } from './loader/resolve.ts';
 export { nearestTsconfig } from './loader/tsconfig.ts';
 export { acceptanceOf } from './project/acceptance.ts';
 export { callersOf, withPlaces } from './project/binding-errors.ts';
+export { builtGaps } from './project/built-code.ts';
 export {
   bindingsIn,
   type Catalogue,

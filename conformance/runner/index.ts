@@ -12,7 +12,14 @@ export {
 export { Unfinished } from './adapters/model/graph.ts';
 export { LiveModel } from './adapters/model/model.ts';
 export { isOverEmptySet, possibleLabels } from './adapters/model/names.ts';
-export { gapsOf, type Limit, type Limited, limitNotes, limitsOf } from './check/limits.ts';
+export {
+  gapsOf,
+  type Limit,
+  type Limited,
+  limitNotes,
+  limitOfGap,
+  limitsOf,
+} from './check/limits.ts';
 export { actionText, callText } from './compare/action-text.ts';
 export {
   type Abstraction,

@@ -51,7 +51,6 @@ export {
   type TraceReport,
   withoutReport,
 } from './conform/model-report.ts';
-export { outdatedLimit } from './conform/outdated.ts';
 export { isExample, sameBug } from './conform/same-bug.ts';
 export { untakenIn } from './conform/untaken.ts';
 export { conformVerdict } from './conform/verdict.ts';

@@ -20,9 +20,10 @@ import {
   usualModels,
   type Watcher,
 } from '../../mutation/index-node.ts';
-import { type AnyBinding, type Limit, titleOf } from '../../runner/index.ts';
+import { type AnyBinding, type Limit, limitOfGap, titleOf } from '../../runner/index.ts';
 import {
   acceptanceOf,
+  builtGaps,
   hostedExplorer,
   isBindingFile,
   isChild,
@@ -35,12 +36,7 @@ import {
 } from '../../runner/index-node.ts';
 import { counted } from '../../support/index.ts';
 import { inOrder, shellLine, withAbortSignal } from '../../support/index-node.ts';
-import {
-  catalogueFor,
-  chooseModels,
-  outdatedLimit,
-  withChosenModels,
-} from '../../workflows/index.ts';
+import { catalogueFor, chooseModels, withChosenModels } from '../../workflows/index.ts';
 import { statusLine } from '../print/progress.ts';
 import type { Host, Io } from '../shared/host.ts';
 import type { beginShare } from '../shared/shards.ts';
@@ -222,29 +218,25 @@ async function runBindingFile(
   };
   const files = request.files?.map((one) => resolve(realpathSync(cwd), one));
   const result = await runGenerated([target], { ...request, files, choice }, JUDGE, watcher);
-  const outdated = outdatedLimit(cwd);
-  // The mutants run in copies, whose times say nothing.
-  const limited = (result.limited ?? []).map((one) => ({
-    ...one,
-    limits: one.limits
-      .map((limit) =>
-        atBinding(
-          limit,
-          native.find((binding) => titleOf(binding) === one.binding),
-          cwd,
-        ),
-      )
-      .concat(outdated ?? []),
-  }));
+  const limited = (result.limited ?? []).map((one) => {
+    const binding = native.find((own) => titleOf(own) === one.binding);
+    return binding === undefined ? one : { ...one, limits: ownLimits(one.limits, binding, cwd) };
+  });
   return { ...result, limited, files: request.files, foreign: foreign.map(titleOf) };
 }
 
-/** The check ran in a copy, but a gap must be accepted in the user's own file. */
-function atBinding(limit: Limit, binding: AnyBinding | undefined, cwd: string): Limit {
-  const { gap } = limit;
-  if (gap === undefined || binding === undefined) return limit;
+/**
+ * The check ran in a copy. But a gap must be accepted in the user's own file, and only the project
+ * shows which code is built.
+ */
+function ownLimits(limits: readonly Limit[], binding: AnyBinding, cwd: string): readonly Limit[] {
   const { where } = acceptanceOf(binding, cwd);
-  return { ...limit, gap: { ...gap, acceptance: { ...gap.acceptance, where } } };
+  const moved = limits.map(({ gap, ...limit }) =>
+    gap === undefined
+      ? limit
+      : { ...limit, gap: { ...gap, acceptance: { ...gap.acceptance, where } } },
+  );
+  return [...moved, ...builtGaps(binding, {}, cwd).map(limitOfGap)];
 }
 
 /**

@@ -11,8 +11,8 @@ import {
   importsIn,
   isLive,
   pathsOf,
+  Resolver,
   readsData,
-  resolverFor,
   type Selected,
 } from '../../runner/index-node.ts';
 import { groupBy } from '../../support/index.ts';
@@ -68,7 +68,7 @@ export function readByModels(
 export async function readByCode(cwd: string, path: string): Promise<Read> {
   const entry = resolve(cwd, path);
   if (entry.endsWith('.json') || !isRegularFile(entry)) return { files: [entry], unknown: [] };
-  const locate = resolverFor(dirname(entry));
+  const { locate } = new Resolver(dirname(entry));
   const own = new Set([entry]);
   const others = new Set<string>();
   for (const file of own)

@@ -5,7 +5,7 @@
 import { existsSync, lstatSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import type { Node } from 'typescript';
-import { declaredFormat, Emitter, isTypeScript, resolverFor } from '../../runner/index-node.ts';
+import { declaredFormat, Emitter, isTypeScript, Resolver } from '../../runner/index-node.ts';
 import { decodeText, messageOf } from '../../support/index.ts';
 import { BUILT, type Inputs, inputsOf, loadedDigest, pathIn } from '../../support/index-node.ts';
 import { type Compiler, loadCompiler } from './sources-node.ts';
@@ -145,8 +145,8 @@ export async function codeInputs(cwd: string, path: string): Promise<Inputs> {
     if (lstatSync(resolve(cwd, path)).isSymbolicLink()) return `${path} is a symbolic link`;
     const entry = realpathSync(resolve(cwd, path));
     const ts = loadCompiler();
-    const locate = resolverFor(dirname(entry));
-    const emitter = new Emitter(dirname(entry));
+    const resolver = new Resolver(dirname(entry));
+    const emitter = new Emitter(resolver);
     const files = new Set([entry]);
     const modules: unknown[] = [];
     for (const file of files) {
@@ -157,7 +157,7 @@ export async function codeInputs(cwd: string, path: string): Promise<Inputs> {
       const imported = new Map<string, string>();
       const follow = (specifier: string): boolean => {
         if (specifier.split('/')[0] === 'lockstep-consensus' && !PURE.test(specifier)) return false;
-        const found = locate(specifier, file, isRequired)?.file;
+        const found = resolver.locate(specifier, file, isRequired)?.file;
         if (found === undefined) return false;
         const digest = pureDigest(specifier, found);
         if (digest === undefined) files.add(found);

@@ -12,7 +12,7 @@ import {
   isTypeScript,
   loadCompiler,
   type Resolve,
-  resolverFor,
+  Resolver,
 } from '../../runner/index-node.ts';
 import { decodeText, getOrCompute, messageOf, once } from '../../support/index.ts';
 import { type Edits, filesOf, mutate, StaleMutant } from '../edit.ts';
@@ -51,8 +51,8 @@ export async function readSources(
 ): Promise<Sources> {
   const root = realpathSync(folder);
   const ts = loadCompiler();
-  const emitter = new Emitter(root);
-  const locate = resolverFor(root);
+  const resolver = new Resolver(root);
+  const emitter = new Emitter(resolver);
   const texts = new Map<string, string>();
   const compiled = new Map<string, string>();
   const names = new Map<string, string>();
@@ -74,7 +74,7 @@ export async function readSources(
       path.replaceAll('../', '_parent/').replace(/\.\w+$/, suffix),
     );
     const limited = limitsLoops ? withLoopLimits(ts, code) : code;
-    return relocated(ts, join(root, path), limited, locate, (file) => {
+    return relocated(ts, join(root, path), limited, resolver.locate, (file) => {
       const name = visit(relative(root, file).replaceAll('\\', '/'));
       return `./${posix.relative(posix.dirname(own), name)}`;
     });

@@ -24,6 +24,10 @@ export function gapsOf(unchecked: readonly Unchecked[], acceptance: Acceptance):
   return unchecked.map(({ of, name, text }) => gap(of, name, text, acceptance));
 }
 
+export function limitOfGap(gap: Gap): Limit {
+  return { kind: 'weakness', text: gap.text, endsProof: false, gap };
+}
+
 export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly Limit[] {
   const { complete, unproved, live, assumed = [], oneWay, gaps = [] } = result;
   const limits = (
@@ -39,7 +43,7 @@ export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly L
     ...assumed.map((text) => text.replace(/^the proof assumes that /, '')),
   );
   return [
-    ...gaps.map((gap): Limit => ({ kind: 'weakness', text: gap.text, endsProof: false, gap })),
+    ...gaps.map(limitOfGap),
     ...(complete ? assumptions : []),
     ...limits('weakness', unproved).map((limit) => ({ ...limit, endsProof: true })),
     ...limits(

@@ -6,9 +6,9 @@ import { Emitter } from './emit.ts';
 import { settingsOf } from './emit-options.ts';
 import { declaredFormat, isTypeScript } from './file-kinds.ts';
 import { type FunctionBody, functionBodyOf } from './function-body.ts';
+import type { Lookups } from './lookups.ts';
 import { type ModuleCache, ownModuleCache } from './module-cache.ts';
-import type { Lookups } from './program.ts';
-import type { Tsconfigs } from './tsconfig.ts';
+import { Resolver } from './resolve.ts';
 
 export interface Compiled extends FunctionBody {
   /** The source map as JSON, or an empty string if the source is JavaScript. */
@@ -21,7 +21,7 @@ interface Stored extends Compiled {
 }
 
 export class ModuleCompiler {
-  readonly configs: Tsconfigs;
+  readonly resolver: Resolver;
   private readonly emitter: Emitter;
   private readonly cache: ModuleCache;
   private readonly compiled: Map<string, Compiled> = new Map();
@@ -30,8 +30,8 @@ export class ModuleCompiler {
 
   /** @param home the folder of the entry module */
   constructor(home: string, cache: ModuleCache = ownModuleCache()) {
-    this.emitter = new Emitter(home);
-    this.configs = this.emitter.configs;
+    this.resolver = new Resolver(home, cache);
+    this.emitter = new Emitter(this.resolver);
     this.cache = cache;
   }
 
@@ -52,7 +52,7 @@ export class ModuleCompiler {
   }
 
   private typeScript(file: string, text: string): Compiled {
-    const settings = this.configs.of(file).map((config) => settingsOf(file, config));
+    const settings = this.resolver.configs.of(file).map((config) => settingsOf(file, config));
     // A module that depends on no other file can be reused in a copy, such as a review's snapshot.
     const anywhere = this.cache<Compiled>([basename(file), text, settings]);
     if (anywhere.found !== undefined) return anywhere.found;
@@ -78,7 +78,7 @@ export class ModuleCompiler {
   private isCurrent(key: string): boolean {
     return getOrCompute(this.validity, key, () => {
       const { found } = this.cache<Lookups>(key);
-      return found !== undefined && this.emitter.programs.isCurrent(found);
+      return found !== undefined && this.resolver.answers.isCurrent(found);
     });
   }
 }

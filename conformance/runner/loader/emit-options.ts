@@ -31,6 +31,12 @@ export interface Settings {
 const COPIED =
   /^(experimentalDecorators|emitDecoratorMetadata|isolatedModules|reactNamespace|jsx\w*)$/;
 
+/** Whether `tsc` writes the JavaScript, and does not only check types. */
+export function isEmitted(options: TsConfigJson.CompilerOptions): boolean {
+  const { noEmit, emitDeclarationOnly, target, outDir } = options;
+  return noEmit !== true && emitDeclarationOnly !== true && (target ?? outDir) !== undefined;
+}
+
 export function settingsOf(file: string, config: Tsconfig | undefined): Settings {
   const given = config?.options ?? DEFAULT_OPTIONS;
   // The version is read only if it matters, because `review` counts each package that is read.
@@ -39,11 +45,8 @@ export function settingsOf(file: string, config: Tsconfig | undefined): Settings
   const year = yearOf(given.target ?? (isOld() ? 'es5' : 'esnext'));
   const module = given.module?.toLowerCase() ?? (year === ES5_YEAR ? 'commonjs' : 'esnext');
   // If `tsc` only checks types, another tool chooses the format, and keeps modern syntax.
-  const isEmitted =
-    given.noEmit !== true &&
-    given.emitDeclarationOnly !== true &&
-    (given.target ?? given.outDir) !== undefined;
-  const isInBuild = isEmitted && config?.includes(file) === true;
+  const isByTsc = isEmitted(given);
+  const isInBuild = isByTsc && config?.includes(file) === true;
   const keepsImports =
     given.verbatimModuleSyntax === true ||
     given.preserveValueImports === true ||
@@ -51,11 +54,11 @@ export function settingsOf(file: string, config: Tsconfig | undefined): Settings
   const isForNode = module.startsWith('node');
   const isCommonJs = isForNode ? declaredFormat(file) === 'commonjs' : module === 'commonjs';
   const emitsCommonJs =
-    file.endsWith('.cts') || (isCommonJs && isEmitted && !keepsImports && !file.endsWith('.mts'));
+    file.endsWith('.cts') || (isCommonJs && isByTsc && !keepsImports && !file.endsWith('.mts'));
   const commonJsModule = isForNode ? 'nodenext' : 'commonjs';
   const isStrict = (): boolean => given.strict ?? !isOld();
   return {
-    year: isEmitted ? year : Math.max(year, 2021),
+    year: isByTsc ? year : Math.max(year, 2021),
     module: emitsCommonJs ? commonJsModule : 'preserve',
     options: {
       ...Object.fromEntries(Object.entries(given).filter(([name]) => COPIED.test(name))),

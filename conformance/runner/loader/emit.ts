@@ -6,9 +6,11 @@ import { readTextFile } from '../../support/index-node.ts';
 import { loadCompiler, rejectSyntaxErrors } from './compiler.ts';
 import { optionsFor, type Settings, settingsOf } from './emit-options.ts';
 import type { Format } from './file-kinds.ts';
-import { type Lookups, Programs, type Recorded } from './program.ts';
+import type { Lookups } from './lookups.ts';
+import { Programs, type Recorded } from './program.ts';
+import type { Resolver } from './resolve.ts';
 import { someNode } from './syntax.ts';
-import { Tsconfigs } from './tsconfig.ts';
+import type { Tsconfigs } from './tsconfig.ts';
 
 export interface Emitted {
   readonly code: string;
@@ -21,15 +23,14 @@ export interface Emitted {
 
 /** Compiles the modules of one entry module. It does not notice later edits to other files. */
 export class Emitter {
-  readonly configs: Tsconfigs;
-  readonly programs: Programs;
+  private readonly configs: Tsconfigs;
+  private readonly programs: Programs;
   /** The latest program for each set of options. It usually contains the next module too. */
   private readonly latest: Map<string, Recorded> = new Map();
 
-  /** @param home the folder of the entry module */
-  constructor(home: string) {
-    this.configs = new Tsconfigs(home);
-    this.programs = new Programs(this.configs);
+  constructor(resolver: Resolver) {
+    this.configs = resolver.configs;
+    this.programs = new Programs(resolver);
   }
 
   /**
@@ -49,7 +50,7 @@ export class Emitter {
       const options = { ...settings.options, useDefineForClassFields, experimentalDecorators };
       if (this.emitWith(file, text, { ...settings, options }).code !== emitted.code)
         throw usageError(
-          `${config?.path} and ${other.path} compile the classes of ${file} differently. Give them the same useDefineForClassFields and experimentalDecorators, or import the built JavaScript in the binding`,
+          `${config?.path} and ${other.path} compile the classes of ${file} differently. Give them the same useDefineForClassFields and experimentalDecorators, or import the output of one of them in the binding`,
         );
     }
     return emitted;

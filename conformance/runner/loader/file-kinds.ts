@@ -7,6 +7,8 @@ export type Format = 'module' | 'commonjs';
 
 export const isTypeScript = (file: string): boolean => /\.([cm]?ts|tsx)$/.test(file);
 
+export const isDeclaration = (file: string): boolean => /\.d\.([cm]?|[^./\\]+\.)ts$/.test(file);
+
 export const isJavaScript = (file: string): boolean => /\.[cm]?js$/.test(file);
 
 export const isInstalled = (file: string): boolean => /[\\/]node_modules[\\/]/.test(file);

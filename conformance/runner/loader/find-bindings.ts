@@ -10,7 +10,8 @@ import { getOrCompute, groupBy } from '../../support/index.ts';
 import { git, isRegularFile, readTextFile, reason } from '../../support/index-node.ts';
 import { BINDING_FILES, bindingFileIn, hasSpecification } from '../project/folder.ts';
 import { NOT_SEARCHED } from '../project/folder-models.ts';
-import { type Import, importsIn, isPath, resolverFor } from './resolve.ts';
+import { type Import, importsIn, Resolver } from './resolve.ts';
+import { isPath } from './resolve-node.ts';
 
 export interface FoundBinding {
   readonly file: string;
@@ -168,12 +169,11 @@ function importersAmong(
   root: string,
   candidates: readonly Module[],
 ): (helper: Module) => readonly Module[] {
-  const locate = resolverFor(root);
+  const { locate } = new Resolver(root);
   const pathOf = ({ file }: Module): string => realpathSync(join(root, file));
-  const imports = candidates.flatMap((user) => {
-    const code = user.text.replace(/\b(im|ex)port\s+type\b[^;'"]*['"][^'"]*['"]/g, '');
-    return importsIn(code).map((one) => ({ ...one, user }));
-  });
+  const imports = candidates.flatMap((user) =>
+    importsIn(user.text).map((one) => ({ ...one, user })),
+  );
   const known = new Map<string, string>();
   const targetOf = ({ specifier, isRequired, user }: Import & { readonly user: Module }): string =>
     getOrCompute(

@@ -27,9 +27,8 @@ import {
   moduleApiFor,
   runCommonJs,
 } from './module-scope.ts';
-import { warnIfOutdated } from './outdated-builds.ts';
 import { PlainJavaScript } from './plain-javascript.ts';
-import { isPath, resolveFile } from './resolve.ts';
+import { isPath } from './resolve-node.ts';
 
 /** The thread's ES modules, by URL. CommonJS modules are in Node's `require.cache`. */
 const esModules: Map<string, EsModule> = new Map();
@@ -55,7 +54,7 @@ export class Loader implements Importer {
   /** @param home the folder of the entry module */
   constructor(home: string) {
     this.compiler = new ModuleCompiler(home);
-    this.plain = new PlainJavaScript(this.compiler.configs);
+    this.plain = new PlainJavaScript(this.compiler.resolver);
   }
 
   async import(from: string, specifier: string): Promise<Namespace> {
@@ -130,7 +129,7 @@ export class Loader implements Importer {
 
   urlOf(from: string, specifier: string): string {
     const isMissing =
-      isPath(specifier) && resolveFile(this.compiler.configs, specifier, from, false) === undefined;
+      isPath(specifier) && this.compiler.resolver.find(specifier, from, false) === undefined;
     return isMissing || specifier.endsWith('/')
       ? new URL(specifier, pathToFileURL(from)).href
       : this.resolve(from, specifier, false);
@@ -141,7 +140,7 @@ export class Loader implements Importer {
     if (isBuiltin(specifier)) return specifier.replace(/^(node:)?/, 'node:');
     if (/^(data|node):/.test(specifier)) return specifier;
     return getOrCompute(this.resolved, JSON.stringify([from, specifier, isRequired]), () => {
-      const file = resolveFile(this.compiler.configs, specifier, from, isRequired);
+      const file = this.compiler.resolver.find(specifier, from, isRequired);
       if (file === undefined)
         throw Object.assign(new Error(`Cannot find module '${specifier}' imported from ${from}`), {
           code: isRequired ? 'MODULE_NOT_FOUND' : 'ERR_MODULE_NOT_FOUND',
@@ -154,11 +153,9 @@ export class Loader implements Importer {
   private routeOf(url: string): 'node' | 'module' | 'commonjs' {
     if (!url.startsWith('file:')) return 'node';
     const file = fileURLToPath(url);
-    return getOrCompute(this.routes, file, () => {
-      const plain = this.plain.graphOf(file);
-      for (const one of plain ?? [file]) warnIfOutdated(one);
-      return plain === undefined ? this.compiler.compile(file).format : 'node';
-    });
+    return getOrCompute(this.routes, file, () =>
+      this.plain.graphOf(file) === undefined ? this.compiler.compile(file).format : 'node',
+    );
   }
 
   /** Returns undefined unless the loader runs the file as an ES module. */

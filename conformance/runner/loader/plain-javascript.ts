@@ -18,8 +18,8 @@ import {
   isJavaScript,
   isOfLockstep,
 } from './file-kinds.ts';
-import { resolveFile, resolvePlainly } from './resolve.ts';
-import type { Tsconfigs } from './tsconfig.ts';
+import type { Resolver } from './resolve.ts';
+import { resolvePlainly } from './resolve-node.ts';
 
 const GAP = String.raw`(?:\s|/\*(?:[^*]|\*(?!/))*\*/|//[^\n]*\n)*`;
 const STRING = String.raw`(?<literal>'[^'\n]*'|"[^"\n]*")`;
@@ -36,11 +36,11 @@ const INDIRECT_REQUIRE =
 const MODULE_SYNTAX = /(^|[;}])\s*(import|export)\b(?!\s*[(:])|\bimport\.meta\b/m;
 
 export class PlainJavaScript {
-  private readonly configs: Tsconfigs;
+  private readonly resolver: Resolver;
   private readonly imports: Map<string, readonly string[] | 'needs the loader'> = new Map();
 
-  constructor(configs: Tsconfigs) {
-    this.configs = configs;
+  constructor(resolver: Resolver) {
+    this.resolver = resolver;
   }
 
   /** A module and the modules that it leads to, or undefined if any of them needs the loader. */
@@ -71,9 +71,9 @@ export class PlainJavaScript {
       const found = resolvePlainly(specifier, file, isRequired);
       // Node imports JSON only with an attribute, which TypeScript's users often leave out.
       if (found?.endsWith('.json') && !isRequired) return undefined;
+      if (found === undefined && groups?.callee !== undefined) return undefined;
+      if (this.resolver.find(specifier, file, isRequired) !== found) return undefined;
       if (found !== undefined) files.push(found);
-      else if (groups?.callee !== undefined) return undefined;
-      else if (resolveFile(this.configs, specifier, file, false) !== undefined) return undefined;
     }
     return files;
   }

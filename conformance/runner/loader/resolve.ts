@@ -1,127 +1,35 @@
-/** Finds the files that a module imports. */
+/**
+ * Finds the files that a module imports, as the project's own program would load them, except that
+ * a source replaces what is built from it.
+ */
 
 import { realpathSync } from 'node:fs';
-import { createRequire, isBuiltin } from 'node:module';
-import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { Jiti } from 'jiti';
-import { attempt, once } from '../../support/index.ts';
-import { isRegularFile, pathIn } from '../../support/index-node.ts';
+import { isBuiltin } from 'node:module';
+import { resolve } from 'node:path';
+import { attempt, getOrCompute, once } from '../../support/index.ts';
+import { pathIn } from '../../support/index-node.ts';
 import { packageRoot } from '../project/folder.ts';
-import { isBuildCurrent, pathsAmongSources } from './built-files.ts';
-import { isInstalled, isJavaScript, isTypeScript } from './file-kinds.ts';
-import { Tsconfigs } from './tsconfig.ts';
-
-/** Node has no public function that resolves an `import` on behalf of another module. */
-const packageResolver: () => Jiti = once(() => {
-  // With `import`, Node would first scan all of jiti for its exports.
-  const { createJiti }: typeof import('jiti') = createRequire(import.meta.url)('jiti');
-  return createJiti(import.meta.url, { fsCache: false, tsconfigPaths: false, alias: {} });
-});
-
-export const isPath = (specifier: string): boolean =>
-  /^(\.\.?(\/|$)|file:)/.test(specifier) || isAbsolute(specifier);
-
-/** The real path of a file, or undefined if there is no such file. */
-const existing = (path: string): string | undefined =>
-  attempt(() => (isRegularFile(path) ? realpathSync(path) : undefined));
-
-function pathOf(specifier: string, from: string, isRequired: boolean): string {
-  if (isRequired && !specifier.startsWith('file:'))
-    return isAbsolute(specifier) ? specifier : join(dirname(from), specifier);
-  return isAbsolute(specifier) && existing(specifier) !== undefined
-    ? specifier
-    : fileURLToPath(new URL(specifier, pathToFileURL(from)));
-}
-
-/** The values of Node's option `--conditions`. */
-function givenConditions(): readonly string[] {
-  const options = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ');
-  const matches = options.matchAll(/(?:^|\s)(?:--conditions|-C)[=\s]+"?([^\s"]+)/g);
-  return [...matches].flatMap(([, name]) => name ?? []);
-}
-
-function inPackage(specifier: string, from: string, isRequired: boolean): string | undefined {
-  const options = {
-    parentURL: pathToFileURL(from).href,
-    conditions: ['node', 'module-sync', isRequired ? 'require' : 'import', ...givenConditions()],
-  };
-  return attempt(() => existing(fileURLToPath(packageResolver().esmResolve(specifier, options))));
-}
-
-/** Resolves a specifier without a tsconfig.json, and adds no suffix to the path of an `import`. */
-export function resolvePlainly(
-  specifier: string,
-  from: string,
-  isRequired: boolean,
-): string | undefined {
-  if (isRequired) return attempt(() => createRequire(from).resolve(specifier));
-  return isPath(specifier)
-    ? attempt(() => existing(pathOf(specifier, from, false)))
-    : inPackage(specifier, from, false);
-}
-
-/** As in `tsc`, `a.js` means `a.ts` even if both exist. */
-function sourceAt(path: string): string | undefined {
-  const suffixes = ['.ts', '.tsx', '.js', '.mjs', '.cjs', '.mts', '.cts', '.json'];
-  const sources = [path.replace(/\.([cm]?)js$/, '.$1ts'), path.replace(/\.jsx?$/, '.tsx')];
-  const candidates = [
-    ...(isInstalled(path) ? [path] : []),
-    ...sources,
-    path,
-    ...[path, join(path, 'index')].flatMap((stem) => suffixes.map((suffix) => stem + suffix)),
-  ];
-  return firstOf(
-    candidates.filter((one) => !/\.d\.[cm]?ts$/.test(one)),
-    existing,
-  );
-}
-
-function firstOf(
-  paths: readonly string[],
-  find: (path: string) => string | undefined,
-): string | undefined {
-  for (const path of paths) {
-    const found = find(path);
-    if (found !== undefined) return found;
-  }
-  return undefined;
-}
-
-/**
- * Returns the real path of an imported file. TypeScript's rules come first in a TypeScript module,
- * and Node's rules in a JavaScript module.
- */
-export function resolveFile(
-  configs: Tsconfigs,
-  specifier: string,
-  from: string,
-  isRequired: boolean,
-): string | undefined {
-  const plain = isTypeScript(from) ? undefined : resolvePlainly(specifier, from, isRequired);
-  if (plain !== undefined) return plain;
-  const at = (path: string): string | undefined => {
-    // A folder may name its main module in a package.json.
-    const source = sourceAt(path) ?? resolvePlainly(path, from, true);
-    const built = isJavaScript(path) ? existing(path) : undefined;
-    if (source === undefined || built === undefined || source === built) return source;
-    return isBuildCurrent(configs, source) ? built : source;
-  };
-  if (isPath(specifier))
-    return attempt(() => at(pathOf(specifier.replace(/(^|\/)\.\.?$/, '$&/'), from, isRequired)));
-  const [config] = configs.of(from);
-  const found =
-    firstOf(config?.aliases(specifier) ?? [], at) ??
-    (isRequired ? resolvePlainly(specifier, from, true) : undefined) ??
-    inPackage(specifier, from, isRequired) ??
-    firstOf(configs.ofEntry?.aliases(specifier) ?? [], at);
-  // The `imports` of package.json name built files, which `tsc` maps back to their sources.
-  if (found === undefined || !specifier.startsWith('#')) return found;
-  return firstOf(
-    [...[config, ...configs.of(found)].flatMap((one) => pathsAmongSources(one, found)), found],
-    at,
-  );
-}
+import { Builds, realPath } from './builds.ts';
+import { isEmitted } from './emit-options.ts';
+import {
+  isDeclaration,
+  isInstalled,
+  isJavaScript,
+  isOfLockstep,
+  isTypeScript,
+} from './file-kinds.ts';
+import { Answers, type Modules } from './lookups.ts';
+import { type ModuleCache, ownModuleCache } from './module-cache.ts';
+import {
+  existing,
+  isPath,
+  nodeConditions,
+  pathOf,
+  resolveLeniently,
+  resolvePlainly,
+} from './resolve-node.ts';
+import { type Request, TypeScriptResolver } from './resolve-typescript.ts';
+import { type Tsconfig, Tsconfigs } from './tsconfig.ts';
 
 /** The file that a specifier names. */
 export interface Imported {
@@ -140,30 +48,135 @@ export type Resolve = (
   isRequired: boolean,
 ) => Imported | undefined;
 
+const OWN_RULES = ['paths', 'baseUrl', 'customConditions', 'moduleSuffixes'] as const;
+
 /**
- * Resolves specifiers as the loader does.
- * @param root the folder of the entry module
+ * Whether the rules of a tsconfig.json come before Node's. A bundler applies them, but `tsc` leaves
+ * each import as it is, for Node.
  */
-export function resolverFor(root: string): Resolve {
-  const configs = new Tsconfigs(resolve(root));
-  const lockstep = realpathSync(packageRoot());
-  const isCopied = (file: string): boolean => {
+function overridesNode({ options }: Tsconfig): boolean {
+  const isForBundler = !isEmitted(options) || options.moduleResolution?.toLowerCase() === 'bundler';
+  return isForBundler && OWN_RULES.some((name) => options[name] !== undefined);
+}
+
+/** Whether a file belongs to the installed package that a specifier names. */
+function isInPackageOf(specifier: string, file: string): boolean {
+  const name = /^(@[^/]+\/)?[^/]+/.exec(specifier)?.[0];
+  return file.replaceAll('\\', '/').includes(`/node_modules/${name}/`);
+}
+
+export class Resolver implements Modules {
+  readonly configs: Tsconfigs;
+  readonly builds: Builds;
+  readonly answers: Answers = new Answers(this);
+  readonly typescript: TypeScriptResolver;
+  private readonly root: string;
+  private readonly targets: Map<string, string> = new Map();
+
+  /** @param root the folder of the entry module */
+  constructor(root: string, cache: ModuleCache = ownModuleCache()) {
+    this.root = root;
+    this.configs = new Tsconfigs(resolve(root));
+    this.builds = new Builds(this.configs);
+    this.typescript = new TypeScriptResolver(this.answers, cache);
+  }
+
+  moduleAt(path: string): string | undefined {
+    return this.builds.sourceOf(realPath(path))?.file ?? existing(path);
+  }
+
+  /** Returns the real path of the file to load. @throws TlaError `usage` */
+  find(specifier: string, from: string, isRequired: boolean): string | undefined {
+    const target = this.targetOf(specifier, from, isRequired);
+    if (target === undefined) return undefined;
+    const { file, config } = this.builds.sourceOf(target) ?? { file: target };
+    if (config !== undefined) this.configs.assign(file, config);
+    else this.configs.passOn(from, file, isPath(specifier));
+    return file;
+  }
+
+  /** Like `find`, but a source does not replace its built file, which need not exist. */
+  targetOf(specifier: string, from: string, isRequired: boolean): string | undefined {
+    const key = JSON.stringify([specifier, from, isRequired]);
+    // Running code may still write a missing file.
+    const found = this.targets.get(key) ?? this.search(specifier, from, isRequired);
+    return found && getOrCompute(this.targets, key, () => found);
+  }
+
+  readonly locate: Resolve = (specifier, from, isRequired) => {
+    if (isBuiltin(specifier)) return undefined;
+    // An import that names no file may never run. If it does, the loader reports it.
+    const file = attempt(() => this.find(specifier, from, isRequired));
+    return file === undefined ? undefined : { file, isCopied: this.isCopied(file) };
+  };
+
+  private search(given: string, from: string, isRequired: boolean): string | undefined {
+    const specifier = isPath(given) ? attempt(() => pathOf(given, from, isRequired)) : given;
+    if (specifier === undefined) return undefined;
+    const request = { specifier, from, isRequired, conditions: nodeConditions() };
+    const config = (): string | undefined => this.configs.of(from)[0]?.path;
+
+    const aliased = this.aliased(request);
+    if (aliased !== undefined) return aliased;
+    const native = this.byNode(request);
+    if (native !== undefined && (isPath(given) || !this.isBundle(native))) return native;
+
+    // The `types` of a package may name the source of its bundle.
+    const typed = (): string | undefined =>
+      this.typescript.pathOf({ ...request, config: config(), followsTypes: true });
+    if (native !== undefined) return [typed() ?? ''].find(isTypeScript) ?? native;
+    const found =
+      this.typescript.pathOf({ ...request, config: config() }) ??
+      typed() ??
+      this.typescript.pathOf({ ...request, config: this.configs.ofEntry?.path }) ??
+      resolveLeniently(specifier, from, isRequired);
+    return found === undefined || isDeclaration(found) ? undefined : found;
+  }
+
+  /** The file that a bundler would load because of a rule in tsconfig.json. */
+  private aliased(request: Request): string | undefined {
+    const { specifier, from } = request;
+    const [config] = isTypeScript(from) ? this.configs.of(from) : [];
+    if (config === undefined || !overridesNode(config)) return undefined;
+    if (isPath(specifier) && config.options.moduleSuffixes === undefined) return undefined;
+    const found = this.typescript.pathOf({ ...request, config: config.path });
+    return found === undefined || isInPackageOf(specifier, found) ? undefined : found;
+  }
+
+  /** The file that Node would load if everything were built. */
+  private byNode(request: Request): string | undefined {
+    const { specifier, from, isRequired } = request;
+    if (isPath(specifier) && this.moduleAt(specifier) !== undefined) return realPath(specifier);
+    const plain = resolvePlainly(specifier, from, isRequired || isPath(specifier));
+    // If a file is not built, Node falls back on others, such as `a.json` or an `index` module.
+    const isCertain =
+      plain !== undefined &&
+      (isInstalled(plain) || isOfLockstep(plain) || !(isTypeScript(from) || isTypeScript(plain)));
+    return isCertain ? plain : (this.typescript.pathOf(request) ?? plain);
+  }
+
+  /** Whether a file is built from sources that no `outDir` leads to. */
+  isBundle(file: string): boolean {
+    return (
+      isJavaScript(file) && this.builds.sourceOf(file) === undefined && this.builds.isBuilt(file)
+    );
+  }
+
+  private isCopied(file: string): boolean {
+    const { root } = this;
     // The root itself is in node_modules when an installed Lockstep mutates its protocols.
     const isPackage = (pathIn(root, file) ?? file).split(/[/\\]/).includes('node_modules');
     if (isPackage || !(isTypeScript(file) || isJavaScript(file))) return false;
     // A project may contain Lockstep, and Lockstep may contain a project.
+    const lockstep = lockstepRoot();
     return (
       pathIn(lockstep, file) === undefined ||
       (pathIn(lockstep, root) !== undefined && pathIn(root, file) !== undefined)
     );
-  };
-  return (specifier, from, isRequired) => {
-    if (isBuiltin(specifier)) return undefined;
-    // An import that names no file may never run. If it does, the loader reports it.
-    const file = attempt(() => resolveFile(configs, specifier, from, isRequired));
-    return file === undefined ? undefined : { file, isCopied: isCopied(file) };
-  };
+  }
 }
+
+const lockstepRoot: () => string = once(() => realpathSync(packageRoot()));
 
 /** It also matches in comments, which only adds files. */
 const IMPORT = /\b(from|import|require)\s*\(?\s*["'`]([^"'`\n]+)["'`]/g;
@@ -173,9 +186,11 @@ export interface Import {
   readonly isRequired: boolean;
 }
 
-/** What a module may import, apart from Lockstep. This needs no compiler. */
+const TYPE_IMPORT = /\b(im|ex)port\s+type\b[^;'"]*['"][^'"]*['"]/g;
+
+/** What a module may import when it runs, apart from Lockstep. This needs no compiler. */
 export function importsIn(text: string): readonly Import[] {
-  return [...text.matchAll(IMPORT)]
+  return [...text.replace(TYPE_IMPORT, '').matchAll(IMPORT)]
     .map(([, keyword, specifier = '']) => ({ specifier, isRequired: keyword === 'require' }))
     .filter(({ specifier }) => !specifier.startsWith('lockstep-consensus'));
 }

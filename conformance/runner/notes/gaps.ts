@@ -26,6 +26,7 @@ export const GAP_KINDS = {
   unawaited: ['binding'],
   beyond: ['binding'],
   hidden: ['binding'],
+  built: ['binding'],
 
   // replay
   unused: ['option'],

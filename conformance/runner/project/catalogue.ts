@@ -15,6 +15,8 @@ export interface Catalogue {
   readonly root: string;
   /** Set if the command line has changed the models that the bindings list. */
   readonly choice?: ModelChoice | undefined;
+  /** Whether a test runner has loaded the code, and not Lockstep. */
+  readonly isFromTest?: boolean;
 }
 
 /** The effect of `--config` and `--constant`. It is plain data, so that threads can share it. */

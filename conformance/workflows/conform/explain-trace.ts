@@ -27,6 +27,7 @@ import {
 } from '../../runner/index.ts';
 import {
   acceptanceOf,
+  builtGaps,
   guardAt,
   isLive,
   type PlainReplayed,
@@ -58,7 +59,8 @@ export function traceReport(
   const context = { ...run, selected, model };
   const { traces, unchecked = [], ...compared } = replayed.result;
   const origin = originOf(run.catalogue, selected, run.cwd);
-  const result = { ...compared, gaps: gapsOf(unchecked, origin.acceptance) };
+  const built = builtGaps(selected.binding, run.catalogue, run.cwd);
+  const result = { ...compared, gaps: [...gapsOf(unchecked, origin.acceptance), ...built] };
   const { checked, notChecked } = on.properties().summary;
   const properties = { checked, notChecked: [...on.about.unused, ...notChecked] };
   const report = {
@@ -146,7 +148,10 @@ function plainReport(
       actions,
       seconds,
       live,
-      gaps: gapsOf(unchecked, acceptanceOf(binding, cwd)),
+      gaps: [
+        ...gapsOf(unchecked, acceptanceOf(binding, cwd)),
+        ...builtGaps(binding, catalogue, cwd),
+      ],
       ...(followed && { properties: followed.properties }),
     },
     traces: [

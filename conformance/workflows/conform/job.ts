@@ -24,6 +24,7 @@ import {
 } from '../../runner/index.ts';
 import {
   type Budget,
+  builtGaps,
   type Catalogue,
   checkBinding,
   expectedStates,
@@ -45,8 +46,7 @@ import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted, type JobContext, shellLine } from '../../support/index-node.ts';
 import { lookBeyond } from './beyond.ts';
 import { catalogueFor } from './load.ts';
-import type { Job, ModelReport, Search, Walking } from './model-report.ts';
-import { unlessOutdated } from './outdated.ts';
+import { type Job, type ModelReport, type Search, type Walking, withGaps } from './model-report.ts';
 import { runKit } from './raft-kit.ts';
 import { replayFiles } from './replay-job.ts';
 import { explain, reportOf, type TraceDraft, type Watcher } from './run.ts';
@@ -83,11 +83,6 @@ export function work(job: Job, context: JobContext<JobMessage>): Promise<Outcome
 }
 
 export async function perform(job: Job, watcher: Watcher): Promise<Outcome> {
-  const outcome = await outcomeOf(job, watcher);
-  return { ...outcome, reports: outcome.reports.map((one) => unlessOutdated(one, job.cwd)) };
-}
-
-async function outcomeOf(job: Job, watcher: Watcher): Promise<Outcome> {
   const { argument, cwd, task } = job;
   if (task.mode === 'replay') return replayFiles({ ...job, task }, watcher);
   const catalogue = withChoice(await catalogueFor(argument, cwd), job.choice);
@@ -127,7 +122,10 @@ export async function compare(
       { root: catalogue.root, cwd },
       watcher,
     );
-    return { reports: [report], cut: report.result.message === INTERRUPTED };
+    return {
+      reports: [withGaps(report, builtGaps(selected.binding, catalogue, cwd))],
+      cut: report.result.message === INTERRUPTED,
+    };
   }
   if (walked !== undefined && asked.mode === 'exhaustive' && asked.maxStates !== undefined)
     watcher.warn(
@@ -190,7 +188,8 @@ export async function compare(
     ...(beyond?.hasRun && { looksBeyond: beyond.hasRun }),
     origin: originOf(catalogue, selected, cwd),
   };
-  return { reports: [report], trace, paths: found.paths, cut: result.message === INTERRUPTED };
+  const reports = [withGaps(report, builtGaps(binding, catalogue, cwd))];
+  return { reports, trace, paths: found.paths, cut: result.message === INTERRUPTED };
 }
 
 /** Loads a model, and reports the likely mistakes in it. @throws TlaError */

@@ -12,7 +12,6 @@ import {
   expectedStates,
   isChild,
   loadInputs,
-  outdatedBuilds,
   pathsOf,
   type Selected,
   selectWithWide,
@@ -164,8 +163,6 @@ export async function cacheEntries(
   }: Job): Promise<CacheEntry<StoredModel>> => {
     const one = selected[index];
     if (typeof code === 'string') return cache.entry(name, code);
-    // The key has the contents of the build, and would not notice the edit of its source.
-    if (outdatedBuilds().length > 0) return cache.entry(name, 'a build is older than its source');
     if (one === undefined || isChild(one.binding))
       return cache.entry(name, `${name} runs another program`);
     const { spec, config, constant } = pathsOf(catalogue, one, cwd);

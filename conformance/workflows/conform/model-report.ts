@@ -180,6 +180,12 @@ export interface Origin {
   readonly covers: readonly string[];
 }
 
+export function withGaps(report: ModelReport, more: readonly Gap[]): ModelReport {
+  const { result } = report;
+  if (more.length === 0) return report;
+  return { ...report, result: { ...result, gaps: [...(result.gaps ?? []), ...more] } };
+}
+
 export interface Untaken {
   readonly binding: string;
   readonly action: string;

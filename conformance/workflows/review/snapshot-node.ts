@@ -18,7 +18,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
 import { orUndefined } from '../../checker/index.ts';
-import { DEFAULT_OPTIONS, nearestTsconfig } from '../../runner/index-node.ts';
+import { DEFAULT_OPTIONS, nearestTsconfig, Resolver } from '../../runner/index-node.ts';
 import {
   isFolder,
   isRegularFile,
@@ -47,6 +47,7 @@ export class Snapshot {
   private readonly working: string;
   private readonly repository: Repository;
   private readonly commit: string | undefined;
+  private readonly resolver: Resolver;
 
   /**
    * @param commit undefined for the working tree
@@ -62,6 +63,7 @@ export class Snapshot {
     this.working = repository.root;
     this.repository = repository;
     this.commit = commit;
+    this.resolver = new Resolver(this.working);
     this.root = join(folder, 'tree');
     this.write(repository, commit, '', only);
     // `folder` stands in for all folders above the repository.
@@ -131,8 +133,19 @@ export class Snapshot {
       const copy = join(to, path);
       if (!this.isWritable(copy)) continue;
       if (basename(path) === 'node_modules') this.linkPackages(from, copy);
-      else if (linkIfFree(from, copy)) this.ignored.add(posix.join(prefix, path));
+      else this.linkIgnored(posix.join(prefix, path));
     }
+  }
+
+  /** Leaves out built files that have a source, because it would be that of the working tree. */
+  private linkIgnored(path: string): void {
+    const { builds } = this.resolver;
+    const from = join(this.working, path);
+    if (!this.isWritable(dirname(join(this.root, path)))) return;
+    if (isFolder(from, '.') && builds.hasOutput(from))
+      for (const name of readdirSync(from)) this.linkIgnored(posix.join(path, name));
+    else if (builds.sourceOf(from) === undefined && linkIfFree(from, join(this.root, path)))
+      this.ignored.add(path);
   }
 
   /**

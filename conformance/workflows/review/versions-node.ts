@@ -8,7 +8,7 @@ import { join, posix } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { raftBinding } from '../../clusters/index.ts';
 import type { AnyBinding } from '../../runner/index.ts';
-import { importBindings, resolverFor } from '../../runner/index-node.ts';
+import { importBindings, Resolver } from '../../runner/index-node.ts';
 import { decodeText } from '../../support/index.ts';
 import { isFile } from '../../support/index-node.ts';
 import type { Checks } from './checks-node.ts';
@@ -89,7 +89,7 @@ export function readVersion(snapshot: Snapshot, entry: string): Version {
   const read = (path: string): string => decodeText(readFileSync(join(root, path)));
   const isOwn = isOwnEntry(root, entry);
   const home = isOwn ? '' : posix.dirname(entry);
-  const resolve = resolverFor(join(root, home));
+  const { locate: resolve } = new Resolver(join(root, home));
   const locate = (name: string, from: string): readonly (readonly [string, string])[] => {
     // The snapshot need not contain the engine.
     const beside = posix.join(posix.dirname(from), name);

@@ -98,9 +98,9 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
     throw new Error(
       `coverage must be 'actions' or 'guards', not '${coverage}'. If some actions are never taken, remove the option, and add the line that the check then prints to the binding, such as: accept: { untaken: ['Cancel'] },`,
     );
-  const { bindings, root } = catalogueOf(binding, options.root);
+  const { bindings, ...rest } = catalogueOf(binding, options.root);
   const catalogue = {
-    root,
+    ...rest,
     bindings: bindings.map((one) =>
       options.schedule === undefined ? one : withSchedule(one, options.schedule),
     ),

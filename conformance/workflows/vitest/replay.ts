@@ -331,6 +331,7 @@ export function catalogueOf<S, A extends Tagged, V extends string>(
   // An unwrapped binding has no record of its file, and the stack trace above is the test's.
   return {
     bindings: [given],
+    isFromTest: true,
     root: root ?? rootOf(given === binding ? given : { ...given, madeAt: undefined }),
   };
 }

@@ -1,7 +1,7 @@
-import { realpathSync, utimesSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { resolverFor } from '../../../../conformance/runner/loader/resolve.ts';
+import { Resolver } from '../../../../conformance/runner/loader/resolve.ts';
 import { Folder } from '../../cli/support.ts';
 
 const folder = new Folder();
@@ -17,7 +17,7 @@ test('the module loader resolves a package to its .mjs file for `import` and to 
   });
   const packages = realpathSync(join(folder.path, 'node_modules'));
   const from = join(packages, 'project/main.ts');
-  const resolve = resolverFor(join(packages, 'project'));
+  const resolve = new Resolver(join(packages, 'project')).locate;
   expect(resolve('dual', from, false)).toEqual({
     file: join(packages, 'dual/index.mjs'),
     isCopied: false,
@@ -39,26 +39,10 @@ test("a package's exports follow Node's --conditions", () => {
     'node_modules/part/a.js': '',
   });
   const find = (): string | undefined =>
-    resolverFor(folder.path)('part', join(folder.path, 'main.mjs'), false)?.file;
+    new Resolver(folder.path).locate('part', join(folder.path, 'main.mjs'), false)?.file;
   expect(find()).toMatch(/a\.js$/);
   vi.stubEnv('NODE_OPTIONS', '--conditions=source');
   expect(find()).toMatch(/a\.ts$/);
-});
-
-test('JavaScript beside its source is loaded only while the whole build is current', () => {
-  const names = ['tsconfig.json', 'a.ts', 'sub/b.ts', 'a.js', 'sub/b.js'];
-  const at = (name: string) => join(folder.path, 'beside', name);
-  for (const [time, name] of names.entries()) {
-    folder.write({ [`beside/${name}`]: '{}' });
-    utimesSync(at(name), time, time);
-  }
-  const find = () => resolverFor(at('.'))('./a.js', at('binding.ts'), false)?.file;
-  expect(find()).toMatch(/a\.js$/);
-  for (const edited of ['sub/b.ts', 'tsconfig.json']) {
-    utimesSync(at(edited), 100, 100);
-    expect(find()).toMatch(/a\.ts$/);
-    utimesSync(at(edited), 0, 0);
-  }
 });
 
 test('an alias of package.json leads to the source, and not to an earlier build', () => {
@@ -70,6 +54,10 @@ test('an alias of package.json leads to the source, and not to an earlier build'
     'app/dist/a.js': '',
   });
   const app = realpathSync(join(folder.path, 'app'));
-  const found = resolverFor(join(app, 'test'))('#app/a.js', join(app, 'test/main.ts'), false);
+  const found = new Resolver(join(app, 'test')).locate(
+    '#app/a.js',
+    join(app, 'test/main.ts'),
+    false,
+  );
   expect(found?.file).toBe(join(app, 'lib/a.ts'));
 });

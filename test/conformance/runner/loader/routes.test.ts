@@ -1,5 +1,5 @@
 /** Node 22.18 and later can load TypeScript, and would define a field that `tsc` leaves out. */
-import { symlinkSync, utimesSync } from 'node:fs';
+import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { LOCKSTEP } from '../../../processes.ts';
@@ -128,32 +128,6 @@ test('in a project that builds CommonJS, a binding may import a helper that awai
   expect(observe(folder, 'lockstep', { main: './main.ts' }).main).toEqual(['ran', 1]);
 });
 
-test.each([
-  ['dist/a.mjs', 'src/a.mts', true],
-  ['dist/esm/a.mjs', 'src/a.mts', true],
-  ['dist/lib/a.mjs', 'src/lib/a.mts', true],
-  ['lib/a.mjs', 'a.mts', true],
-  ['a.mjs', 'a.mts', true],
-  ['dist/a.mjs', 'src/inlined/enum.ts', true],
-  ['dist/a.mjs', 'src/settings.json', true],
-  ['dist/a.mjs', 'src/untyped.js', true],
-  ['dist/a.mjs', 'src/a.test.ts', false],
-  ['dist/a.mjs', 'src/verify/binding.ts', false],
-  ['dist/a.mjs', 'vitest.config.ts', false],
-])('a build with %s is outdated by an edit of %s: %s', (built, edited, isOutdated) => {
-  const source = edited.endsWith('a.mts') ? edited : 'src/a.mts';
-  const times = { [source]: 1, [built]: 2, [edited]: 3 };
-  const folder = project({
-    ...Object.fromEntries(Object.keys(times).map((path) => [path, ''])),
-    'main.mjs': `import './${built}';`,
-  });
-  for (const [path, time] of Object.entries(times)) utimesSync(join(folder.path, path), time, time);
-  const { output } = runNode(folder, ...LOCKSTEP, 'conform', './main.mjs');
-  expect(/which is older than "(.*)"/.exec(output)?.[1]?.endsWith(edited) ?? false).toBe(
-    isOutdated,
-  );
-});
-
 const COUNTER: Files = {
   ...spec('Counter', "Init == x = 0\nAdd == x' = (x + 1) % 3\nNext == Add"),
   'code/counter.ts': `class Base { step?: number = 2; }
@@ -181,29 +155,6 @@ test("the verdict follows the tsconfig.json in the code's folder, even with --ca
   expect(conform('es2022')).toEqual({ status: 0, output: expect.stringContaining('Proved') });
   expect(folder.list().filter((name) => name.startsWith('results/'))).not.toEqual([]);
   expect(conform('es2020')).toEqual({ status: 20, output: expect.stringContaining('DIVERGENT') });
-});
-
-test('a build that is older than its source is not proved, even with --cache', () => {
-  const folder = project({
-    ...COUNTER,
-    'binding.mjs': String(COUNTER['binding.mjs']).replace('code/counter.ts', 'dist/counter.mjs'),
-    'dist/counter.mjs': 'export default class { x = 0; add() { this.x = (this.x + 1) % 3; } }',
-    'src/counter.mts': '',
-  });
-  const withSourceOf = (time: number) => {
-    utimesSync(join(folder.path, 'dist/counter.mjs'), 2, 2);
-    utimesSync(join(folder.path, 'src/counter.mts'), time, time);
-    return runNode(folder, ...LOCKSTEP, 'conform', './binding.mjs', '--cache', 'results');
-  };
-  expect(withSourceOf(1)).toEqual({ status: 0, output: expect.stringContaining('Proved') });
-  expect(folder.list().filter((name) => name.startsWith('results/'))).not.toEqual([]);
-  expect(withSourceOf(3)).toEqual({
-    status: 0,
-    output: expect.stringMatching(/Limits +dist.counter\.mjs is older than .*\nTESTED/s),
-  });
-  expect(runNode(folder, ...LOCKSTEP, 'mutate', './binding.mjs').output).toMatch(
-    /Limits +dist.counter\.mjs is older than/,
-  );
 });
 
 test.each(['esnext', 'commonjs'])(

@@ -1,0 +1,92 @@
+/**
+ * Records what the compiler asks about a project. A stored result of the compiler is valid only
+ * while each of its questions has the same answer.
+ */
+import { realpathSync } from 'node:fs';
+import type { ModuleResolutionHost } from 'typescript';
+import { attempt, getOrCompute } from '../../support/index.ts';
+import { isRegularFile, readTextFile, sha256 } from '../../support/index-node.ts';
+
+export type Question =
+  | readonly [kind: 'text' | 'file' | 'real' | 'module', path: string]
+  | readonly [kind: 'import' | 'require', from: string, specifier: string];
+
+/** Questions, each with a digest of its answer. */
+export type Lookups = readonly (readonly [Question, string])[];
+
+/** The questions that the file system alone cannot answer. */
+export interface Modules {
+  /** The file that is loaded for a path, which may lie in a build that was never made. */
+  moduleAt(path: string): string | undefined;
+  find(specifier: string, from: string, isRequired: boolean): string | undefined;
+}
+
+/** Collects the questions of one result. */
+export interface Recorder {
+  /** Returns undefined if there is no such file. */
+  ask(...question: Question): string | undefined;
+  /** Gives the compiler the real files. */
+  readonly host: Required<Pick<ModuleResolutionHost, 'readFile' | 'fileExists' | 'realpath'>>;
+  lookups(): Lookups;
+}
+
+interface Answer {
+  readonly value: string | undefined;
+  readonly digest: string;
+}
+
+/** Answers each question once, so it does not notice later edits. */
+export class Answers {
+  private readonly modules: Modules;
+  private readonly known: Map<string, Answer> = new Map();
+
+  constructor(modules: Modules) {
+    this.modules = modules;
+  }
+
+  isCurrent(lookups: Lookups): boolean {
+    return lookups.every(([question, digest]) => this.answer(question).digest === digest);
+  }
+
+  recorder(): Recorder {
+    const asked = new Map<Answer, Question>();
+    const ask = (...question: Question): string | undefined => {
+      const answer = this.answer(question);
+      asked.set(answer, question);
+      return answer.value;
+    };
+    return {
+      ask,
+      host: {
+        readFile: (path) => ask('text', path),
+        fileExists: (path) => ask('file', path) !== undefined,
+        realpath: (path) => ask('real', path) ?? path,
+      },
+      lookups: () => [...asked].map(([{ digest }, question]) => [question, digest]),
+    };
+  }
+
+  private answer(question: Question): Answer {
+    return getOrCompute(this.known, JSON.stringify(question), () => {
+      const value = attempt(() => this.lookUp(question));
+      return { value, digest: value === undefined ? '' : sha256(value) };
+    });
+  }
+
+  private lookUp(question: Question): string | undefined {
+    const [kind, path] = question;
+    switch (question[0]) {
+      case 'text':
+        return readTextFile(path);
+      case 'file':
+        return isRegularFile(path) ? path : undefined;
+      case 'real':
+        return realpathSync(path);
+      case 'module':
+        return this.modules.moduleAt(path);
+      case 'import':
+      case 'require':
+        return this.modules.find(question[2], path, kind === 'require');
+    }
+  }
+}
