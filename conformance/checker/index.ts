@@ -40,6 +40,7 @@ export {
   withPlace,
 } from './common/errors.ts';
 export { getOrCompute } from './common/memo.ts';
+export { isTooDeep, MAX_DEPTH, MAX_SHOWN, shortValue, TOO_DEEP } from './common/sizes.ts';
 // The text of expressions.
 export { codeOf, writtenText } from './common/source-text.ts';
 export { nearest } from './common/spelling.ts';

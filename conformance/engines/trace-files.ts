@@ -8,9 +8,15 @@ import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { orUndefined, parseModules, TlaError } from '../checker/index.ts';
 import { keepPipe, orUsageError, readText } from '../support/index-node.ts';
-import { type NoTrace, type OpenTrace, openTraces, whyNoTrace } from '../traces/index.ts';
+import {
+  type NoTrace,
+  type OpenTrace,
+  openTraces,
+  whyNoTrace,
+  whyPartIsLeftOut,
+} from '../traces/index.ts';
 
-/** An entry of a folder that is not replayed. */
+/** An entry of a folder that is not replayed, or a file of which a part is not. */
 export interface LeftOut extends NoTrace {
   readonly path: string;
 }
@@ -79,7 +85,11 @@ export function findTraces(
   const leftOut = [...others].flatMap(([key, entry]) =>
     read.has(key) ? [] : [isCopy(key, read) ? { ...entry, ...COPY } : entry],
   );
-  if (files.size > 0) return { files: [...files.values()], leftOut };
+  const parts = [...files.values()].flatMap((path) => {
+    const why = whyPartIsLeftOut(readText(cwd, path, 'The trace'));
+    return why === undefined ? [] : { path, ...why };
+  });
+  if (files.size > 0) return { files: [...files.values()], leftOut: [...leftOut, ...parts] };
   const reasons = leftOut.map(({ path, reason }) => `\n  ${path}: ${reason}`).join('');
   throw new TlaError('usage', `There is no trace in the folder ${paths.join(', ')}${reasons}`);
 }

@@ -26,7 +26,7 @@ export {
   scalarOf,
   sequenceItems,
 } from './itf/values.ts';
-export { decodeTrace, type NoTrace, openTraces, whyNoTrace } from './open.ts';
+export { decodeTrace, type NoTrace, openTraces, whyNoTrace, whyPartIsLeftOut } from './open.ts';
 export { printedAction, printedState } from './tlc-text.ts';
 export {
   DEADLOCK,

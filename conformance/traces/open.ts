@@ -9,6 +9,7 @@ import {
   openApalacheJson,
   openApalacheModules,
 } from './apalache.ts';
+import { type JsonExtent, parseOutline } from './itf/json.ts';
 import { jsonError } from './itf/scanner.ts';
 import { isAuxiliary, KnownTexts, openItfTrace } from './itf/trace.ts';
 import { plainLog } from './log.ts';
@@ -21,7 +22,7 @@ import {
   SEQUENCE,
   SIMULATION,
 } from './tlc-modules.ts';
-import { isOutput, openOutput, showsNoBehaviour } from './tlc-output.ts';
+import { isOutput, isUnfinished, openOutput, showsNoBehaviour } from './tlc-output.ts';
 import type { OpenTrace, RecordedTrace } from './trace.ts';
 
 export type { OpenTrace, RecordedTrace } from './trace.ts';
@@ -72,6 +73,14 @@ export function decodeTrace(trace: OpenTrace, { heap, modelValues, module }: Mod
 export function whyNoTrace(text: string): NoTrace | undefined {
   const format = formatOf(text);
   return typeof format === 'function' ? undefined : format;
+}
+
+/** Explains why `openTraces` leaves out a part of a text, if it does. */
+export function whyPartIsLeftOut(text: string): NoTrace | undefined {
+  if (!text.includes('TLC2 Version ') || jsonReader(text) !== undefined) return undefined;
+  return isUnfinished(plainLog(text))
+    ? unreadable('it ends before TLC did. Its last trace may be cut off, and is not replayed')
+    : undefined;
 }
 
 type Reader = (source: Source) => OpenTrace | readonly OpenTrace[];
@@ -159,12 +168,26 @@ function textFormat(text: string): Reader | NoTrace {
   return FORMATS.find(([pattern]) => text.search(pattern) >= 0)?.[1] ?? UNKNOWN;
 }
 
-/**
- * Detects a JSON format from the keys of the first object, and from whether another object follows.
- */
 function jsonReader(text: string): Reader | undefined {
-  if (/^\s*\[\s*\{\s*"/.test(text)) return openJsonSequence;
+  if (/^\s*\[\s*\{\s*"/.test(text))
+    return isItf(firstObject(text).keys) ? openItfList : openJsonSequence;
   if (!/^\s*\{\s*("[^"]*"\s*:|\})/.test(text)) return undefined;
+  const { keys, nextToken } = firstObject(text);
+  if (isItf(keys)) return openItf;
+  if (keys.has('counterexample')) return openJsonDump;
+  if (keys.has('modules') && APALACHE_JSON.test(text)) return openApalacheJson;
+  if (nextToken() === '{') return openJsonLines;
+  if (['#meta', 'vars', 'states'].some((key) => keys.has(key))) return openItf;
+  // Older versions of TLC write the counterexample without an object around it.
+  return keys.has('state') && keys.has('action') ? openJsonDump : undefined;
+}
+
+function isItf(keys: ReadonlySet<string>): boolean {
+  return keys.has('vars') && keys.has('states');
+}
+
+/** Reads the keys of the first object, until they show that it is ITF. */
+function firstObject(text: string): { readonly keys: ReadonlySet<string>; nextToken(): string } {
   const keys = new Set<string>();
   // A scanner ignores syntax errors, which the format's reader reports.
   const scanner = createScanner(text, true);
@@ -179,18 +202,19 @@ function jsonReader(text: string): Reader | undefined {
     if (token === '{' || token === '[') depth++;
     else if (token === '}' || token === ']') depth--;
     else if (token === ':' && depth === 1) keys.add(previous);
-    if (keys.has('vars') && keys.has('states')) return openItf;
+    if (isItf(keys)) break;
   }
-  if (keys.has('counterexample')) return openJsonDump;
-  if (keys.has('modules') && APALACHE_JSON.test(text)) return openApalacheJson;
-  if (nextToken() === '{') return openJsonLines;
-  if (['#meta', 'vars', 'states'].some((key) => keys.has(key))) return openItf;
-  // Older versions of TLC write the counterexample without an object around it.
-  return keys.has('state') && keys.has('action') ? openJsonDump : undefined;
+  return { keys, nextToken };
 }
 
-function openItf({ text, path }: Source): OpenTrace {
-  const { vars, lines, decode, plain } = openItfTrace(text, path);
+/** Some releases of Quint write their traces inside an array. */
+function openItfList(source: Source): readonly OpenTrace[] {
+  const list = parseOutline(source, 1);
+  return (list.kind === 'array' ? list.items : []).map((item) => openItf(source, item));
+}
+
+function openItf({ text, path }: Source, part?: JsonExtent): OpenTrace {
+  const { vars, lines, decode, plain } = openItfTrace(text, path, part);
   return {
     vars,
     extras: vars.filter(isAuxiliary),

@@ -41,20 +41,36 @@ export function showsNoBehaviour(text: string): boolean {
   return (
     text.search(HEADING) < 0 &&
     !/The (following )?behavior (up to|constitutes)/.test(text) &&
-    unfinishedRun(text) === undefined
+    !isUnfinished(text)
   );
 }
 
-/** Returns the offset at which the first unfinished run of TLC breaks off, if there is one. */
-function unfinishedRun(text: string): number | undefined {
-  let isRunning = false;
-  for (const { index, 1: start } of text.matchAll(
-    /^[ \t]*(?:(TLC2 Version )|Finished(?: in |\. \())/gm,
-  )) {
-    if (isRunning && start !== undefined) return index;
-    isRunning = start !== undefined;
-  }
-  return isRunning ? text.length : undefined;
+/** The offsets at which a run of TLC starts and breaks off. */
+type Run = readonly [start: number, end: number];
+
+function unfinishedRuns(text: string): readonly Run[] {
+  const marks = [...text.matchAll(/^[ \t]*(?:(TLC2 Version )|Finished(?: in |\. \())/gm)];
+  return marks.flatMap(({ index, 1: isStart }, i): readonly Run[] => {
+    const next = marks[i + 1];
+    const isFinished = next !== undefined && next[1] === undefined;
+    return isStart === undefined || isFinished ? [] : [[index, next?.index ?? text.length]];
+  });
+}
+
+export function isUnfinished(text: string): boolean {
+  return unfinishedRuns(text).length > 0;
+}
+
+/**
+ * Blanks out each unfinished run from its last error on. Only a further error shows that a
+ * behaviour is complete, because other messages may come between its states.
+ */
+function withoutCutBehaviours(whole: string, runs: readonly Run[]): string {
+  return runs.reduce((text, [start, end]) => {
+    const errors = text.slice(start, end).matchAll(/^[ \t]*(?:Error: |@!@!@STARTMSG \d+:1 )/gm);
+    const cut = start + ([...errors].at(-1)?.index ?? 0);
+    return text.slice(0, cut) + text.slice(cut, end).replace(/[^\n]/g, ' ') + text.slice(end);
+  }, whole);
 }
 
 interface Behaviour {
@@ -65,15 +81,21 @@ interface Behaviour {
 
 /**
  * Opens the behaviours in TLC's output. There may be several, from `-continue` or from several
- * runs.
+ * runs. The last one of an unfinished run is left out.
  * @throws TlaError `usage` if there is none
  */
-export function openOutput(source: Source): readonly OpenTrace[] {
-  const { path, text } = source;
-  const cut = unfinishedRun(text);
-  if (cut !== undefined)
-    throw jsonError(path, text, cut, "TLC's output ends before TLC did; it may be truncated");
+export function openOutput({ path, text: whole }: Source): readonly OpenTrace[] {
+  const runs = unfinishedRuns(whole);
+  const text = withoutCutBehaviours(whole, runs);
+  const source = { path, text };
   const behaviours = behavioursOf(source);
+  if (behaviours.length === 0 && runs[0] !== undefined)
+    throw jsonError(
+      path,
+      text,
+      runs[0][1],
+      "TLC's output ends before TLC did; it may be truncated",
+    );
   if (behaviours.length === 0)
     throw jsonError(
       path,

@@ -3,6 +3,8 @@
  * a failed evaluation. Any other exception is a bug in the engine.
  */
 
+import { MAX_SHOWN, shortValue } from './sizes.ts';
+
 /**
  * A source file. `path` is shown to the user, and `text` is kept so that errors can quote the line.
  */
@@ -60,7 +62,8 @@ export class TlaError extends Error {
   readonly feature: string | undefined;
 
   constructor(errorClass: ErrorClass, message: string, loc?: Loc, feature?: string) {
-    super(message);
+    // Any message may quote a value.
+    super(message.length > MAX_SHOWN ? message.replace(/.+/g, shortValue) : message);
     this.name = 'TlaError';
     this.errorClass = errorClass;
     this.loc = loc;

@@ -5,6 +5,7 @@
 
 import { nth } from '../common/cast.ts';
 import { type Loc, type Source, TlaError, withHint } from '../common/errors.ts';
+import { MAX_DEPTH, TOO_DEEP } from '../common/sizes.ts';
 import { spellingHint } from '../common/spelling.ts';
 import type { CfgName, CfgValue, Config } from './ast.ts';
 import { canonicalSymbol } from './operators.ts';
@@ -326,7 +327,7 @@ function readReplacement(draft: Draft): string {
 
 const greatestInt = 2147483647n; // TLC's integers have 32 bits
 
-function readValue(draft: Draft): CfgValue {
+function readValue(draft: Draft, depth = 0): CfgValue {
   const token = take(draft);
   switch (token.kind) {
     case 'number':
@@ -338,8 +339,9 @@ function readValue(draft: Draft): CfgValue {
         ? { k: 'bool', value: token.text === 'TRUE' }
         : { k: 'model', name: token.text };
     case 'symbol':
+      if (token.text === '{' && depth === MAX_DEPTH) fail(token.loc, `this set is ${TOO_DEEP}`);
       if (token.text === '{')
-        return { k: 'set', items: accept(draft, '}') ? [] : readItems(draft, '}') };
+        return { k: 'set', items: accept(draft, '}') ? [] : readItems(draft, '}', depth + 1) };
       // TLC rejects negative numbers here, but Apalache accepts them and they are unambiguous.
       if (token.text === '-' && peek(draft).kind === 'number')
         return { k: 'num', value: -readInt(take(draft)) };
@@ -361,9 +363,9 @@ function readInt(token: CfgToken): bigint {
     : fail(token.loc, `${token.text} is greater than ${greatestInt}`);
 }
 
-function readItems(draft: Draft, end: string): readonly CfgValue[] {
+function readItems(draft: Draft, end: string, depth = 0): readonly CfgValue[] {
   const items: CfgValue[] = [];
-  do items.push(readValue(draft));
+  do items.push(readValue(draft, depth));
   while (accept(draft, ','));
   if (!accept(draft, end))
     fail(peek(draft).loc, `, or ${end} is expected here, not ${shown(peek(draft))}`);

@@ -7,6 +7,7 @@
  * Values may be built between two pushes. Every error is a TlaError of class 'evaluation' without a
  * location. An error leaves the stack as it was: whoever catches it resets `sp`.
  */
+import { shortValue } from '../common/sizes.ts';
 import { HeapFunctions } from './functions.ts';
 import { Images } from './images.ts';
 import {
@@ -188,6 +189,11 @@ export class Heap extends HeapFunctions {
 
   toText(id: Id): string {
     return valueText(this, id);
+  }
+
+  /** Like `toText`, but it shortens a long value, so it is only for people. */
+  show(id: Id): string {
+    return shortValue(this.toText(id));
   }
 
   /**

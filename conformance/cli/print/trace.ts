@@ -10,6 +10,8 @@ import {
   K_REC,
   K_SEQ,
   K_SET,
+  MAX_SHOWN,
+  shortValue,
   type Trace,
 } from '../../checker/index.ts';
 import { actionText, type Difference, differences, messageText } from '../../runner/index.ts';
@@ -102,7 +104,9 @@ function changedParts(
   if (found.some(isSent)) return found.map((difference) => partText(heap, difference, style));
   if (variable.length + whole + 5 <= style.width) return undefined;
   const parts = found.map((difference) => partText(heap, difference, style));
-  return parts.reduce((sum, part) => sum + part.length, 0) < whole ? parts : undefined;
+  return parts.reduce((sum, part) => sum + part.length, 0) < Math.min(whole, MAX_SHOWN)
+    ? parts
+    : undefined;
 }
 
 /** For example, `votes[p1] = 2`. For a set, it prints the element that was added or removed. */
@@ -168,6 +172,8 @@ function valueLines(
   column: number,
   style: ValueStyle,
 ): string {
+  const text = heap.toText(id);
+  if (text.length > MAX_SHOWN) return shortValue(text);
   return render(docOf(heap, id, before ?? id), column, style, false);
 }
 

@@ -51,8 +51,8 @@ export function pathOf(
     const changes = stateDifferences(heap, variables, states[i - 1]?.values ?? [], values).map(
       ({ path, left, right, element }) => {
         if (element)
-          return `${path} ${right === undefined ? '-' : '+'} ${heap.toText(right ?? left ?? 0)}`;
-        return right === undefined ? `${path} is gone` : `${path} = ${heap.toText(right)}`;
+          return `${path} ${right === undefined ? '-' : '+'} ${heap.show(right ?? left ?? 0)}`;
+        return right === undefined ? `${path} is gone` : `${path} = ${heap.show(right)}`;
       },
     );
     const state = Object.fromEntries(

@@ -351,14 +351,14 @@ class ActionNames {
     const all = this.argumentsOf(name, i);
     const parameter = all[0]?.name ?? '';
     const values = [...new Set(all.map((p) => p.value))];
-    const examples = values.slice(0, MAX_EXAMPLES).map((v) => heap.toText(v));
+    const examples = values.slice(0, MAX_EXAMPLES).map((v) => heap.show(v));
     const example = `${examples.join(', ')}${values.length > MAX_EXAMPLES ? ', ...' : ''}`;
     if (typeof value !== 'number')
       return `${parameter} is ${plainText(value)}, not a value built with t, such as ${example}`;
     const [kind, ...otherKinds] = this.kindsOf(name, i);
     if (kind === undefined) return undefined;
     const builder = otherKinds.length === 0 ? (BUILDERS[kind] ?? '') : '';
-    return `${parameter} is ${heap.toText(value)}, but should be one of ${example}${builder}`;
+    return `${parameter} is ${heap.show(value)}, but should be one of ${example}${builder}`;
   }
 }
 

@@ -12,6 +12,7 @@ import {
   labelsOfInstance,
   type Program,
   successorsOf,
+  usageError,
 } from '../../checker/index.ts';
 import { getOrCompute, stopwatch, sumOf, uniqueBy } from '../../support/index.ts';
 import type { ItfAction, Notation, RecordedTrace } from '../../traces/index.ts';
@@ -327,7 +328,8 @@ class Replay<S, A extends Tagged> {
   *run(initial: readonly Pair<S>[]): Coroutine<TraceOutcome> {
     const { trace } = this.named;
     const shapeError = this.shapeError(trace);
-    if (shapeError !== undefined) return this.outcome('divergent', shapeError);
+    // No code has run yet, so this is no difference.
+    if (shapeError !== undefined) throw usageError(`${this.named.name}: ${shapeError}`);
     let candidates: readonly Reached<S, A>[] = [];
     this.all = this.targets(trace);
     for (const target of this.all) {

@@ -123,7 +123,7 @@ export function receiverOf(heap: Heap, message: number): number | undefined {
 /** Formats a string, without quotes if it is a single word. */
 function nameText(heap: Heap, string: number): string {
   const text = heap.strVal(string);
-  return isPlainName(text.replaceAll('-', '')) ? text : heap.toText(string);
+  return isPlainName(text.replaceAll('-', '')) ? text : heap.show(string);
 }
 
 /**
@@ -149,8 +149,8 @@ export function messageText(
   const rest = fields.filter(
     (field) => field !== from && field !== type && !RECEIVER.test(field.name),
   );
-  const body = rest.map(({ name, value }) => `${name} |-> ${heap.toText(value)}`).join(', ');
-  const head = `${heap.toText(sender)} -> ${heap.toText(to)}`;
+  const body = rest.map(({ name, value }) => `${name} |-> ${heap.show(value)}`).join(', ');
+  const head = `${heap.show(sender)} -> ${heap.show(to)}`;
   return [
     head,
     ...(type === undefined ? [] : [nameText(heap, type.value)]),

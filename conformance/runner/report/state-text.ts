@@ -6,7 +6,9 @@ import {
   K_FN,
   K_REC,
   K_SET,
+  MAX_SHOWN,
   selectorText,
+  shortValue,
 } from '../../checker/index.ts';
 import { functionEntries } from '../../traces/index.ts';
 
@@ -85,7 +87,8 @@ function linesOf(heap: Heap, rows: readonly Row[]): readonly string[] {
 }
 
 function wrappedText(heap: Heap, value: number, column: number): string {
-  if (!isLong(heap, value, column)) return heap.toText(value);
+  const text = heap.toText(value);
+  if (!isLong(heap, value, column) || text.length > MAX_SHOWN) return shortValue(text);
 
   const newLine = `\n${' '.repeat(column + 2)}`;
   if (heap.kind(value) === K_SET && heap.size(value) > 1) {
@@ -98,5 +101,5 @@ function wrappedText(heap: Heap, value: number, column: number): string {
     );
     return `( ${entries.join(` @@${newLine}`)} )`;
   }
-  return heap.toText(value);
+  return text;
 }

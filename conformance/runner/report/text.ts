@@ -265,7 +265,7 @@ function includesState(states: Divergence['spec'], state: readonly number[]): bo
 function helperText({ heap }: ReportModel, { helper }: Divergence, style: ReportStyle): string {
   if (helper === undefined) return '';
   const { name, call, spec, code, source } = helper;
-  const results = `  ${call}: spec ${heap.toText(spec)}, code ${heap.toText(code)}`;
+  const results = `  ${call}: spec ${heap.show(spec)}, code ${heap.show(code)}`;
   return [style.label(`The difference arises in ${name} (${source}):`), results].join('\n');
 }
 
@@ -353,7 +353,7 @@ export function differenceText(
 }
 
 function valueText(heap: Heap, value: number | undefined): string {
-  return value === undefined ? 'nothing' : heap.toText(value);
+  return value === undefined ? 'nothing' : heap.show(value);
 }
 
 /**

@@ -4,9 +4,9 @@
  */
 
 import { printParseErrorCode, visit } from 'jsonc-parser';
-import type { Source } from '../../checker/index.ts';
+import { MAX_DEPTH, type Source, TOO_DEEP } from '../../checker/index.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../../support/index.ts';
-import { MAX_DEPTH, refuse } from './scanner.ts';
+import { refuse } from './scanner.ts';
 
 /** The offsets of a value's first character, and of the character after its last. */
 export interface JsonExtent {
@@ -32,9 +32,11 @@ export function parseJson(text: string, path: string): JsonNode {
 /**
  * Parses the outer levels of a document, which saves memory. Deeper arrays and objects appear
  * empty, and `parseExtent` gives their contents.
+ * @param part a value of another outline, in place of the whole document
  * @throws TlaError `usage` at the first syntax error
  */
-export function parseOutline(source: Source, levels: number): JsonNode {
+export function parseOutline(source: Source, levels: number, part?: JsonExtent): JsonNode {
+  if (part !== undefined) return firstValue(source, part, levels).node;
   const { text } = source;
   const at = text.startsWith('\uFEFF') ? 1 : 0;
   if (text.trim() === '') refuse(source, { at: text.length }, 'the file is empty');
@@ -134,7 +136,7 @@ function firstValue(
     else parent.entries.set(key, node);
   };
   const enter = (kind: Container['kind'], at: number): void => {
-    if (depth === maxDepth) fail(at, `nested deeper than ${MAX_DEPTH} levels`);
+    if (depth === maxDepth) fail(at, TOO_DEEP);
     if (depth++ > levels) return;
     const node: Container =
       kind === 'array' ? { kind, at, end, items: [] } : { kind, at, end, entries: new Map() };

@@ -2,7 +2,7 @@
  * What the parsers of JSON, TLA+ values and Apalache's types share: a position in a text, and
  * errors that name its line and column.
  */
-import { type Source, TlaError } from '../../checker/index.ts';
+import { MAX_DEPTH, type Source, TlaError, TOO_DEEP } from '../../checker/index.ts';
 
 /**
  * Creates a TlaError of class 'usage' for an offset in a text. Its message starts with
@@ -42,9 +42,6 @@ export function lineAt(source: { readonly text: string }, at: number): number {
   }
   return low + 1;
 }
-
-/** Deeper nesting is rejected, because it could overflow the stack. */
-export const MAX_DEPTH = 500;
 
 /** Every method throws a TlaError on a syntax error. */
 export class Scanner {
@@ -118,7 +115,7 @@ export class Scanner {
 
   /** Reads a value that may contain other values. */
   protected nested<T>(read: () => T): T {
-    if (++this.depth > MAX_DEPTH) this.fail(`nested deeper than ${MAX_DEPTH} levels`);
+    if (++this.depth > MAX_DEPTH) this.fail(TOO_DEEP);
     const value = read();
     this.depth--;
     return value;

@@ -105,9 +105,10 @@ export function readItfTrace(text: string, heap: Heap, options: ReadOptions = {}
 export function openItfTrace(
   text: string,
   path: string,
+  part?: JsonExtent,
 ): OpenItf & { readonly lines: readonly number[]; plain(): PlainTrace } {
   const source: Source = { path, text };
-  const outline = parseOutline(source, STATE_LEVELS);
+  const outline = parseOutline(source, STATE_LEVELS, part);
   if (outline.kind !== 'object') return refuse(source, outline, FORM);
   const heads = new Map(
     [...outline.entries]

@@ -42,10 +42,10 @@ export function actingState(
     const value = explicit(heap, given);
     const own =
       isKeyedByProcess(heap, value) && functionEntries(heap, value).find(([key]) => isActor(key));
-    if (own) return `${name}[${heap.toText(own[0])}] = ${heap.toText(own[1])}`;
+    if (own) return `${name}[${heap.toText(own[0])}] = ${heap.show(own[1])}`;
 
     const messages = messagesIn(heap, value);
-    if (messages === undefined || actor === undefined) return `${name} = ${heap.toText(value)}`;
+    if (messages === undefined || actor === undefined) return `${name} = ${heap.show(value)}`;
     const texts = messages
       .filter((one) => isActor(receiverOf(heap, one)))
       .map((one) => messageText(heap, one, undefined) ?? heap.toText(one));

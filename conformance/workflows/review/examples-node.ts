@@ -122,7 +122,7 @@ export function shownExample(
 }
 
 export function stateLines({ heap, variables }: ReportModel, state: number): readonly string[] {
-  return variables.map((name, i) => `${name} = ${heap.toText(heap.fnValue(state, i))}`);
+  return variables.map((name, i) => `${name} = ${heap.show(heap.fnValue(state, i))}`);
 }
 
 /** The example for changed initial states: one state that was removed, and one that was added. */

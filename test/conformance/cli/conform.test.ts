@@ -381,7 +381,7 @@ describe('replay', () => {
       const name = 'traces/behaviour-1.itf.json';
       folder.write({ [name]: change(folder.read(name)) });
       const { code, out, err } = await folder.run(['conform', file, '--traces', name]);
-      expect([1, 20]).toContain(code);
+      expect(code).toBe(1);
       expect(out + err).toMatch(message);
       expect(out + err).not.toMatch(/\n\s+at /);
     },

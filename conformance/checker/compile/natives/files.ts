@@ -4,6 +4,7 @@
 
 import { nth } from '../../common/cast.ts';
 import { TlaError, withHint } from '../../common/errors.ts';
+import { isTooDeep, TOO_DEEP } from '../../common/sizes.ts';
 import type { Effects, OpenOption, Outside, Run } from '../../semantics/run.ts';
 import { FALSE, type Heap, K_REC, K_STR, TRUE } from '../../values/heap.ts';
 import { id } from '../generator/code.ts';
@@ -89,6 +90,7 @@ function parsed(heap: Heap, text: string, run: Run): number {
       `This is no JSON: ${error instanceof Error ? error.message : String(error)}`,
     );
   }
+  if (isTooDeep(node)) throw new TlaError('evaluation', `This JSON is ${TOO_DEEP}`);
   return fromJson(heap, node, run);
 }
 

@@ -3,8 +3,8 @@
  * docs/reference/adapters.md describes the protocol.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { TlaError } from '../../../checker/index.ts';
-import { getOrCompute, oneLine, truncate } from '../../../support/index.ts';
+import { isTooDeep, MAX_DEPTH, TlaError, TOO_DEEP } from '../../../checker/index.ts';
+import { attempt, getOrCompute, oneLine, truncate } from '../../../support/index.ts';
 import { awaited, type Coroutine } from '../../compare/coroutine.ts';
 import { requireActions, requireFields } from '../../compare/to-json.ts';
 import type { Unchecked } from '../../notes/notes.ts';
@@ -236,14 +236,12 @@ export class ChildDriver implements Driver {
   }
 
   private parse(line: string): Fields {
-    try {
-      return JSON.parse(line);
-    } catch {
-      throw new TlaError(
-        'config',
-        `The adapter \`${this.name}\` wrote a reply that is not JSON: ${oneLine(truncate(line, 200))}`,
-      );
-    }
+    const reply = attempt((): Fields => JSON.parse(line));
+    if (reply !== undefined && !(line.length > 2 * MAX_DEPTH && isTooDeep(reply))) return reply;
+    throw new TlaError(
+      'config',
+      `The adapter \`${this.name}\` wrote a reply that is ${reply === undefined ? 'not JSON' : TOO_DEEP}: ${oneLine(truncate(line, 200))}`,
+    );
   }
 }
 

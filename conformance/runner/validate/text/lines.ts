@@ -3,7 +3,13 @@
  * each skipped line gets a note.
  */
 
-import { type TlaError, usageError } from '../../../checker/index.ts';
+import {
+  isTooDeep,
+  MAX_DEPTH,
+  type TlaError,
+  TOO_DEEP,
+  usageError,
+} from '../../../checker/index.ts';
 import { attempt, GZIP, hasInvalidBytes, NOT_UTF8 } from '../../../support/index.ts';
 import { type Fields, isFields, type Json } from '../../adapters/contract/contract.ts';
 
@@ -75,9 +81,7 @@ export function* objectLines(
     if (data === undefined && isFirst && format.notALog !== undefined) throw format.notALog();
     isFirst = false;
     if (data === undefined && isUnfinished(text)) torn = line;
-    else if (hasInvalidBytes(text)) throw refusal(source, line, NOT_UTF8);
-    else if (data === undefined) throw refusal(source, line, 'is not a JSON object');
-    else yield { line, data };
+    else yield objectLine(source, line, text, data);
   }
   if (torn === undefined) return;
   if (torn < line)
@@ -87,6 +91,23 @@ export function* objectLines(
       'is not a JSON object; it ends with a newline, so it was not cut off by a crash',
     );
   noteTorn(source, torn);
+}
+
+function objectLine(
+  source: LogSource,
+  line: number,
+  text: string,
+  data: Fields | undefined,
+): ObjectLine {
+  if (hasInvalidBytes(text)) throw refusal(source, line, NOT_UTF8);
+  if (data === undefined) throw refusal(source, line, 'is not a JSON object');
+  if (isDeepLine(text, data)) throw refusal(source, line, `is ${TOO_DEEP}`);
+  return { line, data };
+}
+
+/** The length rules out nearly all lines, without a walk through their values. */
+export function isDeepLine(text: string, data: Fields | undefined): boolean {
+  return text.length > 2 * MAX_DEPTH && isTooDeep(data);
 }
 
 export function parsed(text: string): Fields | undefined {

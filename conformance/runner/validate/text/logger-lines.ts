@@ -2,10 +2,11 @@
  * Reads a log in which JSON objects follow prefixes, between lines of plain text. Text that may
  * hide an event is refused.
  */
+import { TOO_DEEP } from '../../../checker/index.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../../../support/index.ts';
 import type { Fields } from '../../adapters/contract/contract.ts';
 import { printedLines } from './containers.ts';
-import { endOfObject, type LogSource, noteTorn, parsed, refusal } from './lines.ts';
+import { endOfObject, isDeepLine, type LogSource, noteTorn, parsed, refusal } from './lines.ts';
 
 export interface LoggerLine {
   /** The 1-based line number. */
@@ -78,6 +79,7 @@ export function* loggerLines(
     else if (content === 'unclosed') torn = line;
     else if (hasInvalidBytes(text)) throw refusal(source, line, NOT_UTF8);
     else if (typeof content === 'string') throw refuse(line, content);
+    else if (isDeepLine(text, content.data)) throw refusal(source, line, `is ${TOO_DEEP}`);
     else {
       const found = { line, data: content.data, prefix: stamp + content.prefix };
       if (text.trimEnd().endsWith('{')) opening = found;

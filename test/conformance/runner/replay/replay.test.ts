@@ -202,39 +202,34 @@ describe('a trace that was tampered with', () => {
       'the step to state 4 of the trace is Jump; Toy has no such action',
     ],
     [
-      'a state taken out',
-      (t) => t.states.splice(2, 1),
-      'state 3 of the trace has the index 3, not 2: earlier states are missing',
-    ],
-    [
       'the first state taken out',
       (t) => t.states.shift(),
       'state 1 of the trace is not an initial state',
     ],
-    [
-      'another variable',
-      (t) => t.states.forEach((s) => Object.assign(s, { clock: int(0) })),
-      /variables that the specification lacks: clock/,
-    ],
-    [
-      'a variable less',
-      (t) => t.states.forEach((s) => Reflect.deleteProperty(s, 'msgs')),
-      'the trace lacks the variables msgs',
-    ],
   ];
   test.each(tampered)(
     'replay rejects a tampered trace and explains the change: %s',
-    (what, tamper, message) => {
+    (_, tamper, message) => {
       const trace = structuredClone(good());
       tamper(trace);
-      if (what === 'another variable') trace.vars.push('clock');
-      if (what === 'a variable less') trace.vars = ['count'];
       const result = one(trace);
       expect(result.verdict).toBe('divergent');
       if (typeof message === 'string') expect(result.message).toBe(message);
       else expect(result.message).toMatch(message);
     },
   );
+
+  test('a trace with a missing state or other variables is refused, and is no divergence', () => {
+    const [gapped, wider, narrower] = [1, 2, 3].map(() => structuredClone(good()));
+    gapped?.states.splice(2, 1);
+    wider?.vars.push('clock');
+    for (const state of wider?.states ?? []) Object.assign(state, { clock: int(0) });
+    narrower?.vars.splice(narrower.vars.indexOf('msgs'), 1);
+    for (const state of narrower?.states ?? []) Reflect.deleteProperty(state, 'msgs');
+    expect(() => gapped && one(gapped)).toThrow('state 3 of the trace has the index 3, not 2');
+    expect(() => wider && one(wider)).toThrow('variables that the specification lacks: clock');
+    expect(() => narrower && one(narrower)).toThrow('the trace lacks the variables msgs');
+  });
 
   test("if no step leads to a trace's next state, replay names the enabled step whose result is most similar to that state", () => {
     const trace = good('none');
