@@ -30,7 +30,7 @@ const printedForTools = (last: number): string =>
   message('2217:4', `2: <Up line 1, col 1 to line 1, col 2 of module M>\nx = ${last}\n`);
 
 const lastValues = (text: string): readonly unknown[] =>
-  openTraces(text, 'f').map((trace) => trace.plain?.().states.at(-1)?.values.x);
+  openTraces(text, 'f').map((trace) => trace.plain?.().states.at(-1)?.variables.x);
 
 test.each([
   ['as it is', printed],
