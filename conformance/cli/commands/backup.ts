@@ -6,6 +6,7 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { replaceBackup } from '../../../src/node/server/disk/backup-file.ts';
+import { StoreError } from '../../../src/node/server/disk/identity.ts';
 import {
   BackupError,
   type Head,
@@ -84,7 +85,11 @@ async function backup(host: Host, url: URL, flags: Flags): Promise<number> {
         readBackup(source, (rows, { keys }) => line.add(rows.filter(isFirst).length, keys)),
       );
     }),
-  ).finally(() => line.end());
+  )
+    .catch((error: unknown) => {
+      throw error instanceof StoreError ? usageError(error.message) : error;
+    })
+    .finally(() => line.end());
   const seconds = line.seconds();
   if (json)
     io.out(

@@ -221,11 +221,11 @@ export async function replicate<S, C, R = unknown, F extends Apply<S, C> = Apply
   options: Inferred<S, C, F> & MemberOptions,
 ): Promise<Member<S, C, ResultOf<F>>> {
   const given = serverOptions(options);
-  const { member } = await startMember<S, C, ResultOf<F>>(
-    options,
-    given,
-    prepare(asGiven<Machine<S, C>>(options), warnerOf(given)),
-  );
+  const warn = warnerOf(given);
+  const prepared = prepare(asGiven<Machine<S, C>>(options), warn);
+  if (!prepared.app.digester.isOn)
+    warn('digests-off', 'with digests: false, nothing notices if members differ: remove it again');
+  const { member } = await startMember<S, C, ResultOf<F>>(options, given, prepared);
   return member;
 }
 

@@ -198,20 +198,23 @@ function checkMembers(
     );
 }
 
-/** @throws StoreError if this would be the first start of a first member */
-function forbidFounding(
+/** Whether this is the first start of a first member. @throws StoreError for a foreign folder */
+function isFounder(
   { self, data, members, peers }: ServerOptions,
   firstMembers: readonly string[] | undefined,
-): void {
+): boolean {
   const stored = readIdentity(data);
   // An unfinished restore, or a folder with other files, needs other advice.
   if (stored === undefined && existsSync(data)) checkUnused(data);
   const founders =
     firstMembers ?? members ?? stored?.agreed.members?.split(',') ?? Object.keys(peers);
-  if (stored?.joined !== true && founders.includes(self))
-    throw new StoreError(
-      `${resolve(data)} contains no cluster. If ${self} has run before, check the path and its volume; if its folder is lost, join the cluster under a new name. To found a new cluster, start each first member once with the option bootstrap: true, or --bootstrap`,
-    );
+  return stored?.joined !== true && founders.includes(self);
+}
+
+function unrequestedFounding({ self, data }: ServerOptions): StoreError {
+  return new StoreError(
+    `${resolve(data)} contains no cluster. If ${self} has run before, check the path and its volume; if its folder is lost, join the cluster under a new name. To found a new cluster, start each first member once with the option bootstrap: true, or --bootstrap`,
+  );
 }
 
 /** @throws OptionError */
@@ -300,7 +303,8 @@ export async function startEmbedded<V, O, R>(
   checkOptions(options);
   // A member of the library may prefer a source that joins later.
   if (!isLibraryMember) checkSources(options);
-  if (options.bootstrap !== true && !isRestoring) forbidFounding(options, firstMembers);
+  const isFounding = !isRestoring && isFounder(options, firstMembers);
+  if (isFounding && options.bootstrap !== true) throw unrequestedFounding(options);
   const emit = eventLog(options.self, options.log);
   const warn = (reason: string, event: string): void => emit({ level: 'warn', event, reason });
   const closers: (() => Promise<void> | void)[] = [];
@@ -333,6 +337,12 @@ export async function startEmbedded<V, O, R>(
     closers.push(() => connections.close());
     await connections.peers.listen(addressOf(options.listen ?? options.peers[options.self] ?? ''));
     await connections.join(options, store, emit);
+    if (isFounding)
+      emit({
+        level: 'info',
+        event: 'founding',
+        reason: `${resolve(options.data)} was empty, so this server founds a cluster`,
+      });
 
     const traceEnded = (error: unknown): void =>
       warn(`the trace log ends here: ${error}`, 'trace-ended');

@@ -5,7 +5,9 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { read } from '../../../core/index.ts';
 import { inBackupFolder } from './backup-folders.ts';
+import { holdsData } from './data-folder.ts';
 import { hasCode, Output, PRIVATE } from './files.ts';
+import { FILE, StoreError } from './identity.ts';
 import { promised, type Task } from './tasks.ts';
 
 /**
@@ -55,7 +57,7 @@ function unlessMissing(error: unknown): undefined {
 /**
  * Returns the file to replace, after following links, and the mode of its successor. The mode gives
  * the group no access, because the new file may belong to another group.
- * @throws Error if the path leads to something other than a file
+ * @throws StoreError if the path leads to something other than a file, or to a server's data
  */
 async function targetOf(path: string): Promise<{ readonly target: string; readonly mode: number }> {
   const entry = await lstat(path).catch(unlessMissing);
@@ -65,10 +67,14 @@ async function targetOf(path: string): Promise<{ readonly target: string; readon
   const found = isLink ? await stat(path).catch(unlessMissing) : entry;
   // The link may lead to a volume that is not mounted.
   if (found === undefined)
-    throw new Error(`${path} is a link to a missing file: give the path of that file instead`);
+    throw new StoreError(`${path} is a link to a missing file: give the path of that file instead`);
   if (!found.isFile())
-    throw new Error(`${path} is not a regular file, so a backup cannot replace it`);
-  return { target: isLink ? await realpath(path) : path, mode: found.mode & PRIVATE.file };
+    throw new StoreError(`${path} is not a regular file, so a backup cannot replace it`);
+  const target = isLink ? await realpath(path) : path;
+  const isInDataFolder = await stat(join(dirname(target), FILE)).catch(unlessMissing);
+  if (isInDataFolder && (basename(target) === FILE || holdsData(basename(target))))
+    throw new StoreError(`${path} is a file of a server's data, so a backup must not replace it`);
+  return { target, mode: found.mode & PRIVATE.file };
 }
 
 /**

@@ -164,7 +164,12 @@ export function checkRestorable(folder: string): readonly string[] {
     throw new StoreError(
       `${folder} is not empty: restore into a new folder, or start a restored member with replicate`,
     );
-  return files.filter((file) => /^(mark|(log|base)-\d+|chunk-[0-9a-f-]+)(\.new)?$/.test(file));
+  return files.filter(holdsData);
+}
+
+/** Whether a name in a data folder is that of the log, its mark or a snapshot. */
+export function holdsData(name: string): boolean {
+  return /^(mark|(log|base)-\d+|chunk-[0-9a-f-]+)(\.new)?$/.test(name);
 }
 
 /** Discards any earlier attempt, which no client has used. */
@@ -196,7 +201,9 @@ function recognize(folder: string, { name, asked, defaults, isComplete }: Owner)
     return newIdentity(folder, name, { ...defaults, ...asked });
   }
   if (found.name !== name)
-    throw new StoreError(`${folder} belongs to ${found.name}, not to ${name}`);
+    throw new StoreError(
+      `${folder} belongs to ${found.name}, not to ${name}: give each server its own folder`,
+    );
   if (existsSync(join(folder, SECOND_CLUSTER)))
     throw new StoreError(`${folder}: ${readFileSync(join(folder, SECOND_CLUSTER), 'utf8')}`);
   rmSync(join(folder, `${FILE}.new`), { force: true });

@@ -1,5 +1,6 @@
 import { constants } from 'node:fs';
 import { closeQuietly, type Files, PORTION } from './files.ts';
+import { LastRecord } from './last-record.ts';
 import { EXACT, Place } from './place.ts';
 import type { System } from './system.ts';
 import { asError } from './tasks.ts';
@@ -12,6 +13,7 @@ export class DurableFile {
   /** The size when the file was opened, in bytes. */
   readonly size: number;
   readonly place: Place;
+  readonly last: LastRecord;
   private readonly system: System;
 
   constructor(files: Files, name: string) {
@@ -25,6 +27,7 @@ export class DurableFile {
       const found = fs.fstatSync(this.fd, EXACT);
       this.size = Number(found.size);
       this.place = new Place(files, name, found);
+      this.last = new LastRecord(fs, this.fd, files.path(name));
     } catch (error) {
       this.close();
       throw error;
@@ -85,36 +88,44 @@ export class Writer {
   }
 
   /**
-   * Calls `done` when the bytes are durable, possibly before it returns. The write fails if the
-   * file had left its path before.
+   * Calls `done` when the record is durable, possibly before it returns. The write fails if the
+   * file had left its path before, or had lost its previous record.
    */
   write(file: DurableFile, bytes: Buffer, at: number, done: Written): void {
+    const { place, last } = file;
+    const written: Written = (error) => {
+      last.set(bytes, at);
+      done(error);
+    };
+    const checks: readonly Step[] = [(next) => place.check(next), (next) => last.check(next)];
     if (bytes.length > SHORT)
-      return file.write(bytes, at, (error) => (error ? done(error) : file.place.check(done)));
+      return file.write(bytes, at, (error) => (error ? done(error) : together(checks, written)));
     const began = this.now();
     const ended: Written = (error) => {
       this.pace += WEIGHT * (this.now() - began - this.pace);
-      done(error);
+      written(error);
     };
-    if (!this.mayBlock || this.pace >= QUICK) return writeAndCheck(file, bytes, at, ended);
+    if (!this.mayBlock || this.pace >= QUICK)
+      return together([(next) => file.write(bytes, at, next), ...checks], ended);
     try {
       file.writeAtOnce(bytes, at);
     } catch (error) {
       return ended(asError(error));
     }
-    ended(file.place.checkAtOnce());
+    ended(place.checkAtOnce() ?? last.checkAtOnce());
   }
 }
 
-/** The two calls overlap, because a second trip to the thread pool would delay every write. */
-function writeAndCheck(file: DurableFile, bytes: Buffer, at: number, done: Written): void {
-  let pending = 2;
+type Step = (done: Written) => void;
+
+/** The calls overlap, because a second trip to the thread pool would delay every write. */
+function together(steps: readonly Step[], done: Written): void {
+  let pending = steps.length;
   let failure: Error | undefined;
-  const ended: Written = (error) => {
-    failure ??= error;
-    pending -= 1;
-    if (pending === 0) done(failure);
-  };
-  file.write(bytes, at, ended);
-  file.place.check(ended);
+  for (const step of steps)
+    step((error) => {
+      failure ??= error;
+      pending -= 1;
+      if (pending === 0) done(failure);
+    });
 }

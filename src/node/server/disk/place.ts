@@ -84,8 +84,12 @@ export class Place {
   }
 
   private lost(): Error {
-    const message = `${this.path} was deleted, moved or replaced while the server was running`;
-    // The monitor recognizes a failure of the disk by this property.
-    return Object.assign(new Error(message), { syscall: 'stat' });
+    return lostFile(this.path, 'deleted, moved or replaced');
   }
+}
+
+export function lostFile(path: string, how: string): Error {
+  const message = `${path} was ${how} while the server was running`;
+  // The monitor recognizes a failure of the disk by this property.
+  return Object.assign(new Error(message), { syscall: 'stat' });
 }

@@ -119,6 +119,7 @@ export class Group<V, O, R> {
     this.changes = new ChangeQueue(this.loop, settings, world);
     this.pace = new Pace(settings.pipeline, world, p.wake);
     this.clock = new GroupClock({
+      logTime: () => this.machine.time(),
       self: settings.self,
       world,
       dates: p.dates,

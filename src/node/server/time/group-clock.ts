@@ -20,6 +20,8 @@ interface GroupClockParts {
   readonly world: Pick<World, 'now' | 'time'>;
   readonly dates: Dates;
   readonly voters: () => readonly string[];
+  /** The latest time in the log. */
+  readonly logTime: () => number;
 }
 
 export class GroupClock {
@@ -39,12 +41,14 @@ export class GroupClock {
     const own = this.p.world.time() - now;
     const offset = this.offset(own, now);
     if (offset === undefined) return undefined;
-    const by = own - offset;
+    // A log that is far ahead of all clocks is as wrong as a clock, and needs the same alarm.
+    const logged = this.p.logTime() - now;
+    const by = own - (logged - offset > 2 * TOLERANCE ? logged : offset);
     this.off = Math.abs(by) > TOLERANCE ? { by, since: this.off?.since ?? now } : undefined;
     return Math.round(now + offset);
   }
 
-  /** How many milliseconds this server's clock is ahead of the group's date, or 0 if they agree. */
+  /** How many milliseconds this server's clock is ahead of the group's time, or 0 if they agree. */
   get ahead(): number {
     const { off } = this;
     return off !== undefined && this.p.world.now() - off.since >= LASTING ? Math.round(off.by) : 0;

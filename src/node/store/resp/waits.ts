@@ -233,7 +233,8 @@ function turn(
   // An idle log does not show that a key has expired, so a consumer retries at its stream's expiry
   // time.
   const expiring = one.blocking.hasGroup && one.keys.reduce((a, b) => (b.due < a.due ? b : a));
-  const left = expiring ? Math.max(EXPIRY_POLL, expiring.due - time()) : NEVER;
+  const expires = expiring && expiring.due !== NEVER;
+  const left = expires ? Math.max(EXPIRY_POLL, expiring.due - time()) : NEVER;
   return new Promise((resolve) => {
     let stop = (): void => {};
     const go = (ready: Awaited | undefined): void => {

@@ -19,7 +19,7 @@ import { counters } from '../cluster.ts';
 import { useLoopClock } from '../loop-clock.ts';
 
 type Name = 'a' | 'b' | 'c' | 'd' | 'spare';
-type Options = Partial<MemberOptions>;
+type Options = Partial<MemberOptions> & { digests?: boolean };
 
 let scratch = '';
 let ports: readonly number[] = [];
@@ -281,6 +281,16 @@ it('a member warns if it is asked to found a cluster that exists', async () => {
   expect(await warnings({})).toBe(0);
   expect(await warnings({ bootstrap: undefined })).toBe(0);
   expect(await warnings({})).toBe(1);
+});
+
+it('a member logs that it founds a cluster, and that its digests are off', async () => {
+  const events = async (options: Options): Promise<readonly string[]> => {
+    await (await start('a', options)).stop();
+    return logged.splice(0).flatMap((line) => /"(founding|digests-off)"/.exec(line)?.[1] ?? []);
+  };
+  expect(await events({})).toEqual(['founding']);
+  expect(await events({})).toEqual([]);
+  expect(await events({ digests: false })).toEqual(['digests-off']);
 });
 
 describe('with a restore that is repeated under the same name', () => {

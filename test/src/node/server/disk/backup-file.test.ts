@@ -124,3 +124,10 @@ it.each([
   await expect(replaceBackup(path, writing('new'))).rejects.toThrow(message);
   expect([readdirSync(folder), lstatSync(path).isFile()]).toEqual([['backup'], false]);
 });
+
+it.each(['server.json', 'log-1'])("a backup refuses to replace a server's %s", async (name) => {
+  for (const file of ['server.json', 'log-1', 'backup']) writeFileSync(join(folder, file), 'data');
+  await expect(replaceBackup(join(folder, name), writing('new'))).rejects.toThrow("server's data");
+  expect(readFileSync(join(folder, name), 'utf8')).toBe('data');
+  await replaceBackup(path, writing('new'));
+});

@@ -1,4 +1,14 @@
-import { chmodSync, cpSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import {
+  chmodSync,
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -68,6 +78,25 @@ describe.each([
     lose();
     expect(await write(data, value)).toEqual([
       `${log()} was deleted, moved or replaced while the server was running`,
+      mayBlock,
+    ]);
+    await data.close();
+  });
+
+  it.each([
+    ['an older copy', (older: Buffer) => older],
+    ['nothing', () => ''],
+  ])('fails after the log is overwritten with %s', async (_, contents) => {
+    vi.spyOn(realSystem, 'now').mockReturnValue(0);
+    const data = await opened();
+    if (!mayBlock) data.disk.neverBlock();
+    data.disk.read();
+    for (let n = 0; n < 10; n++) await write(data, value);
+    const older = readFileSync(log());
+    expect((await write(data, value))[0]).toBeUndefined();
+    writeFileSync(log(), contents(older));
+    expect(await write(data, value)).toEqual([
+      `${log()} was overwritten while the server was running`,
       mayBlock,
     ]);
     await data.close();

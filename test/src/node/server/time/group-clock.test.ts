@@ -6,12 +6,12 @@ const YEAR = 365 * 86_400_000;
 const START = 50 * YEAR;
 
 /** The clock of the server a. All dates are given as errors against the true time. */
-function clockAmong(voters: string) {
+function clockAmong(voters: string, logTime = () => 0) {
   const state = { now: 0.25, own: 0 };
   const truth = () => START + Math.floor(state.now);
   const world = { now: () => state.now, time: () => truth() + state.own };
   const dates = new Dates(world);
-  const clock = new GroupClock({ self: 'a', world, dates, voters: () => [...voters] });
+  const clock = new GroupClock({ self: 'a', world, dates, voters: () => [...voters], logTime });
   return {
     clock,
     dates,
@@ -31,6 +31,17 @@ describe('with several voters', () => {
     const { errorAfter } = clockAmong('abcde');
     expect(errorAfter(0, { a: YEAR, b: 0, learner: 0 })).toBeUndefined();
     expect(errorAfter(0, { c: 0 })).toBe(0);
+  });
+
+  it.each([
+    [YEAR, 3000 - YEAR],
+    [1900, 0],
+    [-YEAR, 0],
+  ])('right clocks and a log that is %i ms ahead of them are reported as %i', (error, ahead) => {
+    const { clock, errorAfter } = clockAmong('abc', () => START + error);
+    errorAfter(0, { b: 0, c: 0 });
+    expect(errorAfter(3000)).toBe(0);
+    expect(clock.ahead).toBe(ahead);
   });
 
   it('a server keeps its own date while that agrees with a majority', () => {

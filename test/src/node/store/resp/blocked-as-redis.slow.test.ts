@@ -99,6 +99,11 @@ async function playOnNode(
     meddle?.(server, op);
     submit(op, done);
   };
+  const status = server.status();
+  server.status = () => ({
+    ...status,
+    groups: status.groups.map((group) => ({ ...group, time: Date.now() })),
+  });
   const listening = await serveResp(server, { host: '127.0.0.1', port: 0 });
   return play(listening.port, scenario, async () => {
     for (const { length } = server.asked; server.asked.length === length; )
