@@ -93,7 +93,7 @@ async function run(host: Host, flags: Flags): Promise<number> {
 /** The interval between two polls of the nodes, in milliseconds. */
 const POLL_MS = 500;
 /** Part of the message of a node that has lost its folder (src/node/server/start.ts). */
-const LOST = 'has lost what it knew';
+const LOST = /contains no cluster|has lost what it knew/;
 const CTRL_C = '\u0003';
 
 class Session {
@@ -214,7 +214,7 @@ class Session {
     }
     for (const { name, said } of down) {
       this.io.err(`${name} does not serve: ${said}\n`);
-      if (said.includes(LOST)) this.io.err(`--replace ${name} replaces it with a new node\n`);
+      if (LOST.test(said)) this.io.err(`--replace ${name} replaces it with a new node\n`);
     }
     if (!this.io.live)
       this.io.err(`the cluster serves: redis-cli -p ${this.rows.find(isServing)?.resp}\n`);

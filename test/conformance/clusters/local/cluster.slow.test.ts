@@ -226,9 +226,7 @@ describe('a cluster', () => {
         ['n2', 'undefined'],
         ['n3', 'number'],
       ]);
-      const said = expect.stringMatching(
-        /^error: n[13] refuses: n2 has taken part before, and has lost what it knew: start it under another name/,
-      );
+      const said = expect.stringMatching(/^error: \S+n2 contains no cluster/);
       expect(down).toEqual([{ name: 'n2', why: 'exit code 1', said }]);
       expect(second.err).toContain('--replace n2 replaces it with a new node');
       await ask(nodes[0]?.respPort, ['set', 'a', '1'], '+OK\r\n');

@@ -81,7 +81,11 @@ const changes = fc.array(fc.tuple(fc.nat(), places, wrong, fc.constantFrom(...NA
 });
 
 function views({ cluster }: Running): readonly (View | undefined)[] {
-  return NAMES.map((name) => cluster.servers.get(name)?.status().groups[0]);
+  return NAMES.map((name) => {
+    const group = cluster.servers.get(name)?.status().groups[0];
+    // The time goes on by itself.
+    return group && { ...group, time: 0 };
+  });
 }
 
 describe.each(PROTOCOLS)('servers of %s', (protocol) => {
