@@ -15,6 +15,7 @@ export { Clock } from './adapters/time/clock.ts';
 export { type Budget, checkBinding, type Observers } from './check/model-check.ts';
 export { limitOf, OUT_OF_MEMORY } from './check/stops.ts';
 export { ACCEPT, type FieldRule, FUNCTION, fieldMisfits, oneOf } from './compare/options.ts';
+export { builtGaps } from './loader/built-code.ts';
 export { type Compiler, loadCompiler } from './loader/compiler.ts';
 export { Emitter } from './loader/emit.ts';
 export { DEFAULT_OPTIONS } from './loader/emit-options.ts';
@@ -32,7 +33,6 @@ export { importsIn, type Resolve, Resolver } from './loader/resolve.ts';
 export { nearestTsconfig } from './loader/tsconfig.ts';
 export { acceptanceOf } from './project/acceptance.ts';
 export { callersOf, withPlaces } from './project/binding-errors.ts';
-export { builtGaps } from './project/built-code.ts';
 export {
   bindingsIn,
   type Catalogue,

@@ -52,6 +52,7 @@ function accessIn({ users, password }: NodeOptions): Access | undefined {
  *   peers: { a: '127.0.0.1:7001' },
  *   data: 'data/node',
  *   protocol: 'raft',
+ *   bootstrap: true, // only for the first start
  *   respPort: 0,
  *   httpPort: 0,
  * });

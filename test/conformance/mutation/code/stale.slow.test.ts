@@ -59,7 +59,7 @@ function missingExports({ fileName, text }: SourceFile): readonly string[] {
       const module = read(posix.join(posix.dirname(fileName), from));
       const missing = (names.match(/\b(?<!type |as )(?!type |as )\w+/g) ?? []).filter(
         (name) =>
-          !new RegExp(`^export (\\*|(async )?\\w+ ${name}\\b|\\{[^}]*\\b${name}\\b)`, 'm').test(
+          !new RegExp(`^export (\\*|(async )?\\w+\\*? ${name}\\b|\\{[^}]*\\b${name}\\b)`, 'm').test(
             module,
           ),
       );

@@ -4,13 +4,13 @@ import { dirname } from 'node:path';
 import { attempt, getOrCompute } from '../../support/index.ts';
 import { isRegularFile, readTextFile } from '../../support/index-node.ts';
 import type { AnyBinding } from '../compare/binding.ts';
-import { isJavaScript, isOfLockstep } from '../loader/file-kinds.ts';
-import { importsIn, Resolver } from '../loader/resolve.ts';
 import { type Gap, gap } from '../notes/notes.ts';
-import { acceptanceOf } from './acceptance.ts';
-import { callersOf } from './binding-errors.ts';
-import type { Catalogue } from './catalogue.ts';
-import { typedPath } from './folder.ts';
+import { acceptanceOf } from '../project/acceptance.ts';
+import { callersOf } from '../project/binding-errors.ts';
+import type { Catalogue } from '../project/catalogue.ts';
+import { typedPath } from '../project/folder.ts';
+import { isJavaScript, isOfLockstep } from './file-kinds.ts';
+import { importsIn, Resolver } from './resolve.ts';
 
 interface Built {
   readonly specifier: string;
