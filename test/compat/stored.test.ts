@@ -73,7 +73,14 @@ it.each([
   (release, sample, settings, names, count) => {
     const folder = openFolder(unpacked(release, sample), {});
     expect(folder.shape).toEqual({ nodes: 3, ...settings });
-    expect(new Roster(folder).now).toEqual({ names, count, joining: [], leaving: [], fresh: [] });
+    expect(new Roster(folder).now).toEqual({
+      names,
+      count,
+      joining: [],
+      leaving: [],
+      fresh: [],
+      isFounding: false,
+    });
   },
 );
 

@@ -1,5 +1,7 @@
 /** Three servers in one process. */
+
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -48,10 +50,9 @@ export async function withServers(
   const known = names.length === 1 ? names : [...new Set([...NAMES, ...names])];
   const ports = await freePorts(known.length);
   const peers = Object.fromEntries(known.map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
+  const shared = { peers, respPort: 0, httpPort: 0, tuning, bootstrap: !existsSync(data) };
   const nodes = await Promise.all(
-    names.map((self) =>
-      startNode({ self, peers, data: join(data, self), respPort: 0, httpPort: 0, tuning }),
-    ),
+    names.map((self) => startNode({ ...shared, self, data: join(data, self) })),
   );
   try {
     await untilLed(nodes);

@@ -74,7 +74,7 @@ const CASES: readonly (readonly [
   [
     'raft MonotonicMatchIndex_bug',
     '0.0.1.2.3.3.2.2.5.4.6.5',
-    'A step of s1 breaks the rule that matchIndex never decreases while a server is leader',
+    'A step of s1 breaks the rule that while a server is leader, only the matchIndex of a learner can decrease',
     's1 s2',
     '',
   ],
