@@ -45,7 +45,7 @@ const MANIFEST_FIELDS: string[] = ['library', 'models', 'name', 'config', 'disti
 
 /**
  * The files in the protocols' folders and in their libraries. The page opens no other
- * specification, and no model imports a proof.
+ * specification, and no model imports a proof or a module for Apalache.
  */
 function specifications(protocols: readonly string[]): string {
   const manifest = (folder: string): { readonly library?: readonly string[] } =>
@@ -56,8 +56,13 @@ function specifications(protocols: readonly string[]): string {
   ]);
   const files = [...new Set(folders)].flatMap((folder) => [
     [`${folder}/manifest.json`, JSON.stringify(manifest(folder), MANIFEST_FIELDS)],
-    ...filesBelow(folder, /(?<!_proofs)\.(tla|cfg)$/).map((path) => [path, read(path)]),
+    ...filesBelow(folder, /^(?!AP[A-Z]).*(?<!_proofs)\.(tla|cfg)$/).map((path) => [
+      path,
+      read(path),
+    ]),
   ]);
+  // Similar files compress better side by side.
+  files.sort(([a = ''], [b = '']) => posix.extname(a).localeCompare(posix.extname(b)));
   return JSON.stringify(Object.fromEntries(files));
 }
 
@@ -66,8 +71,8 @@ const WITHOUT_WIDE_MODELS: Plugin = {
   name: 'without-wide-models',
   enforce: 'pre',
   transform: (code, id) =>
-    id.endsWith('conformance/bindings/index.ts')
-      ? code.replace(/import \{[^}]*\} from '[^']*\/wide\.ts';|,\s+wide: \w+/g, '')
+    /conformance\/bindings\/(?!.*wide)/.test(id)
+      ? code.replace(/import \{[^}]*Wide,?\s*\} from '[^']*\/wide\.ts';|,\s+wide: \w+Wide\b/g, '')
       : undefined,
 };
 

@@ -214,6 +214,7 @@ describe.each([
         initLearners: [],
         preVote: true,
         noOp: true,
+        maxEntries: 1000,
         ...options,
       }),
       protocol: raft.protocol,
@@ -238,6 +239,7 @@ describe('pull-based Raft', () => {
     chaining: true,
     dryRun: true,
     cursor: true,
+    maxEntries: 1000,
   };
   testRoundTrips<
     pullRaft.PullRaftConfig,

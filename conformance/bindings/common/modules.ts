@@ -45,7 +45,8 @@ export interface ModelGroup<C, S> extends Pick<Binding<S, Tagged>, 'part' | 'acc
     readonly runs: Readonly<Record<string, Run>>;
     readonly models: readonly DeepModel[];
   };
-  readonly wide: WideModels<C, S>;
+  /** The explorer's build leaves it out. */
+  readonly wide?: WideModels<C, S>;
 }
 
 /** The table has rows only for the actions of one module. The runner reports a missing row. */
@@ -79,15 +80,17 @@ export function bindingOf<C extends object, S, A extends Tagged>(
       const c = config(constant);
       return asGiven({ variables: variables(t, c), ...rules(t, c) });
     },
-    wide: {
-      models: wide.models,
-      lose: wide.lose,
-      isPossible: (state, constant) => wide.isPossible(state, keptConfig(constant)),
-      states: ({ constant, code: system, drawn }) => {
-        const c = config(constant);
-        return drawn((draw) => wide.state(draw, c, system));
+    ...(wide && {
+      wide: {
+        models: wide.models,
+        lose: wide.lose,
+        isPossible: (state, constant) => wide.isPossible(state, keptConfig(constant)),
+        states: ({ constant, code: system, drawn }) => {
+          const c = config(constant);
+          return drawn((draw) => wide.state(draw, c, system));
+        },
       },
-    },
+    }),
   };
   return deep === undefined ? bound : withDeepModels(bound, deep.runs, deep.models);
 }

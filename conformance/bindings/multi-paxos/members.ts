@@ -167,7 +167,7 @@ export const multiPaxosMembers: RunningModule = {
     models: modelsOf('MCMultiPaxosMembers_step', [
       { name: 'votes', config: 'models/MCMultiPaxosMembers_step.cfg' },
       { name: 'joins' },
-      { name: 'asks' },
+      { name: 'asks', size: 'small' },
       { name: 'returns' },
       { name: 'open' },
       { name: 'fills' },

@@ -80,7 +80,7 @@ const stepModels = modelsOf('MCRaft_step', [
   { name: 'pipelined' },
   { name: 'defaults' },
   { name: 'rejected' },
-  { name: 'joint' },
+  { name: 'joint', size: 'small' },
   { name: 'walks', walks: raftWalks(4, 150) },
   { name: 'quorum' },
 ]);

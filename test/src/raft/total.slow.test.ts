@@ -15,6 +15,7 @@ import {
   type RaftState,
   step,
 } from '../../../src/raft/index.ts';
+import { Config } from '../../../src/raft/log.ts';
 import { delivery } from '../../../src/raft/messages.ts';
 import { deepFreeze } from '../freeze.ts';
 import { anyMeeting, anyMessage, anyState } from './arbitrary.ts';
@@ -46,8 +47,13 @@ function wrong(
       before.votedFor === undefined ||
       after.votedFor === before.votedFor,
     'commitIndex does not go back': after.commitIndex >= before.commitIndex,
-    'matchIndex does not go back':
-      !leads || names.every((j) => (after.matchIndex[j] ?? 0) >= (before.matchIndex[j] ?? 0)),
+    "only a learner's matchIndex goes back":
+      !leads ||
+      names.every(
+        (j) =>
+          Config(before).learners.includes(j) ||
+          (after.matchIndex[j] ?? 0) >= (before.matchIndex[j] ?? 0),
+      ),
     'nextIndex stays above matchIndex':
       !leads || names.every((j) => !above(before, j) || above(after, j)),
     'a leader appends only': !leads || end(after) >= end(before),

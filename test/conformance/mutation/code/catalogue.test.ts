@@ -128,20 +128,26 @@ describe('the catalogue of Raft', () => {
 });
 
 describe('the catalogue of pull-based Raft', () => {
-  it('the pull-based Raft mutants have the ids P1 to P19, and P16 is marked as harmless', () => {
+  it('the pull-based Raft mutants have the ids P1 to P21, and P16 is marked as harmless', () => {
     expect(pullRaftMutants.mutants.map((m) => m.id)).toEqual(
-      Array.from({ length: 19 }, (_, i) => `P${i + 1}`),
+      Array.from({ length: 21 }, (_, i) => `P${i + 1}`),
     );
     expect(pullRaftMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual([
       'P16',
     ]);
   });
 
-  it('each pull-based Raft bug names an existing property that it violates', () => {
+  it('each pull-based Raft bug but two names an existing property that it violates', () => {
     const { states, steps, enabled = {}, reachable = {} } = pullRaftProperties(constantOf);
     const known = Object.keys({ ...states, ...steps, ...enabled, ...reachable });
-    for (const { control, breaks } of pullRaftMutants.mutants)
-      if (control !== true) expect(known).toContain(breaks);
+    const unnamed = pullRaftMutants.mutants.filter(
+      ({ control, breaks }) => control !== true && !known.includes(breaks),
+    );
+    // P20 only stops progress, and P21 does harm only after a member has lost its disk.
+    expect(unnamed.map(({ id, breaks }) => [id, breaks])).toEqual([
+      ['P20', ''],
+      ['P21', ''],
+    ]);
   });
 });
 

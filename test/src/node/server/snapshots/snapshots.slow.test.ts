@@ -503,7 +503,9 @@ describe('the chunks on the disk', () => {
         /^the snapshot is damaged: chunk-0-[0-9a-f]{32}-[0-9a-f]{8} has changed on the disk/,
       ),
     ]);
-    c.hooks.store = (_, store) => ({ ...store, names: () => store.names().slice(1) });
+    // A crash may also leave chunks that no snapshot needs.
+    const isKept = (name: string) => !String(c.failures[0]).includes(name);
+    c.hooks.store = (_, store) => ({ ...store, names: () => store.names().filter(isKept) });
     expect(() => c.machines.boot(follower)).toThrow(/chunk-0-[0-9a-f]{32}-[0-9a-f]{8} is missing/);
   });
 });
