@@ -30,6 +30,12 @@ const ENOUGH = 4000;
  */
 const REFUSED_OUTSIDE: readonly string[] = ['ClientRead', 'ConfigClientRead', 'LeaseRead'];
 
+/** The bounds of a MultiPaxos model refuse these after the code has taken them. */
+const BOUNDED: readonly string[] = ['Phase1a', 'DoPhase1a', 'DoPropose'];
+
+/** Their events go to `step`, and not to a function with guards. */
+const OF_STEP: readonly string[] = ['multi-paxos/members/step', 'raft/step'];
+
 function contradicts(
   { sides }: { readonly sides?: unknown },
   { type }: Tagged,
@@ -38,7 +44,7 @@ function contradicts(
 ): boolean {
   if (REFUSED_OUTSIDE.includes(type)) return false;
   // To a pure binding, a step that changes nothing looks like a refused one.
-  return hasFalseGuard ? isTaken : !isTaken && sides === undefined;
+  return hasFalseGuard ? isTaken : !isTaken && sides === undefined && !BOUNDED.includes(type);
 }
 
 /**
@@ -92,7 +98,9 @@ function walked<S, A extends Tagged>(
 }
 
 describe('the guards of the code', () => {
-  it.each(catalogues.map((c) => [c.protocol, c] as const))(
+  it.each(
+    catalogues.flatMap((c) => (OF_STEP.includes(c.protocol) ? [] : [[c.protocol, c] as const])),
+  )(
     "in the explorer's view of the code, a disabled action has a guard marked as false and an enabled action has none (protocol %s)",
     async (protocol, catalogue) => {
       const variant = new Variant(code, protocol, undefined);
@@ -115,8 +123,10 @@ describe('the guards of the code', () => {
 });
 
 describe('the binding of each protocol', () => {
-  it('the explorer has a list of mutants for every binding, except bindings that only check refinement or bind a part of the server', () => {
-    const names = bindings.filter((b) => b.relation !== 'refines').map(titleOf);
+  it('the explorer has a list of mutants for every binding, except most that only check refinement, and those of a part of the server', () => {
+    const names = bindings
+      .filter((b) => b.relation !== 'refines' || OF_STEP.includes(titleOf(b)))
+      .map(titleOf);
     const ofServer = ['client/shared-reads', 'storage/records'];
     expect(catalogues.map((c) => c.protocol)).toEqual(names.filter((x) => !ofServer.includes(x)));
   });
