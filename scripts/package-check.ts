@@ -113,7 +113,7 @@ export function beginProject({ run }: User): void {
  */
 function parseCode({ folder, run }: User): void {
   assertEqual('the package installs tsc', existsSync(join(folder, 'node_modules/.bin/tsc')), false);
-  run('npx', 'lockstep', 'init', 'plain');
+  run('npx', 'lockstep', 'init', 'plain', '--example', 'counter');
   const conform = (): string =>
     run('npx', 'lockstep', 'conform', 'plain/binding.ts', '--json', '--cache', 'results');
   conform();
@@ -215,7 +215,7 @@ function quickCheck(place: string, isBuilt: boolean): void {
   checkManual(user);
   checkNotices(user);
   compileEntryPoints(user, join(root, 'node_modules/typescript-7'));
-  user.run('npx', 'lockstep', 'init', 'plain');
+  user.run('npx', 'lockstep', 'init', 'plain', '--example', 'counter');
   user.run('npx', 'lockstep', 'conform', 'plain/binding.ts');
   user.run('npx', 'lockstep', 'conform', 'paxos', '--model', 'small');
   console.log('The tarball installs, its declarations compile, and init and conform work in it.');
