@@ -106,6 +106,7 @@ export {
   postconditionsAfter,
   withoutSearch,
 } from './explore/check.ts';
+export { follow } from './explore/counterexample.ts';
 export type { Entry } from './explore/entries.ts';
 export {
   Expander,
@@ -192,6 +193,7 @@ export {
 export { type AlgorithmWarning, algorithmWarnings, warningText } from './pluscal/warnings.ts';
 export { refuseMistakes, refuseOutdated } from './refusals.ts';
 // Parsed and resolved specifications and configurations.
+export { equationsOf } from './semantics/equations.ts';
 export {
   type Arg,
   bodyOf,

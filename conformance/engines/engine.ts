@@ -21,6 +21,13 @@ import type { ItfAction, ItfTrace } from '../traces/index.ts';
 export const ENGINE_NAMES = ['embedded', 'tlc', 'apalache'] as const;
 export type EngineName = (typeof ENGINE_NAMES)[number];
 
+/** The names of the engines in messages. */
+export const ENGINE_TITLES: Readonly<Record<EngineName, string>> = {
+  embedded: 'Lockstep',
+  tlc: 'TLC',
+  apalache: 'Apalache',
+};
+
 export interface Capabilities {
   /** Whether it checks every reachable state, or every behaviour up to a length. */
   readonly check: 'exhaustive' | 'bounded';
@@ -140,8 +147,8 @@ export interface Question
   /** Embedded engine only: warns about properties that hold without being tested. */
   readonly vacuity?: boolean;
   /**
-   * How many states the reference interpreter evaluates again (embedded engine only). Default:
-   * `sample`.
+   * How many states the reference interpreter evaluates again. With `off`, TLC and Apalache get no
+   * second opinion. Default: `sample`.
    */
   readonly audit?: AuditMode | undefined;
   /** TLC only: also returns the state graph, which is kept in memory. */
@@ -202,6 +209,18 @@ export interface StateGraph {
   readonly nodes: ReadonlyMap<string, DotNode>;
   readonly edges: readonly DotEdge[];
 }
+
+/** What Lockstep's own checker says about a pass or a counterexample of TLC or Apalache. */
+export type SecondOpinion =
+  /** The counterexample is real. */
+  | { readonly kind: 'followed' }
+  /** A search of this many states found no violation either. */
+  | { readonly kind: 'searched'; readonly states: number }
+  /** The search has found a violation that random behaviours missed, which is no disagreement. */
+  | { readonly kind: 'found' }
+  /** Both findings, as phrases. The verdict is `error`. */
+  | { readonly kind: 'disagrees'; readonly theirs: string; readonly ours: string }
+  | { readonly kind: 'none'; readonly why: string };
 
 /**
  * An engine's answer. Anything that the engine does not report is `undefined`, and is never
@@ -270,6 +289,7 @@ export interface Answer extends Pick<CheckResult, 'verdict' | 'property' | 'mess
    * As in `Engine`. If it is set, the verdict `ok` proves nothing. It is also one of the warnings.
    */
   readonly unsound?: string;
+  readonly secondOpinion?: SecondOpinion;
   /** Set if the answer came from `--cache`. */
   readonly cached?: true;
   /**

@@ -1,6 +1,7 @@
 /** The exports of this folder that need Node. */
-export { amended, refusalError } from './apalache/engine.ts';
-export { declaredTypes } from './apalache/types.ts';
+export { amended, asApalacheReads } from './apalache/config.ts';
+export { refusalError } from './apalache/refusal.ts';
+export { inferTypes } from './apalache/route.ts';
 export { configsIn, specFolderOf } from './config-files.ts';
 export {
   checkInParallel,

@@ -6,6 +6,7 @@ export {
   type ByName,
   type Capabilities,
   ENGINE_NAMES,
+  ENGINE_TITLES,
   type Engine,
   EngineFailure,
   type EngineName,

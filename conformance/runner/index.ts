@@ -118,7 +118,6 @@ export {
 } from './notes/notes.ts';
 export {
   checkGaps,
-  ENGINE_TITLES,
   inAlgorithm,
   openVacuity,
   vacuityGaps,

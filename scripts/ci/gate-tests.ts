@@ -36,6 +36,7 @@ export const GATE_TESTS: readonly string[] = [
   'test/conformance/cli/model-names.test.ts',
   'test/conformance/cli/nothing-dropped.test.ts',
   'test/conformance/cli/replay.slow.test.ts',
+  'test/conformance/cli/second-opinion.slow.test.ts',
   'test/conformance/cli/tlc-options.test.ts',
   'test/conformance/cli/validate-configuration.test.ts',
   'test/conformance/clusters/simulation/planted.test.ts',

@@ -104,7 +104,8 @@ export function byApalacheRecord({ result, length, byName }: Run): Judge {
 function despiteEngineGaps(document: CheckDocument): CheckDocument {
   const open = (document.gaps ?? []).filter(({ accepted }) => !accepted);
   const isOnlyCause =
-    open.length > 0 && open.every(({ kind }) => ['unchecked', 'unsound'].includes(kind));
+    open.length > 0 &&
+    open.every(({ kind }) => ['unchecked', 'unsound', 'unconfirmed'].includes(kind));
   return isOnlyCause ? { ...document, verdict: 'ok' } : document;
 }
 

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Ports } from '../../conformance/clusters/local/nodes.ts';
 import { argumentsOf, blocksOf, pageCommands, statedOutput } from '../../scripts/site/commands.ts';
 import { compiled } from '../conformance/cli/compile.ts';
-import { realApalache } from '../conformance/engines/real.ts';
+import { recordedApalache } from '../conformance/engines/apalache/recorded.ts';
 import { allExports, ENTRY_POINTS } from './exports.ts';
 import { Project } from './project.ts';
 
@@ -64,7 +64,7 @@ test('the examples pass a strict type check', () => {
 
 for (const [file, source] of programs) {
   test(`${file} prints its stated output`, async (ctx) => {
-    if (source.includes('APALACHE_HOME')) realApalache(ctx);
+    if (source.includes('APALACHE_HOME')) recordedApalache();
 
     const [port] = await new Ports().any(1);
     project.write({ [file]: source.replaceAll(':7001', `:${port}`) });

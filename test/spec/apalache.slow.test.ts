@@ -1,7 +1,7 @@
 /**
  * Checks the Apalache runs in the manifests. Their modules must define the operators that they
- * name, and each inductive invariant needs three passing runs and one failing run. If Apalache is
- * installed, the runs are also executed.
+ * name, and each inductive invariant needs three passing runs and one failing run. The quick runs
+ * are also executed.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,6 +10,7 @@ import type { Source } from '../../conformance/checker/published.ts';
 import { loadModule } from '../../conformance/checker/semantics/modules.ts';
 import { type ApalacheEntry, apalacheOf, folders, root } from '../../scripts/models/manifest.ts';
 import { Folder } from '../conformance/cli/support.ts';
+import { recordedApalache } from '../conformance/engines/apalache/recorded.ts';
 import { realApalache } from '../conformance/engines/real.ts';
 
 const FIELDS = ['module', 'name', 'args', 'result', 'cpuSeconds', 'note'];
@@ -36,11 +37,14 @@ async function undefinedIn(
   return wanted.filter((operator) => resolved.lookup(operator) === undefined);
 }
 
+/** Runs that need more CPU seconds have no recording. */
+const RECORDED_SECONDS = 20;
+
 /**
- * Runs that need more CPU seconds are skipped. To include them:
+ * Runs that need more CPU seconds are left out. To include them, with a real Apalache:
  * APALACHE_SECONDS=1000 npm run test:slow -- spec/apalache --testTimeout 0
  */
-const PATIENCE = Number(process.env.APALACHE_SECONDS ?? 20);
+const PATIENCE = Number(process.env.APALACHE_SECONDS ?? RECORDED_SECONDS);
 
 const withRuns = folders.filter((folder) => apalacheOf(folder).length > 0);
 
@@ -70,7 +74,8 @@ describe.each(withRuns)('spec/%s under Apalache', (folder) => {
   it.for(quick.map((run) => [run.name, run] as const))(
     'the Apalache run "%s" gives the result that the manifest expects',
     async ([, run], ctx) => {
-      realApalache(ctx);
+      if (run.cpuSeconds <= RECORDED_SECONDS) recordedApalache();
+      else realApalache(ctx);
       const { module, args, result } = run;
       const ran = await new Folder(root).run([
         ...[
@@ -93,6 +98,8 @@ describe.each(withRuns)('spec/%s under Apalache', (folder) => {
           args.inv.join(','),
         ],
         ...(args.features === undefined ? [] : ['--features', args.features.join(',')]),
+        // Lockstep cannot run all of these models, for example if a constant has several values.
+        ...['--accept', 'unconfirmed=apalache'],
         ...(args.noDeadlock === true ? ['--no-deadlock'] : ['--accept', 'unchecked=deadlock']),
       ]);
       const {
@@ -110,6 +117,7 @@ describe.each(withRuns)('spec/%s under Apalache', (folder) => {
 const TEMPLATES = '../conformance/workflows/init/templates';
 
 it.for([
+  [`${TEMPLATES}/pool/spec/Pool.tla`],
   [`${TEMPLATES}/counter/spec/Counter.tla`],
   [`${TEMPLATES}/bounded-queue/spec/BoundedQueue.tla`],
   [`${TEMPLATES}/replay/spec/Election.tla`],
@@ -119,13 +127,11 @@ it.for([
     'multi-paxos/MCMultiPaxos.tla',
     '--config',
     'multi-paxos/models/MCMultiPaxos_small.cfg',
-    '--features',
-    'no-rows',
     '--inv',
     'Agreement',
   ],
-])('Apalache finds no error in the first two steps of the model %s', async (args, ctx) => {
-  realApalache(ctx);
+])('Apalache finds no error in the first two steps of the model %s', async (args) => {
+  recordedApalache();
   const { out } = await new Folder(root).run([
     'check',
     ...args,

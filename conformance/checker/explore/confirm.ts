@@ -4,10 +4,10 @@
  */
 import { type AuditMode, mergeAudits, Opinion } from '../audit/opinion.ts';
 import { OUTSIDE_DOMAIN } from '../compile/runtime/outside-domain.ts';
-import { NO_STEP, type State, type Step } from '../reference/names.ts';
-import { holdsOnLasso } from '../reference/temporal.ts';
+import { NO_STEP, type State } from '../reference/names.ts';
 import { NoValue } from '../reference/values.ts';
-import { actionProperties, type Model, type Named } from '../semantics/model.ts';
+import { actionProperties, type Model } from '../semantics/model.ts';
+import { claimsOf } from './counterexample.ts';
 import type { CheckResult } from './result.ts';
 
 /** Returns the result with its audit completed. @throws AuditFailure */
@@ -48,69 +48,19 @@ export function confirmed<R extends CheckResult>(
 /** @returns what the interpreter could not evaluate */
 function confirmCounterexample(
   model: Model,
-  { verdict, property, trace }: CheckResult,
+  result: CheckResult,
   opinion: Opinion,
 ): Opinion['unevaluated'] {
-  const { init, next } = model;
-  const { interpreter } = opinion;
-  const states = trace?.states.map(({ values }) => opinion.state(values)) ?? [];
-  if (trace === undefined || init === undefined || next === undefined || states.includes(undefined))
-    return opinion.unevaluated;
-  const demand = (formula: Named, claim: boolean, step: Step, evaluate: () => boolean): void => {
+  for (const { formula, isTrue, step, evaluate } of claimsOf(model, result, opinion)) {
     const found = opinion.ask(formula, evaluate);
-    if (found !== undefined && found !== claim)
+    if (found !== undefined && found !== isTrue)
       opinion.disagree(
         formula,
-        opinion.u.show(claim),
+        opinion.u.show(isTrue),
         found instanceof NoValue ? found : opinion.u.show(found),
         step,
       );
-  };
-  const last = { now: states.at(-1), next: undefined };
-  // Under a VIEW, a cycle may return to a state that only looks like an earlier one.
-  const isClosed = trace.loop === undefined || model.view === undefined;
-  const loop = (isClosed ? trace.loop : undefined) ?? states.length - 1;
-  [...states, states[loop]].forEach((state, i) => {
-    const before = states[i - 1];
-    const key = opinion.key(state);
-    if (before !== undefined && opinion.key(before) === key) return;
-    const [formula, step] =
-      before === undefined
-        ? [init, { now: state, next: undefined }]
-        : [next, { now: before, next: state }];
-    demand(formula, true, step, () =>
-      interpreter.someState(formula.x, before ?? 'start', (found) => opinion.key(found) === key),
-    );
-  });
-  if (verdict === 'deadlock') {
-    demand({ ...next, name: `ENABLED ${next.name}` }, false, last, () =>
-      interpreter.someState(next.x, last.now, () => true),
-    );
-    return opinion.unevaluated;
   }
-  // A property may have several parts, and one of them must be false.
-  const propertyParts = (formulas: readonly Named[], holds: (formula: Named) => boolean) =>
-    formulas
-      .filter(({ name }) => name === property)
-      .map((formula) => ({ formula, holds: () => holds(formula) }));
-  const at =
-    (step: Step) =>
-    ({ x }: Named): boolean =>
-      interpreter.holds(x, undefined, step);
-  const step = states.length > 1 ? { now: states.at(-2), next: last.now } : last;
-  const parts = [
-    ...propertyParts(model.invariants, at(last)),
-    ...propertyParts(states.length > 1 ? actionProperties(model) : model.impliedInits, at(step)),
-    ...propertyParts(model.liveness, ({ x }) => holdsOnLasso(interpreter, x, states, loop)),
-  ];
-  const formula = parts[0]?.formula ?? next;
-  if (isClosed) demand(formula, false, step, () => parts.every(({ holds }) => holds()));
-  else opinion.skip(formula, 'a cycle under a VIEW');
-  if (isClosed && verdict === 'liveness')
-    for (const x of model.fairness)
-      demand({ name: 'the fairness condition', x }, true, last, () =>
-        holdsOnLasso(interpreter, x, states, loop),
-      );
   return opinion.unevaluated;
 }
 

@@ -10,7 +10,6 @@ const EMBEDDED_ONLY: readonly string[] = [
     '--resume',
     '--shard',
     '--cache',
-    '--audit',
     '--rare',
     '--guided',
   ],

@@ -5,11 +5,10 @@
 
 import { basename } from 'node:path';
 import { type CoverageDemand, meetsDemand, summarizeCoverage } from '../../checker/index.ts';
-import type { Answer, EngineFailure } from '../../engines/index.ts';
+import { type Answer, ENGINE_TITLES, type EngineFailure } from '../../engines/index.ts';
 import {
   actionText,
   covers,
-  ENGINE_TITLES,
   errorVerdict,
   hasLimits,
   openVacuity,

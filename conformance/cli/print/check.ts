@@ -13,11 +13,10 @@ import {
   type Trace,
   type VacuityWarning,
 } from '../../checker/index.ts';
-import type { Answer, EngineFailure } from '../../engines/index.ts';
+import { type Answer, ENGINE_TITLES, type EngineFailure } from '../../engines/index.ts';
 import {
   checkVerdict,
   commandFact,
-  ENGINE_TITLES,
   errorVerdict,
   inAlgorithm,
   judge,
@@ -174,6 +173,7 @@ export function answerDocument(
     complete,
     unchecked: answer.unchecked,
     unsound: answer.unsound,
+    secondOpinion: answer.secondOpinion,
     seconds: roundSeconds(answer.seconds),
     cached: answer.cached,
     ...(search === undefined ? {} : { queue: search.queue, initial: search.initial }),

@@ -2,45 +2,41 @@
 import { writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type Config, orUndefined, type ResolvedModule } from '../../checker/index.ts';
-import type { ByName, Question } from '../engine.ts';
+import type { Question } from '../engine.ts';
 import { readModules } from '../sources.ts';
 import type { DeclaredTypes } from './types.ts';
 import { withoutUnused, wordsOf } from './unused.ts';
 
-interface Staged extends Pick<Question, 'spec' | 'libraries'> {
+export interface Staged extends Pick<Question, 'spec' | 'libraries'> {
   /** Undefined if our own parser rejects the module. Apalache then gets the user's files. */
   readonly module: ResolvedModule | undefined;
+  /** The words of the modules that Apalache gets, which tell what operators they may call. */
+  readonly words: ReadonlySet<string>;
 }
 
-/**
- * Copies the modules, without the definitions that this run does not use. `asserts` tells whether
- * the rest calls `Assert`.
- */
+/** The operators and constants that Apalache reads from a configuration. */
+export function namesIn(config: Config): readonly string[] {
+  const { specification, init, next, invariants, assignments, replacements } = config;
+  const named = [specification, init, next, ...invariants, ...assignments, ...replacements];
+  return [...named.flatMap((one) => one?.name ?? []), ...replacements.map(({ by }) => by)];
+}
+
+/** Copies the modules, without the definitions that the operators in `wanted` do not use. */
 export function stageModules(
   folder: string,
-  question: Question,
-  config: Config,
-  { cinit = '' }: ByName,
-): Staged & { readonly asserts: boolean } {
-  const { spec, libraries } = question;
-  const { sources, module } = readModules(question);
-  const { specification, init, next, invariants, assignments, replacements } = config;
-  const named = [specification, init, next, ...invariants, ...assignments, ...replacements].flatMap(
-    (one) => one?.name ?? [],
-  );
-  const copies =
-    module &&
-    orUndefined(() =>
-      withoutUnused(sources, [cinit, ...named, ...replacements.map(({ by }) => by)]),
-    );
-  const asserts = (copies ?? sources).some(({ text }) => wordsOf(text).includes('Assert'));
-  if (copies === undefined) return { spec, libraries, module, asserts };
+  { spec, libraries }: Pick<Question, 'spec' | 'libraries'>,
+  wanted: readonly string[],
+): Staged {
+  const { sources, module } = readModules({ spec, libraries });
+  const copies = module && orUndefined(() => withoutUnused(sources, wanted));
+  const words = new Set((copies ?? sources).flatMap(({ text }) => wordsOf(text)));
+  if (copies === undefined) return { spec, libraries, module, words };
   for (const { path, text } of copies) writeFileSync(join(folder, basename(path)), text);
   return {
     spec: join(folder, basename(spec)),
     libraries: [dirname(spec), ...libraries],
     module,
-    asserts,
+    words,
   };
 }
 
@@ -94,9 +90,9 @@ export function stageConstants(
     module: undefined,
   }));
   return {
+    ...staged,
     spec: path,
     libraries: [dirname(spec), ...libraries],
-    module,
     config: {
       ...config,
       assignments: config.assignments.filter((assignment) => !empty.includes(assignment)),

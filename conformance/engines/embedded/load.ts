@@ -106,6 +106,15 @@ export async function makeTlcModel(
 }
 
 /**
+ * Lets a model that was loaded for another engine read files, so that it can run here too.
+ * @throws TlaError `unsupported` if TLC would run Java in place of its definitions
+ */
+export function prepareToRun(model: Model, cwd: string): void {
+  refuseJava(javaClasses(cwd, model.module.sources ?? []));
+  model.run.outside = outsideOf(cwd);
+}
+
+/**
  * Finds Java classes beside the modules. TLC would use such a class to override the operators of
  * the module with the same name.
  */

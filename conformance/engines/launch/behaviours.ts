@@ -84,20 +84,10 @@ export async function generateBehaviours(request: BehaviourRequest): Promise<Beh
 }
 
 function ask(engine: Engine, question: Question): Promise<Answer> {
-  if (engine.name === 'apalache') return askApalache(engine, question);
+  // Invariants take most of Apalache's time, and it cannot encode many of them.
+  if (engine.name === 'apalache') return engine.check({ ...question, byName: { inv: [] } });
   if (engine.name !== 'tlc' || !isRelease17(engine)) return engine.check(question);
   return withScratch(async ({ folder }) => engine.check(await withinConstraints(question, folder)));
-}
-
-/**
- * Invariants are left out, because they take most of Apalache's time and it cannot encode many of
- * them.
- */
-async function askApalache(engine: Engine, question: Question): Promise<Answer> {
-  const answer = await engine.check({ ...question, byName: { inv: [] } });
-  // Apalache names the feature that a specification with the older record types needs.
-  if (answer.error?.message.includes('--features=no-rows') !== true) return answer;
-  return engine.check({ ...question, byName: { inv: [], features: ['no-rows'] } });
 }
 
 function withAdvice(error: TlaError, spec: string): TlaError {

@@ -16,7 +16,7 @@ import { type Cause, causeOf } from '../cause.ts';
 import { type Answer, EngineFailure, type Question } from '../engine.ts';
 import type { Ended } from '../process/guarded.ts';
 import { moduleReader, sourceOf } from '../sources.ts';
-import { falseSymmetryIn, outsideDomainIn } from './tolerated.ts';
+import { outsideDomainIn } from './tolerated.ts';
 import { readTrace } from './trace.ts';
 import { CLASS, CODE, isRelease17, type Message, type Transcript } from './transcript.ts';
 import { uncheckedByTlc } from './unchecked.ts';
@@ -75,11 +75,9 @@ export function answerOf(
   const conclusion = somethingChecked(config, model, t, named(found, model, config));
   if (conclusion.verdict === 'ok' && model !== undefined) {
     const places = t.outsideDomain.flatMap((text) => placeIn(text, texts) ?? []);
-    // A simulation ignores the symmetry.
-    const { error, trace } =
-      outsideDomainIn(model, places) ?? (question.simulate ? {} : falseSymmetryIn(model)) ?? {};
+    const error = outsideDomainIn(model, places);
     const refused = { verdict: 'error', message: error?.message, error } as const;
-    if (error !== undefined) return assembled(question, run, version, refused, trace);
+    if (error !== undefined) return assembled(question, run, version, refused, undefined);
   }
   const gap =
     conclusion.verdict === 'ok'

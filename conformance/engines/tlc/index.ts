@@ -2,7 +2,7 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { TlaError } from '../../checker/index.ts';
+import { type Model, TlaError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import {
   type Answer,
@@ -12,6 +12,7 @@ import {
   type StateGraph,
 } from '../engine.ts';
 import { ofEngine, runProgram, withScratch } from '../process/guarded.ts';
+import { withSecondOpinion } from '../second-opinion.ts';
 import { tlcUnsoundness, withUnsoundness } from '../unsound.ts';
 import { answerOf, ownModel } from './answer.ts';
 import { checkDistributed } from './distributed.ts';
@@ -68,6 +69,11 @@ async function check(tlc: Installed, question: Question): Promise<Answer> {
   if (question.simulate?.folder !== undefined)
     mkdirSync(question.simulate.folder, { recursive: true });
   const model = await ownModel(question);
+  const answer = await ask(tlc, question, model);
+  return withSecondOpinion(answer, question, model ?? 'it cannot load the model');
+}
+
+function ask(tlc: Installed, question: Question, model: Model | undefined): Promise<Answer> {
   const { distributed } = question;
   if (distributed !== undefined) return checkDistributed(tlc, question, distributed, model);
   return withScratch(async (scratch) => {

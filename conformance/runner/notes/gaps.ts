@@ -16,6 +16,7 @@ export const GAP_KINDS = {
   merged: ['config', 'option'],
   unchecked: ['own', 'option'],
   unsound: ['option'],
+  unconfirmed: ['option'],
 
   // conform
   unmatched: ['binding'],

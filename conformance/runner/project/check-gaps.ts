@@ -1,17 +1,10 @@
 /** Finds what the check of one model has not checked, although it found no violation. */
 import { algorithmPlaces, formatLoc, type Loc, type VacuityWarning } from '../../checker/index.ts';
-import type { Answer } from '../../engines/index.ts';
+import { type Answer, ENGINE_TITLES } from '../../engines/index.ts';
 import { type Acceptance, type AcceptedNames, isAccepted } from '../notes/gaps.ts';
 import { type Gap, gap } from '../notes/notes.ts';
 import { COMMAND_LINE } from './overrides.ts';
 import type { Subject } from './subject.ts';
-
-/** The names of the engines in messages. */
-export const ENGINE_TITLES: Readonly<Record<Answer['engine'], string>> = {
-  embedded: 'Lockstep',
-  tlc: 'TLC',
-  apalache: 'Apalache',
-};
 
 export function checkGaps(answer: Answer, subject: Subject): readonly Gap[] {
   return [
@@ -112,7 +105,8 @@ function viewGaps({ search }: Answer, subject: Subject): readonly Gap[] {
 }
 
 /** The engine is chosen in the command, so the command also accepts its gaps. */
-function engineGaps({ engine, unsound, unchecked = [] }: Answer, subject: Subject): readonly Gap[] {
+function engineGaps(answer: Answer, subject: Subject): readonly Gap[] {
+  const { engine, unsound, unchecked = [], secondOpinion } = answer;
   const title = ENGINE_TITLES[engine];
   const acceptance = inCommand(subject);
   // Random behaviours are a sample, whichever checks the engine applies to them.
@@ -133,6 +127,10 @@ function engineGaps({ engine, unsound, unchecked = [] }: Answer, subject: Subjec
     gaps.push(
       gap('unsound', engine, `the violations that this version of ${title} misses`, acceptance),
     );
+  if (secondOpinion?.kind === 'none') {
+    const text = `${title}'s answer, which Lockstep could not test: ${secondOpinion.why}`;
+    gaps.push(gap('unconfirmed', engine, text, acceptance));
+  }
   return gaps;
 }
 

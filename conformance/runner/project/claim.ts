@@ -4,11 +4,11 @@
  */
 
 import { type AuditSummary, exitCodeOf, mergeAudits } from '../../checker/index.ts';
-import type { Answer } from '../../engines/index.ts';
+import { type Answer, ENGINE_TITLES } from '../../engines/index.ts';
 import { counted, EXIT, grouped } from '../../support/index.ts';
 import { bound, type Fact, fact, finding } from '../notes/notes.ts';
 import { errorVerdict, judge, stoppedVerdict, type Verdict, withFacts } from '../report/verdict.ts';
-import { checkGaps, ENGINE_TITLES, vacuityGaps, vacuityOf } from './check-gaps.ts';
+import { checkGaps, vacuityGaps, vacuityOf } from './check-gaps.ts';
 import { allowsDeadlock, boundsFact, namesText, type Subject } from './subject.ts';
 
 /** Why no search of a model is a proof, if `usesChanceOrClock` holds for it. */
@@ -25,6 +25,7 @@ export function checkVerdict(answer: Answer, subject: Subject): Verdict {
     boundsFact(subject.bounds),
     ...result.facts,
     ...(hasAudit ? [auditFact(search?.audit)] : []),
+    secondOpinionFact(answer),
     fact('Cached', cached && 'the result of an earlier run with the same inputs'),
   ];
   return { ...result, facts };
@@ -33,6 +34,32 @@ export function checkVerdict(answer: Answer, subject: Subject): Verdict {
 /** The field `verdict` of a JSON document. A search that passes may still leave a gap. */
 export function verdictWord({ verdict }: Answer, { exitCode }: Verdict): Answer['verdict'] {
   return verdict === 'ok' && exitCode !== EXIT.ok ? 'incomplete' : verdict;
+}
+
+/** Says what Lockstep's own checker made of another engine's answer. */
+function secondOpinionFact({ engine, verdict, secondOpinion: opinion }: Answer): Fact {
+  switch (opinion?.kind) {
+    case 'followed':
+      return fact('Audited', "the counterexample, by Lockstep's own checker");
+    case 'searched':
+      return fact('Audited', `${counted(opinion.states, 'state')}, by Lockstep's own checker`);
+    case 'found':
+      return fact('Audited', "the sample, by Lockstep's own checker, which found the violation");
+    case 'disagrees':
+      return fact(
+        'Compared',
+        `${ENGINE_TITLES[engine]} finds ${opinion.theirs}`,
+        `Lockstep finds ${opinion.ours}`,
+      );
+    case 'none':
+      // After a pass, this is a gap.
+      return bound(
+        'Not checked',
+        verdict !== 'ok' && `the counterexample, which Lockstep could not follow: ${opinion.why}`,
+      );
+    case undefined:
+      return fact('Audited');
+  }
 }
 
 /** A verdict names only this many formulas that were not audited. The JSON has all. */
@@ -191,6 +218,10 @@ function extentText(answer: Answer, subject: Subject): string {
 
 function failureVerdict(answer: Answer, subject: Subject): Verdict {
   const { verdict, distinct = 0, depth, message, error, search } = answer;
+  if (answer.secondOpinion?.kind === 'disagrees') {
+    const summary = `${ENGINE_TITLES[answer.engine]} and Lockstep disagree, so one of them is wrong.`;
+    return judge([finding('FAILED', 'divergence', summary)]);
+  }
   const unknown = unevaluated(answer, subject);
   if (unknown !== undefined) return errorVerdict(unknown, EXIT.assumption);
   if (verdict !== 'incomplete' && verdict !== 'error') {

@@ -9,7 +9,7 @@
  * | other function | `{"#map": [[key, value], ...]}` |
  * | record | object |
  * | `Variant("Tag", value)` | `{"tag": "Tag", "value": value}`, if the trace declares a variant type; otherwise this is a record |
- * | model value | its name as a string, or `name_OF_TYPE`; the decoder needs the list of model values |
+ * | model value | its name as a string, `name_OF_TYPE` or `ModelValue_name`; the decoder needs the list of model values |
  * | set that cannot be enumerated | `{"#unserializable": text}`; refused when decoding |
  */
 import {
@@ -136,8 +136,8 @@ export function decodeValue(context: DecodeContext, node: JsonNode, type?: Apala
 }
 
 /**
- * Decodes a string or a model value. Apalache writes a value of the uninterpreted type T as
- * `name_OF_T`.
+ * Decodes a string or a model value. Apalache writes a model value as `name_OF_T` if it has the
+ * uninterpreted type T, and as `ModelValue_name` if it has the type `Str`.
  */
 export function decodeName(
   heap: Heap,
@@ -145,7 +145,8 @@ export function decodeName(
   text: string,
 ): Id {
   if (modelValues?.has(text) === true) return heap.model(text);
-  const [, name = ''] = /^(.+)_OF_[A-Z][A-Z0-9_]*$/.exec(text) ?? [];
+  const [, name = ''] =
+    /^ModelValue_(.+)$/.exec(text) ?? /^(.+)_OF_[A-Z_][A-Z0-9_]*$/.exec(text) ?? [];
   return modelValues?.has(name) === true ? heap.model(name) : heap.str(text);
 }
 

@@ -3,15 +3,14 @@
 import { basename } from 'node:path';
 import {
   type BlockedAction,
-  type Config,
   orUndefined,
   parseConfig,
   usageError,
   warningText,
 } from '../../checker/index.ts';
-import type { Answer, ByName, Engine } from '../../engines/index.ts';
-import { amended, openEngine, vettedModel } from '../../engines/index-node.ts';
-import { ENGINE_TITLES, namedSubject, type Overrides } from '../../runner/index.ts';
+import { type Answer, type ByName, ENGINE_TITLES, type Engine } from '../../engines/index.ts';
+import { amended, asApalacheReads, openEngine, vettedModel } from '../../engines/index-node.ts';
+import { namedSubject, type Overrides } from '../../runner/index.ts';
 import {
   configurationFile,
   findModel,
@@ -91,15 +90,6 @@ export async function externalTask(
     remove();
     throw error;
   }
-}
-
-/** Apalache defaults to Init and Next, and applies no constraint or reduction. */
-function asApalacheReads(config: Config): Config {
-  const behaving =
-    config.specification === undefined && config.init === undefined
-      ? amended(config, { init: 'Init' })
-      : config;
-  return { ...behaving, constraints: [], actionConstraints: [], symmetry: [], view: undefined };
 }
 
 /** Rewrites the paths in an answer as the user would type them. */

@@ -160,6 +160,8 @@ async function ask(
       config,
       libraries,
       workers,
+      // The answers are compared here, so each must be the engine's own.
+      ...(engine.name === 'embedded' ? {} : { audit: 'off' }),
       ...(graph ? { graph } : {}),
       ...(engine.capabilities.check === 'bounded' ? { maxDepth: run?.length ?? length } : {}),
       ...(features.length === 0 ? {} : { byName: { features } }),

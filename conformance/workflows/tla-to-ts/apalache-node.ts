@@ -1,7 +1,7 @@
 /** Gets the types of a specification from Apalache's type checker. */
 import { resolve } from 'node:path';
 import { loadModule, usageError } from '../../checker/index.ts';
-import { declaredTypes, openApalache, refusalError } from '../../engines/index-node.ts';
+import { inferTypes, openApalache, refusalError } from '../../engines/index-node.ts';
 import { findModule, withShownPlace } from '../../runner/index-node.ts';
 import { Interrupted } from '../../support/index-node.ts';
 import { typesFromApalache } from './emit.ts';
@@ -36,17 +36,13 @@ export async function askApalache(
     spec: resolve(cwd, files.spec.path),
     libraries: files.libraries.map((folder) => resolve(cwd, folder)),
   };
-  const { outcome } = await opened.program.typecheck(absolute.spec, {
-    features,
-    libraries: absolute.libraries,
-    interrupted,
-  });
+  const outcome = await inferTypes(opened.program, absolute, [next], { features, interrupted });
   switch (outcome.kind) {
     case 'refused':
       throw withShownPlace(cwd, refusalError(outcome.refusal, outcome.complaints, absolute));
     case 'cut':
       throw new Interrupted();
     case 'ok':
-      return typesFromApalache(module, next, declaredTypes(outcome.json), [command]);
+      return typesFromApalache(module, next, outcome.types, [command]);
   }
 }

@@ -629,13 +629,23 @@ class Sorts {
       case 'record':
         return this.record(type, what);
       case 'variant':
-        throw unfit(what, 'is a variant, which the other engines do not have');
+        return this.variant(type, what);
       case 'variable':
       case undefined:
         throw unfit(what, 'is left open');
       case 'operator':
         throw unfit(what, 'is that of an operator');
     }
+  }
+
+  /** The module Variants makes a record with one field, which is named after the tag. */
+  private variant({ options, row }: ApalacheType & { readonly k: 'variant' }, what: string): Shape {
+    if (row !== undefined) throw unfit(what, 'is a variant whose other tags are left open');
+    const records = [...options].map(([tag, type]): [string, Variant] => [
+      tag,
+      { tag: undefined, partial: false, fields: new Map([[tag, this.shape(type, what)]]) },
+    ]);
+    return { ...emptyShape(), records: new Map(records) };
   }
 
   private record(

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Heap } from '../../../conformance/checker/published.ts';
 import { readItfTrace } from '../../../conformance/traces/itf/index.ts';
 import { unwrapped } from '../../unwrapped.ts';
-import { type Call, playApalache } from './apalache-player.ts';
+import { type Call, fakeApalache } from './fake-apalache.ts';
 import { Folder } from './support.ts';
 
 let folder: Folder;
@@ -16,7 +16,7 @@ let calls: () => readonly Call[];
 beforeEach(() => {
   folder = new Folder();
   folder.write({ 'Lift.tla': '---- MODULE Lift ----\nCONSTANT Top\n====\n' });
-  calls = playApalache(folder.path, {
+  calls = fakeApalache(folder.path, {
     check: { recorded: 'ok' },
     simulate: { recorded: 'simulate' },
   });
@@ -26,7 +26,9 @@ afterEach(() => {
   folder.remove();
 });
 
-const COMMAND = ['check', 'Lift', '--engine', 'apalache', '--length', '4'];
+/** The module lacks the operators that these tests name, so Lockstep cannot run it. */
+const APALACHE = ['check', 'Lift', '--engine', 'apalache', '--accept', 'unconfirmed=apalache'];
+const COMMAND = [...APALACHE, '--length', '4'];
 
 const check = (...flags: readonly string[]) =>
   folder.run([...COMMAND, '--accept', 'unchecked=deadlock', ...flags]);
@@ -171,19 +173,7 @@ describe('model options on the command line', () => {
 
 describe('random behaviours', () => {
   const simulate = (...flags: readonly string[]) =>
-    folder.run([
-      'check',
-      'Lift',
-      '--engine',
-      'apalache',
-      '--cinit',
-      'ConstInit',
-      '--runs',
-      '2',
-      '--depth',
-      '3',
-      ...flags,
-    ]);
+    folder.run([...APALACHE, '--cinit', 'ConstInit', '--runs', '2', '--depth', '3', ...flags]);
 
   it('the JSON result of a random simulation with Apalache does not claim an exhaustive search to any depth', async () => {
     expect((await simulate()).out).toMatch(

@@ -90,7 +90,7 @@ describe('a verdict of TLC', () => {
     [
       'simulate',
       0,
-      /up to 6 steps \(seed 1\)\nNot checked +deadlock\n +the states that .*\nOK +No violation in 5 random behaviours\. This is not a proof\.$/s,
+      /up to 2 steps \(seed 1\)\nNot checked +deadlock\n +the states that .*\nOK +No violation in 5 random behaviours\. This is not a proof\.$/s,
     ],
   ];
   it.each(cases)(
@@ -98,7 +98,7 @@ describe('a verdict of TLC', () => {
     async (name, code, out) => {
       const flags =
         name === 'simulate'
-          ? ['--runs', '5', '--depth', '6', '--seed', '1']
+          ? ['--runs', '5', '--depth', '2', '--seed', '1']
           : name === 'coverage'
             ? ['--coverage']
             : [];
@@ -129,6 +129,12 @@ describe('a verdict of TLC', () => {
     });
   });
 
+  it("a violation that TLC's random behaviours miss is reported, but as no disagreement", async () => {
+    const { code, out } = await check('simulate', '--runs', '5', '--depth', '6');
+    expect(out).toMatch(/^Audited +the sample, .*\nVIOLATED +Short does not hold after 3 steps/ms);
+    expect(code).toBe(12);
+  });
+
   it('--json has null for the counts that TLC does not print', async () => {
     expect(JSON.parse((await check('initial', '--json')).out)).toMatchObject({
       generated: null,
@@ -147,7 +153,7 @@ describe('a verdict of TLC', () => {
   it('`check --quiet --trace-out FILE` writes the counterexample to FILE without printing it', async () => {
     const ran = await check('lasso', '--quiet', '--trace-out', 'lasso.itf.json');
     expect(ran.out).toMatch(
-      /^Temporal property Settles was violated\n\nThe trace of 2 states was written to lasso.itf.json\n\nModel .*\n\nVIOLATED/,
+      /^Temporal property Settles was violated\n\nThe trace of 2 states was written to lasso.itf.json\n\nModel .*\nAudited .*\n\nVIOLATED/,
     );
     expect(JSON.parse(folder.read('lasso.itf.json'))).toMatchObject({
       vars: ['count', 'log', 'owner'],
@@ -164,8 +170,8 @@ describe('a verdict of TLC', () => {
   });
 
   it('check --engine tlc gives TLC a temporary configuration for --invariant, then deletes it', async () => {
-    const ran = await check('ok', '--invariant', 'Few', '--json');
-    expect(ran.code, ran.err).toBe(0);
+    const ran = await check('safety', '--invariant', 'Few', '--json');
+    expect(ran.code, ran.err).toBe(12);
     const [, config = ''] =
       /"-config","([^"]*)"/.exec(readFileSync(join(folder.path, 'java', 'args'), 'utf8')) ?? [];
     expect(config).toMatch(/MCSmall\.cfg$/);
@@ -191,7 +197,12 @@ describe('a TLC whose version is recent, but whose help is that of an older sour
   const warning = 'TLC 2.20 of Day Month 2026 -noGenerateSpecTE can give a wrong verdict';
   const doubt = 'this version of TLC can miss violations';
 
-  it.each([['live'], ['live', '--quiet'], ['Constant'], ['simulate', '--runs', '5']])(
+  it.each([
+    ['live'],
+    ['live', '--quiet'],
+    ['Constant'],
+    ['simulate', '--runs', '5', '--depth', '2'],
+  ])(
     'is incomplete until the printed option accepts it, and is never called a proof (%s %s)',
     async (name, ...flags) => {
       const open = await checkOld(name, ...flags);
@@ -395,7 +406,15 @@ it.each([
 ])("TLC's complete search from x = %s counts as %s", async (value, outcome, fact) => {
   folder.write(spec('M', `Init == x = ${value}\nNext == x' = x`));
   pretend(RECORDED.filter(({ name }) => name === 'ok').flatMap(linesOf), 0);
-  const { code, out } = await folder.run(['check', 'M.tla', '--engine', 'tlc', '--json']);
+  const { code, out } = await folder.run([
+    'check',
+    'M.tla',
+    '--engine',
+    'tlc',
+    '--json',
+    '--accept',
+    'unconfirmed=tlc',
+  ]);
   expect([code, JSON.parse(out).outcome]).toEqual([0, outcome]);
   expect(out).toContain(fact);
 });

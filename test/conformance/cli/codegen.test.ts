@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { playApalache } from './apalache-player.ts';
+import { fakeApalache } from './fake-apalache.ts';
 import { Folder } from './support.ts';
 
 let folder: Folder;
@@ -131,7 +131,7 @@ describe('lockstep codegen --engine apalache', () => {
   const typecheck = { recorded: 'typecheck', json };
 
   it('`codegen --engine apalache` generates TypeScript types from the types that Apalache infers', async () => {
-    const calls = playApalache(folder.path, { typecheck });
+    const calls = fakeApalache(folder.path, { typecheck });
     folder.write({ 'Net.cfg': 'not read' });
     const { code, out, err } = await folder.run([
       'codegen',
@@ -159,24 +159,24 @@ describe('lockstep codegen --engine apalache', () => {
   });
 
   it('`codegen --check` fails if Apalache now infers a different type than the generated file has', async () => {
-    playApalache(folder.path, { typecheck });
+    fakeApalache(folder.path, { typecheck });
     const argv = ['codegen', 'Net', '--engine', 'apalache', '--next', 'Next', '--out', 'net.ts'];
     expect((await folder.run(argv)).code).toBe(0);
     expect((await folder.run([...argv, '--check'])).code).toBe(0);
     const changed = JSON.parse(JSON.stringify(json).replace('<<Int, Str>>', 'Int'));
-    playApalache(folder.path, { typecheck: { ...typecheck, json: changed } });
+    fakeApalache(folder.path, { typecheck: { ...typecheck, json: changed } });
     const stale = await folder.run([...argv, '--check']);
     expect(stale.code).toBe(20);
     expect(stale.err).toContain('readonly pair: number;');
   });
 
   it("`codegen --engine apalache` exits with an error if Apalache cannot infer the specification's types", async () => {
-    playApalache(folder.path, { typecheck: { recorded: 'types' } });
+    fakeApalache(folder.path, { typecheck: { recorded: 'types' } });
     const argv = ['codegen', 'Net.tla', '--engine', 'apalache'];
     const refused = await folder.run(argv);
     expect([refused.code, refused.out]).toEqual([150, '']);
     expect(refused.err).toContain('Apalache finds no types: ');
-    playApalache(folder.path, { typecheck: { recorded: 'typecheck' } });
+    fakeApalache(folder.path, { typecheck: { recorded: 'typecheck' } });
     const failed = await folder.run(argv);
     expect([failed.code, failed.out]).toEqual([255, '']);
     expect(failed.err).toMatch(
@@ -194,7 +194,7 @@ describe('lockstep codegen --engine apalache', () => {
       'Module Net does not define a next-state relation Steps',
     ],
   ])('codegen rejects the invalid options %j as a usage error', async (flags, message) => {
-    playApalache(folder.path, { typecheck });
+    fakeApalache(folder.path, { typecheck });
     const ran = await folder.run(['codegen', 'Net.tla', ...flags]);
     expect([ran.code, ran.out, ran.err]).toEqual([1, '', `error: ${message}\n`]);
   });

@@ -1,9 +1,7 @@
-/**
- * `lockstep replay --engine` with the real TLC and Apalache. A test is skipped if its engine is
- * missing.
- */
+/** `lockstep replay --engine` with TLC and Apalache. The tests of TLC are skipped if it is missing. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { realApalache, realTlc } from '../engines/real.ts';
+import { recordedApalache } from '../engines/apalache/recorded.ts';
+import { realTlc } from '../engines/real.ts';
 import { Folder } from './support.ts';
 
 let folder: Folder;
@@ -31,10 +29,18 @@ it.for(['paxos', 'multi-paxos', 'raft', 'pull-raft'])(
   },
 );
 
-it.for(['paxos', 'multi-paxos', 'raft', 'pull-raft'])(
+it.for([
+  ['basic-raft', 4],
+  ['basic-pull-raft', 4],
+  ['paxos', 4],
+  // The fourth step may be BecomeLeader, for which Apalache can invent a message.
+  ['multi-paxos', 3],
+  ['raft', 4],
+  ['pull-raft', 4],
+] as const)(
   "a trace that Apalache generates from a protocol's specification replays successfully against its implementation (%s)",
-  async (protocol, ctx) => {
-    realApalache(ctx);
+  async ([protocol, depth]) => {
+    recordedApalache();
     const { code, out } = await folder.run([
       'replay',
       protocol,
@@ -43,7 +49,7 @@ it.for(['paxos', 'multi-paxos', 'raft', 'pull-raft'])(
       '--runs',
       '1',
       '--depth',
-      '4',
+      String(depth),
     ]);
     expect(out).toMatch(/^Tested +1 trace/m);
     expect(code).toBe(0);

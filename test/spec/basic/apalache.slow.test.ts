@@ -1,11 +1,9 @@
-/**
- * The type annotations of the basic specifications, tested with the real Apalache in APALACHE_HOME.
- */
+/** The type annotations of the basic specifications, tested with Apalache. */
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { root } from '../../../scripts/models/manifest.ts';
 import { Folder } from '../../conformance/cli/support.ts';
-import { realApalache } from '../../conformance/engines/real.ts';
+import { recordedApalache } from '../../conformance/engines/apalache/recorded.ts';
 
 const BASIC = join(root, 'basic');
 const APALACHE = ['--engine', 'apalache', '--features', 'no-rows'];
@@ -51,14 +49,14 @@ describe.each([
   ['BasicRaft', PUSH],
   ['BasicPullRaft', PULL],
 ])('%s under Apalache', (name, replication) => {
-  it('codegen gets the types of the whole module', async (ctx) => {
-    realApalache(ctx);
+  it('codegen gets the types of the whole module', async () => {
+    recordedApalache();
     const ran = await new Folder(BASIC).run(['codegen', `${name}.tla`, ...APALACHE]);
     expect(ran).toMatchObject({ code: 0, out: expect.stringContaining('prevLogTerm') });
   });
 
-  it('the invariants of a model hold after its first step', async (ctx) => {
-    realApalache(ctx);
+  it('the invariants of a model hold after its first step', async () => {
+    recordedApalache();
     const model = [`MC${name}.tla`, '--config', `models/MC${name}_small.cfg`];
     const { out } = await new Folder(BASIC).run([
       'check',
@@ -75,8 +73,8 @@ describe.each([
     });
   });
 
-  it('two servers commit an entry, which takes every type of message', async (ctx) => {
-    realApalache(ctx);
+  it('two servers commit an entry, which takes every type of message', async () => {
+    recordedApalache();
     const folder = new Folder();
     onTestFinished(() => folder.remove());
     const steps = [...ELECTION, 'ClientRequest(A, "v")', ...replication, 'AdvanceCommitIndex(A)'];

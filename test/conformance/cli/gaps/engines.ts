@@ -11,17 +11,34 @@ case " $* " in
 esac
 `;
 
-export const OF_ENGINES: readonly GapExample[] = RECORDED.filter(({ name }) => name === 'live').map(
-  (recorded) => ({
-    kind: 'unsound',
-    title: 'with an old TLC',
+const NEW_TLC = OLD_TLC.replace('-noGenerateSpecTE', '-noGenerateSpecTE -suppressMessages');
+
+export const OF_ENGINES: readonly GapExample[] = RECORDED.filter(
+  ({ name }) => name === 'live',
+).flatMap((recorded): readonly GapExample[] => {
+  const tlc = {
     files: { 'java/output': `${linesOf(recorded).join('\n')}\n`, 'java/tla2tools.jar': '' },
-    programs: { 'java/bin/java': OLD_TLC },
     paths: { JAVA_HOME: 'java', TLA2TOOLS_JAR: 'java/tla2tools.jar' },
-    command: [
-      'check',
-      join(SPECS, recorded.module),
-      ...['--config', join(SPECS, `${recorded.config}.cfg`), '--engine', 'tlc'],
-    ],
-  }),
-);
+  };
+  const command = [
+    'check',
+    join(SPECS, recorded.module),
+    ...['--config', join(SPECS, `${recorded.config}.cfg`), '--engine', 'tlc'],
+  ];
+  return [
+    {
+      ...tlc,
+      kind: 'unsound',
+      title: 'with an old TLC',
+      programs: { 'java/bin/java': OLD_TLC },
+      command,
+    },
+    {
+      ...tlc,
+      kind: 'unconfirmed',
+      title: 'without a second opinion',
+      programs: { 'java/bin/java': NEW_TLC },
+      command: [...command, '--audit', 'off'],
+    },
+  ];
+});

@@ -1,7 +1,4 @@
-/**
- * Apalache runs on small specifications, with their expected outcomes. The recordings are in
- * test/fixtures/apalache/.
- */
+/** Apalache runs on small specifications, with their expected outcomes. */
 import { fileURLToPath } from 'node:url';
 import type {
   Apalache,
@@ -13,6 +10,8 @@ import type {
 export const FIXTURES: string = fileURLToPath(
   new URL('../../../fixtures/apalache/', import.meta.url),
 );
+
+export const RECORDINGS: string = `${FIXTURES}recordings`;
 
 export interface Case {
   readonly command: 'check' | 'simulate' | 'typecheck' | 'parse';

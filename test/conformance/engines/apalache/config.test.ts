@@ -4,9 +4,9 @@ import { parseConfig } from '../../../../conformance/checker/index.ts';
 import {
   amended,
   configText,
-  hasModelValues,
+  modelValuesOf,
   passedOver,
-} from '../../../../conformance/engines/apalache/engine.ts';
+} from '../../../../conformance/engines/apalache/config.ts';
 import { declaredTypes } from '../../../../conformance/engines/apalache/types.ts';
 
 const read = (text: string) => parseConfig({ path: 'a.cfg', text });
@@ -20,23 +20,22 @@ describe('a configuration', () => {
   it('the configuration passed to Apalache keeps only the entries that Apalache supports', () => {
     const text =
       'NEXT B INIT A CONSTANTS N = 3 S = "s" T = {TRUE, FALSE} O <- Op INVARIANTS I J PROPERTY P CHECK_DEADLOCK FALSE SYMMETRY Y';
-    expect(configText(read(text), undefined)).toEqual({
-      text: 'INIT A\nNEXT B\nCONSTANT N = 3\nCONSTANT S = "s"\nCONSTANT T = {TRUE, FALSE}\nCONSTANT O <- Op\nINVARIANT I\nINVARIANT J\nCHECK_DEADLOCK FALSE\n',
-      renamed: new Map(),
-    });
-    expect(configText(read('SPECIFICATION Spec'), undefined).text).toBe('SPECIFICATION Spec\n');
+    expect(configText(read(text), undefined)).toBe(
+      'INIT A\nNEXT B\nCONSTANT N = 3\nCONSTANT S = "s"\nCONSTANT T = {TRUE, FALSE}\nCONSTANT O <- Op\nINVARIANT I\nINVARIANT J\nCHECK_DEADLOCK FALSE\n',
+    );
+    expect(configText(read('SPECIFICATION Spec'), undefined)).toBe('SPECIFICATION Spec\n');
   });
 
   it('model values passed to Apalache get their type as a suffix, so a1 becomes a1_OF_ACCEPTOR', () => {
     const config = read('SPECIFICATION S CONSTANTS A = {a1, a2} Q = {{a1}, {}} N = none W = word');
-    expect(hasModelValues(config)).toBe(true);
+    expect([...modelValuesOf(config)]).toEqual(['a1', 'a2', 'none', 'word']);
     expect(
       configText(
         config,
         types({ A: 'Set(ACCEPTOR)', Q: 'Set(Set(ACCEPTOR))', N: 'VALUE', W: 'Str' }),
       ),
-    ).toEqual({
-      text: [
+    ).toBe(
+      [
         'SPECIFICATION S',
         'CONSTANT A = {"a1_OF_ACCEPTOR", "a2_OF_ACCEPTOR"}',
         'CONSTANT Q = {{"a1_OF_ACCEPTOR"}, {}}',
@@ -44,13 +43,8 @@ describe('a configuration', () => {
         'CONSTANT W = word',
         '',
       ].join('\n'),
-      renamed: new Map([
-        ['a1_OF_ACCEPTOR', 'a1'],
-        ['a2_OF_ACCEPTOR', 'a2'],
-        ['none_OF_VALUE', 'none'],
-      ]),
-    });
-    expect(hasModelValues(read('SPECIFICATION S CONSTANTS A = {1, "a"}'))).toBe(false);
+    );
+    expect(modelValuesOf(read('SPECIFICATION S CONSTANTS A = {1, "a"}')).size).toBe(0);
   });
 
   it('the Apalache driver lists the properties and constraints that Apalache ignores', () => {
@@ -65,7 +59,7 @@ describe('a configuration', () => {
 
   it("the Apalache driver's init, next and inv options override INIT, NEXT and INVARIANT in the .cfg file", () => {
     const text = (config: string, by: Parameters<typeof amended>[1]) =>
-      configText(amended(read(config), by), undefined).text;
+      configText(amended(read(config), by), undefined);
     expect(text('', {})).toBe('');
     expect(text('', { init: 'A' })).toBe('INIT A\nNEXT Next\n');
     expect(text('', { next: 'B', inv: ['I', 'J'] })).toBe(

@@ -1,4 +1,4 @@
-/** Tests with the real Apalache in APALACHE_HOME. They are skipped if it is not set. */
+/** Tests with Apalache's real answers. Those about its process need the program itself. */
 import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,20 +11,21 @@ import { declaredTypes } from '../../../../conformance/engines/apalache/types.ts
 import type { Answer, Question } from '../../../../conformance/engines/engine.ts';
 import { realApalache } from '../real.ts';
 import { CASES, FIXTURES, outcomeOf } from './cases.ts';
+import { recordedApalache } from './recorded.ts';
 import { temporaryFolder } from './support.ts';
 
 const LIFT = join(FIXTURES, 'Lift.tla');
 
-describe('a real Apalache', () => {
+describe('Apalache', () => {
   it.for(Object.entries(CASES))(
-    'running the real Apalache on a sample specification gives the known verdict for that specification (sample: %s)',
-    async ([, asked], ctx) => {
-      expect(await outcomeOf(apalache(realApalache(ctx)), asked)).toMatchObject(asked.outcome);
+    'running Apalache on a sample specification gives the known verdict for that specification (sample: %s)',
+    async ([, asked]) => {
+      expect(await outcomeOf(apalache(recordedApalache()), asked)).toMatchObject(asked.outcome);
     },
   );
 
-  it("running Apalache's type checker returns the types of a specification's constants and variables", async (ctx) => {
-    const { outcome } = await apalache(realApalache(ctx)).typecheck(LIFT);
+  it("running Apalache's type checker returns the types of a specification's constants and variables", async () => {
+    const { outcome } = await apalache(recordedApalache()).typecheck(LIFT);
     const { constants, variables } = declaredTypes(outcome.kind === 'ok' ? outcome.json : '');
     expect([...constants, ...variables].sort()).toEqual([
       ['Top', 'Int'],
@@ -49,9 +50,9 @@ async function lock(path: string, config: string, more: Partial<Question> = {}):
 }
 
 describe('the engine', () => {
-  it('when Apalache finds no violation within its step limit, the result lists the properties that it did not check', async (ctx) => {
+  it('when Apalache finds no violation within its step limit, the result lists the properties that it did not check', async () => {
     const answer = await lock(
-      realApalache(ctx),
+      recordedApalache(),
       'CONSTANT Careless = FALSE INVARIANTS AtMostOne KnownOnly PROPERTY Freed',
     );
     expect(answer).toMatchObject({
@@ -67,9 +68,9 @@ describe('the engine', () => {
     );
   });
 
-  it('Apalache finds a violation, and the trace uses the model value names from the .cfg file', async (ctx) => {
+  it('Apalache finds a violation, and the trace uses the model value names from the .cfg file', async () => {
     const answer = await lock(
-      realApalache(ctx),
+      recordedApalache(),
       'CONSTANT Careless = TRUE INVARIANTS KnownOnly AtMostOne',
     );
     expect(answer).toMatchObject({
@@ -86,9 +87,9 @@ describe('the engine', () => {
     expect(['{c1, c2}', '{c2, c1}']).toContain(texts[2]?.[0]);
   });
 
-  it('a violation that Apalache finds is reported as inconclusive if the model has a CONSTRAINT, which Apalache ignores', async (ctx) => {
+  it('a violation that Apalache finds is reported as inconclusive if the model has a CONSTRAINT, which Apalache ignores', async () => {
     const answer = await lock(
-      realApalache(ctx),
+      recordedApalache(),
       'CONSTANT Careless = FALSE INVARIANT NeverFirst CONSTRAINT Small',
     );
     expect(answer).toMatchObject({ verdict: 'incomplete', complete: false });
@@ -97,9 +98,9 @@ describe('the engine', () => {
     );
   });
 
-  it('a random simulation with Apalache that finds no violation is reported as passing, but not as exhaustive', async (ctx) => {
+  it('a random simulation with Apalache that finds no violation is reported as passing, but not as exhaustive', async () => {
     const simulate = { runs: 2, depth: 2, seed: 1 };
-    const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT AtMostOne', {
+    const answer = await lock(recordedApalache(), 'CONSTANT Careless = FALSE INVARIANT AtMostOne', {
       simulate,
     });
     expect(answer).toMatchObject({ verdict: 'ok', complete: false });
@@ -121,10 +122,10 @@ describe('the engine', () => {
     });
   });
 
-  it('the Apalache driver reports a type error with its line and column', async (ctx) => {
+  it('the Apalache driver reports a type error with its line and column', async () => {
     const config = join(temporaryFolder(), 'Typo.cfg');
     writeFileSync(config, 'INIT Init\nNEXT Next\n');
-    const engine = await apalacheEngine(realApalache(ctx));
+    const engine = await apalacheEngine(recordedApalache());
     const { verdict, error } = await engine.check({
       spec: join(FIXTURES, 'Typo.tla'),
       config,

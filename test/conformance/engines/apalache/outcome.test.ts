@@ -119,7 +119,7 @@ describe('a reported pass', () => {
     ['without one of its middle steps', replaced(good.run, /^Step 2: picking/, 'Step 1: picking')],
     [
       'and a violation',
-      replaced(good.run, /state invariant 0 holds\./, 'state invariant 0 violated.'),
+      replaced(good.run, /Checking \d+ state invariants/, 'state invariant 0 violated.'),
     ],
     ['and has a counterexample file', { ...good.run, files: recorded('violation').files }],
     ['with the outcome "Interrupted"', replaced(good.run, /NoError/, 'Interrupted')],
@@ -152,7 +152,7 @@ describe('a reported pass', () => {
 
   it('Apalache output that mentions an SMT solver timeout is parsed as "unknown", not as a pass', () => {
     const timeout = 'state invariant 0 => TIMEOUT. Assuming it holds true.';
-    expect(kindOf(good.asked, replaced(good.run, /state invariant 0 holds\./, timeout))).toBe(
+    expect(kindOf(good.asked, replaced(good.run, /Checking \d+ state invariants/, timeout))).toBe(
       'unknown',
     );
     expect(

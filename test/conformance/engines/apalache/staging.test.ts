@@ -6,7 +6,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parseConfig } from '../../../../conformance/checker/index.ts';
-import { stageConstants, stageModules } from '../../../../conformance/engines/apalache/staging.ts';
+import {
+  namesIn,
+  stageConstants,
+  stageModules,
+} from '../../../../conformance/engines/apalache/staging.ts';
 import { temporaryFolder } from './support.ts';
 
 /** Each line with the text that remains of it, if that differs. */
@@ -40,7 +44,7 @@ it('the copy of a module that is given to Apalache has its unused definitions re
     path: 'Dial.cfg',
     text: 'SPECIFICATION Spec CONSTANTS N = 3 Fixed = 2 INVARIANT Low PROPERTY OnlyInProperty',
   });
-  const staged = stageModules(folder, { spec, config: 'Dial.cfg', libraries: [] }, config, {});
+  const staged = stageModules(folder, { spec, libraries: [] }, namesIn(config));
   expect(readFileSync(staged.spec, 'utf8').split(/ *\n/)).toEqual(
     LINES.map(([line, left = line]) => left),
   );

@@ -12,8 +12,9 @@ import {
 } from '../../../../conformance/engines/launch/behaviours.ts';
 import { readTraces } from '../../../../conformance/engines/trace-files.ts';
 import { readTextFile } from '../../../../conformance/support/read.ts';
+import { recordedApalache } from '../apalache/recorded.ts';
 import { temporaryFolder } from '../apalache/support.ts';
-import { realApalache, realTlc } from '../real.ts';
+import { realTlc } from '../real.ts';
 
 /**
  * Apalache needs its older record types for `r`, and a type for the empty set of the configuration.
@@ -101,20 +102,20 @@ it('TLC generates random traces of the requested length even if some possible st
 });
 
 describe('apalache', () => {
-  it('Apalache generates random traces of the requested length even if they violate an invariant', async (ctx) => {
-    realApalache(ctx);
+  it('Apalache generates random traces of the requested length even if they violate an invariant', async () => {
+    recordedApalache();
     expect(await lengths(request('apalache', 'CONSTANT Top = 99 INVARIANT Low'))).toEqual([
       6, 6, 6,
     ]);
   });
 
-  it('Apalache ends a behaviour at a deadlock', async (ctx) => {
-    realApalache(ctx);
+  it('Apalache ends a behaviour at a deadlock', async () => {
+    recordedApalache();
     expect(await lengths(request('apalache', 'CONSTANT Top = 1'))).toEqual([1, 1, 1]);
   });
 
-  it('trace generation suggests the other engines if Apalache gets a module without type annotations', async (ctx) => {
-    realApalache(ctx);
+  it('trace generation suggests the other engines if Apalache gets a module without type annotations', async () => {
+    recordedApalache();
     const untyped = request('apalache', undefined, MODULE.replace(/.*@type.*\n/g, ''));
     await expect(generateBehaviours(untyped)).rejects.toThrow(
       /^Apalache cannot run Climb\.tla; use --engine tlc or --engine embedded/,

@@ -109,7 +109,7 @@ Can == ENABLED (y' = 5 /\ x' = 1 /\ SelectSeq(<<1>>, LAMBDA e : e = x') = <<>>)`
 
 describe('a real TLC', () => {
   it.for(Object.entries(MISSED))(
-    'TLC finds a violation that older builds miss, or is marked as unsound: %s',
+    'TLC finds a violation that older builds miss, or the second opinion contradicts it: %s',
     async ([, text], ctx) => {
       const tlc = await realTlc(ctx);
       const modules = { Inner: INNER, Missed: `VARIABLES y, z${text}\nNext == UNCHANGED <<y, z>>` };
@@ -125,9 +125,10 @@ describe('a real TLC', () => {
       };
       writeFileSync(question.config, 'INIT Init\nNEXT Next\nINVARIANT Inv\n');
       expect(await embeddedEngine().check(question)).toMatchObject({ verdict: 'safety' });
-      const { verdict, unsound } = await tlc.check(question);
-      expect(verdict).toMatch(isRelease17(tlc) ? /^ok$/ : /^(ok|safety)$/);
-      if (verdict === 'ok') expect(unsound).toContain('can give a wrong verdict');
+      const { verdict, unsound, secondOpinion } = await tlc.check(question);
+      const isMissed = isRelease17(tlc) || verdict !== 'safety';
+      expect(secondOpinion?.kind).toBe(isMissed ? 'disagrees' : 'followed');
+      if (isMissed) expect(unsound).toContain('can give a wrong verdict');
     },
   );
 
@@ -137,7 +138,13 @@ describe('a real TLC', () => {
       const tlc = await realTlc(ctx);
       const old = isRelease17(tlc);
       const single = old && r.name === ONE_BEHAVIOUR.name ? ONE_BEHAVIOUR : undefined;
-      const answer = await tlc.check({ ...questionOf(r), ...single?.ask });
+      // The second opinion would find the violation that this sample misses.
+      const audit = r.name === 'simulate' ? 'off' : 'sample';
+      const { secondOpinion: _, ...answer } = await tlc.check({
+        ...questionOf(r),
+        ...single?.ask,
+        audit,
+      });
       if (old && WITH_POSTCONDITION.includes(r.name)) {
         expect(answer).toMatchObject({
           verdict: 'error',

@@ -1,24 +1,25 @@
 /**
  * Both generators must find the same types for every typed specification, after the widening in
- * structure.ts. Apalache's types are recorded in test/fixtures/apalache/declared.json, and are
- * checked against Apalache if it is installed.
+ * structure.ts.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
-import { loadModel, type Model } from '../../../../conformance/checker/published.ts';
+import { expect, it } from 'vitest';
+import type { ResolvedModule } from '../../../../conformance/checker/index.ts';
+import { loadModel } from '../../../../conformance/checker/published.ts';
 import { loadModule } from '../../../../conformance/checker/semantics/modules.ts';
 import { apalache } from '../../../../conformance/engines/apalache/index.ts';
 import { declaredTypes } from '../../../../conformance/engines/apalache/types.ts';
 import { moduleReader } from '../../../../conformance/engines/embedded/load.ts';
 import {
-  type Learned,
+  actionsOf,
   learn,
   learnFromTypes,
+  parametersOf,
   type TypeTexts,
 } from '../../../../conformance/workflows/tla-to-ts/learn.ts';
-import { realApalache } from '../../engines/real.ts';
-import { recordedTypes, SPEC, TYPED_SPECS, type TypedSpec } from './specs.ts';
+import { recordedApalache } from '../../engines/apalache/recorded.ts';
+import { SPEC, TYPED_SPECS, type TypedSpec } from './specs.ts';
 import { type Structures, sortsOfModel, sortsOfNameSets, structuresOf } from './structure.ts';
 
 const all = Object.entries(TYPED_SPECS);
@@ -26,67 +27,68 @@ const folders = (folder: string): readonly string[] => [
   join(SPEC, folder),
   join(SPEC, 'consensus'),
 ];
-const found = new Map<string, { readonly model: Model; readonly learned: Learned }>();
 
-/** The types learned from the model's states. */
-function ours(name: string, { folder, rows, model: { spec, config } }: TypedSpec): Structures {
-  const known = found.get(name);
-  const model = known?.model ?? loadModel(spec, config, moduleReader(SPEC, folders(folder)));
-  const learned = known?.learned ?? learn(model, { maxStates: 100_000 });
-  found.set(name, { model, learned });
-  return structuresOf(learned, sortsOfModel(model, recordedTypes(name).constants), rows);
+/** The types that Apalache infers for the whole module. */
+async function inferred(name: string, { folder, rows }: TypedSpec): Promise<TypeTexts> {
+  const { outcome } = await apalache(recordedApalache()).typecheck(
+    join(SPEC, folder, `${name}.tla`),
+    { ...(rows ? {} : { features: ['no-rows'] }), libraries: folders(folder) },
+  );
+  return declaredTypes(outcome.kind === 'ok' ? outcome.json : expect.fail(JSON.stringify(outcome)));
 }
 
-const modules = new Map<string, ReturnType<typeof loadModule>>();
+/** The types learned from the model's states. */
+function ours({ folder, rows, model: files }: TypedSpec, { constants }: TypeTexts): Structures {
+  const model = loadModel(files.spec, files.config, moduleReader(SPEC, folders(folder)));
+  return structuresOf(learn(model, { maxStates: 100_000 }), sortsOfModel(model, constants), rows);
+}
 
 /** The types generated from these Apalache types. */
-function theirs(name: string, { folder, rows, next }: TypedSpec, types: TypeTexts): Structures {
-  const path = join(SPEC, folder, `${name}.tla`);
-  const module =
-    modules.get(name) ??
-    loadModule({ path, text: readFileSync(path, 'utf8') }, moduleReader(SPEC, folders(folder)));
-  modules.set(name, module);
+function theirs(module: ResolvedModule, { rows, next }: TypedSpec, types: TypeTexts): Structures {
   return structuresOf(learnFromTypes(module, next, types), sortsOfNameSets(types.constants), rows);
 }
 
-describe.each(all)('the types of %s', (name, spec) => {
-  it("types inferred from a model's reachable states equal the types that Apalache infers", () => {
-    expect(theirs(name, spec, recordedTypes(name))).toEqual(ours(name, spec));
-  });
+/** Copies of the types, each with one change to a variable or to the parameters of an action. */
+function altered(
+  module: ResolvedModule,
+  { next }: TypedSpec,
+  types: TypeTexts,
+): readonly (readonly [change: string, types: TypeTexts])[] {
+  const relation = module.lookup(next);
+  const actions = (relation?.k === 'op' ? actionsOf(relation) : [])
+    .filter((action) => parametersOf(action).length > 0)
+    .map(({ name }) => name);
+  const declarations = [
+    ...[...types.variables.keys()].map((name) => ['variables', name] as const),
+    ...actions.map((name) => ['operators', name] as const),
+  ];
+  return declarations.flatMap(([kind, name]) =>
+    changesOf(types[kind].get(name) ?? '').map(
+      (changed) =>
+        [
+          `${name}: ${changed}`,
+          { ...types, [kind]: new Map(types[kind]).set(name, changed) },
+        ] as const,
+    ),
+  );
+}
 
-  it("the comparison of our inferred types with Apalache's detects each deliberately altered type", () => {
-    const types = recordedTypes(name);
-    const unchanged = ours(name, spec);
-    let changes = 0;
-    for (const kind of ['variables', 'operators'] as const)
-      for (const [declared, text] of types[kind])
-        for (const changed of changesOf(text)) {
-          changes++;
-          const planted = { ...types, [kind]: new Map(types[kind]).set(declared, changed) };
-          expect(theirs(name, spec, planted), `${declared}: ${changed}`).not.toEqual(unchanged);
-        }
-    expect(changes).toBeGreaterThan(0);
-  });
+it.each(all)(
+  "the types learned from the states of %s equal Apalache's, and differ from each altered copy",
+  async (name, spec) => {
+    const path = join(SPEC, spec.folder, `${name}.tla`);
+    const read = moduleReader(SPEC, folders(spec.folder));
+    const module = loadModule({ path, text: readFileSync(path, 'utf8') }, read);
+    const types = await inferred(name, spec);
+    const learned = ours(spec, types);
+    expect(theirs(module, spec, types)).toEqual(learned);
 
-  it('an installed Apalache infers the same types as those saved in the fixtures', async (ctx) => {
-    const { folder, rows } = spec;
-    const { outcome } = await apalache(realApalache(ctx)).typecheck(
-      join(SPEC, folder, `${name}.tla`),
-      {
-        ...(rows ? {} : { features: ['no-rows'] }),
-        libraries: folders(folder),
-      },
-    );
-    const told = declaredTypes(
-      outcome.kind === 'ok' ? outcome.json : expect.fail(JSON.stringify(outcome)),
-    );
-    const recorded = recordedTypes(name);
-    const operators = new Map(
-      [...told.operators].filter(([operator]) => recorded.operators.has(operator)),
-    );
-    expect({ ...told, operators }).toEqual(recorded);
-  });
-});
+    const copies = altered(module, spec, types);
+    expect(copies.length).toBeGreaterThan(0);
+    for (const [change, copy] of copies)
+      expect(theirs(module, spec, copy), change).not.toEqual(learned);
+  },
+);
 
 it('every Apalache module in spec/ is included in the comparison of inferred types', () => {
   const modules = readdirSync(SPEC, { recursive: true, encoding: 'utf8' }).flatMap(

@@ -6,7 +6,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Source } from '../../../../conformance/checker/published.ts';
-import type { TypeTexts } from '../../../../conformance/workflows/tla-to-ts/learn.ts';
 
 export const SPEC: string = fileURLToPath(new URL('../../../../spec/', import.meta.url));
 
@@ -45,7 +44,7 @@ const SHORT_LOG: TypedSpec['model'] = {
  * Exercises all of Raft in few states. A single server commits a command, adds a learner, sends it
  * a snapshot, promotes it through a joint configuration, answers a read and transfers leadership.
  * The second server may start a pre-vote at any time. A third server is a learner that receives
- * only a snapshot with the joint configuration.
+ * only a snapshot with the joint configuration, and may restart.
  */
 const WHOLE_RAFT: TypedSpec['model'] = {
   spec: {
@@ -59,6 +58,7 @@ Once(type) == Cardinality({m \\in msgs : m.type = type}) <= 1
 Tight ==
     /\\ Once("AppendEntriesRequest") /\\ Once("RequestPreVoteRequest")
     /\\ \\A m \\in msgs : m.type = "AppendEntriesRequest" => m.entries # <<>>
+    /\\ \\A i \\in Server : s3 \\in Config(i).learners
     /\\ currentTerm[s3] = 0 /\\ \\A i \\in Server : s2 \\in Voters(i) => IsJoint(Config(i))
     /\\ \\A m \\in msgs : m.to = s3 => m.type = "InstallSnapshotRequest" /\\ IsJoint(m.data.config)
     /\\ \\A i \\in Server : Base(i) > 0 => snapshot[i].machine # <<>> /\\ snapshot[i].config # Configuration({s1}, {s3})
@@ -68,8 +68,19 @@ Tight ==
   config: {
     path: 'Whole.cfg',
     text: `SPECIFICATION Spec CONSTRAINT Tight CONSTANTS s1 = s1 s2 = s2 s3 = s3 Nil = Nil Server = {s1, s2, s3} Value = {v1} Read = {r1}
-InitVoters = {s1} InitLearners = {s3} PreVote = TRUE NoOp = TRUE Electable <- InTurn Crashable = {} Applying = {s1} Compacting = {s1}
-Transferable = {s2} Removable = {} MaxEntries = 9 MaxIndex = 2 MaxConfigs = 2 NewVoters <- Both`,
+InitVoters = {s1} InitLearners = {s3} PreVote = TRUE NoOp = TRUE Electable <- InTurn Crashable = {s3} Applying = {s1} Compacting = {s1}
+Transferable = {s2} Removable = {s3} MaxEntries = 9 MaxIndex = 2 MaxConfigs = 2 NewVoters <- Both`,
+  },
+};
+
+const ROUNDS = model('pull-raft', 'MCPullRaft', 'models/MCPullRaft_rounds');
+
+/** An action over an empty set has no instance, so its parameters would have no type. */
+const WHOLE_PULL_RAFT: TypedSpec['model'] = {
+  ...ROUNDS,
+  config: {
+    ...ROUNDS.config,
+    text: ROUNDS.config.text.replace(/(Crashable|Successor) = \{\}/g, '$1 = {s3}'),
   },
 };
 
@@ -104,7 +115,7 @@ export const TYPED_SPECS: Readonly<Record<string, TypedSpec>> = {
     folder: 'pull-raft',
     rows: false,
     next: 'Next',
-    model: model('pull-raft', 'MCPullRaft', 'models/MCPullRaft_rounds'),
+    model: WHOLE_PULL_RAFT,
   },
   APRaft: { folder: 'raft', rows: false, next: 'Next', model: WHOLE_RAFT },
   APRaftCore: {
@@ -114,23 +125,3 @@ export const TYPED_SPECS: Readonly<Record<string, TypedSpec>> = {
     model: model('raft', 'MCRaftCore', 'MCRaftCore'),
   },
 };
-
-type Recorded = Readonly<
-  Record<string, { readonly [K in keyof TypeTexts]: Readonly<Record<string, string>> }>
->;
-
-/**
- * A module's types as recorded from a real Apalache. The only operators recorded are actions with
- * parameters.
- */
-export function recordedTypes(module: string): TypeTexts {
-  const path = fileURLToPath(new URL('../../../fixtures/apalache/declared.json', import.meta.url));
-  const all: Recorded = JSON.parse(readFileSync(path, 'utf8'));
-  const { constants, variables, operators } = all[module] ?? {
-    constants: {},
-    variables: {},
-    operators: {},
-  };
-  const map = (texts: Readonly<Record<string, string>>) => new Map(Object.entries(texts));
-  return { constants: map(constants), variables: map(variables), operators: map(operators) };
-}

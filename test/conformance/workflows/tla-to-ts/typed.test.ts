@@ -94,13 +94,22 @@ describe('types from Apalache', () => {
     );
   });
 
+  it('a variant becomes a union of records, each with its tag as the only field', () => {
+    expect(box('Some(Int) | None(Bool)')).toContain(
+      'readonly last: { readonly None: boolean } | { readonly Some: number };',
+    );
+  });
+
   it.each([
     ['a12', /^The type that Apalache finds for last is left open$/],
     [
       '{ a: Int, r }',
       /^The type that Apalache finds for last is a record whose other fields are left open$/,
     ],
-    ['Some(Int) | None(UNIT)', /^The type that Apalache finds for last is a variant/],
+    [
+      'Some(Int) | r',
+      /^The type that Apalache finds for last is a variant whose other tags are left open$/,
+    ],
     ['((Int) => Int)', /^The type that Apalache finds for last is that of an operator$/],
     ['Set(', /^Apalache writes a type that cannot be read: Set\($/],
   ])('codegen rejects the unsupported Apalache type %s', (type, message) => {

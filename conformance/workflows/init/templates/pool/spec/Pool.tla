@@ -1,7 +1,7 @@
 ---- MODULE Pool ----
 EXTENDS Integers, FiniteSets, Sequences
-CONSTANTS Worker, Size
-VARIABLES borrowers, free
+CONSTANTS (* @type: Set(Str); *) Worker, (* @type: Int; *) Size
+VARIABLES (* @type: Set(Str); *) borrowers, (* @type: Int; *) free
 
 Init == borrowers = {} /\ free = Size
 
