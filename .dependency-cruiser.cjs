@@ -189,9 +189,9 @@ const conformance = [
   ),
   forbid(
     'errors-first',
-    "Every command loads the checker's error type, so that module imports nothing.",
-    { path: `^${CHECKER}/common/errors\\.ts$` },
-    { path: '.' },
+    "Every command loads the checker's error type, so that module imports only the size limits.",
+    { path: `^${CHECKER}/common/(errors|sizes)\\.ts$` },
+    { pathNot: `^${CHECKER}/common/sizes\\.ts$` },
   ),
   forbid(
     'browser-code-needs-no-node',

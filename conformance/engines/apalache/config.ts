@@ -129,7 +129,9 @@ export function passedOver(config: Config): PassedOver {
   };
 }
 
-/** The model that Apalache checks. It defaults to Init and Next, and has no constraint or reduction. */
+/**
+ * The model that Apalache checks. It defaults to Init and Next, and has no constraint or reduction.
+ */
 export function asApalacheReads(config: Config): Config {
   const behaving =
     config.specification === undefined && config.init === undefined

@@ -1,4 +1,4 @@
-/** Builds the model that Apalache checks for Lockstep's own checker, which gives a second opinion. */
+/** Builds Apalache's model for Lockstep's own checker, which gives a second opinion. */
 import {
   buildModel,
   type Config,

@@ -94,7 +94,7 @@ async function typesOf(
 
 const OLD_RECORDS = 'no-rows';
 
-/** Runs again if Apalache asks for the feature that annotations with the older record types need. */
+/** Runs again if Apalache asks for the feature that the older record types need. */
 async function withNeededFeatures<T extends CheckOutcome | Typed>(
   features: readonly string[],
   run: (features: readonly string[]) => Promise<T>,

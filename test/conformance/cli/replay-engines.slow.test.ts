@@ -1,4 +1,4 @@
-/** `lockstep replay --engine` with TLC and Apalache. The tests of TLC are skipped if it is missing. */
+/** `lockstep replay --engine` with TLC and Apalache. Without TLC, its tests are skipped. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { recordedApalache } from '../engines/apalache/recorded.ts';
 import { realTlc } from '../engines/real.ts';

@@ -26,7 +26,7 @@ function protocolWith(bug: Bug): typeof code.protocol {
 
 /** A difference from a far run takes longer to shrink, and the subject here is the generator. */
 function withoutRuns(module: RaftModule): RaftModule {
-  const { wide } = module.actions;
+  const wide = module.actions.wide ?? expect.unreachable();
   const models = wide.models.map((model) => ({ ...model, far: { count: 0, depth: 0 } }));
   return { ...module, actions: { ...module.actions, wide: { ...wide, models } } };
 }

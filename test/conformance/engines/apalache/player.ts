@@ -1,6 +1,6 @@
 /**
- * A program that takes Apalache's place. It plays the recording of its input. Given a real Apalache,
- * it runs that instead, and checks or renews the recording. `recorded.ts` installs it.
+ * A program that takes Apalache's place. It plays the recording of its input. Given a real
+ * Apalache, it runs that instead, and checks or renews the recording. `recorded.ts` installs it.
  */
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
