@@ -8,6 +8,7 @@ import { type Config, Heap, parseConfig, TlaError } from '../../checker/index.ts
 import { stopwatch } from '../../support/index.ts';
 import { orUsageError, readTextFile, writeWhole } from '../../support/index-node.ts';
 import { readItfTrace, writeItfTrace } from '../../traces/index.ts';
+import { withSecondOpinion } from '../embedded/second-opinion.ts';
 import {
   type Answer,
   type ByName,
@@ -16,7 +17,6 @@ import {
   emptyAnswer,
   type Question,
 } from '../engine.ts';
-import { withSecondOpinion } from '../second-opinion.ts';
 import { apalacheUnsoundness, withUnsoundness } from '../unsound.ts';
 import { amended, modelValuesOf, passedOver } from './config.ts';
 import { type Apalache, apalache, type LaunchOptions } from './index.ts';

@@ -4,6 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Model, TlaError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
+import { withSecondOpinion } from '../embedded/second-opinion.ts';
 import {
   type Answer,
   type Engine,
@@ -12,7 +13,6 @@ import {
   type StateGraph,
 } from '../engine.ts';
 import { ofEngine, runProgram, withScratch } from '../process/guarded.ts';
-import { withSecondOpinion } from '../second-opinion.ts';
 import { tlcUnsoundness, withUnsoundness } from '../unsound.ts';
 import { answerOf, ownModel } from './answer.ts';
 import { checkDistributed } from './distributed.ts';

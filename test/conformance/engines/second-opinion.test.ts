@@ -1,8 +1,8 @@
 /** The second opinion on made-up answers, which cover each way in which an engine can be wrong. */
 import { describe, expect, it } from 'vitest';
 import { loadModel } from '../../../conformance/checker/index.ts';
+import { withSecondOpinion } from '../../../conformance/engines/embedded/second-opinion.ts';
 import { type Answer, emptyAnswer } from '../../../conformance/engines/engine.ts';
-import { withSecondOpinion } from '../../../conformance/engines/second-opinion.ts';
 
 const DIAL = String.raw`---- MODULE Dial ----
 EXTENDS Naturals

@@ -41,16 +41,14 @@ describe('one binding of a lift', () => {
   const accept = { unmatched: ['Up', 'Down'] };
 
   beforeAll(async () => {
-    const apalache = (run: string) =>
-      JSON.parse(here(`../../../fixtures/apalache/${run}.json`)).files[0].text;
     folder.write({
       'Lift.tla': here('../../../fixtures/apalache/Lift.tla'),
       'Lift.cfg': 'CONSTANT Top = 3 INIT Init NEXT Next',
       'Low.cfg': 'CONSTANT Top = 3 INIT Init NEXT Next INVARIANT StaysLow',
       TLC: here('itf/lift.out'),
       Quint: here('itf/lift.itf.json'),
-      Apalache: apalache('violation'),
-      lasso: apalache('temporal'),
+      Apalache: here('itf/lift-apalache.itf.json'),
+      lasso: here('itf/lift-apalache-lasso.itf.json'),
     });
     const check = ['check', 'Lift.tla', '--config', 'Low.cfg', '--trace-out', 'Lockstep.itf.json'];
     expect((await folder.run(check)).code).toBe(12);

@@ -12,11 +12,11 @@ import {
   type Model,
   TlaError,
   usesRegisters,
-} from '../checker/index.ts';
-import { counted } from '../support/index.ts';
-import { answerOf } from './embedded/answer.ts';
-import { prepareToRun } from './embedded/load.ts';
-import { type Answer, ENGINE_TITLES, type Question } from './engine.ts';
+} from '../../checker/index.ts';
+import { counted } from '../../support/index.ts';
+import { type Answer, ENGINE_TITLES, type Question } from '../engine.ts';
+import { answerOf } from './answer.ts';
+import { prepareToRun } from './load.ts';
 
 /** The search ends at either limit. Neither is a time, so every machine gives the same verdict. */
 const MAX_STATES = 10_000;
