@@ -82,7 +82,7 @@ const general = [
     {
       dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'],
       pathNot:
-        '/(commander|diff|fast-check|get-tsconfig|jsonc-parser|picocolors|preact|preact-render-to-string|tar|typescript)/',
+        '/(commander|diff|fast-check|get-tsconfig|ignore|jsonc-parser|picocolors|preact|preact-render-to-string|tar|typescript)/',
     },
   ),
   forbid(

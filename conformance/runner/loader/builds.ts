@@ -4,9 +4,18 @@
  */
 import { readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import ignore, { type Ignore } from 'ignore';
 import { attempt, getOrCompute } from '../../support/index.ts';
-import { git, isRegularFile, pathIn } from '../../support/index-node.ts';
-import { findAbove, isDeclaration, isInstalled, isOfLockstep } from './file-kinds.ts';
+import { isRegularFile, pathIn, readTextFile } from '../../support/index-node.ts';
+import {
+  findAbove,
+  isDeclaration,
+  isInstalled,
+  isOfLockstep,
+  isTypeScript,
+  manifestOf,
+  packageIn,
+} from './file-kinds.ts';
 import type { Tsconfig, Tsconfigs } from './tsconfig.ts';
 
 export interface Source {
@@ -53,18 +62,22 @@ function filesBelow(path: string): readonly string[] {
     });
 }
 
+function sourcesOf(config: Tsconfig): readonly string[] {
+  return config.bases
+    .flatMap(filesBelow)
+    .filter((file) => !isDeclaration(file) && !file.endsWith('.json') && config.includes(file));
+}
+
 /**
  * The folders that `outDir` may mirror. Without `rootDir`, that is the folder which has all sources
  * of the build. It is above the listed ones if they import others.
  */
 function rootsOf(config: Tsconfig): readonly string[] {
-  const { path, options, bases } = config;
+  const { path, options } = config;
   const folder = dirname(path);
   if (options.rootDir !== undefined || options.composite === true)
     return [resolve(folder, options.rootDir ?? '.')];
-  const listed = bases
-    .flatMap(filesBelow)
-    .filter((file) => !isDeclaration(file) && !file.endsWith('.json') && config.includes(file));
+  const listed = sourcesOf(config);
   return foldersAbove(dirname(listed[0] ?? path)).filter((root) =>
     listed.every((file) => isInside(root, file)),
   );
@@ -79,7 +92,7 @@ function rankOf({ path, options }: Tsconfig): number {
 export class Builds {
   private readonly configs: Tsconfigs;
   private readonly roots: Map<Tsconfig, readonly string[]> = new Map();
-  private readonly ignored: Map<string, readonly string[]> = new Map();
+  private readonly rules: Map<string, Ignore> = new Map();
 
   constructor(configs: Tsconfigs) {
     this.configs = configs;
@@ -112,20 +125,45 @@ export class Builds {
       );
   }
 
-  /** Whether a user's file is known to be built: it is in an `outDir`, or git ignores it. */
+  /** Whether a user's file is known to be built: it is in an `outDir` or a `.gitignore`. */
   isBuilt(file: string): boolean {
     if (isInstalled(file) || isOfLockstep(file)) return false;
-    return this.hasOutput(file) || (this.isIgnored(file) && !this.isIgnored(this.configs.home));
+    const isHomeIgnored = (): boolean => this.isIgnored(join(this.configs.home, 'package.json'));
+    return this.hasOutput(file) || (this.isIgnored(file) && !isHomeIgnored());
   }
 
-  private isIgnored(path: string): boolean {
-    const repository = findAbove(dirname(path), '.git');
-    if (repository === undefined) return false;
-    const root = dirname(repository);
-    const words = ['ls-files', '-z', '--others', '--ignored', '--exclude-standard', '--directory'];
-    return getOrCompute(this.ignored, root, () =>
-      (attempt(() => git(root, words)) ?? '').split('\0').filter((name) => name !== ''),
-    ).some((name) => isInside(join(root, name), path));
+  /**
+   * Whether a specifier leads into a subfolder of a user's package that is written in TypeScript,
+   * to a file that is not among its sources.
+   */
+  isEntryOfTypeScript(file: string, specifier: string): boolean {
+    const manifest = isInstalled(file) || isOfLockstep(file) ? undefined : manifestOf(file);
+    if (manifest?.name !== packageIn(specifier) || dirname(file) === manifest.folder) return false;
+    const configs = this.configs.around(file);
+    const isOwnSource = (one: string): boolean =>
+      isTypeScript(one) && isInside(manifest.folder, one);
+    return (
+      !configs.some((config) => config.includes(file)) &&
+      configs.some((config) => sourcesOf(config).some(isOwnSource))
+    );
+  }
+
+  /** It does not ask git, because a container often has no repository, or one that git refuses. */
+  private isIgnored(file: string): boolean {
+    const repository = findAbove(dirname(file), '.git');
+    const folders = foldersAbove(dirname(file)).filter(
+      (folder) => repository === undefined || isInside(dirname(repository), folder),
+    );
+    // The nearest rule decides.
+    const results = folders.map((folder) => this.rulesIn(folder).test(pathIn(folder, file) ?? ''));
+    return results.find(({ ignored, unignored }) => ignored || unignored)?.ignored === true;
+  }
+
+  private rulesIn(folder: string): Ignore {
+    const path = join(folder, '.gitignore');
+    return getOrCompute(this.rules, folder, () =>
+      ignore().add(isRegularFile(path) ? readTextFile(path) : ''),
+    );
   }
 
   /** The builds whose `outDir` has a path, the likeliest first. */

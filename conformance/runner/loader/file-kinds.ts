@@ -34,12 +34,19 @@ interface Manifest {
   readonly folder: string;
   readonly name?: unknown;
   readonly type?: unknown;
+  readonly dependencies?: Readonly<Record<string, unknown>>;
+  readonly devDependencies?: Readonly<Record<string, unknown>>;
 }
 
-function manifestOf(file: string): Manifest | undefined {
+export function manifestOf(file: string): Manifest | undefined {
   const path = findAbove(dirname(file), 'package.json');
   if (path === undefined) return undefined;
   return { ...JSON.parse(readTextFile(path)), folder: dirname(path) };
+}
+
+/** The name of the package in a specifier, such as `@app/core` in `@app/core/queue`. */
+export function packageIn(specifier: string): string {
+  return /^(@[^/]+\/)?[^/]+/.exec(specifier)?.[0] ?? specifier;
 }
 
 /** The format that a file's suffix or package.json declares. */

@@ -140,11 +140,14 @@ export class Loader implements Importer {
     if (isBuiltin(specifier)) return specifier.replace(/^(node:)?/, 'node:');
     if (/^(data|node):/.test(specifier)) return specifier;
     return getOrCompute(this.resolved, JSON.stringify([from, specifier, isRequired]), () => {
-      const file = this.compiler.resolver.find(specifier, from, isRequired);
-      if (file === undefined)
-        throw Object.assign(new Error(`Cannot find module '${specifier}' imported from ${from}`), {
+      const { resolver } = this.compiler;
+      const file = resolver.find(specifier, from, isRequired);
+      if (file === undefined) {
+        const message = `Cannot find module '${specifier}' imported from ${from}`;
+        throw Object.assign(new Error(message + resolver.adviceFor(specifier, from)), {
           code: isRequired ? 'MODULE_NOT_FOUND' : 'ERR_MODULE_NOT_FOUND',
         });
+      }
       const hasQuery = !isRequired && isPath(specifier) && specifier !== file;
       return pathToFileURL(file).href + (hasQuery ? specifier.replace(/^[^?#]*/, '') : '');
     });

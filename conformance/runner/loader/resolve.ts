@@ -5,18 +5,20 @@
 
 import { realpathSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { attempt, getOrCompute, once } from '../../support/index.ts';
 import { pathIn } from '../../support/index-node.ts';
 import { packageRoot } from '../project/folder.ts';
 import { Builds, realPath } from './builds.ts';
 import { isEmitted } from './emit-options.ts';
 import {
+  findAbove,
   isDeclaration,
   isInstalled,
   isJavaScript,
   isOfLockstep,
   isTypeScript,
+  packageIn,
 } from './file-kinds.ts';
 import { Answers, type Modules } from './lookups.ts';
 import { type ModuleCache, ownModuleCache } from './module-cache.ts';
@@ -48,6 +50,9 @@ export type Resolve = (
   isRequired: boolean,
 ) => Imported | undefined;
 
+export const TO_LOAD_SOURCE =
+  'import the source, or set `outDir` and `rootDir` in the tsconfig.json of its package';
+
 const OWN_RULES = ['paths', 'baseUrl', 'customConditions', 'moduleSuffixes'] as const;
 
 /**
@@ -61,8 +66,7 @@ function overridesNode({ options }: Tsconfig): boolean {
 
 /** Whether a file belongs to the installed package that a specifier names. */
 function isInPackageOf(specifier: string, file: string): boolean {
-  const name = /^(@[^/]+\/)?[^/]+/.exec(specifier)?.[0];
-  return file.replaceAll('\\', '/').includes(`/node_modules/${name}/`);
+  return file.replaceAll('\\', '/').includes(`/node_modules/${packageIn(specifier)}/`);
 }
 
 export class Resolver implements Modules {
@@ -119,7 +123,7 @@ export class Resolver implements Modules {
     const aliased = this.aliased(request);
     if (aliased !== undefined) return aliased;
     const native = this.byNode(request);
-    if (native !== undefined && (isPath(given) || !this.isBundle(native))) return native;
+    if (native !== undefined && (isPath(given) || !this.isBundle(native, specifier))) return native;
 
     // The `types` of a package may name the source of its bundle.
     const typed = (): string | undefined =>
@@ -156,10 +160,19 @@ export class Resolver implements Modules {
   }
 
   /** Whether a file is built from sources that no `outDir` leads to. */
-  isBundle(file: string): boolean {
-    return (
-      isJavaScript(file) && this.builds.sourceOf(file) === undefined && this.builds.isBuilt(file)
-    );
+  isBundle(file: string, specifier: string): boolean {
+    const { builds } = this;
+    if (!isJavaScript(file) || builds.sourceOf(file) !== undefined) return false;
+    return builds.isBuilt(file) || builds.isEntryOfTypeScript(file, specifier);
+  }
+
+  /** Explains why a specifier names no file, if its package is there. */
+  adviceFor(specifier: string, from: string): string {
+    const link = join('node_modules', packageIn(specifier));
+    const folder = isPath(specifier) ? undefined : findAbove(dirname(from), link);
+    return folder === undefined || isInstalled(join(realPath(folder), 'package.json'))
+      ? ''
+      : `. If the file is not built yet, ${TO_LOAD_SOURCE}`;
   }
 
   private isCopied(file: string): boolean {

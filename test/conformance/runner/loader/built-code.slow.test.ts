@@ -1,6 +1,6 @@
 /** No command and no assertion may pass on an outdated build, unless the binding accepts that. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { LOCKSTEP } from '../../../processes.ts';
@@ -89,6 +89,43 @@ test.each([
     });
   folder.write({ 'binding.mjs': binding(ACCEPT) });
   expect(run(folder, 'conform').status).toBe(0);
+});
+
+const IS_A_GAP = { status: 21, output: expect.stringContaining(ACCEPT) };
+
+test('a .gitignore needs no repository', () => {
+  const folder = workspace({});
+  rmSync(join(folder.path, '.git'), { recursive: true });
+  expect(run(folder, 'conform')).toEqual(IS_A_GAP);
+});
+
+const FOR_A_BUNDLER = {
+  '.gitignore': 'node_modules',
+  'core/package.json': '{ "name": "core", "type": "module", "exports": "./made/index.js" }',
+  'core/tsconfig.json': '{ "compilerOptions": { "noEmit": true }, "include": ["code"] }',
+};
+
+test('a committed bundle of a package in TypeScript is a gap', () => {
+  expect(run(workspace(FOR_A_BUNDLER), 'conform')).toEqual(IS_A_GAP);
+});
+
+test('a bundle that is not built yet gets advice', () => {
+  const folder = workspace(FOR_A_BUNDLER);
+  rmSync(join(folder.path, 'core/made'), { recursive: true });
+  expect(run(folder, 'conform').output).toContain(
+    'If the file is not built yet, import the source',
+  );
+});
+
+test.each([
+  ['file:./core', 21],
+  ['file:./core.tgz', 0],
+  ['^1.0.0', 0],
+])('an installed copy of the version %s exits with %i', (core, status) => {
+  const folder = workspace({ 'package.json': JSON.stringify({ dependencies: { core } }) });
+  rmSync(join(folder.path, 'node_modules/core'));
+  cpSync(join(folder.path, 'core'), join(folder.path, 'node_modules/core'), { recursive: true });
+  expect(run(folder, 'conform').status).toBe(status);
 });
 
 test('JavaScript that git keeps is no build', () => {
