@@ -323,7 +323,7 @@ export async function startEmbedded<V, O, R>(
     let trace: TraceFile | undefined;
     closers.push(() => closeFolder(store, trace, server?.control.disk.isStalled === true, emit));
     // A member shares its thread with the user's program, which must go on if the disk stalls.
-    if (isLibraryMember) store.disk.neverBlock();
+    if (isLibraryMember) store.disk.blockOnlyIn('checks');
     const { agreed } = store.identity;
     checkProtocol(options, agreed);
     checkMembers(options, firstMembers ?? [], store.identity);

@@ -62,8 +62,17 @@ export class DurableFile {
 const SHORT = 2 ** 16;
 /** A disk counts as fast if a short write takes fewer milliseconds than this. */
 const QUICK = 4;
+/** A write that takes fewer milliseconds shows that the disk is not stalled. */
+const RESPONSIVE = 20;
 /** The weight of the latest write in the moving average of the latency. */
 const WEIGHT = 0.1;
+
+/**
+ * The calls that may be synchronous. If the disk stalls during one, the whole process stands still.
+ * That is unlikely for the checks after a write, because they use only the system's caches, and the
+ * disk has just answered.
+ */
+export type Blocking = 'writes' | 'checks' | 'nothing';
 
 /**
  * Writes synchronously while the disk is fast, because handing a write to another thread would take
@@ -71,11 +80,7 @@ const WEIGHT = 0.1;
  * responsive.
  */
 export class Writer {
-  /**
-   * Whether writes may be synchronous. If the disk stalls during such a write, the whole process
-   * stands still.
-   */
-  mayBlock = true;
+  blocking: Blocking = 'writes';
   /**
    * The average latency of a short write, in milliseconds. The disk is assumed to be slow at first.
    */
@@ -105,8 +110,16 @@ export class Writer {
       this.pace += WEIGHT * (this.now() - began - this.pace);
       written(error);
     };
-    if (!this.mayBlock || this.pace >= QUICK)
+    if (this.blocking === 'nothing' || this.pace >= RESPONSIVE)
       return together([(next) => file.write(bytes, at, next), ...checks], ended);
+
+    // Waking further threads for the checks would take longer than the checks themselves.
+    const check: Written = (error) => {
+      if (error) ended(error);
+      else if (this.now() - began >= RESPONSIVE) together(checks, ended);
+      else ended(place.checkAtOnce() ?? last.checkAtOnce());
+    };
+    if (this.blocking === 'checks' || this.pace >= QUICK) return file.write(bytes, at, check);
     try {
       file.writeAtOnce(bytes, at);
     } catch (error) {

@@ -1,7 +1,7 @@
 import { assert } from '../../../core/index.ts';
 import type { Change, Disk, Key } from '../world/world.ts';
 import { Contents, type Held, makeBase } from './compaction.ts';
-import { DurableFile, Writer } from './durable-file.ts';
+import { type Blocking, DurableFile, Writer } from './durable-file.ts';
 import { type Files, syncFolder } from './files.ts';
 import { MARK, type Mark, MarkFile } from './high-water-mark.ts';
 import { StoreError } from './identity.ts';
@@ -190,9 +190,8 @@ export class LogDisk implements Disk {
     return this.closing;
   }
 
-  /** See `Writer.mayBlock`. */
-  neverBlock(): void {
-    this.writer.mayBlock = false;
+  blockOnlyIn(calls: Blocking): void {
+    this.writer.blocking = calls;
   }
 
   private *closeFiles(): Task {

@@ -115,8 +115,8 @@ export class SimulatedDisk {
     const files = filesIn(folder, user, (call) => this.schedule(call, user));
     const chunks = new ChunkFolder(files);
     const log = new LogDisk(files, this.machine, this.logSize);
-    // Events take no simulated time, so a blocking write could be hit by no fault.
-    log.neverBlock();
+    // Events take no simulated time, so a blocking call could be hit by no fault.
+    log.blockOnlyIn('nothing');
     const records = this.read(log, `the restart of ${this.machine}`);
     this.acknowledged = new Acknowledged(records);
     // A crash before the server is told leaves data that it knows nothing of.

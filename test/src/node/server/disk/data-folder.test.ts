@@ -46,10 +46,11 @@ function write({ disk }: DataFolder, value: string): Promise<[string | undefined
 }
 
 describe.each([
-  ['blocking', 'x', true],
-  ['asynchronous', 'x', false],
-  ['long', 'x'.repeat(100_000), false],
-])('a %s write', (_, value, mayBlock) => {
+  ['blocking', 'x', 'writes', true],
+  ['briefly blocking', 'x', 'checks', false],
+  ['fully asynchronous', 'x', 'nothing', false],
+  ['long', 'x'.repeat(100_000), 'writes', false],
+] as const)('a %s write', (_, value, blocking, isAtOnce) => {
   const log = (): string => join(folder, 'log-1');
   const replace = (path: string): void => {
     renameSync(path, `${path}.old`);
@@ -67,7 +68,7 @@ describe.each([
     // The disk seems fast, so that the writer blocks if it may.
     const now = vi.spyOn(realSystem, 'now').mockReturnValue(0);
     const data = await opened();
-    if (!mayBlock) data.disk.neverBlock();
+    data.disk.blockOnlyIn(blocking);
     data.disk.read();
     await expect.poll(() => readdirSync(folder)).toContain('log-2');
     for (let n = 0; n < 10; n++) {
@@ -78,7 +79,7 @@ describe.each([
     lose();
     expect(await write(data, value)).toEqual([
       `${log()} was deleted, moved or replaced while the server was running`,
-      mayBlock,
+      isAtOnce,
     ]);
     await data.close();
   });
@@ -89,7 +90,7 @@ describe.each([
   ])('fails after the log is overwritten with %s', async (_, contents) => {
     vi.spyOn(realSystem, 'now').mockReturnValue(0);
     const data = await opened();
-    if (!mayBlock) data.disk.neverBlock();
+    data.disk.blockOnlyIn(blocking);
     data.disk.read();
     for (let n = 0; n < 10; n++) await write(data, value);
     const older = readFileSync(log());
@@ -97,7 +98,7 @@ describe.each([
     writeFileSync(log(), contents(older));
     expect(await write(data, value)).toEqual([
       `${log()} was overwritten while the server was running`,
-      mayBlock,
+      isAtOnce,
     ]);
     await data.close();
   });
