@@ -73,11 +73,12 @@ function run(launcher: string): { readonly stdout: string; readonly answer: Reco
 
 /**
  * The part of an answer that every run repeats. The solver may choose other states, and a
- * simulation other steps, so the test itself judges those.
+ * simulation other steps, so the test itself judges those. Builds of one version differ in a label.
  */
 function repeatable({ exit, stdout, files, declarations }: Recording): unknown {
-  const lines =
-    args[0] === 'simulate' ? stdout.filter((line) => !/^St(ep|ate) /.test(line)) : stdout;
+  const lines = stdout
+    .filter((line) => args[0] !== 'simulate' || !/^St(ep|ate) /.test(line))
+    .map((line) => line.replace(/ \| build: \S+/, ''));
   return { exit, lines, files: files.map((file) => file.name), declarations };
 }
 
@@ -94,7 +95,8 @@ if (settings.real === undefined) {
   const { stdout, answer } = run(settings.real);
   const isSame = stored !== undefined && isDeepStrictEqual(repeatable(stored), repeatable(answer));
   if (!isSame && settings.renews) writeFileSync(path, `${JSON.stringify(answer, null, 1)}\n`);
-  else if (!isSame) report(stored === undefined ? 'is missing' : "differs from Apalache's answer");
+  else if (stored === undefined) report('is missing');
+  else if (!isSame) report(`differs from Apalache's answer: ${JSON.stringify(repeatable(answer))}`);
   process.stdout.write(stdout);
   process.exitCode = answer.exit;
 }
