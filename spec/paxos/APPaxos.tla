@@ -46,8 +46,8 @@ Types ==
 \* An acceptor has a value exactly if it has voted.
 ValueOfVote == \A a \in Acceptor : maxVBal[a] = -1 <=> maxVal[a] = None
 
-\* A proposer holds only promises that were sent for its ballot.
-PromisesSent == \A p \in Proposer : \A m \in promises[p] : m \in msgs /\ m.bal = bal[p]
+\* A proposer holds only promises that were sent for its ballot, and only while it is preparing.
+PromisesSent == \A p \in Proposer : \A m \in promises[p] : m \in msgs /\ m.bal = bal[p] /\ phase[p] = "prepare"
 
 \* The ballot of a proposer is its own.
 BallotsOwned == \A p \in Proposer : bal[p] # -1 => Owner[bal[p]] = p
