@@ -1,8 +1,13 @@
 /** Settings and inputs that a program may use, but that no model and no server has. */
 import { expect, test } from 'vitest';
+import { withCommand } from '../../src/multi-paxos/bounds.ts';
+import * as multiPaxosConstants from '../../src/multi-paxos/constants.ts';
 import * as multiPaxos from '../../src/multi-paxos/index.ts';
 import * as paxos from '../../src/paxos/index.ts';
+import { isWithinBounds } from '../../src/pull-raft/bounds.ts';
+import * as pullConstants from '../../src/pull-raft/constants.ts';
 import * as pull from '../../src/pull-raft/index.ts';
+import * as raftConstants from '../../src/raft/constants.ts';
 import * as raft from '../../src/raft/index.ts';
 
 const alone: raft.RaftConfig = {
@@ -78,4 +83,81 @@ test('the decoders of pull-based Raft refuse a disk or a configuration with a wr
   const head = { to: 'a', from: 'b', term: 1 };
   for (const type of ['ConfigRequest', 'ConfigResponse'])
     expect(pull.decode({ type, ...head })).toBeUndefined();
+});
+
+/** Applies the functions of a module of constants to a configuration. */
+function constantsOf<C>(module: object, c: C): object {
+  const all = Object.entries(module).filter(([, value]) => typeof value === 'function');
+  return Object.fromEntries(all.map(([name, value]) => [name, value(c)]));
+}
+
+test("Raft with only its members has the servers' settings", () => {
+  const c = { servers: ['a', 'b'], initVoters: ['a', 'b'] };
+  expect(constantsOf(raftConstants, c)).toEqual({
+    PreVote: true,
+    NoOp: true,
+    Pipelining: true,
+    CheckQuorum: true,
+    MaxEntries: 64,
+  });
+  const { send } = raft.step(c, 'a', raft.protocol.init(c, 'a'), { type: 'ElectionTimeout' });
+  expect(send).toMatchObject([{ type: 'RequestPreVoteRequest', to: 'b' }]);
+});
+
+test("pull-based Raft with only its members has the servers' settings", () => {
+  const c = { servers: ['a', 'b'], voters: ['a', 'b'] };
+  expect(constantsOf(pullConstants, c)).toEqual({
+    PositionTerm: true,
+    SourceTermChecked: false,
+    ReturningMembers: true,
+    Chaining: true,
+    DryRun: true,
+    Cursor: true,
+    CheckQuorum: true,
+    MaxEntries: 16,
+    sourcesOf: pullConstants.DEFAULT_SOURCES,
+  });
+  for (const without of [{ chaining: false }, { cursor: false }])
+    expect(pullConstants.sourcesOf({ ...c, ...without })).toBeUndefined();
+});
+
+test("MultiPaxos with only its members has the servers' settings, whatever their order", () => {
+  const replicas = ['c', 'b', 'a'];
+  const fixed = { Alpha: undefined, Order: ['a', 'b', 'c'], CheckQuorum: true, MaxEntries: 16 };
+  expect(constantsOf(multiPaxosConstants, { replicas })).toEqual(fixed);
+  expect(constantsOf(multiPaxosConstants, { replicas, voters: ['c', 'a'] })).toEqual({
+    ...fixed,
+    Alpha: 32,
+    Order: ['a', 'c'],
+  });
+});
+
+test('a leader of MultiPaxos sorts the members that it proposes', () => {
+  const c = { replicas: ['a', 'b', 'c'], voters: ['a'] };
+  const start = multiPaxos.protocol.init(c, 'a');
+  const { state } = multiPaxos.step(c, 'a', start, { type: 'ElectionTimeout' });
+  const wanted = { voters: ['a'], learners: ['c', 'b'] };
+  expect(multiPaxos.actions.Propose(c, 'a', state, 'v', wanted)?.send[0]).toMatchObject({
+    val: { members: { learners: ['b', 'c'] } },
+  });
+});
+
+test('a model without bounds on changes of members allows them as they are', () => {
+  const event = { type: 'AddLearner', j: 'b' } as const;
+  const ofPull = {
+    servers: ['a', 'b'],
+    voters: ['a'],
+    bounds: {},
+  } as unknown as pull.PullRaftModelConfig;
+  expect(isWithinBounds(ofPull, 'a', pull.protocol.init(ofPull, 'a'), event)).toBe(true);
+
+  const c = {
+    replicas: ['a', 'b'],
+    voters: ['a'],
+    bounds: {},
+  } as unknown as multiPaxos.MultiPaxosModelConfig;
+  const start = multiPaxos.protocol.init(c, 'a');
+  const { state } = multiPaxos.step(c, 'a', start, { type: 'ElectionTimeout' });
+  expect(multiPaxos.step(c, 'a', state, event).taken).not.toEqual([]);
+  expect(withCommand(c, 'a', state, event)).toBe(event);
 });

@@ -6,6 +6,14 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
   'multi-paxos': {
     equivalent: [
       {
+        id: 'overshoots-no-operand-3p17f',
+        reason: 'Only a proposal creates a slot, so no other action leads beyond the last one.',
+      },
+      {
+        id: 'forgetRejection-no-operand-34t2x',
+        reason: 'The operand only saves a copy of a state that lacks the field.',
+      },
+      {
         id: 'delivered-no-operand-8u9b6',
         reason:
           'The answer to a read goes to a client, so no replica receives it. The compiler needs the test.',
@@ -120,6 +128,14 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
       ),
     ],
     surviving: [
+      {
+        id: 'Propose-no-operand-toq4m',
+        reason: 'The models propose sorted members. defaults.test.ts proposes others.',
+      },
+      ...alike(
+        'The operands only keep the command of a model from events that have no use for it.',
+        ['withCommand-no-operand-a0pny', 'withCommand-no-operand-nu39o'],
+      ),
       {
         id: 'handle-no-operand-n9zo6',
         reason:

@@ -1,5 +1,11 @@
 /** The generated mutants of src/pull-raft that no model catches. */
-import { alike, type KnownMutants, SAVES_DISPATCH, SHORT_LOGS } from '../common/known.ts';
+import {
+  alike,
+  type KnownMutants,
+  OFFERED_EVENTS,
+  SAVES_DISPATCH,
+  SHORT_LOGS,
+} from '../common/known.ts';
 
 /** The lists, by catalogue. */
 export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
@@ -7,6 +13,11 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
     // Only servers and programs call these.
     untried: ['src/pull-raft/step.ts:whyRefused', 'src/pull-raft/log.ts:LastOf'],
     equivalent: [
+      {
+        id: 'LastNoOp-no-operand-y8uev',
+        reason:
+          'EntryAt gives no entry at the end of the snapshot, so the other operand ends the loop there.',
+      },
       ...alike(SAVES_DISPATCH, ['settle-no-operand-23ytw', 'mayCommit-no-operand-42xs6']),
       {
         id: 'Appended-one-added-26kex',
@@ -113,6 +124,24 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       },
     ],
     surviving: [
+      {
+        id: 'ReturnToSecondary-no-guard-lan2j',
+        reason:
+          'Exposing it needs a heartbeat with an empty log during a dry run for the first term. The mutant gives up that run, which is safe. returning.test.ts tests the guard.',
+      },
+      ...alike(
+        'The operands matter only without chaining or cursors, for a member that chooses its sources. defaults.test.ts tests them.',
+        ['sourcesOf-no-operand-4a71i', 'sourcesOf-no-operand-ihtnt'],
+      ),
+      {
+        id: 'changed-no-operand-4fy4t',
+        reason:
+          'Reconfigure refuses the same change. The operand only gives the operator the reason.',
+      },
+      ...alike(OFFERED_EVENTS, [
+        'isWithinBounds-no-operand-3ir7s',
+        'isWithinBounds-no-operand-5djuc',
+      ]),
       ...alike(
         'The member sends the same report twice, which the specification allows. sources.test.ts counts the reports.',
         ['receiveResponse-no-operand-i2sct', 'receiveResponse-no-operand-3391b'],

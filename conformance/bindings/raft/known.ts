@@ -12,12 +12,19 @@ import {
 export const raftKnown: Readonly<Record<string, KnownMutants>> = {
   raft: {
     equivalent: [
+      {
+        id: 'ForgetProgress-no-guard-usstr',
+        reason:
+          'StopLeading resets matchIndex, so the guard on prevLogIndex refuses every other server.',
+      },
       ...alike(SAVES_DISPATCH, [
         'settle-no-operand-dt6te',
         'mayCommit-no-operand-2lg8q',
         'mayCommit-no-operand-8jub3',
         'step-no-operand-1go5a',
         'step-no-operand-uzy1c',
+        'receiveReply-no-operand-0rbrt',
+        'receiveReply-no-operand-s9sk9',
       ]),
       {
         id: 'MayBeNeeded-one-more-gxzzr',
@@ -111,6 +118,10 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
       ),
     ],
     surviving: [
+      ...alike(
+        'Exposing it needs a learner with a late or a successful reply for its matchIndex. The mutant only sends entries again. members.test.ts tests both guards.',
+        ['ForgetProgress-no-guard-wltiv', 'ForgetProgress-no-guard-19qqt'],
+      ),
       ...alike(
         'The specification allows both orders. They differ in the commit index that a request carries, if the same event commits.',
         ['propose-swap-stages-90kaa', 'receiveReply-swap-stages-m0p9x'],

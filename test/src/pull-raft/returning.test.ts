@@ -88,6 +88,11 @@ describe('ReturnToSecondary (Raft, section 5.2)', () => {
     expect(ReturnToSecondary(s, heartbeat(2, position(1, 1)))).toBeUndefined();
   });
 
+  it('a dry run for the first term goes on after a heartbeat with an empty log', () => {
+    const s = { ...candidate(0), state: 'DryRunCandidate' } as const;
+    expect(ReturnToSecondary(s, heartbeat(0, position(0, 0)))).toBeUndefined();
+  });
+
   it('a candidate that has lost follows the primary, and accepts a handover', () => {
     const { state, take, on } = replicaSet();
     take('s1', { type: 'ElectionTimeout' });

@@ -473,4 +473,9 @@ describe('ForgetProgress (thesis 4.2.1)', () => {
     for (const m of [rejected(2, 1, 0), rejected(2, 3, 0), rejected(1, 2, 0)])
       expect(ForgetProgress(s, m)).toBeUndefined();
   });
+
+  it('only a leader forgets, and only after a rejection', () => {
+    expect(ForgetProgress({ ...s, state: 'Follower' }, rejected(2, 2, 0))).toBeUndefined();
+    expect(ForgetProgress(s, { ...rejected(2, 2, 0), success: true })).toBeUndefined();
+  });
 });
