@@ -182,6 +182,28 @@ export abstract class HeapEnumerate extends HeapSizes {
     if (deferred.size > DEFERRED) deferred.clear();
   }
 
+  /**
+   * Whether a cursor over this set may run within `discarding`, and its elements be copied out. That
+   * of a union keeps elements between two calls, and a deferred value runs generated code.
+   */
+  static canDiscardElements(heap: HeapEnumerate, set: Id): boolean {
+    const isPlain = (id: Id): boolean => {
+      const kind = heap.kind(id);
+      if (kind < K_LAZY) return heap.isSettled(id);
+      return kind !== L_CUP && heap.parts(id).every(isPlain);
+    };
+    return !heap.isDeferred(set) && isPlain(set);
+  }
+
+  protected override discard(isGone: (id: Id) => boolean): void {
+    super.discard(isGone);
+    const { explicit, tooLarge, deferred, initial } = this;
+    for (const [id, set] of explicit) if (isGone(id) || isGone(set)) explicit.delete(id);
+    for (const ids of [tooLarge, deferred])
+      for (const id of ids.keys()) if (isGone(id)) ids.delete(id);
+    for (const [n, id] of initial.entries()) if (isGone(id)) initial[n] = NONE;
+  }
+
   // ---- enumeration ------------------------------------------------------------------------------
 
   norm(id: Id): Id {

@@ -219,6 +219,12 @@ export abstract class HeapScalars extends HeapTrees {
     return heap.ranks[heap.nameIndex.get(text) ?? -1] ?? SEALED_RANK;
   }
 
+  protected override discard(isGone: (id: Id) => boolean): void {
+    super.discard(isGone);
+    for (const ids of [this.strIds, this.modelIds])
+      for (const [text, id] of ids) if (isGone(id)) ids.delete(text);
+  }
+
   str(text: string): Id {
     const known = this.strIds.get(text);
     if (known !== undefined) return known;

@@ -45,6 +45,11 @@ export abstract class HeapSets extends HeapOrder {
     return super.bytes() + this.cache.byteLength + this.scratch.byteLength;
   }
 
+  protected override discard(isGone: (id: Id) => boolean): void {
+    super.discard(isGone);
+    this.cache.fill(0);
+  }
+
   // ---- building ---------------------------------------------------------------------------------
 
   /** The set of the values `st[base .. sp)`, in any order, with duplicates; pops them. */

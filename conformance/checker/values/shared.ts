@@ -24,6 +24,8 @@ export class Gate {
   private readonly words: Int32Array;
   private readonly refreshers: (() => void)[] = [];
   private epoch = 0;
+  /** True while this thread works alone. */
+  private isAlone = false;
 
   /** @param buffer of GATE_BYTES, the same one in all threads */
   constructor(buffer: SharedArrayBuffer) {
@@ -58,7 +60,7 @@ export class Gate {
    * @returns whether one did, in which case structures may have been replaced
    */
   poll(): boolean {
-    if (this.words[CLOSED] === 0) return false;
+    if (this.words[CLOSED] === 0 || this.isAlone) return false;
     this.leave();
     this.enter();
     return true;
@@ -70,6 +72,7 @@ export class Gate {
    */
   alone(needed: () => boolean, work: () => void): void {
     const { words } = this;
+    if (this.isAlone) return needed() ? work() : undefined;
     for (;;) {
       if (!needed()) return;
       if (Atomics.compareExchange(words, CLOSED, 0, 1) === 0) break;
@@ -80,11 +83,12 @@ export class Gate {
       for (let n = Atomics.load(words, INSIDE); n !== 0; n = Atomics.load(words, INSIDE))
         Atomics.wait(words, INSIDE, n, LOOK);
       this.refresh();
-      if (needed()) {
-        work();
-        Atomics.add(words, EPOCH, 1);
-      }
+      this.isAlone = true;
+      if (needed()) work();
     } finally {
+      this.isAlone = false;
+      // Work that fails may have replaced a structure too.
+      Atomics.add(words, EPOCH, 1);
       Atomics.add(words, INSIDE, 1);
       Atomics.store(words, CLOSED, 0);
       Atomics.notify(words, CLOSED);

@@ -89,6 +89,11 @@ export function fail(message: string): never {
   throw new TlaError('evaluation', message);
 }
 
+/** The words of a block with a payload of `n` words. */
+function blockWords(n: number): number {
+  return BLOCK + ((n + BLOCK - 1) & -BLOCK);
+}
+
 function full(): never {
   fail(
     'The values of this model do not fit into the memory that is reserved for them, at most 4 GiB.',
@@ -108,7 +113,7 @@ export abstract class HeapStorage {
   protected readonly thresholds: Thresholds;
   /** All values. Replaced when it grows: read it again after every call that can create a value. */
   arena: Int32Array;
-  /** The number of values. */
+  /** The number of values, without those that other threads have created. */
   count = 0;
 
   /**
@@ -142,6 +147,8 @@ export abstract class HeapStorage {
     | { readonly buffers: SharedValues; readonly control: Int32Array; readonly gate: Gate }
     | undefined;
   private limit = 0;
+  /** True while this thread's part is the whole rest of a shared arena. */
+  private ownsRest = false;
 
   /** @param buffers the shared values of another thread, to attach to */
   constructor(buffers: SharedValues | undefined, thresholds: Thresholds) {
@@ -328,6 +335,7 @@ export abstract class HeapStorage {
       return id;
     }
     Atomics.add(control, VALUES, 1);
+    this.count++;
     const kind = header & KIND_MASK;
     if (kind >= K_SET && kind < K_LAZY && !this.partsSettled(at + BLOCK, n))
       Atomics.add(control, UNSETTLED, 1);
@@ -344,8 +352,9 @@ export abstract class HeapStorage {
   }
 
   private allotShared(control: Int32Array, n: number): number {
-    const need = BLOCK + ((n + BLOCK - 1) & -BLOCK);
+    const need = blockWords(n);
     if (this.top + need > this.limit) {
+      if (this.ownsRest) full();
       const size = Math.max(CHUNK, need);
       // A refused request must leave the counter alone, or repeated requests would make it wrap.
       let start: number;
@@ -432,7 +441,7 @@ export abstract class HeapStorage {
   /** A fresh block for a payload of `n` words. */
   protected allot(n: number): number {
     const at = this.top;
-    const end = at + BLOCK + ((n + BLOCK - 1) & -BLOCK);
+    const end = at + blockWords(n);
     while (end > this.arena.length) {
       if (this.arena.length >= MAX_WORDS) fail('The values of this model do not fit into 4 GiB.');
       this.arena = doubled(this.arena);
@@ -467,6 +476,67 @@ export abstract class HeapStorage {
       const entry = old[s + 1] as number;
       if (entry !== 0) this.enter(old[s] as number, entry);
     }
+  }
+
+  // ---- discarding -------------------------------------------------------------------------------
+
+  /**
+   * Runs `work`, and then forgets the values that it has created. Their ids will be used again, so
+   * nothing outside the heap may keep one. Other threads wait meanwhile, or they could find them.
+   */
+  static discarding(heap: HeapStorage, work: () => void): void {
+    const { shared } = heap;
+    if (shared === undefined || heap.ownsRest) return heap.discardAfter(work);
+    shared.gate.alone(
+      () => true,
+      () => {
+        const { top, limit } = heap;
+        heap.top = Atomics.load(shared.control, ARENA_TOP);
+        heap.limit = heap.arena.length;
+        heap.ownsRest = true;
+        try {
+          heap.discardAfter(work);
+        } finally {
+          [heap.top, heap.limit, heap.ownsRest] = [top, limit, false];
+        }
+      },
+    );
+  }
+
+  private discardAfter(work: () => void): void {
+    const { top, count } = this;
+    try {
+      work();
+    } finally {
+      this.discard((id) => (id & 1) === 0 && id >= top >> 1);
+      for (let at = top; at < this.top; at += blockWords(this.words(at >> 1)))
+        this.withdraw(at >> 1);
+      if (this.shared !== undefined) Atomics.sub(this.shared.control, VALUES, this.count - count);
+      // A checkpoint compares whole words, including those that fill up a block.
+      this.arena.fill(0, top, this.top);
+      [this.top, this.count] = [top, count];
+    }
+  }
+
+  /** Each layer of the heap must remove the discarded values from its caches. */
+  protected discard(isGone: (id: Id) => boolean): void {
+    for (const id of this.unsettled) if (isGone(id)) this.unsettled.delete(id);
+  }
+
+  /** Takes a value out of the intern table, and moves later entries up to close the gap. */
+  private withdraw(id: Id): void {
+    const { table, tableMask, tableShift } = this;
+    const homeOf = (hash: number): number => (Math.imul(hash, FIBONACCI) >>> tableShift) << 1;
+    let gap = homeOf(this.arena[(id << 1) + 1] as number);
+    while (table[gap + 1] !== id + 2) gap = (gap + 2) & tableMask;
+    for (let s = (gap + 2) & tableMask; table[s + 1] !== 0; s = (s + 2) & tableMask) {
+      if (((s - homeOf(table[s] as number)) & tableMask) < ((s - gap) & tableMask)) continue;
+      table[gap] = table[s] as number;
+      table[gap + 1] = table[s + 1] as number;
+      gap = s;
+    }
+    table[gap] = 0;
+    table[gap + 1] = 0;
   }
 
   // ---- content hashes ---------------------------------------------------------------------------

@@ -32,10 +32,7 @@ export interface Thresholds {
    * The same limit for intervals, which TLC does not limit. They take four bytes per element here.
    */
   readonly maxInterval: number;
-  /**
-   * A filter, intersection or difference is listed only if it has at most this many candidates.
-   * Each candidate stays in memory.
-   */
+  /** A filter, intersection or difference is listed only if it has at most this many candidates. */
   readonly maxTested: number;
   /** A quantifier gives up after this many elements of a union that is too large to list. */
   readonly maxUnionWalk: number;
@@ -82,6 +79,8 @@ export interface Thresholds {
    */
   readonly cacheMisses: number;
 
+  /** After a loop has created this many candidates, the heap keeps only those that pass. */
+  readonly keptCandidates: number;
   /** A larger constant set is not listed during compilation. */
   readonly listedConstant: number;
   /**
@@ -173,6 +172,7 @@ export const THRESHOLDS: Required<Thresholds> = {
   valueCost: 1000,
   inputCost: 16,
   cacheMisses: 160,
+  keptCandidates: 2 ** 17,
   listedConstant: 4096,
   unrolled: 8,
   sharedDefinition: 6,

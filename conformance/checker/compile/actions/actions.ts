@@ -501,7 +501,11 @@ export class ActionCompiler {
     };
     // Guard coverage must see every element.
     const formula = this.counters === undefined ? x.body : undefined;
-    forEachBinding(this.g, x.bounds, ctx, each, { formula, isOfSteps: this.hasParts(ctx) });
+    forEachBinding(this.g, x.bounds, ctx, each, {
+      formula,
+      isAction: true,
+      isOfSteps: this.hasParts(ctx),
+    });
     if (!reached) this.empty(x, ctx, rest);
   }
 

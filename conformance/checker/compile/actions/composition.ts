@@ -19,6 +19,7 @@ import {
 import { someChild } from '../analysis/forms.ts';
 import { GrowingMap } from '../analysis/growing-map.ts';
 import { primed } from '../generator/arguments.ts';
+import { linkSeparately, type Separate, stateCode } from '../generator/buffer-code.ts';
 import {
   type At,
   type Code,
@@ -31,7 +32,7 @@ import {
 import type { Gen } from '../generator/gen.ts';
 import { parameterEnv, passedSymbols, RECURSION_AROUND_SEARCH } from '../generator/names.ts';
 import { readVariable } from '../generator/state.ts';
-import { copyCode, linkSeparately, type Separate, stateCode } from './state-code.ts';
+import { copyCode } from './state-code.ts';
 
 /**
  * Compiles an action into the block of `ctx` (see actions.ts). `emit` is called wherever a step is

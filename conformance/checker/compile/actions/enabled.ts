@@ -14,6 +14,7 @@ import {
 } from '../../semantics/ir.ts';
 import { Rewriter } from '../../semantics/rewrite.ts';
 import { changedOf } from '../analysis/forms.ts';
+import { linkSeparately, type Separate, stateCode } from '../generator/buffer-code.ts';
 import { bool, type Code, type Ctx, hasTwoStates, lookup } from '../generator/code.ts';
 import { type Gen, NO_VALUE_YET } from '../generator/gen.ts';
 import {
@@ -26,7 +27,6 @@ import {
 import { plainLayout } from '../runtime/layout.ts';
 import { ActionCompiler } from './actions.ts';
 import { enclosed, WITHIN_ITSELF } from './composition.ts';
-import { linkSeparately, type Separate, stateCode } from './state-code.ts';
 
 /**
  * The searches that are being compiled. Each is a new program, so a recursion through ENABLED would

@@ -161,6 +161,8 @@ export interface Wanted {
   readonly formula: Expr;
   readonly ctx: Ctx;
   readonly isPremise?: boolean | undefined;
+  /** True if the formula generates states. */
+  readonly isAction?: boolean | undefined;
 }
 
 /**

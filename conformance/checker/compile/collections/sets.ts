@@ -22,6 +22,7 @@ import { earlyGuards } from '../passes/early-guards.ts';
 import { RUN_ALL } from '../runtime/step-recorder.ts';
 import { filtered, type Wanted } from './filter.ts';
 import { memberOfKnown } from './membership.ts';
+import { sieved } from './sieve.ts';
 
 /** Hints for compiling a loop. */
 interface Loop {
@@ -39,7 +40,7 @@ export type Round = (element: Code, ctx: Ctx) => void;
  */
 export function forEach(g: Gen, set: Expr, ctx: Ctx, body: Round, loop: Loop = {}): void {
   const known = g.constantOf(set);
-  if (known !== undefined) return overConstant(g, known, set.loc, ctx, body);
+  if (known !== undefined) return overConstant(g, known, set.loc, ctx, body, loop);
   const { x, ctx: at } = unfold(g, set, ctx);
   const interval = boundsOfInterval(x);
   if (interval !== undefined) return overInterval(g, interval, at, ctx, body);
@@ -50,12 +51,12 @@ export function forEach(g: Gen, set: Expr, ctx: Ctx, body: Round, loop: Loop = {
   }
   const path = keysOf(g, x, at);
   if (path !== undefined) return overSegment(g, path, ctx, body, loop);
-  overValue(g, set, ctx, body);
+  overValue(g, set, ctx, body, loop);
 }
 
-function overConstant(g: Gen, set: number, loc: Loc, ctx: Ctx, body: Round): void {
+function overConstant(g: Gen, set: number, loc: Loc, ctx: Ctx, body: Round, loop: Loop = {}): void {
   const explicit = tryNorm(g, set);
-  if (explicit === undefined) return overCursor(g, String(set), loc, ctx, body);
+  if (explicit === undefined) return overCursor(g, String(set), loc, ctx, body, loop);
   const n = g.heap.size(explicit);
   if (n === 0) return;
   if (n === 1) return body(konst(g.heap.elem(explicit, 0)), ctx);
@@ -70,16 +71,17 @@ function overConstant(g: Gen, set: number, loc: Loc, ctx: Ctx, body: Round): voi
 /**
  * Sets in lazy form are enumerated one by one, because they may be huge and the loop may end early.
  */
-function overCursor(g: Gen, set: string, loc: Loc, ctx: Ctx, body: Round): void {
+function overCursor(g: Gen, set: string, loc: Loc, ctx: Ctx, body: Round, { wanted }: Loop): void {
   const c = g.name('c');
   const e = g.name('e');
-  body(
-    id(e),
-    g.openLoop(
-      ctx,
-      `for (let ${c} = ${g.at(loc, `H.cursor(${set})`)}, ${e} = ${c}.next(); ${e} !== -2; ${e} = ${c}.next()) {`,
-    ),
+  const sieve = wanted && sieved(g, wanted, ctx);
+  const cursor = g.at(loc, `${sieve?.maker ?? 'H'}.cursor(${set})`);
+  const inner = g.openLoop(
+    ctx,
+    `for (let ${c} = ${cursor}, ${e} = ${c}.next(); ${e} !== -2; ${e} = ${c}.next()) {`,
   );
+  sieve?.begin(c, inner);
+  body(id(e), inner);
 }
 
 /** The explicit form of a constant set, where it is small enough to be listed while compiling. */
@@ -159,15 +161,15 @@ function wanting(
   { syms: [sym], tuple }: Pick<Binder, 'syms' | 'tuple'>,
   formula: Expr,
   ctx: Ctx,
-  isPremise = false,
+  kind: Pick<Wanted, 'isPremise' | 'isAction'> = {},
 ): Loop {
-  return sym === undefined || tuple ? {} : { wanted: { sym, formula, ctx, isPremise } };
+  return sym === undefined || tuple ? {} : { wanted: { sym, formula, ctx, ...kind } };
 }
 
-function overValue(g: Gen, set: Expr, ctx: Ctx, body: Round): void {
+function overValue(g: Gen, set: Expr, ctx: Ctx, body: Round, loop: Loop): void {
   const c = g.gen(set, ctx);
   const value = g.tmpJs(ctx, g.toAny(c));
-  if (c.lazy === true) return overCursor(g, value, set.loc, ctx, body);
+  if (c.lazy === true) return overCursor(g, value, set.loc, ctx, body, loop);
   const s = g.tmpJs(ctx, `SET(${value}, ${g.loc(set.loc)})`);
   const i = g.name('i');
   const inner = g.openLoop(ctx, `for (let ${i} = 0, ${i}n = H.size(${s}); ${i} < ${i}n; ${i}++) {`);
@@ -187,10 +189,12 @@ export function forEachBinding(
   {
     formula,
     isPremise,
+    isAction,
     isOfSteps,
   }: {
     readonly formula?: Expr | undefined;
     readonly isPremise?: boolean;
+    readonly isAction?: boolean;
     readonly isOfSteps?: boolean;
   } = {},
 ): void {
@@ -219,7 +223,8 @@ export function forEachBinding(
       go(i - 1, g.openBranch(round, `if (${mayPass.js}) {`));
     };
     // Only the innermost loop knows all the other names.
-    const loop = i === 0 && formula !== undefined ? wanting(b, formula, at, isPremise) : {};
+    const loop =
+      i === 0 && formula !== undefined ? wanting(b, formula, at, { isPremise, isAction }) : {};
     forEach(g, set, { ...at, env: outer.env }, each, { ...loop, isOfSteps });
   };
   go(names.length - 1, ctx);

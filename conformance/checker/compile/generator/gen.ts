@@ -62,11 +62,17 @@ export interface Budget {
   spend(): void;
 }
 
+/** The values of constant expressions. */
+interface Constants {
+  get(x: Expr): { id: number | undefined } | undefined;
+  set(x: Expr, entry: { id: number | undefined }): void;
+}
+
 /** What a generator shares with its forks. */
 interface Compiler {
   readonly handlers: Handlers;
   readonly evaluate: (g: Gen, x: Expr) => number | undefined;
-  readonly constants: WeakMap<Expr, { id: number | undefined }>;
+  readonly constants: Constants;
 }
 
 export class Gen {
@@ -127,6 +133,19 @@ export class Gen {
     inner.heavy = this.heavy;
     inner.budget = this.budget;
     inner.inRecursiveConstant = this.inRecursiveConstant;
+    return inner;
+  }
+
+  /** A fork whose values will be discarded, so that its new constants must not outlive it. */
+  transientFork(layout: Layout): Gen {
+    const shared = this.compiler.constants;
+    const own: Constants = new WeakMap();
+    const constants: Constants = {
+      get: (x) => own.get(x) ?? shared.get(x),
+      set: (x, entry) => own.set(x, entry),
+    };
+    const inner = new Gen(this.model, layout, { ...this.compiler, constants }, this);
+    inner.budget = this.budget;
     return inner;
   }
 

@@ -53,10 +53,10 @@ export class CacheSite {
   }
 
   /** An input has no value. */
-  abandon(error: unknown, reads: Reads): void {
+  abandon(error: unknown, reads?: Reads): void {
     if (!isAbandoned(error)) throw error;
     // A string is new only once, so the same state could read further next time.
-    if (!(error instanceof TlaError)) reads.giveUp();
+    if (!(error instanceof TlaError)) reads?.giveUp();
     this.model.heap.sp = this.sp;
     this.credit.spend(ERROR_COST);
   }

@@ -40,6 +40,7 @@ const LOWERED: { readonly [K in keyof Thresholds]-?: fc.Arbitrary<number> } = {
   valueCost: low('valueCost', 0, 10),
   inputCost: low('inputCost', 100_000, 30),
   cacheMisses: fc.constantFrom(2, THRESHOLDS.cacheMisses, THRESHOLDS.cacheMisses),
+  keptCandidates: low('keptCandidates', 0, 2),
   listedConstant: low('listedConstant', 0, 2),
   unrolled: low('unrolled', 0, 2),
   sharedDefinition: fc.constantFrom(0, THRESHOLDS.sharedDefinition, 1000),
