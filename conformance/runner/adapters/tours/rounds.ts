@@ -2,6 +2,7 @@
 import { getOrCompute, groupBy } from '../../../support/index.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
 import { isCompletion } from '../scheduler/moves.ts';
+import { followRefusals } from './aftermath.ts';
 import type { Round, Spent } from './agenda.ts';
 import type { Offer, Place } from './atlas.ts';
 import { Race, Single } from './jobs.ts';
@@ -33,7 +34,7 @@ const QUOTAS: readonly number[] = [2, 8, 32, 128];
 /** This many races of each kind come before all others. */
 const OF_EACH_KIND = 2;
 
-/** Tries every call in every state, with all of its choices, and then random histories. */
+/** Tries every call in every state, with all of its choices, and then other histories. */
 export function* tourSingleCalls(traveller: Traveller): Coroutine<void> {
   const singles = new Map<Offer, Single>();
   const { conflicts, judge } = traveller;
@@ -49,6 +50,7 @@ export function* tourSingleCalls(traveller: Traveller): Coroutine<void> {
   };
 
   yield* traveller.cover(round);
+  yield* followRefusals(traveller);
   const { perStep, least, most } = RANDOM_LEGS;
   yield* wander(traveller, Math.min(most, Math.max(least, perStep * judge.steps)), 0);
   // Hidden state may have led to new places.

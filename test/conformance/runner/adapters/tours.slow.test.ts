@@ -374,3 +374,62 @@ test('a system with a large memory is not blamed for the work on its key', async
   });
   expect(claim).toMatch(/^TESTED .* a large typed array/);
 });
+
+test.each([1, 2, 3])(
+  'finds a late result that frees a permit twice, with seed %i',
+  async (seed) => {
+    folder.write(
+      module(
+        'Permits',
+        `CONSTANT Call
+VARIABLES left, starts
+Init == left = [c \\in Call |-> 0] /\\ starts = 0
+Start(c) == /\\ left[c] = 0 /\\ starts' = starts + 1
+            /\\ left' = IF Cardinality({d \\in Call : left[d] > 0}) < 3 THEN [left EXCEPT ![c] = 3] ELSE left
+Finish(c) == left[c] > 0 /\\ left' = [left EXCEPT ![c] = 0] /\\ UNCHANGED starts
+Tick == left' = [c \\in Call |-> IF left[c] > 0 THEN left[c] - 1 ELSE 0] /\\ UNCHANGED starts
+Next == Tick \\/ \\E c \\in Call : Start(c) \\/ Finish(c)
+Few == starts < 5`,
+        'Call = {a, b, c, d}',
+        'CONSTRAINT Few',
+      ),
+    );
+    const permits = (freesTwice: boolean) => ({
+      spec: 'Permits.tla',
+      concurrency: 1,
+      create: () => ({
+        free: 3,
+        starts: 0,
+        left: { a: 0, b: 0, c: 0, d: 0 } as Record<string, number>,
+        expired: new Set<string>(),
+      }),
+      handlers: {
+        async Start(s: Permits, { c }: { c: string }) {
+          if (s.left[c] !== 0) return;
+          s.starts++;
+          if (s.free > 0) [s.free, s.left[c]] = [s.free - 1, 3];
+        },
+        Finish(s: Permits, { c }: { c: string }) {
+          if (s.left[c] !== 0 || (s.expired.delete(c) && freesTwice)) s.free++;
+          s.left[c] = 0;
+        },
+        Tick(s: Permits) {
+          for (const [c, left] of Object.entries(s.left)) {
+            if (left > 0) s.left[c] = left - 1;
+            if (left === 1 && s.expired.add(c)) s.free++;
+          }
+        },
+      },
+      read: ({ left, starts }: Permits) => ({ left, starts }),
+    });
+    type Permits = {
+      free: number;
+      starts: number;
+      left: Record<string, number>;
+      expired: Set<string>;
+    };
+    const search = { mode: 'exhaustive', maxStates: undefined, seed } as const;
+    expect((await check(folder, permits(true), search)).verdict).toBe('divergent');
+    expect((await check(folder, permits(false), search)).verdict).toBe('identical');
+  },
+);
