@@ -112,8 +112,14 @@ export interface NamedTrace {
   readonly stepTo?: (position: number) => ActionLabel | undefined;
 }
 
+/** A step of the specification that leads to the next state of the trace. */
+export interface StepAhead {
+  readonly instance: number;
+  readonly values: readonly number[];
+}
+
 /** How to follow a trace. A hidden step is a step of the code that changes no variable. */
-export interface ReplayOptions {
+export interface ReplayOptions<S = unknown> {
   /**
    * If true, the code takes one hidden step wherever the trace repeats a state. Otherwise it takes
    * any number of them anywhere.
@@ -121,6 +127,8 @@ export interface ReplayOptions {
   readonly isExact: boolean;
   /** The replay gives up if more states of the code than this match one state of the trace. */
   readonly limit: number;
+  /** May prepare a state of a live system with less than all actions. The last state gets all. */
+  readonly shortcut?: (state: S, ahead: () => readonly StepAhead[]) => Coroutine<void>;
 }
 
 export const DEFAULT_OPTIONS: ReplayOptions = { isExact: false, limit: 10_000 };
@@ -155,7 +163,7 @@ export class Replayer<S, A extends Tagged> {
   /** Replays the traces. The iterable may read them lazily. @throws LayoutMismatch, TlaError */
   *run(
     traces: Iterable<NamedTrace>,
-    following: ReplayOptions = DEFAULT_OPTIONS,
+    following: ReplayOptions<S> = DEFAULT_OPTIONS,
   ): Coroutine<ReplayResult> {
     const { sides } = this;
     const seconds = stopwatch();
@@ -300,7 +308,7 @@ class Replay<S, A extends Tagged> {
   private readonly replayer: Replayer<S, A>;
   /** How often the traces took each action. */
   private readonly taken: Map<string, number>;
-  private readonly following: ReplayOptions;
+  private readonly following: ReplayOptions<S>;
   /** The first candidate for the last state of the trace that was reached. */
   private at: Reached<S, A> | undefined;
   private position = -1;
@@ -315,7 +323,7 @@ class Replay<S, A extends Tagged> {
     replayer: Replayer<S, A>,
     taken: Map<string, number>,
     named: NamedTrace,
-    following: ReplayOptions,
+    following: ReplayOptions<S>,
   ) {
     this.following = following;
     this.sides = replayer.sides;
@@ -401,6 +409,7 @@ class Replay<S, A extends Tagged> {
   }
 
   private *step(from: readonly Reached<S, A>[], target: Target): Coroutine<Progress<S, A>> {
+    yield* this.takeShortcuts(from, target);
     const closure = yield* this.closure(from);
     if ('outcome' in closure) return closure;
     const { reached, successors } = closure;
@@ -431,6 +440,14 @@ class Replay<S, A extends Tagged> {
     if (candidates.length > 0 || isLeaping) return { candidates };
     const steps = successors.map(({ pair }) => pair).filter(({ label }) => label !== STUTTER);
     return { outcome: this.stuck(steps, target) };
+  }
+
+  private *takeShortcuts(from: readonly Reached<S, A>[], target: Target): Coroutine<void> {
+    const { shortcut } = this.following;
+    if (shortcut === undefined) return;
+    for (const { pair } of from)
+      if (this.sides.running?.isPrepared(pair.state) === false)
+        yield* shortcut(pair.state, () => this.stepsAhead(pair, target));
   }
 
   /** Notes a step of the code that takes the next steps of the trace at once. */
@@ -526,12 +543,19 @@ class Replay<S, A extends Tagged> {
    * code may leave out.
    */
   private allowed(target: Target): number | undefined {
-    const { sides, at } = this;
-    if (at === undefined || !this.mayChoose()) return undefined;
-    return successorsOf(sides.program, at.pair.values)
-      .filter((successor) => this.isAt(successor, target))
-      .map(({ instance }) => sides.labelOfInstance[instance] ?? STUTTER)
-      .find((label) => this.fits(label, target));
+    const { at } = this;
+    const [step] = at !== undefined && this.mayChoose() ? this.stepsAhead(at.pair, target) : [];
+    return step && this.labelOfStep(step);
+  }
+
+  private stepsAhead({ values }: Pair<S>, target: Target): readonly StepAhead[] {
+    return successorsOf(this.sides.program, values).filter(
+      (step) => this.isAt(step, target) && this.fits(this.labelOfStep(step), target),
+    );
+  }
+
+  private labelOfStep({ instance }: StepAhead): number {
+    return this.sides.labelOfInstance[instance] ?? STUTTER;
   }
 
   /** Returns the specification's action for the step that the trace names. */

@@ -8,16 +8,9 @@ import { uniqueBy } from '../../support/index.ts';
 import { type LiveBinding, startedBinding } from '../adapters/binding/binding.ts';
 import { uncalledActions } from '../adapters/check/uncalled.ts';
 import { confirm, unconfirmed } from '../adapters/confirm/confirm.ts';
-import {
-  type Action,
-  type Driver,
-  isFailure,
-  type Reply,
-  type Request,
-} from '../adapters/contract/contract.ts';
-import { digest } from '../adapters/keys/key.ts';
+import type { Driver, Tried } from '../adapters/contract/contract.ts';
 import { type Edge, edgesFrom, routeTo, Unfinished } from '../adapters/model/graph.ts';
-import { type Description, LiveModel } from '../adapters/model/model.ts';
+import { type Description, LiveModel, type ModelOptions } from '../adapters/model/model.ts';
 import { IN_A_RACE } from '../adapters/model/race-report.ts';
 import { isAboutAllPaths } from '../adapters/model/stuck.ts';
 import { IDLE_TIMER } from '../adapters/scheduler/seen.ts';
@@ -33,6 +26,7 @@ import {
   summary,
   withoutSkippable,
 } from './index.ts';
+import { Probes } from './probes.ts';
 import { type LiveSetting, replayRace, resultFor, toured } from './tours-node.ts';
 import { endlessWait, endWait, fireTimers, type Wait } from './unfinished-work.ts';
 
@@ -48,6 +42,8 @@ export class LiveReplayer {
   private readonly binding: LiveBinding;
   /** The types of the calls that have waited for a later call, and have then returned. */
   private readonly mayWait: Set<string> = new Set();
+  /** The states in which a trace that has passed has tried every action. */
+  private readonly probed: Set<string> = new Set();
   /** All traces share one driver, and so one child process. */
   private driver: Driver | undefined;
   /** The states that traces have reached so far, merged by their keys. */
@@ -103,11 +99,8 @@ export class LiveReplayer {
 
   private *attempts(trace: NamedTrace): Coroutine<ReplayResult> {
     const hasRaces = this.binding.live.concurrency !== undefined;
-    const alone = this.start(false);
-    const result = yield* replayed(alone, trace, {
-      isExact: true,
-      limit: hasRaces ? MAX_RACING_PATHS : MAX_PATHS,
-    });
+    const alone = this.start({ keepsAllKeys: true });
+    const result = yield* this.exactly(alone, trace, hasRaces ? MAX_RACING_PATHS : MAX_PATHS);
     const { program } = this.setting;
     if (result.verdict !== 'identical' && uncalledActions(program, alone.model).length > 0) {
       const renamed = yield* this.other('callers', {
@@ -119,8 +112,8 @@ export class LiveReplayer {
     // A call that awaits is judged only after its hidden steps. Without a key, there are no hidden
     // states to search.
     const isOpen = hasRaces ? result.divergence === undefined : result.verdict === 'incomplete';
-    if (!isOpen || !alone.hasKey()) return yield* this.withWorkFinished(trace, alone, result);
-    this.merged ??= this.start(true);
+    if (!isOpen || !alone.probes.hasKey) return yield* this.withWorkFinished(trace, alone, result);
+    this.merged ??= this.start({ detectsGrowth: true });
     const { merged } = this;
     // The trace of a race lists every step. Following it exactly finds the same divergence, and not
     // another one nearby.
@@ -133,6 +126,43 @@ export class LiveReplayer {
     if ((yield* confirm(merged.model, last.divergence)) !== undefined)
       throw unconfirmed(last.divergence);
     return last;
+  }
+
+  /** Follows a trace without merging states. */
+  private *exactly(alone: Started, trace: NamedTrace, limit: number): Coroutine<ReplayResult> {
+    const { model, replayer, probes } = alone;
+    // A call that awaits is judged only after its hidden steps, which need every move.
+    const mayShorten = this.binding.live.concurrency === undefined;
+    let isPass = false;
+    try {
+      const result = yield* replayed(alone, trace, {
+        isExact: true,
+        limit,
+        ...(mayShorten && { shortcut: (s, ahead) => probes.shortcut(model, s, ahead) }),
+      });
+      if (result.verdict !== 'identical') return result;
+      const wrong = yield* probes.tryDisabled(model, replayer.lastActions, (moves) =>
+        this.divergenceAlong(model, trace, moves),
+      );
+      isPass = wrong === undefined;
+      if (isPass) for (const identity of probes.probed) this.probed.add(identity);
+      return wrong ?? result;
+    } finally {
+      yield* probes.follower.release(!isPass);
+    }
+  }
+
+  /** Compares moves that have already run, and returns the result if they are wrong. */
+  private *divergenceAlong(
+    { graph }: LiveModel,
+    trace: NamedTrace,
+    moves: readonly Tried[],
+  ): Coroutine<ReplayResult | undefined> {
+    const recorded = this.start({ isRecorded: true });
+    for (const { seen } of graph.roots) recorded.model.graph.startWith(seen);
+    recorded.model.recordPath(moves);
+    const result = yield* replayed(recorded, trace, DEFAULT_OPTIONS);
+    return result.divergence && result;
   }
 
   /** Fires the timers that the calls of a passed trace have left, and tries to end their waits. */
@@ -185,23 +215,15 @@ export class LiveReplayer {
       .map(({ type, edge }) => ({ type, calls: [...routeTo(edge.from).path, edge.action] }));
   }
 
-  private start(isMerged: boolean): Started {
+  /** With `keepsAllKeys`, each path has a state of its own. */
+  private start(options: Omit<ModelOptions, 'root'>): Started {
     const { binding } = this;
     const { program, root } = this.setting;
-    let hasKey = false;
     const driver: LiveBinding['live']['driver'] = (setting) => {
       this.driver ??= binding.live.driver(setting);
       const shared = this.driver;
       return {
-        *run(requests) {
-          const replies = yield* shared.run(requests);
-          hasKey ||= replies.some(({ state }) => !isFailure(state) && state.key !== undefined);
-          return isMerged
-            ? replies
-            : requests.flatMap((request, i) =>
-                keyedByPath(request, replies[i], binding.live.network !== undefined),
-              );
-        },
+        run: (requests) => (options.keepsAllKeys ? probes : shared).run(requests),
         get pending() {
           return shared.pending;
         },
@@ -215,16 +237,10 @@ export class LiveReplayer {
         close: () => shared.close(),
       };
     };
-    const model = new LiveModel(
-      program,
-      { ...binding.live, driver },
-      { root, detectsGrowth: isMerged, keepsAllKeys: !isMerged },
-    );
-    return {
-      model,
-      replayer: new Replayer(program, startedBinding(binding, model)),
-      hasKey: () => hasKey,
-    };
+    const model = new LiveModel(program, { ...binding.live, driver }, { root, ...options });
+    if (this.driver === undefined) throw new Error('internal: the model has made no driver');
+    const probes: Probes = new Probes(this.driver, this.probed, binding.live.network !== undefined);
+    return { model, replayer: new Replayer(program, startedBinding(binding, model)), probes };
   }
 }
 
@@ -240,13 +256,13 @@ function incomplete({ name }: NamedTrace, message: string): ReplayResult {
 interface Started {
   readonly model: LiveModel;
   readonly replayer: Replayer<number, Edge>;
-  hasKey(): boolean;
+  readonly probes: Probes;
 }
 
 function* replayed(
-  { model, replayer }: Started,
+  { model, replayer, probes }: Started,
   trace: NamedTrace,
-  following: ReplayOptions,
+  following: ReplayOptions<number>,
 ): Coroutine<ReplayResult> {
   const result = yield* replayer.run([trace], following);
   const notTried =
@@ -254,7 +270,7 @@ function* replayed(
   const live = {
     ...model.variables.summary(),
     notTried,
-    limits: model.limits(),
+    limits: [...model.limits(), ...probes.limits],
     neverTaken: [],
     deviations: {},
   };
@@ -264,32 +280,4 @@ function* replayed(
     unchecked: withoutSkippable(model.unchecked()),
     ...(model.isOneWay ? { oneWay: true } : {}),
   };
-}
-
-/**
- * Adds the path to each key, so that no two states are merged.
- * @param hasNetwork if true, an action that leaves the key and the variables unchanged keeps its
- *   state, because its claimed steps are not meant to be checked
- */
-function keyedByPath(
-  { path }: Request,
-  reply: Reply | undefined,
-  hasNetwork: boolean,
-): readonly Reply[] {
-  if (reply === undefined) return [];
-  const { state, next } = reply;
-  const keyed = (seen: Reply['state'], actions: readonly Action[]): Reply['state'] =>
-    isFailure(seen) || (hasNetwork && seen.key === undefined)
-      ? seen
-      : { ...seen, key: `${seen.key ?? ''} ${digest(JSON.stringify(actions))}` };
-  const identity = (seen: Reply['state']): string =>
-    JSON.stringify(isFailure(seen) ? null : [seen.key, seen.variables]);
-  const pathTo = ({ action, seen }: Reply['next'][number]): readonly Action[] =>
-    hasNetwork && identity(seen) === identity(state) ? path : [...path, action];
-  return [
-    {
-      state: keyed(state, path),
-      next: next.map((tried) => ({ ...tried, seen: keyed(tried.seen, pathTo(tried)) })),
-    },
-  ];
 }

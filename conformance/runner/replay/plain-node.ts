@@ -22,6 +22,7 @@ import { finished } from '../compare/coroutine.ts';
 import type { LiveSummary, PropertySummary } from '../compare/result.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import type { Selected } from '../project/catalogue.ts';
+import { actionsTo, type Step as FollowedStep, Follower, stepsTo } from './follower.ts';
 import type { TraceOutcome } from './index.ts';
 import { Omitted } from './omit.ts';
 import { differences, jsonText, type PlainDifference } from './plain-values.ts';
@@ -74,13 +75,9 @@ export interface PlainSetting {
   warn(text: string): void;
 }
 
-/** A step of the code, linked to the step before it, so that a path grows in constant time. */
-interface Step {
-  /** Undefined for `create`. */
-  readonly action: Action | undefined;
+interface Step extends FollowedStep {
   /** The position of the state that the step should reach. */
   readonly target: number;
-  readonly before: Step | undefined;
 }
 
 /** A state of the code, with the step that led to it. */
@@ -111,6 +108,7 @@ export class PlainReplay {
   private readonly targets: readonly PlainState[];
   private readonly setting: PlainSetting;
   private readonly driver: Driver;
+  private readonly follower: Follower;
   private readonly actions: RecordedActions;
   private readonly omitted: Omitted;
   private readonly unchecked: Unchecked[] = [];
@@ -119,11 +117,8 @@ export class PlainReplay {
     begun: new Set<string>(),
     ended: new Set<string>(),
   };
-  private hasIdleTimers = false;
   private readonly taken: string[] = [];
   private readonly limits: Set<string> = new Set();
-  /** The last step of the system that the driver keeps. */
-  private kept: Step | undefined;
   /** The step that a failure is about. */
   private last: Step | undefined;
   private hasWarned = false;
@@ -157,6 +152,7 @@ export class PlainReplay {
       root,
       timeout: binding.live.timeout,
     });
+    this.follower = new Follower(this.driver);
   }
 
   /** @throws TlaError if the binding does not fit the trace */
@@ -164,7 +160,7 @@ export class PlainReplay {
     // Only a replay that has failed still keeps a system.
     const ending = await this.follow()
       .then((found) => this.withNotes(found))
-      .finally(() => this.release(true).finally(() => this.driver.close()));
+      .finally(() => finished(this.follower.release(true)).finally(() => this.driver.close()));
     const { binding, file, taken, driver } = this;
     const { notCompared } = this.omitted;
     const compared = this.omitted.compared.toSorted();
@@ -198,7 +194,7 @@ export class PlainReplay {
     const path = stepsTo(last.before ?? CREATE).flatMap((step) => stepText(step) ?? []);
     if (driver.unknownNames === undefined || ending.error instanceof Stuck)
       return { ...ending, path };
-    await this.release(true);
+    await finished(this.follower.release(true));
     const notes = await finished(driver.unknownNames([{ node: undefined, path: actionsTo(last) }]));
     return { ...ending, path, notes };
   }
@@ -217,7 +213,7 @@ export class PlainReplay {
       }));
       const only = i === 0 ? CREATE : onlyStep(branches, i);
       const surprise =
-        only?.before === undefined || only.before === this.kept
+        only?.before === undefined || this.follower.isAt(only.before)
           ? undefined
           : await this.repeat(only.before);
       if (surprise !== undefined) return surprise;
@@ -261,7 +257,7 @@ export class PlainReplay {
 
     const { begun, ended } = this.waits;
     for (const type of begun) if (!ended.has(type)) this.unchecked.push(endlessWait(type));
-    if (this.hasIdleTimers) await this.tryTimers(last);
+    if (this.follower.hasIdleTimers) await this.tryTimers(last);
     return { verdict: 'identical', message: undefined };
   }
 
@@ -282,7 +278,7 @@ export class PlainReplay {
     branches: readonly Branch[],
     i: number,
   ): AsyncIterable<Reached<Reply['state']>> {
-    const seen = only && only.before === this.kept ? await this.advance(only) : undefined;
+    const seen = only && this.follower.isAt(only.before) ? await this.advance(only) : undefined;
     if (only !== undefined && seen !== undefined) return yield { step: only, seen };
     const searched =
       i === 0 ? [{ step: CREATE, next: [] }] : branches.filter(({ next }) => next.length > 0);
@@ -300,32 +296,12 @@ export class PlainReplay {
     }
   }
 
-  private async advance(step: Step): Promise<Reply['state'] | undefined> {
-    const seen = this.driver.advance && (await finished(this.driver.advance(step.action)));
-    this.kept = seen && step;
-    this.hasIdleTimers ||= this.driver.hasIdleTimer === true;
-    return seen;
+  private advance(step: Step): Promise<Reply['state'] | undefined> {
+    return finished(this.follower.advance(step));
   }
 
-  private async release(hasFailed: boolean): Promise<void> {
-    this.kept = undefined;
-    if (this.driver.release !== undefined) await finished(this.driver.release(hasFailed));
-  }
-
-  /**
-   * Runs a branch on new systems. The kept system ends first, because they may need its port or
-   * file.
-   */
-  private async fromStart({ step, next }: Branch): Promise<Reply> {
-    await this.release(false);
-    const request = {
-      node: undefined,
-      path: actionsTo(step),
-      next,
-      extraSeconds: Math.floor(2 * this.seconds()),
-    };
-    const [reply] = await finished(this.driver.run([request]));
-    return reply ?? { state: { error: 'no reply' }, next: [] };
+  private fromStart({ step, next }: Branch): Promise<Reply> {
+    return finished(this.follower.search(step, next, Math.floor(2 * this.seconds())));
   }
 
   /**
@@ -418,16 +394,6 @@ function onlyStep([branch, other]: readonly Branch[], target: number): Step | un
   return other === undefined && branch?.next.length === 1
     ? { action: branch.next[0], target, before: branch.step }
     : undefined;
-}
-
-function stepsTo(last: Step): readonly Step[] {
-  const steps: Step[] = [];
-  for (let step: Step | undefined = last; step !== undefined; step = step.before) steps.push(step);
-  return steps.reverse();
-}
-
-function actionsTo(last: Step): readonly Action[] {
-  return stepsTo(last).flatMap(({ action }) => action ?? []);
 }
 
 function stepText({ action }: Step): string | undefined {

@@ -196,7 +196,10 @@ export interface Driver {
    * @returns undefined if only `run` can tell the result, because the action makes choices or the
    *   driver keeps no system
    */
-  advance?(action: Action | undefined): Coroutine<Observation | Failure | undefined>;
+  advance?(
+    action: Action | undefined,
+    wantsKey: boolean,
+  ): Coroutine<Observation | Failure | undefined>;
   /**
    * Tears down the kept system.
    * @param hasFailed true if there is an earlier error, which an error of `teardown` must not hide

@@ -185,14 +185,18 @@ export class InProcess implements Driver, Tourer {
     return replies;
   }
 
-  *advance(action: Action | undefined): Coroutine<Observation | Failure | undefined> {
+  *advance(
+    action: Action | undefined,
+    wantsKey: boolean,
+  ): Coroutine<Observation | Failure | undefined> {
     if (action === undefined) return yield* this.open(false);
     let hasChoice = false;
-    const { seen } = yield* this.take(action, (count, position) => {
+    const choose: Chooser = (count, position) => {
       const given = choicesOf(action)[position];
       hasChoice ||= given === undefined && count > 1;
       return given ?? 0;
-    });
+    };
+    const { seen } = yield* this.take(action, choose, wantsKey);
     return hasChoice && !isFailure(seen) ? undefined : seen;
   }
 
@@ -207,13 +211,13 @@ export class InProcess implements Driver, Tourer {
     }
   }
 
-  *take(move: Action, choose: Chooser): Coroutine<Moved> {
+  *take(move: Action, choose: Chooser, wantsKey: boolean = false): Coroutine<Moved> {
     const [instance] = this.alive;
     if (instance === undefined) throw new Error('internal: the driver keeps no system');
     const { scheduler, around } = instance;
     let seen: Observation | Failure;
     try {
-      seen = yield* this.observe(instance, yield* this.step(instance, move, choose), true);
+      seen = yield* this.observe(instance, yield* this.step(instance, move, choose), !wantsKey);
     } catch (error) {
       seen = failure(error);
     }

@@ -217,6 +217,8 @@ export class LiveModel implements Running<number, Edge> {
   private readonly ofNode: readonly (readonly Action[])[];
   /** The recorded states in which the tours have tried every action. */
   private readonly allTried: Set<number> = new Set();
+  /** The states in which a replay has taken only the step of its trace. */
+  private readonly partlyTried: Set<number> = new Set();
   private readonly visited: Set<number> = new Set();
   private readonly ids: Map<string, number> = new Map();
   /** The runner asks about the same state several times in a row. */
@@ -419,10 +421,18 @@ export class LiveModel implements Running<number, Edge> {
     this.steps.offered.add(type);
   }
 
-  /** Adds an action that a tour has taken in a state. */
+  /** Adds an action that a tour or a replay has taken in a state. */
   record(s: number, tried: Tried): Edge {
+    if (!this.isRecorded) this.partlyTried.add(s);
     this.register(tried.action.type);
     return this.graph.add(this.onlyNodeState(s), tried);
+  }
+
+  /** Replaces what was recorded in a state with the results of all actions. */
+  *prepareAgain(s: number): Coroutine<void> {
+    this.partlyTried.delete(s);
+    this.onlyNodeState(s).own = undefined;
+    yield* this.prepare([s]);
   }
 
   /** Adds the moves of one system. Each gets a key of its own, so that no states are merged. */
@@ -448,7 +458,7 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   hasTried(s: number, instance: number): boolean {
-    if (!this.isRecorded || this.allTried.has(s)) return true;
+    if (this.isRecorded ? this.allTried.has(s) : !this.partlyTried.has(s)) return true;
     const isRefusal = (edge: Edge): boolean =>
       !(CHOICES in edge.action) &&
       this.move(s, edge).allowed !== undefined &&

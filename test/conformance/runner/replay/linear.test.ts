@@ -460,3 +460,84 @@ test('the audit of a JSON trace gets the same states as the audit of an ITF trac
   expect(expected).not.toEqual([]);
   expect(await audited('count.json')).toEqual(expected);
 });
+
+describe('a live binding', () => {
+  folder.write(
+    module(
+      'Meter',
+      `VARIABLES x, isOn
+Init == x = 0 /\\ isOn = TRUE
+Add == isOn /\\ x' = x + 1 /\\ UNCHANGED isOn
+Off == isOn /\\ isOn' = FALSE /\\ UNCHANGED x
+On == ~isOn /\\ isOn' = TRUE /\\ x' = 0
+Next == Add \\/ Off \\/ On`,
+    ),
+  );
+  type Meter = { x: number; isOn: boolean; refused: number };
+
+  function meter(faults: Partial<Record<'Add' | 'Off' | 'On', (m: Meter) => unknown>> = {}) {
+    const calls = { count: 0 };
+    const handler = (type: keyof typeof faults, right: (m: Meter) => unknown) => (m: Meter) => {
+      calls.count++;
+      right(m);
+      faults[type]?.(m);
+    };
+    const binding = liveBinding({
+      spec: 'Meter.tla',
+      create: (): Meter => ({ x: 0, isOn: true, refused: 0 }),
+      handlers: {
+        Add: handler('Add', (m) => m.isOn && m.x++),
+        Off: handler('Off', (m) => Object.assign(m, { isOn: false })),
+        On: handler('On', (m) => m.isOn || Object.assign(m, { x: 0, isOn: true })),
+      },
+      read: ({ x, isOn }) => ({ x, isOn }),
+    });
+    return { calls, binding };
+  }
+  const adding = (steps: number): readonly State[] =>
+    upTo(steps).map(([action, variables]) => [action, { ...variables, isOn: true }]);
+  const replayed = ({ binding }: ReturnType<typeof meter>, states: readonly State[]) =>
+    expectReplay(binding, quintTrace(folder, states), { root });
+
+  test('makes at most 15 times the calls for ten times the steps', async () => {
+    const [short, long] = [meter(), meter()];
+    await replayed(short, adding(200));
+    await replayed(long, adding(2000));
+    expect(long.calls.count).toBeLessThan(15 * short.calls.count);
+  });
+
+  test('tries the other actions only once in a state that the trace repeats', async () => {
+    const lap: readonly State[] = [
+      ...adding(3).slice(1),
+      ['Off', { x: 3, isOn: false }],
+      ['On', { x: 0, isOn: true }],
+    ];
+    const one = meter();
+    await replayed(one, [...adding(0), ...Array.from({ length: 20 }, () => lap).flat()]);
+    expect(one.calls.count).toBeLessThan(1000);
+  });
+
+  test.each([3, 150, 777, 1000])('finds a guard that is missing only in state %i', async (at) => {
+    const faulty = meter({ On: (m) => m.x === at && Object.assign(m, { x: 0 }) });
+    await expect(replayed(faulty, adding(1000))).rejects.toThrow(
+      new RegExp(`On.*state ${at + 1} of the trace.*DIVERGENT`, 's'),
+    );
+  });
+
+  test.each([3, 777])('finds a wrong step of the trace in state %i', async (at) => {
+    const faulty = meter({ Add: (m) => m.x === at && m.x++ });
+    await expect(replayed(faulty, adding(1000))).rejects.toThrow(/Add.*DIVERGENT/s);
+  });
+
+  test('tries every action in the first 100 states, and in the last one', async () => {
+    for (const at of [99, 300]) {
+      const faulty = meter({ Off: (m) => m.x === at && m.x++ });
+      await expect(replayed(faulty, adding(300))).rejects.toThrow(/Off.*DIVERGENT/s);
+    }
+  });
+
+  test('reports a bug that only the disabled actions together have caused', async () => {
+    const faulty = meter({ On: (m) => ++m.refused === 40 && m.x++ });
+    await expect(replayed(faulty, adding(400))).rejects.toThrow(/On.*DIVERGENT/s);
+  });
+});
