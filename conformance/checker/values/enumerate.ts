@@ -183,8 +183,8 @@ export abstract class HeapEnumerate extends HeapSizes {
   }
 
   /**
-   * Whether a cursor over this set may run within `discarding`, and its elements be copied out. That
-   * of a union keeps elements between two calls, and a deferred value runs generated code.
+   * Whether a cursor over this set may run within `discarding`, and its elements be copied out.
+   * That of a union keeps elements between two calls, and a deferred value runs generated code.
    */
   static canDiscardElements(heap: HeapEnumerate, set: Id): boolean {
     const isPlain = (id: Id): boolean => {

@@ -23,7 +23,7 @@ const LAST_CALLS = 4;
 interface Refusal {
   readonly after: Link;
   readonly call: Action;
-  /** True if the call had an effect before the link, so that it comes too late or once too often. */
+  /** True if the call had an effect before the link, so that it is late or repeated. */
   readonly isLate: boolean;
 }
 

@@ -500,7 +500,8 @@ Next == Add \\/ Off \\/ On`,
     expectReplay(binding, quintTrace(folder, states), { root });
 
   test('makes at most 15 times the calls for ten times the steps', async () => {
-    const [short, long] = [meter(), meter()];
+    const short = meter();
+    const long = meter();
     await replayed(short, adding(200));
     await replayed(long, adding(2000));
     expect(long.calls.count).toBeLessThan(15 * short.calls.count);
