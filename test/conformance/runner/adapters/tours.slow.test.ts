@@ -404,12 +404,12 @@ Few == starts < 5`,
         expired: new Set<string>(),
       }),
       handlers: {
-        async Start(s: Permits, { c = '' }: { c?: string }) {
+        async Start(s: Permits, { c = '' }: Record<string, string>) {
           if (s.left[c] !== 0) return;
           s.starts++;
           if (s.free > 0) [s.free, s.left[c]] = [s.free - 1, 3];
         },
-        Finish(s: Permits, { c = '' }: { c?: string }) {
+        Finish(s: Permits, { c = '' }: Record<string, string>) {
           if (s.left[c] !== 0 || (s.expired.delete(c) && freesTwice)) s.free++;
           s.left[c] = 0;
         },
