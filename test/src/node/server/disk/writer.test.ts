@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { DurableFile, Writer } from '../../../../../src/node/server/disk/durable-file.ts';
 import { Files } from '../../../../../src/node/server/disk/files.ts';
 import { realSystem } from '../../../../../src/node/server/disk/system.ts';
@@ -35,13 +35,14 @@ function write(writer: Writer, file: DurableFile, bytes: Buffer, at = 0): Promis
 /** A writer whose clock advances by the current `disk.takes` milliseconds in each write. */
 function onDisk(disk: { takes: number }): Writer {
   let time = 0;
-  let calls = 0;
-  // The writer reads the clock before and after each write.
-  return new Writer(() => {
-    calls += 1;
-    if (calls % 2 === 0) time += disk.takes;
-    return time;
-  });
+  for (const name of ['write', 'writeAtOnce'] as const) {
+    const real: (...words: never[]) => void = DurableFile.prototype[name];
+    vi.spyOn(opened, name).mockImplementation((...words) => {
+      time += disk.takes;
+      Reflect.apply(real, opened, words);
+    });
+  }
+  return new Writer(() => time);
 }
 
 async function howMany(writer: Writer, count: number): Promise<number> {
@@ -59,6 +60,19 @@ it('the disk writer writes synchronously while the disk is fast, and asynchronou
   expect(await howMany(writer, 50)).toBeLessThan(5);
   disk.takes = 0.2;
   expect(await howMany(writer, 100)).toBeGreaterThan(50);
+});
+
+it("a member of the library checks the log's place synchronously only after a quick write", async () => {
+  const disk = { takes: 0.2 };
+  const writer = onDisk(disk);
+  writer.blocking = 'checks';
+  const atOnce = vi.spyOn(opened.place, 'checkAtOnce');
+  expect(await howMany(writer, 50)).toBe(0);
+  expect(atOnce).toHaveBeenCalledTimes(50);
+  disk.takes = 40;
+  await howMany(writer, 50);
+  expect(atOnce).toHaveBeenCalledTimes(50);
+  atOnce.mockRestore();
 });
 
 it('the disk writer writes a large buffer asynchronously, even on a fast disk', async () => {
