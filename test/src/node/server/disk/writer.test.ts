@@ -37,7 +37,7 @@ function onDisk(disk: { takes: number }): Writer {
   let time = 0;
   for (const name of ['write', 'writeAtOnce'] as const) {
     const real: (...words: never[]) => void = DurableFile.prototype[name];
-    vi.spyOn(opened, name).mockImplementation((...words) => {
+    vi.spyOn(opened, name).mockImplementation((...words: unknown[]) => {
       time += disk.takes;
       Reflect.apply(real, opened, words);
     });
