@@ -15,10 +15,38 @@ const TOOLS: readonly string[] = ['vitest', 'fast-check', 'typescript', '@types/
 const PROJECT = 'api-tour';
 
 /** Lockstep's bundled fast-check must accept an arbitrary of the user's version. */
-const WIDE_MODEL = `wide: {
-  models: [{ name: 'large', config: 'Counter.cfg', constants: ['Limit = 10000'] }],
-  states: () => fc.nat(10000).map((count) => ({ count })),
-},`;
+const WIDE_BINDING = `import * as fc from 'fast-check';
+import { anyBinding, asNumber, asNumbers } from 'lockstep-consensus/conformance';
+import { Add, type Counter, empty, Remove } from './src/counter.ts';
+
+type Action = { readonly type: 'Add'; readonly k: number } | { readonly type: 'Remove' };
+
+export const counter = anyBinding<Counter, Action, 'count'>({
+  protocol: 'counter',
+  spec: 'spec/Counter.tla',
+  models: [{ name: 'default', config: 'Counter.cfg', size: 'default' }],
+  wide: {
+    models: [{ name: 'large', config: 'Counter.cfg', constants: ['Limit = 10000'] }],
+    states: () => fc.nat(10000).map((count) => ({ count })),
+  },
+  code: (constant) => ({
+    init: () => [empty],
+    actions: () => [
+      ...asNumbers(constant('Amount')).map((k) => ({ type: 'Add', k }) as const),
+      { type: 'Remove' },
+    ],
+    next: (s, a) => (a.type === 'Add' ? Add(asNumber(constant('Limit')), s, a.k) : Remove(s)),
+  }),
+  refinement: (t) => ({
+    variables: { count: (s) => t.int(s.count) },
+    actions: {
+      Add: (a) => [{ name: 'Add', parameters: [t.int(a.k)] }],
+      Remove: () => [{ name: 'Remove', parameters: [] }],
+    },
+  }),
+  source: (name) => ({ file: 'src/counter.ts', name }),
+});
+`;
 
 function inProject({ run }: User, command: string): string {
   return run('sh', '-c', `cd ${PROJECT} && ${command}`);
@@ -51,10 +79,8 @@ async function followApiPage(user: User): Promise<void> {
 }
 
 function generateStates(user: User): void {
-  const file = join(user.folder, PROJECT, 'binding.ts');
-  const binding = readFileSync(file, 'utf8').replace('models:', `${WIDE_MODEL}\nmodels:`);
-  writeFileSync(file, `import * as fc from 'fast-check';\n${binding}`);
-  const verdict = inProject(user, 'npx lockstep conform binding.ts');
+  writeFileSync(join(user.folder, PROJECT, 'wide.ts'), WIDE_BINDING);
+  const verdict = inProject(user, 'npx lockstep conform wide.ts');
   assertEqual('lockstep conform generates states', /1,000\s+generated/.test(verdict), true);
 }
 
