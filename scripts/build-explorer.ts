@@ -92,7 +92,11 @@ async function buildPage(): Promise<void> {
     worker: {
       format: 'es',
       plugins: () => [recordModules(included), WITHOUT_WIDE_MODELS],
-      rolldownOptions: { checks: { eval: false, pluginTimings: false } },
+      rolldownOptions: {
+        checks: { eval: false, pluginTimings: false },
+        // The page does not read the lists of surviving mutants, but the bundler cannot tell.
+        treeshake: { moduleSideEffects: [{ test: /bindings\/.*known\.ts$/, sideEffects: false }] },
+      },
     },
     build: {
       outDir: out,

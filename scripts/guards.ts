@@ -10,7 +10,8 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { catalogues, known } from '../conformance/bindings/mutants.ts';
+import { known } from '../conformance/bindings/known.ts';
+import { catalogues } from '../conformance/bindings/mutants.ts';
 import { generateAll, projectOf } from '../conformance/mutation/code/survey-node.ts';
 import { failuresOf, guardsOf, type MutateResult } from './guards/select.ts';
 

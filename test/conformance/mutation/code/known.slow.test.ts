@@ -4,7 +4,8 @@
  */
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { catalogues, known } from '../../../../conformance/bindings/mutants.ts';
+import { known } from '../../../../conformance/bindings/known.ts';
+import { catalogues } from '../../../../conformance/bindings/mutants.ts';
 import { withReasons } from '../../../../conformance/mutation/code/select-node.ts';
 import { generateAll, projectOf } from '../../../../conformance/mutation/code/survey-node.ts';
 
