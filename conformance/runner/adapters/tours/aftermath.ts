@@ -50,9 +50,9 @@ export function* followRefusals(traveller: Traveller): Coroutine<void> {
 }
 
 /**
- * A kind of refusal is the type of the call and that of the call before it. Late calls come first,
- * and one example of each kind comes before a second one. The examples are near the start, where
- * the model's bounds leave the most room for further calls.
+ * A kind of refusal is the type of the call and that of the call before it. The kinds take turns,
+ * and late calls get two turns before the others begin. The examples are near the start, where the
+ * model's bounds leave the most room for further calls.
  */
 function refusals({ conflicts, start }: Traveller): readonly Refusal[] {
   const kinds = new Map<string, Refusal[]>();
