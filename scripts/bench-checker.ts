@@ -5,7 +5,7 @@
  * With `--fast-check`, it times Lockstep against fast-check's model tests. With `--kit`, it times
  * the Raft kit, and with `--kit-beside` that of another clone too.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -18,10 +18,9 @@ import { GROUPS, idle, type Task, tasks } from './bench/models.ts';
 import { commitText, machineText } from './bench/process.ts';
 import { kitFigures } from './bench/raft-kit.ts';
 import { measure, readMeasured } from './bench/runs.ts';
-import { figuresText, replaceFigures } from './bench/tables.ts';
+import { figuresText, publish } from './bench/tables.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const PAGE = join(root, 'docs/reference/benchmarks.md');
 
 /**
  * Selects models by name or group, or all if no name is given.
@@ -44,11 +43,6 @@ function machine(commit = ''): readonly string[] {
     readFileSync(join(root, 'package.json'), 'utf8'),
   );
   return [machineText(), `lockstep ${version}${commit}, Node ${process.version}`];
-}
-
-function publish(text: string, write: boolean, script?: string): void {
-  console.log(text);
-  if (write) writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text, script));
 }
 
 function list(text: string): readonly string[] {

@@ -2,14 +2,14 @@
  * `npm run bench cluster` compares a local three-node cluster with etcd, using the same clients.
  * docs/reference/benchmarks.md describes the method, and `--write` updates its table.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { commitText, machineText } from './bench/process.ts';
 import { median } from './bench/runs.ts';
-import { replaceFigures } from './bench/tables.ts';
+import { publish } from './bench/tables.ts';
 import { type Figures, type Load, type Operation, run } from './cluster-bench/load.ts';
 import {
   etcd,
@@ -21,7 +21,6 @@ import {
 } from './cluster-bench/systems.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const PAGE = join(root, 'docs/reference/benchmarks.md');
 const OPERATIONS: readonly Operation[] = ['put', 'get'];
 
 /** Every cluster runs this load first, so that JIT compilation is not measured. */
@@ -227,9 +226,7 @@ async function main(scratch: string): Promise<void> {
     `lockstep ${commitText()}, Node ${process.version}; ${version ?? 'no etcd'}`,
   ];
   const text = figuresText(await measure(plan, scratch), plan, conditions);
-  console.log(text);
-  if (values.write)
-    writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text, 'bench cluster'));
+  publish(text, values.write, 'bench cluster');
 }
 
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-bench-cluster-'));

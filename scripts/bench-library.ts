@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,14 +12,13 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { commitText, machineText } from './bench/process.ts';
 import { median } from './bench/runs.ts';
-import { megabytes, replaceFigures } from './bench/tables.ts';
+import { megabytes, publish } from './bench/tables.ts';
 import { connected, type Load, pairsOf, respClient, run } from './cluster-bench/load.ts';
 import type { Order, Setup } from './cluster-bench/member.ts';
 import { SERVERS, Servers } from './cluster-bench/nodes.ts';
 import { askMember, freePorts, stopped } from './cluster-bench/systems.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const PAGE = join(root, 'docs/reference/benchmarks.md');
 const NAMES = ['a', 'b', 'c'];
 /** Multiples of three, so that every node has the same number. */
 const CLIENTS = [3, 51];
@@ -202,6 +201,4 @@ const text = [
   '',
   ...table(rows),
 ].join('\n');
-console.log(text);
-if (values.write)
-  writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text, 'bench library'));
+publish(text, values.write, 'bench library');

@@ -4,7 +4,7 @@
  */
 import { runScript } from './run-script.ts';
 
-const NAMES = ['checker', 'cluster', 'library', 'chain', 'large-state', 'restart'];
+const NAMES = ['checker', 'product', 'cluster', 'library', 'chain', 'large-state', 'restart'];
 
 const words = process.argv.slice(2);
 const [name = 'checker', ...options] = words[0]?.startsWith('-') ? ['checker', ...words] : words;

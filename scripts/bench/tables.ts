@@ -1,4 +1,5 @@
 /** The tables of docs/reference/benchmarks.md, made from the runs. */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { enginesOf, OURS, PEER, THEIRS, TWO_WORKERS } from './engines.ts';
 import type { Group, Task } from './models.ts';
 import { type Figures, figuresOf, type Measured, median, type Run } from './runs.ts';
@@ -22,6 +23,13 @@ export function replaceFigures(document: string, figures: string, script = 'benc
   if (from < 0 || to < from)
     throw new Error(`The document has no place for figures, between ${line} and ${END}`);
   return `${document.slice(0, from + line.length)}\n\n${figures.trim()}\n\n${document.slice(to)}`;
+}
+
+/** Prints the figures. With `write`, it also puts them on the page. */
+export function publish(figures: string, write: boolean, script?: string): void {
+  const page = new URL('../../docs/reference/benchmarks.md', import.meta.url);
+  console.log(figures);
+  if (write) writeFileSync(page, replaceFigures(readFileSync(page, 'utf8'), figures, script));
 }
 
 /** The tables of all models that have runs. */
@@ -60,7 +68,7 @@ function byEngine(task: Task, runs: readonly Run[]): ReadonlyMap<string, Figures
  * A Markdown table with `words` text columns followed by numeric columns. It is empty if there are
  * no rows.
  */
-function table(
+export function table(
   words: number,
   heading: readonly string[],
   rows: readonly (readonly string[])[],
@@ -196,7 +204,7 @@ function distinct({ by }: Line): string {
   return whole(first?.distinct);
 }
 
-function whole(n: number | undefined): string {
+export function whole(n: number | undefined): string {
   return n === undefined ? '-' : Math.round(n).toLocaleString('en');
 }
 
