@@ -12,6 +12,12 @@ const FAIR_ALGORITHM = /--fair\s+algorithm\b/;
 const ALGORITHM_CHECKSUM = /chksum\(pcal\)\s*=\s*"(\w*)"/;
 const TRANSLATION_CHECKSUM = /chksum\(tla\)\s*=\s*"/;
 
+/** Older translators write this action into `Next`. Both patterns match text without spaces. */
+const TERMINATING =
+  /Terminating==(pc="Done"|\/\\\\Aself\\inProcSet:pc\[self\]="Done")\/\\UNCHANGEDvars/;
+const INLINE_TERMINATING =
+  /\\\/\((pc="Done"|\(\\Aself\\inProcSet:pc\[self\]="Done"\))\/\\UNCHANGEDvars\)/;
+
 /** The options that change a translation. The file has no record of those on the command line. */
 const OPTIONS: readonly (readonly string[])[] = [
   [],
@@ -83,5 +89,7 @@ function comparable(translation: string): string {
         .sort()
         .join(),
     )
-    .replace(/\s/g, '');
+    .replace(/\s/g, '')
+    .replace(TERMINATING, '')
+    .replace(INLINE_TERMINATING, '\\/Terminating');
 }

@@ -174,6 +174,15 @@ end algorithm *)
   const unsigned = (text: string): string => text.replace(/ \(chksum.*/, '');
   const edited = (text: string): string => text.replace('x := x + 1', 'x := x + 2');
 
+  /** As translators before 2019 wrote it. */
+  const older = (text: string): string =>
+    unsigned(text)
+      .replace(/^Terminating ==.*\n.*\n/m, '')
+      .replace(
+        '\\/ Terminating',
+        '\\/ ((\\A self \\in ProcSet: pc[self] = "Done") /\\ UNCHANGED vars)',
+      );
+
   async function translate(
     text: string,
     edit: (text: string) => string,
@@ -188,6 +197,7 @@ end algorithm *)
     ['the algorithm', COUNT, edited],
     ['a fair algorithm', FAIR, edited],
     ['an algorithm without checksums', COUNT, (text) => edited(unsigned(text))],
+    ['an algorithm with an older translation', COUNT, (text) => edited(older(text))],
     ['fairness, without checksums', COUNT, (text) => unsigned(text).replace('fair pro', 'pro')],
     ['the translation', COUNT, (text) => text.replace("x' = x + 1", "x' = x + 2")],
   ])('is refused after an edit of %s, until pcal has run again', async (_, text, edit) => {
@@ -217,6 +227,7 @@ end algorithm *)
   it.each<[string, string, (text: string) => string, readonly string[]]>([
     ['other white space', COUNT, (text) => text.replace("x' = x + 1", "x' = x + 1  "), []],
     ['no checksums', COUNT, unsigned, []],
+    ['the last step inside Next', COUNT, older, []],
     ['options on the command line', FAIR.replace('fair pro', 'pro'), String, ['--sf']],
     ['labels that pcal has added', COUNT.replace('A: ', ''), String, ['--label']],
     [
