@@ -10,6 +10,12 @@ import { fail } from './storage.ts';
 /** `next` returns the next element, or `NONE`. Other values may be built between two calls. */
 export interface Cursor {
   next(): Id;
+  /** Set if the elements are sets in the order of their size, and the last one began a size. */
+  readonly startsSize?: boolean;
+  /** Passes over the remaining sets of this size. */
+  skipSize?(size: number): void;
+  /** The elements that it has read ahead. The caller may replace them with equal values. */
+  held?(): readonly Id[][];
 }
 
 /** The elements of an explicit set. */
@@ -37,60 +43,101 @@ export function rangeCursor(heap: HeapSets, low: number, high: number): Cursor {
 }
 
 /** The elements of another cursor that pass a test. */
-export function filterCursor(source: Cursor, test: (x: Id) => boolean): Cursor {
-  const next = (): Id => {
+export class FilterCursor implements Cursor {
+  private readonly source: Cursor;
+  private readonly test: (x: Id) => boolean;
+
+  constructor(source: Cursor, test: (x: Id) => boolean) {
+    this.source = source;
+    this.test = test;
+  }
+
+  get startsSize(): boolean {
+    return this.source.startsSize === true;
+  }
+
+  skipSize(size: number): void {
+    this.source.skipSize?.(size);
+  }
+
+  held(): readonly Id[][] {
+    return this.source.held?.() ?? [];
+  }
+
+  next(): Id {
     for (;;) {
-      const x = source.next();
-      if (x === NONE || test(x)) return x;
+      const x = this.source.next();
+      if (x === NONE || this.test(x)) return x;
     }
-  };
-  return { next };
+  }
 }
 
 /** The elements of several cursors, merged in order and without duplicates. */
 export function unionCursor(heap: HeapSets, cursors: readonly Cursor[], limit: number): Cursor {
-  const sources = cursors.map((cursor) => ({ cursor, head: cursor.next() }));
+  const heads = cursors.map((cursor) => cursor.next());
   let count = 0;
   const next = (): Id => {
     let least = NONE;
-    for (const { head } of sources)
+    for (const head of heads)
       if (head !== NONE && (least === NONE || heap.cmp(head, least) < 0)) least = head;
     if (least === NONE) return NONE;
     if (++count > limit) fail(`The union is too large to list: it has more than ${limit} elements`);
-    for (const source of sources) if (source.head === least) source.head = source.cursor.next();
+    for (let i = 0; i < heads.length; i++)
+      if (heads[i] === least) heads[i] = cursors[i]?.next() ?? NONE;
     return least;
   };
-  return { next };
+  return { next, held: () => [heads, ...cursors.flatMap((cursor) => cursor.held?.() ?? [])] };
 }
 
-/**
- * The subsets of an explicit set: by size, and among those of one size lexicographically.
- * @param size only the subsets of this size
- */
-export function subsetCursor(heap: HeapSets, set: Id, size?: number): Cursor {
-  const n = heap.size(set);
-  const largest = Math.min(size ?? n, n);
-  const picks = Int32Array.from({ length: n }, (_, i) => i);
-  let k = size ?? 0;
-  const advance = (): void => {
-    let i = k - 1;
-    while (i >= 0 && picks[i] === n - k + i) i--;
-    if (i < 0) {
-      k++;
-      for (let j = 0; j < k && j < n; j++) picks[j] = j;
-      return;
-    }
-    picks[i] = (picks[i] as number) + 1;
-    for (let j = i + 1; j < k; j++) picks[j] = (picks[j - 1] as number) + 1;
-  };
-  const next = (): Id => {
-    if (k > largest) return NONE;
+/** The subsets of an explicit set: by size, and among those of one size lexicographically. */
+export class SubsetCursor implements Cursor {
+  startsSize = false;
+  private readonly heap: HeapSets;
+  private readonly set: Id;
+  private readonly largest: number;
+  /** The positions of the next subset's elements. */
+  private readonly picks: number[] = [];
+  private isFirstOfSize = true;
+
+  /** @param size only the subsets of this size */
+  constructor(heap: HeapSets, set: Id, size?: number) {
+    this.heap = heap;
+    this.set = set;
+    this.largest = Math.min(size ?? Infinity, heap.size(set));
+    this.startSize(Math.min(size ?? 0, this.largest + 1));
+  }
+
+  skipSize(size: number): void {
+    if (this.picks.length === size) this.startSize(size + 1);
+  }
+
+  next(): Id {
+    const { heap, set, picks } = this;
+    const k = picks.length;
+    this.startsSize = this.isFirstOfSize && k <= this.largest;
+    if (k > this.largest) return NONE;
     const base = heap.begin();
     for (let i = 0; i < k; i++) heap.push(heap.elem(set, picks[i] as number));
-    advance();
+    this.advance();
     return heap.intern(K_SET, base);
-  };
-  return { next };
+  }
+
+  private startSize(size: number): void {
+    for (let i = 0; i < size; i++) this.picks[i] = i;
+    this.isFirstOfSize = true;
+  }
+
+  private advance(): void {
+    const { picks } = this;
+    const k = picks.length;
+    const spare = this.heap.size(this.set) - k;
+    let i = k - 1;
+    while (i >= 0 && picks[i] === spare + i) i--;
+    if (i < 0) return this.startSize(k + 1);
+    this.isFirstOfSize = false;
+    picks[i] = (picks[i] as number) + 1;
+    for (let j = i + 1; j < k; j++) picks[j] = (picks[j - 1] as number) + 1;
+  }
 }
 
 /**

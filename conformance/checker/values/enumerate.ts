@@ -4,11 +4,10 @@
 
 import {
   type Cursor,
-  filterCursor,
   ListCursor,
   productCursor,
   rangeCursor,
-  subsetCursor,
+  SubsetCursor,
   unionCursor,
 } from './cursors.ts';
 import {
@@ -184,14 +183,11 @@ export abstract class HeapEnumerate extends HeapSizes {
 
   /**
    * Whether a cursor over this set may run within `discarding`, and its elements be copied out.
-   * That of a union keeps elements between two calls, and a deferred value runs generated code.
+   * A deferred value runs generated code.
    */
   static canDiscardElements(heap: HeapEnumerate, set: Id): boolean {
-    const isPlain = (id: Id): boolean => {
-      const kind = heap.kind(id);
-      if (kind < K_LAZY) return heap.isSettled(id);
-      return kind !== L_CUP && heap.parts(id).every(isPlain);
-    };
+    const isPlain = (id: Id): boolean =>
+      heap.kind(id) < K_LAZY ? heap.isSettled(id) : heap.parts(id).every(isPlain);
     return !heap.isDeferred(set) && isPlain(set);
   }
 
@@ -331,9 +327,9 @@ export abstract class HeapEnumerate extends HeapSizes {
       case L_INTERVAL:
         return rangeCursor(this, this.intVal(first), this.intVal(this.part(s, 1)));
       case L_SUBSET:
-        return subsetCursor(this, this.powerBase(first));
+        return new SubsetCursor(this, this.powerBase(first));
       case L_KSUBSET:
-        return subsetCursor(this, first, this.intVal(this.part(s, 1)));
+        return new SubsetCursor(this, first, this.intVal(this.part(s, 1)));
       case L_FCNSET:
         return this.functionCursor(s);
       case L_RECSET:
@@ -345,18 +341,22 @@ export abstract class HeapEnumerate extends HeapSizes {
       case L_CAP:
         return this.capCursor(s);
       case L_DIFF:
-        return filterCursor(this.cursor(first), (x) => !this.has(this.part(s, 1), x));
+        return this.selecting(s, first, (x) => !this.has(this.part(s, 1), x));
       case L_FILTER:
         if (this.sizeBound(first) < Infinity)
-          return filterCursor(this.cursor(first), (x) => this.ask(s, x) === TRUE);
+          return this.selecting(s, first, (x) => this.ask(s, x) === TRUE);
         return fail(`Cannot filter ${this.toText(first)}, because it cannot be listed`);
       default:
         return fail(`Cannot list the elements of ${this.toText(s)}`);
     }
   }
 
+  /** The elements of `set`, which are those of `operand` that pass a test. */
+  protected abstract selecting(set: Id, operand: Id, test: (x: Id) => boolean): Cursor;
+
   private unionCursor(s: Id): Cursor {
-    if (this.isEnumerable(s) || this.sizeBound(s) === Infinity)
+    const size = this.sizeBound(s);
+    if ((this.isEnumerable(s) && size <= this.thresholds.keptCandidates) || size === Infinity)
       return new ListCursor(this, this.norm(s));
     const members = (id: Id): Id[] =>
       this.kind(id) === L_CUP ? this.parts(id).flatMap(members) : [id];
@@ -399,7 +399,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     const [walked, tested] =
       this.isEnumerable(a) || this.sizeBound(a) <= this.sizeBound(b) ? [a, b] : [b, a];
     if (this.sizeBound(walked) < Infinity)
-      return filterCursor(this.cursor(walked), (x) => this.has(tested, x));
+      return this.selecting(s, walked, (x) => this.has(tested, x));
     return fail(
       `Cannot list the intersection of ${this.toText(a)} and ${this.toText(b)}, because neither can be listed`,
     );

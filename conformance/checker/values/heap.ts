@@ -7,7 +7,10 @@
  * Values may be built between two pushes. Every error is a TlaError of class 'evaluation' without a
  * location. An error leaves the stack as it was: whoever catches it resets `sp`.
  */
+import { TlaError } from '../common/errors.ts';
 import { shortValue } from '../common/sizes.ts';
+import { BatchedCursor, firstBatch, type Test, type Trial } from './batches.ts';
+import { type Cursor, FilterCursor } from './cursors.ts';
 import { HeapFunctions } from './functions.ts';
 import { Images } from './images.ts';
 import {
@@ -186,6 +189,26 @@ export class Heap extends HeapFunctions {
     this.thresholds.tabledPermutations,
     () => this.extent() >> 2,
   );
+
+  protected selecting(set: Id, operand: Id, test: Test): Cursor {
+    const source = this.cursor(operand);
+    // A deferred test may fail for any element, so no size may be skipped.
+    if (this.isDeferred(set)) return new FilterCursor({ next: () => source.next() }, test);
+    if (this.sizeBound(operand) <= firstBatch(this) || !Heap.canDiscardElements(this, set))
+      return new FilterCursor(source, test);
+    const batched = new BatchedCursor(this, source, { room: this.thresholds.keptCandidates });
+    const trial: Trial = (batch) => {
+      const { sp } = this;
+      try {
+        batch(test);
+      } catch (error) {
+        if (!(error instanceof TlaError)) throw error;
+        this.sp = sp;
+      }
+    };
+    batched.start(trial);
+    return new FilterCursor(batched, test);
+  }
 
   toText(id: Id): string {
     return valueText(this, id);

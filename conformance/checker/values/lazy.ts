@@ -34,6 +34,9 @@ import {
 } from './kinds.ts';
 import { fail } from './storage.ts';
 
+/** A union of more sets is listed if possible, because a loop over it compares all their heads. */
+const MAX_MERGED = 64;
+
 export abstract class HeapLazy extends HeapEnumerate {
   // ---- membership -------------------------------------------------------------------------------
 
@@ -235,7 +238,9 @@ export abstract class HeapLazy extends HeapEnumerate {
    */
   protected unionFrom(base: number): Id {
     const sets = Array.from(this.st.subarray(base, this.sp));
-    if (sets.reduce((size, set) => size + this.sizeBound(set), 0) <= this.thresholds.maxSet)
+    const { maxSet, keptCandidates } = this.thresholds;
+    const most = sets.length <= MAX_MERGED ? Math.min(keptCandidates, maxSet) : maxSet;
+    if (sets.reduce((size, set) => size + this.sizeBound(set), 0) <= most)
       return this.bigUnion(this.setFrom(base));
     this.sp = base;
     return sets.reduce((all, set) => this.union(all, set), this.emptySet);

@@ -2,7 +2,7 @@
  * Copies values between the heaps of threads that share no memory. Each value is packed once, after
  * its parts. Both heaps must order names alike, so that their canonical forms agree.
  */
-import type { Heap } from './heap.ts';
+import type { HeapFunctions } from './functions.ts';
 import {
   K_BOOL,
   K_FN,
@@ -28,12 +28,12 @@ export interface PackedValues {
 
 /** Packs values of a heap as plain data, so that they can be sent to another thread. */
 export class ValuePacker {
-  private readonly heap: Heap;
+  private readonly heap: HeapFunctions;
   private readonly words: number[] = [];
   private readonly names: string[] = [];
   private readonly known: Map<number, number> = new Map();
 
-  constructor(heap: Heap) {
+  constructor(heap: HeapFunctions) {
     this.heap = heap;
   }
 
@@ -74,7 +74,7 @@ export class ValuePacker {
  * @returns a function from a packed reference to the value's id
  */
 export function unpackValues(
-  heap: Heap,
+  heap: HeapFunctions,
   { words, names }: PackedValues,
 ): (reference: number) => number {
   const ids: number[] = [];
@@ -96,7 +96,7 @@ export function unpackValues(
   return find;
 }
 
-function composed(heap: Heap, kind: number, parts: readonly number[]): number {
+function composed(heap: HeapFunctions, kind: number, parts: readonly number[]): number {
   const base = heap.begin();
   const keyed = kind === K_FN || kind === K_REC;
   for (const part of keyed ? parts.slice(1) : parts) heap.push(part);

@@ -7,14 +7,16 @@
 import { nth } from '../../common/cast.ts';
 import { type Loc, TlaError } from '../../common/errors.ts';
 import type { Binder, Expr, ExprOf, OpSym, VarSym } from '../../semantics/ir.ts';
-import { changedOf, prim, unchangedOf } from '../analysis/forms.ts';
+import { changedOf, parameterAt, prim, unchangedOf } from '../analysis/forms.ts';
 import {
   bindElement,
   forEach,
   forEachBinding,
   memberOf,
+  type Round,
   requireInDomain,
 } from '../collections/sets.ts';
+import type { WantedSteps } from '../collections/wanted.ts';
 import { bindLet, genEq } from '../expressions/expr.ts';
 import { passed, passingOf } from '../expressions/recursive-definitions.ts';
 import {
@@ -45,7 +47,7 @@ import { type ActionCounters, type Counter, isWholeGuard } from './guards.ts';
 import { LargeActions, onlyTests } from './large-actions.ts';
 import { branchesOrAssigns } from './possible.ts';
 import { actionsGiven, Recursion } from './recursion.ts';
-import { Continuations, type Item, jump, later, type Rest } from './rest.ts';
+import { Continuations, type Item, jump, knownConjuncts, later, type Rest } from './rest.ts';
 import { genStore, genStoreCode } from './store.ts';
 
 /**
@@ -91,10 +93,10 @@ export class ActionCompiler {
   }
 
   /** Compiles `x` into the block of `ctx`. */
-  compile(x: Expr, ctx: Ctx): void {
+  compile(x: Expr, ctx: Ctx, rest?: Rest): void {
     this.large = new LargeActions(this.g, ctx, this);
-    if (x === this.counters?.root) this.counted(x, ctx, undefined);
-    else this.item(x, ctx, undefined);
+    if (x === this.counters?.root) this.counted(x, ctx, rest);
+    else this.item(x, ctx, rest);
   }
 
   /** Compiles an alternative whose steps coverage counts. */
@@ -295,7 +297,7 @@ export class ActionCompiler {
         const v = targetOf(this.g, this.init, a, ctx);
         if (v !== undefined && b !== undefined && !ctx.assigned.has(v.index)) {
           if (x.op === '=') return this.assign(v, b, ctx, rest);
-          return this.choose(v, x.op === '\\in' ? b : prim('SUBSET', [b]), ctx, rest);
+          return this.choose(v, a, x.op === '\\in' ? b : prim('SUBSET', [b]), ctx, rest);
         }
         refusePart(this.g, this.init, a, ctx);
         break;
@@ -344,15 +346,42 @@ export class ActionCompiler {
     this.rest(rest, this.with(ctx, v, 'T'));
   }
 
-  private choose(v: VarSym, set: Expr, ctx: Ctx, rest: Rest): void {
+  /** @param target the expression that names `v` */
+  private choose(v: VarSym, target: Expr, set: Expr, ctx: Ctx, rest: Rest): void {
     // There may be millions of initial states. V8 optimizes a function that is called often sooner
     // than a loop that is entered once.
     const go = this.init ? this.continuations.shared(rest, ctx) : rest;
-    forEach(this.g, set, ctx, (element, each) => {
+    const sym = parameterAt(set.loc);
+    const formula = prim('=', [target, { k: 'ref', sym, loc: set.loc }]);
+    const round: Round = (element, each) => {
       const inner = this.round(each);
       genStoreCode(this.g, v, element, inner);
       this.rest(go, this.with(inner, v, 'T'));
+    };
+    forEach(this.g, set, ctx, round, {
+      wanted: { sym, formula, ctx, action: this.wantedSteps(rest) },
     });
+  }
+
+  /** Lets a large loop find out in another program whether an element leads to a state. */
+  private wantedSteps(rest: Rest): WantedSteps {
+    return {
+      later: () => knownConjuncts(rest),
+      search: (g, conjuncts, ctx) => {
+        const found = g.name('found');
+        ctx.block.out.line(`let ${found} = false;`);
+        const emit = (at: Ctx): void => at.block.out.line(`${found} = true;`);
+        const { x, env } = nth(conjuncts, 0);
+        const others = conjuncts
+          .slice(1)
+          .reduceRight<Rest>(
+            (tail, one) => later([one.x], { ...ctx, env: one.env }, tail),
+            undefined,
+          );
+        new ActionCompiler(g, this.init, emit, { found }).compile(x, { ...ctx, env }, others);
+        return found;
+      },
+    };
   }
 
   private unchanged(x: Expr, ctx: Ctx, rest: Rest): void {
@@ -503,7 +532,7 @@ export class ActionCompiler {
     const formula = this.counters === undefined ? x.body : undefined;
     forEachBinding(this.g, x.bounds, ctx, each, {
       formula,
-      isAction: true,
+      action: this.wantedSteps(rest),
       isOfSteps: this.hasParts(ctx),
     });
     if (!reached) this.empty(x, ctx, rest);

@@ -1,5 +1,6 @@
 /** The rest of an action: the conjuncts that remain to be satisfied at a point of it. */
 import type { Expr } from '../../semantics/ir.ts';
+import type { Conjunct } from '../collections/wanted.ts';
 import { type Assigned, assignedKey, type Ctx, type Env, Out } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { copyCode } from './state-code.ts';
@@ -10,7 +11,7 @@ import { copyCode } from './state-code.ts';
  */
 export type Item =
   | { readonly k: 'x'; readonly x: Expr; readonly env: Env | undefined; readonly path: Ctx['path'] }
-  | { readonly k: 'jump'; readonly to: (ctx: Ctx) => string }
+  | { readonly k: 'jump'; readonly to: (ctx: Ctx) => string; readonly rest: Rest }
   | { readonly k: 'line'; readonly text: string };
 
 /** A linked list, because a long conjunction would be copied once for each conjunct. */
@@ -21,8 +22,15 @@ export function later(conjuncts: readonly Expr[], { env, path }: Ctx, rest: Rest
   return conjuncts.reduceRight<Rest>((tail, x) => ({ head: { k: 'x', x, env, path }, tail }), rest);
 }
 
-export function jump(to: (ctx: Ctx) => string): Rest {
-  return { head: { k: 'jump', to }, tail: undefined };
+/** @param rest the conjuncts that the other code starts with, if they are in scope here */
+export function jump(to: (ctx: Ctx) => string, rest?: Rest): Rest {
+  return { head: { k: 'jump', to, rest }, tail: undefined };
+}
+
+/** The conjuncts of a rest, up to the first part that is not known. */
+export function* knownConjuncts(rest: Rest): Generator<Conjunct> {
+  for (let at = rest; at !== undefined; at = at.head.k === 'jump' ? at.head.rest : at.tail)
+    if (at.head.k === 'x') yield at.head;
 }
 
 /** The methods of `ActionCompiler` that its helpers call. */
@@ -105,7 +113,7 @@ export class Continuations {
       const name = functions.get(key) ?? this.declare(site, assigned);
       functions.set(key, name);
       return `${copies}${name}();`;
-    });
+    }, rest);
   }
 
   private isShort(rest: Rest): boolean {

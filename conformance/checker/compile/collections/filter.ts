@@ -5,7 +5,6 @@
  * on the others.
  */
 import { objectAt } from '../../common/cast.ts';
-import type { Expr, ParamSym } from '../../semantics/ir.ts';
 import type { Model } from '../../semantics/model.ts';
 import { Heap } from '../../values/heap.ts';
 import { readsState } from '../generator/arguments.ts';
@@ -19,6 +18,7 @@ import { Numbering } from '../runtime/numbering.ts';
 import { Source } from '../runtime/reads.ts';
 import type { Segment } from '../runtime/segment.ts';
 import { attempt } from '../runtime/tentative.ts';
+import type { Wanted } from './wanted.ts';
 
 const MAX_ARGUMENTS = 3;
 const MAX_CONJUNCTS = 8;
@@ -153,19 +153,6 @@ class Filter {
 }
 
 /**
- * A loop may skip each element `sym` for which `formula` is false. With `isPremise`, its premise
- * decides (see `conjunctsOf`).
- */
-export interface Wanted {
-  readonly sym: ParamSym;
-  readonly formula: Expr;
-  readonly ctx: Ctx;
-  readonly isPremise?: boolean | undefined;
-  /** True if the formula generates states. */
-  readonly isAction?: boolean | undefined;
-}
-
-/**
  * JavaScript for a loop over the wanted elements of a segment.
  * @returns undefined if the formula does not start with a test that reads no state
  */
@@ -177,6 +164,7 @@ export function filtered(
   ctx: Ctx,
 ): { first: string; next: string } | undefined {
   const segment = g.buffers?.segments[g.layout.sets.indexOf(p.v.index)];
+  if (wanted.isImage === true) return undefined;
   if (g.buffers === undefined || segment === undefined || ctx.path !== undefined) return undefined;
   const element: Code = { js: g.name('e'), rep: 'id' };
   const start = {

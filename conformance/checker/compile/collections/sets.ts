@@ -20,9 +20,11 @@ import {
 } from '../generator/state.ts';
 import { earlyGuards } from '../passes/early-guards.ts';
 import { RUN_ALL } from '../runtime/step-recorder.ts';
-import { filtered, type Wanted } from './filter.ts';
+import { filtered } from './filter.ts';
 import { memberOfKnown } from './membership.ts';
 import { sieved } from './sieve.ts';
+import { skipSizes } from './subset-sizes.ts';
+import type { Wanted } from './wanted.ts';
 
 /** Hints for compiling a loop. */
 interface Loop {
@@ -81,6 +83,7 @@ function overCursor(g: Gen, set: string, loc: Loc, ctx: Ctx, body: Round, { want
     `for (let ${c} = ${cursor}, ${e} = ${c}.next(); ${e} !== -2; ${e} = ${c}.next()) {`,
   );
   sieve?.begin(c, inner);
+  if (wanted !== undefined) skipSizes(g, wanted, c, e, inner);
   body(id(e), inner);
 }
 
@@ -106,7 +109,7 @@ function overFilter(
   at: Ctx,
   ctx: Ctx,
   body: Round,
-  { isOfSteps }: Loop,
+  { wanted: next, isOfSteps }: Loop,
 ): void {
   const each = (element: Code, inner: Ctx): void => {
     const test = g.bool(x.body, bindElement(g, x.bound, element, inner));
@@ -114,7 +117,7 @@ function overFilter(
       body(element, { ...g.openBranch(inner, `if (${test}) {`), env: ctx.env, mode: ctx.mode });
   };
   forEach(g, x.bound.set, { ...ctx, env: at.env, mode: at.mode }, each, {
-    ...wanting(x.bound, x.body, at),
+    ...wanting(x.bound, x.body, at, { next }),
     isOfSteps,
   });
 }
@@ -161,7 +164,7 @@ function wanting(
   { syms: [sym], tuple }: Pick<Binder, 'syms' | 'tuple'>,
   formula: Expr,
   ctx: Ctx,
-  kind: Pick<Wanted, 'isPremise' | 'isAction'> = {},
+  kind: Omit<Wanted, 'sym' | 'formula' | 'ctx'> = {},
 ): Loop {
   return sym === undefined || tuple ? {} : { wanted: { sym, formula, ctx, ...kind } };
 }
@@ -178,7 +181,7 @@ function overValue(g: Gen, set: Expr, ctx: Ctx, body: Round, loop: Loop): void {
 
 /**
  * Nested loops over the binders of a quantifier, function or set. As in TLC, the first name changes
- * fastest: the last binder is the outermost loop. `formula` and `isPremise` say which elements
+ * fastest: the last binder is the outermost loop. `formula` and its kind say which elements
  * matter (see `Wanted`).
  */
 export function forEachBinding(
@@ -188,13 +191,10 @@ export function forEachBinding(
   body: (ctx: Ctx) => void,
   {
     formula,
-    isPremise,
-    isAction,
     isOfSteps,
-  }: {
+    ...kind
+  }: Pick<Wanted, 'isPremise' | 'isImage' | 'action'> & {
     readonly formula?: Expr | undefined;
-    readonly isPremise?: boolean;
-    readonly isAction?: boolean;
     readonly isOfSteps?: boolean;
   } = {},
 ): void {
@@ -208,7 +208,9 @@ export function forEachBinding(
     return { k: 'ref', sym, loc: b.set.loc } as const;
   });
   const early =
-    formula && earlyGuards(g, names, conjunctsOf({ x: formula, ctx }, isPremise === true), ctx);
+    formula === undefined || kind.isImage === true
+      ? undefined
+      : earlyGuards(g, names, conjunctsOf({ x: formula, ctx }, kind.isPremise === true), ctx);
   const go = (i: number, at: Ctx): void => {
     const b = names[i];
     const set = sets[i];
@@ -223,8 +225,7 @@ export function forEachBinding(
       go(i - 1, g.openBranch(round, `if (${mayPass.js}) {`));
     };
     // Only the innermost loop knows all the other names.
-    const loop =
-      i === 0 && formula !== undefined ? wanting(b, formula, at, { isPremise, isAction }) : {};
+    const loop = i === 0 && formula !== undefined ? wanting(b, formula, at, kind) : {};
     forEach(g, set, { ...at, env: outer.env }, each, { ...loop, isOfSteps });
   };
   go(names.length - 1, ctx);
@@ -509,7 +510,9 @@ export const SETS: Handlers<
   },
   setMap: (g, x, ctx) => {
     const each = (inner: Ctx): void => inner.block.out.line(`H.push(${g.part(x.body, inner)});`);
-    return build(g, ctx, x.loc, (c) => forEachBinding(g, x.bounds, c, each));
+    return build(g, ctx, x.loc, (c) =>
+      forEachBinding(g, x.bounds, c, each, { formula: x.body, isImage: true }),
+    );
   },
   quant: genQuant,
   choose: genChoose,

@@ -1,182 +1,65 @@
 /**
- * Keeps the rejected candidates of a large loop out of the heap, as in
- * `{t \in SUBSET S : Cardinality(t) = k}`.
+ * Gives a large loop over a lazy set the test for its batches (values/batches.ts), as in
+ * `{t \in SUBSET S : P(t)}` or `x' \in SUBSET S /\ P(x')`.
  *
- * The heap never frees a value, because any cache may hold its id. So once a loop has created many
- * candidates, it tests the others in batches, with a program of their own. After each batch, that
- * program is dropped with all its caches, and the heap forgets every value that the batch created.
- * The loop then runs as usual, on the candidates that have passed or have caused an error.
- *
- * Invariant: a batch runs no code that outlives it, apart from the heap's methods.
- *
- * Tests: test/conformance/checker/compile/sieve.test.ts. The comparisons with the reference
- * interpreter lower the thresholds.
+ * No cache may keep a value of a batch. So each batch gets a program of its own, which is dropped
+ * with all its caches.
  */
-import type { Expr, OpSym, ParamSym } from '../../semantics/ir.ts';
+import { linked } from '../../common/cast.ts';
+import { getOrCompute } from '../../common/memo.ts';
+import type { Expr, OpSym, ParamSym, VarSym } from '../../semantics/ir.ts';
+import { BatchedCursor, firstBatch, type Test } from '../../values/batches.ts';
 import type { Cursor } from '../../values/cursors.ts';
 import { Heap, NONE } from '../../values/heap.ts';
-import { unpackValues, ValuePacker } from '../../values/transfer.ts';
 import { prim } from '../analysis/forms.ts';
-import { branches, isImpure } from '../generator/arguments.ts';
-import { linkSeparately, stateCode } from '../generator/buffer-code.ts';
-import { type Binding, type Ctx, type Env, id, konst, lookup } from '../generator/code.ts';
+import { branches, isImpure, primed, readsState } from '../generator/arguments.ts';
+import { stateCode } from '../generator/buffer-code.ts';
+import {
+  type Binding,
+  type Ctx,
+  type Env,
+  hasTwoStates,
+  id,
+  konst,
+  lookup,
+  type Mode,
+} from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { conjunctsOf } from '../generator/names.ts';
+import { link } from '../generator/runtime.ts';
+import { readVariable } from '../generator/state.ts';
 import { CacheSite } from '../runtime/cache-site.ts';
 import { plainLayout } from '../runtime/layout.ts';
-import { attempt, isAbandoned, tentatively } from '../runtime/tentative.ts';
-import type { Wanted } from './filter.ts';
+import { attempt } from '../runtime/tentative.ts';
+import type { Conjunct, Wanted } from './wanted.ts';
 
-/** Binds the free names of the tests in another program, given the values of the inputs. */
-type Bind<T> = (inner: Gen, root: Ctx, values: readonly number[]) => T;
-
-/** Compiles the tests anew, for the values of their inputs. */
-type Compile = (values: readonly number[], isKept: boolean) => (candidate: number) => boolean;
-
-/** The first batch is this many times smaller than the largest. */
-const FIRST_BATCH = 16;
-/** After a batch in which most have passed, this many times their number go untested. */
-const UNTESTED = 3;
-
-/** One loop in the generated code. */
-class Sieve {
+/** The program of one batch, while it is compiled. */
+interface Batch {
   readonly g: Gen;
-  readonly compile: Compile;
-  /**
-   * The number of candidates that may still stay in the heap. A loop that runs in every state
-   * mostly meets the same ones, and is faster if it finds them there.
-   */
-  room: number;
-
-  constructor(g: Gen, compile: Compile) {
-    this.g = g;
-    this.compile = compile;
-    this.room = g.thresholds.keptCandidates;
-  }
-
-  cursor(set: number): Cursor {
-    return new SievedCursor(this, set);
-  }
+  readonly root: Ctx;
+  /** The values of `Inputs.names`. */
+  readonly values: readonly number[];
+  readonly bindings: Map<Rebind<Binding>, Binding>;
 }
 
-class SievedCursor implements Cursor {
-  /** Asks the generated code to evaluate the inputs, and to call `start`. */
-  isDue = false;
-  private hasAsked = false;
-  private readonly sieve: Sieve;
-  private readonly heap: Heap;
-  private readonly set: number;
-  private readonly source: Cursor;
-  /** The values of the inputs, until the last batch. */
-  private values: readonly number[] | undefined;
-  /** The rest of the last batch, with the next candidate last. */
-  private passed: number[] = [];
-  /** An error of the source, which comes after those candidates. */
-  private failure: { readonly error: unknown } | undefined;
-  /** The size of the next batch. */
-  private size: number;
-  /** The number of candidates that were new to the heap. */
-  private created = 0;
-  /** The number of candidates that go to the loop directly, before the next batch. */
-  private untested = 0;
+/** Makes a binding or an environment of the main program again, in the program of a batch. */
+type Rebind<T> = (batch: Batch) => T;
 
-  constructor(sieve: Sieve, set: number) {
-    this.sieve = sieve;
-    this.heap = sieve.g.heap;
-    this.set = set;
-    this.source = this.heap.cursor(set);
-    this.size = 1 + Math.floor(sieve.g.thresholds.keptCandidates / FIRST_BATCH);
-  }
-
-  next(): number {
-    const { heap } = this;
-    if (this.hasAsked) return this.nextPassed();
-    const { count } = heap;
-    const candidate = this.source.next();
-    if (heap.count === count) return candidate;
-    this.created += 1;
-    this.sieve.room -= 1;
-    // A short loop would not pay for compiling a batch.
-    if (this.sieve.room < 0 && this.created >= this.size) {
-      this.hasAsked = true;
-      this.isDue = Heap.canDiscardElements(heap, this.set);
-    }
-    return candidate;
-  }
-
-  start(...values: readonly number[]): void {
-    const { heap, sieve } = this;
-    // A deferred value would run code of the main program.
-    if (values.some((value) => Heap.isDeferred(heap, value))) return;
-    // The constants of the tests are evaluated here, so that the batches need not repeat that.
-    if (attempt(sieve.g.model, () => sieve.compile(values, true)) === NONE) return;
-    this.values = values;
-  }
-
-  private stop(): void {
-    this.values = undefined;
-  }
-
-  private nextPassed(): number {
-    this.isDue = false;
-    while (this.passed.length + this.untested === 0 && this.values !== undefined)
-      this.runBatch(this.values);
-    const passed = this.passed.pop();
-    if (passed !== undefined) return passed;
-    if (this.failure !== undefined) throw this.failure.error;
-    this.untested -= 1;
-    return this.source.next();
-  }
-
-  private runBatch(values: readonly number[]): void {
-    const { heap, sieve, size } = this;
-    const packer = new ValuePacker(heap);
-    const passed: number[] = [];
-    Heap.discarding(heap, () => {
-      const test = attempt(sieve.g.model, () => sieve.compile(values, false));
-      if (test === NONE) this.stop();
-      else this.test(test, (candidate) => passed.push(packer.add(candidate)));
-    });
-    this.passed = passed.map(unpackValues(heap, packer.packed())).reverse();
-    // A loop may end at its first candidate that passes, so the batches start small.
-    this.size = Math.min(2 * size, sieve.g.thresholds.keptCandidates + 2);
-    // Batches only cost time where most candidates pass.
-    if (2 * passed.length > size) this.untested = UNTESTED * passed.length;
-  }
-
-  /** Tests one batch. The last one ends with the source, or with an error. */
-  private test(passes: (candidate: number) => boolean, keep: (candidate: number) => void): void {
-    const { heap, source, size } = this;
-    const { model, budget } = this.sieve.g;
-    const { sp } = heap;
-    let candidate = NONE;
-    try {
-      tentatively(model, () => {
-        for (let left = size; left > 0; left--) {
-          candidate = NONE;
-          candidate = source.next();
-          if (candidate === NONE) return this.stop();
-          budget?.spend();
-          if (passes(candidate)) keep(candidate);
-        }
-      });
-    } catch (error) {
-      if (!isAbandoned(error)) throw error;
-      heap.sp = sp;
-      this.stop();
-      if (candidate === NONE) this.failure = { error };
-      else keep(candidate);
-    }
-  }
+/** Definitions may use each other many times, so each is made only once for a batch. */
+function once(make: Rebind<Binding>): Rebind<Binding> {
+  return (batch) => getOrCompute(batch.bindings, make, () => make(batch));
 }
 
-/** The values from around a loop that its tests need. */
+/** The names and variables from around a loop that its tests need. */
 class Inputs {
-  /** Each name, with the environment that binds it. */
-  readonly names: { readonly x: Expr; readonly env: Env | undefined }[] = [];
+  /** The names that are passed as values, each with the environment that binds it. */
+  readonly names: Conjunct[] = [];
   /** The indexes of the variables that the tests read. */
   readonly variables: Set<number> = new Set();
+  isPrimed = false;
   private readonly g: Gen;
+  private readonly byName: Map<Binding, Rebind<Binding> | undefined> = new Map();
+  private readonly byValue: Map<Binding, Rebind<Binding> | undefined> = new Map();
 
   constructor(g: Gen) {
     this.g = g;
@@ -184,60 +67,212 @@ class Inputs {
 
   /**
    * @param own the names that the caller binds
-   * @returns undefined unless the values of the inputs determine the value of `x`
+   * @param isAction whether `x` generates states
+   * @returns undefined unless the inputs determine what `x` does
    */
   around(
-    x: Expr,
-    env: Env | undefined,
+    { x, env }: Conjunct,
     own: readonly (ParamSym | OpSym)[],
-  ): Bind<Env | undefined> | undefined {
+    isAction: boolean,
+  ): Rebind<Env | undefined> | undefined {
     const { analysis } = this.g;
-    if (analysis.hasPrime(x) || analysis.searches(x) || isImpure(analysis, x, env))
-      return undefined;
-    for (const index of analysis.variables(x)) this.variables.add(index);
-    const all: (readonly [ParamSym | OpSym, Bind<Binding>])[] = [];
+    if (analysis.searches(x) || isImpure(analysis, x, env)) return undefined;
+    const isPrimed = primed(analysis, x, env);
+    const all: (readonly [ParamSym | OpSym, Rebind<Binding>])[] = [];
     for (const sym of analysis.free(x).filter((one) => !own.includes(one))) {
-      const bind = this.named(sym, env);
-      if (bind === undefined) return undefined;
-      all.push([sym, bind]);
+      const rebind = this.named(sym, env, isAction || isPrimed);
+      if (rebind === undefined) return undefined;
+      all.push([sym, rebind]);
     }
-    return (...given) =>
+    this.isPrimed ||= isPrimed;
+    for (const index of analysis.variables(x)) this.variables.add(index);
+    return (batch) =>
       all.reduce<Env | undefined>(
-        (outer, [sym, bind]) => ({ sym, binding: bind(...given), outer }),
+        (outer, [sym, rebind]) => ({ sym, binding: rebind(batch), outer }),
         undefined,
       );
   }
 
-  private named(sym: ParamSym | OpSym, env: Env | undefined): Bind<Binding> | undefined {
+  /** @param isByName whether the name may be primed, assigned, or used as an action */
+  private named(
+    sym: ParamSym | OpSym,
+    env: Env | undefined,
+    isByName: boolean,
+  ): Rebind<Binding> | undefined {
     const binding = lookup(env, sym)?.binding;
-    const { loc } = sym;
-    if (binding?.k === 'code' || binding?.k === 'closure') {
+    const known = isByName ? this.byName : this.byValue;
+    if (binding === undefined) return undefined;
+    if (!known.has(binding)) {
+      const { loc } = sym;
       const x: Expr =
         sym.k === 'param' ? { k: 'ref', sym, loc } : { k: 'call', op: sym, args: [], loc };
-      const at = this.names.push({ x, env }) - 1;
-      return (_inner, _root, values) => ({ k: 'code', code: konst(values[at] ?? NONE) });
+      known.set(binding, this.rebinding(binding, { x, env }, isByName));
     }
-    if (binding?.k !== 'operator') return undefined;
-    const { op } = binding;
-    if (op.k !== 'op' || op.body === undefined || op.recursive) return undefined;
-    const bind = this.around(op.body, binding.env, op.params);
-    return bind && ((inner, root, values) => inner.operator(op, bind(inner, root, values), root));
+    return known.get(binding);
+  }
+
+  private rebinding(
+    binding: Binding,
+    name: Conjunct,
+    isByName: boolean,
+  ): Rebind<Binding> | undefined {
+    if (binding.k === 'operator') {
+      const { op } = binding;
+      if (op.k !== 'op' || op.body === undefined || op.recursive) return undefined;
+      const env = this.around({ x: op.body, env: binding.env }, op.params, isByName);
+      return env && once((batch) => batch.g.operator(op, env(batch), batch.root));
+    }
+    if (binding.k === 'closure' && isByName && !this.isValue(binding)) {
+      const env = this.around(binding, [], true);
+      return env && once((batch) => batch.g.closure(binding.x, env(batch), batch.root));
+    }
+    if (binding.k === 'function' || binding.k === 'recursive') return undefined;
+    if (isByName && hasTwoStates(binding)) return undefined;
+    const at = this.names.push(name) - 1;
+    return ({ values }) => ({ k: 'code', code: konst(values[at] ?? NONE) });
+  }
+
+  /** Whether an expression means the same under a prime, and as a conjunct of an action. */
+  private isValue({ x, env }: Conjunct): boolean {
+    const { analysis } = this.g;
+    return !readsState(analysis, x, env) && !branches(analysis, x, env);
   }
 }
 
-/** The longest start of a loop's formula that can be tested apart. A candidate must satisfy it. */
-function testOf(g: Gen, { sym, formula, ctx, isPremise, isAction }: Wanted): Expr | undefined {
-  const conjuncts = isPremise
-    ? [prim('~', [formula], formula.loc)]
-    : Array.from(conjunctsOf({ x: formula, ctx }, false), ({ x }) => x);
-  // An action evaluates all disjuncts, so it may meet an error that a test would not.
-  const end = conjuncts.findIndex(
-    (x) =>
-      (isAction === true && branches(g.analysis, x, ctx.env)) ||
-      new Inputs(g).around(x, ctx.env, [sym]) === undefined,
-  );
-  const [first, ...more] = end < 0 ? conjuncts : conjuncts.slice(0, end);
-  return first && more.length > 0 ? prim('/\\', [first, ...more], formula.loc) : first;
+/** The conjuncts of one `Wanted` that can be tested apart. */
+interface Stage {
+  readonly wanted: Wanted;
+  readonly tests: readonly {
+    readonly x: Expr;
+    readonly env: Rebind<Env | undefined>;
+  }[];
+}
+
+/** A long action is tested up to here. */
+const MAX_TESTS = 64;
+
+/** The conjuncts of a loop's work, each with the names that the loop binds for it. */
+function* conjunctsOfWanted(wanted: Wanted): Generator<readonly [Conjunct, readonly ParamSym[]]> {
+  const { sym, formula, ctx, isPremise, isImage, action } = wanted;
+  const { env } = ctx;
+  if (isImage === true) yield [{ x: formula, env }, [sym]];
+  else if (isPremise === true) yield [{ x: prim('~', [formula], formula.loc), env }, [sym]];
+  else for (const { x } of conjunctsOf({ x: formula, ctx }, false)) yield [{ x, env }, [sym]];
+  for (const conjunct of action?.later() ?? []) yield [conjunct, []];
+}
+
+/** The longest start of a loop's work that can be tested apart. A candidate must satisfy it. */
+function stagesOf(wanted: Wanted | undefined, inputs: Inputs): readonly Stage[] {
+  if (wanted === undefined) return [];
+  const tests: Stage['tests'][number][] = [];
+  for (const [conjunct, own] of conjunctsOfWanted(wanted)) {
+    const around = inputs.around(conjunct, own, wanted.action !== undefined);
+    if (around === undefined || tests.length === MAX_TESTS)
+      return tests.length === 0 ? [] : [{ wanted, tests }];
+    const binding: Binding = { k: 'code', code: id(CANDIDATE) };
+    const env: Rebind<Env | undefined> = (batch) =>
+      own.reduce((outer, sym) => ({ sym, binding, outer }), around(batch));
+    tests.push({ x: conjunct.x, env });
+  }
+  return [{ wanted, tests }, ...stagesOf(wanted.next, inputs)];
+}
+
+const CANDIDATE = 'p0';
+
+/** Emits the statements that reject a candidate. */
+function stageCode({ wanted: { action, isImage }, tests }: Stage, batch: Batch, ctx: Ctx): void {
+  const { g } = batch;
+  const { out } = ctx.block;
+  const conjuncts = tests.map(({ x, env }) => ({ x, env: env(batch) }));
+  if (action !== undefined)
+    return out.line(`if (!${action.search(g, conjuncts, ctx)}) return false;`);
+  for (const { x, env } of conjuncts) {
+    if (isImage !== true) out.line(`if (!${g.bool(x, { ...ctx, env })}) return false;`);
+    else {
+      const seen = g.ref('seen', new Set());
+      const image = g.tmpJs(ctx, g.part(x, { ...ctx, env }));
+      out.line(`if (${seen}.has(${image})) return false;\n${seen}.add(${image});`);
+    }
+  }
+}
+
+/** One loop in the generated code. */
+class Sieve {
+  room: number;
+  private readonly g: Gen;
+  /** The context of the loop's formula. */
+  private readonly ctx: Ctx;
+  private readonly stages: readonly Stage[];
+  /** The slots that the tests read. */
+  private readonly slots: readonly { readonly sym: VarSym; readonly mode: Mode }[];
+  private readSlots: (() => readonly number[]) | undefined;
+
+  constructor(g: Gen, ctx: Ctx, stages: readonly Stage[], { variables, isPrimed }: Inputs) {
+    this.g = g;
+    this.ctx = ctx;
+    this.stages = stages;
+    this.room = g.thresholds.keptCandidates;
+    const modes = ({ index }: VarSym): readonly (Mode | undefined)[] => [
+      ctx.mode === 'S' || ctx.frozen ? ctx.mode : undefined,
+      ctx.frozen ? (isPrimed ? 'T' : undefined) : ctx.assigned.get(index),
+    ];
+    this.slots = g.model.module.variables
+      .filter(({ index }) => variables.has(index))
+      .flatMap((sym) => modes(sym).flatMap((mode) => (mode === undefined ? [] : [{ sym, mode }])));
+  }
+
+  cursor(set: number): Cursor {
+    const { heap } = this.g;
+    const source = heap.cursor(set);
+    return heap.sizeBound(set) > firstBatch(heap) && Heap.canDiscardElements(heap, set)
+      ? new BatchedCursor(heap, source, this)
+      : source;
+  }
+
+  /** @param values of the names that the tests use */
+  start(cursor: BatchedCursor, ...values: readonly number[]): void {
+    const { g } = this;
+    this.readSlots ??= this.reader();
+    const state = this.readSlots();
+    // A deferred value would run code of the main program.
+    if ([...values, ...state].some((value) => Heap.isDeferred(g.heap, value))) return;
+    const layout = plainLayout(g.model.module);
+    // The constants of the tests are evaluated here, so that the batches need not repeat that.
+    this.compile(g.fork(g.model, layout), values, state);
+    cursor.start((batch) => {
+      attempt(g.model, () => batch(this.compile(g.transientFork(layout), values, state)));
+    });
+  }
+
+  /** Most loops never get here, so the main program has no code for this. */
+  private reader(): () => readonly number[] {
+    const { frozen, assigned } = this.ctx;
+    const g = this.g.fork();
+    stateCode(g, this.g.buffers);
+    const root = g.root('S', frozen, assigned);
+    const values = this.slots.map(
+      ({ sym, mode }) => readVariable(g, sym, { ...root, mode }, sym.loc).js,
+    );
+    return linked(link(g, `${root.block.out}\nreturn [${values.join(', ')}];`, () => {}).run);
+  }
+
+  private compile(g: Gen, values: readonly number[], state: readonly number[]): Test {
+    const { mode, frozen, assigned, initial } = this.ctx;
+    const buffers = stateCode(g);
+    const root: Ctx = { ...g.root(mode, frozen, assigned), ...(initial && { initial }) };
+    const batch: Batch = { g, root, values, bindings: new Map() };
+    // The closures are declared before the function, so that they can keep their values.
+    for (const { tests } of this.stages) for (const { env } of tests) env(batch);
+    const test = g.lambda(root, [CANDIDATE], (ctx) => {
+      for (const stage of this.stages) stageCode(stage, batch, ctx);
+      return 'true';
+    });
+    for (const [i, { sym, mode: buffer }] of this.slots.entries()) {
+      const slots = buffer === 'S' ? buffers.currentSlots : buffers.nextSlots;
+      slots[g.layout.base[sym.index] ?? -1] = state[i] ?? NONE;
+    }
+    return linked<() => Test>(link(g, `${root.block.out}\nreturn ${test};`, () => {}).run)();
+  }
 }
 
 /** The parts of a loop over the wanted elements of a lazy set. */
@@ -252,42 +287,23 @@ interface Sieved {
 export function sieved(g: Gen, wanted: Wanted, { isInput, path }: Ctx): Sieved | undefined {
   // Guard coverage counts every round.
   if (isInput === true || path !== undefined) return undefined;
-  const test = testOf(g, wanted);
   const inputs = new Inputs(g);
-  const bind = test && inputs.around(test, wanted.ctx.env, [wanted.sym]);
-  if (test === undefined || bind === undefined) return undefined;
-  const { module } = g.model;
-  const variables = module.variables.filter(({ index }) => inputs.variables.has(index));
-
-  const compile: Compile = (values, isKept) => {
-    const layout = plainLayout(module);
-    const inner = isKept ? g.fork(g.model, layout) : g.transientFork(layout);
-    const buffers = stateCode(inner);
-    const root = inner.root('S', true);
-    const ctx = inner.bind({ ...root, env: bind(inner, root, values) }, wanted.sym, id('p0'));
-    const result = inner.bool(test, ctx);
-    const body = `return (p0) => {\n${ctx.block.out}\nreturn ${result};\n};`;
-    const row = new Int32Array(buffers.currentSlots.length);
-    for (const [i, { index }] of variables.entries())
-      row[layout.base[index] ?? -1] = values[inputs.names.length + i] ?? NONE;
-    return linkSeparately<[], (candidate: number) => boolean>(inner, [], body)(row);
-  };
+  const stages = stagesOf(wanted, inputs);
+  if (stages.length === 0) return undefined;
+  const maker = g.ref('sieve', new Sieve(g, wanted.ctx, stages, inputs));
 
   const begin = (cursor: string, ctx: Ctx): void => {
     const { mode } = wanted.ctx;
     const cold: Ctx = { ...g.branch(ctx), mode, tabulating: true, isInput: true };
-    const values = [
-      ...inputs.names.map(({ x, env }) => g.tmpJs(cold, g.any(x, { ...cold, env }))),
-      ...variables.map((sym) => g.tmpJs(cold, g.any({ k: 'ref', sym, loc: sym.loc }, cold))),
-    ];
+    const values = inputs.names.map(({ x, env }) => g.tmpJs(cold, g.any(x, { ...cold, env })));
     const site = g.ref('site', new CacheSite(g.model, 0, 0));
     // The reads of this evaluation depend on how full the heap is, so no cache may record them.
     const giveUp = g.buffers === undefined ? '' : 'if (L.isOn) L.giveUp(); ';
     ctx.block.out.enclose(
-      `if (${cursor}.isDue) { ${giveUp}${site}.begin(); try {`,
+      `if (${cursor}.isDue === true) { ${giveUp}${site}.begin(); try {`,
       cold,
-      `${cursor}.start(${values.join(', ')});\n} catch (error) { ${site}.abandon(error); } finally { ${site}.end(); } }`,
+      `${maker}.start(${[cursor, ...values].join(', ')});\n} catch (error) { ${site}.abandon(error); } finally { ${site}.end(); } }`,
     );
   };
-  return { maker: g.ref('sieve', new Sieve(g, compile)), begin };
+  return { maker, begin };
 }

@@ -4,8 +4,8 @@
  * reads nothing else that changed.
  */
 import type { Expr, ExprOf } from '../../semantics/ir.ts';
-import type { Wanted } from '../collections/filter.ts';
 import { bindElement, forEach, memberOf, overSegment } from '../collections/sets.ts';
+import type { Wanted } from '../collections/wanted.ts';
 import { anyChanged } from '../generator/arguments.ts';
 import type { Code, Ctx } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';

@@ -4,6 +4,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SEED } from '../../../seed.ts';
+import { randomCandidateSpecification } from './candidates.ts';
 import { isListedRefusal, Subject } from './compare-specs.ts';
 import { randomLoopSpecification } from './loops.ts';
 import { randomMessageSpecification } from './messages.ts';
@@ -103,6 +104,13 @@ const ROWS: readonly Row[] = [
     runs: 80,
     generate: randomSpelledSpecification,
     atLeast: { ok: 40, error: 2, 'searches with hits by value': 50 },
+  },
+  {
+    name: 'loops that reject most candidates',
+    modes: [modes.atRealThresholds, modes.oneThread],
+    runs: 80,
+    generate: randomCandidateSpecification,
+    atLeast: { ok: 30, safety: 1, error: 5 },
   },
 ];
 
