@@ -43,6 +43,8 @@ export interface AuditSummary {
   readonly confirmed?: boolean;
   /** The states in which a SYMMETRY was tested, if there is one. */
   readonly permuted?: number;
+  /** Set if a SYMMETRY needed no test, because no formula can tell its values apart. */
+  readonly symmetricByForm?: true;
 }
 
 export function mergeAudits(audits: readonly AuditSummary[]): AuditSummary {
@@ -54,6 +56,7 @@ export function mergeAudits(audits: readonly AuditSummary[]): AuditSummary {
     states: audits.reduce((sum, { states }) => sum + states, 0),
     unevaluated: [...unevaluated.values()],
     ...(permuted.length > 0 && { permuted: permuted.reduce((sum, states) => sum + states) }),
+    ...(audits.some((audit) => audit.symmetricByForm) && { symmetricByForm: true }),
   };
 }
 

@@ -13,7 +13,9 @@
  *   apart is harmless.
  * - The initial predicate may be asymmetric, because the search generates all initial states.
  *
- * With `--audit all`, every permutation of every state is tested, which proves the reduction right.
+ * The sample leaves out the invariants that are symmetric by their form (symmetric-form.ts), and is
+ * not needed if all formulas are. With `--audit all`, every formula is tested in every permutation
+ * of every state, which proves the reduction right.
  *
  * Tests: test/conformance/checker/explore/symmetry-audit.test.ts plants each kind of asymmetry.
  */
@@ -25,6 +27,7 @@ import { hasEffects, usesChanceOrClock } from '../compile/analysis/analysis.ts';
 import type { Predicate, Program, Sink } from '../compile/program/program.ts';
 import type { Named } from '../semantics/model.ts';
 import type { Permutation } from '../values/heap.ts';
+import { SymmetricForm } from './symmetric-form.ts';
 import type { Canonical } from './symmetry.ts';
 
 /**
@@ -82,6 +85,9 @@ export class SymmetryAudit {
   private readonly permutations: readonly Permutation[];
   private readonly isExhaustive: boolean;
   private readonly isRepeatable: boolean;
+  /** The invariants that have to be tested. */
+  private readonly invariants: readonly Predicate[];
+  private readonly holdsByForm: boolean;
   private work = 0;
   private turn = 0;
 
@@ -97,9 +103,18 @@ export class SymmetryAudit {
     this.isExhaustive = isExhaustive;
     this.isRepeatable = !usesChanceOrClock(program.model) && !hasEffects(program.model);
     this.sample = new Sample(program.instances, ALLOWANCE);
+
+    const form = new SymmetricForm(program, permutations);
+    const needsTest = ({ x }: Named): boolean => isExhaustive || !form.holdsOf(x);
+    const { next, view } = program.model;
+    const { constraints, actionConstraints, impliedActions } = program;
+    const others = [next ?? [], view ?? [], constraints, actionConstraints, impliedActions].flat();
+    this.invariants = program.invariants.filter(needsTest);
+    this.holdsByForm = this.invariants.length === 0 && !others.some(needsTest);
   }
 
   get summary(): AuditSummary {
+    if (this.holdsByForm) return { states: 0, unevaluated: [], symmetricByForm: true };
     const skipped = { name: `SYMMETRY ${this.symmetry.name}`, reason: 'chance, the clock or I/O' };
     return this.isRepeatable
       ? { states: 0, unevaluated: [], permuted: this.states }
@@ -108,7 +123,7 @@ export class SymmetryAudit {
 
   /** Whether to test the state whose steps `sample` has just seen. */
   wants(level: number, generated: number): boolean {
-    if (!this.isRepeatable) return false;
+    if (this.holdsByForm || !this.isRepeatable) return false;
     return this.isExhaustive || this.sample.includes(level, generated, this.work);
   }
 
@@ -162,7 +177,7 @@ export class SymmetryAudit {
   private outlook(values: readonly number[], canonical: Canonical): Outlook {
     const { program } = this;
     const { sink } = program.state;
-    const observer = new OutlookSink(program, canonical);
+    const observer = new OutlookSink(program, this.invariants, canonical);
     program.setSink(observer);
     try {
       program.uncounted(() => program.model.run.aside(() => observer.evaluate(values)));
@@ -243,10 +258,12 @@ class OutlookSink implements Sink {
     enabled: -1,
   };
   private readonly program: Program;
+  private readonly invariants: readonly Predicate[];
   private readonly canonical: Canonical;
 
-  constructor(program: Program, canonical: Canonical) {
+  constructor(program: Program, invariants: readonly Predicate[], canonical: Canonical) {
     this.program = program;
+    this.invariants = invariants;
     this.canonical = canonical;
   }
 
@@ -257,7 +274,7 @@ class OutlookSink implements Sink {
     const a = program.hashA();
     const b = program.hashB();
     this.judge('constraint', program.constraints);
-    this.judge('invariant', program.invariants);
+    this.judge('invariant', this.invariants);
     this.outlook.identity = this.classOfNext();
     program.advance(a, b);
     // The search expands no state in which one of these is false.
@@ -279,7 +296,7 @@ class OutlookSink implements Sink {
     else {
       outlook.cutOff.set(nth(program.instances, action).name, cut.name);
       // A state outside the constraints is checked, but never sampled.
-      this.judge('invariant', program.invariants);
+      this.judge('invariant', this.invariants);
     }
     this.judge('action property', program.impliedActions);
   }

@@ -70,7 +70,7 @@ export function auditFact(...runs: readonly (AuditSummary | undefined)[]): Fact 
   const audits = runs.filter((audit) => audit !== undefined);
   if (audits.length === 0) return fact('Audited', 'nothing');
 
-  const { states, unevaluated: open, permuted } = mergeAudits(audits);
+  const { states, unevaluated: open, permuted, symmetricByForm } = mergeAudits(audits);
   const confirmed = runs.length === 1 && runs[0]?.confirmed ? ' and the counterexample' : '';
   const named = open.slice(0, MAX_UNEVALUATED).map(({ name, reason }) => `${name} (${reason})`);
   const more = open.length > named.length ? ` and ${open.length - named.length} more` : '';
@@ -78,6 +78,9 @@ export function auditFact(...runs: readonly (AuditSummary | undefined)[]): Fact 
     'Audited',
     `${counted(states, 'state')}${confirmed}, by a second interpreter`,
     permuted !== undefined && `the symmetry, in ${counted(permuted, 'state')}`,
+    permuted === undefined &&
+      symmetricByForm === true &&
+      'the symmetry, which no formula can break',
     open.length > 0 && `could not evaluate ${named.join(', ')}${more}`,
   );
 }

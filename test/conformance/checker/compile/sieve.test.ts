@@ -57,7 +57,7 @@ describe('a loop keeps few of the candidates that it rejects, and gives the same
     String.raw`x' \in SUBSET S /\ Size(x') = k'`,
     String.raw`(x' \subseteq S \/ x' = {0}) /\ Size(x') > 0 /\ (Size(x') = k \/ x' = S)`,
     String.raw`\E t \in SUBSET S : Pick(x, t)`,
-    String.raw`LET Mine == Size(x) IN \E t \in SUBSET S : x' = t /\ Mine' = Mine + k`,
+    String.raw`LET Mine == Size(x) IN \E t \in SUBSET S : x' = t /\ Mine' = Mine + 10 + k`,
     // An error comes only at one late candidate.
     String.raw`x' = {t \in SUBSET S : 1 \div (Size(t) - 12) > 1}`,
   ])('%s', (formula) => {

@@ -119,7 +119,8 @@ describe('a SYMMETRY that hides nothing', () => {
       `${NEXT}One == x = [n \\in Node |-> IF n = Last THEN 1 ELSE 0]`,
       '',
     );
-    const result = checkModel(loaded(body, cfg.replace('INIT Init', 'INIT One')).model);
+    const { model } = loaded(body, cfg.replace('INIT Init', 'INIT One'));
+    const result = checkModel(model, { audit: 'all' });
     expect(result).toMatchObject({ verdict: 'ok', audit: { permuted: result.distinct } });
   });
 
@@ -147,14 +148,55 @@ describe('a SYMMETRY that hides nothing', () => {
   });
 });
 
+describe('the form of a model', () => {
+  const auditOf = (formula: string) =>
+    check(
+      String.raw`Max(S) == CHOOSE i \in S : \A j \in S : i >= j
+Any2(S, T) == CHOOSE i \in S : \A j \in T : i >= j
+Apply(F(_), v) == F(v)
+First(S) == CHOOSE n \in S : TRUE
+RECURSIVE Down(_), Up(_)
+Down(i) == IF i = 0 THEN Last ELSE Up(i - 1)
+Up(i) == Down(i)
+Next == Count /\ (TRUE \/ ${formula})`,
+      '',
+    ).audit;
+
+  it.each([
+    String.raw`\A n \in {a, b, c} : x[n] < 9`,
+    String.raw`Max({x[n] : n \in Node}) > 0`,
+    String.raw`\E n \in Node : (CHOOSE i \in 0 .. 9 : x[n] <= i) > 0`,
+    'LET unused == x[Last] IN x = x',
+  ])('needs no sample with %s', (formula) => {
+    expect(auditOf(formula)).toMatchObject({ symmetricByForm: true });
+    expect(auditOf(formula)?.permuted).toBeUndefined();
+  });
+
+  it.each([
+    'x[a] > 0',
+    String.raw`\A n \in {a, b} : x[n] < 9`,
+    String.raw`x \in [Node \ {Last} -> Nat]`,
+    'x[First(Node)] > 0',
+    'x[Apply(First, DOMAIN x)] > 0',
+    String.raw`x[Apply(LAMBDA S : CHOOSE n \in S : TRUE, DOMAIN x)] > 0`,
+    'x[Any2(DOMAIN x, {})] > 0',
+    String.raw`\E n \in Node : x[Up(x[n])] > 0`,
+    String.raw`\E n \in Node : ToString(n) = "a" /\ x[n] > 0`,
+    String.raw`ENABLED (x' = [x EXCEPT ![b] = 0])`,
+  ])('needs a sample with %s', (formula) => {
+    expect(auditOf(formula)?.permuted).toBeGreaterThan(0);
+  });
+});
+
 describe('the sample of a large search', () => {
   const large = (definitions: string, lines: string, options?: CheckOptions) =>
     checkModel(loaded(...counters(definitions, lines, 60)).model, options);
 
   it('is small, and the same in every run', () => {
-    const { distinct, audit } = large(NEXT, '');
+    const definitions = 'Next == Count /\\ Sum >= 0';
+    const { distinct, audit } = large(definitions, '');
     expect(audit?.permuted).toBeLessThan(distinct / 50);
-    expect(large(NEXT, '').audit).toEqual(audit);
+    expect(large(definitions, '').audit).toEqual(audit);
   });
 
   it('has the first state in which an action takes a step', () => {
