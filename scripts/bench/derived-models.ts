@@ -1,26 +1,44 @@
 /** Models that are measured with changed bounds. */
 
+export const GROUPS = [
+  'untouched',
+  'tuned',
+  'industrial',
+  'long',
+  'public',
+  'vanlightly',
+  'ours',
+  'workers',
+  'temporal',
+  'growth',
+] as const;
+export type Group = (typeof GROUPS)[number];
+
 export type Edit = readonly [pattern: RegExp, replacement: string];
 
 export interface Derived {
-  readonly group: 'industrial' | 'long' | 'vanlightly' | 'workers' | 'temporal' | 'growth';
+  readonly group: Group;
   readonly name: string;
   /** The path without `.tla`. */
   readonly module: string;
   /** The configuration beside the module, if it has another name. */
   readonly config?: string;
+  /** The text of the configuration, if the repository has none. */
+  readonly configuration?: string;
+  /** TLA+ that the configuration needs. It goes into a module that extends this one. */
+  readonly definitions?: string;
   /** The changes to the configuration. */
   readonly edits: readonly Edit[];
   readonly moduleEdits?: readonly Edit[];
 }
 
-const set = (constant: string, value: number): Edit => [
+export const set = (constant: string, value: number): Edit => [
   new RegExp(`(?<=${constant} += )\\d+`),
   String(value),
 ];
-const without = (keyword: string): Edit => [new RegExp(`^${keyword}\\s+\\w+`, 'm'), ''];
+export const without = (keyword: string): Edit => [new RegExp(`^${keyword}\\s+\\w+`, 'm'), ''];
 /** A behaviour that reaches a model's bounds may end in a deadlock. */
-const MAY_END: Edit = [/$/, '\nCHECK_DEADLOCK FALSE\n'];
+export const MAY_END: Edit = [/$/, '\nCHECK_DEADLOCK FALSE\n'];
 
 const RAFT = 'standard-raft/Raft';
 const SMALL_RAFT: readonly Edit[] = [

@@ -2,7 +2,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { manifestLibraries } from '../../conformance/runner/project/manifest.ts';
-import type { Group, Task } from './models.ts';
+import type { Group } from './derived-models.ts';
+import type { Task } from './models.ts';
 import { type Cost, type Ended, runProcess } from './process.ts';
 
 /** The counts that an engine reports. */
@@ -59,6 +60,8 @@ export const ENGINES: readonly string[] = Object.keys(MAKERS);
 
 /** The engines that run each group of models. */
 const ENGINES_OF: Readonly<Record<Group, readonly string[]>> = {
+  untouched: [OURS, THEIRS, PEER],
+  tuned: [OURS, THEIRS, PEER],
   industrial: [OURS, THEIRS, PEER],
   long: [OURS, THEIRS, PEER],
   public: [OURS, THEIRS, PEER],

@@ -8,24 +8,15 @@ import { fileURLToPath } from 'node:url';
 import {
   type Derived,
   type Edit,
+  GROUPS,
+  type Group,
   INDUSTRIAL,
   PROGRESS,
   TEMPORAL,
   VANLIGHTLY,
 } from './derived-models.ts';
+import { TUNED, UNTOUCHED } from './later-models.ts';
 import { LONG, type PublicModel, SHORT } from './public-models.ts';
-
-export const GROUPS = [
-  'industrial',
-  'long',
-  'public',
-  'vanlightly',
-  'ours',
-  'workers',
-  'temporal',
-  'growth',
-] as const;
-export type Group = (typeof GROUPS)[number];
 
 export interface Task {
   readonly group: Group;
@@ -47,7 +38,7 @@ export interface Clones {
   readonly examples: string | undefined;
   /** https://github.com/Vanlightly/raft-tlaplus */
   readonly vanlightly: string | undefined;
-  /** The folder that contains the clones of `INDUSTRIAL`. */
+  /** The folder that contains the clones of `INDUSTRIAL`, `TUNED` and `UNTOUCHED`. */
   readonly industrial?: string | undefined;
 }
 
@@ -82,7 +73,9 @@ export function tasks(
         )),
     ...(industrial === undefined
       ? []
-      : INDUSTRIAL.flatMap((model) => derivedTasks(model, industrial, scratch))),
+      : [...UNTOUCHED, ...TUNED, ...INDUSTRIAL].flatMap((model) =>
+          derivedTasks(model, industrial, scratch),
+        )),
     ...OWN,
     ...derivedTasks(PROGRESS, join(repository, 'spec'), scratch),
   ];
@@ -139,16 +132,19 @@ const SIZES: readonly number[] = [150_000, 1_500_000];
  * Edits a copy of the model's folder. An unchanged module is read in place, because its manifest
  * may name libraries beside the folder.
  */
-function derivedTasks(
-  { group, name, module, config = basename(module), edits, moduleEdits = [] }: Derived,
-  clone: string,
-  scratch: string,
-): readonly Task[] {
+function derivedTasks(model: Derived, clone: string, scratch: string): readonly Task[] {
+  const { group, name, module, config = basename(module), edits, moduleEdits = [] } = model;
   const folder = join(scratch, group, name.replace(/\W+/g, '_'));
   cpSync(dirname(join(clone, module)), folder, { recursive: true });
-  const spec = `${moduleEdits.length === 0 ? join(clone, module) : join(folder, basename(module))}.tla`;
+  let spec = `${moduleEdits.length === 0 ? join(clone, module) : join(folder, basename(module))}.tla`;
+  edit(spec, moduleEdits);
+  if (model.definitions !== undefined) {
+    spec = join(folder, 'Bounded.tla');
+    const head = `---- MODULE Bounded ----\nEXTENDS ${basename(module)}`;
+    writeFileSync(spec, `${head}\n${model.definitions}\n====\n`);
+  }
   const task = { group, name, spec, cfg: join(folder, `${config}.cfg`) };
-  edit(task.spec, moduleEdits);
+  if (model.configuration !== undefined) writeFileSync(task.cfg, model.configuration);
   edit(task.cfg, edits);
   return group === 'growth'
     ? SIZES.map((maxStates) => ({

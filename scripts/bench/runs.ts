@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { messageOf } from '../../conformance/support/text/message.ts';
+import type { Group } from './derived-models.ts';
 import { type Engine, enginesOf, type Outcome } from './engines.ts';
-import type { Group, Task } from './models.ts';
+import type { Task } from './models.ts';
 
 /** Runs the engines in turn, and saves each result so that a long benchmark can resume. */
 

@@ -1,7 +1,9 @@
 /** The tables of docs/reference/benchmarks.md, made from the runs. */
 import { readFileSync, writeFileSync } from 'node:fs';
+
+import type { Group } from './derived-models.ts';
 import { enginesOf, OURS, PEER, THEIRS, TWO_WORKERS } from './engines.ts';
-import type { Group, Task } from './models.ts';
+import type { Task } from './models.ts';
 import { type Figures, figuresOf, type Measured, median, type Run } from './runs.ts';
 
 /** One model's figures by engine. */
@@ -43,7 +45,11 @@ export function figuresText(tasks: readonly Task[], { runs, conditions }: Measur
   const sections = [
     ['Conditions', [...conditions, commits].map((line) => `- ${line}`).join('\n')],
     ['Summary of the public models', summaryTable(tasks, lines)],
-    ['Each model', speedTable(of('industrial', 'public', 'vanlightly', 'ours'))],
+    ['Models that were never profiled', speedTable(of('untouched'))],
+    [
+      'Models that were tuned on',
+      speedTable(of('tuned', 'industrial', 'public', 'vanlightly', 'ours')),
+    ],
     ['Long runs', speedTable(of('long'))],
     ['Two workers', workersTable(of('workers'))],
     ['Temporal properties', workersTable(of('temporal'))],

@@ -239,7 +239,7 @@ describe('the tables', () => {
       run(TWO_WORKERS, 5, big),
     ];
     const page = text([task('Ring'), { ...task('Big'), group: 'workers' }], runs);
-    expect(rowOf(page, 'Each model')).toEqual([
+    expect(rowOf(page, 'Models that were tuned on')).toEqual([
       'Ring',
       '1,000',
       '3.00',
