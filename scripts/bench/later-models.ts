@@ -1,7 +1,7 @@
 /**
  * Public models that were chosen after the checker had been tuned on the industrial ones. Their
- * bounds make TLC take at least five seconds. Five of them were set aside before any was timed. They
- * must never be profiled, so that their figures predict the speed on a user's model.
+ * bounds make TLC take at least five seconds. Five of them were set aside before any was timed.
+ * They must never be profiled, so that their figures predict the speed on a user's model.
  */
 import { type Derived, MAY_END, set, without } from './derived-models.ts';
 
