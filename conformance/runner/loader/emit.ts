@@ -7,6 +7,7 @@ import { loadCompiler, rejectSyntaxErrors } from './compiler.ts';
 import { optionsFor, type Settings, settingsOf } from './emit-options.ts';
 import type { Format } from './file-kinds.ts';
 import type { Lookups } from './lookups.ts';
+import { inlinesByInference } from './outline.ts';
 import { Programs, type Recorded } from './program.ts';
 import type { Resolver } from './resolve.ts';
 import { someNode } from './syntax.ts';
@@ -65,8 +66,11 @@ export class Emitter {
     if (options.noResolve === true) return { ...outputOf(program, file), format, lookups: [] };
 
     const [config] = this.configs.of(file);
-    if (config === undefined || !usesUnknownGlobal(program, file))
-      return { ...outputOf(program, file), format, lookups };
+    if (config === undefined || !usesUnknownGlobal(program, file)) {
+      const output = outputOf(program, file);
+      const isInferred = inlinesByInference(program.getTypeChecker(), sourceIn(program, file));
+      return { ...output, format, lookups: isInferred ? undefined : lookups };
+    }
     const whole = this.programs.create(file, text, options, filesOf(config.path));
     return { ...outputOf(whole.program, file), format, lookups: undefined };
   }

@@ -6,9 +6,12 @@ import { realpathSync } from 'node:fs';
 import type { ModuleResolutionHost } from 'typescript';
 import { attempt, getOrCompute } from '../../support/index.ts';
 import { isRegularFile, readTextFile, sha256 } from '../../support/index-node.ts';
+import type { ModuleCache } from './module-cache.ts';
+import { outlineDigest } from './outline.ts';
 
+/** `outline` gives a module's text too, but only a change of its outline changes the digest. */
 export type Question =
-  | readonly [kind: 'text' | 'file' | 'real' | 'module', path: string]
+  | readonly [kind: 'text' | 'outline' | 'file' | 'real' | 'module', path: string]
   | readonly [kind: 'import' | 'require', from: string, specifier: string];
 
 /** Questions, each with a digest of its answer. */
@@ -38,10 +41,12 @@ interface Answer {
 /** Answers each question once, so it does not notice later edits. */
 export class Answers {
   private readonly modules: Modules;
+  private readonly cache: ModuleCache;
   private readonly known: Map<string, Answer> = new Map();
 
-  constructor(modules: Modules) {
+  constructor(modules: Modules, cache: ModuleCache) {
     this.modules = modules;
+    this.cache = cache;
   }
 
   isCurrent(lookups: Lookups): boolean {
@@ -69,7 +74,10 @@ export class Answers {
   private answer(question: Question): Answer {
     return getOrCompute(this.known, JSON.stringify(question), () => {
       const value = attempt(() => this.lookUp(question));
-      return { value, digest: value === undefined ? '' : sha256(value) };
+      if (value === undefined) return { value, digest: '' };
+      const [kind, path] = question;
+      const digest = kind === 'outline' ? outlineDigest(path, value, this.cache) : sha256(value);
+      return { value, digest };
     });
   }
 
@@ -77,6 +85,7 @@ export class Answers {
     const [kind, path] = question;
     switch (question[0]) {
       case 'text':
+      case 'outline':
         return readTextFile(path);
       case 'file':
         return isRegularFile(path) ? path : undefined;

@@ -54,7 +54,9 @@ export class Programs {
       ...recorder.host,
       jsDocParsingMode: ts.JSDocParsingMode.ParseNone,
       getSourceFile: (path, version) => {
-        const onDisk = recorder.ask('text', path);
+        // The metadata of decorators may contain inferred types.
+        const isWhole = options.emitDecoratorMetadata === true || /\.d\.[cm]?ts$/.test(path);
+        const onDisk = recorder.ask(isWhole ? 'text' : 'outline', path);
         const content = path === file.replaceAll('\\', '/') ? text : onDisk;
         if (content === undefined) return undefined;
         const key = JSON.stringify([path, options]);

@@ -72,7 +72,7 @@ function isInPackageOf(specifier: string, file: string): boolean {
 export class Resolver implements Modules {
   readonly configs: Tsconfigs;
   readonly builds: Builds;
-  readonly answers: Answers = new Answers(this);
+  readonly answers: Answers;
   readonly typescript: TypeScriptResolver;
   private readonly root: string;
   private readonly targets: Map<string, string> = new Map();
@@ -82,6 +82,7 @@ export class Resolver implements Modules {
     this.root = root;
     this.configs = new Tsconfigs(resolve(root));
     this.builds = new Builds(this.configs);
+    this.answers = new Answers(this, cache);
     this.typescript = new TypeScriptResolver(this.answers, cache);
   }
 

@@ -57,6 +57,51 @@ test.each([
   expect(compile()).toContain('"new"');
 });
 
+test('an edit inside a function does not compile the modules that import it again', () => {
+  const withBody = (body: string): Record<string, string> => ({
+    'limit/index.ts': `${limit('old')}\nexport class Pool { size() { ${body} } }`,
+  });
+  folder.write(withBody('return 1;'));
+  compile();
+  const emit = vi.spyOn(Emitter.prototype, 'emit');
+  folder.write(withBody('return 20;'));
+  expect(compile()).toContain('"old"');
+  expect(emit).not.toHaveBeenCalled();
+});
+
+test.each([
+  'import { chosen } from "./choice";\nexport const top = chosen().Limit.Top;',
+  'import * as choice from "./choice";\nexport const top = choice.result.Limit["Top"];',
+])('a constant is inlined again if a function decides its enum: %s', (main) => {
+  const choosing = (name: string): Record<string, string> => ({
+    'choice.ts': `import * as first from 'limit';
+      import * as second from './other';
+      export function chosen() { return ${name}; }
+      export const result = chosen();`,
+  });
+  folder.write({ 'main.ts': main, ...choosing('first') });
+  expect(compile()).toContain('"old"');
+  folder.write(choosing('second'));
+  expect(compile()).toContain('"new"');
+});
+
+test('a module is compiled again if a function decides the metadata of its decorators', () => {
+  const returning = (value: string): Record<string, string> => ({
+    'other.ts': `function make() { return ${value}; }\nexport type Made = ReturnType<typeof make>;`,
+  });
+  folder.write({
+    'base.json':
+      '{ "compilerOptions": { "experimentalDecorators": true, "emitDecoratorMetadata": true } }',
+    'main.ts': `import type { Made } from './other';
+      const note = (...all: unknown[]) => {};
+      export class Row { @note field?: Made }`,
+    ...returning('1'),
+  });
+  expect(compile()).toContain('Number');
+  folder.write(returning('"one"'));
+  expect(compile()).toContain('String');
+});
+
 test('a module is compiled again if its cached file is damaged', () => {
   compile();
   for (const file of readdirSync(join(folder.path, CACHE)).map((name) => join(CACHE, name)))
