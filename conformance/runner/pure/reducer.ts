@@ -7,7 +7,15 @@ import { suggestion } from '../compare/misfit.ts';
 import { Recent } from '../compare/recent.ts';
 import type { AnyReducerOptions } from './options.ts';
 import type { Setting } from './setting.ts';
-import { FACTS, type Input, isObject, type System, typeOf, valueText } from './system.ts';
+import {
+  FACTS,
+  type Facts,
+  type Input,
+  isObject,
+  type System,
+  typeOf,
+  valueText,
+} from './system.ts';
 
 export class Reducer implements System {
   readonly readsState: boolean;
@@ -66,13 +74,29 @@ export class Reducer implements System {
         `events lists ${valueText(event)}, which has no handler${suggestion(type, Object.keys(handlers))}`,
       );
 
-    const { type: _, ...fields } = isObject(event) ? event : { type, event };
+    // `events` may list new objects in each state, and spreads here took a fifth of such a check.
+    const input: Record<PropertyKey, unknown> = {};
+    const fields: Readonly<Record<string, unknown>> = isObject(event) ? event : { event };
+    const names = Object.keys(fields).filter((name) => name !== 'type');
+    for (const name of names) input[name] = fields[name];
     const text = (): string =>
       handlers === undefined
         ? valueText(event)
-        : callText(type, Object.values(fields).map(valueText));
-    const facts = { cause: 'event', node: undefined, event, kind: type, text } as const;
-    return { ...fields, type, [FACTS]: { ...facts, steps: steps?.(event) } };
+        : callText(
+            type,
+            names.map((name) => valueText(input[name])),
+          );
+    const facts: Facts = {
+      cause: 'event',
+      node: undefined,
+      event,
+      kind: type,
+      text,
+      steps: steps?.(event),
+    };
+    input.type = type;
+    input[FACTS] = facts;
+    return typedAs(input);
   }
 
   next(state: unknown, input: Input): unknown {
