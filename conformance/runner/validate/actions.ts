@@ -23,7 +23,7 @@ import {
   usageError,
   withoutProperties,
 } from '../../checker/index.ts';
-import { getOrCompute, groupBy } from '../../support/index.ts';
+import { getOrCompute, groupBy, once } from '../../support/index.ts';
 import type { Fields, Json } from '../adapters/contract/contract.ts';
 import { type Branch, branchesOf, namesOf, passedAs, primedIn } from './branches.ts';
 import { Choices, chosenNames } from './choices.ts';
@@ -88,6 +88,12 @@ export class Actions {
   private readonly branches: readonly Branch[];
   private readonly primed: Map<Branch, ReturnType<typeof primedIn>> = new Map();
   private readonly programs: Map<string, Program> = new Map();
+  private readonly start: () => Program = once(() =>
+    compileProgram(
+      { ...withoutProperties(this.model), next: undefined },
+      plainLayout(this.model.module),
+    ),
+  );
 
   constructor(model: Model) {
     const { next } = model;
@@ -136,10 +142,7 @@ export class Actions {
 
   /** Returns the initial states, or more than `limit` of them. */
   initial(limit: number): readonly State[] {
-    const program = compileProgram(
-      { ...withoutProperties(this.model), next: undefined },
-      plainLayout(this.model.module),
-    );
+    const program = this.start();
     const found: State[] = [];
     initUpTo(program, limit, {
       action: -1,

@@ -1,6 +1,6 @@
 /**
  * Finds the steps of an unchanged specification that fit a line of an ordinary log. Each pass over
- * the logs has its own evaluator.
+ * the logs has its own evaluator, and passes with the same files share the compiled actions.
  */
 import { K_SET, shownError, TlaError, unpackValues, ValuePacker } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
@@ -28,6 +28,17 @@ export interface EvaluatorOptions
  */
 const GARBAGE_BYTES = 2 ** 28;
 const MAX_HARMLESS = 100_000;
+
+type Loaded = readonly [Actions, Checks];
+
+/** Compiling a specification takes longer than checking a short log. */
+const latest: WeakMap<SpecificationFiles, Loaded> = new WeakMap();
+
+/** A property's error belongs to the log that caused it, and a large heap should be freed. */
+function isReusable([{ model }, checks]: Loaded): boolean {
+  const share = Math.max(model.heap.count / LIMITS.garbage, model.heap.bytes() / GARBAGE_BYTES);
+  return checks.error === undefined && share < 1 / 8;
+}
 
 export class Evaluator {
   readonly files: SpecificationFiles;
@@ -57,7 +68,8 @@ export class Evaluator {
   constructor(files: SpecificationFiles, options: EvaluatorOptions) {
     this.files = files;
     this.options = options;
-    [this.actions, this.checks] = this.load();
+    const known = latest.get(files);
+    [this.actions, this.checks] = known !== undefined && isReusable(known) ? known : this.load();
     const { model, signatures } = this.actions;
     const start: Signature = { parameters: [], choices: new Map(), isWhole: true };
     this.signatures = signatures;
@@ -226,10 +238,12 @@ export class Evaluator {
     return copyOf;
   }
 
-  private load(): readonly [Actions, Checks] {
+  private load(): Loaded {
     const model = modelOf(this.files, new Set());
     // Every heap must order names alike, because values move between them.
     model.heap.sealNames();
-    return [new Actions(model), new Checks(model, this.files.config)];
+    const loaded = [new Actions(model), new Checks(model, this.files.config)] as const;
+    latest.set(this.files, loaded);
+    return loaded;
   }
 }

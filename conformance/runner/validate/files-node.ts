@@ -31,7 +31,7 @@ import { type Acceptances, fileGaps, gapsOf, separateRunsGap } from './gaps.ts';
 import { commonHeader, isHeader, type Log, ProcessLog } from './log.ts';
 import { OrdinaryLog, type OrdinaryOptions } from './ordinary.ts';
 import type { ValidationResult } from './result.ts';
-import { isTraceModule, Specification } from './specification.ts';
+import { isTraceModule, Specification, type SpecificationFiles } from './specification.ts';
 import { type LogSource, objectLines, parsed } from './text/lines.ts';
 import { Validator } from './validator.ts';
 
@@ -80,14 +80,24 @@ export interface GroupReport extends ValidationResult {
   readonly gaps: readonly Gap[];
 }
 
+/** The jobs of one command have one specification, which each thread reads once. */
+interface SharedFiles {
+  files?: SpecificationFiles;
+}
+
+/** A pool's thread ends with its command. */
+const ofThread: SharedFiles = {};
+
 /** Validates one group, in this thread or in another one. @throws TlaError */
 export async function work(
   job: GroupJob,
   { progress, isStopped }: Omit<JobContext<number>, 'send'>,
+  shared: SharedFiles = ofThread,
 ): Promise<GroupReport> {
   const { cwd, logs, group, config, library } = job;
   const seconds = stopwatch();
-  const files = findSpec(cwd, job.spec, { library, config });
+  shared.files ??= findSpec(cwd, job.spec, { library, config });
+  const { files } = shared;
   const notes = new Set<string>();
   const onNote = (note: string): void => void notes.add(note);
   const reopened = (name: string): LogSource => ({
@@ -346,12 +356,10 @@ async function validateAll(
     );
   }
   const reports: GroupReport[] = [];
-  for (const job of jobs)
-    reports.push(
-      await work(job, {
-        progress: (events) => onProgress(events(), job.group),
-        isStopped: interrupted,
-      }),
-    );
+  const shared: SharedFiles = {};
+  for (const job of jobs) {
+    const progress = (events: () => number): void => onProgress(events(), job.group);
+    reports.push(await work(job, { progress, isStopped: interrupted }, shared));
+  }
   return reports;
 }

@@ -32,6 +32,10 @@ export interface OrdinaryOptions extends PassOptions, InventoryOptions {
   readonly oneBehaviour?: boolean | undefined;
 }
 
+interface Surveyed extends Pick<Inventory, 'skippedLines' | 'uncompared'> {
+  readonly surveyed: ReturnType<typeof outcomeOf>;
+}
+
 const TOO_MANY = `more than ${grouped(MAX_UNCOMPARED)} different fields and messages are not compared; in --skip, * stands for the words that change`;
 
 const WIDTHS = [10, 100, 1000];
@@ -67,27 +71,8 @@ export class OrdinaryLog {
    */
   run(onProgress: (events: number) => boolean = () => false): ValidationResult {
     this.onProgress = onProgress;
-    const { files, logs, options } = this;
-    const [only, ...others] = logs;
-    const isMerged = only === undefined || others.length > 0 || options.merge === true;
-    const evaluator = new Evaluator(files, options);
-    this.warnings = evaluator.actions.model.warnings;
-
-    const inventory = new Inventory(evaluator.mapping, options);
-    const reader = new EventReader(evaluator, options.server, inventory);
-    const onLine = (): void => {
-      if (onProgress(0)) throw new OutOfBounds(INTERRUPTED_CHECK);
-    };
-    const surveyed = outcomeOf(() => {
-      this.streams = isMerged
-        ? surveyOf(logs, reader, options, onLine)
-        : inFileOrder(only, reader, onLine);
-      this.isSurveyed = true;
-      const why = inventory.isFull ? TOO_MANY : whyNotComparable(this.streams, options);
-      if (why !== undefined) throw new OutOfBounds(why);
-    });
-
-    const { skippedLines, uncompared } = inventory;
+    const isMerged = this.logs.length !== 1 || this.options.merge === true;
+    const { surveyed, skippedLines, uncompared } = this.survey(isMerged);
     const { at, ...result } =
       surveyed.verdict === 'explained'
         ? afterSkipped(this.decide(), uncompared, isMerged)
@@ -98,6 +83,30 @@ export class OrdinaryLog {
       remainder: { skippedLines, uncompared, timeGoesBackAt: this.streams.timeGoesBackAt },
       ...(isMerged && this.isSurveyed && { streams: summariesOf(this.streams) }),
     };
+  }
+
+  /** Reads all lines once. Its evaluator must not outlive it, or its heap could never be freed. */
+  private survey(isMerged: boolean): Surveyed {
+    const { files, logs, options, onProgress } = this;
+    const [only] = logs;
+    const evaluator = new Evaluator(files, options);
+    this.warnings = evaluator.actions.model.warnings;
+
+    const inventory = new Inventory(evaluator.mapping, options);
+    const reader = new EventReader(evaluator, options.server, inventory);
+    const onLine = (): void => {
+      if (onProgress(0)) throw new OutOfBounds(INTERRUPTED_CHECK);
+    };
+    const surveyed = outcomeOf(() => {
+      this.streams =
+        isMerged || only === undefined
+          ? surveyOf(logs, reader, options, onLine)
+          : inFileOrder(only, reader, onLine);
+      this.isSurveyed = true;
+      const why = inventory.isFull ? TOO_MANY : whyNotComparable(this.streams, options);
+      if (why !== undefined) throw new OutOfBounds(why);
+    });
+    return { surveyed, skippedLines: inventory.skippedLines, uncompared: inventory.uncompared };
   }
 
   private decide(): ValidationResult {
