@@ -195,11 +195,12 @@ async function runBindingFile(
     );
   const file = realpathSync(resolve(cwd, path));
   const root = dirname(file);
+  const files = request.files?.map((one) => resolve(realpathSync(cwd), one));
   const target = {
     project: {
       root,
       entry: basename(file),
-      isMutated: () => true,
+      isMutated: (source: string) => files?.includes(resolve(root, source)) ?? true,
       isPure: false,
       exportsBindings: true,
     },
@@ -216,7 +217,6 @@ async function runBindingFile(
     code,
     shown: (source: string) => typedPath(realpathSync(cwd), resolve(root, source)),
   };
-  const files = request.files?.map((one) => resolve(realpathSync(cwd), one));
   const result = await runGenerated([target], { ...request, files, choice }, JUDGE, watcher);
   const limited = (result.limited ?? []).map((one) => {
     const binding = native.find((own) => titleOf(own) === one.binding);

@@ -117,15 +117,18 @@ function chosenOf(
 
 /** @throws TlaError `usage` for a file without mutants, which would otherwise seem tested */
 function inFiles(
-  all: readonly GeneratedMutant[],
+  generated: readonly Generated[],
   files: Request['files'],
   root: string,
 ): readonly GeneratedMutant[] {
+  const all = generated.flatMap(({ mutants }) => mutants);
   if (files === undefined) return all;
   const mutated = [...new Set(all.map(({ file }) => file))];
   const missing = files.find((path) => !mutated.some((file) => resolve(root, file) === path));
-  if (missing !== undefined)
-    throw usageError(`${missing} has no mutants; these files have some: ${mutated.join(', ')}`);
+  if (missing !== undefined) {
+    const sources = generated.flatMap(({ sources }) => [...sources.texts.keys()]);
+    throw usageError(`${missing} has no mutants; the code has these files: ${sources.join(', ')}`);
+  }
   return all.filter(({ file }) => files.includes(resolve(root, file)));
 }
 
@@ -244,7 +247,7 @@ export async function runGenerated(
       generated: { ...generated, mutants: withReasons(generated.mutants, target.known) },
     });
   }
-  const all = made.flatMap(({ generated }) => generated.mutants);
+  const all = made.map(({ generated }) => generated);
   const wanted = chosenOf(inFiles(all, request.files, root), request, root);
   const chosen = new Set(shareOf(wanted, request.shard));
   watcher.onSelected(chosen.size);

@@ -101,14 +101,19 @@ const MEGABYTES = 3072;
  * @throws MutationSetupError if the original code fails in a model
  */
 export async function survey(
-  { project, sources, compiler, mutants }: Generated,
+  { project, sources, compiler, mutants: generated }: Generated,
   chosen: (mutant: GeneratedMutant) => boolean,
   stages: readonly (readonly Asked[])[],
   { trustKnown, endsEarly, onKilled, ...options }: SurveyOptions,
 ): Promise<Survey> {
   const { exportsBindings } = project;
+  // Only the chosen mutants get a verdict. The others in their functions show whether the models
+  // run these functions. Shadow calls need the schemata of all files, which also count loops.
+  const chosenFunctions = new Set(generated.filter(chosen).map(functionOf));
+  const mutants = generated.filter(
+    (mutant) => !exportsBindings || chosenFunctions.has(functionOf(mutant)),
+  );
   const { copy, sites, ofMemory } = schemataOf(compiler, sources, mutants, !exportsBindings);
-  // Only the chosen mutants get a verdict. The other mutants show which functions the models run.
   const all = mutants.map((mutant, number): Candidate => ({ mutant, number, met: [], left: [] }));
   const candidates = all.filter(({ mutant }) => chosen(mutant));
   const alive = (): readonly Candidate[] => candidates.filter(({ killed }) => killed === undefined);

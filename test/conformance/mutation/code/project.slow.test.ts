@@ -2,8 +2,9 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
+import { Emitter } from '../../../../conformance/runner/loader/emit.ts';
 import { packageRoot } from '../../../../conformance/runner/project/folder.ts';
 import { Folder } from '../../cli/support.ts';
 import { mutantsOf } from './mutants-of.ts';
@@ -142,6 +143,23 @@ test("mutate --since in a user's project mutates only changed lines and new file
   expect(out).toMatch(/\nScore +50%\n.*\nTESTED +The score reaches the required 50%/s);
   expect(out).toContain('2 mutants killed, 2 survived');
   expect(code).toBe(0);
+});
+
+test.each([
+  ['--files', 'src/full.cjs'],
+  ['--since', 'HEAD'],
+])('mutate %s compiles no mutants of the code that it leaves out', async (...option) => {
+  const emit = vi.spyOn(Emitter.prototype, 'emit');
+  folder.write({ 'src/counter.ts': FILES['src/counter.ts'].replace('> 100', '> 99') });
+  onTestFinished(() => {
+    emit.mockRestore();
+    folder.write(FILES);
+  });
+  const { out } = await folder.run(['mutate', 'check/binding.ts', ...option]);
+  expect(out).toMatch(/[1-9] mutants? killed/);
+  const texts = emit.mock.calls.filter(([file]) => file.endsWith('counter.ts'));
+  expect(texts).not.toEqual([]);
+  for (const [, text] of texts) expect(text).toContain('if (this.x < 0) process.exit(3)');
 });
 
 test('mutate stops with an error if the unmodified code does not conform', async () => {
