@@ -96,6 +96,7 @@ export class Explainer {
   demandsOf(facts: Facts): Demands {
     const { steps, cause, event } = facts;
     if (steps === undefined && cause !== 'event') return NO_DEMANDS;
+    if (facts.sameAs !== undefined) return this.demandsOf(facts.sameAs);
 
     return getOrCompute(this.demands, facts, () => {
       if (steps !== undefined)

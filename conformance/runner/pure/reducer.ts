@@ -26,6 +26,8 @@ export class Reducer implements System {
 
   /** `events` often returns the same objects again, and what is known about them then stays. */
   private readonly inputs: Recent<Input> = new Recent();
+  /** Otherwise it often returns equal ones in the same positions. These are the first of them. */
+  private readonly firstAt: Facts[] = [];
 
   /** @throws BindingError */
   constructor(options: AnyReducerOptions, setting: Setting) {
@@ -57,15 +59,23 @@ export class Reducer implements System {
   }
 
   private inputsOf(events: Iterable<unknown>): readonly Input[] {
-    return Array.from(events, (event) => {
-      if (!isObject(event)) return this.inputOf(event);
-      const input = this.inputs.get(event) ?? this.inputOf(event);
-      this.inputs.set(event, input);
+    return Array.from(events, (event, position) => {
+      const known = isObject(event) ? this.inputs.get(event) : undefined;
+      if (known !== undefined) return known;
+
+      // The reducer still gets the new object, because code can tell it from an equal one.
+      const earlier = this.firstAt[position];
+      if (earlier !== undefined && hasSameFields(earlier.event, event))
+        return this.inputOf(event, earlier);
+
+      const input = this.inputOf(event, undefined);
+      this.firstAt[position] = input[FACTS];
+      if (isObject(event)) this.inputs.set(event, input);
       return input;
     });
   }
 
-  private inputOf(event: unknown): Input {
+  private inputOf(event: unknown, sameAs: Facts | undefined): Input {
     const { handlers, steps } = this.options;
     const type = typeOf(event, 'event');
     if (handlers !== undefined && !Object.hasOwn(handlers, type))
@@ -93,6 +103,8 @@ export class Reducer implements System {
       kind: type,
       text,
       steps: steps?.(event),
+      // `steps` may read more than the fields, such as a getter.
+      sameAs: steps === undefined ? sameAs : undefined,
     };
     input.type = type;
     input[FACTS] = facts;
@@ -118,4 +130,14 @@ export class Reducer implements System {
   repeat(state: unknown, input: Input, wrap: (x: unknown) => unknown): void {
     this.call(wrap(state), input, wrap(input[FACTS].event));
   }
+}
+
+function hasSameFields(a: unknown, b: unknown): boolean {
+  if (!isObject(a) || !isObject(b)) return a === b;
+  const names = Object.keys(a);
+  return (
+    a.type === b.type &&
+    names.length === Object.keys(b).length &&
+    names.every((name) => Object.hasOwn(b, name) && a[name] === b[name])
+  );
 }

@@ -28,6 +28,8 @@ export interface Facts {
   readonly kind: string;
   /** The steps that the binding names for the event. */
   readonly steps: readonly Step[] | undefined;
+  /** An earlier event with the same fields, which demands the same steps. */
+  readonly sameAs?: Facts | undefined;
   text(): string;
 }
 

@@ -1,5 +1,6 @@
 /** A pure binding names no steps, and Lockstep finds them from the states. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { Explainer } from '../../../../conformance/runner/pure/explainer.ts';
 import { module, project } from '../adapters/support.ts';
 import {
   type Answer,
@@ -58,6 +59,33 @@ describe('a reducer whose events name no action', () => {
     expect((await check(folder, counting)).claim).toMatch(
       /code has infinitely many states.*calls is/,
     );
+  });
+});
+
+describe('a reducer whose events are new objects in each state', () => {
+  const reducer = (clientsIn: (s: Lock) => readonly string[], Release = release) => ({
+    spec: 'Lock.tla',
+    init: lock().init,
+    events: (s: Lock) =>
+      ['Acquire', 'Release'].flatMap((type) => clientsIn(s).map((c) => ({ type, c }))),
+    step: (s: Lock, { type, c }: { type: string; c: string }) =>
+      (type === 'Acquire' ? acquire : Release)(s, c),
+  });
+  const all = ['c1', 'c2', 'c3'];
+
+  test('has the steps of equal events looked up once', async () => {
+    const lookUp = vi.spyOn(Explainer.prototype, 'demandsOf');
+    onTestFinished(() => lookUp.mockRestore());
+    const steady = reducer(() => all);
+    expect((await check(folder, steady)).claim).toMatch(/^IDENTICAL/);
+    expect(new Set(lookUp.mock.results.map(({ value }) => value)).size).toBe(6);
+  });
+
+  test('is held to the event that it gets, even if the list changes its order', async () => {
+    const holderFirst = ({ holder }: Lock) => [...new Set([...holder, ...all])];
+    const anyone = (s: Lock) => release(s, s.holder[0] ?? '');
+    expect((await check(folder, reducer(holderFirst))).claim).toMatch(/^IDENTICAL/);
+    expect((await check(folder, reducer(holderFirst, anyone))).claim).toMatch(/^DIVERGENT/);
   });
 });
 
