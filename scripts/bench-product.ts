@@ -36,7 +36,7 @@ if (values.write && (rows.length < ROWS.length || values.clone !== undefined))
   throw new Error('--write needs all rows, and this clone');
 
 /**
- * Each run gets a new project, so that it finds no compiled module or result of an earlier run.
+ * Each run gets a new project, so that it finds no result of an earlier run.
  * @throws Error for another exit code than the row's, and then leaves the project for inspection
  */
 async function time([name, input, words, expected = 0]: Row, scale: number): Promise<Run> {

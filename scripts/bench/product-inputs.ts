@@ -98,8 +98,9 @@ export const models = (small: number): Input =>
     }
   });
 
-/** The reducer imports further modules. */
-export const files: Input = counted('files', 50, (project, count) => {
+/** The reducer imports further modules, and the project has no `isolatedModules`. */
+export const files: Input = counted('files', 20, (project, count) => {
+  project.write('tsconfig.json', '{ "compilerOptions": { "module": "nodenext" } }');
   const source = project.read('warehouse.ts');
   for (const n of range(count)) project.write(`parts/${n}.ts`, source.replaceAll('FREE', `F${n}`));
   const imports = range(count).map((n) => `import './parts/${n}.ts';\n`);
@@ -224,6 +225,10 @@ function withGuard(input: Input, guard: string): Input {
 /** A paid order can be cancelled. */
 export const withBug = (input: Input): Input =>
   withGuard(input, "s.orders[event.o]?.status === 'free'");
+
+/** Checks the reducer, and then edits it. */
+export const afterFirstRun = (input: Input): Input =>
+  withHarmlessEdit(andThen(input, (project) => project.run('lockstep', 'conform reducer.ts')));
 
 export const withHarmlessEdit = (input: Input): Input =>
   withGuard(input, "s.orders[event.o]?.status === 'free' || s.queue.includes(event.o)");

@@ -16,8 +16,7 @@ const VALIDATE = 'validate logs --spec Warehouse.tla';
 
 export const ROWS: readonly Row[] = [
   ['check', LARGE, 'check Warehouse.tla'],
-  ['check, a folder', input.models(10), 'check models'],
-  ['check, a report', input.models(10), 'check models --report report'],
+  ['check, a folder with a report', input.models(10), 'check models --report report'],
   ['merge', input.shards, 'merge'],
   ['tlc', LARGE, 'tlc Warehouse.tla'],
   ['pcal', input.labels, 'pcal Steps.tla'],
@@ -40,6 +39,7 @@ export const ROWS: readonly Row[] = [
   ],
   ['conform, random walks', input.option('walks', 50), 'conform reducer.ts --runs N --seed 1'],
   ['conform, many modules', input.files, 'conform reducer.ts'],
+  ['conform, many modules again', input.afterFirstRun(input.files), 'conform reducer.ts'],
 
   ['conform, bug in reducer', BUG, 'conform reducer.ts', 20],
   ['review, bug in reducer', BUG, 'review HEAD --binding reducer.ts', 20],
@@ -48,9 +48,9 @@ export const ROWS: readonly Row[] = [
   ['review, harmless edit', input.withHarmlessEdit(MEDIUM), 'review HEAD --binding reducer.ts'],
 
   ['replay, reducer', input.steps(500), 'replay reducer.ts traces'],
-  ['replay, live', input.steps(200), 'replay live.ts traces'],
-  ['replay, async', input.steps(100), 'replay async.ts traces'],
-  ['replay, Python', input.withAdapter(input.steps(100)), 'replay adapter.json traces'],
+  ['replay, live', input.steps(100), 'replay live.ts traces'],
+  ['replay, async', input.steps(20), 'replay async.ts traces'],
+  ['replay, Python', input.withAdapter(input.steps(50)), 'replay adapter.json traces'],
   ['replay, trace binding', input.steps(500), 'replay recorded.ts traces'],
   ['replay, many traces', input.traces(30), 'replay reducer.ts traces'],
   ['replay, generated traces', input.agents, 'replay nodes.ts --seed 1'],
@@ -63,6 +63,7 @@ export const ROWS: readonly Row[] = [
 
   ['mutate, specification', MEDIUM, 'mutate Warehouse.tla', 22],
   ['mutate, reducer', MEDIUM, 'mutate reducer.ts --files warehouse.ts'],
+  ['mutate, many modules', input.files, 'mutate reducer.ts --files warehouse.ts'],
   ['mutate, live', SMALL, 'mutate live.ts --files warehouse.ts'],
   [
     'simulate',

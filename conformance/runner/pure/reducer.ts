@@ -84,7 +84,7 @@ export class Reducer implements System {
         `events lists ${valueText(event)}, which has no handler${suggestion(type, Object.keys(handlers))}`,
       );
 
-    // `events` may list new objects in each state, and spreads here took a fifth of such a check.
+    // `events` may list new objects in each state, so this avoids spreads, which are slow.
     const input: Record<PropertyKey, unknown> = {};
     const fields: Readonly<Record<string, unknown>> = isObject(event) ? event : { event };
     const names = Object.keys(fields).filter((name) => name !== 'type');
