@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { Dial, type Edit, reviewArgs } from './support.ts';
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url));
-const COPIED = ['package.json', 'src', 'spec', 'conformance/bindings'];
+const COPIED = ['package.json', 'tsconfig.json', 'src', 'spec', 'conformance/bindings'];
 
 function repository(): Dial {
   const project = new Dial({}, { node_modules: join(ROOT, 'node_modules') });
