@@ -124,7 +124,6 @@ export {
   noteChoice,
 } from './names/resolve.ts';
 export type { CheckChange } from './review/checks-node.ts';
-export type { StepOutcome } from './review/examples-node.ts';
 export { type ModelChange, type ModelReview, TIME_IS_UP } from './review/job.ts';
 export type { Counterpart, Side } from './review/places-node.ts';
 export type { ReviewWatcher } from './review/request.ts';
@@ -135,6 +134,7 @@ export {
   type Review,
   runReview,
 } from './review/run-node.ts';
+export type { StepOutcome } from './review/shown-example.ts';
 export {
   isChanged,
   isRefuted,

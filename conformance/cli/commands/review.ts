@@ -3,8 +3,6 @@
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { known } from '../../bindings/index.ts';
-import { protocolNames } from '../../explorer/index.ts';
 import {
   bindingFileIn,
   bindingsBelow,
@@ -102,7 +100,7 @@ export function registerReview(program: Command, host: Host): void {
     )
     .option(
       '--time-limit <seconds>',
-      'time limit for the searches, and again for the wide models and for the walks; the review lists the models that it skipped',
+      'time limit for the searches, and again for the wide models and for the walks, in each of the two rounds; the review lists the models that it skipped',
       positiveInteger('--time-limit'),
       TIME_LIMIT,
     )
@@ -214,14 +212,6 @@ async function review(
   if (flags.markdown !== undefined) checkOutput(io.cwd, flags.markdown);
   const elapsed = stopwatch();
   const explorer = flags.explorer ?? hostedExplorer(io.cwd);
-  const listed = Object.values(known).flatMap(({ equivalent = [], surviving = [] }) => [
-    ...equivalent,
-    ...surviving,
-  ]);
-  const own = {
-    explored: protocolNames(),
-    known: new Map(listed.map(({ id, reason }) => [id, reason])),
-  };
   const request = {
     cwd: io.cwd,
     change,
@@ -233,7 +223,6 @@ async function review(
     timeLimit,
     mutantSeconds,
     workers,
-    ...own,
   };
   const { watcher, end } = progressOf(io);
   const result = await runReview(request, watcher).finally(end);

@@ -194,6 +194,7 @@ export function unread({ models }: Review, most: number = Infinity): readonly st
         (model.unread ?? model.leftOut ?? TIME_IS_UP) === TIME_IS_UP &&
         model.violated === undefined &&
         !model.complete &&
+        !model.awaitsComparison &&
         model.refuted === 0,
     )
     .map(

@@ -66,6 +66,7 @@ export function reviewVerdict(review: Review): Verdict {
     bound(
       'Limits',
       open.length === 0 &&
+        !isWrong &&
         violated === '' &&
         models.some((model) => !model.complete) &&
         'the two versions were not fully compared',
@@ -77,6 +78,9 @@ export function reviewVerdict(review: Review): Verdict {
     bound(
       'Not checked',
       isQuick && 'most states, the properties, and whether a step has changed',
+      isWrong &&
+        !isQuick &&
+        'other changes and faults, because a review ends at the first difference',
       notChecked.length > 0 && propertyNames(notChecked).join(', '),
     ),
     commandFact('To check', notChecked.length > 0 ? review.checkCommand : undefined),

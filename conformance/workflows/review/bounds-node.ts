@@ -14,7 +14,17 @@ import {
   withoutProperties,
 } from '../../checker/index.ts';
 import { makeModel } from '../../engines/index-node.ts';
-import { type AnyBinding, titleOf } from '../../runner/index.ts';
+import {
+  type AnyBinding,
+  createTla,
+  explicit,
+  finished,
+  type Keyed,
+  LiveModel,
+  sidesOf,
+  titleOf,
+  tlaValue,
+} from '../../runner/index.ts';
 import {
   bindingsIn,
   findSpec,
@@ -25,12 +35,16 @@ import {
   NO_PROPERTIES,
   readsData,
   type Selected,
+  startedBinding,
   wideConfig,
 } from '../../runner/index-node.ts';
 import { getOrCompute, messageOf } from '../../support/index.ts';
 import { isFile } from '../../support/index-node.ts';
 import { allModelsOf } from './checks-node.ts';
-import type { ModelJob } from './job.ts';
+import type { Identity, Side } from './graph.ts';
+import { type ModelJob, rootOf } from './job.ts';
+import type { Labels } from './labels.ts';
+import { CodeSide } from './sides.ts';
 import { exportsOf, type Ready } from './versions-node.ts';
 
 export interface Bindings {
@@ -129,6 +143,37 @@ export function boundAlone(job: ModelJob, binding: AnyBinding, model: Model): Bo
 
 export function namesOf({ module }: Model): readonly string[] {
   return module.variables.map(({ name }) => name);
+}
+
+export function identityIn({ model }: Bound, variables: readonly string[]): Identity {
+  const { heap } = model;
+  const { seq } = createTla(heap);
+  const positions = variables.map((name) => namesOf(model).indexOf(name));
+  return ({ values }) => seq(positions.map((at) => tlaValue(explicit(heap, values[at] ?? 0))));
+}
+
+/**
+ * Presents the code of a version as a transition system. A live system is started, and closed
+ * afterwards. Its steps are always compared with the specification, which gives them their labels.
+ */
+export function withCode<T>(
+  job: ModelJob,
+  { binding, program: kept }: Bound,
+  { labels, isHeld }: { readonly labels: Labels; readonly isHeld: boolean },
+  use: <N extends Keyed>(side: Side<N>) => Promise<T>,
+): Promise<T> {
+  return kept.run(async (program) => {
+    if (!isLive(binding))
+      return binding.open((typed) => use(new CodeSide(sidesOf(program, typed), labels, isHeld)));
+
+    const live = new LiveModel(program, binding.live, { root: rootOf(job), detectsGrowth: true });
+    try {
+      await finished(live.prepare([]));
+      return await use(new CodeSide(sidesOf(program, startedBinding(binding, live)), labels, true));
+    } finally {
+      live.close();
+    }
+  });
 }
 
 /** A specification and its configuration. */

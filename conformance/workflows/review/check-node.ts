@@ -1,7 +1,11 @@
 /** Gives a version the check that `conform` gives it. */
-import { endOf, stepDifference } from '../../explorer/index.ts';
 import {
-  type AnyBinding,
+  endOf,
+  type StateLink,
+  type StepDifference,
+  stepDifference,
+} from '../../explorer/index.ts';
+import {
   type Divergence,
   divergenceDocument,
   type LockstepProgress,
@@ -12,7 +16,6 @@ import {
 import {
   type Budget,
   checkBinding,
-  isChild,
   type Observers,
   type Selected,
 } from '../../runner/index-node.ts';
@@ -21,15 +24,8 @@ import { Interrupted } from '../../support/index-node.ts';
 import { lookBeyond } from '../conform/beyond.ts';
 import type { Context } from '../conform/run.ts';
 import { disputeOf } from './acting-state.ts';
-import { type Bound, boundAlone, newModel, selectedIn } from './bounds-node.ts';
-import {
-  type ModelJob,
-  type ModelReview,
-  NOT_CHECKED_OUT,
-  type OnProgress,
-  rootOf,
-  type Violated,
-} from './job.ts';
+import { type Bound, selectedIn } from './bounds-node.ts';
+import { type ModelJob, type ModelReview, type OnProgress, rootOf, type Violated } from './job.ts';
 import { reviewLink, type Target } from './links-node.ts';
 
 export async function checkVersion(
@@ -74,17 +70,13 @@ export function summaryOf(
   return { states, transitions, depth, taken, counts, hasPassed, limits: limitsOf(result) };
 }
 
-/** Checks only the new version. A look leaves out the properties. */
-export async function searchNewVersion(
+/** What a search of the new version shows by itself. */
+export function searchFindings(
   job: ModelJob,
-  binding: AnyBinding,
-  onProgress: OnProgress,
-): Promise<Partial<ModelReview>> {
-  if (isChild(binding) && job.checkedOut === undefined) return { unread: NOT_CHECKED_OUT };
-  const version = boundAlone(job, binding, await newModel(job, binding));
-  const skips = job.look === undefined ? [] : undefined;
-  const result = await search(job, version, job.maxStates, { goOn: onProgress, skips });
-  const { divergence, violation, verdict, states, live } = result;
+  version: Bound,
+  result: LockstepResult,
+): Partial<ModelReview> {
+  const { divergence, violation, verdict, states, live, properties } = result;
   if (divergence !== undefined)
     return {
       ...summaryOf(result),
@@ -95,20 +87,20 @@ export async function searchNewVersion(
   if (violation !== undefined) return { ...summaryOf(result), violated: violatedBy(violation) };
 
   // A look is meant to end at its limit.
-  const complete = verdict === 'identical' || (job.look !== undefined && states > job.maxStates);
+  const isLook = job.look !== undefined;
+  const hasPassed = verdict === 'identical' || (isLook && states > job.maxStates);
   return {
     ...summaryOf(result),
-    hasPassed: complete,
-    complete,
-    refuted: 0,
-    leftOut: complete ? undefined : faultOf(result, job.maxStates),
-    unproved: result.unproved ?? live?.unproved,
+    hasPassed,
+    leftOut: hasPassed ? undefined : faultOf(result, job.maxStates),
+    notChecked: job.isShipped || isLook ? undefined : properties?.notChecked,
+    unproved: live?.unproved ?? result.unproved,
     hasAllOrders: result.sameness?.hasAllForms ?? true,
   };
 }
 
 /** The remarks on a difference, such as the line that accepts states beyond a constraint. */
-export function notesOf({ live, divergence, notes = [] }: LockstepResult): readonly string[] {
+function notesOf({ live, divergence, notes = [] }: LockstepResult): readonly string[] {
   return [...(live?.notes ?? []), ...(divergence?.notes ?? []), ...notes];
 }
 
@@ -117,7 +109,7 @@ export function violatedBy({ name, path }: NonNullable<LockstepResult['violation
   return { property: name, path: labels, link: undefined };
 }
 
-export interface SearchOptions extends Pick<Observers, 'record'> {
+interface SearchOptions {
   readonly skips?: Budget['skips'] | undefined;
   readonly goOn: OnProgress;
 }
@@ -130,14 +122,14 @@ export async function search(
   job: ModelJob,
   version: Bound,
   ceiling: number,
-  { goOn, skips = ['properties'], ...observers }: SearchOptions,
+  { goOn, skips = ['properties'] }: SearchOptions,
 ): Promise<LockstepResult> {
   const onProgress = ({ states }: LockstepProgress): void => {
     if (!goOn(states)) throw new Interrupted();
   };
   const selected = selectedIn(version.binding, job);
   const budget: Budget = { ceiling, skips };
-  const proof = await checkVersion(job, version, selected, budget, { ...observers, onProgress });
+  const proof = await checkVersion(job, version, selected, budget, { onProgress });
   if (job.isShipped) return proof;
 
   const { binding, model } = version;
@@ -154,7 +146,7 @@ export async function search(
 }
 
 /** The reason why a search is incomplete, unless the review's own limits have ended it. */
-export function faultOf({ message, states }: LockstepResult, ceiling: number): string | undefined {
+function faultOf({ message, states }: LockstepResult, ceiling: number): string | undefined {
   return message === INTERRUPTED || states > ceiling ? undefined : message;
 }
 
@@ -165,18 +157,29 @@ export function differenceIn(
   after: Bound,
   before?: Bound,
 ): Pick<ModelReview, 'refuted' | 'difference' | 'disputedAction' | 'actingState'> {
-  const way = divergence.path.map(({ values }) => values);
-  const target = (version: Bound): Target => ({
-    ...version,
-    find: (machine) => endOf(machine, way),
-  });
   // A link can only name a model that has a configuration of its own.
   const step =
     job.method === 'wide' ? undefined : stepDifference(reportModel(after.model), divergence);
-  const link = step && reviewLink(job, target(after), before && target(before), step);
+  const link = step && divergenceLink(job, divergence, step, after, before);
   return {
     refuted: 1,
     difference: { ...divergenceDocument(after.model, divergence, undefined), link },
     ...disputeOf(after.model, divergence),
   };
+}
+
+/** A link to the state in which the new code and the new specification differ. */
+export function divergenceLink(
+  job: ModelJob,
+  { path }: Divergence,
+  step: StepDifference,
+  after: Bound,
+  before?: Bound,
+): StateLink | undefined {
+  const way = path.map(({ values }) => values);
+  const target = (version: Bound): Target => ({
+    ...version,
+    find: (machine) => endOf(machine, way),
+  });
+  return reviewLink(job, target(after), before && target(before), step);
 }

@@ -1,13 +1,13 @@
 /**
- * Compares the versions in each model. They run in one thread, where shared state could make them
- * seem equal, or make the new one fail. If that is possible, the result is confirmed by running
- * each version in threads of its own.
+ * The second round of a review, which compares the versions in each model. They run in one thread,
+ * where shared state could make them seem equal, or make the new one fail. If that is possible, the
+ * result is confirmed by running each version in threads of its own.
  */
 
 import { emptyReview, type ModelJob, type ModelReview, nameOf } from './job.ts';
 import type { Plan } from './plan-node.ts';
-import { runJobs } from './pool-node.ts';
-import type { ReviewWatcher } from './request.ts';
+import type { Threads } from './pool-node.ts';
+import { type ReviewWatcher, silenced } from './request.ts';
 
 type Version = 'before' | 'after';
 
@@ -23,27 +23,55 @@ export interface Compared {
   readonly dropped: readonly string[];
 }
 
+/** @param checked the results of the first round */
 export async function compareModels(
-  { looks, jobs, checks }: Pick<Plan, 'looks' | 'jobs' | 'checks'>,
-  size: number,
+  { jobs, checks }: Pick<Plan, 'jobs' | 'checks'>,
+  checked: readonly ModelReview[],
+  threads: Threads,
   watcher: ReviewWatcher,
 ): Promise<Compared> {
-  const silent = { ...watcher, onModel() {}, onDifference() {} };
-  const runAlone: RunAlone = (names, version) => {
+  const isRefuted = checked.some(({ refuted }) => refuted > 0);
+  // The old version must load first, or it could start with the state that the new one has left.
+  if (jobs.some(({ mayShareState }) => mayShareState)) await threads.close();
+  const together = isRefuted ? checked : await secondRound(jobs, checked, threads, watcher);
+  await threads.close();
+
+  const dropped = jobs.map(nameOf).filter((name) => !together.some((one) => one.name === name));
+  const current = together.map((model) => (model.stale ? withdrawn(model, model.stale) : model));
+  if (isRefuted) return { models: current, dropped };
+
+  const silent = silenced(watcher);
+  const runAlone: RunAlone = async (names, version) => {
     const shared = jobs
       .filter((job) => names.includes(nameOf(job)) && job.mayShareState && job.compares.code)
       .map((job) => withOneVersion(job, version));
-    return runJobs({ jobs: shared }, size, silent);
+    const own = version === 'after' ? checked : await threads.run({ jobs: shared }, silent);
+    return secondRound(shared, own, threads, silent).finally(() => threads.close());
   };
-
-  const together = await runJobs({ looks, jobs }, size, watcher);
-  const dropped = jobs.map(nameOf).filter((name) => !together.some((one) => one.name === name));
-  const current = together.map((model) => (model.stale ? withdrawn(model, model.stale) : model));
   const refutable = await confirmRefutations(current, runAlone);
 
   // Alone, a version runs with its own bounds and variables, which such a change may have altered.
   const incomparable = new Set(checks.flatMap((one) => (one.mayWeaken ? one.models : [])));
   return { models: await confirmAgreement(refutable, incomparable, runAlone), dropped };
+}
+
+/** Compares the versions in each of the jobs whose check has left that open. */
+async function secondRound(
+  jobs: readonly ModelJob[],
+  checks: readonly ModelReview[],
+  threads: Threads,
+  watcher: ReviewWatcher,
+): Promise<readonly ModelReview[]> {
+  const resultOf = (job: ModelJob, all: readonly ModelReview[]): readonly ModelReview[] =>
+    all.filter(({ name }) => name === nameOf(job));
+  const open = jobs.flatMap((job) =>
+    resultOf(job, checks).flatMap((checked) =>
+      checked.awaitsComparison ? { ...job, checked } : [],
+    ),
+  );
+  const decided = checks.filter(({ awaitsComparison }) => !awaitsComparison);
+  const compared = await threads.run({ jobs: open }, watcher);
+  return jobs.flatMap((job) => resultOf(job, [...decided, ...compared]));
 }
 
 /** Withdraws refutations until one stands when the new version runs alone. */
@@ -91,8 +119,6 @@ async function confirmAgreement(
       const alone = results.find(({ name }) => name === model.name);
       if (alone === undefined) return model;
       if (version === 'after' && (alone.refuted > 0 || alone.violated !== undefined)) return alone;
-      if (version === 'after' && !alone.hasPassed)
-        return { ...model, hasPassed: false, complete: false, leftOut: alone.leftOut };
       return model.complete && !incomparable.has(model.name)
         ? confirmed(model, alone, version)
         : model;
@@ -108,7 +134,8 @@ function withOneVersion(job: ModelJob, version: Version): ModelJob {
 
 /** A model's result stands only if the version takes the same steps when it runs alone. */
 function confirmed(model: ModelReview, alone: ModelReview, version: Version): ModelReview {
-  if (!alone.complete) return { ...model, complete: false, leftOut: alone.unread ?? alone.leftOut };
+  if (!alone.complete && alone.refuted === 0)
+    return { ...model, complete: false, leftOut: alone.unread ?? alone.leftOut };
   if (alone.digests.after === model.digests[version] && alone.refuted === 0) return model;
   return { ...model, complete: false, leftOut: SHARED_STATE };
 }

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Compiler, transpile } from '../../mutation/index-node.ts';
+import { loadCompiler, transpile } from '../../mutation/index-node.ts';
 import { attempt, getOrCompute } from '../../support/index.ts';
 import { sha256, writeWhole } from '../../support/index-node.ts';
 
@@ -16,14 +16,12 @@ const FILE = 'review-modules.json';
 const MAX_MODULES = 500;
 
 export class CompiledModules {
-  private readonly ts: Compiler;
   private readonly folder: string;
   private readonly stored: ReadonlyMap<string, string>;
   private readonly used: Map<string, string> = new Map();
 
   /** @param root the root of the repository */
-  constructor(ts: Compiler, root: string) {
-    this.ts = ts;
+  constructor(root: string) {
     this.folder = join(root, 'node_modules', '.cache', 'lockstep');
     this.stored = new Map(attempt(() => this.read()));
   }
@@ -35,15 +33,12 @@ export class CompiledModules {
   }
 
   readonly compile: Compile = (path, text) => {
+    const ts = loadCompiler();
     // The source of `transpile` contains the compiler's options.
     const key = createHash('sha256')
-      .update(JSON.stringify([this.ts.version, String(transpile), path, text]))
+      .update(JSON.stringify([ts.version, String(transpile), path, text]))
       .digest('hex');
-    return getOrCompute(
-      this.used,
-      key,
-      () => this.stored.get(key) ?? transpile(this.ts, path, text),
-    );
+    return getOrCompute(this.used, key, () => this.stored.get(key) ?? transpile(ts, path, text));
   };
 
   /** Stores the modules of this review in place of the oldest ones. A failure only costs time. */

@@ -9,7 +9,7 @@
  * Invariant: the result does not depend on the order of the search, on how the code represents its
  * states, or on the ids of values and labels, which differ between threads.
  *
- * Tests: test/conformance/workflows/review/same-paths.test.ts and hidden-state.slow.test.ts.
+ * Tests: test/conformance/workflows/review/paired-walk.test.ts and hidden-state.slow.test.ts.
  */
 import { mix } from '../../runner/index.ts';
 import { sumOf } from '../../support/index.ts';

@@ -1,15 +1,38 @@
 /** Decides what the files of two versions prove about their code, before any model runs. */
 import type { Node } from 'typescript';
 import { type Compiler, escapeIn } from '../../mutation/index-node.ts';
+import { isChild } from '../../runner/index-node.ts';
 import { once } from '../../support/index.ts';
 import { BINDING_API } from './snapshot-node.ts';
-import type { Version } from './versions-node.ts';
+import type { Both, Ready, Version } from './versions-node.ts';
+
+export interface Evidence {
+  /** True if both versions of a user's code are self-contained. */
+  readonly isContained: boolean;
+  /** True if they also differ only in comments and types. */
+  readonly isSameCode: boolean;
+}
+
+/** Assumes the worst, so that no model is skipped. */
+export const NO_EVIDENCE: Evidence = { isContained: false, isSameCode: false };
+
+/** @param changed the changed files */
+export function evidenceOf(
+  ts: Compiler,
+  { before, after }: Both<Ready>,
+  changed: readonly string[],
+): Evidence {
+  const isContained =
+    !after.isOwn &&
+    [before, after].every((one) => !one.bindings.some(isChild) && isSelfContained(ts, one));
+  return { isContained, isSameCode: isContained && isSameCode(ts, before, after, changed) };
+}
 
 /**
  * True if `texts` certainly contains all the code and data of a version. Any package, Node module
  * or dynamic import makes it false.
  */
-export function isSelfContained(ts: Compiler, { texts, imports, snapshot }: Version): boolean {
+function isSelfContained(ts: Compiler, { texts, imports, snapshot }: Version): boolean {
   return [...texts].every(([path, text]) => {
     const isKnown = (specifier: string): boolean =>
       BINDING_API.test(specifier) || imports.get(path)?.has(specifier) === true;
@@ -21,7 +44,7 @@ export function isSelfContained(ts: Compiler, { texts, imports, snapshot }: Vers
  * True if two self-contained versions differ only in comments and types. The modules and git's list
  * of changes must both show that.
  */
-export function isSameCode(
+function isSameCode(
   ts: Compiler,
   before: Version,
   after: Version,

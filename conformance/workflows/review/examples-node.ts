@@ -3,59 +3,33 @@
  * position in the explorer.
  */
 
-import type { ActionLabel, Heap, Model } from '../../checker/index.ts';
+import type { ActionLabel, Heap } from '../../checker/index.ts';
 import {
   type At,
   atOf,
   detailOf,
   type Machine,
   type State,
+  type StateLink,
   type StepDifference,
   waysThrough,
 } from '../../explorer/index.ts';
 import {
+  type Divergence,
   differenceLines,
   type Moment,
+  type PathStep,
   type ReportModel,
-  type SpaceTime,
   spaceTime,
   stateDifferences,
 } from '../../runner/index.ts';
 import { actingState } from './acting-state.ts';
-import { type ChangeKind, type Example, REFUSED } from './changes.ts';
-import type { Graph, Way } from './graph.ts';
-import type { Call, Labels } from './labels.ts';
-
-/** A step of a path, and the changes that it makes. */
-export interface ShownStep {
-  readonly label: string;
-  readonly changes: readonly string[];
-}
-
-/**
- * The changes that a step makes in one version. `refused` means that the step is disabled, and
- * `same` that the other version has all of its results too.
- */
-export type StepOutcome = readonly string[] | 'refused' | 'same';
-
-export interface ShownExample {
-  readonly path: readonly ShownStep[];
-  /** Set if a test has found the step, so that a shorter path may exist. */
-  readonly isTested?: true;
-  /**
-   * The variables of the state before the step, if no path to it is known. Such a state may be
-   * unreachable.
-   */
-  readonly state?: readonly string[];
-  /** The part of the state before the step that concerns the acting process. */
-  readonly actingState: readonly string[];
-  readonly step: string;
-  /** The effect of the step in each version. */
-  readonly before: StepOutcome;
-  readonly after: StepOutcome;
-  /** A diagram of the path and the step. */
-  readonly way: SpaceTime;
-}
+import { type Bound, identityIn, namesOf } from './bounds-node.ts';
+import { type ChangeKind, type Changes, type Example, REFUSED, type Results } from './changes.ts';
+import type { Identity, Way } from './graph.ts';
+import type { ModelChange } from './job.ts';
+import { type Call, callOf, type Labels } from './labels.ts';
+import type { ShownExample, StepOutcome } from './shown-example.ts';
 
 /** The diagram uses the first parameter as the process that takes the step. */
 function actionFor(heap: Heap, { action, parameters }: Call): ActionLabel | undefined {
@@ -66,18 +40,78 @@ function actionFor(heap: Heap, { action, parameters }: Call): ActionLabel | unde
   };
 }
 
-/** The variables that both versions have, and the new version's model. */
-export interface ShownModel extends ReportModel {
-  readonly model: Model;
+/** Two versions of a model. They share a heap, so that equal values have the same id. */
+export interface Comparing {
+  readonly old: Bound;
+  readonly now: Bound;
+  /** The variables that both versions have. */
+  readonly variables: readonly string[];
+  readonly labels: Labels;
 }
 
-export function shownExample(
-  model: ShownModel,
-  labels: Labels,
-  { states, labels: taken }: Way,
+export function comparing(old: Bound, now: Bound, labels: Labels): Comparing {
+  const variables = namesOf(now.model).filter((name) => namesOf(old.model).includes(name));
+  return { old, now, variables, labels };
+}
+
+/**
+ * The label of a step in a check's report.
+ * @param name names the action, if the step is none of the specification
+ */
+export function labelIn(
+  { now, labels }: Comparing,
+  { action, label = 'an internal step of the code' }: Omit<PathStep, 'values'>,
+  name: string = label,
+): number {
+  return labels.of(
+    action ? callOf(now.model.heap, action) : { action: name, parameters: [] },
+    label,
+  );
+}
+
+/** The path on which the code of a version differs from its specification. */
+export function wayOf(
+  versions: Comparing,
+  version: Bound,
+  { path, mayBeUnreachable }: Divergence,
+): Way {
+  const states = path.map(identityIn(version, versions.variables));
+  return mayBeUnreachable
+    ? { states: states.slice(-1), labels: [], mayBeUnreachable }
+    : { states, labels: path.slice(1).map((step) => labelIn(versions, step)) };
+}
+
+/** Makes a link to the state at the end of a path. */
+export type Linker = (way: Way, difference: StepDifference) => StateLink | undefined;
+
+export function shownChanges(
+  versions: Comparing,
+  side: ModelChange['side'],
+  { initial, steps }: Pick<Changes, 'initial' | 'steps'>,
+  linkTo?: Linker,
+): readonly ModelChange[] {
+  const inSteps = steps.map(({ nearest, ...change }): ModelChange => {
+    const way = nearest.way();
+    const example = shownExample(versions, way, nearest);
+    // The explorer knows the specification's steps, but not the code's own actions.
+    const step = versions.labels.stepText(nearest.label);
+    const difference = differenceOf(side, change.kind, nearest.isRefuted, { ...example, step });
+    return { side, ...change, example, link: linkTo?.(way, difference) };
+  });
+  if (initial === undefined) return inSteps;
+
+  const example = shownInitial({ heap: versions.now.model.heap, ...versions }, initial);
+  const counts = { kind: 'elsewhere', steps: 1, refuted: 0 } as const;
+  return [{ side, action: example.step, ...counts, example, link: undefined }, ...inSteps];
+}
+
+function shownExample(
+  { now, variables, labels }: Comparing,
+  { states, labels: taken, mayBeUnreachable }: Way,
   { label, before, after }: Example,
 ): ShownExample {
-  const { heap, variables } = model;
+  const { heap } = now.model;
+  const model = { heap, variables };
   const valuesOf = (state: number): readonly number[] =>
     variables.map((_, i) => heap.fnValue(state, i));
   const changes = (a: number, b: number): readonly string[] =>
@@ -109,8 +143,9 @@ export function shownExample(
       label: name,
       changes: changes(states[i] ?? 0, states[i + 1] ?? 0),
     })),
+    ...(mayBeUnreachable && { state: stateLines(model, at) }),
     actingState: actingState(
-      model.model,
+      now.model,
       variables.map((name, i) => [name, heap.fnValue(at, i)]),
       labels.callOf(label),
     ),
@@ -121,15 +156,12 @@ export function shownExample(
   };
 }
 
-export function stateLines({ heap, variables }: ReportModel, state: number): readonly string[] {
+function stateLines({ heap, variables }: ReportModel, state: number): readonly string[] {
   return variables.map((name, i) => `${name} = ${heap.show(heap.fnValue(state, i))}`);
 }
 
 /** The example for changed initial states: one state that was removed, and one that was added. */
-export function shownInitial(
-  { heap, variables }: ReportModel,
-  { before, after }: Pick<Example, 'before' | 'after'>,
-): ShownExample {
+function shownInitial({ heap, variables }: ReportModel, { before, after }: Results): ShownExample {
   const only = (own: readonly number[], other: readonly number[]): StepOutcome => {
     const others = new Set(other);
     const state = own.find((one) => !others.has(one));
@@ -151,7 +183,7 @@ const REFUTED = { appeared: 'code-only', vanished: 'spec-only', elsewhere: 'disa
  * Summarizes an example for its link.
  * @param isRefuted whether the new code and the new specification disagree on this very step
  */
-export function differenceOf(
+function differenceOf(
   side: 'code' | 'specification' | 'both',
   kind: ChangeKind,
   isRefuted: boolean,
@@ -173,17 +205,14 @@ export function differenceOf(
 }
 
 /**
- * Finds a state of the graph in the explorer's machine.
- * @param identity maps a state of the machine to its id in the graph
+ * Finds the end of a path in the explorer's machine.
  * @returns undefined if the machine cannot follow the path
  */
-export function wayTo<T extends State>(
-  machine: Machine<T>,
-  graph: Graph,
-  to: number,
-  identity: (state: T) => number,
+export function endIn(
+  machine: Machine<State>,
+  { states }: Way,
+  identity: Identity,
 ): At | undefined {
-  const states = graph.wayTo(to).states;
   try {
     const ways = waysThrough(machine, states.length, (state, n) => identity(state) === states[n]);
     const [way] = typeof ways === 'number' ? [] : ways;

@@ -4,18 +4,13 @@
  * state differently.
  */
 
-import type { Heap } from '../../checker/index.ts';
 import {
-  createTla,
   type Entry,
-  explicit,
   invalidBy,
   type Keyed,
   Reached,
   type Sameness,
   stepHash,
-  type TlaValue,
-  tlaValue,
   Unfinished,
 } from '../../runner/index.ts';
 import { Edges, type Step } from './edges.ts';
@@ -59,6 +54,8 @@ export interface Graph {
 export interface Way {
   readonly states: readonly number[];
   readonly labels: readonly number[];
+  /** Set for a generated state, to which no path is known. */
+  readonly mayBeUnreachable?: true;
 }
 
 /** The code or the specification of a version, as a transition system. */
@@ -86,8 +83,7 @@ export interface Side<N extends Keyed> {
 }
 
 export interface ExploreOptions {
-  /** The indexes of the variables that identify a state in the graph, in order. */
-  readonly variables: readonly number[];
+  readonly identity: Identity;
   readonly maxStates: number;
   /** Receives the number of states from time to time. It returns false to stop the search. */
   readonly onProgress: (states: number) => boolean;
@@ -95,14 +91,12 @@ export interface ExploreOptions {
 
 const PROGRESS_EVERY = 512;
 
-/** Returns a function that packs the given variables of a state into one value of the heap. */
-export function identityOf(
-  heap: Heap,
-  variables: readonly number[],
-): (state: Pick<Keyed, 'values'>) => number {
-  const { seq } = createTla(heap);
-  return ({ values }) =>
-    seq(variables.map((v): TlaValue => tlaValue(explicit(heap, values[v] ?? 0))));
+/** Packs the variables that two versions share into one value of the heap. */
+export type Identity = (state: Pick<Keyed, 'values'>) => number;
+
+/** Whether the steps of some graph depend on the order of a set, a map or object keys. */
+export function hasForms(...graphs: readonly (Graph | undefined)[]): boolean {
+  return graphs.some((graph) => graph?.sameness.formMatters);
 }
 
 /** Identifies the data of a state of pure code, including what the variables leave out. */
@@ -112,11 +106,9 @@ export function dataKey({ keyA, keyB }: Keyed): string {
 
 /** Explores a side breadth first. */
 export async function explore<N extends Keyed>(
-  heap: Heap,
   side: Side<N>,
-  { variables, maxStates, onProgress }: ExploreOptions,
+  { identity, maxStates, onProgress }: ExploreOptions,
 ): Promise<Graph> {
-  const identity = identityOf(heap, variables);
   const reached = new Reached<N>();
   const states: number[] = [];
   const edges = new Edges();

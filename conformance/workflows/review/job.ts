@@ -5,9 +5,9 @@
 import type { StateLink } from '../../explorer/index.ts';
 import type { DivergenceDocument, Limit, LockstepResult } from '../../runner/index.ts';
 import type { Change } from './changes.ts';
-import type { ShownExample } from './examples-node.ts';
 import type { Watched } from './inputs-node.ts';
 import type { LinkedModel } from './links-node.ts';
+import type { ShownExample } from './shown-example.ts';
 import type { Ready } from './versions-node.ts';
 
 export interface ModelJob extends LinkedModel {
@@ -60,9 +60,14 @@ export interface ModelJob extends LinkedModel {
    * version runs only once a call has differed.
    */
   readonly calls?: readonly string[] | undefined;
+  /** The result of the new version's check. With it, the job compares the versions instead. */
+  readonly checked?: ModelReview;
   /** The time that is left for the job, once its thread has loaded the versions. */
   readonly milliseconds: number;
 }
+
+/** A job that only makes a thread load Lockstep, before the jobs are known. */
+export const WARM_UP = 'warm up';
 
 /**
  * A short test of the new code against the new specification. A wide model compares its generated
@@ -133,6 +138,10 @@ export interface ModelReview {
   readonly hasPassed: boolean;
   /** Whether the comparison of the versions has run to its end too. */
   readonly complete: boolean;
+  /** True for the result of a check, if a second job must compare the versions. */
+  readonly awaitsComparison?: boolean;
+  /** A doubt that has arisen during that check, and that the comparison inherits. */
+  readonly doubt?: string | undefined;
   /** Set in place of the models of a binding that has none which the review runs. */
   readonly cannotRun?: true;
   /** The probes in changed code that the model's thread has reached. */

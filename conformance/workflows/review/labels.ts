@@ -1,7 +1,7 @@
 /** Numbers the steps and the paths of a model. All versions share one numbering. */
-import { type ActionLabel, type Heap, usageError } from '../../checker/index.ts';
+import type { ActionLabel, Heap } from '../../checker/index.ts';
 import { callText } from '../../runner/index.ts';
-import { getOrCompute } from '../../support/index.ts';
+import { getOrCompute, oneLine } from '../../support/index.ts';
 
 /** An action, with its parameters as they are printed. */
 export interface Call {
@@ -13,21 +13,30 @@ export function callOf(heap: Heap, { name, parameters }: ActionLabel): Call {
   return { action: name, parameters: parameters.map(({ value }) => heap.toText(value)) };
 }
 
-/** A label and a state must fit into the 53 bits of one number (changes.ts). */
-const MAX_LABELS = 2 ** 21;
-
 export class Labels {
   readonly texts: string[] = [];
   private readonly calls: Call[] = [];
   private readonly numbers: Map<string, number> = new Map();
+  private readonly steps: Map<number, number> = new Map();
 
   /** @param text identifies the step, if it is more than the call */
   of(call: Call, text: string = callText(call.action, call.parameters)): number {
     return getOrCompute(this.numbers, text, () => {
-      if (this.calls.push(call) > MAX_LABELS)
-        throw usageError('A model has more than two million different calls; lower --max-states');
+      this.calls.push(call);
       return this.texts.push(text) - 1;
     });
+  }
+
+  /** The label of one of several actions of the code that have the label `step`. */
+  ofAction(step: number, fields: string): number {
+    const label = this.of(this.callOf(step), oneLine(`${this.texts[step]} with ${fields}`));
+    this.steps.set(label, step);
+    return label;
+  }
+
+  /** The text of a label, without the fields that `ofAction` adds. */
+  stepText(label: number): string {
+    return this.texts[this.steps.get(label) ?? label] ?? '';
   }
 
   callOf(label: number): Call {

@@ -1,7 +1,7 @@
 /** Copies the two versions of a review, and loads their bindings and models. */
 import { join, posix } from 'node:path';
 import { usageError, withHint } from '../../checker/index.ts';
-import type { Compiler } from '../../mutation/index-node.ts';
+import { loadCompiler } from '../../mutation/index-node.ts';
 import type { AnyBinding } from '../../runner/index.ts';
 import { bindingsIn, hasName, type Selected } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
@@ -36,18 +36,17 @@ export type Loaded = Omit<Ready, 'checks'>;
  * @throws TlaError `usage` if the bindings cannot be loaded
  */
 export async function loadVersions(
-  ts: Compiler,
   repository: Repository,
   { range, model }: ScopeOptions,
   { entry, folder }: { readonly entry: string; readonly folder: string },
 ): Promise<Both<Loaded> & { readonly compile: Compile }> {
-  const compiled = new CompiledModules(ts, repository.root);
+  const compiled = new CompiledModules(repository.root);
   const isOwn = isOwnEntry(repository.root, entry);
   const hasSameModels =
     isOwn && repository.changed(range).every((file) => /^src\/.*\.ts$|\.md$/.test(file));
   // The user may name a model of any binding.
   const mayNarrow = hasSameModels && entry === OWN_ENTRY && model === undefined;
-  const narrowed = mayNarrow ? narrow(ts, repository, range) : undefined;
+  const narrowed = mayNarrow ? narrow(repository, range) : undefined;
 
   const copy = (commit: string | undefined, name: 'old' | 'new'): Snapshot => {
     const isNeeded = (path: string): boolean => {
@@ -78,10 +77,10 @@ export async function loadVersions(
 }
 
 /** Only the working tree is narrowed, because git would need a process for each module. */
-function narrow(ts: Compiler, repository: Repository, range: Range): Narrowed | undefined {
+function narrow(repository: Repository, range: Range): Narrowed | undefined {
   if (range.head !== undefined) return undefined;
   const changed = repository.changed(range);
-  return affectedBindings(ts, changed, (path) => [
+  return affectedBindings(loadCompiler(), changed, (path) => [
     repository.textOf(undefined, path),
     ...(changed.includes(path) ? [repository.textOf(range.base, path)] : []),
   ]);

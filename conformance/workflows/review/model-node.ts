@@ -1,4 +1,4 @@
-/** Reviews one model, in a thread. */
+/** Checks the new version of one model, or compares its two versions, in a thread. */
 import type { AnyBinding } from '../../runner/index.ts';
 import { once, stopwatch } from '../../support/index.ts';
 import type { JobContext } from '../../support/index-node.ts';
@@ -11,6 +11,7 @@ import {
   type ModelReview,
   nameOf,
   TIME_IS_UP,
+  WARM_UP,
 } from './job.ts';
 import { reachedProbes, recordProbes } from './reached.ts';
 import { searchModel } from './search-node.ts';
@@ -22,51 +23,65 @@ import { startWatching } from './watch-node.ts';
  * @throws TlaError if the new version cannot be loaded
  */
 export async function work(
+  job: ModelJob | typeof WARM_UP,
+  context: JobContext<JobMessage>,
+): Promise<ModelReview | undefined> {
+  if (job === WARM_UP) return undefined;
+  recordProbes();
+  if (job.watched !== undefined) startWatching();
+
+  const seconds = stopwatch();
+  const review = await withDoubts(job, await reviewed(job, context));
+  return { ...review, seconds: (job.checked?.seconds ?? 0) + seconds() };
+}
+
+async function reviewed(
   job: ModelJob,
   { send, progress, isStopped }: JobContext<JobMessage>,
 ): Promise<ModelReview> {
-  const seconds = stopwatch();
-  recordProbes();
-  if (job.watched !== undefined) await startWatching();
+  const { checked, method } = job;
   const load = async (version: ModelJob['after']): Promise<AnyBinding> => {
     const binding = await bindingOf(version, job);
     if (binding === undefined) throw new Error(`internal: there is no binding ${job.binding}`);
     return binding;
   };
+  // The check runs without the old version, which could influence it through global state.
   const before = once(() => load(job.before));
-  // Loading takes seconds, and the old version may not be needed.
-  if (job.look === undefined && job.calls === undefined) await before();
-  const after = await load(job.after);
+  if (checked !== undefined) await before();
+  const bindings = { before, after: await load(job.after) };
   send(0);
+
   const until = Date.now() + job.milliseconds;
-  const nothing = {
-    ...emptyReview(nameOf(job), job.binding, job.method),
-    isNew: job.isNew,
-  };
   const onProgress = (states: number): boolean => {
     progress(() => states);
     return Date.now() <= until && !isStopped();
   };
-  if (!onProgress(0)) return { ...nothing, seconds: seconds(), unread: TIME_IS_UP };
-  const onDifference = (differsIn: string | undefined): void => send({ differsIn });
-  const compared = async (): Promise<Partial<ModelReview>> => {
-    if (job.method !== 'search')
-      return testModel(job, { before, after }, { onProgress, onDifference });
-    return searchModel(job, { before, after }, onProgress);
-  };
+  const known: ModelReview = checked
+    ? { ...checked, awaitsComparison: false }
+    : { ...emptyReview(nameOf(job), job.binding, method), isNew: job.isNew };
+  if (!onProgress(0)) return checked ? known : { ...known, unread: TIME_IS_UP };
 
-  const found = { ...nothing, ...(await compared()), reached: reachedProbes() };
-  const { stale, shared } = job.watched === undefined ? {} : await inputDoubts(job.watched);
-  if (stale !== undefined) return { ...found, stale, seconds: seconds() };
+  const onDifference = (differsIn: string | undefined): void => send({ differsIn });
+  const found =
+    method === 'search'
+      ? await searchModel(job, bindings, onProgress)
+      : await testModel(job, bindings, { onProgress, onDifference });
+  return { ...known, ...found, reached: [...(known.reached ?? []), ...reachedProbes()] };
+}
+
+async function withDoubts(job: ModelJob, found: ModelReview): Promise<ModelReview> {
+  const { watched } = job;
+  // Listing the files that a thread has used takes as long as a small check.
+  if (found.refuted > 0 && watched?.stale.length === 0) return found;
+
+  const { stale, shared } = watched === undefined ? {} : await inputDoubts(watched);
+  if (stale !== undefined) return { ...found, stale, awaitsComparison: false };
   // The doubts below concern only the comparison of the versions.
-  if (found.unread !== undefined || job.look !== undefined) return { ...found, seconds: seconds() };
+  if (found.unread !== undefined || job.look !== undefined) return found;
+
+  const doubt = job.doubt ?? (job.isNew ? undefined : shared) ?? job.checked?.doubt;
+  if (found.awaitsComparison) return { ...found, doubt };
   // The time limit must not hide a doubt, which is a gap.
-  const doubt = job.doubt ?? (job.isNew ? undefined : shared);
   const leftOut = (found.leftOut === TIME_IS_UP ? doubt : undefined) ?? found.leftOut ?? doubt;
-  return {
-    ...found,
-    leftOut,
-    complete: found.complete && leftOut === undefined,
-    seconds: seconds(),
-  };
+  return { ...found, leftOut, complete: found.complete && leftOut === undefined };
 }

@@ -17,7 +17,7 @@ import { withAbortSignal } from '../../support/index-node.ts';
 import type { Declaration } from './declarations-node.ts';
 import type { ModelReview } from './job.ts';
 import type { Plan } from './plan-node.ts';
-import type { ReviewRequest, ReviewWatcher } from './request.ts';
+import type { OwnCatalogue, ReviewRequest, ReviewWatcher } from './request.ts';
 import { isCode, loadable } from './versions-node.ts';
 
 /** The result for one mutant. */
@@ -55,7 +55,7 @@ const NO_MUTANTS: ReviewMutants = { mutants: [], moreMutants: 0, notes: [] };
 
 /** Generates mutants in the changed lines, and tries them. */
 export async function reviewMutants(
-  request: ReviewRequest,
+  request: ReviewRequest & Pick<OwnCatalogue, 'known'>,
   watcher: ReviewWatcher,
   plan: Plan,
   models: readonly ModelReview[],
@@ -184,7 +184,7 @@ function spreadOut<T>(all: readonly T[], most: number): readonly T[] {
 function judgedMutant(
   { id, title, file, line }: GeneratedMutant,
   report: MutantReport | undefined,
-  reasons: ReviewRequest['known'],
+  reasons: OwnCatalogue['known'],
 ): JudgedMutant {
   const alive = {
     id,

@@ -2,12 +2,14 @@
 
 import { type Changed, changedLines, loadCompiler } from '../../mutation/index-node.ts';
 import { titleOf } from '../../runner/index.ts';
+import { once } from '../../support/index.ts';
 import { changedFunctions, compareCalls, keyOf } from './changed-functions-node.ts';
 import type { CheckChange } from './checks-node.ts';
 import type { Compile } from './compiled-node.ts';
 import type { Declaration, Name } from './declarations-node.ts';
+import { evidenceOf, NO_EVIDENCE } from './evidence-node.ts';
 import { type ModelJob, type ModelReview, nameOf } from './job.ts';
-import { loadVersions } from './load-node.ts';
+import { type Loaded, withChecks } from './load-node.ts';
 import { type Affected, firstLooks, inOrder, quickLooks } from './order-node.ts';
 import { pairingOf } from './pairing-node.ts';
 import {
@@ -23,7 +25,7 @@ import type { Repository } from './repository-node.ts';
 import { type BindingScope, Scope, type ScopeOptions } from './scope-node.ts';
 import { Edits } from './unreached-node.ts';
 import { type Usage, type Used, usageOf } from './usage-node.ts';
-import type { Ready } from './versions-node.ts';
+import type { Both, Ready } from './versions-node.ts';
 
 export interface Plan {
   /** The titles of changed bindings that have none of the selected models. */
@@ -40,6 +42,8 @@ export interface Plan {
   readonly spare: readonly ModelJob[];
   /** The changed branches of the code. Undefined if the code is certainly the same. */
   readonly edits: Edits | undefined;
+  /** Adds the probes and the comparison of calls to the modules that later threads load. */
+  instrument(): void;
   /** The changed functions and definitions. */
   readonly counterparts: readonly Counterpart[];
   /** An action's rule and code, and the changed helpers that they use. */
@@ -55,23 +59,35 @@ export interface Plan {
 }
 
 /**
- * @param entry the module that exports the bindings, relative to the root of the repository
- * @param folder a temporary folder that exists until the review ends
- * @throws TlaError `usage` if the bindings cannot be loaded
+ * The checks that can start before the plan, which takes as long as a small check because it loads
+ * the compiler. The plan has the same jobs, unless it shows that the code is the same.
+ * @returns no jobs if some check depends on which actions were edited
  */
-export async function planReview(
+export function earlyJobs(
   repository: Repository,
   options: ScopeOptions,
-  entry: string,
-  folder: string,
-): Promise<Plan> {
+  loaded: Both<Loaded>,
+): readonly ModelJob[] {
+  if (loaded.after.isOwn || options.quick) return [];
+  const versions = withChecks(loaded, () => true);
+  const scope = new Scope(repository, versions, NO_EVIDENCE, options);
+  const jobs = versions.after.bindings.flatMap((binding) => scope.modelsFor(binding, true).jobs);
+  return jobs.some(({ hasGeneratedStates }) => hasGeneratedStates) ? [] : inOrder(jobs);
+}
+
+export function planReview(
+  repository: Repository,
+  options: ScopeOptions,
+  loaded: Both<Loaded> & { readonly compile: Compile },
+): Plan {
   const { range } = options;
   const { root } = repository;
   const changedFiles = repository.changed(range);
-  const isChanged = changedLines(root, range.base, range.head);
+  // Most refuted reviews never ask for the lines.
+  const lines = once(() => changedLines(root, range.base, range.head));
+  const isChanged: Changed = (...place) => lines()(...place);
   const ts = loadCompiler();
 
-  const loaded = await loadVersions(ts, repository, options, { entry, folder });
   const isOnlyCode =
     loaded.after.isOwn &&
     range.head === undefined &&
@@ -79,7 +95,7 @@ export async function planReview(
   const { versions, usage } = usageOf(ts, loaded, isOnlyCode ? changedFiles : undefined);
   const { before, after } = versions;
 
-  const scope = new Scope(repository, versions, ts, options);
+  const scope = new Scope(repository, versions, evidenceOf(ts, versions, changedFiles), options);
   // The bindings of a protocol share functions, which only one specification may name.
   const defined = new Set(usage.flatMap(({ now }) => [...now.pieces.keys()]));
   const found = usage.map((one) =>
@@ -87,9 +103,7 @@ export async function planReview(
   );
 
   const edits = scope.isSameCode ? undefined : new Edits(ts, repository, range, versions, usage);
-  edits?.addProbes(loaded.compile);
   const compared = found.flatMap(({ functions = [] }) => functions);
-  if (!options.quick) compareCalls(before, after, compared);
 
   const all = inOrder(found.flatMap(({ jobs }) => jobs));
   const jobs = options.quick ? quickLooks(found) : all;
@@ -104,6 +118,10 @@ export async function planReview(
     jobs,
     spare: found.flatMap(({ spare }) => spare),
     edits,
+    instrument() {
+      edits?.addProbes(loaded.compile);
+      if (!options.quick) compareCalls(before, after, compared);
+    },
     apart: (reviewed) =>
       found.flatMap(({ binding, now }) =>
         apartOf(binding, now.constants, after.loaded.home, reviewed, edited),

@@ -4,8 +4,15 @@
  */
 
 import { usageError } from '../../checker/index.ts';
-import { answerOf, CONFORM_LIMITS, type PoolWorker, runInPool } from '../../support/index-node.ts';
-import { type JobMessage, type Method, type ModelJob, type ModelReview, nameOf } from './job.ts';
+import { answerOf, CONFORM_LIMITS, Pool, type PoolWorker } from '../../support/index-node.ts';
+import {
+  type JobMessage,
+  type Method,
+  type ModelJob,
+  type ModelReview,
+  nameOf,
+  WARM_UP,
+} from './job.ts';
 import type { Plan } from './plan-node.ts';
 import type { ReviewWatcher } from './request.ts';
 
@@ -17,6 +24,8 @@ const AFTERWARDS = { searches: 2, states: 1000 };
 
 /** Decides how much time and how many states each job gets. */
 class Schedule {
+  /** When a thread has last started a job or sent a message. */
+  heard: number = Date.now();
   /**
    * Each method has its own clock, so that tests take no time from searches. It starts when a
    * thread has loaded the versions for its first job.
@@ -67,10 +76,10 @@ class Schedule {
    * Takes note of a result.
    * @returns false if it was cut short after a refutation, and shows nothing
    */
-  accept({ binding, refuted, complete, changes, violated }: ModelReview): boolean {
+  accept({ binding, refuted, hasPassed, changes, violated }: ModelReview): boolean {
     if (refuted > 0) this.refuted.add(binding);
     return (
-      this.refuted.size === 0 || complete || refuted + changes.length > 0 || violated !== undefined
+      this.refuted.size === 0 || hasPassed || refuted + changes.length > 0 || violated !== undefined
     );
   }
 }
@@ -83,60 +92,92 @@ const SILENCE_MS = 60_000;
 
 const NOT_NEEDED = 'the change is already refuted';
 
-export async function runJobs(
-  { looks = [], jobs }: Pick<Plan, 'jobs'> & Partial<Pick<Plan, 'looks'>>,
-  size: number,
-  watcher: ReviewWatcher,
-): Promise<readonly ModelReview[]> {
-  const isPreview = (job: ModelJob): boolean => looks.includes(job);
-  const pool = {
-    size,
-    interrupted: watcher.interrupted,
-    module: new URL('./model-node.ts', import.meta.url),
-    stopsItself: true,
-    threadLimits: CONFORM_LIMITS,
-  };
-  const schedule = new Schedule();
-  let heard = Date.now();
+type Job = ModelJob | typeof WARM_UP;
+type Worker = PoolWorker<Job, JobMessage, ModelReview>;
 
-  const results = await runInPool(
-    [...looks, ...jobs],
-    pool,
-    async (worker: PoolWorker<ModelJob, JobMessage, ModelReview>, planned) => {
-      const job = schedule.admit(planned);
-      if (job === undefined) return [];
+/** The threads of a review. They keep the versions that they have loaded, until `close`. */
+export class Threads {
+  private readonly pool: Pool<Job, JobMessage, ModelReview>;
+  private warming: Promise<unknown> | undefined;
 
-      const name = nameOf(job);
-      let reached = 0;
-      heard = Date.now();
-      const ending = await worker.run(job, {
-        onMessage(message) {
-          schedule.start(job);
-          heard = Date.now();
-          if (typeof message === 'number') {
-            reached = message;
-            watcher.onModelProgress(name, message);
-          } else if (schedule.refute(job)) watcher.onDifference(name, message.differsIn);
-        },
-        limit() {
-          if (!schedule.isWanted(job, reached)) return NOT_NEEDED;
-          const deadline = schedule.deadline(planned) ?? heard + planned.milliseconds;
-          const isSilent = Date.now() > Math.max(heard, deadline) + SILENCE_MS;
-          return isSilent ? 'the thread stopped responding' : undefined;
-        },
-      });
+  constructor(size: number, interrupted: () => boolean) {
+    this.pool = new Pool({
+      size,
+      interrupted,
+      module: new URL('./model-node.ts', import.meta.url),
+      stopsItself: true,
+      threadLimits: CONFORM_LIMITS,
+    });
+  }
 
-      if (ending.k === 'limit' && ending.message === NOT_NEEDED) return [];
-      if (ending.k === 'crash' || ending.k === 'limit')
-        throw usageError(
-          `${name} was not compared, because ${ending.message}. Look for process.exit, an uncaught error or an endless loop in the code`,
-        );
+  /** Starts the first thread. If that fails, the first job starts another one. */
+  warmUp(): void {
+    this.warming = this.pool.run([WARM_UP], (worker) => worker.run(WARM_UP), true);
+  }
 
-      const review = answerOf(ending);
-      if ((isPreview(planned) && review.refuted === 0) || !schedule.accept(review)) return [];
-      watcher.onModel(review);
+  /** After this, `run` hands out its first jobs at once, even if the caller then stays busy. */
+  async ready(): Promise<void> {
+    await this.warming;
+  }
+
+  /** Call `ready` first. Each call has its own time limits. */
+  async run(
+    { looks = [], jobs }: Pick<Plan, 'jobs'> & Partial<Pick<Plan, 'looks'>>,
+    watcher: ReviewWatcher,
+  ): Promise<readonly ModelReview[]> {
+    const schedule = new Schedule();
+    const perform = async (worker: Worker, job: ModelJob): Promise<readonly ModelReview[]> => {
+      const review = await runJob(worker, job, schedule, watcher);
+      if (review === undefined) return [];
+      if ((looks.includes(job) && review.refuted === 0) || !schedule.accept(review)) return [];
+      if (!review.awaitsComparison) watcher.onModel(review);
       return [review];
+    };
+
+    return (await this.pool.run([...looks, ...jobs], perform, true)).flat();
+  }
+
+  /** Later jobs get new threads. */
+  async close(): Promise<void> {
+    await this.pool.close();
+    await this.warming;
+  }
+}
+
+/** @returns undefined if the job is no longer needed */
+async function runJob(
+  worker: Worker,
+  planned: ModelJob,
+  schedule: Schedule,
+  watcher: ReviewWatcher,
+): Promise<ModelReview | undefined> {
+  const job = schedule.admit(planned);
+  if (job === undefined) return undefined;
+
+  const name = nameOf(job);
+  let reached = 0;
+  schedule.heard = Date.now();
+  const ending = await worker.run(job, {
+    onMessage(message) {
+      schedule.start(job);
+      schedule.heard = Date.now();
+      if (typeof message === 'number') {
+        reached = message;
+        watcher.onModelProgress(name, message);
+      } else if (schedule.refute(job)) watcher.onDifference(name, message.differsIn);
     },
-  );
-  return results.flat();
+    limit() {
+      if (!schedule.isWanted(job, reached)) return NOT_NEEDED;
+      const deadline = schedule.deadline(planned) ?? schedule.heard + planned.milliseconds;
+      const isSilent = Date.now() > Math.max(schedule.heard, deadline) + SILENCE_MS;
+      return isSilent ? 'the thread stopped responding' : undefined;
+    },
+  });
+
+  if (ending.k === 'limit' && ending.message === NOT_NEEDED) return undefined;
+  if (ending.k === 'crash' || ending.k === 'limit')
+    throw usageError(
+      `${name} was not compared, because ${ending.message}. Look for process.exit, an uncaught error or an endless loop in the code`,
+    );
+  return answerOf(ending);
 }

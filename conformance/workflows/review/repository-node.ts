@@ -3,7 +3,7 @@ import { realpathSync, rmSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
 import { commitOf, FETCH_ALL } from '../../mutation/index-node.ts';
-import { getOrCompute } from '../../support/index.ts';
+import { getOrCompute, once } from '../../support/index.ts';
 import { git, isFile, readTextFile } from '../../support/index-node.ts';
 
 /** The two versions to compare. */
@@ -75,6 +75,9 @@ export class Repository {
    */
   private mergeBase(name: string, head: string): string {
     const tips = [commitOf(this.root, name), commitOf(this.root, head)];
+    const [tip = '', other] = tips;
+    if (tip === other) return tip;
+
     const base = orUndefined(() => this.git('merge-base', ...tips).trim());
     const isShallow = this.git('rev-parse', '--is-shallow-repository').trim() === 'true';
     if (base === undefined && !isShallow)
@@ -91,7 +94,12 @@ export class Repository {
 
   private mainBranch(): string {
     const known = ['origin/HEAD', 'origin/main', 'origin/master', 'main', 'master'];
-    const found = known.find((name) => orUndefined(() => commitOf(this.root, name)) !== undefined);
+    const refs = this.git(
+      'for-each-ref',
+      '--format=%(refname:lstrip=2)',
+      ...known.map((name) => `refs/*/${name}`),
+    );
+    const found = known.find((name) => refs.split('\n').includes(name));
     if (found === undefined)
       throw usageError(
         `There is no branch ${known.slice(1).join(', ')} here: name the revision to compare with. ${FETCH_ALL}`,
@@ -130,9 +138,9 @@ export class Repository {
   }
 
   /** Returns the ignored files and folders. */
-  ignored(): readonly string[] {
-    return this.paths('ls-files', '--ignored', '--directory', ...UNTRACKED);
-  }
+  readonly ignored: () => readonly string[] = once(() =>
+    this.paths('ls-files', '--ignored', '--directory', ...UNTRACKED),
+  );
 
   /**
    * Writes a commit to a folder. Returns its paths, each with the commit that it points to if it is

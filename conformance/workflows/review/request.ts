@@ -17,6 +17,10 @@ export interface ReviewRequest {
   readonly timeLimit: number;
   readonly mutantSeconds: number;
   readonly workers: number;
+}
+
+/** Empty unless the review is of Lockstep's own protocols. */
+export interface OwnCatalogue {
   /** The titles of the bindings that are built into the explorer. */
   readonly explored: readonly string[];
   /** The mutants that are known to survive, by id, each with the reason. */
@@ -32,4 +36,9 @@ export interface ReviewWatcher {
   onModel(review: ModelReview): void;
   onMutantProgress(model: string): void;
   interrupted(): boolean;
+}
+
+/** For a model that runs again, and so must not be counted or announced again. */
+export function silenced(watcher: ReviewWatcher): ReviewWatcher {
+  return { ...watcher, onModel() {}, onDifference() {} };
 }

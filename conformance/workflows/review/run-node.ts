@@ -16,14 +16,17 @@ import { OWN_ENTRY } from './affected-node.ts';
 import { type CheckChange, isOfBinding } from './checks-node.ts';
 import { type Compared, compareModels } from './compare-node.ts';
 import { emptyReview, type ModelChange, type ModelReview } from './job.ts';
+import { loadVersions } from './load-node.ts';
 import { type ReviewMutants, reviewMutants } from './mutants-node.ts';
 import { neverTakenIn } from './never-taken.ts';
 import type { Counterpart, Side, UntestedPairs } from './places-node.ts';
-import { type Plan, planReview } from './plan-node.ts';
+import { earlyJobs, type Plan, planReview } from './plan-node.ts';
+import { Threads } from './pool-node.ts';
 import { Repository } from './repository-node.ts';
-import type { ReviewRequest, ReviewWatcher } from './request.ts';
+import type { OwnCatalogue, ReviewRequest, ReviewWatcher } from './request.ts';
+import { runRounds } from './rounds-node.ts';
 import type { Unreached } from './unreached-node.ts';
-import type { Ready } from './versions-node.ts';
+import { isOwnEntry, type Ready } from './versions-node.ts';
 
 export interface Review
   extends ReviewMutants,
@@ -109,22 +112,31 @@ export function changesOf({ models }: Review): readonly ActionChange[] {
   );
 }
 
+const NO_CATALOGUE: OwnCatalogue = { explored: [], known: new Map() };
+
 export async function runReview(
   request: ReviewRequest,
   watcher: ReviewWatcher,
 ): Promise<Omit<Review, 'command' | 'explorer' | 'seconds'>> {
   const { cwd, model, workers } = request;
   const repository = new Repository(cwd);
-  const range = repository.range(request.change);
   const entry = entryOf(repository, cwd, request.binding);
+  const isOwn = isOwnEntry(repository.root, entry);
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-review-')));
+  const threads = new Threads(workers, watcher.interrupted);
   try {
-    const plan = await planReview(repository, { ...request, range }, entry, folder);
-    watcher.onPlanned(plan.jobs.length);
-    const compared = await compareModels(plan, workers, watcher);
+    // Starting a thread takes about as long as loading the versions.
+    threads.warmUp();
+    const range = repository.range(request.change);
+    const own = isOwn ? (await import('./own-catalogue.ts')).catalogue : NO_CATALOGUE;
+    const options = { ...request, ...own, range };
+    const loaded = await loadVersions(repository, options, { entry, folder });
+    const early = earlyJobs(repository, options, loaded);
+    const makePlan = (): Plan => planReview(repository, options, loaded);
+    const { plan, compared } = await runRounds(early, makePlan, threads, watcher);
     const { models, dropped } = request.quick
       ? withoutIdleLooks(compared)
-      : await withSpareModels(compared, plan, workers, watcher);
+      : await withSpareModels(compared, plan, threads, watcher);
     plan.edits?.removeProbes();
     const isPartial = dropped.length > 0 || plan.jobs.some(({ look }) => look?.only !== undefined);
     const neverTaken = isPartial ? [] : neverTakenIn(models, plan, model !== undefined);
@@ -135,7 +147,7 @@ export async function runReview(
       code: here(one.code),
       specification: here(one.specification),
     });
-    const { mutants, moreMutants, notes } = await reviewMutants(request, watcher, plan, models);
+    const { mutants, moreMutants, notes } = await reviewMutants(options, watcher, plan, models);
     return {
       names: range.names,
       isQuick: request.quick,
@@ -165,6 +177,7 @@ export async function runReview(
       placeOf: (name, subject = '') => placeIn(repository, plan.after, name, subject),
     };
   } finally {
+    await threads.close();
     rmSync(folder, { recursive: true, force: true });
   }
 }
@@ -173,16 +186,18 @@ export async function runReview(
 async function withSpareModels(
   { models, dropped }: Compared,
   plan: Plan,
-  workers: number,
+  threads: Threads,
   watcher: ReviewWatcher,
 ): Promise<Compared> {
   const { spare, checks } = plan;
   const bindings = neverTakenIn(models, plan, false).map(({ binding }) => binding);
   const jobs = spare.filter(({ binding }) => bindings.includes(binding));
-  if (jobs.length === 0 || dropped.length > 0) return { models, dropped };
+  const isRefuted = models.some(({ refuted }) => refuted > 0);
+  if (jobs.length === 0 || dropped.length > 0 || isRefuted) return { models, dropped };
 
   const uncounted = { ...watcher, onModel() {} };
-  const more = await compareModels({ looks: [], jobs, checks }, workers, uncounted);
+  const checked = await threads.run({ jobs }, uncounted);
+  const more = await compareModels({ jobs, checks }, checked, threads, uncounted);
   return { models: [...models, ...more.models], dropped: more.dropped };
 }
 
@@ -192,7 +207,7 @@ function unreachedBy(
   { edits, after }: Plan,
   isQuick: boolean,
 ): readonly Unreached[] {
-  const all = edits?.unreached(new Set(models.flatMap(({ reached = [] }) => reached))) ?? [];
+  const all = edits?.unreached(models) ?? [];
   return isQuick && models.length > 0 ? all.filter(({ file }) => !after.texts.has(file)) : all;
 }
 

@@ -1,68 +1,80 @@
-/** Collects the changes that show in the states of a test. */
-import { successorsOf, TlaError } from '../../checker/index.ts';
-import { type Divergence, evaluate, type PathStep } from '../../runner/index.ts';
+/**
+ * Feeds the paired walk with the states of a test. A sample cannot be compared as a graph, because
+ * code may keep more than the specification's variables, and so take other steps in a state that
+ * looks the same. Two states of the code are therefore twins only if the same steps have led to
+ * both, or if the generators have made them from the same random choices.
+ */
+import type { Divergence } from '../../runner/index.ts';
 import { isLive } from '../../runner/index-node.ts';
-import { type Bound, namesOf } from './bounds-node.ts';
-import { Changes, differingStarts, differingSteps, distinct, stepOf } from './changes.ts';
-import { type ShownModel, shownExample, shownInitial, stateLines } from './examples-node.ts';
-import { identityOf, type Way } from './graph.ts';
+import { identityIn } from './bounds-node.ts';
+import { type Changes, distinct } from './changes.ts';
+import { type Comparing, labelIn, shownChanges, wayOf } from './examples-node.ts';
+import type { Way } from './graph.ts';
 import type { ModelChange } from './job.ts';
-import { callOf, type Labels } from './labels.ts';
-import { SpecSide } from './sides.ts';
-import { comparedPlaces, type Identity, type Trails, twinsOf } from './trails.ts';
+import { followed, PairedWalk, type Walked } from './paired-walk.ts';
+import { compareSpecifications, type Place } from './specifications-node.ts';
+import type { Stop, Trails } from './trails.ts';
 
-export interface SampleOptions {
-  readonly old: Bound;
-  readonly now: Bound;
-  /** The variables that both versions have. */
-  readonly variables: readonly string[];
-  readonly labels: Labels;
+export interface SampleOptions extends Comparing {
   readonly maxStates: number;
   /** Throws if the time is up. */
   goOn(): void;
 }
 
-type SideName = 'code' | 'specification';
-
-/** A state in which a step has changed. */
-interface Origin {
-  readonly state: number;
-  /** Undefined if no path is known. */
-  readonly way: (() => Way) | undefined;
-}
+const CODE: Walked<Stop> = {
+  variablesOf: (stop) => stop.state(),
+  stepsFrom: (stop) => stop.next(),
+};
 
 export class SampledChanges {
   /** The reason why a change may have been missed. */
   leftOut: string | undefined;
   private readonly options: SampleOptions;
-  private readonly shown: ShownModel;
-  private readonly origins: Origin[] = [];
-  private readonly steps: Readonly<Record<SideName, Changes>>;
-  private readonly starts: ModelChange[] = [];
+  private readonly code: PairedWalk<Stop>;
+  private specification: Changes | undefined;
 
   constructor(options: SampleOptions) {
-    const { now, variables, labels } = options;
     this.options = options;
-    this.shown = { model: now.model, heap: now.model.heap, variables };
-    this.steps = { code: new Changes(labels), specification: new Changes(labels) };
-  }
-
-  identityIn({ model }: Bound): Identity {
-    const names = namesOf(model);
-    return identityOf(
-      model.heap,
-      this.options.variables.map((name) => names.indexOf(name)),
-    );
+    this.code = new PairedWalk(CODE, CODE, options.labels);
   }
 
   inCode(old: Trails, now: Trails): void {
-    const initialOf = ({ initial }: Trails): readonly number[] =>
-      initial.map((stop) => stop.state());
-    this.compareStarts('code', initialOf(old), initialOf(now));
-    for (const { stop, way, before, after } of twinsOf(old, now, this.hasChoice())) {
-      this.options.goOn();
-      this.compareSteps('code', { state: stop.state(), way }, before, after);
+    this.code.changes.compareStarts(
+      old.initial.map(CODE.variablesOf),
+      now.initial.map(CODE.variablesOf),
+    );
+    for (const [n, run] of now.runs.entries()) this.followRun(run, old.runs[n] ?? [], old, now);
+
+    for (const [n, stop] of this.hasChoice() ? now.generated.entries() : []) {
+      const twin = old.generated[n];
+      if (twin?.state() === stop.state()) this.compare(twin, stop, () => generatedWay(stop));
     }
+  }
+
+  /**
+   * Both tests have the same seed, so their runs are the same until a step differs. They also part
+   * if the code only lists its actions in another order.
+   * @param other the same run of the old version
+   */
+  private followRun(run: readonly Stop[], other: readonly Stop[], old: Trails, now: Trails): void {
+    const starts = [...other.slice(0, 1), ...old.initial];
+    let twin = starts.find((one) => isAlike(one, run[0]));
+    for (const [at, stop] of run.entries()) {
+      if (twin === undefined) return;
+      const next = run[at + 1];
+      const own: Stop | undefined = twin === other[at] ? other[at + 1] : undefined;
+      const isTogether = isAlike(own, next);
+
+      // Without a choice, the tests have shown the steps of both versions in the compared states.
+      const isOpen = this.hasChoice() && (now.compared.has(stop) || old.compared.has(twin));
+      if (isOpen || !isTogether) this.compare(twin, stop, () => wayIn(run, at));
+      twin = isTogether ? own : next && followed(CODE, twin, next, next.state())[0];
+    }
+  }
+
+  private compare(twin: Stop, stop: Stop, wayTo: () => Way): void {
+    this.options.goOn();
+    this.code.compare({ old: [twin], now: [stop], wayTo });
   }
 
   /** Whether the code may take only some steps of its specification. */
@@ -72,125 +84,32 @@ export class SampledChanges {
     );
   }
 
-  /**
-   * A specification is a function of its variables, so the old one can be asked in the states of
-   * the new version.
-   */
   inSpecification(trails: Trails): void {
-    const { old, now, variables, maxStates, goOn } = this.options;
-    const positions = namesOf(old.model).map((name) => namesOf(now.model).indexOf(name));
-    if (positions.length > variables.length) {
-      this.leftOut =
-        'a variable was removed, so the earlier specification has no steps from the tested states';
-      return;
-    }
-    const was = this.specification(old);
-    const is = this.specification(now);
-    if (Math.max(was.initial.length, is.initial.length) <= maxStates)
-      this.compareStarts('specification', was.initial, is.initial);
-    const seen = new Set<number>();
-    for (const { stop, way } of comparedPlaces(trails)) {
-      if (seen.has(stop.state())) continue;
-      seen.add(stop.state());
-      goOn();
-      const values = stop.values();
-      const before = was.steps(positions.map((at) => values[at] ?? 0));
-      const after = is.steps(values);
-      if (before instanceof TlaError || after instanceof TlaError) this.undefinedIn(before, after);
-      else this.compareSteps('specification', { state: stop.state(), way }, before, after);
-    }
-  }
-
-  /**
-   * A test tries only some steps of a state, so it may pass although others are undefined. That is
-   * no change if it holds for both versions.
-   */
-  private undefinedIn(before: unknown, after: unknown): void {
-    const [error, ...others] = [before, after].filter((one) => one instanceof TlaError);
-    if (others.length === 0)
-      this.leftOut ??= `only one version of the specification is defined in a tested state: ${error?.message}`;
-  }
-
-  private specification(version: Bound): {
-    readonly initial: readonly number[];
-    steps(values: readonly number[]): readonly number[] | TlaError;
-  } {
-    const { labels, maxStates } = this.options;
-    const identity = this.identityIn(version);
-    return version.program.run((program) => {
-      const numbers = program.instances.map((instance) =>
-        labels.of(callOf(version.model.heap, instance)),
-      );
-      const steps = (values: readonly number[]): readonly number[] | TlaError => {
-        let found: ReturnType<typeof successorsOf> = [];
-        try {
-          evaluate(program, () => {
-            found = successorsOf(program, values);
-          });
-        } catch (error) {
-          if (error instanceof TlaError) return error;
-          throw error;
-        }
-        return distinct(found.map((to) => stepOf(numbers[to.instance] ?? -1, identity(to))));
-      };
-      return { initial: new SpecSide(program, labels).initial(maxStates).map(identity), steps };
-    });
+    const { options } = this;
+    const places = comparedPlaces(trails, options.goOn);
+    const { changes, leftOut } = compareSpecifications(options, places, options.maxStates);
+    this.specification = changes;
+    this.leftOut = leftOut;
   }
 
   /** The old code differed from its specification in a test that the new code has passed. */
-  mended({ step, source, path, code, spec, mayBeUnreachable }: Divergence): void {
-    const { old, labels } = this.options;
-    const labelOf = (
-      { action, label = 'an internal step of the code' }: Omit<PathStep, 'values'>,
-      name: string = label,
-    ): number =>
-      labels.of(action ? callOf(old.model.heap, action) : { action: name, parameters: [] }, label);
-    const label = labelOf(step ?? { label: 'Init', action: undefined }, source?.action);
+  mended(divergence: Divergence): void {
+    const { step = { label: 'Init', action: undefined }, source, path, code, spec } = divergence;
+    const { options } = this;
+    const { old, labels, variables } = options;
+    const label = labelIn(options, step, source?.action);
     // The comparison of the versions tells better which side has changed.
     if (this.all(false).some(({ action }) => action === labels.callOf(label).action)) return;
-    const identity = this.identityIn(old);
+
+    const identity = identityIn(old, variables);
     const statesOf = (all: readonly (readonly number[])[]): readonly number[] =>
       distinct(all.map((values) => identity({ values })));
-    const states = path.map(identity);
-    const state = states.at(-1);
-    if (state === undefined)
-      return this.addStarts('code', { before: statesOf(code), after: statesOf(spec) });
-    const way = (): Way => ({
-      states,
-      labels: path.slice(1).map((one) => labelOf(one)),
-    });
-    const from = this.origins.push({ state, way: mayBeUnreachable ? undefined : way }) - 1;
-    this.steps.code.add({ label, from, before: statesOf(code), after: statesOf(spec) }, false);
-  }
+    const results = { before: statesOf(code), after: statesOf(spec) };
+    const way = (): Way => wayOf(options, old, divergence);
 
-  private compareStarts(side: SideName, before: readonly number[], after: readonly number[]): void {
-    const initial = differingStarts(before, after);
-    if (initial !== undefined) this.addStarts(side, initial);
-  }
-
-  private addStarts(side: SideName, initial: Parameters<typeof shownInitial>[1]): void {
-    const example = shownInitial(this.shown, initial);
-    this.starts.push({
-      side,
-      action: example.step,
-      kind: 'elsewhere',
-      steps: 1,
-      refuted: 0,
-      example,
-      link: undefined,
-    });
-  }
-
-  private compareSteps(
-    side: SideName,
-    origin: Origin,
-    before: readonly number[],
-    after: readonly number[],
-  ): void {
-    const differing = differingSteps(before, after);
-    if (differing.length === 0) return;
-    const from = this.origins.push(origin) - 1;
-    for (const step of differing) this.steps[side].add({ ...step, from }, false);
+    const { changes } = this.code;
+    if (path.length === 0) changes.initial = results;
+    else changes.add({ label, ...results, isRefuted: false, way });
   }
 
   /**
@@ -198,25 +117,46 @@ export class SampledChanges {
    *   then changed like its specification.
    */
   all(hasOldPassed: boolean): readonly ModelChange[] {
-    const { shown, options } = this;
-    const isAlike = hasOldPassed && !this.hasChoice();
-    const changesIn = (side: SideName): readonly ModelChange[] =>
-      this.steps[side].all().map(({ nearest, ...change }) => {
-        const { state = 0, way } = this.origins[nearest.from] ?? {};
-        const example = shownExample(
-          shown,
-          options.labels,
-          way?.() ?? { states: [state], labels: [] },
-          nearest,
-        );
-        const where = way === undefined ? { state: stateLines(shown, state) } : {};
-        return {
-          side: isAlike && side === 'specification' ? 'both' : side,
-          ...change,
-          example: { ...example, ...where, isTested: true },
-          link: undefined,
-        };
-      });
-    return [...this.starts, ...changesIn('code'), ...changesIn('specification')];
+    const { options } = this;
+    const { initial, steps = [] } = this.specification ?? {};
+    const side = hasOldPassed && !this.hasChoice() ? 'both' : 'specification';
+    const found = [
+      ...shownChanges(options, 'specification', { initial, steps: [] }),
+      ...shownChanges(options, 'code', this.code.changes),
+      ...shownChanges(options, side, { initial: undefined, steps }),
+    ];
+    return found.map((one) => ({ ...one, example: { ...one.example, isTested: true } }));
   }
+}
+
+function isAlike(a: Stop | undefined, b: Stop | undefined): boolean {
+  return a !== undefined && b !== undefined && a.label === b.label && a.state() === b.state();
+}
+
+/** The states in which a test has asked the specification, each of them once. */
+function* comparedPlaces(
+  { runs, generated, compared }: Trails,
+  goOn: () => void,
+): Generator<Place> {
+  const seen = new Set<number>();
+  const placeOf = (stop: Stop, wayTo: () => Way): readonly Place[] => {
+    if (seen.has(stop.state())) return [];
+    seen.add(stop.state());
+    goOn();
+    return [{ values: stop.values(), wayTo }];
+  };
+
+  for (const run of runs)
+    for (const [at, stop] of run.entries())
+      if (compared.has(stop)) yield* placeOf(stop, () => wayIn(run, at));
+  for (const stop of generated) yield* placeOf(stop, () => generatedWay(stop));
+}
+
+function wayIn(run: readonly Stop[], at: number): Way {
+  const stops = run.slice(0, at + 1);
+  return { states: stops.map(CODE.variablesOf), labels: stops.slice(1).map(({ label }) => label) };
+}
+
+function generatedWay(stop: Stop): Way {
+  return { states: [stop.state()], labels: [], mayBeUnreachable: true };
 }

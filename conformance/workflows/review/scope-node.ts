@@ -3,7 +3,6 @@
  */
 import { join } from 'node:path';
 import { isRaftBinding } from '../../clusters/index.ts';
-import type { Compiler } from '../../mutation/index-node.ts';
 import { type AnyBinding, isDefault, titleOf } from '../../runner/index.ts';
 import {
   bindingsAmong,
@@ -15,13 +14,14 @@ import {
 import { isFile, pathIn } from '../../support/index-node.ts';
 import { allModelsOf, type CheckChange, changedChecks, generatedIn } from './checks-node.ts';
 import { changedDependencies, ranWithInstalled } from './dependencies-node.ts';
-import { isSameCode, isSelfContained } from './evidence-node.ts';
+import type { Evidence } from './evidence-node.ts';
 import type { Method, ModelJob } from './job.ts';
 import type { Range, Repository } from './repository-node.ts';
-import type { ReviewRequest } from './request.ts';
+import type { OwnCatalogue, ReviewRequest } from './request.ts';
 import type { Both, Ready } from './versions-node.ts';
 
-export type ScopeOptions = ReviewRequest & { readonly range: Range };
+export type ScopeOptions = ReviewRequest &
+  Pick<OwnCatalogue, 'explored'> & { readonly range: Range };
 
 export interface PlannedJob extends ModelJob {
   /** An estimate of the model's size. */
@@ -62,7 +62,7 @@ export class Scope {
   constructor(
     repository: Repository,
     { before, after, hasSameModels }: Both<Ready>,
-    ts: Compiler,
+    { isContained, isSameCode }: Evidence,
     options: ScopeOptions,
   ) {
     const { cwd, range, maxStates, timeLimit } = options;
@@ -75,13 +75,10 @@ export class Scope {
     const changed = repository.changed(range);
     this.changed = changed;
     this.checks = [...this.lostFiles(repository), ...changedChecks(before.checks, after.checks)];
-    const hasChild = both.some(({ bindings }) => bindings.some(isChild));
-    const isContained =
-      !after.isOwn && !hasChild && both.every((version) => isSelfContained(ts, version));
     // Lockstep's own protocols are pure functions, so their declarations show everything that they
     // use.
     const isClosed = isContained || after.isOwn;
-    this.isSameCode = isContained && isSameCode(ts, before, after, changed);
+    this.isSameCode = isSameCode;
     const specifications = new Set(
       both.flatMap((version) =>
         [...version.checks.keys()].flatMap((name) => filesOf(version, name)),

@@ -1,18 +1,12 @@
 /**
- * Reviews a model that a search can cover.
+ * Reviews a model that a search can cover, in two jobs.
  *
- * The new version takes the check that `conform` gives it, which yields its limits and its first
- * difference from the specification. Then the graphs of the two versions are compared. No graph is
- * needed as long as the changed functions return what they did before (calls.ts).
- *
- * So a review takes the first of these ways that gives an answer:
- *
- * 1. The new version is checked alone, while its changed functions are compared with the old ones.
- *    This way is given up at the first call in which they differ, or at a difference.
- * 2. Both graphs are explored and compared (graphs-node.ts). If the specification has changed, its
- *    properties are also checked apart, because it may now have states that the code never reaches.
- * 3. The new version is checked alone if the old one cannot run, or if the comparison has not given
- *    it the whole check within its own bounds. So whatever fails `conform` fails the review too.
+ * 1. The new version takes the check that `conform` gives it. If it differs from its specification,
+ *    the old version only follows the counterexample (counterexample-node.ts). No second job is
+ *    needed then, nor if the changed functions have returned what they did before (calls.ts).
+ * 2. The graphs of both versions are explored and compared (graphs-node.ts). If the specification
+ *    has changed, its properties are checked apart, because it may now have states that the code
+ *    never reaches.
  */
 
 import {
@@ -25,50 +19,107 @@ import { endOf } from '../../explorer/index.ts';
 import {
   type AnyBinding,
   actionText,
+  BindingError,
   CHANCE_OR_CLOCK,
   uncheckedProperties,
 } from '../../runner/index.ts';
+import { isChild, isLive } from '../../runner/index-node.ts';
 import { oneLine } from '../../support/index.ts';
 import { removedChecks } from './binding-checks.ts';
-import { type Bindings, boundAlike, boundTo, newModel, OldVersionError } from './bounds-node.ts';
+import {
+  type Bindings,
+  boundAlike,
+  boundAlone,
+  boundTo,
+  newModel,
+  OldVersionError,
+} from './bounds-node.ts';
 import { callsAgree } from './calls.ts';
-import { searchNewVersion } from './check-node.ts';
+import { search, searchFindings } from './check-node.ts';
+import { explainCounterexample } from './counterexample-node.ts';
 import { GraphComparison, stateLimit } from './graphs-node.ts';
-import type { ModelJob, ModelReview, OnProgress } from './job.ts';
+import { type ModelJob, type ModelReview, NOT_CHECKED_OUT, type OnProgress } from './job.ts';
 import { reviewLink } from './links-node.ts';
 
-/**
- * Compares two versions in one model by a search.
- * @throws TlaError if the new version cannot be loaded
- */
+/** @throws TlaError if the new version cannot be loaded */
 export async function searchModel(
   job: ModelJob,
-  { before, after }: Bindings,
+  bindings: Bindings,
   onProgress: OnProgress,
 ): Promise<Partial<ModelReview>> {
-  if (job.look !== undefined) return searchNewVersion(job, after, onProgress);
-  if (callsAgree(job.calls)) {
-    const goOn: OnProgress = (states) => onProgress(states) && callsAgree(job.calls);
-    const alone = await searchNewVersion(job, after, goOn);
-    if (alone.refuted === 0 && callsAgree(job.calls)) return alone;
+  const { checked, look } = job;
+  if (checked !== undefined) return compareVersions(job, checked, bindings, onProgress);
+  if (isChild(bindings.after) && job.checkedOut === undefined)
+    return { unread: NOT_CHECKED_OUT, awaitsComparison: look === undefined };
+
+  try {
+    const withProperties = look === undefined && !hasOtherProperties(job);
+    const found = await checkNewVersion(job, bindings, withProperties, onProgress);
+    if (found.refuted) return found;
+    const isEnough = look !== undefined || callsAgree(job.calls);
+    return isEnough
+      ? { ...found, complete: found.hasPassed === true }
+      : { ...found, awaitsComparison: true };
+  } catch (error) {
+    // The comparison of the versions may tell better which edit has broken the binding.
+    const mayExplain = look === undefined && !isLive(bindings.after);
+    if (error instanceof BindingError && mayExplain) return { awaitsComparison: true };
+    throw error;
   }
+}
 
-  const both = await searchBothVersions(job, before, after, onProgress).catch(withoutOldVersion);
-  const isDecided = both.refuted || both.violated || (both.hasPassed && !both.hasOldBounds);
-  if (isDecided) return both;
+/**
+ * The check leaves out changed properties, because the whole specification is checked for them. The
+ * same holds for Lockstep's own specifications, which CI has checked unless a step has changed.
+ */
+function hasOtherProperties({ compares, after }: ModelJob): boolean {
+  return compares.checks || (after.isOwn && compares.spec);
+}
 
-  const alone = await searchNewVersion(job, after, onProgress);
+async function checkNewVersion(
+  job: ModelJob,
+  { before, after }: Bindings,
+  withProperties: boolean,
+  goOn: OnProgress,
+): Promise<Partial<ModelReview>> {
+  const version = boundAlone(job, after, await newModel(job, after));
+  const skips = withProperties ? [] : undefined;
+  const result = await search(job, version, job.maxStates, { goOn, skips });
+  const found = searchFindings(job, version, result);
+  const { divergence } = result;
+  if (divergence === undefined || job.look !== undefined) return found;
+  return { ...found, ...(await explainCounterexample(job, before, version, divergence)) };
+}
+
+async function compareVersions(
+  job: ModelJob,
+  checked: ModelReview,
+  bindings: Bindings,
+  onProgress: OnProgress,
+): Promise<Partial<ModelReview>> {
+  const both = await searchBothVersions(job, checked, bindings, onProgress).catch(
+    withoutOldVersion,
+  );
   const { changes = [], complete = false, unread, leftOut } = both;
-  if (alone.refuted || alone.violated) return { ...alone, changes };
-  const { hasPassed = false, counts, limits } = alone;
+  const hasRun = checked.limits !== undefined;
+  const isRefuted = hasRun ? both.refuted : changes.some(({ refuted }) => refuted > 0);
+  const hasProperties = !hasOtherProperties(job) || (both.hasPassed && !both.hasOldBounds);
+  if (isRefuted || both.violated || checked.unread !== undefined) return both;
+  if (hasRun && (hasProperties || !checked.hasPassed)) return both;
+
+  // Whatever fails `conform` must fail the review too.
+  const whole = await checkNewVersion(job, bindings, true, onProgress);
+  if (whole.refuted || whole.violated) return { changes, ...whole };
+  const { hasPassed = false, counts, limits, notChecked } = whole;
   return {
     ...both,
     hasPassed,
     counts,
     limits,
+    notChecked,
     complete: complete && hasPassed,
-    unread: unread ?? alone.unread,
-    leftOut: leftOut ?? alone.leftOut,
+    unread,
+    leftOut: leftOut ?? whole.leftOut,
   };
 }
 
@@ -79,33 +130,41 @@ function withoutOldVersion(error: unknown): Partial<ModelReview> {
 
 async function searchBothVersions(
   job: ModelJob,
-  before: Bindings['before'],
-  after: AnyBinding,
-  onProgress: OnProgress,
+  checked: ModelReview,
+  { before, after }: Bindings,
+  goOn: OnProgress,
 ): Promise<Partial<ModelReview>> {
   const own = boundTo(after, await newModel(job, after));
   const both = await boundAlike(job, await before(), after, own);
-  const found = await new GraphComparison(job, ...both, onProgress).compare();
+  const [, now] = both;
+  const hasOldBounds = now !== own;
+  const skips = hasOtherProperties(job) ? undefined : [];
+  const inOldBounds =
+    hasOldBounds && checked.unread === undefined
+      ? searchFindings(job, now, await search(job, now, job.maxStates, { goOn, skips }))
+      : {};
+  if (inOldBounds.refuted) return { ...inOldBounds, hasOldBounds };
+
+  const alike = { ...checked, ...inOldBounds };
+  const found = await new GraphComparison(job, ...both, goOn).compare(alike);
 
   // A changed specification may break a property in a state that the code does not reach.
   const isSpecChanged = job.compares.checks || found.changes.some(({ side }) => side !== 'code');
-  const {
-    unchecked,
-    warnings = [],
-    ...checked
-  }: PropertyCheck = isSpecChanged
-    ? await checkProperties(job, after, stateLimit(found.states), onProgress)
+  const { unchecked, ...properties }: PropertyCheck = isSpecChanged
+    ? await checkProperties(job, after, stateLimit(found.states), goOn)
     : {};
 
   const isRandom = both.some(({ model }) => usesChanceOrClock(model));
+  const isOpen = hasOtherProperties(job) && (unchecked ?? properties.unproved) !== undefined;
   return {
+    violated: alike.violated,
     ...found,
-    ...checked,
-    warnings: [...(found.warnings ?? []), ...warnings],
+    ...properties,
     removedChecks: removedChecks(...both),
-    hasOldBounds: both[1] !== own,
-    hasPassed: found.hasPassed === true && (unchecked ?? checked.unproved) === undefined,
-    leftOut: found.leftOut ?? unchecked,
+    hasOldBounds,
+    hasPassed: checked.hasPassed && !isOpen,
+    complete: found.complete && checked.hasPassed,
+    leftOut: checked.leftOut ?? found.leftOut ?? unchecked,
     ...(isRandom && { unproved: CHANCE_OR_CLOCK }),
   };
 }

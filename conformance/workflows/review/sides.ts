@@ -18,7 +18,7 @@ import {
   StateCollector,
   typedAs,
 } from '../../runner/index.ts';
-import { getOrCompute, messageOf, oneLine } from '../../support/index.ts';
+import { getOrCompute, messageOf } from '../../support/index.ts';
 import type { Step } from './edges.ts';
 import type { Side } from './graph.ts';
 import { type Call, callOf, type Labels } from './labels.ts';
@@ -125,12 +125,11 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   }
 
   private labelOfCall(action: A, label: number): number {
-    const call = this.labels.callOf(label);
     const fields = getOrCompute(this.fields, action, () => {
       const { type: _, ...own } = action;
       return fieldsText(this.live === undefined ? own : argumentsOf(edgeOf(action)));
     });
-    return this.labels.of(call, oneLine(`${this.labels.texts[label]} with ${fields}`));
+    return this.labels.ofAction(label, fields);
   }
 
   /** The label of an action of pure code. */

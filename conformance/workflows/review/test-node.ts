@@ -1,7 +1,7 @@
 /**
- * Reviews a model that is too large for a search: one with random walks, or a wide model. The new
- * version first takes the test that `conform` gives it. If it passes, it is compared with the old
- * version in the states of that test.
+ * Reviews a model that is too large for a search: one with random walks, or a wide model. In the
+ * first job, the new version takes the test that `conform` gives it. The second job records that
+ * test, and compares the versions in its states.
  */
 import { createHash } from 'node:crypto';
 import type { Tagged } from '../../../src/core/index.ts';
@@ -24,6 +24,7 @@ import {
   boundAlike,
   boundAlone,
   boundTo,
+  identityIn,
   namesOf,
   newModel,
   OldVersionError,
@@ -32,7 +33,8 @@ import {
 import { callsAgree } from './calls.ts';
 import { checkVersion, differenceIn, summaryOf, violatedBy } from './check-node.ts';
 import { generatedIn } from './checks-node.ts';
-import { identityOf } from './graph.ts';
+import { comparing } from './examples-node.ts';
+import type { Identity } from './graph.ts';
 import {
   type Look,
   type ModelJob,
@@ -45,7 +47,7 @@ import {
 } from './job.ts';
 import { Labels } from './labels.ts';
 import { SampledChanges } from './sampled-node.ts';
-import { type Identity, Recorder, type Trails } from './trails.ts';
+import { Recorder, type Trails } from './trails.ts';
 
 export interface Listener {
   readonly onProgress: OnProgress;
@@ -70,13 +72,7 @@ export async function testModel(
       return { complete: result.verdict === 'identical', ...findingsOf(job, version, result) };
     }
 
-    if (callsAgree(job.calls)) {
-      const alone = boundAlone(job, after, model);
-      const result = await test.runAlone(alone);
-      found = findingsOf(job, alone, result);
-      if (result.verdict !== 'identical') return found;
-      if (callsAgree(job.calls)) return { ...found, complete: true };
-    }
+    if (job.checked === undefined) return await test.runAlone(boundAlone(job, after, model));
 
     const own = await test.run(version, true);
     found = findingsOf(job, version, own.result);
@@ -102,7 +98,7 @@ interface Tested {
 /** What the test of the new version shows by itself. */
 function findingsOf(job: ModelJob, version: Bound, result: LockstepResult): Partial<ModelReview> {
   const { states, transitions, depth, divergence, violation, message, live, properties } = result;
-  const counts = { states, transitions, depth };
+  const counts = { states, transitions, depth, hasPassed: false };
   if (divergence !== undefined)
     return {
       ...counts,
@@ -193,15 +189,19 @@ class ModelTest {
   }
 
   /**
-   * Tests the new code against an unchanged specification, and records nothing. The states of a
-   * wide model do not depend on what is compared, so it leaves out the actions that cannot reach
-   * the edit.
+   * Tests the new version, and records nothing. The states of a wide model do not depend on what is
+   * compared, so it leaves out the actions that cannot reach the edit, until a call has differed.
    */
-  runAlone(version: Bound): Promise<LockstepResult> {
-    const { touched, isConfined } = this.job;
-    const only = isConfined ? touched : undefined;
-    const budget: Budget = { skips: ['properties'], inFull: touched, only };
-    return this.check(version, {}, budget, { onDifference: this.onDifference });
+  async runAlone(version: Bound): Promise<Partial<ModelReview>> {
+    const { touched, isConfined, isShipped, calls } = this.job;
+    const only = isConfined && callsAgree(calls) ? touched : undefined;
+    const budget: Budget = { skips: isShipped ? ['properties'] : [], inFull: touched, only };
+    const result = await this.check(version, {}, budget, { onDifference: this.onDifference });
+
+    const found = findingsOf(this.job, version, result);
+    if (result.verdict !== 'identical') return found;
+    if (callsAgree(calls)) return { ...found, complete: true };
+    return { ...found, hasPassed: only === undefined, awaitsComparison: true };
   }
 
   /** @param changes replaces some settings of a wide model */
@@ -262,22 +262,18 @@ class ModelTest {
     const leftOut = job.compares.code && hasChild ? ONLY_NEW : undefined;
     if (!code && !job.compares.spec) return { leftOut, digests: { after: this.digest(own) } };
     const [old, now] = await boundAlike(job, before, after, own.version);
-    const variables = namesOf(now.model).filter((name) => namesOf(old.model).includes(name));
+    const versions = comparing(old, now, labels);
     const changes = new SampledChanges({
-      old,
-      now,
-      variables,
-      labels,
+      ...versions,
       maxStates: job.maxStates,
       goOn: () => this.goOn(),
     });
-    const trails = (now === own.version ? own : await this.run(now, false)).trails(
-      changes.identityIn(now),
-    );
+    const alike = now === own.version ? own : await this.run(now, false);
+    const trails = alike.trails(identityIn(now, versions.variables));
     if (trails === undefined)
       return { leftOut: 'the new version takes no step within the earlier bounds' };
     const earlier = code ? await this.run(old, false).catch(blameOnOld) : undefined;
-    const oldTrails = earlier?.trails(changes.identityIn(old));
+    const oldTrails = earlier?.trails(identityIn(old, versions.variables));
     if (job.compares.spec) changes.inSpecification(trails);
     if (oldTrails !== undefined) changes.inCode(oldTrails, trails);
     const { divergence, message } = earlier?.result ?? {};
@@ -294,7 +290,7 @@ class ModelTest {
   private digest({ version, result, trails }: Tested): string | undefined {
     if (!this.job.mayShareState) return undefined;
     const { model } = version;
-    const runs = trails(identityOf(model.heap, [...namesOf(model).keys()]))?.runs.map((run) =>
+    const runs = trails(identityIn(version, namesOf(model)))?.runs.map((run) =>
       run.map(({ label, state }) => [this.labels.texts[label], model.heap.hashOfA(state())]),
     );
     return createHash('sha256')

@@ -16,6 +16,7 @@ import { OWN_ENTRY } from './affected-node.ts';
 import { type Branch, branchesIn, changedBranches, withProbes } from './branches-node.ts';
 import type { Compile } from './compiled-node.ts';
 import { Constants } from './constants-node.ts';
+import type { ModelReview } from './job.ts';
 import { probeText } from './reached.ts';
 import type { Range, Repository } from './repository-node.ts';
 import type { Usage } from './usage-node.ts';
@@ -125,8 +126,8 @@ export class Edits {
     for (const [path, bytes] of this.originals) writeFileSync(path, bytes);
   }
 
-  /** @param reached the numbers of the probes that any model has reached */
-  unreached(reached: ReadonlySet<number>): readonly Unreached[] {
+  unreached(models: readonly ModelReview[]): readonly Unreached[] {
+    const reached = new Set(models.flatMap((model) => model.reached ?? []));
     return this.edits.flatMap(({ id, file, version, constant, branch: { kind, line } }) => {
       const place = {
         file,

@@ -32,12 +32,14 @@ export function obstacleOf({ unread, leftOut }: ModelReview): string | undefined
 
 /**
  * The new version must pass its whole check. A limit may cut the comparison with the old version
- * short only if the review has found a change, because the rest could not alter the verdict.
+ * short only if the review has found a change or a bug, because the rest could not alter the
+ * verdict.
  */
 export function isUnfinished(review: Review, model: ModelReview): boolean {
   if (model.refuted > 0 || model.violated !== undefined || model.cannotRun) return false;
   if (!model.hasPassed) return true;
-  return !model.complete && obstacleOf(model) === undefined && !isChanged(review);
+  const isDecided = isChanged(review) || isRefuted(review);
+  return !model.complete && obstacleOf(model) === undefined && !isDecided;
 }
 
 /** The gaps that only a review has. The others are those of `conform`. */

@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { compileFunction } from 'node:vm';
 import workerThreads from 'node:worker_threads';
 import { packageOf, pathIn } from '../../support/index-node.ts';
 
@@ -13,21 +14,23 @@ const READERS =
 /** Native code opens files without the functions of `fs`. */
 const NATIVE = /^node:(sqlite|wasi)$|\.node$/;
 
+const MARKER = 'lockstep:start-of-review';
+
 /** The records cover all jobs of the thread, because a module is loaded only once. */
 const opened = new Set<string>();
 const listed = new Set<string>();
 /**
- * The modules that the thread had loaded before any version, such as the modules of
- * `node --import`.
+ * The state of the thread before it has loaded any version. The modules of `node --import` are
+ * older than the marker, or among the required files.
  */
-let preloaded: ReadonlySet<string> | undefined;
+let start: { readonly marker: object; readonly required: readonly string[] } | undefined;
 let hasStartedProgram = false;
 let isPaused = false;
 
 /** Call this before the thread loads a version. */
-export async function startWatching(): Promise<void> {
-  if (preloaded !== undefined) return;
-  preloaded = new Set(await loadedModules());
+export function startWatching(): void {
+  if (start !== undefined) return;
+  start = { marker: compileFunction('', [], { filename: MARKER }), required: requiredFiles() };
   for (const api of [fs, fs.promises, process])
     observe(api, READERS, (name, given) => {
       const path = name === 'loadEnvFile' ? (given ?? '.env') : given;
@@ -58,21 +61,37 @@ function observe(api: object, names: RegExp, note: (name: string, first: unknown
   }
 }
 
+/** V8 does not list native addons and JSON modules. */
+function requiredFiles(): readonly string[] {
+  return Object.keys(createRequire(import.meta.url).cache);
+}
+
 /**
  * Asks V8 for the loaded modules, because Node's loader does not always use the functions of `fs`.
+ * That is slow, so one answer serves for both lists: V8 numbers its scripts as it compiles them.
  */
-async function loadedModules(): Promise<readonly string[]> {
+async function loadedModules(): Promise<Record<'modules' | 'preloaded', ReadonlySet<string>>> {
   const session = new (await import('node:inspector')).Session();
-  const urls: string[] = [];
+  const scripts: { readonly url: string; readonly id: number }[] = [];
   session.connect();
-  session.on('Debugger.scriptParsed', ({ params }) => urls.push(params.url));
+  session.on('Debugger.scriptParsed', ({ params: { url, scriptId } }) =>
+    scripts.push({ url, id: Number(scriptId) }),
+  );
   session.post('Debugger.enable');
   session.disconnect();
-  // V8 does not list native addons and JSON modules.
-  urls.push(...Object.keys(createRequire(import.meta.url).cache));
-  return urls
-    .map((url) => (url.startsWith('file:') ? fileURLToPath(url) : url))
-    .filter((file) => isAbsolute(file) || NATIVE.test(file));
+
+  const marker = scripts.find(({ url }) => url === MARKER);
+  if (start === undefined || marker === undefined)
+    throw new Error('internal: the thread has not watched its modules from the start');
+  const filesOf = (some: typeof scripts, required: readonly string[]): readonly string[] =>
+    [
+      ...some.map(({ url }) => (url.startsWith('file:') ? fileURLToPath(url) : url)),
+      ...required,
+    ].filter((file) => isAbsolute(file) || NATIVE.test(file));
+  const older = scripts.filter(({ id }) => id < marker.id);
+  const preloaded = new Set(filesOf(older, start.required));
+  const later = filesOf(scripts, requiredFiles()).filter((file) => !preloaded.has(file));
+  return { modules: new Set(later), preloaded };
 }
 
 /** A file or folder that the thread has loaded or read. */
@@ -107,7 +126,7 @@ function unwatched<T>(look: () => T): T {
 
 /** @param judge may look at files, which do not count as used */
 export async function withUses<T>(judge: (uses: Uses) => T): Promise<T> {
-  const modules = new Set((await loadedModules()).filter((file) => preloaded?.has(file) !== true));
+  const { modules, preloaded } = await loadedModules();
   return unwatched(() => {
     const engine = fs.realpathSync(packageOf().root);
     // A project may be inside Lockstep's folder.
@@ -126,7 +145,7 @@ export async function withUses<T>(judge: (uses: Uses) => T): Promise<T> {
       all: all.filter((use) => !isEngine(use)),
       native,
       hasStartedProgram,
-      preloaded: [...(preloaded ?? [])],
+      preloaded: [...preloaded],
     });
   });
 }

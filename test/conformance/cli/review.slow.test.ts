@@ -74,9 +74,10 @@ Warning: if correct code may decline Add, add this to the binding:
   accept: { declined: ['Add'] },
 --verbose adds the paths, whole definitions and all changed steps.
 
-Versions  main and the working tree
-Compared  1 model, 10 states, 25 transitions
-Changed   Add
+Versions     main and the working tree
+Compared     1 model, 10 states, 20 transitions
+Changed      Add
+Not checked  other changes and faults, because a review ends at the first difference
 
 REFUTED  Code and specification take different steps in 1 of 1 model.
 `,

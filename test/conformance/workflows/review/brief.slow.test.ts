@@ -54,7 +54,8 @@ const HELPER_BUG: Edit = ['lamps.js', 'n <= 3', 'n < 3'];
 const HARMLESS: Edit = ['lamps.js', 'level[l] = 0', 'level[l] *= 0'];
 
 test("a bug in a helper is shown once, with only the acting lamp's state", async () => {
-  const { out } = await review(lamps(HELPER_BUG));
+  // This bug shows in both actions in the state at which the review ends.
+  const { out } = await review(lamps(['lamps.js', 'n <= 3', 'n > 3']));
   expect(out.match(/function Fits/g)).toHaveLength(1);
   expect(out).toMatch(/^ {4}level\["hall"\] = \d\n {4}(Up|Jump)\("?hall"?\)\n/m);
   expect(out).not.toMatch(/colour|level\["porch"\]/);

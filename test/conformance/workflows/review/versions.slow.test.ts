@@ -2,7 +2,6 @@ import { realpathSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { bindings } from '../../../../conformance/bindings/index.ts';
-import { loadCompiler } from '../../../../conformance/mutation/index-node.ts';
 import { titleOf } from '../../../../conformance/runner/compare/binding.ts';
 import { bindingsIn } from '../../../../conformance/runner/project/catalogue.ts';
 import { CompiledModules } from '../../../../conformance/workflows/review/compiled-node.ts';
@@ -24,7 +23,7 @@ test("review can load the bindings of Lockstep's own repository, with all their 
     'conformance/bindings/index.ts',
   );
   const loaded = bindingsIn(
-    await import(loadable(version, new CompiledModules(loadCompiler(), folder.path).compile).url),
+    await import(loadable(version, new CompiledModules(folder.path).compile).url),
   );
   expect(loaded.map(titleOf)).toEqual(bindings.map(titleOf));
 });

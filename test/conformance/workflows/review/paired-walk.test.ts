@@ -1,12 +1,11 @@
 /** Compares generated state machines whose variables show only a part of their state. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { compareGraphs } from '../../../../conformance/workflows/review/changes.ts';
 import { digestOf } from '../../../../conformance/workflows/review/digest.ts';
 import { Edges, type Step } from '../../../../conformance/workflows/review/edges.ts';
 import type { Graph } from '../../../../conformance/workflows/review/graph.ts';
 import { Labels } from '../../../../conformance/workflows/review/labels.ts';
-import { comparePaths } from '../../../../conformance/workflows/review/same-paths.ts';
+import { compareGraphs } from '../../../../conformance/workflows/review/searched.ts';
 
 /** For each state and call, the next state. The machine starts in state 0. */
 type Machine = readonly (readonly number[])[];
@@ -14,6 +13,7 @@ type Machine = readonly (readonly number[])[];
 const SIZE = 6;
 const labels = new Labels();
 const CALLS = ['A', 'B'].map((action) => labels.of({ action, parameters: [] }));
+const NO_CHANGE = { steps: [], hidden: [] };
 const options = { labels, goOn: () => true };
 
 /** The only variable is the parity of the state. A call that leaves it alone is a refusal. */
@@ -64,17 +64,16 @@ test('an edit is found if and only if some sequence of calls shows it, and its p
   fc.assert(
     fc.property(machines, state, state, (old: Machine, from, to) => {
       const now = old.with(from, [to, next(old, from, 1)]);
-      const byVariables = compareGraphs(graphOf(old), graphOf(now), labels).changes;
-      const { changes, doubt } = comparePaths(graphOf(old), graphOf(now), options);
+      const { steps, hidden, doubt } = compareGraphs(graphOf(old), graphOf(now), options);
 
       expect(doubt).toBeUndefined();
-      expect(byVariables.length + changes.length > 0).toBe(differ(old, now));
-      for (const { nearest } of changes) {
-        const calls = [...(nearest.way?.().labels ?? []), nearest.label];
+      expect(steps.length + hidden.length > 0).toBe(differ(old, now));
+      for (const { nearest } of hidden) {
+        const calls = [...nearest.way().labels, nearest.label];
         const end = (machine: Machine) => calls.reduce((at, call) => next(machine, at, call), 0);
         expect(variableOf(end(old))).not.toBe(variableOf(end(now)));
       }
-      if (byVariables.length === 0 && changes.length > 0) missedByVariables += 1;
+      if (steps.length === 0 && hidden.length > 0) missedByVariables += 1;
     }),
     { numRuns: 500 },
   );
@@ -85,7 +84,7 @@ test('a new hidden counter of calls is no change', () => {
   fc.assert(
     fc.property(machines, (old) => {
       const counting = [...old.map((row) => row.map((to) => to + SIZE)), ...old];
-      expect(comparePaths(graphOf(old), graphOf(counting), options)).toEqual({ changes: [] });
+      expect(compareGraphs(graphOf(old), graphOf(counting), options)).toEqual(NO_CHANGE);
     }),
   );
 });
@@ -99,17 +98,21 @@ test('paths that cannot be followed give a doubt, and no change', () => {
     ],
     'internal',
   );
-  const eager = graphOf([
-    [0, 1],
-    [1, 1],
-  ]);
-  const doubtful = { changes: [], doubt: expect.stringContaining('only some paths') };
+  const other = graphOf(
+    [
+      [0, 2],
+      [1, 1],
+      [2, 1],
+    ],
+    'internal',
+  );
+  const doubtful = { ...NO_CHANGE, doubt: expect.stringContaining('only some paths') };
 
-  expect(comparePaths(lazy, lazy, options)).toEqual({ changes: [] });
-  expect(comparePaths(lazy, eager, options)).toEqual(doubtful);
+  expect(compareGraphs(lazy, lazy, options)).toEqual(NO_CHANGE);
+  expect(compareGraphs(lazy, other, options)).toEqual(doubtful);
 
   lazy.edges.set(0, [{ label: 0, kind: 'internal', isInexact: true, to: 2 }], [2]);
-  expect(comparePaths(lazy, lazy, options)).toEqual(doubtful);
+  expect(compareGraphs(lazy, lazy, options)).toEqual(doubtful);
 });
 
 test('digests differ if a sequence of calls shows an edit, and ignore the numbers of states', () => {
