@@ -1,9 +1,9 @@
 /**
- * Runs the paths of a replay on a live system. One system is kept for as long as each step follows
- * the one before, so that a trace takes linear time. The caller judges the results, by a
- * specification or by the states of the trace.
+ * Runs the steps of a replay on a live system. One system for each node is kept for as long as each
+ * step follows the one before, so that a trace takes linear time. An oracle judges the results, by
+ * a specification or by the states of the trace.
  */
-import { type Action, type Driver, isFailure, type Reply } from '../adapters/contract/contract.ts';
+import type { Action, Driver, Reply } from '../adapters/contract/contract.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
 
 /** A step of the code, linked to the step before it, so that a path grows in constant time. */
@@ -11,67 +11,100 @@ export interface Step {
   /** Undefined for `create`. */
   readonly action: Action | undefined;
   readonly before: this | undefined;
+  /** Set if the system is a node of a network. */
+  readonly node?: string | undefined;
 }
 
-/** Undefined if only a search can tell the result; see `Driver.advance`. */
-type Seen = Reply['state'] | undefined;
+/** Returns true if a step has the right result. */
+export type Oracle<S> = (step: S, seen: Reply['state']) => boolean;
+
+export interface Taken<S> {
+  readonly step: S;
+  /** Undefined if only a search can tell the result; see `Driver.advance`. */
+  readonly seen: Reply['state'] | undefined;
+}
 
 export class Follower {
   /** True once a kept system has had a timer that nothing fires. */
   hasIdleTimers = false;
   private readonly driver: Driver;
-  /** The last step of the system that the driver keeps. */
-  private kept: Step | undefined;
+  /** The last step of each system that the driver keeps, by its node. */
+  private readonly kept: Map<string | undefined, Step> = new Map();
 
   constructor(driver: Driver) {
     this.driver = driver;
   }
 
-  isAt(step: Step | undefined): boolean {
-    return this.kept === step;
-  }
-
-  /** Takes a step on the kept system, wherever that is. */
-  *advance(step: Step, wantsKey: boolean = false): Coroutine<Seen> {
-    const { driver } = this;
-    const seen = driver.advance && (yield* driver.advance(step.action, wantsKey));
-    this.kept = seen && step;
-    this.hasIdleTimers ||= driver.hasIdleTimer === true;
-    return seen;
-  }
-
   /**
-   * Brings the kept system to a step, or else a new system.
-   * @returns false if a step on the way fails, or needs a search
+   * Takes steps on the kept systems, wherever those are.
+   * @returns the first step that the oracle rejects, or that needs a search
    */
-  *reach(last: Step): Coroutine<boolean> {
-    for (const step of this.isAt(last) ? [] : stepsTo(last)) {
-      const seen = yield* this.advance(step);
-      if (seen === undefined || isFailure(seen)) return false;
+  *follow<S extends Step>(
+    steps: Iterable<S>,
+    isRight: Oracle<S>,
+    wantsKey: boolean = false,
+  ): Coroutine<Taken<S> | undefined> {
+    for (const step of steps) {
+      const seen = yield* this.advance(step, wantsKey);
+      if (seen === undefined || !isRight(step, seen)) return { step, seen };
     }
-    return true;
+    return undefined;
+  }
+
+  /** Like `follow`, for the steps that bring the kept system to a step, or else a new system. */
+  reach<S extends Step>(last: S, isRight: Oracle<S>): Coroutine<Taken<S> | undefined> {
+    return this.follow(stepsTo(last, this.kept.get(last.node)), isRight);
   }
 
   /**
-   * Tries each action after a step, on new systems. The kept system ends first, because they may
-   * need its port or file.
+   * Takes a step after its path, and leaves its result to the caller.
+   * @returns an earlier step if `reach` stops there
    */
-  *search(step: Step, next: readonly Action[], extraSeconds: number = 0): Coroutine<Reply> {
+  *take<S extends Step>(
+    step: S,
+    isRight: Oracle<S>,
+    wantsKey: boolean = false,
+  ): Coroutine<Taken<S>> {
+    const stop = step.before && (yield* this.reach(step.before, isRight));
+    return stop ?? { step, seen: yield* this.advance(step, wantsKey) };
+  }
+
+  /** Notes that the last step of a node has changed nothing, so that it is still at this step. */
+  stayAt(step: Step): void {
+    this.kept.set(step.node, step);
+  }
+
+  /**
+   * Tries each action after a step, on new systems. The kept systems end first, because the new
+   * ones may need their port or file.
+   */
+  *search(step: Step, next: readonly Action[], extraSeconds: number): Coroutine<Reply> {
     yield* this.release(false);
-    const path = actionsTo(step);
-    const [reply] = yield* this.driver.run([{ node: undefined, path, next, extraSeconds }]);
+    const request = { node: step.node, path: actionsTo(step), next, extraSeconds };
+    const [reply] = yield* this.driver.run([request]);
     return reply ?? { state: { error: 'no reply' }, next: [] };
   }
 
   *release(hasFailed: boolean): Coroutine<void> {
-    this.kept = undefined;
+    this.kept.clear();
     if (this.driver.release !== undefined) yield* this.driver.release(hasFailed);
+  }
+
+  private *advance(step: Step, wantsKey: boolean): Coroutine<Reply['state'] | undefined> {
+    const { driver, kept } = this;
+    const seen = driver.advance && (yield* driver.advance(step.node, step.action, wantsKey));
+    if (seen === undefined) kept.delete(step.node);
+    else kept.set(step.node, step);
+    this.hasIdleTimers ||= driver.hasIdleTimer === true;
+    return seen;
   }
 }
 
-export function stepsTo<S extends Step>(last: S): readonly S[] {
+/** The path to a step. If it leads through `start`, only the steps after that are returned. */
+export function stepsTo<S extends Step>(last: S, start?: Step): readonly S[] {
   const steps: S[] = [];
-  for (let step: S | undefined = last; step !== undefined; step = step.before) steps.push(step);
+  for (let step: S | undefined = last; step !== undefined && step !== start; step = step.before)
+    steps.push(step);
   return steps.reverse();
 }
 

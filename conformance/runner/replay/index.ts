@@ -14,7 +14,7 @@ import {
   successorsOf,
   usageError,
 } from '../../checker/index.ts';
-import { getOrCompute, stopwatch, sumOf, uniqueBy } from '../../support/index.ts';
+import { getOrCompute, once, stopwatch, sumOf, uniqueBy } from '../../support/index.ts';
 import type { ItfAction, Notation, RecordedTrace } from '../../traces/index.ts';
 import { stepsWithin } from '../check/inner-steps.ts';
 import { callText } from '../compare/action-text.ts';
@@ -118,8 +118,13 @@ export interface StepAhead {
   readonly values: readonly number[];
 }
 
+export interface CodeStep<S, A> {
+  readonly from: S;
+  readonly action: A;
+}
+
 /** How to follow a trace. A hidden step is a step of the code that changes no variable. */
-export interface ReplayOptions<S = unknown> {
+export interface ReplayOptions {
   /**
    * If true, the code takes one hidden step wherever the trace repeats a state. Otherwise it takes
    * any number of them anywhere.
@@ -127,8 +132,18 @@ export interface ReplayOptions<S = unknown> {
   readonly isExact: boolean;
   /** The replay gives up if more states of the code than this match one state of the trace. */
   readonly limit: number;
-  /** May prepare a state of a live system with less than all actions. The last state gets all. */
-  readonly shortcut?: (state: S, ahead: () => readonly StepAhead[]) => Coroutine<void>;
+}
+
+/** Lets the replay of a live system do less. A candidate is a state that matches the trace. */
+export interface Shortcuts<S> {
+  /** The candidates to go on from. */
+  select(candidates: readonly S[]): readonly S[];
+  /** May prepare the candidates with less than all actions, unless no step is ahead. */
+  prepare?(candidates: readonly S[], ahead: () => readonly StepAhead[]): Coroutine<void>;
+}
+
+export interface Following<S> extends ReplayOptions {
+  readonly shortcuts?: Shortcuts<S>;
 }
 
 export const DEFAULT_OPTIONS: ReplayOptions = { isExact: false, limit: 10_000 };
@@ -144,8 +159,8 @@ export class Replayer<S, A extends Tagged> {
   readonly sides: Sides<S, A>;
   /** After a failed comparison, this holds the mismatches. */
   readonly check: PairCheck<S, A>;
-  /** The actions by which the code followed the last trace that it could follow. */
-  lastActions: readonly A[] = [];
+  /** The steps by which the code followed the last trace that it could follow. */
+  lastSteps: readonly CodeStep<S, A>[] = [];
   private initial: Initial<S> | undefined;
   private readonly known: Map<string, readonly CodeSuccessor<S, A>[]> = new Map();
   private cachedCount = 0;
@@ -163,7 +178,7 @@ export class Replayer<S, A extends Tagged> {
   /** Replays the traces. The iterable may read them lazily. @throws LayoutMismatch, TlaError */
   *run(
     traces: Iterable<NamedTrace>,
-    following: ReplayOptions<S> = DEFAULT_OPTIONS,
+    following: Following<S> = DEFAULT_OPTIONS,
   ): Coroutine<ReplayResult> {
     const { sides } = this;
     const seconds = stopwatch();
@@ -197,16 +212,17 @@ export class Replayer<S, A extends Tagged> {
 
   /**
    * Returns a pair's successors, or undefined if the two sides differ.
+   * @param isFinal false if the pair may get more successors, so that they must not be cached
    * @throws TlaError if the specification cannot be evaluated
    */
-  successors(pair: Pair<S>): readonly CodeSuccessor<S, A>[] | undefined {
+  successors(pair: Pair<S>, isFinal: boolean): readonly CodeSuccessor<S, A>[] | undefined {
     const key = pairKey(pair);
     const known = this.known.get(key);
     if (known !== undefined) return known;
     if (!this.check.compare(pair)) return undefined;
     const { successors } = this.check;
     // A cache hit would skip evaluations that coverage must count.
-    if (this.sides.program.guardCounts !== undefined) return successors;
+    if (this.sides.program.guardCounts !== undefined || !isFinal) return successors;
     if (this.cachedCount > MAX_CACHED) {
       this.known.clear();
       this.cachedCount = 0;
@@ -308,7 +324,7 @@ class Replay<S, A extends Tagged> {
   private readonly replayer: Replayer<S, A>;
   /** How often the traces took each action. */
   private readonly taken: Map<string, number>;
-  private readonly following: ReplayOptions<S>;
+  private readonly following: Following<S>;
   /** The first candidate for the last state of the trace that was reached. */
   private at: Reached<S, A> | undefined;
   private position = -1;
@@ -323,7 +339,7 @@ class Replay<S, A extends Tagged> {
     replayer: Replayer<S, A>,
     taken: Map<string, number>,
     named: NamedTrace,
-    following: ReplayOptions<S>,
+    following: Following<S>,
   ) {
     this.following = following;
     this.sides = replayer.sides;
@@ -351,13 +367,15 @@ class Replay<S, A extends Tagged> {
     }
     // The last state's successors are compared too, because the trace of a divergence ends just
     // before the step that differs.
-    const last = yield* this.closure(candidates);
+    const last = yield* this.closure(yield* this.takeShortcuts(candidates, undefined));
     if ('outcome' in last) return last.outcome;
     if (this.steps === 0)
       return this.outcome('incomplete', 'the trace has no step, so nothing was compared');
-    this.replayer.lastActions = pairsTo(this.at).flatMap((pair) =>
-      'action' in pair ? [pair.action] : [],
-    );
+    const pairs = pairsTo(this.at);
+    this.replayer.lastSteps = pairs.flatMap(({ state: from }, i) => {
+      const next = pairs[i + 1];
+      return next !== undefined && 'action' in next ? [{ from, action: next.action }] : [];
+    });
     return this.outcome('identical', undefined);
   }
 
@@ -409,8 +427,7 @@ class Replay<S, A extends Tagged> {
   }
 
   private *step(from: readonly Reached<S, A>[], target: Target): Coroutine<Progress<S, A>> {
-    yield* this.takeShortcuts(from, target);
-    const closure = yield* this.closure(from);
+    const closure = yield* this.closure(yield* this.takeShortcuts(from, target));
     if ('outcome' in closure) return closure;
     const { reached, successors } = closure;
     const wanted = successors.filter(
@@ -442,12 +459,19 @@ class Replay<S, A extends Tagged> {
     return { outcome: this.stuck(steps, target) };
   }
 
-  private *takeShortcuts(from: readonly Reached<S, A>[], target: Target): Coroutine<void> {
-    const { shortcut } = this.following;
-    if (shortcut === undefined) return;
-    for (const { pair } of from)
-      if (this.sides.running?.isPrepared(pair.state) === false)
-        yield* shortcut(pair.state, () => this.stepsAhead(pair, target));
+  private *takeShortcuts(
+    from: readonly Reached<S, A>[],
+    target: Target | undefined,
+  ): Coroutine<readonly Reached<S, A>[]> {
+    const { shortcuts, limit } = this.following;
+    const [first] = from;
+    if (shortcuts === undefined || first === undefined || from.length > limit) return from;
+    const states = shortcuts.select(from.map(({ pair }) => pair.state));
+    // All candidates have the same values.
+    const ahead = once(() => (target === undefined ? [] : this.stepsAhead(first.pair, target)));
+    if (shortcuts.prepare !== undefined) yield* shortcuts.prepare(states, ahead);
+    const kept = new Set(states);
+    return from.filter(({ pair }) => kept.has(pair.state));
   }
 
   /** Notes a step of the code that takes the next steps of the trace at once. */
@@ -482,7 +506,7 @@ class Replay<S, A extends Tagged> {
     const reached = [...distinct(from)];
     const known = new Set(reached.map(({ pair }) => pairKey(pair)));
     const successors: Successor<S, A>[] = [];
-    const { limit, isExact } = this.following;
+    const { limit, isExact, shortcuts } = this.following;
     for (const [i, one] of reached.entries()) {
       if (reached.length > limit)
         return {
@@ -493,7 +517,7 @@ class Replay<S, A extends Tagged> {
         };
       if (sides.running?.isPrepared(one.pair.state) === false)
         yield* sides.running.prepare(reached.slice(i, i + BATCH).map(({ pair }) => pair.state));
-      const found = replayer.successors(one.pair);
+      const found = replayer.successors(one.pair, shortcuts === undefined);
       if (found === undefined) {
         const { mismatches, successors: taken } = replayer.check;
         const divergence = divergenceOf(sides, one.pair, this.pathTo(one), mismatches, taken);

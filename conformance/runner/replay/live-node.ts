@@ -8,17 +8,24 @@ import { uniqueBy } from '../../support/index.ts';
 import { type LiveBinding, startedBinding } from '../adapters/binding/binding.ts';
 import { uncalledActions } from '../adapters/check/uncalled.ts';
 import { confirm, unconfirmed } from '../adapters/confirm/confirm.ts';
-import type { Driver, Tried } from '../adapters/contract/contract.ts';
+import type { Driver } from '../adapters/contract/contract.ts';
 import { type Edge, edgesFrom, routeTo, Unfinished } from '../adapters/model/graph.ts';
-import { type Description, LiveModel, type ModelOptions } from '../adapters/model/model.ts';
+import {
+  type Description,
+  LiveModel,
+  type ModelOptions,
+  type TriedOnNode,
+} from '../adapters/model/model.ts';
 import { IN_A_RACE } from '../adapters/model/race-report.ts';
 import { isAboutAllPaths } from '../adapters/model/stuck.ts';
 import { IDLE_TIMER } from '../adapters/scheduler/seen.ts';
 import { type Coroutine, finished } from '../compare/coroutine.ts';
 import { NO_STEP } from '../compare/result.ts';
 import type { Unchecked } from '../notes/notes.ts';
+import { IdleCalls } from './idle-calls.ts';
 import {
   DEFAULT_OPTIONS,
+  type Following,
   type NamedTrace,
   Replayer,
   type ReplayOptions,
@@ -26,7 +33,7 @@ import {
   summary,
   withoutSkippable,
 } from './index.ts';
-import { Probes } from './probes.ts';
+import { type Earlier, Probes } from './probes.ts';
 import { type LiveSetting, replayRace, resultFor, toured } from './tours-node.ts';
 import { endlessWait, endWait, fireTimers, type Wait } from './unfinished-work.ts';
 
@@ -34,7 +41,7 @@ import { endlessWait, endWait, fireTimers, type Wait } from './unfinished-work.t
  * A trace does not name its hidden steps, so each one multiplies the paths to run. Races have many
  * hidden steps, and their paths are slow.
  */
-const MAX_PATHS = 2_000;
+const EXACTLY: ReplayOptions = { isExact: true, limit: 2_000 };
 const MAX_RACING_PATHS = 100;
 
 export class LiveReplayer {
@@ -42,8 +49,7 @@ export class LiveReplayer {
   private readonly binding: LiveBinding;
   /** The types of the calls that have waited for a later call, and have then returned. */
   private readonly mayWait: Set<string> = new Set();
-  /** The states in which a trace that has passed has tried every action. */
-  private readonly probed: Set<string> = new Set();
+  private readonly earlier: Earlier = { probed: new Set(), experience: new Map() };
   /** All traces share one driver, and so one child process. */
   private driver: Driver | undefined;
   /** The states that traces have reached so far, merged by their keys. */
@@ -99,8 +105,15 @@ export class LiveReplayer {
 
   private *attempts(trace: NamedTrace): Coroutine<ReplayResult> {
     const hasRaces = this.binding.live.concurrency !== undefined;
-    const alone = this.start({ keepsAllKeys: true });
-    const result = yield* this.exactly(alone, trace, hasRaces ? MAX_RACING_PATHS : MAX_PATHS);
+    let alone = this.start({ keepsAllKeys: true });
+    // A call that awaits is judged only after its hidden steps, which need every move.
+    let result = hasRaces
+      ? yield* replayed(alone, trace, { isExact: true, limit: MAX_RACING_PATHS })
+      : yield* this.withShortcuts(alone, trace);
+    if (result.verdict === 'incomplete' && alone.probes.hasChosen) {
+      alone = this.start({ keepsAllKeys: true });
+      result = yield* replayed(alone, trace, EXACTLY);
+    }
     const { program } = this.setting;
     if (result.verdict !== 'identical' && uncalledActions(program, alone.model).length > 0) {
       const renamed = yield* this.other('callers', {
@@ -112,7 +125,8 @@ export class LiveReplayer {
     // A call that awaits is judged only after its hidden steps. Without a key, there are no hidden
     // states to search.
     const isOpen = hasRaces ? result.divergence === undefined : result.verdict === 'incomplete';
-    if (!isOpen || !alone.probes.hasKey) return yield* this.withWorkFinished(trace, alone, result);
+    if (!isOpen || !alone.probes.paths.hasKey)
+      return yield* this.withWorkFinished(trace, alone, result);
     this.merged ??= this.start({ detectsGrowth: true });
     const { merged } = this;
     // The trace of a race lists every step. Following it exactly finds the same divergence, and not
@@ -128,35 +142,42 @@ export class LiveReplayer {
     return last;
   }
 
-  /** Follows a trace without merging states. */
-  private *exactly(alone: Started, trace: NamedTrace, limit: number): Coroutine<ReplayResult> {
+  /** Follows a trace in linear time; see probes.ts. */
+  private *withShortcuts(alone: Started, trace: NamedTrace): Coroutine<ReplayResult> {
     const { model, replayer, probes } = alone;
-    // A call that awaits is judged only after its hidden steps, which need every move.
-    const mayShorten = this.binding.live.concurrency === undefined;
     let isPass = false;
     try {
-      const result = yield* replayed(alone, trace, {
-        isExact: true,
-        limit,
-        ...(mayShorten && { shortcut: (s, ahead) => probes.shortcut(model, s, ahead) }),
-      });
+      const result = yield* replayed(alone, trace, { ...EXACTLY, shortcuts: probes.along(trace) });
       if (result.verdict !== 'identical') return result;
-      const wrong = yield* probes.tryDisabled(model, replayer.lastActions, (moves) =>
-        this.divergenceAlong(model, trace, moves),
-      );
+      const wrong = yield* new IdleCalls(probes, replayer.lastSteps).run({
+        again: () => this.divergenceIn(alone, trace),
+        along: (moves) => this.divergenceAlong(model, trace, moves),
+      });
       isPass = wrong === undefined;
-      if (isPass) for (const identity of probes.probed) this.probed.add(identity);
+      if (isPass) for (const identity of probes.probed) this.earlier.probed.add(identity);
       return wrong ?? result;
     } finally {
       yield* probes.follower.release(!isPass);
     }
   }
 
+  /** Compares what a model has recorded along a trace, and returns the result if it is wrong. */
+  private *divergenceIn(alone: Started, trace: NamedTrace): Coroutine<ReplayResult | undefined> {
+    const { model } = alone;
+    // This program does not count the coverage of guards a second time.
+    const replayer = new Replayer(model.steps.program, startedBinding(this.binding, model));
+    const result = yield* replayed({ ...alone, replayer }, trace, {
+      ...EXACTLY,
+      shortcuts: { select: (all) => all.filter((s) => model.isVisited(s)) },
+    });
+    return result.divergence && result;
+  }
+
   /** Compares moves that have already run, and returns the result if they are wrong. */
   private *divergenceAlong(
     { graph }: LiveModel,
     trace: NamedTrace,
-    moves: readonly Tried[],
+    moves: readonly TriedOnNode[],
   ): Coroutine<ReplayResult | undefined> {
     const recorded = this.start({ isRecorded: true });
     for (const { seen } of graph.roots) recorded.model.graph.startWith(seen);
@@ -174,7 +195,8 @@ export class LiveReplayer {
     if (passed.verdict !== 'identical' || passed.live === undefined) return passed;
     const { setting, binding, mayWait } = this;
     const { races } = binding.live;
-    const waits = this.waitsIn(model);
+    const taken = replayer.lastSteps.map(({ action }) => action);
+    const waits = this.waitsIn([...model.graph.expanded.flatMap(edgesFrom), ...taken]);
     const uncheckedWith = (more: readonly Unchecked[]): readonly Unchecked[] => [
       ...(passed.unchecked ?? []),
       ...more,
@@ -183,7 +205,7 @@ export class LiveReplayer {
     if (races === undefined || this.driver?.isAsync !== true)
       return { ...passed, unchecked: uncheckedWith([]) };
 
-    const calls = replayer.lastActions.map(({ action }) => action);
+    const calls = taken.map(({ action }) => action);
     const { result, resumed } = yield* toured(
       setting,
       { ...binding, live: races },
@@ -206,8 +228,7 @@ export class LiveReplayer {
   }
 
   /** The first wait of each type of call that has not been seen to return after one. */
-  private waitsIn({ graph }: LiveModel): readonly Wait[] {
-    const edges = graph.expanded.flatMap(edgesFrom);
+  private waitsIn(edges: readonly Edge[]): readonly Wait[] {
     for (const { type } of edges.flatMap(({ resumes = [] }) => resumes)) this.mayWait.add(type);
     const waits = edges.flatMap((edge) => (edge.waits ?? []).map(({ type }) => ({ type, edge })));
     return uniqueBy(waits, ({ type }) => type)
@@ -239,7 +260,7 @@ export class LiveReplayer {
     };
     const model = new LiveModel(program, { ...binding.live, driver }, { root, ...options });
     if (this.driver === undefined) throw new Error('internal: the model has made no driver');
-    const probes: Probes = new Probes(this.driver, this.probed, binding.live.network !== undefined);
+    const probes: Probes = new Probes(this.driver, model, this.earlier);
     return { model, replayer: new Replayer(program, startedBinding(binding, model)), probes };
   }
 }
@@ -262,7 +283,7 @@ interface Started {
 function* replayed(
   { model, replayer, probes }: Started,
   trace: NamedTrace,
-  following: ReplayOptions<number>,
+  following: Following<number>,
 ): Coroutine<ReplayResult> {
   const result = yield* replayer.run([trace], following);
   const notTried =

@@ -22,7 +22,14 @@ import { finished } from '../compare/coroutine.ts';
 import type { LiveSummary, PropertySummary } from '../compare/result.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import type { Selected } from '../project/catalogue.ts';
-import { actionsTo, type Step as FollowedStep, Follower, stepsTo } from './follower.ts';
+import {
+  actionsTo,
+  type Step as FollowedStep,
+  Follower,
+  type Oracle,
+  stepsTo,
+  type Taken,
+} from './follower.ts';
 import type { TraceOutcome } from './index.ts';
 import { Omitted } from './omit.ts';
 import { differences, jsonText, type PlainDifference } from './plain-values.ts';
@@ -100,6 +107,8 @@ const MAX_MATCHES = 200;
 const LONG_PATH = 200;
 
 const ANEW = 'The code must be deterministic, and `create` must make all state anew';
+const SECOND_SYSTEM = `on a second system. ${ANEW}`;
+const UNREAD_SYSTEM = `on a system that was read only at the end. \`read\` must change nothing. ${ANEW}`;
 
 export class PlainReplay {
   private readonly binding: LiveBinding;
@@ -212,13 +221,12 @@ export class PlainReplay {
         next: this.actions.leadingTo(i, seen.actions),
       }));
       const only = i === 0 ? CREATE : onlyStep(branches, i);
-      const surprise =
-        only?.before === undefined || this.follower.isAt(only.before)
-          ? undefined
-          : await this.repeat(only.before);
+      const taken = only && (await finished(this.follower.take(only, this.isRight)));
+      const surprise = taken?.step === only ? undefined : this.surprise(taken, SECOND_SYSTEM);
       if (surprise !== undefined) return surprise;
+      const kept = taken?.seen && [{ step: taken.step, seen: taken.seen }];
       const results: Reached[] = [];
-      for await (const { step, seen } of this.attempts(only, branches, i)) {
+      for await (const { step, seen } of kept ?? this.search(branches, i)) {
         if (isFailure(seen)) return this.failed(step, seen);
         results.push({ step, seen });
       }
@@ -252,34 +260,25 @@ export class PlainReplay {
       };
     if (!hasChanged) this.limits.add('in some traces, no step changes what `read` returns');
 
-    const surprise = (await this.repeat(last)) ?? (await this.repeatUnread(last));
+    const { driver, follower } = this;
+    const second = await finished(follower.follow(stepsTo(last), this.isRight));
+    const surprise = this.surprise(second, SECOND_SYSTEM) ?? (await this.repeatUnread(last));
     if (surprise !== undefined) return surprise;
 
     const { begun, ended } = this.waits;
     for (const type of begun) if (!ended.has(type)) this.unchecked.push(endlessWait(type));
-    if (this.follower.hasIdleTimers) await this.tryTimers(last);
+    const timer =
+      follower.hasIdleTimers &&
+      (await finished(timerThatUpsets(driver, follower, stepsTo(last), this.isRight)));
+    if (timer) this.unchecked.push(timer);
     return { verdict: 'identical', message: undefined };
   }
 
-  private async tryTimers(last: Step): Promise<void> {
-    const steps = stepsTo(last);
-    const found = await timerThatUpsets(this.driver, steps, async (step) => {
-      const seen = await this.advance(step);
-      return seen !== undefined && (isFailure(seen) || this.compare(seen, step.target).length > 0);
-    });
-    if (found !== undefined) this.unchecked.push(found);
-  }
-
-  /**
-   * Runs each action that may lead to state `i`. If there is `only` one, the kept system takes it.
-   */
-  private async *attempts(
-    only: Step | undefined,
+  /** Runs each action that may lead to state `i`, on a new system. */
+  private async *search(
     branches: readonly Branch[],
     i: number,
   ): AsyncIterable<Reached<Reply['state']>> {
-    const seen = only && this.follower.isAt(only.before) ? await this.advance(only) : undefined;
-    if (only !== undefined && seen !== undefined) return yield { step: only, seen };
     const searched =
       i === 0 ? [{ step: CREATE, next: [] }] : branches.filter(({ next }) => next.length > 0);
     if (i > LONG_PATH && searched.length > 0 && !this.hasWarned) {
@@ -296,26 +295,8 @@ export class PlainReplay {
     }
   }
 
-  private advance(step: Step): Promise<Reply['state'] | undefined> {
-    return finished(this.follower.advance(step));
-  }
-
   private fromStart({ step, next }: Branch): Promise<Reply> {
     return finished(this.follower.search(step, next, Math.floor(2 * this.seconds())));
-  }
-
-  /**
-   * Takes a path again on a new system, which the driver then keeps.
-   * @returns the ending if the result is different this time
-   */
-  private async repeat(last: Step): Promise<Ending | undefined> {
-    for (const step of stepsTo(last)) {
-      const seen = await this.advance(step);
-      if (seen === undefined) return undefined;
-      const ending = this.surprise(step, seen, `on a second system. ${ANEW}`);
-      if (ending !== undefined) return ending;
-    }
-    return undefined;
   }
 
   /**
@@ -324,20 +305,22 @@ export class PlainReplay {
    */
   private async repeatUnread(step: Step): Promise<Ending | undefined> {
     const { state } = await this.fromStart({ step, next: [] });
-    return this.surprise(
-      step,
-      state,
-      `on a system that was read only at the end. \`read\` must change nothing. ${ANEW}`,
-    );
+    const seen = this.isRight(step, state) ? undefined : state;
+    return this.surprise({ step, seen }, UNREAD_SYSTEM);
   }
 
-  private surprise(step: Step, seen: Reply['state'], where: string): Ending | undefined {
-    if (!isFailure(seen) && this.compare(seen, step.target).length === 0) return undefined;
+  /** The ending for a step that was right before. A step that needs a search is no surprise. */
+  private surprise(taken: Taken<Step> | undefined, where: string): Ending | undefined {
+    if (taken?.seen === undefined) return undefined;
+    const { step, seen } = taken;
     const ending = isFailure(seen)
       ? this.failed(step, seen)
       : this.unreached([{ step, seen }], step.target);
     return { ...ending, message: `${ending.message} ${where}` };
   }
+
+  private readonly isRight: Oracle<Step> = ({ target }, seen) =>
+    !isFailure(seen) && this.compare(seen, target).length === 0;
 
   /** @throws TlaError if `read` returns other variables than it should */
   private compare({ variables }: Observation, i: number): readonly PlainDifference[] {

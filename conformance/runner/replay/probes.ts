@@ -2,244 +2,181 @@
  * Decides what the replay of one trace tries on a live system. A full probe tries every action in a
  * state, and repeats the path so far for each of them. That would take quadratic time, so a state
  * gets none if it has had one, or if the trace's budget is spent. The kept system then takes only
- * the trace's step. Afterwards one more system follows the trace, and tries the disabled actions in
- * those states. They should change nothing, so they need no new system.
+ * the trace's step, and idle-calls.ts tests the guards afterwards.
  */
-import { getOrCompute } from '../../support/index.ts';
-import {
-  type Action,
-  type Driver,
-  isFailure,
-  type Reply,
-  type Request,
-  type Tried,
-} from '../adapters/contract/contract.ts';
-import type { Edge, NodeState } from '../adapters/model/graph.ts';
-import type { LiveModel } from '../adapters/model/model.ts';
+import { sumOf, uniqueBy } from '../../support/index.ts';
+import { type Driver, isFailure, type Reply, type Request } from '../adapters/contract/contract.ts';
+import { type Edge, edgesFrom } from '../adapters/model/graph.ts';
+import type { LiveModel, TriedOnNode } from '../adapters/model/model.ts';
 import { keyOf } from '../adapters/tours/atlas.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
-import { Follower, type Step } from './follower.ts';
-import type { StepAhead } from './index.ts';
+import { Follower, type Oracle } from './follower.ts';
+import { type Call, type Experience, Forecast, isSame, nameOf } from './forecast.ts';
+import type { NamedTrace, Shortcuts, StepAhead } from './index.ts';
+import { isUnchanged, keyed, type Path, Paths } from './paths.ts';
 
 /** All states up to this depth can have a full probe. Deeper ones get them ever more rarely. */
 const FULL_DEPTH = 100;
 
 const SOME_STATES = `after ${FULL_DEPTH} steps of a trace, the enabled actions that it does not take were tried only in some states`;
 
-/** A node in the tree of all paths. Its id serves as the key, so that no states are merged. */
-interface Path extends Step {
-  readonly id: number;
-  readonly next: Map<string, Path>;
-  /** The system's own key, once it has been seen. */
-  key: string | undefined;
+/** What the replays of earlier traces have shown. */
+export interface Earlier {
+  /** The states that have had a full probe in traces that have passed. */
+  readonly probed: Set<string>;
+  readonly experience: Experience;
 }
 
-/** A step of the trace, and the disabled actions that are still to be tried before it. */
-interface Visit {
-  readonly edge: Edge;
-  readonly disabled: readonly Action[];
-}
+export const hasNotFailed: Oracle<unknown> = (_, seen) => !isFailure(seen);
 
 export class Probes {
   /** The states that have had a full probe in this trace. */
   readonly probed: Set<string> = new Set();
+  /** The states of the model in which only the trace's step was taken. */
+  readonly shortened: Set<number> = new Set();
   readonly limits: Set<string> = new Set();
   readonly follower: Follower;
+  readonly forecast: Forecast;
+  readonly model: LiveModel;
+  readonly paths: Paths = new Paths();
+  /** True if one of several calls was chosen for a step, so that another might have led further. */
+  hasChosen = false;
   private readonly driver: Driver;
-  private readonly passed: ReadonlySet<string>;
-  private readonly hasNetwork: boolean;
-  private readonly paths: Path[] = [];
-  private readonly root: Path = this.newPath(undefined, undefined);
-  /** The states of the model in which only the trace's step was taken. */
-  private readonly shortened: Set<number> = new Set();
+  private readonly earlier: Earlier;
+  /** The states of the last step that have had a full probe. */
+  private lastProbed: readonly number[] = [];
+  /** True once different states of the code have matched one state of the trace. */
+  private hasBranched = false;
   /** The number of steps that full probes may still repeat for each action. */
   private credit = 0;
 
-  /** @param passed the states that have had a full probe in traces that have passed */
-  constructor(driver: Driver, passed: ReadonlySet<string>, hasNetwork: boolean) {
+  constructor(driver: Driver, model: LiveModel, earlier: Earlier) {
     this.driver = driver;
+    this.model = model;
+    this.earlier = earlier;
     this.follower = new Follower(driver);
-    this.passed = passed;
-    this.hasNetwork = hasNetwork;
-  }
-
-  /** True if the system has given a key. */
-  get hasKey(): boolean {
-    return this.paths.some(({ key }) => key !== undefined);
+    this.forecast = new Forecast(model, earlier.experience);
   }
 
   /** Makes full probes. */
   *run(requests: readonly Request[]): Coroutine<readonly Reply[]> {
     yield* this.follower.release(false);
     const replies = yield* this.driver.run(requests);
-    return replies.map((reply, i) => this.keyedByPath(requests[i]?.path ?? [], reply));
-  }
-
-  /** Takes only the trace's step in a state, unless that should get a full probe. */
-  *shortcut(model: LiveModel, s: number, ahead: () => readonly StepAhead[]): Coroutine<void> {
-    const { state, locals } = model.at(s);
-    const [local] = locals;
-    if (local === undefined || this.hasNetwork) return;
-    const path = this.pathOf(local);
-    const isKeyWhole = path.key !== undefined && this.driver.unproved === undefined;
-    const identity = isKeyWhole ? `${state} ${path.key}` : undefined;
-    const isRepeat =
-      identity !== undefined && [this.probed, this.passed].some((x) => x.has(identity));
-
-    this.credit += FULL_DEPTH / 2;
-    if (
-      (isRepeat || this.credit < local.depth) &&
-      (yield* this.takeOnly(model, s, local, ahead()))
-    ) {
-      this.shortened.add(s);
-      if (!isRepeat) this.limits.add(SOME_STATES);
-      return;
-    }
-    this.credit = Math.max(0, this.credit - local.depth);
-    if (identity !== undefined) this.probed.add(identity);
-  }
-
-  /** @returns false unless just one action can be the trace's step, and it has the right result */
-  private *takeOnly(
-    model: LiveModel,
-    s: number,
-    local: NodeState,
-    ahead: readonly StepAhead[],
-  ): Coroutine<boolean> {
-    const isAhead = (instance: number): boolean => ahead.some((one) => one.instance === instance);
-    const actions = actionsIn(model, local);
-    const [action, other] = actions.filter((one) =>
-      model.steps.named(one).some(({ instances }) => instances.some(isAhead)),
-    );
-    const path = this.pathOf(local);
-    if (action === undefined || other !== undefined || !(yield* this.follower.reach(path)))
-      return false;
-    const step = this.after(path, action);
-    const result = yield* this.follower.advance(step, true);
-    if (result === undefined) return false;
-
-    for (const { type } of actions) model.offer(type);
-    const seen = this.keyed(result, step);
-    const { to, allowed } = model.move(s, model.record(s, { action, seen }));
-    const reached = to === undefined || allowed !== undefined ? undefined : model.at(to).state;
-    if (ahead.some(({ values }) => values.join() === reached?.join())) return true;
-
-    // A full probe explains the result. If it gets another one, that must not pass unnoticed.
-    yield* model.prepareAgain(s);
-    const again = model.at(s).locals[0]?.own?.find((edge) => keyOf(edge.action) === keyOf(action));
-    if (again?.to !== undefined) model.graph.requireSame(again.to, seen);
-    return false;
-  }
-
-  /**
-   * Tries the disabled actions in the states that have had no full probe.
-   * @param edges the steps by which the code has followed the trace
-   * @param judge returns a report if the specification does not allow these moves
-   */
-  *tryDisabled<Report>(
-    model: LiveModel,
-    edges: readonly Edge[],
-    judge: (moves: readonly Tried[]) => Coroutine<Report | undefined>,
-  ): Coroutine<Report | undefined> {
-    const visits = this.visitsAlong(model, edges);
-    const movesBefore = (end: number): readonly Tried[] =>
-      edges.slice(0, end).flatMap(({ action, to }) => (to ? [{ action, seen: to.seen }] : []));
-
-    for (let from = 0; ; ) {
-      const start = visits.findIndex(({ disabled }, i) => i >= from && disabled.length > 0);
-      const upset = start < 0 ? undefined : yield* this.firstUpset(model, visits, start);
-      if (upset === undefined) return undefined;
-
-      // A report is shorter without the earlier disabled actions, if they are not the cause.
-      const { edge, disabled } = upset.visit;
-      const { next } = yield* this.follower.search(this.pathOf(edge.from), disabled);
-      const alone = next.filter(({ seen }) => !model.graph.matches(seen, edge.from, true));
-      for (const moves of [
-        ...alone.map((tried) => [...movesBefore(upset.at), tried]),
-        [...movesBefore(start), ...upset.moves],
-      ]) {
-        const report = yield* judge(moves);
-        if (report !== undefined) return report;
-      }
-      // The specification allows a call to have such an effect later, as a wait does.
-      from = upset.at + 1;
-    }
-  }
-
-  private visitsAlong(model: LiveModel, edges: readonly Edge[]): readonly Visit[] {
-    let [s] = model.code.init();
-    return edges.map((edge) => {
-      const at = s;
-      s = at === undefined ? at : model.move(at, edge).to;
-      if (at === undefined || !this.shortened.has(at)) return { edge, disabled: [] };
-      const { state } = model.at(at);
-      const isDisabled = (action: Action): boolean =>
-        model.steps.defines(action.type) &&
-        model.steps.after(state, action).every(({ steps }) => steps.length === 0);
-      return { edge, disabled: actionsIn(model, edge.from).filter(isDisabled) };
+    return requests.flatMap((request, i) => {
+      const reply = replies[i];
+      return reply === undefined ? [] : [this.paths.keyedReply(request, reply)];
     });
   }
 
-  /** Follows the trace from a visit on, until the system leaves it. */
-  private *firstUpset(
-    { graph }: LiveModel,
-    visits: readonly Visit[],
-    start: number,
-  ): Coroutine<{ at: number; visit: Visit; moves: readonly Tried[] } | undefined> {
-    const { follower } = this;
-    const moves: Tried[] = [];
-    for (const [i, visit] of visits.slice(start).entries()) {
-      const { edge, disabled } = visit;
-      const upset = { at: start + i, visit, moves };
-      if (i === 0 && !(yield* follower.reach(this.pathOf(edge.from)))) return upset;
-      for (const action of [...disabled, edge.action]) {
-        const seen = yield* follower.advance({ action, before: undefined });
-        if (seen === undefined) return upset;
-        moves.push({ action, seen });
-        const expected = action === edge.action ? edge.to : edge.from;
-        if (expected === undefined || !graph.matches(seen, expected, true)) return upset;
-      }
-    }
-    return undefined;
-  }
-
-  /**
-   * With a network, an action that leaves the key and the variables unchanged keeps its state,
-   * because its claimed steps are not meant to be checked.
-   */
-  private keyedByPath(actions: readonly Action[], { state, next }: Reply): Reply {
-    const path = actions.reduce((before, action) => this.after(before, action), this.root);
-    const identity = (seen: Reply['state']): string =>
-      JSON.stringify(isFailure(seen) ? null : [seen.key, seen.variables]);
-    const pathAfter = ({ action, seen }: Tried): Path =>
-      this.hasNetwork && identity(seen) === identity(state) ? path : this.after(path, action);
+  along({ trace }: NamedTrace): Shortcuts<number> {
+    // A short trace must not depend on the key, because it may be the counterexample of a wrong key.
+    const isLong = trace.states.length > FULL_DEPTH + 1;
     return {
-      state: this.keyed(state, path),
-      next: next.map((tried) => ({ ...tried, seen: this.keyed(tried.seen, pathAfter(tried)) })),
+      select: (all) => {
+        const candidates = isLong ? this.distinct(all) : all;
+        this.hasChosen ||= candidates.length < all.length;
+        this.hasBranched ||= candidates.length > 1;
+        return candidates;
+      },
+      prepare: (candidates, ahead) => this.prepare(candidates, ahead, isLong && !this.hasBranched),
     };
   }
 
-  private keyed(seen: Reply['state'], path: Path): Reply['state'] {
-    if (isFailure(seen) || (this.hasNetwork && seen.key === undefined)) return seen;
-    path.key ??= seen.key;
-    return { ...seen, key: String(path.id) };
+  /** Gives a state a full probe after all. */
+  *probe(s: number): Coroutine<void> {
+    this.shortened.delete(s);
+    yield* this.model.prepareAgain(s);
   }
 
-  private pathOf({ seen }: NodeState): Path {
-    return this.paths[Number(seen.key)] ?? this.root;
+  /** Gives the result of a call the key of its path. */
+  triedOf({ local, action, received }: Call, seen: Reply['state']): TriedOnNode {
+    const path = this.paths.to(local);
+    const stays = isUnchanged(path, { ...local.seen, key: path.key }, seen);
+    const reached = stays ? path : this.paths.after(path, action);
+    return { node: local.node, action, received, seen: keyed(seen, reached) };
   }
 
-  private after(before: Path, action: Action): Path {
-    return getOrCompute(before.next, keyOf(action), () => this.newPath(action, before));
+  private distinct(all: readonly number[]): readonly number[] {
+    return all.length < 2 ? all : uniqueBy(all, (s) => this.identityOf(s) ?? s);
   }
 
-  private newPath(action: Action | undefined, before: Path | undefined): Path {
-    const path = { id: this.paths.length, action, before, next: new Map(), key: undefined };
-    this.paths.push(path);
-    return path;
+  /** @param mayChoose true if any of several calls may stand for the trace's step */
+  private *prepare(
+    candidates: readonly number[],
+    ahead: () => readonly StepAhead[],
+    mayChoose: boolean,
+  ): Coroutine<void> {
+    for (const s of this.lastProbed) this.forecast.learn(s);
+    for (const s of candidates)
+      if (this.shortened.has(s) || !this.model.isPrepared(s))
+        yield* this.shorten(s, ahead, mayChoose);
+    this.lastProbed = candidates.filter((s) => !this.shortened.has(s));
   }
-}
 
-function actionsIn(model: LiveModel, { seen }: NodeState): readonly Action[] {
-  return seen.actions ?? model.actionsOf(0);
+  private *shorten(
+    s: number,
+    ahead: () => readonly StepAhead[],
+    mayChoose: boolean,
+  ): Coroutine<void> {
+    const identity = this.identityOf(s);
+    const isRepeat =
+      identity !== undefined && (this.probed.has(identity) || this.earlier.probed.has(identity));
+    const { locals } = this.model.at(s);
+    const depth = sumOf(locals, (local) => local.depth);
+
+    // In the first steps, a probe repeats only the path of the node that has moved.
+    this.credit += FULL_DEPTH / 2 / locals.length;
+    const isDue = depth <= Math.max(FULL_DEPTH, this.credit);
+    const calls = isDue && !isRepeat ? [] : this.forecast.callsFor(s, ahead());
+    // The last call is that of the newest message.
+    const call = calls.length === 1 || mayChoose ? calls.at(-1) : undefined;
+    if (call !== undefined && (yield* this.takeOnly(s, call, ahead()))) {
+      this.shortened.add(s);
+      this.hasChosen ||= calls.length > 1;
+      if (!isRepeat) this.limits.add(SOME_STATES);
+      return;
+    }
+    if (this.shortened.has(s)) yield* this.probe(s);
+    this.credit = Math.max(0, this.credit - depth);
+    if (identity !== undefined) this.probed.add(identity);
+  }
+
+  /** @returns false unless the call takes the trace's step */
+  private *takeOnly(s: number, call: Call, ahead: readonly StepAhead[]): Coroutine<boolean> {
+    const { model, follower, paths } = this;
+    const path = paths.to(call.local);
+    const next = paths.after(path, call.action);
+    const { step, seen } = yield* follower.take<Path>(next, hasNotFailed, true);
+    if (step !== next || seen === undefined) return false;
+
+    for (const { action } of this.forecast.callsIn(s)) model.offer(action.type);
+    const tried = this.triedOf(call, seen);
+    const edge = model.record(s, tried);
+    if (edge.to === call.local) follower.stayAt(path);
+    if (this.isAmong(s, edge, ahead)) return true;
+
+    // A full probe explains the result. If it gets another one, that must not pass unnoticed.
+    yield* this.probe(s);
+    const again = edgesFrom(call.local).find(({ action }) => keyOf(action) === keyOf(call.action));
+    if (again?.to !== undefined) model.graph.requireSame(again.to, tried.seen);
+    return false;
+  }
+
+  private isAmong(s: number, edge: Edge, ahead: readonly StepAhead[]): boolean {
+    const { model } = this;
+    const { to, steps, allowed } = model.move(s, edge);
+    if (allowed !== undefined) return false;
+    if (to !== undefined) return this.forecast.isAmong({ steps, state: model.at(to).state }, ahead);
+    // With a network, a step that changes nothing counts as a refusal.
+    return edge.to === edge.from && ahead.some(({ values }) => isSame(values, model.at(s).state));
+  }
+
+  /** Undefined unless the keys show the whole state of the code. */
+  private identityOf(s: number): string | undefined {
+    const { state, locals, messages } = this.model.at(s);
+    const keys = locals.map((local) => this.paths.to(local).key);
+    if (this.driver.unproved !== undefined || keys.includes(undefined)) return undefined;
+    const deliveries = messages.length === 0 ? [] : this.forecast.callsIn(s).map(nameOf);
+    return JSON.stringify([state, keys, deliveries]);
+  }
 }

@@ -10,6 +10,7 @@ import type { Tour } from '../adapters/tours/tour.ts';
 import type { Traveller } from '../adapters/tours/traveller.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
 import type { Unchecked } from '../notes/notes.ts';
+import type { Follower, Oracle, Step } from './follower.ts';
 
 /** The move that fires the next timer. */
 const FIRE: Action = { type: BACKGROUND, [PENDING]: 0, [PHASE]: 'fire' };
@@ -56,28 +57,30 @@ function* fireAll(tour: Tour): Coroutine<boolean> {
  * system at the end. A timer that changes the state may stand for an action that this trace does
  * not take, so it is only a gap.
  * @param steps the first one has no action, and makes a new system
- * @param isUpsetBy takes a step, and returns true unless the system is in that step's state
  */
-export async function timerThatUpsets<Step extends { readonly action: Action | undefined }>(
+export function* timerThatUpsets<S extends Step>(
   driver: Driver,
-  steps: readonly Step[],
-  isUpsetBy: (step: Step) => Promise<boolean>,
-): Promise<Unchecked | undefined> {
-  const isUpsetByTimers = async (step: Step): Promise<boolean> => {
-    for (let left = MAX_TIMERS; left > 0 && driver.hasIdleTimer; left--)
-      if (await isUpsetBy({ ...step, action: FIRE })) return true;
-    return false;
-  };
-  for (const isEager of [true, false]) {
-    let starter = 'create';
+  follower: Follower,
+  steps: readonly S[],
+  isRight: Oracle<S>,
+): Coroutine<Unchecked | undefined> {
+  let starter = 'create';
+  function* withTimers(isEager: boolean): Iterable<S> {
+    starter = 'create';
     for (const step of steps) {
       const hadTimer = driver.hasIdleTimer;
-      if (await isUpsetBy(step)) return upsettingTimer(starter);
+      yield step;
       if (!hadTimer && driver.hasIdleTimer) starter = step.action?.type ?? starter;
-      if ((isEager || step === steps.at(-1)) && (await isUpsetByTimers(step)))
-        return upsettingTimer(starter);
+      if (isEager || step === steps.at(-1))
+        for (let left = MAX_TIMERS; left > 0 && driver.hasIdleTimer; left--)
+          yield { ...step, action: FIRE };
     }
   }
+  for (const isEager of [true, false])
+    for (const step of withTimers(isEager)) {
+      const stop = yield* follower.follow([step], isRight);
+      if (stop?.seen !== undefined) return upsettingTimer(starter);
+    }
   return undefined;
 }
 

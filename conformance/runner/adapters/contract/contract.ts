@@ -191,17 +191,18 @@ export interface Driver {
   /** Answers the requests in order. After a crash it answers fewer, but always the first. */
   run(requests: readonly Request[]): Coroutine<readonly Reply[]>;
   /**
-   * Takes an action on the one system that the driver keeps. Without an action, it replaces that
-   * system with a new one.
+   * Takes an action on the system that the driver keeps for a node. Without an action, it replaces
+   * that system with a new one.
    * @returns undefined if only `run` can tell the result, because the action makes choices or the
    *   driver keeps no system
    */
   advance?(
+    node: string | undefined,
     action: Action | undefined,
     wantsKey: boolean,
   ): Coroutine<Observation | Failure | undefined>;
   /**
-   * Tears down the kept system.
+   * Tears down the kept systems.
    * @param hasFailed true if there is an earlier error, which an error of `teardown` must not hide
    */
   release?(hasFailed: boolean): Coroutine<void>;

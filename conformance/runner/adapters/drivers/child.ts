@@ -60,6 +60,8 @@ export class ChildDriver implements Driver {
   private isClosed = false;
   /** True if the adapter has announced that it can keep a system for the replay of a trace. */
   private keeps = false;
+  /** True if it can also keep the nodes of a network for that. */
+  private keepsNodes = false;
   private packed: Json | undefined;
   /**
    * The JSON of each action. Paths repeat the same actions, and encoding them took a quarter of the
@@ -80,19 +82,20 @@ export class ChildDriver implements Driver {
     return yield* awaited(this.answer(requests));
   }
 
-  *advance(step: Action | undefined): Coroutine<Observation | Failure | undefined> {
+  *advance(
+    node: string | undefined,
+    step: Action | undefined,
+  ): Coroutine<Observation | Failure | undefined> {
     if (this.child === undefined) yield* awaited(this.start());
-    return this.keeps
-      ? yield* this.keep({
-          node: '',
-          ...(step === undefined ? { create: this.setting.constants } : { step }),
-        })
-      : undefined;
+    if (!(node === undefined ? this.keeps : this.keepsNodes)) return undefined;
+    const request = step === undefined ? { create: this.setting.constants } : { step };
+    const { lines, failure } = yield* this.exchange([keepText({ node: node ?? '', ...request })]);
+    return failure ?? this.keptOf(lines[0] ?? '');
   }
 
   /**
-   * Creates a system that the child keeps, or takes one step on it. A long run then needs no
-   * replays.
+   * Creates a node of the Raft kit that the child keeps, or takes one step on it. A long run then
+   * needs no replays.
    */
   *keep(request: KeepRequest): Coroutine<Observation | Failure> {
     const [result] = yield* this.keepAll([request]);
@@ -102,15 +105,9 @@ export class ChildDriver implements Driver {
 
   /** Like `keep`, in one round trip. If the child ends, the last result says why. */
   *keepAll(requests: readonly KeepRequest[]): Coroutine<readonly (Observation | Failure)[]> {
-    // The empty lists let an older library answer, so that it can be named as the cause.
-    const encoded = requests.map((request) =>
-      unwrapIntegers(JSON.stringify({ ...request, path: [], next: [] })),
-    );
+    const encoded = requests.map((request) => unwrapIntegers(keepText(request)));
     const { lines, failure } = yield* this.exchange(encoded);
-    // Only named nodes exchange messages.
-    const results = lines.map((line, i) =>
-      this.keptOf(requests[i]?.node === '' ? line : wrapIntegers(line)),
-    );
+    const results = lines.map((line) => this.keptOf(wrapIntegers(line)));
     return failure === undefined ? results : [...results, failure];
   }
 
@@ -218,9 +215,10 @@ export class ChildDriver implements Driver {
       [JSON.stringify({ lockstep: VERSION, constants })],
       START_SECONDS,
     );
-    const { lockstep, error, keeps, packed }: Fields =
+    const { lockstep, error, keeps, keepsNodes, packed }: Fields =
       failure === undefined ? this.parse(lines[0] ?? '') : { error: failure.error };
     this.keeps = keeps === true;
+    this.keepsNodes = keepsNodes === true;
     this.packed = packed;
     if (lockstep === VERSION && (error ?? null) === null) return child;
     const why =
@@ -243,6 +241,11 @@ export class ChildDriver implements Driver {
       `The adapter \`${this.name}\` wrote a reply that is ${reply === undefined ? 'not JSON' : TOO_DEEP}: ${oneLine(truncate(line, 200))}`,
     );
   }
+}
+
+/** The empty lists let an older library answer, so that it can be named as the cause. */
+function keepText(request: KeepRequest): string {
+  return JSON.stringify({ ...request, path: [], next: [] });
 }
 
 /** For a failure of an adapter itself, such as a message that its library could not carry. */

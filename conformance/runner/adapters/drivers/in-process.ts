@@ -186,33 +186,35 @@ export class InProcess implements Driver, Tourer {
   }
 
   *advance(
+    node: string | undefined,
     action: Action | undefined,
     wantsKey: boolean,
   ): Coroutine<Observation | Failure | undefined> {
-    if (action === undefined) return yield* this.open(false);
+    if (action === undefined) return yield* this.open(false, node);
     let hasChoice = false;
     const choose: Chooser = (count, position) => {
       const given = choicesOf(action)[position];
       hasChoice ||= given === undefined && count > 1;
       return given ?? 0;
     };
-    const { seen } = yield* this.take(action, choose, wantsKey);
+    const { seen } = yield* this.take(action, choose, wantsKey, node);
     return hasChoice && !isFailure(seen) ? undefined : seen;
   }
 
-  *open(isPatient: boolean): Coroutine<Observation | Failure> {
-    yield* this.probe();
-    yield* this.release(false);
+  *open(isPatient: boolean, node?: string): Coroutine<Observation | Failure> {
+    yield* this.probe(node);
+    const position = this.positionOf(node);
+    if (position >= 0) yield* this.tearDown(position, false, 1);
     try {
-      const instance = yield* this.replay(undefined, [], { isPatient, isKeyless: true });
+      const instance = yield* this.replay(node, [], { isPatient, isKeyless: true });
       return yield* this.observe(instance, {}, true);
     } catch (error) {
       return failure(error);
     }
   }
 
-  *take(move: Action, choose: Chooser, wantsKey: boolean = false): Coroutine<Moved> {
-    const [instance] = this.alive;
+  *take(move: Action, choose: Chooser, wantsKey: boolean = false, node?: string): Coroutine<Moved> {
+    const instance = this.alive[this.positionOf(node)];
     if (instance === undefined) throw new Error('internal: the driver keeps no system');
     const { scheduler, around } = instance;
     let seen: Observation | Failure;
@@ -232,6 +234,11 @@ export class InProcess implements Driver, Tourer {
       isAsync,
       isVoid: isVoid && started.length > 1,
     };
+  }
+
+  /** The position of a node's kept system in `alive`, or -1. */
+  private positionOf(node: string = ''): number {
+    return this.alive.findIndex(({ around }) => around.world.node === node);
   }
 
   release(hasFailed: boolean): Coroutine<void> {
@@ -387,8 +394,8 @@ export class InProcess implements Driver, Tourer {
   /**
    * @param hasFailed true if there is an earlier error, which an error of `teardown` must not hide
    */
-  private *tearDown(kept: number, hasFailed: boolean): Coroutine<void> {
-    for (const instance of this.alive.splice(kept)) {
+  private *tearDown(from: number, hasFailed: boolean, count: number = Infinity): Coroutine<void> {
+    for (const instance of this.alive.splice(from, count)) {
       const { system, work, around } = instance;
       yield* this.windDown(instance);
       around.wrappers.restore();

@@ -178,13 +178,14 @@ type request struct {
 }
 
 type reply struct {
-	Lockstep int    `json:"lockstep"`
-	Error    string `json:"error,omitempty"`
-	Keeps    bool   `json:"keeps,omitempty"`
-	State    *seen  `json:"state,omitempty"`
-	Next     any    `json:"next,omitempty"`
-	Kept     *seen  `json:"kept,omitempty"`
-	Pending  string `json:"pending,omitempty"`
+	Lockstep   int    `json:"lockstep"`
+	Error      string `json:"error,omitempty"`
+	Keeps      bool   `json:"keeps,omitempty"`
+	KeepsNodes bool   `json:"keepsNodes,omitempty"`
+	State      *seen  `json:"state,omitempty"`
+	Next       any    `json:"next,omitempty"`
+	Kept       *seen  `json:"kept,omitempty"`
+	Pending    string `json:"pending,omitempty"`
 }
 
 type seen struct {
@@ -221,6 +222,7 @@ func (a Adapter[C, S, A]) serve(in io.Reader, out io.Writer) error {
 			s = &session[C, S, A]{Adapter: a, constants: decoder[C]("the constants", r.Constants)}
 			answer.Error = attempt(func() { s.constants() })
 			answer.Keeps = answer.Error == ""
+			answer.KeepsNodes = answer.Keeps
 		}
 		if hasPending.Load() {
 			answer.Pending = "a goroutine"

@@ -252,11 +252,8 @@ export class Graph {
     ]);
   }
 
-  private edgeFor(
-    from: NodeState,
-    { action, seen, text }: Tried,
-    received: Message | undefined,
-  ): Edge {
+  /** Makes an edge, without adding it to its state. */
+  edgeFor(from: NodeState, { action, seen, text }: Tried, received: Message | undefined): Edge {
     const { steps, owed, calls, waits, resumes, sent } = isFailure(seen) ? NO_EFFECTS : seen;
     const edge: Edge = {
       type: action.type,
@@ -354,7 +351,7 @@ export class Graph {
 
 const NO_EFFECTS: Effects = {};
 
-function delivery({ message, payload }: Message): Action {
+export function delivery({ message, payload }: Message): Action {
   return {
     type: 'Receive',
     ...(message === undefined ? {} : { message }),

@@ -38,6 +38,7 @@ import {
   type Failure,
   isFailure,
   type Observation,
+  type Sent,
   type Setting,
   type Tried,
 } from '../contract/contract.ts';
@@ -155,6 +156,12 @@ export interface Global {
   readonly via: readonly [Global, Edge] | undefined;
 }
 
+/** With a network, an action also names its node, and the message that it delivers. */
+export interface TriedOnNode extends Tried {
+  readonly node?: number;
+  readonly received?: Sent | undefined;
+}
+
 /** What an action means in one state. */
 export interface Move {
   /** Undefined for a refusal or a failure. */
@@ -217,8 +224,8 @@ export class LiveModel implements Running<number, Edge> {
   private readonly ofNode: readonly (readonly Action[])[];
   /** The recorded states in which the tours have tried every action. */
   private readonly allTried: Set<number> = new Set();
-  /** The states in which a replay has taken only the step of its trace. */
-  private readonly partlyTried: Set<number> = new Set();
+  /** The states in which a replay has tried only some actions, with their edges. */
+  private readonly partlyTried: Map<number, Edge[]> = new Map();
   private readonly visited: Set<number> = new Set();
   private readonly ids: Map<string, number> = new Map();
   /** The runner asks about the same state several times in a row. */
@@ -422,21 +429,27 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   /** Adds an action that a tour or a replay has taken in a state. */
-  record(s: number, tried: Tried): Edge {
-    if (!this.isRecorded) this.partlyTried.add(s);
+  record(s: number, tried: TriedOnNode): Edge {
+    const { node = 0, received } = tried;
+    const local = this.at(s).locals[node];
+    if (local === undefined) throw new Error('internal: a live system has no such node');
     this.register(tried.action.type);
-    return this.graph.add(this.onlyNodeState(s), tried);
+    if (this.isRecorded && !this.variables.hasNetwork) return this.graph.add(local, tried);
+
+    // The state of a node is part of many states, in which a replay takes other actions.
+    const edge = this.graph.edgeFor(local, tried, received && this.graph.messageFor(received));
+    getOrCompute(this.partlyTried, s, () => []).push(edge);
+    return edge;
   }
 
   /** Replaces what was recorded in a state with the results of all actions. */
   *prepareAgain(s: number): Coroutine<void> {
     this.partlyTried.delete(s);
-    this.onlyNodeState(s).own = undefined;
     yield* this.prepare([s]);
   }
 
   /** Adds the moves of one system. Each gets a key of its own, so that no states are merged. */
-  recordPath(moves: readonly Tried[]): void {
+  recordPath(moves: readonly TriedOnNode[]): void {
     let [s] = this.init();
     for (const [i, { seen, ...move }] of moves.entries()) {
       if (s === undefined) return;
@@ -466,14 +479,8 @@ export class LiveModel implements Running<number, Edge> {
     return this.actions(s).some(isRefusal);
   }
 
-  private onlyNodeState(s: number): NodeState {
-    const [local] = this.at(s).locals;
-    if (local === undefined) throw new Error('internal: a toured system is a single node');
-    return local;
-  }
-
   isPrepared(s: number): boolean {
-    if (this.isRecorded) return true;
+    if (this.isRecorded || this.partlyTried.has(s)) return true;
     const { locals, messages } = this.at(s);
     return (
       locals.every((local) => local.own !== undefined) &&
@@ -594,13 +601,18 @@ export class LiveModel implements Running<number, Edge> {
 
   private actions(s: number): readonly Edge[] {
     if (!this.isPrepared(s)) atOnce(this.prepare([s]));
-    const { locals, messages } = this.at(s);
     this.visited.add(s);
+    const edges = this.partlyTried.get(s) ?? this.allEdges(s);
+    for (const { type } of edges) this.offer(type);
+    return edges;
+  }
+
+  private allEdges(s: number): readonly Edge[] {
+    const { locals, messages } = this.at(s);
     const edges: Edge[] = [];
     for (const local of locals) for (const edge of local.own ?? []) edges.push(edge);
     for (const message of messages)
       for (const edge of locals[message.node]?.received?.get(message) ?? []) edges.push(edge);
-    for (const { type } of edges) this.offer(type);
     return edges;
   }
 
@@ -688,7 +700,7 @@ export class LiveModel implements Running<number, Edge> {
     // Another choice or action could hide that.
     const isAlone =
       !(CHOICES in edge.action) &&
-      edge.from.own?.every(({ action }) => this.steps.isPlain(action)) === true;
+      (edge.from.own ?? [edge]).every(({ action }) => this.steps.isPlain(action));
     const isRefusal = this.variables.describes(from.state, from.state, to, sent);
     if (this.description.relation === 'identical' && isAlone && isRefusal)
       return { ...this.arrive(from, edge, to, sent, stay), allowed };

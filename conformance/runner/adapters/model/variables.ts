@@ -212,6 +212,13 @@ export class Variables {
       : state;
   }
 
+  /** The state with the messages of another state too. */
+  withMessagesOf(state: State, other: State): State {
+    const { heap } = this.values;
+    const all = heap.union(state[this.network] ?? -1, other[this.network] ?? -1);
+    return state.with(this.network, all);
+  }
+
   private withMessages(set: number, messages: readonly Message[]): number {
     return messages.reduce(
       (all, { value }) => (value === undefined ? all : this.values.heap.add(all, value)),

@@ -110,9 +110,11 @@ export function watch({ type, object }: Resource, onStart: () => void): void {
 export function socketActivity(): string {
   for (const socket of sockets) if (!isOpen(socket)) sockets.delete(socket);
   const owners: readonly object[] = Reflect.get(process, '_getActiveHandles')?.() ?? [];
+  // This runs before every call, and most code has no socket.
+  if (sockets.size === 0 && !owners.some(isConnection)) return `${socketsOpened} 0`;
   const handles = new Set([
     ...[...sockets].map(({ object }) => object),
-    ...owners.flatMap((owner) => (isConnection(owner) ? Reflect.get(owner, '_handle') : [])),
+    ...owners.filter(isConnection).map((owner) => Reflect.get(owner, '_handle')),
   ]);
   let bytes = 0;
   for (const handle of handles)
@@ -124,8 +126,8 @@ export function socketActivity(): string {
  * The runner's own standard streams and channels are sockets too, but it has not connected them.
  */
 function isConnection(owner: object): boolean {
-  const isPipe = Reflect.get(owner, '_handle')?.constructor?.name === 'Pipe';
-  return owner instanceof Socket && Reflect.get(owner, '_handle') && !(isPipe && 'fd' in owner);
+  const handle = owner instanceof Socket && Reflect.get(owner, '_handle');
+  return handle && !('fd' in owner && handle.constructor?.name === 'Pipe');
 }
 
 /** True for a connection, and for a server that listens. */

@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     import asyncio
 
 VERSION = 1
+_RAFT_KIT_CONSTANTS: dict[str, Any] = {"peers": []}
 
 System = TypeVar("System")
 Action = dict[str, Any]
@@ -99,12 +100,14 @@ class Adapter(Generic[System]):
         if hello.get("lockstep") != VERSION:
             reply(f',"error":"this library supports version {VERSION}, not version {hello.get("lockstep")}"')
             return
-        reply(',"keeps":true')
+        reply(',"keeps":true,"keepsNodes":true')
+        new_world = _PicklingWorld if hello["constants"] == _RAFT_KIT_CONSTANTS else World
         session = _Session(self, hello["constants"])
         nodes: dict[str, _Node[System]] = {}
         for request in requests:
             if "create" in request:
                 nodes[request["node"]] = _Node(self, request["create"])
+                nodes[request["node"]].world = new_world()
             target = nodes[request["node"]] if "create" in request or "step" in request else session
             fields = target.answer(request)
             reply(f'{fields},"pending":"{target.pending}"' if target.pending else fields)
@@ -243,13 +246,12 @@ class _PicklingWorld(World):
 
 
 class _Node(_Session[System]):
-    """Keeps a system between requests: a node of the Raft kit, or the unnamed system that follows a trace."""
+    """Keeps a system between requests: a node of the Raft kit, or a system that follows a trace."""
 
     def answer(self, request: dict[str, Any]) -> str:
         report: dict[str, Any] = {}
         try:
             if "create" in request:
-                self.world = _PicklingWorld() if request["node"] else World()
                 self.world.node = request["node"]
                 self.system = self.reach([], report)
             else:

@@ -142,7 +142,7 @@ pub fn serve<S: Adapter>() -> io::Result<()> {
         Ok(constants) => constants,
         Err(error) => return reply(&format!(",\"error\":{}", json!(error))),
     };
-    reply(",\"keeps\":true")?;
+    reply(",\"keeps\":true,\"keepsNodes\":true")?;
     let threads = Threads { before: Threads::count(), seen: Cell::new(false), pending: Cell::new(false) };
     let mut nodes = HashMap::new();
     for line in lines {

@@ -107,7 +107,7 @@ describe.each(LANGUAGES)('%s', (language) => {
       ],
     };
     expect(replies).toEqual([
-      { lockstep: 1, keeps: true },
+      { lockstep: 1, keeps: true, keepsNodes: true },
       {
         lockstep: 1,
         state: { variables },

@@ -541,4 +541,62 @@ Next == Add \\/ Off \\/ On`,
     const faulty = meter({ On: (m) => ++m.refused === 40 && m.x++ });
     await expect(replayed(faulty, adding(400))).rejects.toThrow(/On.*DIVERGENT/s);
   });
+
+  describe('whose actions the specification does not define', () => {
+    /** Turns the meter off and on again after every third Add. */
+    const laps = (count: number): readonly State[] => [
+      ...adding(0),
+      ...Array.from({ length: count }, (): readonly State[] => [
+        ...adding(3).slice(1),
+        ['Off', { x: 3, isOn: false }],
+        ['On', { x: 0, isOn: true }],
+      ]).flat(),
+    ];
+
+    type Counting = { x: number; isOn: boolean; steps: number };
+
+    /** It counts the steps, so no key repeats. Bump and Again both take Add. */
+    function renamed(lacksGuard: (steps: number) => boolean = () => false) {
+      const calls = { count: 0 };
+      const handler =
+        (isEnabled: (m: Counting) => boolean, change: (m: Counting) => Partial<Counting>) =>
+        (m: Counting) => {
+          calls.count++;
+          if (isEnabled(m)) Object.assign(m, change(m), { steps: m.steps + 1 });
+        };
+      const add = ({ x }: Counting) => ({ x: x + 1 });
+      const binding = liveBinding({
+        spec: 'Meter.tla',
+        relation: 'refines',
+        create: (): Counting => ({ x: 0, isOn: true, steps: 0 }),
+        actions: () => [{ type: 'Bump' }, { type: 'Again' }, { type: 'Toggle' }],
+        handlers: {
+          Bump: handler((m) => m.isOn || lacksGuard(m.steps), add),
+          Again: handler((m) => m.isOn, add),
+          Toggle: handler(
+            () => true,
+            (m) => ({ isOn: !m.isOn, x: m.isOn ? m.x : 0 }),
+          ),
+        },
+        read: ({ x, isOn }) => ({ x, isOn }),
+      });
+      return { calls, binding };
+    }
+
+    test('makes at most 15 times the calls for ten times the steps', async () => {
+      const [short, long] = [renamed(), renamed()];
+      await replayed(short, laps(30));
+      await replayed(long, laps(300));
+      expect(long.calls.count).toBeLessThan(15 * short.calls.count);
+    });
+
+    test.each([4, 204, 494])('finds a guard that is missing only after %i steps', async (at) => {
+      await expect(
+        replayed(
+          renamed((steps) => steps === at),
+          laps(100),
+        ),
+      ).rejects.toThrow(new RegExp(`Bump.*state ${at + 1} of the trace.*DIVERGENT`, 's'));
+    });
+  });
 });
