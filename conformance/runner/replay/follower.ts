@@ -3,7 +3,8 @@
  * step follows the one before, so that a trace takes linear time. An oracle judges the results, by
  * a specification or by the states of the trace.
  */
-import type { Action, Driver, Reply } from '../adapters/contract/contract.ts';
+import { stopwatch } from '../../support/index.ts';
+import type { Action, Driver, Reply, Request } from '../adapters/contract/contract.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
 
 /** A step of the code, linked to the step before it, so that a path grows in constant time. */
@@ -30,6 +31,7 @@ export class Follower {
   private readonly driver: Driver;
   /** The last step of each system that the driver keeps, by its node. */
   private readonly kept: Map<string | undefined, Step> = new Map();
+  private readonly seconds: () => number = stopwatch();
 
   constructor(driver: Driver) {
     this.driver = driver;
@@ -74,15 +76,12 @@ export class Follower {
     this.kept.set(step.node, step);
   }
 
-  /**
-   * Tries each action after a step, on new systems. The kept systems end first, because the new
-   * ones may need their port or file.
-   */
-  *search(step: Step, next: readonly Action[], extraSeconds: number): Coroutine<Reply> {
+  /** Answers requests on new systems. The kept ones end first, because they may hold a port. */
+  *search(requests: readonly Request[]): Coroutine<readonly Reply[]> {
     yield* this.release(false);
-    const request = { node: step.node, path: actionsTo(step), next, extraSeconds };
-    const [reply] = yield* this.driver.run([request]);
-    return reply ?? { state: { error: 'no reply' }, next: [] };
+    // A child process answers only after the whole path, which the replay has had time to take.
+    const extraSeconds = Math.floor(2 * this.seconds());
+    return yield* this.driver.run(requests.map((request) => ({ extraSeconds, ...request })));
   }
 
   *release(hasFailed: boolean): Coroutine<void> {

@@ -50,9 +50,10 @@ export class IdleCalls {
     const { probes, steps } = this;
     for (let from = 0; ; ) {
       const start = steps.findIndex((step, i) => i >= from && this.idleIn(step.from).length > 0);
+      if (start < 0) break;
       const moves = steps.slice(0, start).flatMap(({ action }) => moveOf(action));
-      const upset = start < 0 ? undefined : yield* this.firstUpset(start, moves);
-      if (upset === undefined) return this.hasReports ? yield* judge.again() : undefined;
+      const upset = yield* this.firstUpset(start, moves);
+      if (upset === undefined) break;
 
       // A report is shorter without the earlier idle calls, if they are not the cause.
       yield* probes.probe(upset.s);
@@ -62,6 +63,7 @@ export class IdleCalls {
       probes.forecast.learn(upset.s);
       from = upset.at + 1;
     }
+    return this.hasReports ? yield* judge.again() : undefined;
   }
 
   /**

@@ -295,8 +295,10 @@ export class PlainReplay {
     }
   }
 
-  private fromStart({ step, next }: Branch): Promise<Reply> {
-    return finished(this.follower.search(step, next, Math.floor(2 * this.seconds())));
+  private async fromStart({ step, next }: Branch): Promise<Reply> {
+    const request = { node: undefined, path: actionsTo(step), next };
+    const [reply] = await finished(this.follower.search([request]));
+    return reply ?? { state: { error: 'no reply' }, next: [] };
   }
 
   /**

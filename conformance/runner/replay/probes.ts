@@ -60,8 +60,7 @@ export class Probes {
 
   /** Makes full probes. */
   *run(requests: readonly Request[]): Coroutine<readonly Reply[]> {
-    yield* this.follower.release(false);
-    const replies = yield* this.driver.run(requests);
+    const replies = yield* this.follower.search(requests);
     return requests.flatMap((request, i) => {
       const reply = replies[i];
       return reply === undefined ? [] : [this.paths.keyedReply(request, reply)];

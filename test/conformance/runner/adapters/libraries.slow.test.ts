@@ -145,7 +145,7 @@ describe.each(LANGUAGES)('%s', (language) => {
     ]);
   });
 
-  it('a program under test keeps a separate system for each node of the Raft kit, until that node is created again', (ctx) => {
+  it('a program under test keeps a separate system for each node, until that node is created again', (ctx) => {
     realToolchain(ctx, language);
     const create = { initial: { x: 1, y: 1 } };
     const exchanges = [
@@ -153,7 +153,7 @@ describe.each(LANGUAGES)('%s', (language) => {
       [{ node: 'n2', create }, { variables: { x: 1, y: 1 } }],
       [
         { node: 'n1', step: { type: 'Set', set: { y: 2 }, send: [['n2', 0, null]] } },
-        { variables: { x: 1, y: 2 }, sent: [expect.objectContaining({ to: 'n2' })] },
+        { variables: { x: 1, y: 2 }, sent: [{ to: 'n2', message: 0 }] },
       ],
       [{ node: 'n2', step: { type: 'Name' } }, { variables: { x: 'n2', y: 1 } }],
       [{ node: 'n1', step: { type: 'Name' } }, { variables: { x: 'n1', y: 2 } }],

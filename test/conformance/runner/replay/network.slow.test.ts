@@ -51,11 +51,12 @@ function trace(laps: number): string {
   return join(folder.path, 'peers.itf.json');
 }
 
-type Peer = { readonly i: string; count: number; isAwake: boolean };
+type Peer = { readonly i: string; count: number; isAwake: boolean; refused: number };
 type Bug =
   | 'counts in its sleep'
   | 'obeys a message of another round'
   | 'sends in its sleep'
+  | 'counts after 30 refusals'
   | 'owes a step that it refuses';
 
 /** The bug shows only in node `a`, and only at one count. */
@@ -68,7 +69,7 @@ function peers(bug?: Bug, at?: number) {
     network: { nodes: 'Node', variable: 'msgs' },
     create(_, { node }) {
       calls.alive++;
-      return { i: node, count: 0, isAwake: true };
+      return { i: node, count: 0, isAwake: true, refused: 0 };
     },
     teardown: () => calls.alive--,
     actions: ({ i }) => ['Count', 'Wake'].map((type) => ({ type, i })),
@@ -80,6 +81,8 @@ function peers(bug?: Bug, at?: number) {
           world.send(to, { to, round: 7 });
         if (!peer.isAwake && has('owes a step that it refuses', peer, world))
           world.owes({ type: 'Wake', i: world.node });
+        if (!peer.isAwake && bug === 'counts after 30 refusals' && ++peer.refused === 30)
+          peer.count += 1;
         if (peer.isAwake || has('counts in its sleep', peer, world))
           world.send(to, { to, round: peer.count++ % 3 });
       },
@@ -108,8 +111,9 @@ function peers(bug?: Bug, at?: number) {
 
 test('makes at most 15 times the calls for ten times the steps, and tears every node down', async () => {
   const [short, long] = [peers(), peers()];
-  await short.replay(25);
-  await long.replay(250);
+  // These traces have 194 and 1,939 steps.
+  await short.replay(40);
+  await long.replay(389);
   expect(long.calls.count).toBeLessThan(15 * short.calls.count);
   expect(long.calls.alive).toBe(0);
 });
@@ -126,5 +130,11 @@ test.each(
 )('finds a node that %s, only at the count %i', async (bug, at) => {
   await expect(peers(bug, at).replay(80)).rejects.toThrow(
     new RegExp(`before step.*count += \\[a \\|-> ${at},.*DIVERGENT`, 's'),
+  );
+});
+
+test('reports a bug that only the disabled calls together have caused', async () => {
+  await expect(peers('counts after 30 refusals').replay(80)).rejects.toThrow(
+    /a: Count.* <- the wrong step.*DIVERGENT/s,
   );
 });
