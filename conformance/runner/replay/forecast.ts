@@ -4,6 +4,7 @@
  * also takes the steps that its message enables. A replay checks the result of each call, so a wrong
  * forecast cannot blame correct code.
  */
+import { orUndefined } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import type { Action } from '../adapters/contract/contract.ts';
 import { delivery, type Message, type NodeState } from '../adapters/model/graph.ts';
@@ -14,7 +15,7 @@ import type { SpecStep } from '../compare/binding.ts';
 import type { StepAhead } from './index.ts';
 
 /** An action that is possible in the state of a node. */
-export interface Call {
+export interface NodeCall {
   readonly local: NodeState;
   readonly action: Action;
   readonly received: Message | undefined;
@@ -36,7 +37,7 @@ export class Forecast {
       for (const form of [step, ...step.alone]) this.positions.set(form, position);
   }
 
-  callsIn(s: number): readonly Call[] {
+  callsIn(s: number): readonly NodeCall[] {
     const { model, deliveries } = this;
     const { locals, messages } = model.at(s);
     return locals.flatMap((local) => [
@@ -56,20 +57,19 @@ export class Forecast {
   }
 
   /** The calls that may take one of these steps. */
-  callsFor(s: number, ahead: readonly StepAhead[]): readonly Call[] {
+  callsFor(s: number, ahead: readonly StepAhead[]): readonly NodeCall[] {
     const { state } = this.model.at(s);
     const isAhead = ({ instances }: Step): boolean =>
       ahead.some(({ instance }) => instances.includes(instance));
-    const steps = this.model.steps.all.filter(isAhead);
     return this.callsIn(s).filter((call) =>
-      this.runsOf(state, call, steps).some((run) => this.isAmong(run, ahead)),
+      this.runsOf(state, call, isAhead).some((run) => this.isAmong(run, ahead)),
     );
   }
 
   /** True if a call should change nothing, because it is disabled or repeats a delivery. */
-  isIdle(s: number, call: Call): boolean {
+  isIdle(s: number, call: NodeCall): boolean {
     const { state } = this.model.at(s);
-    const runs = this.runsOf(state, call, this.model.steps.all);
+    const runs = this.runsOf(state, call, () => true);
     return runs.every((run) => call.received !== undefined && isSame(run.state, state));
   }
 
@@ -104,28 +104,35 @@ export class Forecast {
     }
   }
 
-  /** @param among the steps to consider */
-  private runsOf(state: State, call: Call, among: readonly Step[]): readonly Run[] {
+  /** @param isWanted selects the steps to consider */
+  private runsOf(state: State, call: NodeCall, isWanted: (step: Step) => boolean): readonly Run[] {
+    const { all } = this.model.steps;
     const { received } = call;
-    const taken = this.experience.get(nameOf(call)) ?? this.experience.get(typeOf(call));
-    const known = among.filter((step) => taken?.has(this.positionOf(step)));
+    const taken = this.experience.get(nameOf(call)) ?? this.experience.get(typeOf(call)) ?? [];
+    const known = [...taken].flatMap((position) => all[position] ?? []);
     const runs = [
-      ...(taken?.size ? this.each(state, known) : this.named(state, call, among)),
-      ...(received === undefined ? [] : this.enabledBy(received, state, among)),
+      ...(known.length > 0
+        ? this.each(state, known.filter(isWanted))
+        : this.named(state, call, isWanted)),
+      ...(received === undefined ? [] : this.enabledBy(received, state, all.filter(isWanted))),
     ];
     return runs.filter((run) => this.leavesOtherNodes(call, state, run.state));
   }
 
-  private named(state: State, { action }: Call, among: readonly Step[]): readonly Run[] {
+  private named(
+    state: State,
+    { action }: NodeCall,
+    isWanted: (step: Step) => boolean,
+  ): readonly Run[] {
     const { steps } = this.model;
-    const isAmong = steps.has(action.type)
-      ? steps.named(action).some((step) => among.includes(step))
+    const mayTake = steps.has(action.type)
+      ? steps.named(action).some(isWanted)
       : steps.defines(action.type);
-    return isAmong ? steps.after(state, action).filter((run) => run.steps.length > 0) : [];
+    return mayTake ? steps.after(state, action).filter((run) => run.steps.length > 0) : [];
   }
 
   /** An action need not name its node, and then has the name of every node's step. */
-  private leavesOtherNodes({ local }: Call, from: State, to: State): boolean {
+  private leavesOtherNodes({ local }: NodeCall, from: State, to: State): boolean {
     const { variables } = this.model;
     return variables.nodes.every(
       (_, node) =>
@@ -136,11 +143,15 @@ export class Forecast {
   /** The runs that are possible if this is the only message, and impossible without any. */
   private enabledBy(message: Message, state: State, among: readonly Step[]): readonly Run[] {
     const { variables } = this.model;
-    const runsWith = (messages: readonly Message[]): readonly Run[] =>
-      this.each(variables.withOnly(state, messages), among).map((run) => ({
+    const runsWith = (messages: readonly Message[]): readonly Run[] => {
+      const only = variables.withOnly(state, messages);
+      // No behaviour need reach this state, so the specification may fail in it.
+      const runs = among.flatMap((step) => orUndefined(() => this.each(only, [step])) ?? []);
+      return runs.map((run) => ({
         steps: run.steps,
         state: variables.withMessagesOf(run.state, state),
       }));
+    };
     const without = runsWith([]);
     return runsWith([message]).filter((run) =>
       without.every((other) => other.steps !== run.steps || !isSame(other.state, run.state)),
@@ -157,11 +168,11 @@ export class Forecast {
   }
 }
 
-export function nameOf({ local, action }: Call): string {
+export function nameOf({ local, action }: NodeCall): string {
   return `${local.node} ${keyOf(action)}`;
 }
 
-function typeOf({ local, action }: Call): string {
+function typeOf({ local, action }: NodeCall): string {
   return `${local.node} ${action.type}`;
 }
 

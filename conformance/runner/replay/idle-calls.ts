@@ -9,7 +9,7 @@ import type { TriedOnNode } from '../adapters/model/model.ts';
 import { keyOf } from '../adapters/tours/atlas.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
 import type { Step } from './follower.ts';
-import type { Call } from './forecast.ts';
+import type { NodeCall } from './forecast.ts';
 import type { CodeStep } from './index.ts';
 import { isUnchanged } from './paths.ts';
 import { hasNotFailed, type Probes } from './probes.ts';
@@ -24,7 +24,7 @@ export interface Judge<Report> {
 
 /** An idle call, or the call that takes the trace's step. */
 interface Check extends Step {
-  readonly call: Call;
+  readonly call: NodeCall;
   /** The position in the trace's steps, and the state of the model there. */
   readonly at: number;
   readonly s: number;
@@ -108,7 +108,7 @@ export class IdleCalls {
   private *checksFrom(start: number): Iterable<Check> {
     const { nodes, hasNetwork } = this.probes.model.variables;
     for (const [i, { from: s, action: edge }] of this.steps.slice(start).entries()) {
-      const checkOf = (call: Call, isIdle: boolean): Check => ({
+      const checkOf = (call: NodeCall, isIdle: boolean): Check => ({
         node: nodes[call.local.node],
         action: call.action,
         before: undefined,
@@ -126,10 +126,11 @@ export class IdleCalls {
     }
   }
 
-  private idleIn(s: number): readonly Call[] {
+  private idleIn(s: number): readonly NodeCall[] {
     const { shortened, forecast } = this.probes;
     if (!shortened.has(s)) return [];
-    const isNew = (call: Call): boolean => this.tried.size === 0 || !this.tried.has(placeOf(call));
+    const isNew = (call: NodeCall): boolean =>
+      this.tried.size === 0 || !this.tried.has(placeOf(call));
     return forecast.callsIn(s).filter((call) => isNew(call) && forecast.isIdle(s, call));
   }
 
@@ -155,6 +156,6 @@ function moveOf({ from, action, received, to }: Edge): readonly TriedOnNode[] {
   return to === undefined ? [] : [{ node: from.node, action, received, seen: to.seen }];
 }
 
-function placeOf({ local, action }: Call): string {
+function placeOf({ local, action }: NodeCall): string {
   return `${local.id} ${keyOf(action)}`;
 }

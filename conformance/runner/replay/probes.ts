@@ -11,7 +11,7 @@ import type { LiveModel, TriedOnNode } from '../adapters/model/model.ts';
 import { keyOf } from '../adapters/tours/atlas.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
 import { Follower, type Oracle } from './follower.ts';
-import { type Call, type Experience, Forecast, isSame, nameOf } from './forecast.ts';
+import { type Experience, Forecast, isSame, type NodeCall, nameOf } from './forecast.ts';
 import type { NamedTrace, Shortcuts, StepAhead } from './index.ts';
 import { isUnchanged, keyed, type Path, Paths } from './paths.ts';
 
@@ -88,7 +88,7 @@ export class Probes {
   }
 
   /** Gives the result of a call the key of its path. */
-  triedOf({ local, action, received }: Call, seen: Reply['state']): TriedOnNode {
+  triedOf({ local, action, received }: NodeCall, seen: Reply['state']): TriedOnNode {
     const path = this.paths.to(local);
     const stays = isUnchanged(path, { ...local.seen, key: path.key }, seen);
     const reached = stays ? path : this.paths.after(path, action);
@@ -141,7 +141,7 @@ export class Probes {
   }
 
   /** @returns false unless the call takes the trace's step */
-  private *takeOnly(s: number, call: Call, ahead: readonly StepAhead[]): Coroutine<boolean> {
+  private *takeOnly(s: number, call: NodeCall, ahead: readonly StepAhead[]): Coroutine<boolean> {
     const { model, follower, paths } = this;
     const path = paths.to(call.local);
     const next = paths.after(path, call.action);

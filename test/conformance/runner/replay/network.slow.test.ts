@@ -7,7 +7,8 @@ import { module, project } from '../adapters/support.ts';
 
 const folder = project();
 
-// A node counts while it is awake, and goes to sleep when its peer asks. It asks in one of 3 rounds.
+// A node counts while it is awake, and goes to sleep when a message has its round.
+// The CHOOSE fails in a state without messages, which the replay must not blame on anyone.
 folder.write(
   module(
     'Peers',
@@ -15,6 +16,7 @@ folder.write(
 VARIABLES count, isAwake, msgs
 Init == count = [i \\in Node |-> 0] /\\ isAwake = [i \\in Node |-> TRUE] /\\ msgs = {}
 Count(i) == /\\ isAwake[i] /\\ count' = [count EXCEPT ![i] = @ + 1] /\\ UNCHANGED isAwake
+            /\\ count[i] > 2 => (CHOOSE m \\in msgs : m.to = i).to = i
             /\\ msgs' = msgs \\cup {[to |-> j, round |-> count[i] % 3] : j \\in Node \\ {i}}
 Sleep(i) == /\\ [to |-> i, round |-> count[i] % 3] \\in msgs
             /\\ isAwake' = [isAwake EXCEPT ![i] = FALSE] /\\ UNCHANGED <<count, msgs>>
