@@ -663,14 +663,15 @@ export class InProcess implements Driver, Tourer {
     const actions = this.listed(instance);
     this.noteClock(instance);
     this.unproved ??= around.unproved;
-    if (this.scheduling.overlap === undefined) return { ...effects, variables, key, actions };
+    // V8 gives each object a shape of its own if it begins with a spread and then gets more fields.
+    if (this.scheduling.overlap === undefined) return { variables, key, actions, ...effects };
     return {
-      ...effects,
       variables: returns === undefined ? variables : withoutResult(variables, returns),
       key: key && `${key} ${scheduler.key()}`,
       actions: scheduler.moves(actions ?? setting.actions),
       isBusy: scheduler.isBusy,
       hasRoomForPair: scheduler.room >= 2,
+      ...effects,
     };
   }
 

@@ -272,10 +272,11 @@ export class Steps {
     const own = this.taken({ steps: run.steps, state: run.state }, action);
     // A field that is not compared may stand for a choice that is disabled.
     const refusal = own.every(({ uncompared }) => uncompared !== undefined)
-      ? [{ ...run, uncompared: own[0]?.uncompared }]
+      ? [{ steps: run.steps, state: run.state, uncompared: own[0]?.uncompared }]
       : [];
     return [...own, ...refusal].map((next) => ({
-      ...next,
+      steps: next.steps,
+      state: next.state,
       uncompared: uncomparedIn(run, next),
     }));
   }

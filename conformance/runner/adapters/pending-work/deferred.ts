@@ -13,7 +13,7 @@ import { setImmediate, setTimeout } from 'node:timers/promises';
 import { TlaError } from '../../../checker/index.ts';
 import { messageWithLine, nodeGlobal } from '../../../support/index-node.ts';
 import { typedAs } from '../../compare/cast.ts';
-import { awaited, type Coroutine } from '../../compare/coroutine.ts';
+import type { Coroutine } from '../../compare/coroutine.ts';
 import type { Unchecked } from '../../notes/notes.ts';
 import type { Clock } from '../time/clock.ts';
 import { releaseGlobals, withClock } from '../time/clock-globals.ts';
@@ -285,7 +285,7 @@ export class Tracker {
 
 /** @throws TlaError if a probe of the self-test has failed meanwhile */
 function* nextTurn(turn: number): Coroutine<void> {
-  yield* awaited(turn < BUSY_TURNS ? setImmediate() : setTimeout(1));
+  yield turn < BUSY_TURNS ? setImmediate() : setTimeout(1);
   requireTracking();
 }
 

@@ -59,7 +59,7 @@ export class Patience {
   }
 
   private get runningTypes(): readonly string[] {
-    return this.tasks.group.flatMap((task) => (task.isRunning ? task.action.type : []));
+    return this.tasks.group.filter((task) => task.isRunning).map(({ action }) => action.type);
   }
 
   /**

@@ -505,11 +505,12 @@ export class Scheduler implements Interceptor, Mover {
     if (settings.overlap === undefined) {
       if (settings.firesTimers) this.seen.noteUnfired(clock);
       if (settings.comparesResults) this.keepResult();
-      return { ...effects, ...this.closeGroup() };
+      const { waits, resumes } = this.closeGroup();
+      return { waits, resumes, ...effects };
     }
     if (!this.isBusy) {
       if (settings.firesTimers) this.seen.noteUnfired(clock);
-      return { ...effects, owed: tasks.owed(), calls: tasks.calls(), ...this.closeGroup() };
+      return { owed: tasks.owed(), calls: tasks.calls(), ...this.closeGroup(), ...effects };
     }
     const fresh = this.pending().filter((one) => one.madeIn === undefined);
     const now = fresh.length === 0 ? '' : system.finalKey();

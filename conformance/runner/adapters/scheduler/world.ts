@@ -171,7 +171,7 @@ export class Surroundings {
   private record(name: string, effects: Effects): void {
     if (this.chooser === undefined)
       throw new TlaError('config', `world.${name} can be called only during an action`);
-    this.effects = { ...this.effects, ...effects };
+    Object.assign(this.effects, effects);
   }
 
   private choose<T>(options: readonly T[]): T {

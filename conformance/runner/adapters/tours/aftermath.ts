@@ -10,8 +10,6 @@ import { type Link, movesOf, type Offer, type Place } from './atlas.ts';
 import type { Tour } from './tour.ts';
 import type { Traveller } from './traveller.ts';
 
-/** The legs of all these tours. */
-const LEGS = 2500;
 /** The most examples of one kind of refusal. */
 const EXAMPLES = 3;
 /** The most calls of one type in a row. */
@@ -27,10 +25,13 @@ interface Refusal {
   readonly isLate: boolean;
 }
 
-/** @throws Halt */
-export function* followRefusals(traveller: Traveller): Coroutine<void> {
+/**
+ * @param budget the number of legs after which no tour starts
+ * @throws Halt
+ */
+export function* followRefusals(traveller: Traveller, budget: number): Coroutine<void> {
   const { spent, judge, start } = traveller;
-  const limit = spent.legs + LEGS;
+  const limit = spent.legs + budget;
   for (const { after, call } of refusals(traveller)) {
     const route = judge.atlas.route(
       start,

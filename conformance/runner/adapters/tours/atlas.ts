@@ -3,7 +3,7 @@
  * the calls that are possible there, and the moves that lead from one state to another. The code
  * may have hidden state, so the same moves may lead elsewhere the next time.
  */
-import { getOrCompute } from '../../../support/index.ts';
+import { getOrCompute, sumOf } from '../../../support/index.ts';
 import type { Pair } from '../../compare/paired-states.ts';
 import type { Action, Moved } from '../contract/contract.ts';
 import { callsOf, isCompletion } from '../scheduler/moves.ts';
@@ -20,11 +20,16 @@ export function callsIn(moves: readonly Action[]): readonly Action[] {
   return moves.flatMap((move) => (isCompletion(move) ? [] : callsOf(move).flatMap((x) => x ?? [])));
 }
 
+/** The number of calls in a leg. It builds no list, because each leg is counted several times. */
+export function callCount(leg: Leg): number {
+  return sumOf(leg, ({ action }) => (isCompletion(action) ? 0 : callsOf(action).length));
+}
+
 /**
  * The moves and the calls of a leg, where calls that overlap count for more than calls in a row.
  */
 export function costOf(leg: Leg): number {
-  return leg.length + 3 * callsIn(movesOf(leg)).length ** 2;
+  return leg.length + 3 * callCount(leg) ** 2;
 }
 
 /** The legs of a tour so far, last first. Taking them again also repeats the hidden state. */
@@ -61,6 +66,8 @@ export class Place {
   readonly offers: Map<string, Offer> = new Map();
   /** The simplest known leg to each neighbour. */
   readonly links: Map<Place, Link> = new Map();
+  /** The offers of the last visit, which mostly are those of the next one. */
+  lastOffers: readonly Offer[] = [];
 
   constructor(pair: Pair<number>) {
     this.pair = pair;

@@ -41,23 +41,29 @@ export class Judge {
 
   /** Records what is possible in a place. */
   offers(place: Place, actions: readonly Action[], way: Way | undefined): readonly Offer[] {
-    return actions.map((action) => {
+    const { lastOffers } = place;
+    const isSame = (action: Action, i: number): boolean => lastOffers[i]?.action === action;
+    if (actions.length === lastOffers.length && actions.every(isSame)) return lastOffers;
+
+    place.lastOffers = actions.map((action) => {
       const key = keyOf(action);
       return getOrCompute(place.offers, key, () => {
         this.live.offer(action.type);
         return { action, key, way };
       });
     });
+    return place.lastOffers;
   }
 
   /** @throws TlaError */
   after(place: Place, move: Moved): Outcome {
     const outcomes = getOrCompute(this.known, place, () => new Map<string, Map<string, Outcome>>());
+    const { action, seen } = move;
     const cause = causeOf(move);
-    const result = JSON.stringify(isFailure(move.seen) ? move.seen.error : move.seen.variables);
+    const result = JSON.stringify(isFailure(seen) ? seen.error : seen.variables);
     const ofCause = getOrCompute(outcomes, cause, () => new Map<string, Outcome>());
     return getOrCompute(ofCause, result, () => {
-      const edge = this.live.record(place.pair.state, { ...move, text: this.textOf(move) });
+      const edge = this.live.record(place.pair.state, { action, seen, text: this.textOf(move) });
       const outcome = this.compare(place, edge);
       // The same state may have other JSON, such as a set in another order.
       if (outcome instanceof Place && [...ofCause.values()].includes(outcome))
@@ -94,6 +100,7 @@ export class Judge {
 function causeOf({ action, seen }: Moved): string {
   if (isFailure(seen)) return JSON.stringify([action]);
   const { calls, steps, owed, waits, resumes, isBusy } = seen;
+  if (!(calls ?? steps ?? owed ?? waits ?? resumes ?? isBusy)) return keyOf(action);
   const cause = steps === undefined ? (calls ?? action) : [action, calls];
   return JSON.stringify([cause, steps, owed, waits, resumes, isBusy]);
 }

@@ -3,11 +3,11 @@
  * moves may miss a race that is still there. Each race therefore also gets its other schedules.
  */
 import type { Coroutine } from '../../compare/coroutine.ts';
-import { type Action, CHOICES } from '../contract/contract.ts';
+import type { Action } from '../contract/contract.ts';
 import { Unfinished } from '../model/graph.ts';
 import { callsIn, keyOf, movesOf, type Offer } from './atlas.ts';
 import { Race } from './jobs.ts';
-import { repeated } from './schedules.ts';
+import { repeated, withoutChoices } from './schedules.ts';
 import type { Tour } from './tour.ts';
 import type { Traveller } from './traveller.ts';
 
@@ -47,8 +47,8 @@ function* repeatLeg(traveller: Traveller, tour: Tour, leg: readonly Action[]): C
   }
 }
 
-function offerOf({ [CHOICES]: _, ...call }: Action): Offer {
-  const action = { ...call, type: call.type };
+function offerOf(call: Action): Offer {
+  const action = withoutChoices(call);
   return { action, key: keyOf(action), way: undefined };
 }
 

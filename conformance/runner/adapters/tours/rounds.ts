@@ -14,6 +14,8 @@ const UNLIMITED: Spent = { moves: Infinity, systems: Infinity };
 const LENGTHS: readonly number[] = [100, 12, 50, 25];
 /** The legs of the random tours: some for each step of the specification, within these bounds. */
 const RANDOM_LEGS = { perStep: 2, least: 1500, most: 20_000 } as const;
+/** The most legs of the tours that follow refused calls. */
+const AFTER_REFUSALS = 2500;
 /** The share of races among the legs of random tours. */
 export const RACE_SHARE = 0.4;
 
@@ -37,7 +39,7 @@ const OF_EACH_KIND = 2;
 /** Tries every call in every state, with all of its choices, and then other histories. */
 export function* tourSingleCalls(traveller: Traveller): Coroutine<void> {
   const singles = new Map<Offer, Single>();
-  const { conflicts, judge } = traveller;
+  const { conflicts, judge, spent } = traveller;
   const round: Round<Single> = {
     jobsAt(place) {
       // A call that is refused does not leave the place, so it costs no way back.
@@ -50,9 +52,13 @@ export function* tourSingleCalls(traveller: Traveller): Coroutine<void> {
   };
 
   yield* traveller.cover(round);
-  yield* followRefusals(traveller);
   const { perStep, least, most } = RANDOM_LEGS;
-  yield* wander(traveller, Math.min(most, Math.max(least, perStep * judge.steps)), 0);
+  const legs = Math.min(most, Math.max(least, perStep * judge.steps));
+  const end = spent.legs + legs;
+  yield* wander(traveller, legs, 0);
+  // Long random tours show most hidden damage in a small model. If the model's constraints have cut
+  // them short, the tours after refusals get their remaining legs.
+  yield* followRefusals(traveller, Math.min(AFTER_REFUSALS, judge.steps + end - spent.legs));
   // Hidden state may have led to new places.
   yield* traveller.cover(round);
   for (const place of judge.atlas.places.values())
@@ -61,9 +67,14 @@ export function* tourSingleCalls(traveller: Traveller): Coroutine<void> {
 }
 
 function* wander(traveller: Traveller, legs: number, raceShare: number): Coroutine<void> {
+  const { options, judge } = traveller;
+  const types = [...judge.live.steps.offered];
   for (let tours = 0, left = legs; left > 0; tours++) {
     const length = Math.min(left, LENGTHS[tours % LENGTHS.length] ?? left);
-    yield* traveller.wander(length, raceShare);
+    // As in swarm testing, a tour without some calls builds up what these calls would undo.
+    const isSwarm = Math.floor(tours / LENGTHS.length) % 2 === 1;
+    const rare = isSwarm ? types.filter(() => options.random.below(3) === 0) : [];
+    yield* traveller.wander(length, raceShare, rare);
     left -= length;
   }
 }
@@ -95,6 +106,8 @@ export class RaceRounds {
   private readonly traveller: Traveller;
   private readonly options: RaceOptions;
   private readonly known: Map<Offer, Map<Offer | undefined, Race>> = new Map();
+  private readonly lastRaces: Map<Place, { readonly found: number; readonly races: Races }> =
+    new Map();
   private readonly kinds: Map<Race, string> = new Map();
 
   constructor(traveller: Traveller, options: RaceOptions) {
@@ -193,7 +206,17 @@ export class RaceRounds {
     return [...conflicts, ...alone];
   }
 
+  /** The races of a place change only if the tours find further calls, or further async ones. */
   private racesAt(place: Place): Races {
+    const { options, tourer } = this.traveller;
+    const found = place.offers.size + options.asyncTypes.size + tourer.ticks.size;
+    const last = this.lastRaces.get(place);
+    const races = last?.found === found ? last.races : this.newRacesAt(place);
+    this.lastRaces.set(place, { found, races });
+    return races;
+  }
+
+  private newRacesAt(place: Place): Races {
     const { traveller } = this;
     const { conflicts, tourer, judge, options } = traveller;
     const alone = this.callsAt(place);

@@ -17,10 +17,13 @@ export interface View {
 }
 
 export interface Schedule {
+  /** It calls a top-level generator, because V8 is slow to run a new generator function. */
   moves(view: View): Iterable<Action>;
   /** By default, `world.choose` returns its first option. */
   readonly choose?: Chooser;
 }
+
+type Calls = readonly [Action, Action?];
 
 /** Picks one of `count` options. */
 export type Decide = (count: number) => number;
@@ -44,23 +47,23 @@ function mayShareTick(first: Action, second: Action, view: View): boolean {
  * write therefore all read before any of them writes.
  * @param count the number of moves in this leg so far
  */
-export function nextTurn({ moves }: View, count: number, random: Random): Action | undefined {
-  if (count >= LONG_LEG.withCalls) return random.pick(moves);
+export function nextTurn({ moves }: View, count: number, random: () => Random): Action | undefined {
+  if (count >= LONG_LEG.withCalls) return random().pick(moves);
   return count >= LONG_LEG.random
-    ? random.pick(moves.filter(isCompletion))
+    ? random().pick(moves.filter(isCompletion))
     : moves.find(isCompletion);
 }
 
 /** Starts the calls as closely together as possible. */
-export function together([first, second]: readonly [Action, Action?]): Schedule {
-  return {
-    *moves(view) {
-      if (second !== undefined && mayShareTick(first, second, view))
-        return yield inOneTick(first, second);
-      yield first;
-      if (second !== undefined && isOffered(second, view)) yield second;
-    },
-  };
+export function together(calls: Calls): Schedule {
+  return { moves: (view) => movesTogether(calls, view) };
+}
+
+function* movesTogether([first, second]: Calls, view: View): Iterable<Action> {
+  if (second !== undefined && mayShareTick(first, second, view))
+    return yield inOneTick(first, second);
+  yield first;
+  if (second !== undefined && isOffered(second, view)) yield second;
 }
 
 /** Where a call is paused, and what happened there. */
@@ -77,43 +80,40 @@ export interface Pause {
  * Pauses the first call, lets time pass, runs the second call for as long as it can, and then lets
  * the first one go on. Most races need only one such interruption.
  */
-export function interrupted([first, second]: readonly [Action, Action?], pause: Pause): Schedule {
-  return {
-    *moves(view) {
-      const isWrapped = (move: Action): boolean => isCompletion(move) && move[PHASE] !== 'fire';
-      yield first;
-      for (let done = 0; done < pause.after; done++) {
-        const oldest = view.moves.filter(
-          (move) => isWrapped(move) && move[PENDING] === firstPending(view),
-        );
-        const move = oldest.at(-1) ?? view.moves.find(isCompletion);
-        if (move !== undefined) yield move;
-      }
+export function interrupted(calls: Calls, pause: Pause): Schedule {
+  return { moves: (view) => movesInterrupted(calls, pause, view) };
+}
 
-      const timeMove = (): Action | undefined =>
-        view.moves.find((move) => (isCompletion(move) ? !isWrapped(move) : view.isTick(move)));
-      let passed = 0;
-      pause.possibleTime = Number(timeMove() !== undefined);
-      for (let move = timeMove(); move !== undefined && passed < pause.time; move = timeMove()) {
-        yield move;
-        passed += 1;
-        pause.possibleTime = passed + Number(timeMove() !== undefined);
-      }
+function* movesInterrupted([first, second]: Calls, pause: Pause, view: View): Iterable<Action> {
+  const isWrapped = (move: Action): boolean => isCompletion(move) && move[PHASE] !== 'fire';
+  yield first;
+  for (let done = 0; done < pause.after; done++) {
+    const oldest = view.moves.filter(
+      (move) => isWrapped(move) && move[PENDING] === firstPending(view),
+    );
+    const move = oldest.at(-1) ?? view.moves.find(isCompletion);
+    if (move !== undefined) yield move;
+  }
 
-      if (second === undefined || !isOffered(second, view)) return;
-      // The paused calls keep their positions, because new ones are added at the end.
-      const paused = Math.max(
-        -1,
-        ...view.moves.filter(isWrapped).map((move) => Number(move[PENDING])),
-      );
-      yield second;
-      for (let done = 0; done < MAX_ALONE; done++) {
-        const own = view.moves.find((move) => isWrapped(move) && Number(move[PENDING]) > paused);
-        if (own === undefined) return;
-        yield own;
-      }
-    },
-  };
+  const timeMove = (): Action | undefined =>
+    view.moves.find((move) => (isCompletion(move) ? !isWrapped(move) : view.isTick(move)));
+  let passed = 0;
+  pause.possibleTime = Number(timeMove() !== undefined);
+  for (let move = timeMove(); move !== undefined && passed < pause.time; move = timeMove()) {
+    yield move;
+    passed += 1;
+    pause.possibleTime = passed + Number(timeMove() !== undefined);
+  }
+
+  if (second === undefined || !isOffered(second, view)) return;
+  // The paused calls keep their positions, because new ones are added at the end.
+  const paused = Math.max(-1, ...view.moves.filter(isWrapped).map((move) => Number(move[PENDING])));
+  yield second;
+  for (let done = 0; done < MAX_ALONE; done++) {
+    const own = view.moves.find((move) => isWrapped(move) && Number(move[PENDING]) > paused);
+    if (own === undefined) return;
+    yield own;
+  }
 }
 
 function firstPending({ moves }: View): unknown {
@@ -121,33 +121,32 @@ function firstPending({ moves }: View): unknown {
 }
 
 /** Leaves every decision to `decide`. Further calls may join, as far as `concurrency` allows. */
-export function decided([first, second]: readonly [Action, Action?], decide: Decide): Schedule {
+export function decided(calls: Calls, decide: Decide): Schedule {
+  return { choose: decide, moves: (view) => movesDecided(calls, decide, view) };
+}
+
+function* movesDecided([first, second]: Calls, decide: Decide, view: View): Iterable<Action> {
   const pick = <T>(options: readonly T[]): T | undefined =>
     options[options.length > 1 ? decide(options.length) : 0];
-  return {
-    choose: decide,
-    *moves(view) {
-      const isPair = second !== undefined && mayShareTick(first, second, view) && decide(2) === 0;
-      yield isPair ? inOneTick(first, second) : first;
+  const isPair = second !== undefined && mayShareTick(first, second, view) && decide(2) === 0;
+  yield isPair ? inOneTick(first, second) : first;
 
-      let later = isPair ? undefined : second;
-      for (let count = 0; count < LONG_LEG.random; count++) {
-        const calls = view.moves.filter((move) => !isCompletion(move));
-        const ticks = calls.filter((move) => view.isTick(move));
-        const isNext = (move: Action): boolean =>
-          later === undefined
-            ? second !== undefined && !view.isTick(move)
-            : keyOf(move) === keyOf(later);
-        // Each kind of start counts once, or a long list of calls would crowd out the completions.
-        const starts = [calls.filter(isNext), ticks].filter(({ length }) => length > 0);
-        const completions = usefulCompletions(view, starts.length > 0).map((move) => [move]);
-        const move = pick(pick([...completions, ...starts]) ?? []);
-        if (move === undefined) return;
-        if (!isCompletion(move) && isNext(move)) later = undefined;
-        yield move;
-      }
-    },
-  };
+  let later = isPair ? undefined : second;
+  for (let count = 0; count < LONG_LEG.random; count++) {
+    const calls = view.moves.filter((move) => !isCompletion(move));
+    const ticks = calls.filter((move) => view.isTick(move));
+    const isNext = (move: Action): boolean =>
+      later === undefined
+        ? second !== undefined && !view.isTick(move)
+        : keyOf(move) === keyOf(later);
+    // Each kind of start counts once, or a long list of calls would crowd out the completions.
+    const starts = [calls.filter(isNext), ticks].filter(({ length }) => length > 0);
+    const completions = usefulCompletions(view, starts.length > 0).map((move) => [move]);
+    const move = pick(pick([...completions, ...starts]) ?? []);
+    if (move === undefined) return;
+    if (!isCompletion(move) && isNext(move)) later = undefined;
+    yield move;
+  }
 }
 
 /** Running a call without returning makes a difference only if something can come in between. */
@@ -161,18 +160,37 @@ function usefulCompletions({ moves }: View, hasStarts: boolean): readonly Action
  * Takes recorded moves again. It skips those that are impossible, as they may be after shrinking.
  */
 export function repeated(recorded: readonly Action[]): Schedule {
-  let choices: readonly unknown[] = [];
+  const current: Current = { choices: [] };
   return {
-    choose: (count, position) => Math.min(Number(choices[position] ?? 0), count - 1),
-    *moves(view) {
-      for (const { [CHOICES]: made, ...fields } of recorded) {
-        const move = possible({ ...fields, type: fields.type }, view);
-        choices = isList(made) ? made : [];
-        if (move !== undefined) yield move;
-      }
-      choices = [];
-    },
+    choose: (count, position) => Math.min(Number(current.choices[position] ?? 0), count - 1),
+    moves: (view) => movesRepeated(recorded, current, view),
   };
+}
+
+/** The recorded choices of the move that runs now. */
+interface Current {
+  choices: readonly unknown[];
+}
+
+function* movesRepeated(
+  recorded: readonly Action[],
+  current: Current,
+  view: View,
+): Iterable<Action> {
+  for (const one of recorded) {
+    const made = one[CHOICES];
+    const move = possible(withoutChoices(one), view);
+    current.choices = isList(made) ? made : [];
+    if (move !== undefined) yield move;
+  }
+  current.choices = [];
+}
+
+export function withoutChoices(move: Action): Action {
+  // The same object keeps its cached key.
+  if (!(CHOICES in move)) return move;
+  const { [CHOICES]: _, ...fields } = move;
+  return { ...fields, type: move.type };
 }
 
 function possible(move: Action, view: View): Action | undefined {

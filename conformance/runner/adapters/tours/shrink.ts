@@ -7,7 +7,7 @@ import type { Coroutine } from '../../compare/coroutine.ts';
 import { type Action, isFailure } from '../contract/contract.ts';
 import { Stuck } from '../pending-work/waiter.ts';
 import { inOneTick } from '../scheduler/moves.ts';
-import { callsIn, costOf, type Leg, legsOf, movesOf, type Place } from './atlas.ts';
+import { callCount, callsIn, costOf, type Leg, legsOf, movesOf, type Place } from './atlas.ts';
 import type { Traveller } from './traveller.ts';
 
 type Plan = readonly (readonly Action[])[];
@@ -63,7 +63,7 @@ export class Shrinker {
     for (let kept = 1; kept < this.best.length; kept += 1 + (kept >> 2)) {
       const isGoal = (place: Place): boolean => place === this.places.at(-kept);
       const route =
-        judge.atlas.route(start, isGoal, ({ leg }) => callsIn(movesOf(leg)).length < 2) ??
+        judge.atlas.route(start, isGoal, ({ leg }) => callCount(leg) < 2) ??
         judge.atlas.route(start, isGoal, () => true);
       const legs = [...(route ?? []).map(({ leg }) => leg), ...this.best.slice(-kept)];
       if (route === undefined || totalCost(legs) >= totalCost(this.best)) continue;

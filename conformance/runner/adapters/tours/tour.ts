@@ -1,5 +1,6 @@
 /** One system on its way through the specification's states. Each leg is compared as it ends. */
 import { Random } from '../../../checker/index.ts';
+import { once } from '../../../support/index.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
 import {
   type Action,
@@ -10,7 +11,7 @@ import {
   type Tourer,
 } from '../contract/contract.ts';
 import { isCompletion } from '../scheduler/moves.ts';
-import { callsIn, type Leg, movesOf, type Offer, Place, type Way } from './atlas.ts';
+import { callCount, type Leg, type Offer, Place, type Way } from './atlas.ts';
 import type { Judge } from './judge.ts';
 import { nextTurn, type Schedule, type View } from './schedules.ts';
 
@@ -60,7 +61,7 @@ export class Tour implements View {
     const { tourer, judge } = this.terrain;
     const from = this.place;
     const planned = schedule.moves(this)[Symbol.iterator]();
-    const random = Random.forRun(1, 0);
+    const random = once(() => Random.forRun(1, 0));
     const leg: Moved[] = [];
     const way = { leg, before: this.way };
     do {
@@ -74,7 +75,7 @@ export class Tour implements View {
     } while (this.isBusy && this.end === undefined);
 
     if (leg.length === 0) return leg;
-    this.hasJustArrived = from !== this.place && callsIn(movesOf(leg)).length < 2;
+    this.hasJustArrived = from !== this.place && callCount(leg) < 2;
     if (this.end === undefined) judge.atlas.link(from, this.place, leg);
     if (this.end !== 'wrong') this.terrain.onLeg(way);
     return leg;

@@ -7,7 +7,7 @@ import { MAX_DEPTH, tooDeep } from '../model/merge.ts';
 import { isCompletion, PHASE } from '../scheduler/moves.ts';
 import { Agenda, type Round, type Spent } from './agenda.ts';
 import {
-  callsIn,
+  callCount,
   type Leg,
   type Link,
   legsOf,
@@ -86,7 +86,7 @@ export class Traveller implements Terrain {
     const { spent, options } = this;
     const { leg } = way;
     spent.moves += leg.length;
-    spent.races += Number(callsIn(movesOf(leg)).length > 1);
+    spent.races += Number(callCount(leg) > 1);
     const [first] = leg;
     if (first !== undefined && (first.isAsync || leg.length > 1))
       options.asyncTypes.add(first.action.type);
@@ -156,10 +156,11 @@ export class Traveller implements Terrain {
   /**
    * Takes random legs, for the bugs that need a history which the specification does not show.
    * @param raceShare the share of the legs that are races
+   * @param rare the types of the actions to take seldom
    * @throws Halt
    */
-  *wander(length: number, raceShare: number): Coroutine<void> {
-    yield* this.checked((tour) => this.randomLegs(tour, length, raceShare));
+  *wander(length: number, raceShare: number, rare?: readonly string[]): Coroutine<void> {
+    yield* this.checked((tour) => this.randomLegs(tour, length, raceShare, rare));
   }
 
   private hasSpent({ moves }: Spent): boolean {
@@ -270,15 +271,20 @@ export class Traveller implements Terrain {
     return undefined;
   }
 
-  *randomLegs(tour: Tour, length: number, raceShare: number): Coroutine<void> {
+  *randomLegs(
+    tour: Tour,
+    length: number,
+    raceShare: number,
+    rare: readonly string[] = this.options.rare,
+  ): Coroutine<void> {
     const { random } = this.options;
     // Tours differ in how often they make calls that should do nothing.
     const refusals = random.pick([1, 3, 6]) ?? 1;
     for (let left = length; left > 0 && tour.end === undefined; left--) {
-      const first = this.randomCall(tour, random.below(10) < refusals);
+      const first = this.randomCall(tour, random.below(10) < refusals, rare);
       if (first === undefined) return;
       const isRace = random.below(100) < 100 * raceShare && this.options.asyncTypes.has(first.type);
-      const second = isRace ? this.randomCall(tour, random.below(10) < refusals) : undefined;
+      const second = isRace ? this.randomCall(tour, random.below(10) < refusals, rare) : undefined;
       yield* tour.take(this.randomSchedule(first, second));
     }
   }
@@ -297,8 +303,12 @@ export class Traveller implements Terrain {
   }
 
   /** The type is drawn first, because one action may have hundreds of arguments. */
-  private randomCall({ place, offers }: Tour, mayBeRefused: boolean): Action | undefined {
-    const { random, rare } = this.options;
+  private randomCall(
+    { place, offers }: Tour,
+    mayBeRefused: boolean,
+    rare: readonly string[],
+  ): Action | undefined {
+    const { random } = this.options;
     const isUsual = ({ action }: Offer): boolean => !rare.includes(action.type);
     const filters: readonly ((offer: Offer) => boolean)[] = [
       ({ isExit }) => isExit !== true,
