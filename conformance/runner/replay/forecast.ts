@@ -1,8 +1,8 @@
 /**
  * Predicts the steps of the specification that a call would take, without running the code. A call
  * is expected to take the steps that it has taken before, or else the step of its name. A delivery
- * also takes the steps that its message enables. A replay checks the result of each call, so a wrong
- * forecast cannot blame correct code.
+ * also takes the steps that its message enables. A replay checks the result of each call, so a
+ * wrong forecast cannot blame correct code.
  */
 import { orUndefined } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';

@@ -1,7 +1,7 @@
 /**
- * Tests the guards in the states of a trace that have had no full probe. One more system follows the
- * trace, and also makes the calls that the specification disables. They should change nothing, so
- * they need no new system.
+ * Tests the guards in the states of a trace that have had no full probe. One more system follows
+ * the trace, and also makes the calls that the specification disables. They should change nothing,
+ * so they need no new system.
  */
 import { isFailure, type Reply } from '../adapters/contract/contract.ts';
 import type { Edge, NodeState } from '../adapters/model/graph.ts';

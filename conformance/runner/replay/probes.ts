@@ -68,7 +68,7 @@ export class Probes {
   }
 
   along({ trace }: NamedTrace): Shortcuts<number> {
-    // A short trace must not depend on the key, because it may be the counterexample of a wrong key.
+    // A short trace may be the counterexample of a wrong key, so no key merges its states.
     const isLong = trace.states.length > FULL_DEPTH + 1;
     return {
       select: (all) => {

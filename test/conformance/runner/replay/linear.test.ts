@@ -584,7 +584,8 @@ Next == Add \\/ Off \\/ On`,
     }
 
     test('makes at most 15 times the calls for ten times the steps', async () => {
-      const [short, long] = [renamed(), renamed()];
+      const short = renamed();
+      const long = renamed();
       await replayed(short, laps(30));
       await replayed(long, laps(300));
       expect(long.calls.count).toBeLessThan(15 * short.calls.count);

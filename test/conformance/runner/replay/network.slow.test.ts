@@ -54,6 +54,7 @@ function trace(laps: number): string {
 }
 
 type Peer = { readonly i: string; count: number; isAwake: boolean; refused: number };
+type Call = { type: 'Count' | 'Wake'; i: string } | { type: 'Receive'; message: { round: number } };
 type Bug =
   | 'counts in its sleep'
   | 'obeys a message of another round'
@@ -66,7 +67,7 @@ function peers(bug?: Bug, at?: number) {
   const calls = { count: 0, alive: 0 };
   const has = (one: Bug, { count }: Peer, { node }: World): boolean =>
     bug === one && count === at && node === 'a';
-  const binding = liveBinding<Peer, { type: string; message?: { round: number } }>({
+  const binding = liveBinding<Peer, Call>({
     spec: 'Peers.tla',
     network: { nodes: 'Node', variable: 'msgs' },
     create(_, { node }) {
@@ -74,7 +75,7 @@ function peers(bug?: Bug, at?: number) {
       return { i: node, count: 0, isAwake: true, refused: 0 };
     },
     teardown: () => calls.alive--,
-    actions: ({ i }) => ['Count', 'Wake'].map((type) => ({ type, i })),
+    actions: ({ i }) => (['Count', 'Wake'] as const).map((type) => ({ type, i })),
     handlers: {
       Count(peer, _, world) {
         calls.count++;
@@ -94,7 +95,7 @@ function peers(bug?: Bug, at?: number) {
       },
       Receive(peer, { message }, world) {
         calls.count++;
-        const isOfRound = message?.round === peer.count % 3;
+        const isOfRound = message.round === peer.count % 3;
         if (!isOfRound && !has('obeys a message of another round', peer, world)) return;
         // The right message would explain the step, so the bug is in its result.
         if (!isOfRound) peer.count += 1;
@@ -112,7 +113,8 @@ function peers(bug?: Bug, at?: number) {
 }
 
 test('makes at most 15 times the calls for ten times the steps, and tears every node down', async () => {
-  const [short, long] = [peers(), peers()];
+  const short = peers();
+  const long = peers();
   // These traces have 194 and 1,939 steps.
   await short.replay(40);
   await long.replay(389);
