@@ -60,7 +60,7 @@ RaftAdapter(**{name: value for name, value in globals().items() if name in RaftA
     } = JSON.parse((await lines.next()).value).kept ?? {};
     return { seen: variables?.seen, ...variables?.kit, sent, error, bindingError };
   }
-  await ask({ lockstep: 1, constants: {} });
+  await ask({ lockstep: 1, constants: { peers: [] } });
   const create = (node = 'n1') => ask({ node, create: { peers: ['n2'] } });
   const step = (type: string, fields: object = {}) =>
     ask({ node: 'n1', step: { type, from: 'n2', command: 'c1', ...fields } });
