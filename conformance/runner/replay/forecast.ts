@@ -143,19 +143,18 @@ export class Forecast {
   /** The runs that are possible if this is the only message, and impossible without any. */
   private enabledBy(message: Message, state: State, among: readonly Step[]): readonly Run[] {
     const { variables } = this.model;
-    const runsWith = (messages: readonly Message[]): readonly Run[] => {
-      const only = variables.withOnly(state, messages);
-      // No behaviour need reach this state, so the specification may fail in it.
-      const runs = among.flatMap((step) => orUndefined(() => this.each(only, [step])) ?? []);
-      return runs.map((run) => ({
-        steps: run.steps,
-        state: variables.withMessagesOf(run.state, state),
-      }));
+    const statesAfter = (step: Step, messages: readonly Message[]): readonly State[] =>
+      this.each(variables.withOnly(state, messages), [step]).map((run) =>
+        variables.withMessagesOf(run.state, state),
+      );
+    const runsOf = (step: Step): readonly Run[] => {
+      const without = statesAfter(step, []);
+      return statesAfter(step, [message])
+        .filter((next) => !without.some((other) => isSame(other, next)))
+        .map((next) => ({ steps: step.alone, state: next }));
     };
-    const without = runsWith([]);
-    return runsWith([message]).filter((run) =>
-      without.every((other) => other.steps !== run.steps || !isSame(other.state, run.state)),
-    );
+    // No behaviour need reach these states, so the specification may fail in them.
+    return among.flatMap((step) => orUndefined(() => runsOf(step)) ?? []);
   }
 
   /** Steps with the same result stay apart, because a trace may name either. */
