@@ -72,7 +72,7 @@ function* wander(traveller: Traveller, legs: number, raceShare: number): Corouti
   for (let tours = 0, left = legs; left > 0; tours++) {
     const length = Math.min(left, LENGTHS[tours % LENGTHS.length] ?? left);
     // As in swarm testing, a tour without some calls builds up what these calls would undo.
-    const isSwarm = Math.floor(tours / LENGTHS.length) % 2 === 1;
+    const isSwarm = raceShare === 0 && Math.floor(tours / LENGTHS.length) % 2 === 1;
     const rare = isSwarm ? types.filter(() => options.random.below(3) === 0) : [];
     yield* traveller.wander(length, raceShare, rare);
     left -= length;
