@@ -10,6 +10,7 @@ import {
   type Source,
   TlaError,
 } from '../common/errors.ts';
+import { getOrCompute } from '../common/memo.ts';
 import { NATIVE_MODULES, STANDARD_SOURCES } from '../modules/index.ts';
 import { loadModule, type ModuleReader } from '../semantics/modules.ts';
 import { parseModules } from '../syntax/parser.ts';
@@ -40,6 +41,14 @@ export function algorithmWarnings(
   read?: ModuleReader,
 ): readonly AlgorithmWarning[] {
   if (!/--(fair\s+)?algorithm/.test(source.text)) return [];
+  if (read !== undefined) return warningsOf(source, read);
+  return getOrCompute(known, source, () => warningsOf(source));
+}
+
+/** A check asks twice, and each answer takes a translation. */
+const known = new WeakMap<Source, readonly AlgorithmWarning[]>();
+
+function warningsOf(source: Source, read?: ModuleReader): readonly AlgorithmWarning[] {
   const lines = linesOf(source.text);
   const analysed = translatable(lines, { label: true });
   // Without a translation in the file, `locate` adds the two lines around one.
