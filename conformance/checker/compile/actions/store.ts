@@ -114,11 +114,12 @@ function storeFunction(g: Gen, to: Path, e: ExprOf<'fcn'>, ctx: Ctx): boolean {
 }
 
 function storeRecord(g: Gen, to: Path, e: ExprOf<'record'>, ctx: Ctx): boolean {
-  const { shape } = to;
-  if (shape.k !== 'rec' || shape.fields.length !== e.fields.length) return false;
+  // A record whose fields have one shape is laid out as a function.
+  const parts = partsOfPath(to);
+  if (parts.size !== e.fields.length) return false;
   const values = new Map(e.fields.map((f) => [g.heap.str(f.name), f.value] as const));
-  if (shape.fields.some((f) => !values.has(f))) return false;
-  for (const [key, field] of partsOfPath(to)) {
+  if ([...parts.keys()].some((key) => !values.has(key))) return false;
+  for (const [key, field] of parts) {
     const value = values.get(key);
     if (value !== undefined) storeSlots(g, field, value, ctx);
   }

@@ -3,7 +3,7 @@ import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
 import type { Binder, ExceptUpdate, Expr, ExprOf } from '../../semantics/ir.ts';
 import { FALSE, L_FILTER, L_FUNCTION, TRUE } from '../../values/heap.ts';
-import { type Code, type Ctx, id, konst } from '../generator/code.ts';
+import { type Code, type Ctx, hasTwoStates, id, konst, lookup } from '../generator/code.ts';
 import type { Gen, Handlers } from '../generator/gen.ts';
 import { unfold } from '../generator/names.ts';
 import { isBag, pathOf, readPath, segmentMethod } from '../generator/state.ts';
@@ -21,11 +21,41 @@ function genApply(g: Gen, x: ExprOf<'fcnApply'>, ctx: Ctx): Code {
     };
   const { x: fn, ctx: at } = unfold(g, x.fn, ctx);
   if (fn.k === 'fcn' && fn.self === undefined && isBeta(g, fn)) return beta(g, fn, at, x, ctx);
+  const item =
+    fn.k === 'tuple' && x.arg.k === 'num' ? fn.items[Number(x.arg.value) - 1] : undefined;
+  if (fn.k === 'tuple' && item !== undefined && areAtoms(g, fn.items, at)) return g.gen(item, at);
   const { js: f, lazy } = functionValue(g, x.fn, ctx);
   const a = g.gen(x.arg, ctx);
   const [key] = g.operands(ctx, [a.rep === 'int' ? a.js : g.toPart(a)]);
   const js = `${a.rep === 'int' ? 'AT' : 'H.apply'}(${f}, ${key})`;
   return { js: g.at(x.loc, js), rep: 'id', lazy };
+}
+
+/**
+ * Whether expressions are literals or values at hand. They cannot fail, so one part of a tuple or
+ * record of them is taken without building it. That also lets a test of its tag be decided here.
+ */
+function areAtoms(g: Gen, items: readonly Expr[], ctx: Ctx): boolean {
+  return items.every((item) => {
+    const { x, ctx: at } = unfold(g, item, ctx);
+    const binding =
+      x.k === 'ref' && x.sym.k === 'param' ? lookup(at.env, x.sym)?.binding : undefined;
+    if (binding?.k === 'code') return binding.code.lazy !== true && !hasTwoStates(binding);
+    const known = ['str', 'num', 'bool', 'ref'].includes(x.k) ? g.constantOf(x) : undefined;
+    return known !== undefined && g.heap.isSettled(known);
+  });
+}
+
+/** `r.a`. */
+function genField(g: Gen, x: ExprOf<'dot'>, ctx: Ctx): Code {
+  const path = pathOf(g, x, ctx);
+  if (path !== undefined) return readPath(g, path);
+  const { x: record, ctx: at } = unfold(g, x.rec, ctx);
+  const fields = record.k === 'record' ? record.fields : [];
+  const field = fields.findLast(({ name }) => name === x.field);
+  const values = fields.map(({ value }) => value);
+  if (field !== undefined && areAtoms(g, values, at)) return g.gen(field.value, at);
+  return { js: g.at(x.loc, `H.field(${g.id(x.rec, ctx)}, ${g.heap.str(x.field)})`), rep: 'id' };
 }
 
 /** Compiles a function value, which may be lazy. */
@@ -186,12 +216,7 @@ function genRecord(g: Gen, x: ExprOf<'record'>, ctx: Ctx): Code {
 export const FUNCTIONS: Handlers<'fcn' | 'fcnApply' | 'dot' | 'except' | 'record' | 'tuple'> = {
   fcn: (g, x, ctx) => tabulate(g, x.bounds, ctx, (at) => g.part(x.body, at)),
   fcnApply: genApply,
-  dot: (g, x, ctx) => {
-    const path = pathOf(g, x, ctx);
-    if (path !== undefined) return readPath(g, path);
-    const { rec, field, loc } = x;
-    return { js: g.at(loc, `H.field(${g.id(rec, ctx)}, ${g.heap.str(field)})`), rep: 'id' };
-  },
+  dot: genField,
   except: genExcept,
   record: genRecord,
   tuple: (g, x, ctx) => {

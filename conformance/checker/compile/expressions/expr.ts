@@ -13,7 +13,7 @@ import {
   type ExprOf,
   type OpSym,
 } from '../../semantics/ir.ts';
-import { NONE, TRUE } from '../../values/heap.ts';
+import { K_STR, NONE, TRUE } from '../../values/heap.ts';
 import { prim, unchangedOf } from '../analysis/forms.ts';
 import { equalInPlace } from '../collections/compare.ts';
 import { isOneOf } from '../collections/membership.ts';
@@ -129,6 +129,10 @@ export function genEq(g: Gen, a: Expr, b: Expr, ctx: Ctx, loc: Loc = a.loc): Cod
   const ca = g.gen(a, ctx);
   const cb = g.gen(b, ctx);
   if (ca.rep === cb.rep && ca.rep !== 'id') return bool(`(${ca.js} === ${cb.js})`);
+  const isString = ({ konst }: Code): boolean =>
+    konst !== undefined && g.heap.kind(konst) === K_STR;
+  // An operator that branches on a tag then gets only the code for the tag of each call.
+  if (isString(ca) && isString(cb)) return bool(String(ca.konst === cb.konst));
   const smallInt = (c: Code): boolean => c.konst !== undefined && (c.konst & 1) === 1;
   if (ca.rep === 'int' && smallInt(cb)) return bool(`(${ca.js} === ${(cb.konst ?? 0) >> 1})`);
   if (cb.rep === 'int' && smallInt(ca)) return bool(`(${cb.js} === ${(ca.konst ?? 0) >> 1})`);
@@ -146,8 +150,11 @@ export function genEq(g: Gen, a: Expr, b: Expr, ctx: Ctx, loc: Loc = a.loc): Cod
 }
 
 export function genNot(g: Gen, x: Expr, ctx: Ctx): Code {
-  const c = g.bool(x, ctx);
-  return bool(c === 'true' ? 'false' : c === 'false' ? 'true' : `!${c}`);
+  return negated(g.bool(x, ctx));
+}
+
+function negated(js: string): Code {
+  return bool(js === 'true' ? 'false' : js === 'false' ? 'true' : `!${js}`);
 }
 
 /**
@@ -165,7 +172,7 @@ export const LOGIC: Readonly<Record<string, (g: Gen, x: ExprOf<'prim'>, ctx: Ctx
     return bool(`(${a.js} === ${g.bool(arg(x, 1), ctx)})`);
   },
   '=': (g, x, ctx) => genEq(g, arg(x, 0), arg(x, 1), ctx, x.loc),
-  '/=': (g, x, ctx) => bool(`!${genEq(g, arg(x, 0), arg(x, 1), ctx, x.loc).js}`),
+  '/=': (g, x, ctx) => negated(genEq(g, arg(x, 0), arg(x, 1), ctx, x.loc).js),
   "'": (g, x, ctx) => g.gen(arg(x, 0), { ...ctx, mode: 'T' }),
   UNCHANGED: (g, x, ctx) => genUnchanged(g, arg(x, 0), ctx),
 };
