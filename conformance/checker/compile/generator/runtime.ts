@@ -5,7 +5,7 @@
 import { linked, nth } from '../../common/cast.ts';
 import { type Loc, TlaError } from '../../common/errors.ts';
 import type { Model } from '../../semantics/model.ts';
-import { FALSE, Heap, TRUE } from '../../values/heap.ts';
+import { FALSE, Heap, K_STR, TRUE } from '../../values/heap.ts';
 import { LayoutMismatch } from '../runtime/layout.ts';
 import { listing } from '../runtime/listing.ts';
 import { outsideDomain } from '../runtime/outside-domain.ts';
@@ -185,7 +185,7 @@ function sequences(heap: Heap, fail: Fail): object {
   return {
     AT: (f: number, n: number) => heap.apply(f, I(n)),
     CAT: (a: number, b: number) =>
-      heap.kind(a) === heap.kind(heap.str('')) && heap.kind(b) === heap.kind(a)
+      heap.kind(a) === K_STR && heap.kind(b) === K_STR
         ? heap.str(heap.strVal(a) + heap.strVal(b))
         : heap.concat(a, b),
     TUPLE: (id: number, n: number, loc: number) => {
