@@ -39,7 +39,7 @@ export const TUNED: readonly Derived[] = [
     // https://github.com/ease-lab/Hermes at 949229c
     module: 'Hermes/tla/Hermes',
     configuration: `SPECIFICATION H_Spec INVARIANTS HTypeOK HConsistent
-      CONSTANTS H_NODES = {0, 1, 2} H_MAX_VERSION = 1`,
+      CONSTANTS H_NODES = {0, 1, 2} H_MAX_VERSION = 2`,
     edits: [MAY_END],
   },
   {
@@ -48,17 +48,16 @@ export const TUNED: readonly Derived[] = [
     // https://github.com/mongodb-labs/vldb25-dist-txns at 74526c1
     module: 'vldb25-dist-txns/MCMultiShardTxn',
     config: 'models/MCMultiShardTxn',
-    edits: [set('MaxOpsPerTxn', 1), MAY_END],
+    edits: [set('MaxOpsPerTxn', 1), without('SYMMETRY'), MAY_END],
   },
   {
     group: 'tuned',
     name: 'Serializable snapshot isolation',
     // https://github.com/pron/amazon-snapshot-spec at 9c60cb1
     module: 'amazon-snapshot-spec/serializableSnapshotIsolation',
-    definitions: `Symmetry == Permutations(Key) \\cup Permutations(TxnId)
-      WellFormed == WellFormedTransactionsInHistory(history)
+    definitions: `WellFormed == WellFormedTransactionsInHistory(history)
       Serializable == CahillSerializable(history) /\\ BernsteinSerializable(history)`,
-    configuration: `SPECIFICATION Spec SYMMETRY Symmetry
+    configuration: `SPECIFICATION Spec
       CONSTANTS TxnId = {T1, T2} Key = {K1, K2} NoLock = NoLock
       INVARIANTS TypeInv WellFormed Serializable CorrectReadView FirstCommitterWins
       CorrectnessOfHoldingXLocks CorrectnessOfWaitingForXLock`,
@@ -88,7 +87,7 @@ export const UNTOUCHED: readonly Derived[] = [
     // https://github.com/Azure/azure-cosmos-tla at a8357c9
     module: 'azure-cosmos-tla/general-model/cosmos_client',
     configuration: `SPECIFICATION Spec INVARIANT Invariant
-      CONSTANTS NumRegions = 2 NumWriteRegions = 1 NumClientsPerRegion = 1 MaxNumOp = 3 K = 2
+      CONSTANTS NumRegions = 2 NumWriteRegions = 1 NumClientsPerRegion = 1 MaxNumOp = 4 K = 2
       Consistency = "session"`,
     edits: [MAY_END],
   },
