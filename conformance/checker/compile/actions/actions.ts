@@ -359,7 +359,7 @@ export class ActionCompiler {
       this.rest(go, this.with(inner, v, 'T'));
     };
     forEach(this.g, set, ctx, round, {
-      wanted: { sym, formula, ctx, action: this.wantedSteps(rest) },
+      wanted: { sym, formula, ctx, action: { ...this.wantedSteps(rest), target: v } },
     });
   }
 

@@ -4,13 +4,14 @@
  * goes on to the next size. Only the first conjuncts count, because skipping others could hide
  * their errors.
  */
-import type { Expr, ParamSym } from '../../semantics/ir.ts';
-import { nativeOf, prim, someChild } from '../analysis/forms.ts';
-import { branches, isImpure, primed, readsState } from '../generator/arguments.ts';
+import { boundBy, type Expr, type ParamSym } from '../../semantics/ir.ts';
+import { mapParts } from '../../semantics/rewrite.ts';
+import { nativeOf, someChild } from '../analysis/forms.ts';
+import { branches, isImpure, primed, variablesRead } from '../generator/arguments.ts';
 import { type Ctx, id } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { conjunctsOf } from '../generator/names.ts';
-import type { Wanted } from './wanted.ts';
+import type { Conjunct, Wanted } from './wanted.ts';
 
 /** Whether an expression has the same value for all sets `sym` of one size. */
 function needsOnlySize(g: Gen, x: Expr, sym: ParamSym): boolean {
@@ -34,29 +35,59 @@ function needsOnlySize(g: Gen, x: Expr, sym: ParamSym): boolean {
   });
 }
 
-function sizeTest(g: Gen, { sym, formula, ctx, isPremise, action }: Wanted): Expr | undefined {
-  const { analysis } = g;
-  const mayAssign = ctx.initial === true ? readsState : primed;
-  const isTest = (x: Expr): boolean =>
-    !isImpure(analysis, x, ctx.env) &&
-    (action === undefined || !(branches(analysis, x, ctx.env) || mayAssign(analysis, x, ctx.env)));
-  const tests: Expr[] = [];
-  for (const { x } of conjunctsOf({ x: formula, ctx }, isPremise === true)) {
-    if (!needsOnlySize(g, x, sym) || !isTest(x)) break;
-    tests.push(x);
+/** The conjuncts of a loop. After `x' \in S`, they get the loop's name in place of `x'`. */
+function* conjunctsOfLoop({ sym, formula, ctx, isPremise, action }: Wanted): Generator<Conjunct> {
+  if (action?.target === undefined) {
+    for (const { x } of conjunctsOf({ x: formula, ctx }, isPremise === true))
+      yield { x, env: ctx.env };
+    return;
   }
-  const [first, ...more] = tests;
-  if (first === undefined || !tests.some((x) => analysis.mentions(x, sym))) return undefined;
-  return more.length === 0 ? first : prim('/\\', [first, ...more], formula.loc);
+  const isVariable = (x: Expr | undefined): boolean => x?.k === 'ref' && x.sym === action.target;
+  const isTarget = (x: Expr): boolean =>
+    ctx.initial === true ? isVariable(x) : x.k === 'prim' && x.op === "'" && isVariable(x.args[0]);
+  // Definitions are not entered, because the loop's name is not in scope there.
+  const renamed = (x: Expr): Expr =>
+    isTarget(x)
+      ? { k: 'ref', sym, loc: x.loc }
+      : mapParts(x, { part: renamed, callee: (op) => op });
+  for (const later of action.later())
+    for (const { x } of conjunctsOf({ x: later.x, ctx }, false))
+      yield { x: isPlain(x) ? renamed(x) : x, env: later.env };
+}
+
+/** Whether an expression has only operators and calls, and so binds no names. */
+function isPlain(x: Expr): boolean {
+  return boundBy(x).length === 0 && !someChild(x, (child) => !isPlain(child));
+}
+
+/** The first conjuncts, if they test the size of the element and nothing else about it. */
+function sizeTests(g: Gen, wanted: Wanted): readonly Conjunct[] {
+  const { analysis } = g;
+  const { sym, ctx, action } = wanted;
+  const mayAssign = ({ x, env }: Conjunct): boolean =>
+    primed(analysis, x, env) ||
+    (ctx.initial === true && variablesRead(analysis, x, env).some((v) => !ctx.assigned.has(v)));
+  const isTest = (one: Conjunct): boolean =>
+    !isImpure(analysis, one.x, one.env) &&
+    (action === undefined || !(branches(analysis, one.x, one.env) || mayAssign(one)));
+
+  const tests: Conjunct[] = [];
+  for (const conjunct of conjunctsOfLoop(wanted)) {
+    if (!needsOnlySize(g, conjunct.x, sym) || !isTest(conjunct)) break;
+    tests.push(conjunct);
+  }
+  return tests.some(({ x }) => analysis.mentions(x, sym)) ? tests : [];
 }
 
 /** Emits the start of a round in a loop over a cursor. */
 export function skipSizes(g: Gen, wanted: Wanted, cursor: string, element: string, ctx: Ctx): void {
   // Guard coverage counts every round.
-  const test = ctx.path === undefined && wanted.isImage !== true ? sizeTest(g, wanted) : undefined;
-  if (test === undefined) return;
-  const { env, mode } = wanted.ctx;
-  const first = g.openBranch({ ...ctx, env, mode }, `if (${cursor}.startsSize === true) {`);
-  const passes = g.bool(test, g.bind(first, wanted.sym, id(element)));
-  first.block.out.line(`if (!${passes}) { ${cursor}.skipSize(H.size(${element})); continue; }`);
+  const tests = ctx.path === undefined && wanted.isImage !== true ? sizeTests(g, wanted) : [];
+  if (tests.length === 0) return;
+  const { mode } = wanted.ctx;
+  const first = g.openBranch({ ...ctx, mode }, `if (${cursor}.startsSize === true) {`);
+  for (const { x, env } of tests) {
+    const passes = g.bool(x, g.bind({ ...first, env }, wanted.sym, id(element)));
+    first.block.out.line(`if (!${passes}) { ${cursor}.skipSize(H.size(${element})); continue; }`);
+  }
 }

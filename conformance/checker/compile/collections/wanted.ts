@@ -1,5 +1,5 @@
 /** Says which elements matter to a loop, so that it can avoid the others. */
-import type { Expr, ParamSym } from '../../semantics/ir.ts';
+import type { Expr, ParamSym, VarSym } from '../../semantics/ir.ts';
 import type { Ctx, Env } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 
@@ -24,6 +24,8 @@ export interface Wanted {
 }
 
 export interface WantedSteps {
+  /** Set if the formula only assigns the element to this variable. */
+  readonly target?: VarSym | undefined;
   /** The conjuncts that follow the loop, as far as they are known. */
   later(): Iterable<Conjunct>;
   /**

@@ -88,9 +88,11 @@ describe('a loop over subsets skips the sizes that its first conjuncts reject', 
     String.raw`x' = {\A t \in SUBSET S : Cardinality(t) = 11 => t \cap {1, 2} # {}}`,
     String.raw`\E t \in SUBSET S : Cardinality(t) \in {1, 10 + k} /\ x' = t`,
     String.raw`x' = {t \in SUBSET S : 1 \div (Cardinality(t) - 12) > 1}`,
+    String.raw`x' \in SUBSET S /\ Cardinality(x') = Cardinality(x) + k`,
+    String.raw`x' \subseteq S /\ x' # {} /\ Few(x', 3) /\ k \in x'`,
   ])('%s', (formula) => {
     const plain = checked(
-      formula.replace('Cardinality(t)', 'Size(t)').replace('Few', 'Small'),
+      formula.replace(/Cardinality(?=\((t|x')\))/, 'Size').replace('Few', 'Small'),
       Infinity,
     );
     expect(plain.values).toBeGreaterThan(3000);
@@ -106,6 +108,13 @@ describe('a loop over subsets skips the sizes that its first conjuncts reject', 
     String.raw`\E t \in SUBSET S : (TRUE \/ 1 \div (Cardinality(t) - 3) > 1) /\ FALSE /\ x' = t`,
   ])('but still meets the error in %s', (formula) => {
     expect(checked(formula, Infinity).answer.message).toBe('Division by zero');
+  });
+
+  it('also in an initial predicate', () => {
+    const init = (size: string) => String.raw`x \in SUBSET S /\ ${size}(x) = k`;
+    const skipping = checked('FALSE', Infinity, false, init('Cardinality'));
+    expect(skipping.answer).toEqual(checked('FALSE', Infinity, false, init('Size')).answer);
+    expect(skipping.values).toBeLessThan(1000);
   });
 
   it('but not if the test also needs the elements', () => {

@@ -63,7 +63,7 @@ function step(t: Tape): string {
 export function randomCandidateSpecification(t: Tape): Specification {
   const property = (known: readonly [string, ...string[]]): string =>
     `\\A a \\in ${sets(t)} : ${tests(t, 'a', known)} => ${t.of(['a # {5}', 'a # {1, 4}'])}`;
-  const text = `${HEAD}Init == n = 0 /\\ u \\in {{}, {3}} /\\ s \\in ${sets(t)} /\\ ${tests(t, 's', ['u'])}
+  const text = `${HEAD}Init == n = 0 /\\ u \\in {{}, {3}} /\\ s \\in ${sets(t)} /\\ ${tests(t, 's', ['u', 's'])}
 Next == n < 2 /\\ n' = n + 1 /\\ ${t.of(['UNCHANGED u', "u' = s", "(u' = {1} \\/ UNCHANGED u)"])} /\\ ${step(t)}
 OfState == ${property(['s', 'u'])}
 OfStep == ${property(['s', "s'"])}
