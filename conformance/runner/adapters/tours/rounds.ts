@@ -16,6 +16,8 @@ const LENGTHS: readonly number[] = [100, 12, 50, 25];
 const RANDOM_LEGS = { perStep: 2, least: 1500, most: 20_000 } as const;
 /** The most legs of the tours that follow refused calls. */
 const AFTER_REFUSALS = 2500;
+/** The legs of one further tour, for a fault that needs a long history, such as a slow leak. */
+const LONG_TOUR = 600;
 /** The share of races among the legs of random tours. */
 export const RACE_SHARE = 0.4;
 
@@ -59,6 +61,7 @@ export function* tourSingleCalls(traveller: Traveller): Coroutine<void> {
   // Long random tours show most hidden damage in a small model. If the model's constraints have cut
   // them short, the tours after refusals get their remaining legs.
   yield* followRefusals(traveller, Math.min(AFTER_REFUSALS, judge.steps + end - spent.legs));
+  yield* traveller.wander(LONG_TOUR, 0);
   // Hidden state may have led to new places.
   yield* traveller.cover(round);
   for (const place of judge.atlas.places.values())

@@ -433,3 +433,20 @@ Few == starts < 5`,
     expect((await check(folder, permits(false), search)).verdict).toBe('identical');
   },
 );
+
+test('a fault after 300 single calls is found without races', async () => {
+  const { divergence } = await check<Cell & { calls: number }>(folder, {
+    spec: 'Ring.tla',
+    ...cell,
+    create: () => ({ x: 0, calls: 0 }),
+    concurrency: 1,
+    handlers: {
+      async Add(s) {
+        await Promise.resolve();
+        s.calls += 1;
+        if (s.calls < 300) set(s, (s.x + 1) % 5);
+      },
+    },
+  });
+  expect(divergence?.message).toMatch(/^the specification takes Add/);
+});
