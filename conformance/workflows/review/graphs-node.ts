@@ -155,7 +155,7 @@ export class GraphComparison {
     const old = code ? await this.code(before, spec && isSame).catch(blameOldVersion) : undefined;
     const oldSpec = (): Promise<Graph> => this.specification(before).catch(blameOldVersion);
     const said = spec && (!isSame || old?.refuted.size !== 0) ? await oldSpec() : undefined;
-    if (!job.isNew) this.limitBy(old, said);
+    if (!job.isNew) this.limitBy(checked, old, said);
 
     const own = checked.unread === undefined ? await this.newCode(checked, old) : undefined;
     const pairs: GraphPair[] = [];
@@ -184,8 +184,12 @@ export class GraphComparison {
     return hasForms(old, graph) ? this.code(now, true) : graph;
   }
 
-  private limitBy(...old: readonly (Graph | undefined)[]): void {
-    const largest = Math.max(...old.map((graph) => graph?.count ?? 0));
+  /** A new version that has passed its check is finite, however much it has grown. */
+  private limitBy(
+    { hasPassed, states }: ModelReview,
+    ...old: readonly (Graph | undefined)[]
+  ): void {
+    const largest = Math.max(hasPassed ? states : 0, ...old.map((graph) => graph?.count ?? 0));
     this.limit = Math.min(this.limit, stateLimit(largest));
   }
 

@@ -98,3 +98,17 @@ test('an edit that only the check reaches, beyond a constraint, counts as reache
   shortcut(30);
   expect((await project.run(reviewArgs('HEAD'))).out).toMatch(/^UNREACHED/m);
 });
+
+test('a version that has passed its check is compared whole, however much it has grown', async () => {
+  const project = new Dial({
+    'binding.js': PURE.replace(/models: .*/, ''),
+    'Dial.cfg': 'CONSTANT Size = 12000 INIT Init NEXT Turn',
+    'turn.js': 'export const turn = (x, size) => (x + 1) % 4;',
+  });
+  project.edit(['Dial.tla', '% Size', '% 4']).commit();
+  project.edit(['Dial.tla', '% 4', '% Size'], ['turn.js', '% 4', '% size']);
+
+  const { out } = await project.run(reviewArgs('HEAD'));
+  expect(out).toMatch(/^CHANGED/m);
+  expect(out).not.toContain('Partly explored');
+});
