@@ -150,6 +150,8 @@ interface Stage {
 
 /** A long action is tested up to here. */
 const MAX_TESTS = 64;
+/** The parameter of a batch's test. */
+const CANDIDATE = 'p0';
 
 /** The conjuncts of a loop's work, each with the names that the loop binds for it. */
 function* conjunctsOfWanted(wanted: Wanted): Generator<readonly [Conjunct, readonly ParamSym[]]> {
@@ -176,8 +178,6 @@ function stagesOf(wanted: Wanted | undefined, inputs: Inputs): readonly Stage[] 
   }
   return [{ wanted, tests }, ...stagesOf(wanted.next, inputs)];
 }
-
-const CANDIDATE = 'p0';
 
 /** Emits the statements that reject a candidate. */
 function stageCode({ wanted: { action, isImage }, tests }: Stage, batch: Batch, ctx: Ctx): void {
@@ -232,6 +232,8 @@ class Sieve {
   /** @param values of the names that the tests use */
   start(cursor: BatchedCursor, ...values: readonly number[]): void {
     const { g } = this;
+    // A rejected candidate may contain parts of the action, which the step cache finds by counting.
+    if (g.cache?.recorder.isSeeking === true) return;
     this.readSlots ??= this.reader();
     const state = this.readSlots();
     // A deferred value would run code of the main program.

@@ -88,6 +88,11 @@ export class StepRecorder {
     this.maxRecord = WORDS_A_READ * Heap.thresholdsOf(heap).cachedReads;
   }
 
+  /** Whether the run is counting parts, to find the one that it must enter. */
+  get isSeeking(): boolean {
+    return this.ahead > 0;
+  }
+
   /** Runs the part that this many levels of `path` lead to. */
   runPart({ number, isSplit }: Recorded, levels: number, isRecorded: boolean): void {
     const { reads } = this.buffers;
