@@ -157,6 +157,13 @@ export const OF_CONFORM: readonly GapExample[] = [
       "import { stats } from './stats.mjs';",
     ),
   }),
+  example('built', 'for a copy of a local package', {
+    ...specification(`${ADD}\nNext == Add`),
+    'package.json': '{ "type": "module", "dependencies": { "core": "file:./core" } }',
+    'node_modules/core/package.json': '{ "name": "core", "type": "module", "main": "index.js" }',
+    'node_modules/core/index.js': 'export const add = (x) => Math.min(2, x + 1);',
+    ...live('handlers: { Add(s) { s.x = add(s.x); } },', "import { add } from 'core';"),
+  }),
   example('beyond', 'where the specification is undefined', {
     ...specification(
       "Add == x' = x + <<1, 1, 1, 1>>[x + 1]\nNext == Add\nSmall == x < 3",
