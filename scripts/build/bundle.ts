@@ -334,6 +334,8 @@ export async function bundle(
   const { output } = await build.generate({
     format: 'esm',
     polyfillRequire: false,
+    // Node reads every chunk at each start, and these comments would be a fifth of the text.
+    comments: { jsdoc: false },
     entryFileNames: '[name].js',
     chunkFileNames: 'chunks/[name].js',
     codeSplitting: { groups: groupsOf(root, modules) },

@@ -200,11 +200,15 @@ export interface Import {
   readonly isRequired: boolean;
 }
 
+/** A template with a substitution names no file, and searching for one takes long. */
+const COMPUTED = /\$\{/;
+
 const TYPE_IMPORT = /\b(im|ex)port\s+type\b[^;'"]*['"][^'"]*['"]/g;
 
 /** What a module may import when it runs, apart from Lockstep. This needs no compiler. */
 export function importsIn(text: string): readonly Import[] {
   return [...text.replace(TYPE_IMPORT, '').matchAll(IMPORT)]
     .map(([, keyword, specifier = '']) => ({ specifier, isRequired: keyword === 'require' }))
-    .filter(({ specifier }) => !specifier.startsWith('lockstep-consensus'));
+    .filter(({ specifier }) => !specifier.startsWith('lockstep-consensus'))
+    .filter(({ specifier }) => !COMPUTED.test(specifier));
 }
