@@ -124,7 +124,7 @@ async function buildAll(before: State): Promise<readonly string[]> {
   process.env.NODE_ENV = 'production';
   if (before !== 'partial') await buildPage();
 
-  console.error('  3 of 3: writing the pages of known bugs');
+  console.error('  3 of 3: writing the pages of seeded faults');
   const { writeBugPages } = await import('./bug-pages/pages.ts');
   await writeBugPages(out, !isQuick);
   return [storedNotices('explorer'), ...filesBelow('dist/explorer', /./)];

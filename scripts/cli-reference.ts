@@ -58,7 +58,7 @@ const EXIT_MEANS: Readonly<Record<keyof typeof EXIT, string>> = {
 const ERROR_MEANS: Readonly<Record<Exclude<ErrorClass, 'usage'>, string>> = {
   parse: 'the specification has a syntax or semantic error',
   unsupported: 'it uses a feature that the engine does not support',
-  config: 'the configuration is invalid',
+  config: 'the configuration or the binding is invalid, or a function of the binding throws',
   evaluation: 'evaluation error, such as a division by zero',
 };
 

@@ -100,8 +100,8 @@ printRow(lost, lost.distinct, 'states', MISSING_TERM);
 for (const line of lostWriteLines(lost.trace?.states ?? [])) console.log(line);
 
 console.log(`
-Limits  Each proof covers one small model, with three servers and few terms, entries and messages.
+Limits  Each search covers one small model: three servers and few terms, entries and messages.
         A scenario allows only the candidates and messages that it lists, and omits some actions.
         To check either Raft with any candidates and every action, use --model ${ORDINARY}.
-        The traces and the wide models are only tests. Each command prints its bounds.
+        The traces and the property-based tests are only samples. Each command prints its bounds.
 PASSED  Code and specification agree within these limits, and the planted bug was found.`);

@@ -160,7 +160,7 @@ commandTest(['merge'], 'the shards of a run are reported together', () => {
 
 commandTest(['init', 'conform'], 'a new project conforms until a bug is planted', () => {
   createProject();
-  expect(lockstep('conform')).toContain('IDENTICAL  Proved');
+  expect(lockstep('conform')).toContain('IDENTICAL  Checked every');
   plantBug();
   expect(lockstep('conform', 20)).toMatch(
     /The specification takes Add\(\d\) here, the code does not/,

@@ -28,7 +28,7 @@ export const ROWS: readonly Row[] = [
   ['conform, pure handlers', MEDIUM, 'conform handlers.ts'],
   ['conform, reducer', MEDIUM, 'conform reducer.ts'],
   ['conform, pure nodes', input.agents, 'conform nodes.ts'],
-  ['conform, wide model', MEDIUM, 'conform wide.ts'],
+  ['conform, property-based test', MEDIUM, 'conform wide.ts'],
   ['conform, live', MEDIUM, 'conform live.ts'],
   ['conform, async', SMALL, 'conform async.ts'],
   ['conform, Python', input.withAdapter(MEDIUM), 'conform adapter.json'],

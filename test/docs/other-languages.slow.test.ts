@@ -97,7 +97,7 @@ it.for(LANGUAGES)(
     edit(wrong, right);
     await run({ ...failing, exit: 0 });
 
-    expect(await run(commandOf('4.', 'lockstep'))).toContain('Proved');
+    expect(await run(commandOf('4.', 'lockstep'))).toContain('Checked every');
     await run({ ...failing, exit: 0 });
     edit(second[0], second[1]);
     expect(await run(failing)).toMatch(

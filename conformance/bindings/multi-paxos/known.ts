@@ -144,7 +144,7 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
       {
         id: 'receive-no-operand-ma2em',
         reason:
-          'Exposing it needs a handover to a new voter that has not learned of its promotion yet. The mutant then starts a ballot, which is safe.',
+          'Exposing it needs a leadership transfer to a new voter that has not learned of its promotion yet. The mutant then starts a ballot, which is safe.',
       },
       {
         id: 'isFromRemovedReplica-one-more-9g7za',

@@ -95,8 +95,7 @@ function parseVerdict(path: string, modules: readonly Parsed[]): Verdict {
   const facts = [fact('Parsed', `${count} in ${path}`)];
   if (errors[0] !== undefined)
     return withFacts(errorVerdict(errors[0].message, exitCodeOf(errors[0].errorClass)), ...facts);
-  const summary =
-    'No error in syntax, names or levels. No property was checked, so this is not a proof.';
+  const summary = 'No error in syntax, names or levels. No property was checked.';
   return judge(facts, { outcome: 'tested', label: 'OK', summary });
 }
 

@@ -234,7 +234,7 @@ export function registerCheck(program: Command, host: Host): void {
     )
     .option(
       '--require-decisive',
-      'like --require-coverage, but each guard must also be the only false guard of its action in some state',
+      'require MC/DC: like --require-coverage, but each guard must also be the only false guard of its action in some state',
     )
     .option(
       '--fail-on-vacuity',

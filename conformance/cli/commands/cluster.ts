@@ -70,7 +70,7 @@ export function registerCluster(program: Command, host: Host): void {
     .option('--trace <folder>', "write each node's trace log to this folder, for lockstep validate")
     .option(
       '--replace <name>',
-      'with --data: replace this node, whose data folder was lost, with a new node',
+      'with --data: replace this node, whose data directory was lost, with a new node',
     )
     .option(
       '--json',

@@ -62,7 +62,7 @@ export function registerCodegen(program: Command, host: Host): void {
     .option('--out <file>', 'the file to write (default: stdout)')
     .option(
       '--live',
-      'write the types for a live binding: SPEC, which types the whole binding, and values as plain JSON',
+      'write the types for a stateful binding: SPEC, which types the whole binding, and values as plain JSON',
     )
     .option('--check', 'write nothing; fail if the --out file is out of date')
     .option(

@@ -499,7 +499,7 @@ function crosscheckVerdict(summary: Summary): Verdict {
     outcome: 'tested',
     label: 'TESTED',
     // The engines may also agree on a violation.
-    summary: `The answers agree on ${counted(planned, 'model')}. This is not a proof that the properties hold.`,
+    summary: `The answers agree on ${counted(planned, 'model')}. This does not show that the properties hold.`,
   });
 }
 

@@ -63,7 +63,7 @@ export function registerEngines(program: Command, host: Host): void {
     )
     .option('--from <file>', 'install from this local file or URL; its checksum is still verified')
     .option(
-      '--sha256 <digest>',
+      '--sha256 <hash>',
       'with tlc and --from: install the build with this checksum, and prefer it to the pinned version',
       digest,
     )

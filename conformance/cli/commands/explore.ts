@@ -79,7 +79,7 @@ export function registerExplore(program: Command, host: Host): void {
     .addOption(modelOption())
     .option(
       '--mutant <id>',
-      "plant this known bug in the protocol's code, such as R1; lockstep mutate lists the bugs",
+      "apply this seeded fault to the protocol's code, such as R1; lockstep mutate lists the faults",
     )
     .option('--at <state>', 'start in this state; copy the value from a report', stateOption)
     .option(

@@ -63,7 +63,7 @@ export function registerInit(program: Command, host: Host): void {
     .addOption(
       new Option(
         '--live',
-        'with --from: write a class and a live binding, for code that is an object with state',
+        'with --from: write a class and a stateful binding, for code that is an object with state',
       ),
     )
     .addOption(

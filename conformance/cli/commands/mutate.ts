@@ -57,7 +57,7 @@ export function registerMutate(program: Command, host: Host): void {
   const command: Command = program
     .command('mutate')
     .description(
-      "Checks that a bug would be noticed. For a specification, it makes one small change at a time, such as a deleted guard, and checks that a property is then violated. For code, it plants bugs in a copy, one at a time, and checks that conform kills each mutant. For a file of bindings, the mutants are generated from the code that it imports. For one of Lockstep's protocols, they are known bugs from a catalogue, which also contains controls: harmless changes that must pass. The model that the catalogue names for a mutant runs first, then the small models, then the default models.",
+      "Checks that a bug would be noticed. For a specification, it makes one small change at a time, such as a deleted guard, and checks that a property is then violated. For code, it plants bugs in a copy, one at a time, and checks that conform kills each mutant. For a file of bindings, the mutants are generated from the code that it imports. For one of Lockstep's protocols, they are seeded faults from a catalogue, which also contains controls: harmless changes that must pass. The model that the catalogue names for a mutant runs first, then the small models, then the default models.",
     )
     .argument(
       '[target]',

@@ -57,11 +57,11 @@ Example with three servers on one machine, each in its own terminal:
   ${lockstepCommand()} node --name n3 --peers $P --data n3 --resp-port 6381 --bootstrap
   redis-cli -p 6380 set greeting hello
 
-Leave out --bootstrap at later starts, so that a wrong or lost folder cannot found a second cluster.
-On its first start, a server waits until all other servers confirm that they have never seen it. A server that has lost its data folder
+Leave out --bootstrap at later starts, so that a wrong or lost directory cannot start a second cluster.
+On its first start, a server waits until all other servers confirm that they have never seen it. A server that has lost its data directory
 must not rejoin under its old name, because it has forgotten its votes and its log.
 
-Options marked "stored" are set on the first start and saved in the data folder.
+Options marked "stored" are set on the first start and saved in the data directory.
 
 Exit codes: 0 after a requested stop; 1 if the server could not start; 70 after a fatal error, such as a full or broken disk.`;
 
@@ -138,12 +138,12 @@ export function registerNode(program: Command, host: Host): void {
     )
     .option(
       '--bootstrap',
-      'found a cluster: give it to each initial member, for its first start only',
+      'start a new cluster: give it to each initial member, for its first start only',
     )
-    .option('--no-bootstrap', 'an initial member refuses an empty data folder (the default)')
+    .option('--no-bootstrap', 'an initial member refuses an empty data directory (the default)')
     .option(
       '--recover-without <names>',
-      'servers that are gone for ever: if the data folder is an old copy, recover without them, and lose the writes that only they had',
+      'servers that are gone for ever: if the data directory is an old copy, recover without them, and lose the writes that only they had',
       list,
     )
     .option(

@@ -100,7 +100,7 @@ export function registerReview(program: Command, host: Host): void {
     )
     .option(
       '--time-limit <seconds>',
-      'time limit for the searches, and again for the wide models and for the walks, in each of the two rounds; the review lists the models that it skipped',
+      'time limit for the searches, and again for the property-based tests and for the walks, in each of the two rounds; the review lists the models that it skipped',
       positiveInteger('--time-limit'),
       TIME_LIMIT,
     )

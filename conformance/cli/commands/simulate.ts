@@ -417,7 +417,7 @@ function simulationVerdict(result: SimulationResult, shard: Shard | undefined): 
     commandFact('Repeat', story?.command ?? result.command),
   ];
 
-  const summary = `No violation in ${seeds}, and every cluster recovered. This is not a proof.`;
+  const summary = `No violation in ${seeds}, and every cluster recovered. This is not exhaustive.`;
   return judge(
     [
       ...facts,

@@ -291,7 +291,7 @@ function failureOf({ rows }: FolderRun): Note | undefined {
   const notRun = rows.filter((row) => row.notRun).length;
   const skipped = notRun === 0 ? '' : `${counted(notRun, 'model')} never ran; `;
   if (status !== 'unexpected' && status !== 'error' && isInterrupted)
-    return unfinished(`Not proved: ${skipped}${INTERRUPTED}.`);
+    return unfinished(`Inconclusive: ${skipped}${INTERRUPTED}.`);
   // Further sentences of the message are advice, which is printed above.
   const [cause] = (worst.problem?.message ?? worst.status).split(/\.?\n|\. (?=[A-Z])|\.$/);
   const summary = `${basename(worst.config)}: ${cause}${cause?.endsWith('?') ? '' : '.'}`;
@@ -304,15 +304,15 @@ function claimOf({ rows, leftOut, share }: FolderRun): Claim {
   const proved = rows.filter((row) => row.isExhaustive).length;
   if (proved === rows.length && leftOut.length === 0 && share === undefined) {
     const summary =
-      'Proved within the bounds of each configuration: no violation in any reachable state.';
+      'Checked every state within the bounds of each configuration, and found no violation.';
     return { outcome: 'exhaustive', label: 'OK', summary };
   }
   const holding = `${counted(proved, 'model holds within its', 'models hold within their')} bounds`;
   const summary =
     proved === 0
-      ? 'No unexpected result. This is not a proof.'
-      : `No unexpected result. ${holding}; for the rest this is not a proof.`;
-  return { outcome: 'tested', label: 'OK', summary };
+      ? 'No unexpected result. This is not exhaustive.'
+      : `No unexpected result. ${holding}; the rest is not exhaustive.`;
+  return { outcome: 'tested', label: 'TESTED', summary };
 }
 
 export function folderDocument(run: FolderRun): object {

@@ -71,7 +71,7 @@ export function mutationVerdict(run: Assessed): Verdict {
     fact('Time', duration(run.seconds)),
     commandFact('Repeat', run.command),
   ];
-  const summary = `${passText(run)} This is not a proof.`;
+  const summary = `${passText(run)} This is not exhaustive.`;
   return judge(notes, { outcome: 'tested', label: 'TESTED', summary });
 }
 

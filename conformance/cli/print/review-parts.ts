@@ -204,7 +204,7 @@ export function unread({ models }: Review, most: number = Infinity): readonly st
     ...new Set(models.flatMap(({ warnings = [] }) => warnings.map((text) => `Warning: ${text}`))),
     ...lines('Not compared', 'unread'),
     ...lines('Partly compared', 'leftOut'),
-    ...lines('Tested, not proved', 'unproved'),
+    ...lines('Only tested', 'unproved'),
     ...(partial.length === 0
       ? []
       : [

@@ -107,19 +107,23 @@ function claimOf(review: Review): Claim {
       'No difference between code and specification was found. This is only a quick test.',
     );
   if (!models.every(({ complete }) => complete))
-    return tested('TESTED', 'No fault was found, but steps may have changed. This is not a proof.');
+    return tested(
+      'TESTED',
+      'No fault was found, but steps may have changed. This is not exhaustive.',
+    );
   if (unreachedIn(review).length > 0)
     return tested(
       'TESTED',
-      'No change was found in the code that models run. This is not a proof.',
+      'No change was found in the code that models run. This is not exhaustive.',
     );
   if (models.length === 0)
-    return tested('UNCHANGED', 'No model runs anything that changed. This is not a proof.');
+    return tested('UNCHANGED', 'No model runs anything that changed, so nothing was compared.');
 
   const proved = models.filter(isSearchedFully).length;
   const outcome = proved === models.length ? 'exhaustive' : 'tested';
   if (models.some(({ isNew }) => isNew)) {
-    const limit = outcome === 'exhaustive' ? " within the models' bounds" : '. This is not a proof';
+    const limit =
+      outcome === 'exhaustive' ? " within the models' bounds" : '. This is not exhaustive';
     const others = isAllNew(review) ? 'There is no earlier version' : 'No other model changed';
     const summary = `${others}, and code and specification agree${limit}.`;
     return { outcome, label: 'NEW', summary };
@@ -130,8 +134,8 @@ function claimOf(review: Review): Claim {
 function unchangedText(proved: number, tested: number): string {
   if (tested === 0) return 'No reachable transition changed within the bounds of these models.';
   return proved > 0
-    ? `No change: ${counted(proved, 'model')} proved within bounds, and ${tested} only tested.`
-    : 'No change was found. This is not a proof.';
+    ? `No change: ${counted(proved, 'model')} checked exhaustively within bounds, and ${tested} only tested.`
+    : 'No change was found. This is not exhaustive.';
 }
 
 function changedText(review: Review): string {
@@ -153,7 +157,7 @@ function unfinishedText(review: Review, open: readonly ModelReview[]): string {
   if (models.every(({ unread }) => unread !== undefined))
     return `Nothing was compared: ${open[0]?.unread}.`;
   const [obstacle] = open.flatMap((model) => obstacleOf(model) ?? []);
-  if (obstacle !== undefined) return `Not proved: ${obstacle}.`;
+  if (obstacle !== undefined) return `Inconclusive: ${obstacle}.`;
   return isAllNew(review) || isChanged(review)
     ? 'Code and specification agree in the explored part of the models.'
     : 'No change was found in the explored part of the models.';
@@ -171,7 +175,7 @@ function sizeText(
 function testsText(models: readonly ModelReview[]): string {
   const kinds = [...groupBy(models, ({ method }) => method)].map(([method, { length }]) =>
     method === 'wide'
-      ? `a sample of ${counted(length, 'wide model')}`
+      ? counted(length, 'property-based test')
       : `the walks of ${counted(length, 'model')}`,
   );
   return sizeText(models, kinds.join(' and '));

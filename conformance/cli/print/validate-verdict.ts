@@ -126,7 +126,7 @@ export function validateVerdict(report: ValidateReport): Verdict {
   return judge([...facts, ...gaps, failureOf(report)], {
     outcome: 'tested',
     label: 'EXPLAINED',
-    summary: 'The logs are a behaviour of the specification. This is not a proof for other runs.',
+    summary: 'The logs are a behaviour of the specification. Other runs were not checked.',
   });
 }
 

@@ -118,7 +118,7 @@ const EXAMPLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'Test your uncommitted edit in seconds': 'HEAD --quick',
   },
   merge: { 'Combine the results of all shards': 'lockstep-shards' },
-  codegen: { 'Write the types for a live binding': 'Pool.tla --live --out types.ts' },
+  codegen: { 'Write the types for a stateful binding': 'Pool.tla --live --out types.ts' },
   simulate: {
     'Run 20 clusters under faults': 'raft --runs 20',
     'Repeat one run, and shrink it if it fails': 'raft --seed 7 --minimize',

@@ -40,7 +40,7 @@ export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly L
   const assumptions = limits(
     'assumption',
     live && 'the key identifies all state, and there is none outside the system',
-    ...assumed.map((text) => text.replace(/^the proof assumes that /, '')),
+    ...assumed.map((text) => text.replace(/^the search assumes that /, '')),
   );
   return [
     ...gaps.map(limitOfGap),
@@ -53,7 +53,7 @@ export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly L
         'each call was matched with its own choice only in a sample of the states',
       oneWay &&
         gaps.every(({ of }) => of !== 'skippable') &&
-        'the check is one-way: the binding lists no owed steps, so a skipped step is not detected',
+        'the check is one-way: the binding lists no required steps, so a skipped step is not detected',
     ),
     ...limits('assumption', result.inferred?.isGuessed && inferenceText(result.inferred.meanings)),
     ...limits('uncompared', hidden && `${hidden}, which \`read\` leaves out`),

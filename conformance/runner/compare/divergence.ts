@@ -283,7 +283,7 @@ function leftOut<S, A extends Tagged>(sides: Sides<S, A>, m: LeftOut<S, A>): Des
   const label = sides.actionText(action);
   return {
     kind: 'no-sequence',
-    message: `the code owes ${step.text} after ${label}, but skips it: the specification can still take it`,
+    message: `the code must take ${step.text} after ${label}, but skips it: the specification can still take it`,
     step: { label, action: undefined },
     spec: leads.map((s) => s.values),
     code: [judged.values],

@@ -392,8 +392,8 @@ export function assumedBy({ hasAllForms }: Sameness): readonly string[] {
     ...(hasAllForms
       ? []
       : [
-          `the proof assumes that ${FORM} does not matter, because only a sample of the orders was tried`,
+          `the search assumes that ${FORM} does not matter, because only a sample of the orders was tried`,
         ]),
-    "the proof assumes that only a state's data matters, not object identity, hidden fields or outer variables",
+    "the search assumes that only a state's data matters, not object identity, hidden fields or outer variables",
   ];
 }

@@ -114,11 +114,12 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
   ];
 
   const doubt = unprovedSummary(answer, subject);
-  if (doubt !== undefined) return judge(notes, { outcome: 'tested', label: 'OK', summary: doubt });
+  if (doubt !== undefined)
+    return judge(notes, { outcome: 'tested', label: 'TESTED', summary: doubt });
   const summary =
     subject.wanted?.behaves === false
-      ? 'Proved within these bounds: every assumption holds. There is no behaviour to explore.'
-      : 'Proved within these bounds: no violation in any reachable state.';
+      ? 'Checked every assumption within these bounds. All hold, and there is no behaviour to explore.'
+      : 'Checked every state within these bounds, and found no violation.';
   return judge(notes, { outcome: 'exhaustive', label: 'OK', summary });
 }
 
@@ -155,21 +156,21 @@ function unprovedSummary(answer: Answer, subject: Subject): string | undefined {
   const { wanted } = subject;
   if (isSimulation(answer, subject)) {
     const sample = runs === undefined ? 'random behaviours' : counted(runs, 'random behaviour');
-    return `No violation in ${sample}. This is not a proof.`;
+    return `No violation in ${sample}. This is not exhaustive.`;
   }
   if (wanted === undefined || hasLimits(answer, subject))
-    return 'No violation was found. This is not a proof, because of the limits above.';
+    return 'No violation was found. This is not exhaustive, because of the limits above.';
   if (!wanted.behaves) return undefined;
 
   const isPartial = !complete || unchecked.length > 0 || (search?.vacuous ?? []).length > 0;
   if (checksText(answer, subject) === '')
     return isPartial || vacuityGaps(answer, subject).length > 0
-      ? 'Nothing was proved, because no property was checked.'
-      : 'Nothing was proved, because the configuration names no invariant or property.';
+      ? 'No property was checked.'
+      : 'No property was checked, because the configuration names no invariant or property.';
   if (length !== undefined)
-    return `No violation within ${counted(length, 'step')}. This is not a proof.`;
+    return `No violation within ${counted(length, 'step')}. This is not exhaustive.`;
   return isPartial
-    ? 'No violation was found. This is not a proof, because some checks were left out.'
+    ? 'No violation was found. This is not exhaustive, because some checks were left out.'
     : undefined;
 }
 

@@ -153,7 +153,7 @@ export interface ProtocolCoverage {
 }
 
 const REFINES_NOTE =
-  'With the relation refines, only the steps that the code takes or owes are evaluated, so a guard may never be false, however large the model is. Require guard coverage of the specification alone, with lockstep check --require-coverage.';
+  'With the relation refines, only the steps that the code takes or must take are evaluated, so a guard may never be false, however large the model is. Require guard coverage of the specification alone, with lockstep check --require-coverage.';
 
 /** The table of a protocol's coverage, followed by its note. */
 export function protocolTable(

@@ -6,7 +6,7 @@
  *     Compared     2 traces, 18 steps
  *     Not checked  all other behaviours
  *
- *     TESTED  No difference in 2 traces. This is not a proof.
+ *     TESTED  No difference in 2 traces. This is not exhaustive.
  */
 
 import { counted, EXIT, oneLine, terminalText, uniqueBy, wrapWords } from '../../support/index.ts';
@@ -84,7 +84,7 @@ export function judge(notes: readonly (Note | false | undefined)[], claim?: Clai
   const more = others.length === 0 ? '' : ` (and ${counted(others.length, 'more gap')})`;
   if (first !== undefined) return incomplete(`Not checked: ${first.text}${more}.`, first.label);
 
-  if (claim === undefined) return incomplete('Not proved: nothing was checked.');
+  if (claim === undefined) return incomplete('Inconclusive: nothing was checked.');
   return verdict(claim.outcome, claim.label, EXIT.ok, claim.summary);
 }
 
@@ -168,13 +168,13 @@ export function combinedVerdict(verdicts: readonly Verdict[]): Verdict {
           label: 'OK',
           summary: `${passed}, within the bounds and limits that each run states.`,
         }
-      : { outcome: 'tested', label: 'TESTED', summary: `${passed}. This is not a proof.` };
+      : { outcome: 'tested', label: 'TESTED', summary: `${passed}. This is not exhaustive.` };
   return judge([...facts, ...gaps], isUniform ? { ...claim, label: weakest.label } : claim);
 }
 
 /** The verdict of a run that a limit or an interruption has ended. */
 export function stoppedVerdict(reason: string): Verdict {
-  return judge([unfinished(`Not proved: ${firstSentence(reason)}`)]);
+  return judge([unfinished(`Inconclusive: ${firstSentence(reason)}`)]);
 }
 
 /** The verdict of a run that an error has ended. */

@@ -45,7 +45,7 @@ function within(place: string, misfits: readonly Misfit[]): readonly Misfit[] {
 }
 
 function modelMisfits(model: WideModel, names: readonly string[]): readonly Misfit[] {
-  const place = `the wide model ${model.name}: `;
+  const place = `the property-based test ${model.name}: `;
   return [
     ...within(place, fieldMisfits(model, OF_MODEL, ['name', 'config'])),
     ...(isObject(model.far)

@@ -67,7 +67,7 @@ export function selectWithWide(
   const live = ordinary.find(({ binding }) => isLive(binding) || 'kit' in binding);
   if (live !== undefined)
     throw usageError(
-      `--mode wide needs pure functions, but ${titleOf(live.binding)} is a live system`,
+      `--mode wide needs pure functions, but ${titleOf(live.binding)} is a stateful binding`,
     );
   return selected.flatMap((one) =>
     ordinary.includes(one) ? [widened(one)] : one.wide === undefined ? [] : [one],
@@ -102,7 +102,7 @@ export async function loadWide(
   wide: WideConstants,
 ): Promise<Model> {
   const names = (wide.constants ?? []).map(
-    (given) => constantOf(given, 'A constant of a wide model').name,
+    (given) => constantOf(given, 'A constant of a property-based test').name,
   );
   const files = findSpec(cwd, spec, { config, constant });
   const module = loadSharedModule(files.spec, files.read);
@@ -110,7 +110,7 @@ export async function loadWide(
     if (module.lookup(name) !== undefined) continue;
     const known = module.constants.map((constant) => constant.name);
     throw usageError(
-      `A wide model sets ${name}, but module ${module.name} has no such constant${suggestion(name, known)}`,
+      `A property-based test sets ${name}, but module ${module.name} has no such constant${suggestion(name, known)}`,
     );
   }
   const { model } = await makeModel(

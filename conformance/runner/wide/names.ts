@@ -35,7 +35,7 @@ export function checkRenamedValues(config: Source, names: Names): void {
   const unknown = Object.keys(names).find((key) => !known.has(seriesOf(key)));
   if (unknown === undefined) return;
   throw usageError(
-    `A wide model renames ${unknown}, but ${config.path} has no such model value${suggestion(unknown, values)}`,
+    `A property-based test renames ${unknown}, but ${config.path} has no such model value${suggestion(unknown, values)}`,
   );
 }
 
@@ -56,7 +56,7 @@ export function renamed(config: Source, names: Names): Source {
   const newName = (old: string): string => (Object.hasOwn(names, old) ? names[old] : old) ?? old;
   if (!values.some(({ text }) => Object.hasOwn(names, text)))
     throw usageError(
-      `A wide model renames ${Object.keys(names).join(', ') || 'nothing'}, but ${config.path} has none of these model values`,
+      `A property-based test renames ${Object.keys(names).join(', ') || 'nothing'}, but ${config.path} has none of these model values`,
     );
 
   const owners = new Map<string, string>();
@@ -64,13 +64,13 @@ export function renamed(config: Source, names: Names): Source {
     const other = owners.get(newName(text)) ?? text;
     if (other !== text)
       throw usageError(
-        `A wide model gives ${other} and ${text} the same name, ${JSON.stringify(newName(text))}`,
+        `A property-based test gives ${other} and ${text} the same name, ${JSON.stringify(newName(text))}`,
       );
     owners.set(newName(text), text);
     const type = typeOf(newName(text));
     if (type !== undefined && type !== typeOf(text))
       throw usageError(
-        `A wide model renames ${text} to ${newName(text)}, which is a model value of the type ${type}. Choose a name whose second character is not an underscore`,
+        `A property-based test renames ${text} to ${newName(text)}, which is a model value of the type ${type}. Choose a name whose second character is not an underscore`,
       );
   }
 

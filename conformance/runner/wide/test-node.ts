@@ -292,7 +292,7 @@ class WideTest<S, A extends Tagged> {
     const count = generatedCount(this.binding, this.options);
     if (wide?.states === undefined && (count > 0 || steps > 0))
       throw usageError(
-        `A wide model asks for ${count > 0 ? '' : 'steps from '}generated states, but the binding has no wide.states`,
+        `A property-based test asks for ${count > 0 ? '' : 'steps from '}generated states, but the binding has no wide.states`,
       );
     if (wide?.states === undefined || count === 0) return undefined;
     const { drawn, failingState } = await import('./generated.ts');

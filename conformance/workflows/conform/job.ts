@@ -235,7 +235,7 @@ function programFor(
   coverage: Counted,
   states: number,
 ): KeptProgram {
-  // Guards are not counted in wide models, whose states may be unreachable.
+  // Guards are not counted in property-based tests, whose states may be unreachable.
   if (wide !== undefined) return KeptProgram.ofValues(model);
   const checked = withoutProperties(model);
   if (isLive(binding)) return KeptProgram.ofValues(checked, { coverage });

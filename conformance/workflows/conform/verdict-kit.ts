@@ -11,7 +11,7 @@ const EVENTS: Readonly<Record<string, string>> = {
   'commands committed': 'committed command',
   'commands acknowledged': 'acknowledged command',
   'reads answered': 'answered read',
-  transfer: 'handover request',
+  transfer: 'leadership transfer request',
   snapshots: 'snapshot',
   'changes of members': 'membership change',
 };
@@ -35,7 +35,7 @@ export function kitSummary(models: readonly ModelReport[]): string {
   const passed = parts.filter(({ verdict }) => verdict === 'passed');
   if (passed.length < parts.length)
     return `Only ${partsText(passed)} passed ${counted(schedules, 'schedule')}${except}. The other parts were not tested.`;
-  return `The Raft passed ${counted(schedules, 'schedule')}${except}. This is not a proof.`;
+  return `The Raft passed ${counted(schedules, 'schedule')}${except}. This is not exhaustive.`;
 }
 
 /** For example, `parts A and B`. */

@@ -51,7 +51,7 @@ function propertyFacts(
   // A wide model checks only the assumptions.
   const hasUnchecked = models.some(isWide) && checked.some((title) => title !== 'assumptions');
   const where = hasUnchecked
-    ? 'in the compared states, not in wide models'
+    ? 'in the compared states, not in property-based tests'
     : 'in the compared states';
 
   const left = [

@@ -13,7 +13,7 @@ export function wideFacts(all: readonly ModelReport[]): readonly Fact[] {
   const summaries = models.flatMap(({ result }) => result.wide ?? []);
   const sum = (field: 'runs' | 'farStates' | 'generatedStates'): number =>
     sumOf(summaries, (one) => one[field]);
-  const far = `${counted(sum('farStates'), 'state')} of ${counted(sum('runs'), 'far run')}`;
+  const far = `${counted(sum('farStates'), 'state')} of ${counted(sum('runs'), 'long random walk')}`;
   const kinds = [
     ...(sum('runs') > 0 ? [far] : []),
     ...(sum('generatedStates') > 0 ? [counted(sum('generatedStates'), 'generated state')] : []),
@@ -25,9 +25,12 @@ export function wideFacts(all: readonly ModelReport[]): readonly Fact[] {
   );
 
   return [
-    fact('Tested', `${namesOf(models, 'wide model')}: ${extent} (seed ${summaries[0]?.seed})`),
+    fact(
+      'Tested',
+      `${namesOf(models, 'property-based test')}: ${extent} (seed ${summaries[0]?.seed})`,
+    ),
     fact('Sizes', sizesText(summaries)),
-    bound('Never taken', untaken && `in wide models: ${untaken}`),
+    bound('Never taken', untaken && `in property-based tests: ${untaken}`),
   ];
 }
 

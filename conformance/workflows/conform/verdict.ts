@@ -141,7 +141,7 @@ function earlyEnd({
   const cause = message ?? `some guards of ${uncovered.join(', ')} lack the required coverage`;
   const skipped = notRun.length === 0 ? '' : `${counted(notRun.length, 'model')} never ran; `;
   return [
-    unfinished(sentence(`Not proved: ${skipped}${cause}`)),
+    unfinished(sentence(`Inconclusive: ${skipped}${cause}`)),
     ...modelFacts(models),
     fact('Compared', compared.length > 0 && `${extentOf(compared)}, without a difference`),
   ];
@@ -189,19 +189,19 @@ function claimOf(report: ConformReport): Claim {
 function proofSummary(models: readonly ModelReport[], refines: boolean): string {
   const wide = models.filter(isWide).length;
   if (wide > 0)
-    return `Proved within the bounds of ${counted(models.length - wide, 'model')}, and only tested in ${counted(wide, 'wide model')}.`;
+    return `Checked every state within the bounds of ${counted(models.length - wide, 'model')}, and ran ${counted(wide, 'property-based test')}.`;
   return refines
-    ? 'Proved within these bounds: the specification allows every step of the code.'
-    : 'Proved within these bounds: specification and code take the same steps.';
+    ? 'Checked every state within these bounds: the specification allows every step of the code.'
+    : 'Checked every state within these bounds: specification and code take the same steps.';
 }
 
 function testSummary(report: ConformReport): string {
   const { models } = report;
   const proved = models.filter(isProved).length;
   if (proved > 0)
-    return `No difference: ${counted(proved, 'model')} proved within bounds, and ${grouped(models.length - proved)} only tested.`;
+    return `No difference: ${counted(proved, 'model')} checked exhaustively within bounds, and ${grouped(models.length - proved)} only tested.`;
   if (models.some(({ kit }) => kit === undefined))
-    return `No difference in ${sampleOf(report)}. This is not a proof.`;
+    return `No difference in ${sampleOf(report)}. This is not exhaustive.`;
 
   return kitSummary(models);
 }

@@ -27,8 +27,8 @@ export const EXAMPLES = {
   'two-phase-commit': 'two-phase commit: reducers that send messages',
   counter: 'a counter with a limit: the smallest example',
   'basic-raft': "a copy of basic Raft's specification, code and binding",
-  'bounded-queue': 'a ring buffer with a live binding: a class that changes its own state',
-  pool: "the manual's example: a class with a typed live binding, a planted bug and TLC's traces",
+  'bounded-queue': 'a ring buffer with a stateful binding: a class that changes its own state',
+  pool: "the manual's example: a class with a typed stateful binding, a planted bug and TLC's traces",
   replay: "an election whose tests replay TLC's traces and a counterexample",
   'replicated-list': 'a replicated to-do list built on the library, tested on an in-memory cluster',
 } as const;

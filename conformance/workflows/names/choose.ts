@@ -137,7 +137,7 @@ export function choiceOf(
   const wide = selected.find((one) => one.wide !== undefined);
   if (wide !== undefined)
     throw usageError(
-      `${wide.name} is a wide model, which only conform tests, and only beside listed models`,
+      `${wide.name} is a property-based test, which only conform runs, and only beside listed models`,
     );
   const models = selected.map(({ binding, model }) => ({
     binding: catalogue.bindings.indexOf(binding),

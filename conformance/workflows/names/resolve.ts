@@ -170,7 +170,7 @@ async function modelsOfCode(
       ...unlisted.map((one) => ofConfig(cwd, one.config, fullName(one))),
     ];
   throw usageError(
-    `${wide[0]} is a wide model, which only tests code: ${shellLine(['conform', argument, '--model', wide.join(',')])}`,
+    `${wide[0]} is a property-based test, which only tests code: ${shellLine(['conform', argument, '--model', wide.join(',')])}`,
   );
 }
 

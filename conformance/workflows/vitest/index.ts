@@ -60,8 +60,8 @@ export interface ExpectOptions {
   /** The number of steps in each walk. */
   readonly depth?: number;
   /**
-   * The seed of the walks, the tours of async code, or the wide models. By default, walks get a
-   * random seed, which a failure prints, and the others a fixed one.
+   * The seed of the walks, the test sequences of async code, or the property-based tests. By
+   * default, walks get a random seed, which a failure prints, and the others a fixed one.
    */
   readonly seed?: number;
   /** For a binding of the Raft kit: runs only this schedule from a report. */
@@ -72,22 +72,25 @@ export interface ExpectOptions {
 export interface Compared extends Partial<VerdictFields> {
   readonly states: number;
   readonly transitions: number;
-  /** False if some model, other than a wide one, was only tested. `claim` then gives the reason. */
+  /** Whether `outcome` is `exhaustive`. If not, `claim` gives the reason. */
   readonly proved?: boolean;
   /** The verdict on one line, with its bounds and limits. */
   readonly claim: string;
 }
 
 /**
- * Expects that code and specification take the same steps in every reachable state of a model.
- * Otherwise it throws an error with the report of `lockstep conform`: a shortest path, the
- * difference, and the locations in both sources. It also throws if an invariant fails, if a
- * limit ends the check early, or if there is a gap that the binding does not accept.
+ * Expects that code and specification take the same steps. Otherwise it throws an error with the
+ * report of `lockstep conform`: the path, the difference, and the locations in both sources. It
+ * also throws if an invariant fails, if a limit ends the check early, or if there is a gap that the
+ * binding does not accept.
+ *
+ * The `outcome` of a pass is `exhaustive` if every state within the model's bounds was compared. It
+ * is `tested` if only a sample was, as with random walks, async code and the Raft kit.
  * @example
  * import { counter } from './binding.ts';
  *
- * const { proved, states } = await expectLockstep(counter);
- * console.log(proved, states); // => true 11
+ * const { outcome, states } = await expectLockstep(counter);
+ * console.log(outcome, states); // => exhaustive 11
  */
 export async function expectLockstep<S, A extends Tagged, V extends string>(
   binding: AnyBinding | Binding<S, A, V>,

@@ -117,7 +117,7 @@ describe('model options on the command line', () => {
       '--length=4',
     ]);
     expect(unwrapped(ran.out)).toMatch(
-      /Lift, checked by Apalache\nChecked invariants TypeOK, V!Safe all .*\nNot checked longer behaviours\n.*\nAccepted deadlock, .*\nOK No violation within 4 steps\. This is not a proof\.\n$/s,
+      /Lift, checked by Apalache\nChecked invariants TypeOK, V!Safe all .*\nNot checked longer behaviours\n.*\nAccepted deadlock, .*\nTESTED No violation within 4 steps\. This is not exhaustive\.\n$/s,
     );
   });
 
@@ -177,7 +177,7 @@ describe('random behaviours', () => {
 
   it('the JSON result of a random simulation with Apalache does not claim an exhaustive search to any depth', async () => {
     expect((await simulate()).out).toMatch(
-      /\nOK +No violation in .*random behaviours?\. This is not a proof/,
+      /\nTESTED +No violation in .*random behaviours?\. This is not exhaustive/,
     );
     expect(JSON.parse((await simulate('--json')).out)).not.toHaveProperty('bound');
     const { complete, unchecked } = JSON.parse((await simulate('--json', '--no-deadlock')).out);

@@ -149,7 +149,7 @@ describe('a distributed search', () => {
   it('a distributed TLC run omits the count of generated states if the connection to a worker was lost', async () => {
     const ran = await check({ end: REPEATED + LOST + SUCCESS }, ...OLD_TLC);
     expect(ran.out).toMatch(/\nstates +79 distinct\ntime /);
-    expect(ran.out).toMatch(/ 79 states\nLimits .*This is not a proof/s);
+    expect(ran.out).toMatch(/ 79 states\nLimits .*This is not exhaustive/s);
     expect(ran.err).toContain('connection lost');
     expect(ran.code).toBe(0);
   });
@@ -213,7 +213,7 @@ describe('a distributed search', () => {
     });
     expect(ran).toMatchObject({
       code: 21,
-      out: expect.stringContaining('INCOMPLETE  Not proved: interrupted'),
+      out: expect.stringContaining('INCOMPLETE  Inconclusive: interrupted'),
     });
     await expectReaped();
   });
@@ -222,7 +222,7 @@ describe('a distributed search', () => {
     const ran = await check({}, '--time-limit', '1');
     expect(ran).toMatchObject({
       code: 21,
-      out: expect.stringContaining('INCOMPLETE  Not proved: the time limit of 1 s is reached'),
+      out: expect.stringContaining('INCOMPLETE  Inconclusive: the time limit of 1 s is reached'),
     });
   });
 

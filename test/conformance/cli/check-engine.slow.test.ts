@@ -62,11 +62,15 @@ async function check(name: string, ...flags: readonly string[]): Promise<Ran> {
 
 describe('a verdict of TLC', () => {
   const cases: readonly (readonly [name: string, code: number, out: RegExp])[] = [
-    ['ok', 0, /^states {5}79 distinct, 137 generated\ndepth {6}7\n.*\nOK +Nothing was proved/s],
+    [
+      'ok',
+      0,
+      /^states {5}79 distinct, 137 generated\ndepth {6}7\n.*\nTESTED +No property was checked/s,
+    ],
     [
       'live',
       0,
-      /by TLC\nChecked +property Empties\n +all 79 reachable states, to depth 7\nNot checked +deadlock\n.*\nOK +Proved/s,
+      /by TLC\nChecked +property Empties\n +all 79 reachable states, to depth 7\nNot checked +deadlock\n.*\nOK +Checked every/s,
     ],
     ['none', 21, /\nINCOMPLETE .* nothing was checked: the initial predicate has no solution/],
     [
@@ -90,7 +94,7 @@ describe('a verdict of TLC', () => {
     [
       'simulate',
       0,
-      /up to 2 steps \(seed 1\)\nNot checked +deadlock\n +the states that .*\nOK +No violation in 5 random behaviours\. This is not a proof\.$/s,
+      /up to 2 steps \(seed 1\)\nNot checked +deadlock\n +the states that .*\nTESTED +No violation in 5 random behaviours\. This is not exhaustive\.$/s,
     ],
   ];
   it.each(cases)(
@@ -214,9 +218,9 @@ describe('a TLC whose version is recent, but whose help is that of an older sour
       const { code, out, err } = await checkOld(name, ...flags, '--accept', 'unsound=tlc');
       expect(code).toBe(0);
       expect(err).toContain(`Warning: ${warning}`);
-      expect(out).toMatch(/\nOK .* This is not a proof/);
+      expect(out).toMatch(/\nTESTED .* This is not exhaustive/);
       expect(out).toContain(doubt);
-      expect(out).not.toContain('Proved');
+      expect(out).not.toContain('Checked every');
     },
   );
 
@@ -233,7 +237,7 @@ describe('a TLC whose version is recent, but whose help is that of an older sour
     });
     for (const name of ['junit', 'sarif', 'github', 'summary']) {
       expect(folder.read(`${name}.txt`).replaceAll('\\', ''), name).toContain(warning);
-      expect(folder.read(`${name}.txt`), name).not.toContain('Proved');
+      expect(folder.read(`${name}.txt`), name).not.toContain('Checked every');
     }
   });
 });

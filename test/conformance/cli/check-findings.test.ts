@@ -96,20 +96,20 @@ describe('a report of TLC', () => {
       ['MCSmall (live.cfg) by TLC', 0],
     ]);
     expect(verdictLine(verdict)).toBe(
-      'OK Proved within these bounds: no violation in any reachable state. Model: MCSmall, checked by TLC. Checked: property Empties; all 79 reachable states, to depth 7. Not checked: deadlock.',
+      'OK Checked every state within these bounds, and found no violation. Model: MCSmall, checked by TLC. Checked: property Empties; all 79 reachable states, to depth 7. Not checked: deadlock.',
     );
   });
 
   it('for a model without Init and Next, the report says only that its ASSUME statements hold', async () => {
     expect(verdictLine((await reportOf('Constant')).verdict)).toBe(
-      'OK Proved within these bounds: every assumption holds. There is no behaviour to explore. Model: Constant, checked by TLC. Checked: its assumptions.',
+      'OK Checked every assumption within these bounds. All hold, and there is no behaviour to explore. Model: Constant, checked by TLC. Checked: its assumptions.',
     );
   });
 
-  it('the report of a successful TLC run does not say "Proved" if Lockstep cannot read which properties the .cfg file lists', async () => {
+  it('the report of a successful TLC run does not say "Checked every" if Lockstep cannot read which properties the .cfg file lists', async () => {
     expect(
       verdictLine((await reportOf('ok', { wanted: undefined, deadlock: true })).verdict),
-    ).not.toMatch(/Proved|no deadlock/);
+    ).not.toMatch(/Checked every|no deadlock/);
   });
 
   it('the report\'s "Bounds" line names the CONSTRAINT and VIEW that limit the search', () => {

@@ -315,7 +315,7 @@ describe('lockstep check FOLDER', () => {
     expect(await check()).toEqual([21, {}]);
     expect(await folder.run(['check', 'M'])).toMatchObject({
       code: 0,
-      out: matching(/Proved within these bounds/),
+      out: matching(/Checked every state within these bounds/),
     });
     expect(await folder.run(['check', '.', '--runs', '5'])).toMatchObject({
       code: 1,

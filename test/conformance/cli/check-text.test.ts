@@ -117,7 +117,7 @@ describe('text output', () => {
     const { code, out } = await folder.run(['check', 'S.tla', '--quiet']);
     expect(code).toBe(0);
     expect(out).toMatch(/^Accepted +Again, which S.cfg never tests$/m);
-    expect(out).toMatch(/^Checked +no deadlock$.*^OK .* This is not a proof/ms);
+    expect(out).toMatch(/^Checked +no deadlock$.*^TESTED .* This is not exhaustive/ms);
   });
 
   it('the last line that `check` prints lists the constant values and constraints from the .cfg file', async () => {
@@ -137,7 +137,7 @@ describe('text output', () => {
         '         all 2 reachable states, to depth 2',
         'Audited  2 states, by a second interpreter',
         '',
-        'OK  Proved within these bounds: no violation in any reachable state.\n',
+        'OK  Checked every state within these bounds, and found no violation.\n',
       ].join('\n'),
     );
   });

@@ -36,7 +36,7 @@ describe('a verdict', () => {
       'INIT Init\nNEXT Next\nINVARIANT Small\n',
       0,
       'ok',
-      /Bounds +none\nChecked +invariant Small; no deadlock\n +all 2 reachable states, to depth 2\nAudited +2 states.*\nOK +Proved/s,
+      /Bounds +none\nChecked +invariant Small; no deadlock\n +all 2 reachable states, to depth 2\nAudited +2 states.*\nOK +Checked every/s,
     ],
     [
       'assumption',
@@ -90,7 +90,7 @@ describe('a verdict', () => {
     const states = await folder.run(['check', 'M.tla', '--max-states', '10']);
     expect(states.code).toBe(21);
     expect(states.out).toMatch(
-      /\nINCOMPLETE +Not proved: the limit of 10 distinct states was reached/,
+      /\nINCOMPLETE +Inconclusive: the limit of 10 distinct states was reached/,
     );
     expect(states.out).toMatch(/\nReached +11 states .* without a violation/);
     const depth = await folder.run(['check', 'M.tla', '--max-depth', '5', '--json']);
@@ -496,7 +496,7 @@ describe('Ctrl-C', () => {
       message: 'interrupted',
     });
     const text = await folder.run(['check', 'M.tla'], { interrupted: () => true });
-    expect(text.setOutputOnAbort?.stdout).toMatch(/\nINCOMPLETE +Not proved: interrupted/);
+    expect(text.setOutputOnAbort?.stdout).toMatch(/\nINCOMPLETE +Inconclusive: interrupted/);
   });
 });
 

@@ -39,7 +39,7 @@ describe('without a configuration', () => {
 
   it('check uses Init and Next by default if there is no configuration file', async () => {
     expect(await claim(...constants, '--invariant', 'TypeOK')).toBe(
-      'OK Proved within these bounds: no violation in any reachable state. Model: M. Bounds: N = 3, S = {a, "b"}. Checked: invariant TypeOK; no deadlock; all 4 reachable states, to depth 4. Audited: 4 states, by a second interpreter.',
+      'OK Checked every state within these bounds, and found no violation. Model: M. Bounds: N = 3, S = {a, "b"}. Checked: invariant TypeOK; no deadlock; all 4 reachable states, to depth 4. Audited: 4 states, by a second interpreter.',
     );
   });
 
@@ -48,7 +48,7 @@ describe('without a configuration', () => {
       /^VIOLATED Live does not hold in an infinite behaviour/,
     );
     expect(await claim(...constants, '--property', 'Live', '--formula', 'Spec')).toMatch(
-      /^OK Proved.*: property Live; no deadlock/,
+      /^OK Checked every.*: property Live; no deadlock/,
     );
   });
 

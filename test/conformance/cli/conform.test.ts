@@ -138,7 +138,7 @@ describe('conforming code', () => {
       expect.stringMatching(/^To check +lockstep check binding\d+\.mjs$/),
       expect.stringMatching(/^Repeat +lockstep conform/),
       '',
-      'IDENTICAL  Proved within these bounds: specification and code take the same steps.',
+      'IDENTICAL  Checked every state within these bounds: specification and code take the same steps.',
     ]);
   });
 
@@ -322,7 +322,7 @@ describe('replay', () => {
     expect(made.code).toBe(0);
     expect(made.out).toContain('4 behaviours written to traces');
     expect(made.out).toMatch(
-      /up to 9 steps \(seed 3\), \d distinct states.*\nOK +No violation in 4 random behaviours/s,
+      /up to 9 steps \(seed 3\), \d distinct states.*\nTESTED +No violation in 4 random behaviours/s,
     );
   };
 
@@ -345,7 +345,7 @@ describe('replay', () => {
       'traces/behaviour-2.itf.json',
     ]);
     expect(out.trimEnd().split('\n').at(-1)).toMatch(
-      /^TESTED {2}No difference in 2 traces\. This is not a proof\.$/,
+      /^TESTED {2}No difference in 2 traces\. This is not exhaustive\.$/,
     );
   });
 

@@ -31,7 +31,7 @@ Next == Up \\/ Back \\/ Lost`;
     expect(line('coverage: ')).toBe(
       'COVERAGE NOT FULL coverage: 2 actions fired of 3, 4 guards, 2 both true and false; 1 action never fired, 2 guards one-sided',
     );
-    expect(out.trimEnd().split('\n').at(-1)).toMatch(/^OK +Proved/);
+    expect(out.trimEnd().split('\n').at(-1)).toMatch(/^OK +Checked every/);
   });
 
   it.each([

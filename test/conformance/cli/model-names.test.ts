@@ -21,7 +21,7 @@ test.each([
   ['check binding.mjs --model four --config Three.cfg', 'use one of them'],
   ['conform Tank.cfg --model four', 'leave out --model'],
   ['conform binding.mjs --config Other.cfg', 'which this code is not bound to'],
-  ['check basic-raft --model wide_4', 'is a wide model'],
+  ['check basic-raft --model wide_4', 'is a property-based test'],
 ])('%s is a usage error', async (line, message) => {
   expect(await run(line)).toMatchObject({ code: 1, err: expect.stringContaining(message) });
 });

@@ -44,7 +44,7 @@ async function checkOutputs() {
 }
 
 const MUTATE = ['mutate', 'Count', '--kinds', 'guard', '--time-limit', '600', '--min-score', '0'];
-const FULL_CLAIM = /Proved|(all( \d+)?|any) reachable state/;
+const FULL_CLAIM = /Checked every|(all( \d+)?|any) reachable state/;
 const CHANCE = 'the specification uses random choices or the clock';
 const EXIT = 'TLCSet("exit", n = 1)';
 const ENDED = 'the specification ended the search';
@@ -102,7 +102,7 @@ it.each(RANDOM_GUARDS)('conform is only a test with the guard %s', async (guard)
 it.each(RANDOM_GUARDS)('review is only a test with the guard %s', async (guard) => {
   const { out } = await review('TRUE', guard);
   expect(out).toContain(CHANCE);
-  expect(out).toMatch(/\nUNCHANGED .*not a proof/);
+  expect(out).toMatch(/\nUNCHANGED .*not exhaustive/);
 });
 
 it('review compares all steps despite an exit, and finds a violation beyond it', async () => {
@@ -113,7 +113,7 @@ it('review compares all steps despite an exit, and finds a violation beyond it',
 
 it('review is only a test if the old version made a random choice', async () => {
   const { out } = await review('RandomElement(1..9) > 0', 'TRUE');
-  expect(out).toMatch(/\nUNCHANGED .*not a proof/);
+  expect(out).toMatch(/\nUNCHANGED .*not exhaustive/);
 });
 
 it.each([

@@ -41,7 +41,7 @@ test('the HTML report of check shows what was proved, the coverage gaps and the 
   expect(out).not.toContain('seen both true and false');
   const html = folder.read('made/for/it/index.html');
   const text = shown(html);
-  expect(text).toMatch(/lockstep check: passed .*OK Proved .* all 4 reachable states/);
+  expect(text).toMatch(/lockstep check: passed .*OK Checked every .* all 4 reachable states/);
   expect(text).toContain('4 levels; most states at depth 1: 1');
   expect(text).toMatch(/x &lt; 9 Up\.tla:\d+:\d+ 3 0 never false/);
   expect(text).toMatch(/Down 0 never taken/);
@@ -100,7 +100,7 @@ export const up = { ...binding, open: (use) => use(binding) };
   ]);
   expect(code).toBe(20);
   expect(shown(folder.read('during-index.html'))).toMatch(
-    /lockstep conform: incomplete .*Not proved: the run did not end\./,
+    /lockstep conform: incomplete .*Inconclusive: the run did not end\./,
   );
   expect(folder.read('during-summary.md')).toContain('### lockstep conform: incomplete');
   const html = folder.read('r/index.html');

@@ -183,7 +183,7 @@ describe('report destinations', () => {
   it('when a reporter writes to stdout, the normal output goes to stderr', async () => {
     const ran = await folder.run(['check', 'M.tla', '--reporter', 'junit']);
     expect(ran.out).toMatch(/^<\?xml/);
-    expect(ran.err).toMatch(/\nOK +Proved/);
+    expect(ran.err).toMatch(/\nOK +Checked every/);
   });
 
   it('several reporters can write to files while stdout keeps the normal output', async () => {
@@ -194,7 +194,7 @@ describe('report destinations', () => {
     ];
     const ran = await folder.run([...argv, '--json']);
     expect(JSON.parse(ran.out)).toMatchObject({ verdict: 'ok' });
-    expect((await folder.run(argv)).out).toMatch(/\nOK +Proved/);
+    expect((await folder.run(argv)).out).toMatch(/\nOK +Checked every/);
     for (const name of NAMES) expect(passes(name, folder.read(`out.${name}`)), name).toBe(true);
     expect(folder.list()).toEqual(['M.cfg', 'M.tla', 'out.github', 'out.junit', 'out.sarif']);
   });
@@ -476,7 +476,7 @@ describe('errors and interrupts', () => {
       /^::error title=lockstep check%3A incomplete%3A lockstep check%3A the run::the run did not end/,
     );
     expect(ran.setOutputOnAbort?.unended).toBe(ran.setOutputOnAbort?.stdout);
-    expect(ran.setOutputOnAbort?.stderr).toMatch(/\nINCOMPLETE +Not proved: interrupted/);
+    expect(ran.setOutputOnAbort?.stderr).toMatch(/\nINCOMPLETE +Inconclusive: interrupted/);
     expect(ran.setOutputOnAbort?.exitCode).toBe(21);
   });
 });

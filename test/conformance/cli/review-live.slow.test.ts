@@ -139,7 +139,7 @@ describe('with overlapping calls', () => {
       'await db.add();',
       'if ((await db.get()) < 2) await db.add();',
     ]);
-    expect(out).toMatch(/\nUNCHANGED +No change was found\. This is not a proof/);
+    expect(out).toMatch(/\nUNCHANGED +No change was found\. This is not exhaustive/);
   });
 });
 

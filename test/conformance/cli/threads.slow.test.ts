@@ -220,7 +220,7 @@ describe('a binding that maps one code step to several specification steps', () 
       'Compared a/m: all 5 reachable states and 8 transitions',
       'a/step/m: all 3 reachable states and 5 transitions; every step of the code is a sequence',
       'Accepted that the code never skips Jump',
-      'REFINES Proved within these bounds',
+      'REFINES Checked every state within these bounds',
     ])
       expect(unwrapped(out)).toContain(part);
     const { out: json } = await folder.run([

@@ -62,11 +62,11 @@ function sharded(command: string): string {
 
 const ROWS: readonly Row[] = [
   ['check Count', 'none', 'OK', 'exhaustive', 0],
-  ['check Count', 'no property', 'OK', 'tested', 0],
-  ['check Count', 'random choice', 'OK', 'tested', 0],
+  ['check Count', 'no property', 'TESTED', 'tested', 0],
+  ['check Count', 'random choice', 'TESTED', 'tested', 0],
   ['check Count', 'violation', 'VIOLATED', 'failed', 12],
   ['check Count', 'deadlock', 'VIOLATED', 'failed', 11],
-  ['check Count --runs 3 --seed 1', 'none', 'OK', 'tested', 0],
+  ['check Count --runs 3 --seed 1', 'none', 'TESTED', 'tested', 0],
   ['check Count --max-states 2', 'none', 'INCOMPLETE', 'incomplete', 21],
   ['check Count --fail-on-vacuity', 'weak property', 'INCOMPLETE', 'incomplete', 21],
   ['check Count --require-coverage --constant Max=0', 'none', 'INCOMPLETE', 'incomplete', 21],
@@ -74,17 +74,17 @@ const ROWS: readonly Row[] = [
   ['check . --parse-only', 'none', 'OK', 'tested', 0],
   ['check . --parse-only', 'syntax error', 'ERROR', 'incomplete', 150],
   ['check .', 'none', 'OK', 'exhaustive', 0],
-  ['check .', 'no property', 'OK', 'tested', 0],
-  ['check .', 'expected violation', 'OK', 'tested', 0],
-  ['check .', 'random choice', 'OK', 'tested', 0],
-  ['check .', 'slow model', 'OK', 'tested', 0],
+  ['check .', 'no property', 'TESTED', 'tested', 0],
+  ['check .', 'expected violation', 'TESTED', 'tested', 0],
+  ['check .', 'random choice', 'TESTED', 'tested', 0],
+  ['check .', 'slow model', 'TESTED', 'tested', 0],
   ['check .', 'violation', 'UNEXPECTED', 'failed', 20],
   ['check .', 'syntax error', 'ERROR', 'incomplete', 150],
   ['check . --max-states 2', 'none', 'INCOMPLETE', 'incomplete', 21],
-  ['check . --shard 1/2', 'none', 'OK', 'tested', 0],
+  ['check . --shard 1/2', 'none', 'TESTED', 'tested', 0],
   ['check . --shard 3/3', 'none', 'EMPTY', 'incomplete', 0],
   [`${sharded('check .')}; merge`, 'none', 'OK', 'exhaustive', 0],
-  [`${sharded('check Count --runs 4 --seed 1')}; merge`, 'none', 'OK', 'tested', 0],
+  [`${sharded('check Count --runs 4 --seed 1')}; merge`, 'none', 'TESTED', 'tested', 0],
   ['conform', 'none', 'IDENTICAL', 'exhaustive', 0],
   ['conform', 'random choice', 'TESTED', 'tested', 0],
   ['conform', 'wrong code', 'DIVERGENT', 'failed', 20],
@@ -157,9 +157,11 @@ it.each(ROWS)(
     expect(`${label}  ${document.conclusion.summary}`.slice(0, start.length)).toBe(start);
 
     if (outcome === 'exhaustive') expect(last).toMatch(/within the(se)? bounds/);
-    else expect(last).not.toContain('Proved');
+    else expect(last).not.toContain('Checked every');
     if (outcome === 'tested')
-      expect(last).toMatch(/not a proof|Nothing was proved|as far as compared|only tested/);
+      expect(last).toMatch(
+        /not (exhaustive|checked|show)|(nothing|No property) was|as far as compared|only tested/,
+      );
   },
 );
 

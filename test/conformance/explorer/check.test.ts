@@ -117,7 +117,7 @@ describe('the playground agrees with lockstep check', () => {
 describe('the playground', () => {
   it('the playground says that an empty configuration checks nothing', () => {
     expect(checked(COUNTER, '').conclusion.summary).toMatch(
-      /^Not proved: nothing was checked: there is no specification, no INIT/,
+      /^Inconclusive: nothing was checked: there is no specification, no INIT/,
     );
   });
 

@@ -83,7 +83,7 @@ function bindingOf(options: LiveOptions & (AnyAdapter | Command)): LiveBinding {
     'command' in options ? describeCommand(options) : describeAdapter(typedAs(options), protocol);
   const pureOnly = (): never => {
     throw usageError(
-      `This command needs a binding of pure functions, but ${protocol} is a live binding`,
+      `This command needs a binding of pure functions, but ${protocol} is a stateful binding`,
     );
   };
   const binding: Binding<number, Edge> = {

@@ -68,7 +68,7 @@ export async function checkLive(
 }
 
 const MISSED = 'some calls, because the code did not return to the state in which they were listed';
-const CUT = 'some races, because the tours have a budget unless --max-states is set';
+const CUT = 'some races, because the test sequences have a budget unless --max-states is set';
 
 class Check {
   private readonly program: Program;

@@ -8,7 +8,8 @@ import type { LiveModel } from '../model/model.ts';
 const NO_KEY = 'the binding has no `key`, so states with equal variables were treated as one';
 export const KEY_IS_WRONG =
   'two states with the same key behaved differently, so the key does not identify the whole state';
-const TOURED = 'the code was tested on tours, so a bug that needs a rare history may be missed';
+const TOURED =
+  'the code ran only in test sequences, so a bug that needs a rare history may be missed';
 
 /** The reasons why a check is no proof. */
 export function reasonsOf(live: LiveModel): readonly string[] {

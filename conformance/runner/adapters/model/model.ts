@@ -366,12 +366,12 @@ export class LiveModel implements Running<number, Edge> {
       ...wildcards,
       ...(ignored.length > 0
         ? [
-            `tours ignore ${listOf(ignored.map((name) => `\`${name}\``))}, which only \`review\` and \`replay\` use`,
+            `test sequences ignore ${listOf(ignored.map((name) => `\`${name}\``))}, which only \`review\` and \`replay\` use`,
           ]
         : []),
       ...(description.concurrency ? ['the variables are not compared while calls overlap'] : []),
       ...(description.concurrency && this.reported.owed
-        ? ['a race owes only the steps that all of its calls owe']
+        ? ['a race requires only the steps that all of its calls require']
         : []),
       ...(variables.hasNetwork ? ['a reported step may be explained by another message'] : []),
       ...(description.command === undefined
@@ -388,7 +388,7 @@ export class LiveModel implements Running<number, Edge> {
 
   at(s: number): Global {
     const found = this.globals[s];
-    if (found === undefined) throw new Error('internal: a live system has no such state');
+    if (found === undefined) throw new Error('internal: a stateful system has no such state');
     return found;
   }
 
@@ -432,7 +432,7 @@ export class LiveModel implements Running<number, Edge> {
   record(s: number, tried: TriedOnNode): Edge {
     const { node = 0, received } = tried;
     const local = this.at(s).locals[node];
-    if (local === undefined) throw new Error('internal: a live system has no such node');
+    if (local === undefined) throw new Error('internal: a stateful system has no such node');
     this.register(tried.action.type);
     if (this.isRecorded && !this.variables.hasNetwork) return this.graph.add(local, tried);
 

@@ -110,7 +110,8 @@ export class TourStage {
     earlier: Learned | undefined,
   ) {
     const { driver } = recorded.graph.options;
-    if (driver.tourer === undefined) throw new Error('internal: this driver cannot tour');
+    if (driver.tourer === undefined)
+      throw new Error('internal: this driver cannot run test sequences');
     this.program = program;
     this.binding = binding;
     this.recorded = recorded;
@@ -139,7 +140,7 @@ export class TourStage {
 
     const { result, live } = yield* this.searchPath(first, failed.legs);
     if (result.divergence === undefined)
-      throw new Error('internal: a failed tour has no difference');
+      throw new Error('internal: a failed test sequence has no difference');
     if (!failed.isConfirmed)
       throw unconfirmed(result.divergence, this.driver.pending ?? NOT_DETERMINISTIC);
     const moves = this.binding.live.concurrency !== undefined && {

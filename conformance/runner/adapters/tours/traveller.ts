@@ -42,7 +42,7 @@ export class Halt extends Error {
   readonly way: Way | undefined;
 
   constructor(way?: Way) {
-    super('internal: the tours have ended');
+    super('internal: the test sequences have ended');
     this.way = way;
   }
 }

@@ -136,7 +136,7 @@ export const OF_COMMANDS: readonly Remedy[] = [
     before: run('check M.tla --length 2', SMALL),
     advice: 'use --max-depth',
     after: run('check M.tla --max-depth 2', SMALL),
-    finds: 'Not proved:',
+    finds: 'Inconclusive:',
   },
   {
     name: '--runs and --depth',
@@ -159,7 +159,7 @@ export const OF_COMMANDS: readonly Remedy[] = [
     after: run('check N.tla --init Init --next Next --no-deadlock', '', {
       'N.tla': '---- MODULE N ----\nEXTENDS M\n====',
     }),
-    loses: 'Nothing was proved',
+    loses: 'No property was checked',
   },
   {
     name: '--skip-java',

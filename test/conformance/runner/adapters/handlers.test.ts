@@ -46,7 +46,7 @@ const set = (s: { x: number }, x: unknown) => void Object.assign(s, { x });
 
 test('actions that only call a helper keep their names, and each is checked', async () => {
   const { claim, result } = await check(folder, { ...player, handlers });
-  expect(claim).toMatch(/^IDENTICAL Proved/);
+  expect(claim).toMatch(/^IDENTICAL Checked every/);
   expect(Object.fromEntries(result.actions)).toEqual({ Pause: 4, Resume: 4, SetVolume: 8 });
   for (const name of Object.keys(handlers))
     expect(
@@ -183,13 +183,20 @@ test('a shop that checks, awaits and then writes sells its last seat twice', asy
 });
 
 test.each<[object, string]>([
-  [{ key: ({ x }: Counter) => x }, 'tours ignore `key`, which'],
-  [{ key: ({ x }: Counter) => x, variants: 2 }, 'tours ignore `key` and `variants`, which'],
+  [{ key: ({ x }: Counter) => x }, 'test sequences ignore `key`, which'],
+  [
+    { key: ({ x }: Counter) => x, variants: 2 },
+    'test sequences ignore `key` and `variants`, which',
+  ],
 ])('the verdict names the options that async code does not use (case %#)', async (more, text) => {
   const handlers = both(async (c, action) => step(c, action));
   expect((await check(folder, { ...counter, handlers, ...more })).claim).toContain(text);
-  expect((await check(folder, { ...counter, handlers })).claim).not.toContain('tours ignore');
-  expect((await check(folder, { ...counter, ...more })).claim).not.toContain('tours ignore');
+  expect((await check(folder, { ...counter, handlers })).claim).not.toContain(
+    'test sequences ignore',
+  );
+  expect((await check(folder, { ...counter, ...more })).claim).not.toContain(
+    'test sequences ignore',
+  );
 });
 
 test('async handlers are checked for races by default', async () => {

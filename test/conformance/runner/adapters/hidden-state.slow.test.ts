@@ -205,5 +205,5 @@ test("code that only reads outer variables and calls Node's assert is proved", a
     ...counter,
     create: () => calling(() => assert(total >= 0)),
   });
-  expect(claim).toMatch(/^IDENTICAL Proved/);
+  expect(claim).toMatch(/^IDENTICAL Checked every/);
 });

@@ -60,7 +60,7 @@ test('checking correct voting code over a simulated network visits as many state
   );
   expect(result).toMatchObject({ complete: true, states: distinct });
   expect(claim).toMatch(
-    /^REFINES Proved .* no owed step is skipped.* Variables: vote, msgs. Deviations: Answer \d+\./,
+    /^REFINES Checked every .* no required step is skipped.* Variables: vote, msgs. Deviations: Answer \d+\./,
   );
 });
 
@@ -91,7 +91,7 @@ test.each<[Bug, string]>([
   ['votes twice', 'guard is false:\n  Ballot.tla:9: vote[i] \\in {Nil, j}'],
   // The first answer is still in the network, so only the owed step shows that the second is
   // missing.
-  ['answers once', 'The code owes Answer(n2, n1) after n2: Receive('],
+  ['answers once', 'The code must take Answer(n2, n1) after n2: Receive('],
   ['answers the wrong node', 'the specification can take it, but reaches another state'],
   ['hides a step', 'is bound to no step of the specification, but changes its variables'],
 ])(

@@ -9,7 +9,7 @@ describe('a class with state', () => {
   test('a class that matches its specification is reported as proved, with the list of compared variables', async () => {
     const { claim, result } = await check(folder, counter);
     expect(claim).toContain(
-      'IDENTICAL Proved within these bounds: specification and code take the same steps. Model: Counter/default.',
+      'IDENTICAL Checked every state within these bounds: specification and code take the same steps. Model: Counter/default.',
     );
     expect(claim).toContain('Variables: x.');
     expect(result).toMatchObject({ complete: true, states: 4, transitions: 4 });
@@ -137,7 +137,7 @@ describe('hidden state', () => {
       folder,
       backup((data) => new Set(data)),
     );
-    expect(copied.claim).toContain('Proved');
+    expect(copied.claim).toContain('Checked every');
   });
 
   /** Fails after two refused resets. */
@@ -178,10 +178,10 @@ describe('hidden state', () => {
     const create = () => Object.assign(new Counter(), { log: () => {} });
     const { claim, result } = await check(folder, { ...counter, create });
     expect(claim).toMatch(/^TESTED .* the field log is a function/);
-    expect(claim).not.toContain('Proved');
+    expect(claim).not.toContain('Checked every');
     expect(result.complete).toBe(false);
     expect((await check(folder, { ...counter, create, key: (c) => c.x })).claim).toContain(
-      'Proved',
+      'Checked every',
     );
   });
 
@@ -320,7 +320,7 @@ describe("the specification's choices", () => {
 
   test('if the specification may pick x = 2 but the code always picks 1, the check passes and lists x = 2 as never chosen', async () => {
     const { claim } = await picker(() => 1);
-    expect(claim).toMatch(/^REFINES Proved .* the code takes exactly the enabled actions/);
+    expect(claim).toMatch(/^REFINES Checked every .* the code takes exactly the enabled actions/);
     expect(claim).toContain('Not compared: picks, which `read` leaves out.');
     expect(claim).toContain(
       'Never taken: 1 result of Init, such as Init with x = 9; 4 results of Pick, such as Pick with x = 2.',

@@ -38,7 +38,7 @@ test.each([
   ['a result with copy', { ...stack(), copy: (items: unknown[]) => [...items] }],
 ])('%s is compared in every state', async (_, binding) => {
   expect((await check(folder, binding)).claim).toMatch(
-    /^IDENTICAL Proved.* all 21 reachable states.*Variables: items, last\./,
+    /^IDENTICAL Checked every.* all 21 reachable states.*Variables: items, last\./,
   );
 });
 

@@ -365,7 +365,7 @@ test('a step that both calls of a race owe must not be left enabled', async () =
     },
     read: ({ x }) => ({ x }),
   });
-  expect(divergence?.message).toContain('in a race, the code owes Fill');
+  expect(divergence?.message).toContain('in a race, the code must take Fill');
 });
 
 test('`create` and `teardown` may await timers', async () => {

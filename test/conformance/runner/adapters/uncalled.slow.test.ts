@@ -103,7 +103,7 @@ test.each(cases)(
 
 test('actions that only call a helper keep their names, and a broken one is named', async () => {
   const { claim, result } = await player({});
-  expect(claim).toMatch(/^IDENTICAL Proved/);
+  expect(claim).toMatch(/^IDENTICAL Checked every/);
   expect(Object.fromEntries(result.actions)).toEqual({ Pause: 4, Resume: 4, Skip: 2 });
   for (const name of Object.keys(CHANGES))
     expect((await player({ changes: { ...CHANGES, [name]: '{}' } })).divergence?.step).toBe(name);
@@ -149,5 +149,5 @@ test("code that lists a helper's name and ignores it gets no pass", async () => 
     claim: expect.stringContaining('never took Pause'),
   });
   expect((await listing('Pause')).claim).toMatch(/Tested.*never took Resume/);
-  expect((await listing('Pause', 'Resume')).claim).toMatch(/^IDENTICAL Proved/);
+  expect((await listing('Pause', 'Resume')).claim).toMatch(/^IDENTICAL Checked every/);
 });

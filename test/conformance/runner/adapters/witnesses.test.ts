@@ -49,7 +49,7 @@ describe.each([
   'Drop(t) == Remove(t)\nStep == \\E u \\in open : Drop(<<u>>[1])\nNext == Step',
 ])('%s', (next) => {
   test('if a TLA+ action removes some element t from a set, code that is given t and removes it is proved to conform', async () => {
-    expect((await checked(next, right)).claim).toMatch(/^IDENTICAL Proved/);
+    expect((await checked(next, right)).claim).toMatch(/^IDENTICAL Checked every/);
   });
 
   test.each<[string, Drop, string]>([
@@ -112,7 +112,7 @@ test('it is a gap if the code says which TLA+ action it took but omits the argum
         accept: { skippable: ['Drop'] },
       },
     );
-  expect((await reporting(right, true)).claim).toMatch(/^REFINES Proved/);
+  expect((await reporting(right, true)).claim).toMatch(/^REFINES Checked every/);
   expect((await reporting(neighbour, true)).verdict).toBe('divergent');
   expect((await reporting(neighbour, false)).claim).toMatch(/^INCOMPLETE .* the field Drop.t,/);
 });

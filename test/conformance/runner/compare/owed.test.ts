@@ -42,7 +42,7 @@ describe('owed steps', () => {
     });
     expect(ballotDivergence({ ...mute, owed: votes })).toMatchObject({
       message:
-        'the code owes Vote(n1) after Request(n1, 1), but skips it: the specification can still take it',
+        'the code must take Vote(n1) after Request(n1, 1), but skips it: the specification can still take it',
       omitted: { step: 'Vote(n1)', taken: ['Raise(n1, 1)'] },
       source: { spec: 'spec/Ballot.tla:15:1', action: 'Request' },
     });

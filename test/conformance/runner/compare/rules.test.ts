@@ -65,7 +65,7 @@ describe('strangers', () => {
     expect(checkBallot()).toMatchObject({ verdict: 'identical', complete: true });
     expect(ballotDivergence({ strangers: stranger })).toMatchObject({
       rule: 'strangers',
-      message: 'a request from a stranger changes something after Request(n1, 9)',
+      message: 'an invalid input changes something after Request(n1, 9)',
     });
   });
 

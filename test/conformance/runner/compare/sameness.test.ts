@@ -254,7 +254,7 @@ test('a bug in one order of any collection is found with its path, and the same 
   );
 });
 
-test('every order of six elements is tried, so the proof assumes nothing about order', () => {
+test('every order of six elements is tried, so the search assumes nothing about order', () => {
   const { sameness, assumed } = check({ size: 6, isBad: never });
   // 1,957 lists have no repeated element, and 720 of them are served.
   expect(sameness).toMatchObject({ hasAllForms: true, forms: 1957 + 720 - 65 });

@@ -52,7 +52,7 @@ const run = (folder: Folder, command: string, ...words: readonly string[]) =>
 
 test('the commands find a bug that is only in the source', () => {
   const folder = workspace(WITH_OUT_DIR);
-  expect(run(folder, 'conform', '--cache', 'made/cache').output).toContain('Proved');
+  expect(run(folder, 'conform', '--cache', 'made/cache').output).toContain('Checked every');
   folder.write({ 'core/code/index.ts': counter(4) });
   expect(run(folder, 'conform', '--cache', 'made/cache').status).toBe(20);
   expect(run(folder, 'replay').status).toBe(20);

@@ -152,7 +152,10 @@ test("the verdict follows the tsconfig.json in the code's folder, even with --ca
     folder.write({ 'code/tsconfig.json': targeting(target) });
     return runNode(folder, ...LOCKSTEP, 'conform', './binding.mjs', '--cache', 'results');
   };
-  expect(conform('es2022')).toEqual({ status: 0, output: expect.stringContaining('Proved') });
+  expect(conform('es2022')).toEqual({
+    status: 0,
+    output: expect.stringContaining('Checked every'),
+  });
   expect(folder.list().filter((name) => name.startsWith('results/'))).not.toEqual([]);
   expect(conform('es2020')).toEqual({ status: 20, output: expect.stringContaining('DIVERGENT') });
 });
@@ -174,6 +177,6 @@ test.each(['esnext', 'commonjs'])(
     });
     const { output } = runNode(folder, ...LOCKSTEP, 'conform', './binding.mjs');
     expect(output).toContain("accept: { hidden: ['calls'] },");
-    expect(output).not.toContain('Proved');
+    expect(output).not.toContain('Checked every');
   },
 );

@@ -59,7 +59,7 @@ test.each([
       status: 0,
       stderr: '',
     });
-    expect(stdout).toContain('Proved');
+    expect(stdout).toContain('Checked every');
   },
 );
 

@@ -12,7 +12,7 @@ describe('without an argument', () => {
   test('conform checks the binding in the current folder', async () => {
     const { code, out } = await doorProject().run(['conform']);
     expect(code).toBe(0);
-    expect(out).toMatch(/door\/key.*IDENTICAL +Proved/s);
+    expect(out).toMatch(/door\/key.*IDENTICAL +Checked every/s);
   });
 
   test('conform loads a binding in TypeScript on every supported Node', () => {
@@ -22,7 +22,7 @@ describe('without an argument', () => {
       cwd: folder.path,
       encoding: 'utf8',
     });
-    expect(stdout).toMatch(/door\/key.*IDENTICAL +Proved/s);
+    expect(stdout).toMatch(/door\/key.*IDENTICAL +Checked every/s);
   });
 
   test.for([
@@ -50,7 +50,7 @@ describe('without an argument', () => {
     rmSync(join(folder.path, 'binding.mjs'));
     expect(
       (await folder.run(['conform', '--model', 'paxos/small', '--max-states', '5'])).out,
-    ).toContain('INCOMPLETE  Not proved: paxos/small');
+    ).toContain('INCOMPLETE  Inconclusive: paxos/small');
   });
 
   test("an example project nested in Lockstep's repository is treated as a user's project, not as Lockstep itself", () => {

@@ -160,7 +160,7 @@ Next == Ask \/ Win \/ Forget \/ \E v \in Voter : Vote(v)`,
     });
 
   test('passes with votes that are counted silently, and with restarts', async () => {
-    expect((await election()).claim).toMatch(/^REFINES Proved/);
+    expect((await election()).claim).toMatch(/^REFINES Checked every/);
   });
 
   test('fails if a repeated vote counts, and names the node, the message and the guard', async () => {
@@ -255,7 +255,9 @@ Next == Send \/ Take ${faults}`,
     ['channels', '', SET],
     ['set', '\\/ Lose', SET],
   ])('pass over %s with the faults "%s" of the specification', async (network, faults, tla) => {
-    expect((await transfer(tla, faults, network)).claim).toMatch(/^(IDENTICAL|REFINES) Proved/);
+    expect((await transfer(tla, faults, network)).claim).toMatch(
+      /^(IDENTICAL|REFINES) Checked every/,
+    );
   });
 
   test.each([

@@ -63,7 +63,7 @@ describe('silent steps', () => {
   });
 
   test('may come first, and an action that changes nothing needs no event', async () => {
-    expect((await check(folder, door(4, 4))).claim).toMatch(/^REFINES Proved/);
+    expect((await check(folder, door(4, 4))).claim).toMatch(/^REFINES Checked every/);
   });
 
   test('do not excuse a step that never follows', async () => {
@@ -85,7 +85,7 @@ describe('code that gives only some results of a step', () => {
 
   test('fails until that is accepted', async () => {
     expect((await dice({})).details).toContain("accept: { narrowed: ['Roll'] },");
-    expect((await dice({ narrowed: ['Roll'] })).claim).toMatch(/^REFINES Proved/);
+    expect((await dice({ narrowed: ['Roll'] })).claim).toMatch(/^REFINES Checked every/);
   });
 
   test('must then still take the step', async () => {
@@ -121,7 +121,7 @@ describe('anyBinding with the relation refines', () => {
     );
 
   test('has the same rule, unless it lists its owed steps', async () => {
-    expect((await counter(3)).claim).toMatch(/^REFINES Proved/);
+    expect((await counter(3)).claim).toMatch(/^REFINES Checked every/);
     expect((await counter(2)).details).toContain("accept: { declined: ['Add'] },");
   });
 

@@ -37,10 +37,12 @@ describe('far runs', () => {
   test('the verdict separates the proved from the tested, and gives the sizes', async () => {
     const { claim, proved } = await expectLockstep(mail({}, { models: [model()] }), { root });
     expect(claim).toMatch(
-      /^IDENTICAL Proved .* Compared: mail\/default: .* Tested: mail\/wide: \d+ states of 3 far runs/,
+      /^IDENTICAL Checked every .* Compared: mail\/default: .* Tested: mail\/wide: \d+ states of 3 long random walks/,
     );
     expect(claim).toMatch(/Sizes: sets of \d\d \(msgs\) and numbers up to \d+ \(\w+\)/);
-    expect(claim).toMatch(/Checked: assumptions, invariant HasVoted, .*, not in wide models/);
+    expect(claim).toMatch(
+      /Checked: assumptions, invariant HasVoted, .*, not in property-based tests/,
+    );
     expect(proved).toBe(true);
     expect(await check({}, { models: [model()] })).toMatchObject({
       proved: false,
@@ -61,7 +63,7 @@ describe('far runs', () => {
 
   test("a test's seed applies to the wide models, and the others are still proved", async () => {
     const { claim } = await expectLockstep(mail({}, { models: [model()] }), { root, seed: 7 });
-    expect(claim).toMatch(/^IDENTICAL Proved .*\(seed 7\)/);
+    expect(claim).toMatch(/^IDENTICAL Checked every .*\(seed 7\)/);
   });
 
   test('a step that the code wrongly refuses is found', async () => {
@@ -268,9 +270,12 @@ test.each([
   [{ models: [{ ...model(), far: { runs: 3, depth: 5 } }] }, 'far.count is missing'],
   [
     { models: [model({ constants: ['Voters = {a}'] })] },
-    'A wide model sets Voters, but module Mail has no such constant; did you mean Voter?',
+    'A property-based test sets Voters, but module Mail has no such constant; did you mean Voter?',
   ],
-  [{ models: [model({ constants: ['Voter'] })] }, 'A constant of a wide model needs NAME=VALUE'],
+  [
+    { models: [model({ constants: ['Voter'] })] },
+    'A constant of a property-based test needs NAME=VALUE',
+  ],
   [
     { models: [model({ constants: ['Voter = {}'], far: { count: 1, depth: 1 } })] },
     'does not hold',

@@ -37,9 +37,9 @@ describe('default walks', () => {
   test('`lockstep conform` says "proved" after an exhaustive search, but only "tested" after random walks', async () => {
     const { claim } = await check([...toyBinding().models, walked()]);
     expect(claim).toMatch(
-      /^TESTED .* 1 model proved .* toy\/default: all 144 reachable states and 768 transitions\. Tested: toy\/w: 5 random walks/,
+      /^TESTED .* 1 model checked exhaustively .* toy\/default: all 144 reachable states and 768 transitions\. Tested: toy\/w: 5 random walks/,
     );
-    expect((await check([walked()])).claim).not.toMatch(/Proved|IDENTICAL/);
+    expect((await check([walked()])).claim).not.toMatch(/Checked every|IDENTICAL/);
   });
 
   test('a model that conform checks by random walks gives the same result in every run', async () => {

@@ -74,7 +74,7 @@ describe.each(examples)('%s', (example) => {
     expect(folder.read(test ?? '')).toContain("{ coverage: 'guards' }");
     const { states, claim } = await compare('project', { coverage: 'guards' });
     expect(states).toBeGreaterThan(10);
-    expect(claim).toContain('Proved within these bounds');
+    expect(claim).toContain('Checked every state within these bounds');
   });
 
   test('in an example project, the normal models pass and the deliberately buggy models violate a property', async () => {

@@ -435,7 +435,7 @@ const WALKS: Edit = [
 
 test.each<[RegExp, Edit[]]>([
   [/1 model, 4 states.*^New +Dial\/one$.*^NEW .* agree within.*exit 0/ms, []],
-  [/^NEW .*not a proof.*exit 0/ms, [WALKS]],
+  [/^NEW .*not exhaustive.*exit 0/ms, [WALKS]],
   [/disagree on Turn.*^New +Dial.*^REFUTED.*exit 20/ms, [['stride.js', '1', '2']]],
   [/^REFUTED.*exit 20/ms, [WALKS, ['stride.js', '1', '2']]],
   [/^REFUTED.*exit 20/ms, [['binding.js', 'x: 0', 'x: 1']]],

@@ -65,7 +65,8 @@ const inCode = (before: string, after: string): Edit => ['binding.js', before, a
 const review = async (project: Dial, ...more: string[]) =>
   (await project.run(reviewArgs('HEAD', ...more))).out;
 
-const PROVED = /^UNCHANGED +No (reachable transition changed|change: 1 model proved)/m;
+const EXHAUSTIVE =
+  /^UNCHANGED +No (reachable transition changed|change: 1 model checked exhaustively)/m;
 
 describe('a cache that may evict any key', () => {
   const live = () => cache(LIVE, 'INIT Init NEXT Adding INVARIANT Small');
@@ -126,7 +127,7 @@ describe('a cache that may evict any key', () => {
             .commit()
             .edit(...counter),
         ),
-      ).toMatch(/^UNCHANGED .* not a proof/m);
+      ).toMatch(/^UNCHANGED .*not exhaustive/m);
     });
   });
 
@@ -158,7 +159,7 @@ describe('a cache that may evict any key', () => {
           .commit()
           .edit(...newestFirst),
       ),
-    ).toMatch(PROVED);
+    ).toMatch(EXHAUSTIVE);
   });
 
   test('does not pass with an invariant that was false before the edit', async () => {
@@ -223,7 +224,7 @@ describe('pure code with several actions for one step', () => {
     ['reorders', reordered],
     ['renames', inCode('from: 0', 'start: 0')],
   ])('is unchanged if an edit %s the fields of the actions', async (_, edit) => {
-    expect(await review(pure().edit(edit))).toMatch(PROVED);
+    expect(await review(pure().edit(edit))).toMatch(EXHAUSTIVE);
   });
 
   test('does not pass with an invariant that was false before the edit', async () => {
@@ -280,7 +281,7 @@ export const desk = liveBinding({
       .edit(inCode('push(from);', `push(from); else ${code};`));
 
   test('is unchanged if it only notes that in a field', async () => {
-    expect(await review(onRepeat('desk.last = from'))).toMatch(PROVED);
+    expect(await review(onRepeat('desk.last = from'))).toMatch(EXHAUSTIVE);
   });
 
   test('changes in a later step if it reorders its queue', async () => {

@@ -65,7 +65,7 @@ test.each<[string, string, number, boolean, RegExp]>([
   ],
   [LEAST, FIRST, 3, true, /^Changed +Serve$.*^CHANGED/ms],
   [FIRST, LAST, 3, true, /^Changed +Serve$.*^CHANGED/ms],
-  [FIRST, 'all.at(0)', 3, true, /^UNCHANGED .* not a proof/m],
+  [FIRST, 'all.at(0)', 3, true, /^UNCHANGED .*not exhaustive/m],
   [
     LEAST,
     SORTED,
@@ -91,7 +91,7 @@ test('a proof names the sampled orders in text, JSON and JUnit, also from the ca
       encoding: 'utf8',
       stdio: 'pipe',
     });
-  const sampled = /^(?=.*Proved).* only a sample of the\s+orders was tried/s;
+  const sampled = /^(?=.*Checked every).* only a sample of the\s+orders was tried/s;
   expect(out('conform', '--cache', 'made')).toMatch(sampled);
   expect(out('conform', '--cache', 'made', '--reporter', 'junit')).toMatch(sampled);
   const [model] = JSON.parse(out('conform', '--cache', 'made', '--json')).models;

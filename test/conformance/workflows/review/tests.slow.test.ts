@@ -163,7 +163,7 @@ describe.each<[Kind, number]>([
         .edit(...edits),
     );
     expect(out).toMatch(
-      /^Compared +1 model, 5 states, .*^Tested .*1 (wide )?model.*^UNCHANGED .* 1 model proved within bounds, and 1 only tested/ms,
+      /^Compared +1 model, 5 states, .*^Tested .*1 (property-based test|model).*^UNCHANGED .* 1 model checked exhaustively within bounds, and 1 only tested/ms,
     );
     expect(code).toBe(0);
   });
