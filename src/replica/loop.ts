@@ -241,7 +241,7 @@ export class Loop<T> {
   propose(value: string, arrivedAt: number = this.clock.now()): Acceptance | Refusal {
     if (!this.handle({ type: 'ClientRequest', v: value }).taken)
       return this.refusal(
-        'it is new, is handing over, or has too many entries that are not committed',
+        'it is new, is transferring leadership, or has too many entries that are not committed',
       );
     const acceptance = this.accepted();
     this.lateCommits.proposed(acceptance.index, value.length, arrivedAt);
@@ -525,9 +525,9 @@ export class Loop<T> {
     const before = this.current;
     const after = this.shown(this.replica.view());
     if (after === before) return;
-    assert(after.term >= before.term, 'the term of a replica has gone back');
+    assert(after.term >= before.term, 'the term of a server has gone back');
     assert(after.commit >= before.commit, 'fewer entries are committed than before');
-    assert(after.commit <= after.last, 'an entry is committed that the replica does not have');
+    assert(after.commit <= after.last, 'an entry is committed that the server does not have');
     if (after.role === 'leader' && before.role !== 'leader') {
       this.timers.leads();
       this.flow.begin();

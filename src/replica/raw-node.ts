@@ -169,7 +169,7 @@ function recordsIn(stored: Iterable<readonly [key: string, value: string]>): Rec
     const [, name, digits] = /^(\w+)\/(\d+)$/.exec(key) ?? [];
     const part = PARTS.find((known) => known === name);
     if (part === undefined || typeof value !== 'string')
-      throw new Error(`no replica wrote the record ${JSON.stringify(key)} in stored`);
+      throw new Error(`no server wrote the record ${JSON.stringify(key)} in stored`);
     return [{ group: 0, part, index: Number(digits) }, value];
   });
   return records.sort(([a], [b]) => a.index - b.index);

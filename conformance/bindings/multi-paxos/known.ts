@@ -163,7 +163,7 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
       {
         id: 'delivered-no-operand-4z7c0',
         reason:
-          'The mutant also offers `Phase1a` for a HandOver message, and a replica may start a ballot at any time.',
+          'The mutant also offers `Phase1a` for a HandOver message, and a server may start a ballot at any time.',
       },
       { id: 'multiPaxosSnapshotsStep-keep-field-4stgd', reason: OFFERED_EVENTS },
       {

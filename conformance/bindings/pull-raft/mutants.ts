@@ -294,7 +294,7 @@ const mutants: readonly Mutant[] = [
   {
     id: 'P20',
     title: 'a candidate does not follow the primary of its term',
-    why: 'A member that has lost an election stays a candidate, and so ignores a leadership transfer.',
+    why: 'A server that has lost an election stays a candidate, and so ignores a leadership transfer.',
     breaks: '',
     file: 'src/pull-raft/actions.ts',
     in: 'ReturnToSecondary',

@@ -38,7 +38,7 @@ export const leaseMutants: readonly Mutant[] = [
   },
   {
     id: 'L4',
-    title: 'a leader that hands over keeps its lease',
+    title: 'a leader that transfers leadership keeps its lease',
     why: 'Its successor is elected in spite of promises, while the old leader still answers.',
     breaks: '',
     file: LEASES,

@@ -52,7 +52,7 @@ export class Backups {
     const name = anyOf(idle, random) ?? '';
     const replica = groupAt(cluster, name, 0)?.replica;
     if (replica === undefined) return;
-    cluster.happened('restore', `the folder of ${name} is read for a restore`, () => true);
+    cluster.happened('restore', `the data directory of ${name} is read for a restore`, () => true);
     const box = this.read(name);
     const { commit, last } = replica.view();
     const open = Array.from({ length: last - commit }, (_, n) => replica.value(commit + 1 + n));
@@ -63,7 +63,7 @@ export class Backups {
     ensure(
       isRight,
       'RestoreKeepsLog',
-      () => `the folder of ${name} gives another state than the ${last} entries of its log`,
+      () => `the data directory of ${name} gives another state than the ${last} entries of its log`,
     );
     this.keep(linesOf(this.prepared.app.save(box)));
   }
@@ -81,12 +81,12 @@ export class Backups {
   /** Reads a copy of the folder on another machine. */
   private read(self: string): Box<unknown> {
     let outcome: Box<unknown> | Error = new Error(
-      `the folder of ${self} was never read to its end`,
+      `the data directory of ${self} was never read to its end`,
     );
     const start = (_: string, world: World): { receive(): void } => {
       const { chunks, disk } = world;
       const fail = (cause: unknown): void => {
-        outcome = new Error(`the folder of ${self} cannot be read`, { cause });
+        outcome = new Error(`the data directory of ${self} cannot be read`, { cause });
       };
       const done = (box: Box<unknown>): void => {
         outcome = box;

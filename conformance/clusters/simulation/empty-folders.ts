@@ -64,7 +64,7 @@ export class EmptyFolders {
     this.returning = name;
     this.cluster.happened(
       'empty-folder',
-      `the folder of ${name} is emptied`,
+      `the data directory of ${name} is emptied`,
       () => this.returning !== name,
     );
   }

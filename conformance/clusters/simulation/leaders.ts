@@ -129,9 +129,13 @@ export class LeaderFaults {
         .leadersOf(group)
         .findLast((name) => others.includes(name) && random.chance(0.8)) ?? anyOf(others, random);
     if (j === undefined) return;
-    cluster.say(`${leader} is asked to hand over to ${j}`);
+    cluster.say(`${leader} is asked to transfer leadership to ${j}`);
     askLeaders(cluster, group, { type: 'TransferLeadership', j }, (name) =>
-      cluster.happened('re-elect', `${name} begins to hand over to ${j}`, hasHandedOver(cluster)),
+      cluster.happened(
+        're-elect',
+        `${name} begins to transfer leadership to ${j}`,
+        hasHandedOver(cluster),
+      ),
     );
   }
 }

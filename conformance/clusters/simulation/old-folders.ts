@@ -175,7 +175,9 @@ export class OldFolders {
     if (!chosen.every(isRemembered)) return;
     for (const { name, folder } of chosen) {
       this.replace(name, folder);
-      happened('old-folder', `an old folder of ${name} comes back`, () => this.hasRecovered(name));
+      happened('old-folder', `an old data directory of ${name} comes back`, () =>
+        this.hasRecovered(name),
+      );
     }
   }
 }

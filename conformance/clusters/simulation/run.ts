@@ -409,7 +409,7 @@ class Run implements Driver {
     const answered = workload.answered + ANSWERS_AFTER_FAULTS;
     await this.wait('hardly any client gets an answer', () => workload.answered >= answered);
     if (!this.emptyFolders.haveReturned)
-      await this.wait('an emptied member has no vote', () => this.emptyFolders.haveReturned);
+      await this.wait('an emptied server has no vote', () => this.emptyFolders.haveReturned);
     if (slowLinks !== undefined) {
       await this.judgeSlowLinks(slowLinks);
       if (this.cluster.mix.hasSlowMachine) await this.judgeSlowMachine(slowLinks);
@@ -421,7 +421,7 @@ class Run implements Driver {
     await this.wait('some servers do not know everything that is committed', () =>
       committed.every((index, g) => agree(this.cluster, g, index)),
     );
-    await this.wait('the members have not migrated', () => this.deployment.hasMigrated());
+    await this.wait('the servers have not migrated', () => this.deployment.hasMigrated());
     workload.readAll();
     await this.wait('clients wait for reads', () => workload.waiting === 0);
     for (const { replay } of this.cluster.groups) replay.checkAnswers();
@@ -462,7 +462,7 @@ class Run implements Driver {
     const { machines } = this.cluster;
     const election = Math.max(...machines.names.map((name) => electionAt(this.cluster, name)));
     let calmSince = this.polledAt;
-    await this.wait('the slow links still keep a member from its leader', () => {
+    await this.wait('the slow links still keep a server from its leader', () => {
       if (!slowLinks.isCalm()) calmSince = this.polledAt;
       return this.polledAt - calmSince >= TRIAL.after * election;
     });

@@ -205,7 +205,7 @@ const DAMAGES: readonly Damage[] = [
   }),
   refused(({ folder }) => {
     for (const file of readdirSync(folder)) rmSync(join(folder, file), { recursive: true });
-    return 'its folder is empty';
+    return 'its data directory is empty';
   }),
   {
     expected: 'drops a write',

@@ -145,7 +145,7 @@ export function serverOptions(options: MemberOptions): ServerOptions {
   checkCommon(Object.keys(members), options);
   checkCommon([name], options);
   if (typeof data !== 'string' || data === '')
-    throw new OptionError('data must be the path of a folder');
+    throw new OptionError('data must be the path of a directory');
   if (!(heartbeat > 0 && election > heartbeat))
     throw new OptionError('heartbeat must be above 0, and election above heartbeat');
   if (
@@ -224,7 +224,7 @@ export async function replicate<S, C, R = unknown, F extends Apply<S, C> = Apply
   const warn = warnerOf(given);
   const prepared = prepare(asGiven<Machine<S, C>>(options), warn);
   if (!prepared.app.digester.isOn)
-    warn('digests-off', 'with digests: false, nothing notices if members differ: remove it again');
+    warn('digests-off', 'with digests: false, nothing notices if servers differ: remove it again');
   const { member } = await startMember<S, C, ResultOf<F>>(options, given, prepared);
   return member;
 }

@@ -45,7 +45,7 @@ async function readSource<S, C>(path: string, prepared: Prepared<S, C>): Promise
   const found = await inBackupFolder(path, () => stat(path)).catch(() => undefined);
   if (found === undefined)
     throw new StoreError(
-      `${path} does not exist: give a file from exportSnapshot, or the data folder of a member`,
+      `${path} does not exist: give a file from exportSnapshot, or the data directory of a server`,
     );
   try {
     if (found.isDirectory()) return await salvage(path, salvaging(prepared));
@@ -94,10 +94,10 @@ export async function restore<S, C, R = unknown, F extends Apply<S, C> = Apply<S
   const prepared = prepare(asGiven<Machine<S, C>>(options), warnerOf(given));
   const { cluster, value, time } = await readSource(source, prepared);
   if (value.isLocal)
-    throw new StoreError(`${source} contains no command: restore from another member`);
+    throw new StoreError(`${source} contains no command: restore from another server`);
   if (options.cluster === undefined || options.cluster === cluster)
     throw new OptionError(
-      `set cluster to a new name, not ${JSON.stringify(cluster)}, so that the old members cannot connect`,
+      `set cluster to a new name, not ${JSON.stringify(cluster)}, so that the old servers cannot connect`,
     );
   const app = {
     ...prepared.app,

@@ -69,7 +69,7 @@ export function loaded<S>(text: string, codec: Codec<S> | undefined): Box<S> | u
 export function unsavable(cause: unknown): InvalidValueError {
   const path = cause instanceof InvalidValueError ? cause.path : 'state';
   const advice =
-    'The log is kept. Correct the codec, and start the member again (see "Codecs" in docs/library.md)';
+    'The log is kept. Correct the codec, and start the server again (see "Codecs" in docs/library.md)';
   const message = `the state cannot be saved: ${messageOf(cause)}. ${advice}`;
   return new InvalidValueError({ path, message }, false, { cause });
 }

@@ -215,7 +215,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   }
 
   async settle(): Promise<S> {
-    const { leader, members } = await this.until('the members did not catch up', () => {
+    const { leader, members } = await this.until('the servers did not catch up', () => {
       const [failure] = this.failures.values();
       // The states show where the members differ, which digests cannot.
       if (failure instanceof DivergenceError)

@@ -84,7 +84,7 @@ export class Router<V, O, R> {
     const admission =
       this.server.versions?.admit('command', op, this.server.settings.self) ?? 'send';
     if (admission === 'wait')
-      return 'it was not executed: the versions of the other members are not known yet';
+      return 'it was not executed: the versions of the other servers are not known yet';
     return admission === 'send' ? undefined : admission.refusal;
   }
 

@@ -68,7 +68,7 @@ async function closeFolder(
       level: 'error',
       event: 'disk-stalled',
       reason:
-        'the server has stopped, but its folder stays locked until the disk finishes its writes',
+        'the server has stopped, but its data directory stays locked until the disk finishes its writes',
     });
 }
 
@@ -194,7 +194,7 @@ function checkMembers(
   );
   if (unknown !== undefined)
     throw new OptionError(
-      `members lists ${unknown}, but the cluster of ${data} began with ${agreed.members}: leave ${unknown} out, and add it with addMember. If this member has never been added, delete its folder instead`,
+      `members lists ${unknown}, but the cluster of ${data} began with ${agreed.members}: leave ${unknown} out, and add it with addMember. If this server has never been added, delete its data directory instead`,
     );
 }
 
@@ -213,7 +213,7 @@ function isFounder(
 
 function unrequestedFounding({ self, data }: ServerOptions): StoreError {
   return new StoreError(
-    `${resolve(data)} contains no cluster. If ${self} has run before, check the path and its volume; if its folder is lost, join the cluster under a new name. To found a new cluster, start each first member once with the option bootstrap: true, or --bootstrap`,
+    `${resolve(data)} contains no cluster. If ${self} has run before, check the path and its volume; if its data directory is lost, join the cluster under a new name. To create a new cluster, start each initial member once with the option bootstrap: true, or --bootstrap`,
   );
 }
 
@@ -329,7 +329,7 @@ export async function startEmbedded<V, O, R>(
     checkMembers(options, firstMembers ?? [], store.identity);
     if (options.bootstrap === true && store.identity.joined)
       warn(
-        'the cluster exists, so leave out bootstrap: it would found another one if this folder were missing',
+        'the cluster exists, so leave out bootstrap: it would create another one if this data directory were missing',
         'bootstrap-left-on',
       );
 
@@ -341,7 +341,7 @@ export async function startEmbedded<V, O, R>(
       emit({
         level: 'info',
         event: 'founding',
-        reason: `${resolve(options.data)} was empty, so this server founds a cluster`,
+        reason: `${resolve(options.data)} was empty, so this server bootstraps a cluster`,
       });
 
     const traceEnded = (error: unknown): void =>

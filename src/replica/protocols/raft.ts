@@ -82,7 +82,7 @@ function checkState(self: string, s: RaftState): void {
   assert(s.state !== 'Leader' || s.leaderId === self, 'OnlyLeadersLead: who leads follows itself');
   assert(
     s.state === 'Leader' || s.transferee === undefined,
-    'StateHasItsOwn: only a leader hands over',
+    'StateHasItsOwn: only a leader transfers leadership',
   );
 }
 
@@ -98,7 +98,7 @@ function checkedStep(
 
 /** Says which guard of Raft!MayReconfigure fails on a leader, if any. */
 function whyNotNow(s: RaftState): string | undefined {
-  if (s.transferee !== undefined) return `it is handing over to ${s.transferee}`;
+  if (s.transferee !== undefined) return `it is transferring leadership to ${s.transferee}`;
   if (IsJoint(Config(s)) || !ConfigIsCommitted(s))
     return 'the previous change is not committed yet';
   return HasCommittedInTerm(s) ? undefined : 'it has committed nothing in its term yet';

@@ -97,7 +97,7 @@ it('a MultiPaxos leader refuses a name that shares the ballots of a removed memb
 it('misusing the RawNode API, such as proposing a non-string value, throws an error that explains the mistake', () => {
   const options = { name: 'a', members: ['a'] };
   expect(() => createRawNode({ ...options, stored: [['mine', '1']] })).toThrow(
-    'no replica wrote the record "mine"',
+    'no server wrote the record "mine"',
   );
   expect(() => createRawNode({ ...options, protocol: 'paxos' as never })).toThrow(
     'choose one of raft, pull-raft, multi-paxos',

@@ -71,7 +71,7 @@ export class MultiPaxosRules implements Rules<MultiPaxosState, MultiPaxosMessage
     ensure(
       knowsAll,
       'ProposalIsSafe',
-      () => `${self} leads ballot ${ballot} without all votes of the replicas that elected it`,
+      () => `${self} leads ballot ${ballot} without all votes of the servers that elected it`,
     );
   }
 
@@ -102,7 +102,7 @@ export class MultiPaxosRules implements Rules<MultiPaxosState, MultiPaxosMessage
         isSafe,
         'ProposalIsSafe',
         () =>
-          `in slot ${m.slot}, ${self} does not propose the highest vote of the replicas that elected it`,
+          `in slot ${m.slot}, ${self} does not propose the highest vote of the servers that elected it`,
       );
       ensure(
         m.slot <= after.commit + ALPHA,

@@ -212,7 +212,7 @@ export class Replay<V, O, R> {
     ensure(
       isInOrder,
       'ExecutedInOrder',
-      () => `entry ${this.states.length} executes a command after a later one of the same member`,
+      () => `entry ${this.states.length} executes a command after a later one of the same server`,
     );
     this.latest.set(caller, ticket);
   }

@@ -71,7 +71,7 @@ export class CodecFault extends Error {
 export class DivergenceError extends Error {
   constructor(difference: string) {
     super(
-      `this member computed ${difference}: apply or a codec has changed, or depends on more than its arguments. ` +
+      `this server computed ${difference}: apply or a codec has changed, or depends on more than its arguments. ` +
         'Its data is kept. Start it with the earlier code, and put the change into a new version. ' +
         'If you have only corrected a codec, start it once with digests: false (see "Digests" in docs/library.md)',
     );

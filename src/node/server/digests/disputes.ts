@@ -116,7 +116,7 @@ export class Disputes<V, R> {
       const found = witness.compare(journal.tracks);
       if (found === undefined) continue;
       this.hasDiffered = true;
-      warn(`${witness.name} computed ${describe(found.kind, found.position)} than this member`);
+      warn(`${witness.name} computed ${describe(found.kind, found.position)} than this server`);
       for (const other of this.witnesses.values()) this.tell(other, true);
     }
     for (const opponent of this.opponents())

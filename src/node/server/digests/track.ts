@@ -75,7 +75,7 @@ export class Track {
         isDigestRecord(key) && (key.index - this.offset) % KINDS.length === 0
           ? readSamples(parsed(text))
           : [];
-      if (samples === undefined) throw new Error('a record of digests is damaged');
+      if (samples === undefined) throw new Error('a record of checksums is damaged');
       return samples;
     });
   }

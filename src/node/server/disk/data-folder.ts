@@ -162,7 +162,7 @@ export function checkRestorable(folder: string): readonly string[] {
   const files = existsSync(folder) ? foreignFiles(folder) : [];
   if (files.includes(FILE) || (files.length > 0 && !files.includes(RESTORING)))
     throw new StoreError(
-      `${folder} is not empty: restore into a new folder, or start a restored member with replicate`,
+      `${folder} is not empty: restore into a new directory, or start a restored server with replicate`,
     );
   return files.filter(holdsData);
 }
@@ -186,7 +186,7 @@ export function checkUnused(folder: string): void {
     throw new StoreError(`the restore into ${folder} has not finished: call restore again`);
   if (files.length > 0)
     throw new StoreError(
-      `${folder} has files but no ${FILE} (it contains ${JSON.stringify(files[0])}): it is not the folder of a server, or has lost the file that names its owner`,
+      `${folder} has files but no ${FILE} (it contains ${JSON.stringify(files[0])}): it is not the data directory of a server, or has lost the file that names its owner`,
     );
 }
 
@@ -202,7 +202,7 @@ function recognize(folder: string, { name, asked, defaults, isComplete }: Owner)
   }
   if (found.name !== name)
     throw new StoreError(
-      `${folder} belongs to ${found.name}, not to ${name}: give each server its own folder`,
+      `${folder} belongs to ${found.name}, not to ${name}: give each server its own data directory`,
     );
   if (existsSync(join(folder, SECOND_CLUSTER)))
     throw new StoreError(`${folder}: ${readFileSync(join(folder, SECOND_CLUSTER), 'utf8')}`);

@@ -88,7 +88,7 @@ async function isHeld(token: string): Promise<boolean> {
   fs.closeSync(fd);
   if (status === 0 || status === 1) return status === 1;
   throw new Error(
-    `testing its lock needs the program flock: install that, or delete the subfolder ${LOCK} if no server uses the folder`,
+    `testing its lock needs the program flock: install that, or delete the subdirectory ${LOCK} if no server uses the data directory`,
   );
 }
 
@@ -126,7 +126,7 @@ class FolderLock {
       if (read.peek(error, 'syscall') !== 'listen' || !hasCode(error, ...UNSUPPORTED)) throw error;
       if (process.platform !== 'linux' && process.platform !== 'darwin') throw error;
       warn(
-        `${this.shown} cannot store a socket (${messageOf(error)}), so its lock may miss other containers: do not share the folder`,
+        `${this.shown} cannot store a socket (${messageOf(error)}), so its lock may miss other containers: do not share the data directory`,
       );
     }
     if (process.platform === 'linux') await this.takeOutside();

@@ -79,7 +79,7 @@ function lostFolder(name: string): string {
 export class SecondClusterError extends StoreError {}
 
 function otherCluster(name: string, self: string): string {
-  return `the folder of ${name} belongs to another cluster than the folder of ${self}: check the data folders and the addresses of both`;
+  return `the data directory of ${name} belongs to another cluster than that of ${self}: check the data directories and the addresses of both`;
 }
 
 /** The address breaks a tie, except at version 0, where each server keeps its own route. */
@@ -288,12 +288,12 @@ export class Directory {
     const { name } = this.store.identity;
     const { isFounder, isOpen } = this;
     if (!hasLostFolder(this.roster(), witness, { ...how, isFounder, isOpen })) return false;
-    const doubt = `If ${name} has never lost its folder, stop ${witness.name}, which then belongs to another cluster`;
+    const doubt = `If ${name} has never lost its data directory, stop ${witness.name}, which then belongs to another cluster`;
     if (isFounder) {
-      const damage = `Its empty folder has founded a second cluster, whose writes the cluster of ${witness.name} lacks, so stop any members that it has added`;
+      const damage = `Its empty data directory has bootstrapped a second cluster, whose writes the cluster of ${witness.name} lacks, so stop any servers that it has added`;
       this.users?.server.fail(
         new SecondClusterError(
-          `${lostFolder(name)}. ${damage}. ${doubt}, and delete the file ${SECOND_CLUSTER} in the folder of ${name}`,
+          `${lostFolder(name)}. ${damage}. ${doubt}, and delete the file ${SECOND_CLUSTER} in the data directory of ${name}`,
         ),
       );
     } else if (this.isOpen)

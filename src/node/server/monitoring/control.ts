@@ -141,8 +141,8 @@ export class Control {
     const obstacles = [
       isStopping && 'is stopping',
       recovery?.state === 'checking' &&
-        'may not vote yet, because it is checking whether its folder is an old copy',
-      recovery !== undefined && 'may not vote yet, because its folder is an old copy',
+        'may not vote yet, because it is checking whether its data directory is an old copy',
+      recovery !== undefined && 'may not vote yet, because its data directory is an old copy',
       snapshot.receiving !== undefined && 'is receiving a snapshot',
       snapshot.isLoading && 'is loading a snapshot',
     ];

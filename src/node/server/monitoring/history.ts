@@ -111,7 +111,7 @@ export class History {
         read.index(read.peek(message.m, 'term') ?? read.peek(message.m, 'bal')) ?? this.view.term;
       this.clue = {
         cause: 'handover',
-        reason: `${from} handed over to ${to}`,
+        reason: `${from} transferred leadership to ${to}`,
         successor: to,
         term,
         until: this.world.now() + this.election,

@@ -261,7 +261,7 @@ export class Monitor {
       return this.enter(subject, { level: 'info', event: 'clock-right', member, reason }, true);
     }
     const difference = `${Math.abs(secondsAhead)} s ${secondsAhead > 0 ? 'ahead of' : 'behind'}`;
-    const reason = `the clock of ${member} is ${difference} the cluster's date: check the clocks of the members`;
+    const reason = `the clock of ${member} is ${difference} the cluster's date: check the clocks of the servers`;
     this.enter(subject, { level: 'error', event: 'clock-wrong', member, secondsAhead, reason });
   }
 
@@ -292,7 +292,7 @@ export class Monitor {
         blockedBy === undefined
           ? ''
           : `. No voter that can win has the list of voters that ${blockedBy} has: if no leader is elected, stop ${blockedBy} and recover without it`;
-      const reason = `the folder is an old copy, because it lacks writes that ${noticedBy} remembers; this server ${next}${advice}`;
+      const reason = `the data directory is an old copy, because it lacks writes that ${noticedBy} remembers; this server ${next}${advice}`;
       this.enter(
         subject,
         { level: 'error', event: 'rollback', group, state, waitingFor, noticedBy, reason },

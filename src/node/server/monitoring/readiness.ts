@@ -24,7 +24,8 @@ interface Finding {
 
 function whyNoLeader({ recovery }: GroupStatus): string {
   if (recovery === undefined || recovery.waitingFor.length === 0) return 'no leader is known';
-  const why = recovery.state === 'checking' ? 'it has just started' : 'its folder is an old copy';
+  const why =
+    recovery.state === 'checking' ? 'it has just started' : 'its data directory is an old copy';
   return `this server waits for ${recovery.waitingFor.join(', ')}, because ${why}`;
 }
 

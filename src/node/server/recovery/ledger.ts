@@ -62,7 +62,7 @@ function field<T>(
 ): T {
   const text = records.find(([key]) => key.index === index)?.[1];
   const value = text === undefined ? otherwise : reader(read.peek(parsed(text), name));
-  if (value === undefined) throw new Error("the record of the folder's history is damaged");
+  if (value === undefined) throw new Error("the record of the data directory's history is damaged");
   return value;
 }
 

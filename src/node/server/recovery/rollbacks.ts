@@ -247,7 +247,7 @@ export class Rollbacks {
       group.loop.view.role === 'leader' && hasOnlyVoter(group, this.p.settings.self);
     if (opinion === 'diverged' || (opinion === 'old' && this.p.groups.some(leadsAlone)))
       throw new DivergedError(
-        `it has led as the only voter, although ${from} knows that its folder is an old copy`,
+        `it has led as the only voter, although ${from} knows that its data directory is an old copy`,
       );
 
     const hasNoticed = this.isOld || this.ledger.durable.own.noticedBy !== undefined;
@@ -282,11 +282,11 @@ export class Rollbacks {
         this.p.groups.every((group) => hasOnlyVoter(group, from))
       )
         throw new DivergedError(
-          `the only voter, ${from}, was started from an old copy of its data folder`,
+          `the only voter, ${from}, was started from an old copy of its data directory`,
         );
       if (finding === 'diverged')
         throw new DivergedError(
-          `${from} was started from an old copy of its data folder, and has committed new entries since`,
+          `${from} was started from an old copy of its data directory, and has committed new entries since`,
         );
       // No other voter shares its new entries, so one old folder does not stop all intact servers.
       if (finding === 'alone') return 'diverged';

@@ -127,7 +127,7 @@ export async function salvage<V, O, R>(
   const identity = readIdentity(folder);
   const protocol = protocolName(identity?.agreed.protocol ?? '');
   if (identity === undefined || protocol === undefined)
-    throw new StoreError(`${folder} is not the data folder of a member`);
+    throw new StoreError(`${folder} is not the data directory of a server`);
   const { name: self, agreed } = identity;
   const store = await openDataFolder(folder, { name: self, asked: {}, defaults: {} });
   try {

@@ -279,7 +279,7 @@ export class Faults<P extends Process> {
     const mend = (): void => {
       if (!hasRestarted()) machines.crash(victim);
     };
-    this.say(`the folder of ${victim} is moved away`);
+    this.say(`the data directory of ${victim} is moved away`);
     machines.loseFolder(victim);
     this.onEpisode('lost-folder', hasRestarted);
     this.mends.push(mend);

@@ -151,7 +151,7 @@ export class Versions<V, O> {
     if (world.now() < this.refusesFrom || lacking.length === 0) return 'wait';
     const who = `${lacking.join(', ')} ${lacking.length === 1 ? 'is' : 'are'} not known to support`;
     return {
-      refusal: `it was not executed: it needs log format ${format}, which ${who}; upgrade every member, or remove those that are gone`,
+      refusal: `it was not executed: it needs log format ${format}, which ${who}; upgrade every server, or remove those that are gone`,
     };
   }
 

@@ -78,23 +78,23 @@ function ofGroups(groups: readonly GroupStatus[]): readonly string[] {
     family(
       'lockstep_group_role',
       'gauge',
-      'The role of this node in the group: 1 for its current role.',
+      'The role of this server in the group: 1 for its current role.',
       roles,
     ),
     family(
       'lockstep_group_sync_source',
       'gauge',
-      'In pull-based Raft, the member from which this node pulls entries.',
+      'In pull-based Raft, the server from which this server pulls entries.',
       sources,
     ),
-    each('has_leader', 'gauge', 'Whether this node knows who leads the group.', (g) =>
+    each('has_leader', 'gauge', 'Whether this server knows who leads the group.', (g) =>
       g.leader === undefined ? 0 : 1,
     ),
-    each('term', 'gauge', 'The term or ballot of this node.', (g) => g.term),
+    each('term', 'gauge', 'The term or ballot of this server.', (g) => g.term),
     each(
       'commit_index',
       'gauge',
-      'The index up to which this node knows the log to be committed.',
+      'The index up to which this server knows the log to be committed.',
       (g) => g.commit,
     ),
     each(
@@ -106,13 +106,13 @@ function ofGroups(groups: readonly GroupStatus[]): readonly string[] {
     each(
       'last_index',
       'gauge',
-      'The index of the last entry in the log of this node.',
+      'The index of the last entry in the log of this server.',
       (g) => g.last,
     ),
     each(
       'log_entries',
       'gauge',
-      'Entries (batches of commands) in the log of this node.',
+      'Entries (batches of commands) in the log of this server.',
       (g) => g.last - g.first + 1,
     ),
     each('commands_total', 'counter', 'Commands applied to the state machine.', (g) => g.commands),
@@ -125,7 +125,7 @@ export function metricsOf(status: Status, latencies: Latencies | undefined): str
   const { self, protocol, groups, turns, writes, sent, received, dropped } = status;
   const { user, system } = process.cpuUsage();
   const all = [
-    family('lockstep_node_info', 'gauge', 'The name of this node and its protocol.', [
+    family('lockstep_node_info', 'gauge', 'The name of this server and its protocol.', [
       [{ node: self, protocol }, 1],
     ]),
     ...ofGroups(groups),
@@ -141,18 +141,18 @@ export function metricsOf(status: Status, latencies: Latencies | undefined): str
       'Writes to the disk, each synchronous.',
       writes,
     ),
-    single('lockstep_messages_sent_total', 'counter', 'Messages sent to other nodes.', sent),
+    single('lockstep_messages_sent_total', 'counter', 'Messages sent to other servers.', sent),
     single(
       'lockstep_messages_received_total',
       'counter',
-      'Messages received from other nodes.',
+      'Messages received from other servers.',
       received,
     ),
     single('lockstep_messages_dropped_total', 'counter', 'Invalid messages.', dropped),
     latencies &&
       histogram(
         'lockstep_operation_seconds',
-        'Duration of client operations at this node.',
+        'Duration of client operations at this server.',
         latencies,
       ),
     single(
@@ -196,26 +196,26 @@ function ofLeadersAndLag({ groups }: NodeOverview): readonly string[] {
       groups,
       'leader_changes_total',
       'counter',
-      'Leaders that this node has seen.',
+      'Leaders that this server has seen.',
       (g) => g.leaderChanges,
     ),
     perGroup(
       groups,
       'rolled_back',
       'gauge',
-      'Whether this node may not vote, because its folder is an old copy.',
+      'Whether this server may not vote, because its data directory is an old copy.',
       ({ recovery }) => Number(recovery !== undefined && recovery.state !== 'checking'),
     ),
     family(
       'lockstep_member_lag_entries',
       'gauge',
-      'Committed entries that the member has not applied.',
+      'Committed entries that the server has not applied.',
       lag('entries'),
     ),
     family(
       'lockstep_member_lag_seconds',
       'gauge',
-      'The age of the oldest committed entry that the member has not applied.',
+      'The age of the oldest committed entry that the server has not applied.',
       lag('seconds'),
     ),
   ];
@@ -229,15 +229,15 @@ function ofSnapshots({ groups }: NodeOverview): readonly string[] {
   return [
     each('index', 'The index of the last entry in the snapshot.', (s) => s.index),
     each('bytes', 'The size of the snapshot on the disk.', (s) => s.bytes),
-    each('loading', 'Whether this node is loading a snapshot.', (s) => Number(s.isLoading)),
+    each('loading', 'Whether this server is loading a snapshot.', (s) => Number(s.isLoading)),
     each(
       'incoming_bytes',
-      'The size of the snapshot that this node is receiving, or 0.',
+      'The size of the snapshot that this server is receiving, or 0.',
       (s) => s.receiving?.total ?? 0,
     ),
     each(
       'received_bytes',
-      'The part of the incoming snapshot that this node has.',
+      'The part of the incoming snapshot that this server has.',
       (s) => s.receiving?.bytes ?? 0,
     ),
   ];
@@ -267,23 +267,31 @@ function ofResources({
     family(
       'lockstep_peer_connected',
       'gauge',
-      'Whether this node is connected to another member.',
+      'Whether this server is connected to another server.',
       connections,
     ),
     family(
       'lockstep_member_clock_ahead_seconds',
       'gauge',
-      "How far the member's clock is ahead of the cluster's date, or 0 if they agree.",
+      "How far the server's clock is ahead of the cluster's date, or 0 if they agree.",
       clocks.map(({ server, secondsAhead }): Sample => [{ member: server }, secondsAhead]),
     ),
-    perGroup(groups, 'keys', 'gauge', 'Keys in the state of this node.', (g) => g.keys),
-    gauge('folder_bytes', 'The size of the data folder.', bytes?.folder),
+    perGroup(groups, 'keys', 'gauge', 'Keys in the state of this server.', (g) => g.keys),
+    gauge('folder_bytes', 'The size of the data directory.', bytes?.folder),
     gauge('log_bytes', 'The size of the log files, including preallocated space.', bytes?.log),
-    gauge('disk_free_bytes', 'Free space on the file system of the data folder.', bytes?.diskFree),
-    gauge('disk_size_bytes', 'The size of the file system of the data folder.', bytes?.diskTotal),
+    gauge(
+      'disk_free_bytes',
+      'Free space on the file system of the data directory.',
+      bytes?.diskFree,
+    ),
+    gauge(
+      'disk_size_bytes',
+      'The size of the file system of the data directory.',
+      bytes?.diskTotal,
+    ),
     gauge(
       'disk_nearly_full',
-      'Whether the free space is below the reserve that this node needs.',
+      'Whether the free space is below the reserve that this server needs.',
       Number(disk.isNearlyFull),
     ),
     gauge('disk_slow', 'Whether a recent write to the log was slow.', Number(disk.isSlow)),

@@ -53,7 +53,7 @@ export function checkOrigin({ headers }: IncomingMessage, listensOn: string): vo
     throw new HttpError(
       403,
       'forbidden-host',
-      `a request for ${JSON.stringify(host)}: use the address of this node`,
+      `a request for ${JSON.stringify(host)}: use the address of this server`,
     );
   const { origin } = headers;
   if (origin !== undefined && origin !== `http://${host}`)

@@ -152,7 +152,7 @@ const config = parted('config', [
     [
       2,
       Number.POSITIVE_INFINITY,
-      () => refuse('only CONFIG GET is there: a node is configured where it is started'),
+      () => refuse('only CONFIG GET is there: a server is configured where it is started'),
     ],
   ],
 ]);

@@ -65,7 +65,7 @@ it.each([
       steps: 1000,
       say: (text) => said.push(text),
     });
-    expect(said).toContainEqual(expect.stringContaining('is asked to hand over'));
+    expect(said).toContainEqual(expect.stringContaining('is asked to transfer leadership'));
     expect([faults.has('re-elect'), pairs.has('raft + re-elect')]).toEqual([isCounted, isCounted]);
   },
 );

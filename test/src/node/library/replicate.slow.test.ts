@@ -215,9 +215,7 @@ it('a recreated cluster logs a warning and keeps working when a member of the ol
   await start('d', { members });
   // Each member warns again when d reconnects, so a poll could miss any exact number of warnings.
   for (const name of 'ab')
-    await expect
-      .poll(() => warnings.join())
-      .toContain(`another cluster than the folder of ${name}`);
+    await expect.poll(() => warnings.join()).toContain(`another cluster than that of ${name}`);
   expect(await fresh.submit('y')).toBe(1);
 });
 

@@ -168,7 +168,7 @@ it('restore() loads an exported snapshot into an empty folder and migrates its s
     writeFileSync(copy, damaged);
     await expect(restore(copy, fresh)).rejects.toThrow('truncated or damaged');
   }
-  await expect(restore(scratch, fresh)).rejects.toThrow('not the data folder');
+  await expect(restore(scratch, fresh)).rejects.toThrow('not the data directory');
   await expect(restore(file, { ...fresh, cluster: 'old' })).rejects.toThrow(
     'set cluster to a new name',
   );

@@ -33,10 +33,10 @@ describe('a server whose state is broken', () => {
   };
 
   it.each<[string, (view: View) => View]>([
-    ['the term of a replica has gone back', (view) => ({ ...view, term: view.term - 1 })],
+    ['the term of a server has gone back', (view) => ({ ...view, term: view.term - 1 })],
     ['fewer entries are committed than before', (view) => ({ ...view, commit: 1 })],
     [
-      'an entry is committed that the replica does not have',
+      'an entry is committed that the server does not have',
       (view) => ({ ...view, commit: view.last + 1 }),
     ],
     ['the log lacks entries that were not applied', (view) => ({ ...view, first: view.last + 1 })],

@@ -68,7 +68,12 @@ describe.each(PROTOCOLS)('the log of servers with %s', (protocol) => {
     m.server(old).change(0, { type: 'TransferLeadership', j: next }, () => {});
     const lines = await m.log(next, /leader/);
     expect(lines).toMatchObject([
-      { event: 'leader', leader: next, cause: 'handover', reason: `${old} handed over to ${next}` },
+      {
+        event: 'leader',
+        leader: next,
+        cause: 'handover',
+        reason: `${old} transferred leadership to ${next}`,
+      },
     ]);
     expect(await m.log(third, /leader/, 0)).toEqual(lines);
     expect(await m.log(old, /leader/, 0)).toMatchObject([{ leader: next, cause: 'handover' }]);

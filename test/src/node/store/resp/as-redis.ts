@@ -238,7 +238,7 @@ export const INTENDED: readonly (readonly [line: string, reason: string])[] = [
   ['client help', 'a node has other subcommands'],
   ['xgroup help; xinfo help', 'a node names the subcommands alone'],
   ['config get appendonly', 'a node has written what it has answered'],
-  ['config set save 1', 'a node is configured where it is started'],
+  ['config set save 1', 'a server is configured where it is started'],
   ['command', 'a node has other commands'],
   ['command count', 'a node has other commands'],
   [
