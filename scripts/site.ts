@@ -42,7 +42,7 @@ function run(program: string, ...argv: readonly string[]): void {
 
 /**
  * Installs the site's tools if they are missing or outdated. They are not installed with the
- * package (docs/adr/0018).
+ * package (docs/design/build.md).
  */
 function install(): void {
   const changed = (path: string): number =>

@@ -294,7 +294,7 @@ export interface Answer extends Pick<CheckResult, 'verdict' | 'property' | 'mess
   readonly cached?: true;
   /**
    * The exit code of the engine itself, which may differ from ours for the same verdict
-   * (docs/adr/0005).
+   * (docs/design/checker.md).
    */
   readonly exit?: number;
 }

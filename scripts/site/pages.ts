@@ -152,7 +152,7 @@ const reference = (...names: readonly string[]): readonly (readonly [string])[] 
 
 /**
  * Documents by their path in the repository, with a shorter title where the heading is long. The
- * other pages are reached through links, such as the decisions from CONTRIBUTING.md.
+ * other pages are reached through links, such as the models from a specification's page.
  */
 const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?: string])[]>> = {
   Start: [['README.md', 'Overview'], ['docs/tutorial.md'], ['docs/results.md']],
@@ -185,6 +185,14 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ...reference('logs', 'trace-logs', 'mutation', 'adapters', 'raft-kit', 'explorer'),
     ...reference('simulation', 'glossary', 'benchmarks'),
     ['docs/upgrading.md'],
+  ],
+  Design: [
+    ['docs/architecture.md'],
+    ['docs/design/checker.md', 'The checker'],
+    ['docs/design/runner.md', 'The runner'],
+    ['docs/design/raft-kit.md', 'The Raft kit'],
+    ['docs/design/server.md', 'The server'],
+    ['docs/design/build.md', 'The build and CI'],
   ],
   'The project': [['CHANGELOG.md'], ['CONTRIBUTING.md'], ['SECURITY.md']],
 };

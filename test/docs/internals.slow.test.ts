@@ -20,7 +20,7 @@ function captures(text: string, pattern: RegExp): readonly string[] {
 }
 
 describe('the page on the internals of the checker', () => {
-  const page = read('docs/checker-internals.md');
+  const page = read('docs/design/checker.md');
 
   function counters(): Model {
     const [spec = '', config = ''] = captures(page, /<!-- file: \S+ -->\n```\w+\n(.*?)```/gs);

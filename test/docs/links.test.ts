@@ -32,7 +32,7 @@ describe('links in the documents', () => {
       expect.arrayContaining([
         'README.md',
         'CHANGELOG.md',
-        'docs/adr/README.md',
+        'docs/design/checker.md',
         'docs/reference/cli.md',
         'spec/raft/README.md',
       ]),

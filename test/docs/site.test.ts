@@ -29,7 +29,7 @@ describe('the contents', () => {
 
 describe('siteLink', () => {
   it.each([
-    ['README.md', 'docs/adr/README.md', '/adr/index.md'],
+    ['README.md', 'docs/design/checker.md', '/design/checker.md'],
     [
       'docs/questions.md',
       '../spec/paxos/README.md#duelling-proposers',

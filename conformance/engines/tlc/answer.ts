@@ -279,7 +279,7 @@ interface Violation {
 
 /**
  * TLC exits with 13 for every PROPERTY. We report a violation that a single step shows as a safety
- * violation (docs/adr/0005).
+ * violation (docs/design/checker.md).
  */
 const VIOLATIONS: ReadonlyMap<number, Violation> = new Map<number, Violation>([
   [

@@ -7,7 +7,7 @@
  * - A bound is a size, a sample or a budget. The check passes, and states it.
  *
  * A fact only describes the run. Its labels are fixed, so that a caveat cannot be written as one.
- * See docs/adr/0069-a-pass-needs-no-reading.md.
+ * See docs/design/runner.md.
  */
 import type { EXIT } from '../../support/index.ts';
 import { type Acceptance, type GapKind, isAccepted } from './gaps.ts';

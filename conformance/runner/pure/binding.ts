@@ -1,7 +1,7 @@
 /**
  * `pureBinding`, which binds reducers in plain JavaScript values. It is a front end to the runner
  * of `anyBinding`, with sides that infer the specification's steps.
- * See docs/adr/0070-steps-are-inferred.md.
+ * See docs/design/runner.md.
  */
 import type { Program } from '../../checker/index.ts';
 import { type AnyBinding, anyBinding } from '../compare/binding.ts';

@@ -1,7 +1,7 @@
 /**
  * Explains ordinary logs with an unchanged specification. The full search decides everything, but
  * may have too many candidates. Two cheaper searches each decide in one direction: a beam search
- * can only accept, and a search of each server apart can only reject. docs/adr/0017 has the
+ * can only accept, and a search of each server apart can only reject. docs/design/runner.md has the
  * argument.
  */
 import { grouped } from '../../support/index.ts';

@@ -2,7 +2,7 @@
  * Searches for a behaviour of the specification that explains the logs of all processes in a group.
  * Each log is ordered, and the only order between logs is that a message is sent before it is
  * received. An action touches only its own process's variables and the messages, so every
- * interleaving with this order allows the same steps. docs/adr/0017 has the argument.
+ * interleaving with this order allows the same steps. docs/design/runner.md has the argument.
  *
  * The search therefore never goes back. Each process takes its turns until one receives a message
  * that nobody has sent yet, and then the next process goes on. If all of them wait, some turn needs

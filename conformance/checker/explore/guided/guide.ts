@@ -1,5 +1,5 @@
 /**
- * Plans behaviours that lead to rare situations (docs/adr/0045-guided-behaviours.md). The guide
+ * Plans behaviours that lead to rare situations (docs/design/checker.md). The guide
  * keeps a short path to each fact that it has seen, and makes excursions from the rarest ones. It
  * gives no verdict. The walker follows the planned route, and checks it like any other behaviour.
  */

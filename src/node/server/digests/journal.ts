@@ -6,7 +6,7 @@ import { agree, KINDS, type Kind, type Sample, sampleOf, Track } from './track.t
 
 /**
  * Takes a server's digests, stores them, and compares them when a restart executes the same
- * commands again (docs/adr/0042-digests-versions-and-restores.md).
+ * commands again (docs/design/server.md).
  *
  * Every outcome gets a digest. Digests of the state are rationed, because their cost grows with the
  * state.

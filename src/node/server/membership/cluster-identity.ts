@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { read } from '../../../core/index.ts';
 import { createdAt, isRestored } from '../disk/identity.ts';
 
-/** Decides whether two servers belong to the same cluster (docs/adr/0043-cluster-identity.md). */
+/** Decides whether two servers belong to the same cluster (docs/design/server.md). */
 
 /** One server's knowledge of its cluster. */
 export interface Roster {

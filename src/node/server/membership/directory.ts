@@ -27,7 +27,7 @@ import {
  * no message from another cluster is handled (see `isSameCluster`).
  *
  * An open directory also accepts members that were not listed at the start. A server has stored a
- * member's address before it learns of that member (docs/adr/0030-the-library.md).
+ * member's address before it learns of that member (docs/design/server.md).
  */
 
 /** The components to notify of changes. */

@@ -3,7 +3,7 @@ import { parsed } from '../../../core/json.ts';
 
 /**
  * A large snapshot lives in immutable files, called chunks. The protocol holds only a manifest that
- * names them (docs/adr/0038-snapshots-are-files.md). Positions count the commands that the state
+ * names them (docs/design/server.md). Positions count the commands that the state
  * machine has applied, so they mean the same on every server.
  */
 

@@ -77,7 +77,7 @@ interface OnDisk {
 }
 
 /**
- * Takes, sends and loads the snapshots of one group (docs/adr/0038-snapshots-are-files.md).
+ * Takes, sends and loads the snapshots of one group (docs/design/server.md).
  * A snapshot is a manifest of chunks on the disk, as spec/storage/ServerSnapshots.tla specifies. A
  * whole snapshot (see snapshot-format.ts) is still loaded, and then replaced with chunks.
  */

@@ -2,7 +2,7 @@ import type { World } from '../world/world.ts';
 import type { Dates } from './dates.ts';
 
 /**
- * The date of a group, as one server sees it (docs/adr/0024-time-is-in-the-log.md). It is the
+ * The date of a group, as one server sees it (docs/design/server.md). It is the
  * server's own date as long as a majority of the voters agrees with that. Otherwise it is the
  * latest date that a majority's clocks have reached, or the monotonic clock continues the last
  * agreed date.

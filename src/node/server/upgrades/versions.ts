@@ -10,7 +10,7 @@ import { Census, type CensusGroup } from './census.ts';
 
 /**
  * Keeps servers of different versions from getting commands that they cannot execute
- * (docs/adr/0029-log-formats.md).
+ * (docs/design/server.md).
  *
  * - Every message announces the newest log format that its sender supports, and the newest one that
  *   the sender has enabled.

@@ -1,6 +1,7 @@
 /**
- * Checks the premise of ADR 0017: actions read `msgs` only with \E, never test for an absent
- * message, and only add messages. More messages therefore never disable a step.
+ * Checks the premise of trace validation (docs/design/runner.md): actions read `msgs` only with
+ * \E, never test for an absent message, and only add messages. More messages therefore never
+ * disable a step.
  */
 import { describe, expect, it } from 'vitest';
 import { type Expr, forEachChild, type OpSym } from '../../../../conformance/checker/index.ts';
