@@ -1,14 +1,15 @@
 /**
  * The README's demonstration, run as printed in a copy of the sources: start, delete a guard,
- * compare, and open the difference in a browser.
+ * review, compare, and open the difference in a browser.
  */
 
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, readFileSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
 import { afterAll, expect, test } from 'vitest';
+import { pageCommands } from '../../scripts/site/commands.ts';
 import { Folder } from '../conformance/cli/support.ts';
 import { Terminal } from '../conformance/cli/terminal.ts';
 import { realChromium } from '../conformance/engines/real.ts';
@@ -44,6 +45,7 @@ function copySources(): void {
     'package.json',
     'package-lock.json',
     'tsconfig.json',
+    '.gitignore',
   ])
     cpSync(join(root, path), join(clone.path, path), { recursive: true });
   symlinkSync(join(root, 'node_modules'), join(clone.path, 'node_modules'));
@@ -52,12 +54,15 @@ function copySources(): void {
     clone.write({ [opener]: '#!/bin/sh\n' });
     chmodSync(join(clone.path, opener), 0o755);
   }
+  const identity = ['-c', 'user.name=test', '-c', 'user.email=test@example.org'];
+  for (const words of [['init'], ['add', '.'], ['commit', '-m', 'sources']])
+    execFileSync('git', [...identity, ...words], { cwd: clone.path, stdio: 'ignore' });
 }
 
 test("following the README's demo, which deletes a guard from Raft's code, shows the forbidden step in the browser", async (ctx) => {
   copySources();
-  const compare = () =>
-    spawnSync(inReadme(/^(npm run lockstep -- conform .*)$/m), {
+  const run = (command: string) =>
+    spawnSync(inReadme(new RegExp(`^(npm run lockstep -- ${command} .*)$`, 'm')), {
       shell: true,
       cwd: clone.path,
       env,
@@ -67,6 +72,13 @@ test("following the README's demo, which deletes a guard from Raft's code, shows
   expectExcerpt(start().stdout, inReadme(/```text\n(.*?)```/s), 30);
   const file = inReadme(/Delete the last guard from `(.*?)`/);
   clone.write({ [file]: clone.read(file).replace(`  ${inReadme(/^(if .*)\n```/m)}\n`, '') });
+  const reviewed = run('review');
+  expectExcerpt(
+    reviewed.stdout,
+    inReadme(/^npm run lockstep -- review .*?```text\n(.*?)```/ms),
+    50,
+  );
+  expect(reviewed.status).toBe(20);
   // The catalogue has a mutant that deletes this guard, and the page must say that it no longer
   // fits.
   const paxos = 'src/paxos/actions.ts';
@@ -77,8 +89,12 @@ test("following the README's demo, which deletes a guard from Raft's code, shows
     status: 20,
     stdout: expect.stringMatching(/DIVERGENT.*FAILED/s),
   });
-  const compared = compare();
-  expectExcerpt(compared.stdout, inReadme(/Delete the last guard.*?```text\n(.*?)```/s), 50);
+  const compared = run('conform');
+  expectExcerpt(
+    compared.stdout,
+    inReadme(/^npm run lockstep -- conform .*?```text\n(.*?)```/ms),
+    50,
+  );
   const see = inReadme(/^See it: (.*)$/m);
   expect(compared.stdout).toContain(`\nSee it: ${see}\n`);
   expect(compared.status).toBe(20);
@@ -111,4 +127,16 @@ test("following the README's demo, which deletes a guard from Raft's code, shows
   // The commands on the page must work in a clone too.
   await page.goto(new URL('/#file/subject.json', address).href);
   await shown().toContain('"npm run lockstep -- explore SPEC.tla"');
+});
+
+test("the README's reducer passes, and fails after the change that the README suggests", async (ctx) => {
+  const { files } = pageCommands(readme);
+  const [passing, failing] = [new Folder(), new Folder()];
+  for (const folder of [passing, failing]) {
+    ctx.onTestFinished(() => folder.remove());
+    folder.write(files);
+  }
+  failing.write({ 'seats.mjs': failing.read('seats.mjs').replace('>=', '>') });
+  expect(await passing.run(['conform', './seats.mjs'])).toMatchObject({ code: 0 });
+  expect(await failing.run(['conform', './seats.mjs'])).toMatchObject({ code: 20 });
 });

@@ -1,5 +1,5 @@
 /**
- * Follows the README and the guides in the project that `init --example pool` writes. Each quoted
+ * Follows the guides in the project that `init --example pool` writes. Each quoted
  * file must be part of that project's file, and each quoted output part of the real one.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -42,11 +42,9 @@ function expectExcerpt(output: string, excerpt: string): void {
   }
 }
 
-it('the README, the tutorial and the guides to the main uses share the example', () => {
+it('the tutorial and the guides to the main uses share the example', () => {
   const guides = ['tutorial', 'ci', 'replay', 'review', 'typescript'];
-  expect(pages).toEqual(
-    expect.arrayContaining(['README.md', ...guides.map((x) => `docs/${x}.md`)]),
-  );
+  expect(pages).toEqual(expect.arrayContaining(guides.map((x) => `docs/${x}.md`)));
 });
 
 it.for(pages)('%s quotes real files and real outputs', async (path, ctx) => {
