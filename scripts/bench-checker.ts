@@ -1,9 +1,12 @@
 /**
- * Times the model checker against TLC, as whole processes. docs/reference/benchmarks.md lists the
- * options and the method, and `--write` writes its tables. With `--adapters`, it measures `conform`
- * with a child process instead. With `--conform-beside`, it times `conform` against another clone.
- * With `--fast-check`, it times Lockstep against fast-check's model tests. With `--kit`, it times
- * the Raft kit, and with `--kit-beside` that of another clone too.
+ * Times the model checker against TLC, as whole processes. docs/reference/benchmarks.md describes
+ * the method, and `--write` writes its tables. `--rounds N` sets the number of rounds, and
+ * `--json FILE` lets a run resume. `--peer 'COMMAND {spec} {config}'` adds another checker.
+ *
+ * With `--adapters`, it measures `conform` with a child process instead. With `--conform-beside`,
+ * it times `conform` against another clone. With `--fast-check`, it times Lockstep against
+ * fast-check's model tests. With `--kit`, it times the Raft kit, and with `--kit-beside` that of
+ * another clone too.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,8 @@
 /**
  * `npm run bench product` times each command and test assertion on a user's project, at two sizes.
- * docs/reference/benchmarks.md has the options and the method, and `--write` writes its table.
+ * docs/reference/benchmarks.md describes the method, and `--write` writes its table. Words select
+ * the rows whose names contain them, and `--clone FOLDER` times another built clone. It needs git
+ * and Python.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

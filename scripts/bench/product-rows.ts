@@ -29,7 +29,7 @@ export const ROWS: readonly Row[] = [
   ['conform, reducer', MEDIUM, 'conform reducer.ts'],
   ['conform, pure nodes', input.agents, 'conform nodes.ts'],
   ['conform, property-based test', MEDIUM, 'conform wide.ts'],
-  ['conform, live', MEDIUM, 'conform live.ts'],
+  ['conform, stateful', MEDIUM, 'conform live.ts'],
   ['conform, async', SMALL, 'conform async.ts'],
   ['conform, Python', input.withAdapter(MEDIUM), 'conform adapter.json'],
   [
@@ -48,7 +48,7 @@ export const ROWS: readonly Row[] = [
   ['review, harmless edit', input.withHarmlessEdit(MEDIUM), 'review HEAD --binding reducer.ts'],
 
   ['replay, reducer', input.steps(500), 'replay reducer.ts traces'],
-  ['replay, live', input.steps(100), 'replay live.ts traces'],
+  ['replay, stateful', input.steps(100), 'replay live.ts traces'],
   ['replay, async', input.steps(20), 'replay async.ts traces'],
   ['replay, Python', input.withAdapter(input.steps(50)), 'replay adapter.json traces'],
   ['replay, trace binding', input.steps(500), 'replay recorded.ts traces'],
@@ -64,7 +64,7 @@ export const ROWS: readonly Row[] = [
   ['mutate, specification', MEDIUM, 'mutate Warehouse.tla', 22],
   ['mutate, reducer', MEDIUM, 'mutate reducer.ts --files warehouse.ts'],
   ['mutate, many modules', input.files, 'mutate reducer.ts --files warehouse.ts'],
-  ['mutate, live', SMALL, 'mutate live.ts --files warehouse.ts'],
+  ['mutate, stateful', SMALL, 'mutate live.ts --files warehouse.ts'],
   [
     'simulate',
     input.option('events', 1000),
@@ -72,9 +72,9 @@ export const ROWS: readonly Row[] = [
   ],
 
   ['expectLockstep, reducer', MEDIUM, 'assert expectLockstep reducer.ts'],
-  ['expectLockstep, live', MEDIUM, 'assert expectLockstep live.ts'],
+  ['expectLockstep, stateful', MEDIUM, 'assert expectLockstep live.ts'],
   ['expectReplay', input.steps(500), 'assert expectReplay reducer.ts'],
   ['expectRefusal', input.overfull, 'assert expectRefusal reducer.ts'],
   ['replayTests, reducer', input.traces(30), 'assert replayTests reducer.ts'],
-  ['replayTests, live', input.traces(5), 'assert replayTests live.ts'],
+  ['replayTests, stateful', input.traces(5), 'assert replayTests live.ts'],
 ];
