@@ -15,12 +15,12 @@ it('definitions, modules, instances and overrides do not change the answer of a 
 });
 
 it('the manual lists every difference that the generated projects tolerate', () => {
-  const manual = readFileSync(
-    new URL('../../../../docs/reference/model-checker.md', import.meta.url),
-    'utf8',
-  ).replace(/\s+/g, ' ');
-  const section = (title: string): string =>
-    manual.slice(manual.indexOf(`## ${title}`)).split(' ## ')[0] ?? '';
-  for (const one of OF_LOCKSTEP) expect(section('What is refused')).toContain(one.manual);
-  for (const one of OF_TLC) expect(section('Differences from TLC')).toContain(one.manual);
+  const section = (page: string, title: string): string => {
+    const text = readFileSync(new URL(`../../../../docs/${page}`, import.meta.url), 'utf8');
+    return text.replace(/\s+/g, ' ').split(` ## ${title} `)[1]?.split(' ## ')[0] ?? '';
+  };
+  const refused = section('reference/model-checker.md', 'What is refused');
+  const differences = section('design/checker.md', 'Differences from TLC');
+  for (const one of OF_LOCKSTEP) expect(refused).toContain(one.manual);
+  for (const one of OF_TLC) expect(differences).toContain(one.manual);
 });
