@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { AnyBinding } from '../../../conformance/runner/compare/binding.ts';
 import { expectLockstep } from '../../../conformance/workflows/vitest/index.ts';
-import { blocksOf } from '../../../scripts/site/commands.ts';
+import { blocksOf, pageCommands } from '../../../scripts/site/commands.ts';
 import { compiled } from './compile.ts';
 import { Folder } from './support.ts';
 
@@ -23,11 +23,11 @@ function pageOf(name: string) {
   return { text, block };
 }
 
-const runners = pageOf('reference/test-runners.md');
+const tutorial = pageCommands(pageOf('tutorial.md').text).files;
 const live = pageOf('reference/bindings.md');
 const races = pageOf('races.md');
 const pure = pageOf('reference/pure-bindings.md');
-const wide = { ...pure, text: pure.text.slice(pure.text.indexOf('## Wide models')) };
+const wide = { ...pure, text: pure.text.slice(pure.text.indexOf('## Property-based tests')) };
 
 type Edit = readonly [file: string, from: string | RegExp, to: string];
 
@@ -37,15 +37,13 @@ afterAll(() => {
 });
 
 /** Writes the lock project from a page's code blocks, and applies the edits. */
-function project({ block }: typeof live, ...edits: readonly Edit[]): Folder {
+function project(page: typeof live, ...edits: readonly Edit[]): Folder {
   const folder = new Folder();
   folders.push(folder);
   folder.write({
-    'FairLock.tla': live.block('---- MODULE FairLock ----'),
-    'FairLock.cfg': live.block('\\* FairLock.cfg'),
-    'lock.ts': block('// lock.ts'),
-    'binding.ts': block('// binding.ts'),
-    'lock.test.ts': runners.block('// lock.test.ts'),
+    ...tutorial,
+    ...(page === live && { 'lock.ts': live.block('// lock.ts') }),
+    'binding.ts': page.block('// binding.ts'),
     'package.json': '{ "type": "module" }',
   });
   for (const [file, from, to] of edits) {
@@ -102,7 +100,7 @@ test.each<[string, string | RegExp, string, RegExp]>([
 test("the manual's async bindings compile, including the snippet about calls that wait", () => {
   const folder = project(live);
   folder.write({
-    'call.ts': live.block('// call.ts'),
+    'call.ts': races.block('// call.ts'),
     'bank.ts': races.block('// bank.ts'),
     'mutex.ts': `import { liveBinding } from 'lockstep-consensus/live';
 declare class Mutex { acquire(): Promise<() => void> }
@@ -166,14 +164,16 @@ test("checking the manual's buggy bank example prints the failure report that th
 
 test("the manual's call with a timeout passes on the virtual clock, and fails if the timeout is 1 ms longer", async () => {
   const folder = project(live);
-  const code = live.block('// call.ts');
+  const code = races.block('// call.ts');
   folder.write({
-    'Call.tla': live.block('---- MODULE Call ----'),
-    'Call.cfg': live.block('INIT Init NEXT Next \\* Call.cfg'),
+    'Call.tla': races.block('---- MODULE Call ----'),
+    'Call.cfg': races.block('INIT Init NEXT Next \\* Call.cfg'),
     'call.ts': code,
     'late.ts': code.replace('2000', '2001'),
   });
   await expect(compare(folder, 'guards', 'call.ts')).resolves.toMatchObject({ proved: false });
+  const { out } = await folder.run(['conform', './call.ts']);
+  expectShown(out, races.text.slice(races.text.indexOf('## Time')));
   await expect(compare(folder, 'actions', 'late.ts')).rejects.toThrow('takes Tick here');
 });
 
@@ -181,24 +181,24 @@ test("the manual's example lock, written as pure functions, conforms to its spec
   await expect(compare(project(pure))).resolves.toMatchObject({ states: 16 });
 });
 
-test('misspelled action and variable names in a binding produce the error report that the manual shows', async () => {
+test('misspelled action and variable names in a binding are reported with the right names', async () => {
   const folder = project(
     pure,
     ['binding.ts', 'waiting: (s)', 'waitng: (s)'],
     ['binding.ts', "name: 'Acquire'", "name: 'Aquire'"],
   );
-  expect((await failure(compare(folder))).trim()).toBe(
-    pure.block('The binding of lock does not fit its specification:').trim(),
-  );
+  const report = await failure(compare(folder));
+  expect(report).toContain('no variable waitng; did you mean waiting (FairLock.tla:4:19)?');
+  expect(report).toContain('no action Aquire; did you mean Acquire(c) (FairLock.tla:10:1)?');
 });
 
 test('a lock that ignores Acquire requests fails, whether or not the binding lists owed steps', async () => {
   const requeues: readonly Edit[] = [
     ['binding.ts', /^ {4}actions: \{\n.*?^ {4}\},\n/ms, pure.block('// binding.ts, in refinement')],
     ['binding.ts', "protocol: 'lock',", "protocol: 'lock', relation: 'refines',"],
-    ['lock.ts', /return (\{ holder: s.waiting.*\});/, 'return Acquire($1, c);'],
+    ['lock.ts', /return (\{ holder: s.waiting.*\});/, 'return acquire($1, c);'],
   ];
-  const ignores: Edit = ['lock.ts', '{ ...s, waiting: [...s.waiting, c] }', 'undefined'];
+  const ignores: Edit = ['lock.ts', '{ ...s, waiting: [...s.waiting, c] }', 's'];
   await expect(compare(project(pure, ...requeues), 'actions')).resolves.toMatchObject({
     states: 16,
   });
@@ -222,12 +222,9 @@ test("the manual's wide model finds a bug that the small model misses, and its g
   ];
   await expect(compare(project(pure, bug))).resolves.toMatchObject({ proved: true });
   const report = await failure(compare(project(pure, bug, model)));
+  expectShown(report, wide.text);
   const { claim } = await compare(project(pure, model, ...generator));
-  const shown = wide.text.match(/(?<=^```text\n).*?(?=\n```)/gms) ?? [];
-  expect(shown).toHaveLength(2);
-  expect(report).toContain(shown[0]);
-  // The page shows labelled rows, and `claim` has the same facts on one line.
-  for (const row of shown[1]?.split(/\n(?! )/) ?? [])
-    expect(claim).toContain(row.replace(/ +/, ': ').replace(/\s+/g, ' '));
+  expect(claim).toContain('1,000 generated states');
+  expect(claim).toContain('Sizes: sequences of 11 (waiting)');
   expect(compiled(project(pure, model, ...generator).path).complaints).toEqual([]);
 });

@@ -1,13 +1,22 @@
-/** Follows docs/reducers.md, and makes the mistakes that its types promise to catch. */
+/**
+ * Follows the tutorial's lock and docs/reducers.md, and makes the mistakes that the generated types
+ * promise to catch.
+ */
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import { blocksOf } from '../../../scripts/site/commands.ts';
+import { argumentsOf, blocksOf, EXAMPLE, pageCommands } from '../../../scripts/site/commands.ts';
+import { Project } from '../../docs/project.ts';
+import { LOCKSTEP } from '../../processes.ts';
 import { compiled } from './compile.ts';
 import { Folder } from './support.ts';
 
-function block(page: string, first: string): string {
-  const blocks = blocksOf(readFileSync(`docs/${page}`, 'utf8'));
-  return blocks.find(({ text }) => text.startsWith(`${first}\n`))?.text ?? expect.fail(first);
+const [tutorial = ''] = readFileSync('docs/tutorial.md', 'utf8').split(EXAMPLE);
+const reducers = readFileSync('docs/reducers.md', 'utf8');
+
+function block(first: string): string {
+  const found = blocksOf(reducers).find(({ text }) => text.startsWith(`${first}\n`));
+  return found?.text ?? expect.fail(first);
 }
 
 function newFolder(): Folder {
@@ -16,18 +25,15 @@ function newFolder(): Folder {
   return folder;
 }
 
-async function lock(): Promise<Folder> {
+/** The files of a page, and the types of its specification. */
+async function projectOf(page: string, spec: string): Promise<Folder> {
   const folder = newFolder();
-  folder.write({
-    'FairLock.tla': block('reference/bindings.md', '---- MODULE FairLock ----'),
-    'FairLock.cfg': block('reference/bindings.md', '\\* FairLock.cfg'),
-    'lock.ts': block('reducers.md', '// lock.ts'),
-    'binding.ts': block('reducers.md', '// binding.ts'),
-    'package.json': '{ "type": "module" }',
-  });
-  await folder.run(['codegen', 'FairLock.tla', '--live', '--out', 'types.ts']);
+  folder.write({ ...pageCommands(page).files, 'package.json': '{ "type": "module" }' });
+  await folder.run(['codegen', spec, '--live', '--out', 'types.ts']);
   return folder;
 }
+
+const lock = (): Promise<Folder> => projectOf(tutorial, 'FairLock.tla');
 
 async function example(...options: readonly string[]): Promise<Folder> {
   const folder = newFolder();
@@ -40,15 +46,35 @@ function edit(folder: Folder, file: string, from: string, to: string): void {
   folder.write({ [file]: folder.read(file).replace(from, to) });
 }
 
-test('the lock is bound in ten lines, compiles, and passes conform and replay', async () => {
+test("the tutorial's commands print its outputs, its tests pass, and its bug is caught", () => {
+  const project = new Project();
+  onTestFinished(() => project.remove());
+  const { files, commands } = pageCommands(tutorial);
+  project.install();
+  project.write(files);
+  const node = (args: readonly string[], exit = 0): string => {
+    const ran = spawnSync(process.execPath, args, { cwd: project.path, encoding: 'utf8' });
+    expect(ran.status, ran.stdout + ran.stderr).toBe(exit);
+    return ran.stdout;
+  };
+
+  const outputs = commands
+    .filter(({ why }) => why === undefined)
+    .map(({ line }) => node([LOCKSTEP, ...argumentsOf(line).split(' ')]));
+  expect(node(['node_modules/vitest/vitest.mjs', 'run'])).toContain('21 passed');
+
+  edit(project, 'lock.ts', /Delete `(.*?)` from/.exec(tutorial)?.[1] ?? 'no bug', '');
+  const printed = [...outputs, node([LOCKSTEP, 'conform', 'binding.ts'], 20)].join('');
+  const shown = blocksOf(tutorial).filter(({ language }) => language === 'text');
+  expect(shown).toHaveLength(3);
+  for (const part of shown.flatMap(({ text }) => text.split(/^\.\.\.$/m)))
+    expect(printed).toContain(part.trim());
+});
+
+test('the lock is bound in ten lines, and compiles', async () => {
   const folder = await lock();
   expect(folder.read('binding.ts').trim().split('\n').length).toBeLessThanOrEqual(10);
   expect(compiled(folder.path).complaints).toEqual([]);
-  expect(await folder.run(['conform'])).toMatchObject({
-    code: 0,
-    out: expect.stringContaining('IDENTICAL'),
-  });
-  expect(await folder.run(['replay'])).toMatchObject({ code: 0 });
 });
 
 test.for([
@@ -64,7 +90,7 @@ test.for([
 
 test("the page's single reducer compiles and passes", async () => {
   const folder = await lock();
-  const options = block('reducers.md', '  step: reduce, // (state, event) => state');
+  const options = block("// the tutorial's lock as a single reducer");
   folder.write({
     'binding.ts': `${folder.read('binding.ts').replace(/ {2}handlers:.*/, options)}
 function reduce(s: Lock, { kind, id }: { kind: 'lock' | 'unlock'; id: string }): Lock {
@@ -84,9 +110,26 @@ test('a replay of a skeleton names the function to write', async () => {
   });
 });
 
-test('the page shows the binding that init writes', async () => {
-  const shown = block('reducers.md', '// binding.ts of two-phase commit').replace(/.*\n/, '');
-  expect((await example()).read('binding.ts')).toContain(shown.trim());
+test("the page's election compiles and passes, also with named steps", async () => {
+  const folder = await projectOf(reducers, 'Election.tla');
+  folder.write({
+    'named.ts': folder.read('binding.ts').replace('events:', `${block('// in the role')}events:`),
+  });
+  expect(compiled(folder.path).complaints).toEqual([]);
+  for (const file of ['binding.ts', 'named.ts'])
+    expect(await folder.run(['conform', file, '--require-coverage'])).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('IDENTICAL'),
+    });
+});
+
+test("the page's election fails if its nodes never vote", async () => {
+  const folder = await projectOf(reducers, 'Election.tla');
+  edit(folder, 'election.ts', 's.votedFor !== null', "s.votedFor !== null || event.type === 'ask'");
+  expect(await folder.run(['conform'])).toMatchObject({
+    code: 20,
+    out: expect.stringContaining("declined: ['Vote']"),
+  });
 });
 
 test.for([
