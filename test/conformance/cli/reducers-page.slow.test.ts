@@ -60,11 +60,11 @@ test("the tutorial's commands print its outputs, its tests pass, and its bug is 
 
   const outputs = commands
     .filter(({ why }) => why === undefined)
-    .map(({ line }) => node([LOCKSTEP, ...argumentsOf(line).split(' ')]));
+    .map(({ line }) => node([...LOCKSTEP, ...argumentsOf(line).split(' ')]));
   expect(node(['node_modules/vitest/vitest.mjs', 'run'])).toContain('21 passed');
 
   edit(project, 'lock.ts', /Delete `(.*?)` from/.exec(tutorial)?.[1] ?? 'no bug', '');
-  const printed = [...outputs, node([LOCKSTEP, 'conform', 'binding.ts'], 20)].join('');
+  const printed = [...outputs, node([...LOCKSTEP, 'conform', 'binding.ts'], 20)].join('');
   const shown = blocksOf(tutorial).filter(({ language }) => language === 'text');
   expect(shown).toHaveLength(3);
   for (const part of shown.flatMap(({ text }) => text.split(/^\.\.\.$/m)))
