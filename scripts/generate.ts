@@ -4,8 +4,7 @@
  */
 import { runScript } from './run-script.ts';
 
-/** `skill` copies a page, so it runs after `readme-links` has updated that page. */
-const USUAL = ['codegen', 'cli-reference', 'model-pages', 'readme-links', 'skill'];
+const USUAL = ['codegen', 'cli-reference', 'model-pages', 'readme-links'];
 
 /** These run only by name, because they are slow or need a browser. */
 const ON_REQUEST = ['deep-starts', 'bug-pages'];

@@ -19,6 +19,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { LANGUAGES } from '../conformance/workflows/init/language.ts';
 import { NOTICE_FILE } from './build/notices.ts';
+import { skill, writeSkill } from './build/skill.mjs';
 import { useCurrentTools } from './package-check/current-tools.ts';
 import { compileEntryPoints, loadEntryPoints } from './package-check/entry-points.ts';
 import { assertEqual, newUser, type User } from './package-check/user.ts';
@@ -147,12 +148,14 @@ function pack(clone: string, place: string, isBuilt: boolean): string {
   const reuses =
     isBuilt &&
     execFileSync('git', ['status', '--porcelain'], { cwd: root, encoding: 'utf8' }) === '';
-  // Commands that run at the same time add and delete files in dist/compiled.
-  if (reuses)
+  if (reuses) {
+    // Commands that run at the same time add and delete files in dist/compiled.
     cpSync(join(root, 'dist'), join(clone, 'dist'), {
       recursive: true,
       filter: (path) => path !== join(root, 'dist/compiled'),
     });
+    writeSkill(clone);
+  }
   execFileSync(
     'npm',
     ['pack', '--silent', ...(reuses ? ['--ignore-scripts'] : []), '--pack-destination', place],
@@ -182,7 +185,9 @@ function installedFiles({ folder }: User): string | undefined {
 }
 
 function checkManual({ folder }: User): void {
-  const dead = deadReferences(join(folder, 'node_modules', manifest.name));
+  const installed = join(folder, 'node_modules', manifest.name);
+  assertEqual('SKILL.md', readFileSync(join(installed, 'SKILL.md'), 'utf8'), skill(installed));
+  const dead = deadReferences(installed);
   if (dead.length > 0)
     throw new Error(
       [

@@ -1,6 +1,7 @@
 /**
- * Builds the package when npm packs it, or installs it from a git URL or a folder. npm runs this as
- * `prepare` and `prepack`. It is plain JavaScript, because a fresh clone has no dependencies.
+ * Builds the package and SKILL.md when npm packs it, or installs it from a git URL or a folder. npm
+ * runs this as `prepare` and `prepack`. It is plain JavaScript, because a fresh clone has no
+ * dependencies.
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -41,4 +42,6 @@ if (isSource && !isDone) {
   const { EXPLORER, PROGRAM } = await import('./build/state.mjs');
   const parts = isLinked ? [PROGRAM] : [PROGRAM, EXPLORER];
   if (!parts.every((part) => ensureBuilt(part))) process.exitCode = 1;
+  const { writeSkill } = await import('./build/skill.mjs');
+  writeSkill(root);
 }

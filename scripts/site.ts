@@ -17,12 +17,14 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { join, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { resolvePreviews } from '../conformance/explorer/open/previews-node.ts';
 import { hostedExplorer } from '../conformance/runner/project/settings.ts';
-import { siteBase } from './site/pages.ts';
+import { allCoverage } from './models/features/index.ts';
+import { generatedPages } from './site/generated.ts';
+import { GENERATED, siteBase } from './site/pages.ts';
 import { writeSources } from './site/source.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -115,12 +117,22 @@ function anywhere(site: string): void {
   }
 }
 
-function main(command: string): void {
+async function writeGenerated(): Promise<void> {
+  rmSync(join(root, GENERATED), { recursive: true, force: true });
+  for (const [path, text] of await generatedPages(await allCoverage())) {
+    const file = join(root, GENERATED, path);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, text);
+  }
+}
+
+async function main(command: string): Promise<void> {
   const isAnywhere = command === 'build' && process.env.SITE_BASE === undefined;
   if (isAnywhere) process.env.SITE_BASE = NOWHERE;
   process.env.LOCKSTEP_EXPLORER = hostedExplorer() ?? '';
   const base = siteBase();
   install();
+  await writeGenerated();
   rmSync(apart, { recursive: true, force: true });
   mkdirSync(apart, { recursive: true });
   const files = writeSources(root, `${apart}/source`, base, [
@@ -147,4 +159,4 @@ function main(command: string): void {
   if (isAnywhere) anywhere(`${root}dist/site`);
 }
 
-main(process.argv[2] ?? 'build');
+await main(process.argv[2] ?? 'build');

@@ -70,9 +70,12 @@ export default defineConfig({
   },
   themeConfig: {
     search: { provider: 'local' },
-    nav: parts.filter(
-      ({ link }) => URL.canParse(link) || existsSync(`${apart}${link.replace(/#.*/, '')}`),
-    ),
+    nav: [
+      ...parts.filter(
+        ({ link }) => URL.canParse(link) || existsSync(`${apart}${link.replace(/#.*/, '')}`),
+      ),
+      { text: 'All options', link: '/reference/options' },
+    ],
     sidebar: contents(root).map(({ items, ...section }) => ({ ...section, items: [...items] })),
     outline: { level: [2, 3] },
     docFooter: { prev: false, next: false },

@@ -18,8 +18,22 @@ const PAGES: readonly (readonly [from: RegExp, to: string])[] = [
   [/^(spec\/[\w-]+\/[\w-]+\.md)$/, '$1'],
 ];
 
+/**
+ * The folder where scripts/site.ts writes the pages that only the site has. It mirrors the
+ * repository, so these pages link to other files as a document in that place would.
+ */
+export const GENERATED = 'docs/generated';
+
+function placeOf(document: string): string {
+  return document.replace(`${GENERATED}/`, '');
+}
+
+/** Documents link to a manifest, which the repository and the package have. The site has tables. */
+const MANIFEST = /^(spec\/[\w-]+)\/manifest\.json$/;
+
 /** A document's path on the site, or undefined if it is not published. */
-export function pageOf(path: string): string | undefined {
+export function pageOf(document: string): string | undefined {
+  const path = placeOf(document);
   const found = PAGES.find(([from]) => from.test(path));
   return found === undefined ? undefined : path.replace(found[0], found[1]);
 }
@@ -53,9 +67,9 @@ export function siteLink(root: string, document: string, href: string): SiteLink
     return { href: href.replace(LOCAL_EXPLORER, '/explorer/index.html'), apart: true };
   if (/^(?:[a-z]+:|#)/.test(href)) return { href, apart: false };
   const [path = '', anchor] = href.split('#');
-  const target = posix.join(posix.dirname(document), path).replace(/\/$/, '');
+  const target = posix.join(posix.dirname(placeOf(document)), path).replace(/\/$/, '');
   const hash = anchor === undefined ? '' : `#${anchor}`;
-  const page = pageOf(target);
+  const page = pageOf(target.replace(MANIFEST, '$1/models.md'));
   const found = statSync(join(root, target), { throwIfNoEntry: false });
   if (found === undefined) throw new Error(`${document}: ${href} is not there`);
   if (page !== undefined) return { href: `/${page}${hash}`, apart: false };
@@ -82,8 +96,8 @@ const FOLDERS: readonly string[] = ['docs', 'spec', 'test'];
 export function markdownFiles(root: string): readonly string[] {
   const below = (folder: string): readonly string[] =>
     readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
-      if (entry.name === 'node_modules') return [];
       const path = `${folder}/${entry.name}`;
+      if (entry.name === 'node_modules' || path === GENERATED) return [];
       return entry.isDirectory() ? below(path) : path.endsWith('.md') ? [path] : [];
     });
   return [
@@ -152,7 +166,7 @@ const reference = (...names: readonly string[]): readonly (readonly [string])[] 
 
 /**
  * Documents by their path in the repository, with a shorter title where the heading is long. The
- * other pages are reached through links, such as the models from a specification's page.
+ * other pages are reached through links.
  */
 const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?: string])[]>> = {
   Start: [['README.md', 'Overview'], ['docs/tutorial.md'], ['docs/results.md']],

@@ -5,10 +5,10 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { skill } from '../../scripts/build/skill.mjs';
 import { reference } from '../../scripts/cli-reference.ts';
 import { pageCommands } from '../../scripts/site/commands.ts';
-import { markdownFiles } from '../../scripts/site/pages.ts';
-import { skill } from '../../scripts/skill.ts';
+import { deadLinks, markdownFiles } from '../../scripts/site/pages.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const read = (path: string): string => readFileSync(`${root}/${path}`, 'utf8');
@@ -76,8 +76,11 @@ describe('the commands of the documents', () => {
 });
 
 describe('SKILL.md', () => {
-  it('SKILL.md matches the output of npm run generate skill', () => {
-    expect(read('SKILL.md')).toBe(skill());
+  it("the skill has the package's name, and its links work from the root of the package", () => {
+    const text = skill(root);
+    expect(text).toContain(`\nname: ${JSON.parse(read('package.json')).name}\n`);
+    expect(text).toContain('](docs/');
+    expect(deadLinks(text, root)).toEqual([]);
   });
 });
 

@@ -38,6 +38,8 @@ describe('siteLink', () => {
     ['spec/raft/README.md', '../../README.md', '/index.md'],
     ['spec/raft/README.md', '../README.md', '/spec/index.md'],
     ['spec/raft/README.md', 'Raft.tla#L12', '/source/spec/raft/Raft.tla.html#L12'],
+    ['spec/raft/README.md', 'manifest.json', '/spec/raft/models.md'],
+    ['docs/generated/spec/raft/models.md', 'Raft.tla', '/source/spec/raft/Raft.tla.html'],
     ['README.md', 'src/raft', '/source/src/raft/index.html'],
     ['docs/reference/cli.md', '#exit-codes', '#exit-codes'],
     ['docs/reference/cli.md', 'https://example.org/a.md', 'https://example.org/a.md'],

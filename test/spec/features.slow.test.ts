@@ -3,13 +3,15 @@
  * models must cover both, and their pages show it.
  */
 import { readFileSync } from 'node:fs';
-import { relative } from 'node:path';
+import { dirname, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { modelPages } from '../../scripts/model-pages.ts';
 import { coverageOf, gapsOf } from '../../scripts/models/features/coverage.ts';
 import { allCoverage } from '../../scripts/models/features/index.ts';
 import { raftFeatures } from '../../scripts/models/features/raft.ts';
 import { defaultModelsTable, modelsPage } from '../../scripts/models/page.ts';
+import { generatedPages } from '../../scripts/site/generated.ts';
+import { deadLinks } from '../../scripts/site/pages.ts';
 
 const all = await allCoverage();
 
@@ -65,10 +67,17 @@ it('leases during a change of members are a gap if all servers of those models h
   );
 });
 
-it.each([...modelPages(all)].map(([path, text]) => [relative('.', path), text]))(
+it.each([...modelPages()].map(([path, text]) => [relative('.', path), text]))(
   'the generated page %s matches the output of npm run generate model-pages',
   (path, text) => {
     expect(readFileSync(path, 'utf8')).toBe(text);
+  },
+);
+
+it.each([...(await generatedPages(all))])(
+  'the page %s of the site has no dead links',
+  (path, text) => {
+    expect(deadLinks(text, dirname(path))).toEqual([]);
   },
 );
 
@@ -84,6 +93,6 @@ it('the generated models page lists each model’s constants, its state counts a
     /^\| \[`MCRaft_figure8.cfg`\].* \| `AppendsBound`, `RefusalsBound`, `OthersVote` \| /m,
   );
   expect(defaultModelsTable()).toMatch(
-    /\[\d+\]\(spec\/paxos\/MODELS.md\) \| \d+ \| [1-9]\d* \| \d+ \|/,
+    /\[\d+\]\(spec\/paxos\/manifest.json\) \| \d+ \| [1-9]\d* \| \d+ \|/,
   );
 });
