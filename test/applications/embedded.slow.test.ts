@@ -1,4 +1,4 @@
-/** Tours of small applications on embedded databases, and behind a server. */
+/** Test sequences for small applications on embedded databases, and behind a server. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Shop } from './support.ts';
 

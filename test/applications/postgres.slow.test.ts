@@ -1,4 +1,6 @@
-/** Tours of a small application on a real PostgreSQL, whose queries wait for row locks. */
+/**
+ * Test sequences for a small application on a real PostgreSQL, whose queries wait for row locks.
+ */
 import { execFileSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';

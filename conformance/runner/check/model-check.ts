@@ -62,7 +62,7 @@ export interface LoadedModel {
 export interface Budget {
   /** Replaces the model's search or its own walks. */
   readonly walks?: BoundModel['walks'];
-  /** The seed of walks, tours and wide models. */
+  /** The seed of walks, test sequences and wide models. */
   readonly seed?: number | undefined;
   /** The user's limit on states. It replaces the limits that a live system has by default. */
   readonly maxStates?: number | undefined;

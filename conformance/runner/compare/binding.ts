@@ -189,8 +189,8 @@ export interface Running<S, A extends Tagged> {
    */
   allowed?(state: S, action: A): readonly (readonly number[])[] | undefined;
   /**
-   * False if tours or a replay have left out the call for this action instance, so that the missing
-   * step is no difference.
+   * False if test sequences or a replay have left out the call for this action instance, so that
+   * the missing step is no difference.
    */
   hasTried?(state: S, instance: number): boolean;
   /** Formats an action for reports. */

@@ -31,9 +31,9 @@ export interface LiveSummary {
   readonly notes?: readonly string[];
   /** The kinds of behaviour that the search has left out, such as overlapping calls. */
   readonly notTried?: readonly string[];
-  /** The seed of the tours, if they replaced the search. */
+  /** The seed of the test sequences, if they replaced the search. */
   readonly seed?: number;
-  /** What the tours with overlapping calls have covered. */
+  /** What the test sequences with overlapping calls have covered. */
   readonly races?: {
     readonly states: number;
     readonly transitions: number;

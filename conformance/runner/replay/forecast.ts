@@ -10,7 +10,7 @@ import type { Action } from '../adapters/contract/contract.ts';
 import { delivery, type Message, type NodeState } from '../adapters/model/graph.ts';
 import type { LiveModel } from '../adapters/model/model.ts';
 import { NO_STEPS, type Run, type State, type Step } from '../adapters/model/steps.ts';
-import { keyOf } from '../adapters/tours/atlas.ts';
+import { keyOf } from '../adapters/sequences/state-graph.ts';
 import type { SpecStep } from '../compare/binding.ts';
 import type { StepAhead } from './index.ts';
 

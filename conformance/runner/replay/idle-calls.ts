@@ -6,7 +6,7 @@
 import { isFailure, type Reply } from '../adapters/contract/contract.ts';
 import type { Edge, NodeState } from '../adapters/model/graph.ts';
 import type { TriedOnNode } from '../adapters/model/model.ts';
-import { keyOf } from '../adapters/tours/atlas.ts';
+import { keyOf } from '../adapters/sequences/state-graph.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
 import type { Step } from './follower.ts';
 import type { NodeCall } from './forecast.ts';

@@ -34,7 +34,7 @@ import {
   withoutSkippable,
 } from './index.ts';
 import { type Earlier, Probes } from './probes.ts';
-import { type LiveSetting, replayRace, resultFor, toured } from './tours-node.ts';
+import { type LiveSetting, replayRace, resultFor, runSequences } from './sequences-node.ts';
 import { endlessWait, endWait, fireTimers, type Wait } from './unfinished-work.ts';
 
 /**
@@ -206,7 +206,7 @@ export class LiveReplayer {
       return { ...passed, unchecked: uncheckedWith([]) };
 
     const calls = taken.map(({ action }) => action);
-    const { result, resumed } = yield* toured(
+    const { result, resumed } = yield* runSequences(
       setting,
       { ...binding, live: races },
       function* (traveller) {
@@ -214,7 +214,7 @@ export class LiveReplayer {
         for (const wait of waits) yield* endWait(traveller, wait);
       },
     );
-    // The tours take no step if the trace starts outside the model's constraints.
+    // The test sequences take no step if the trace starts outside the model's constraints.
     if (result.verdict !== 'identical' && result.message !== NO_STEP)
       return resultFor(trace, result);
 

@@ -5,7 +5,7 @@
 import { getOrCompute } from '../../support/index.ts';
 import { type Action, isFailure, type Reply, type Request } from '../adapters/contract/contract.ts';
 import type { NodeState } from '../adapters/model/graph.ts';
-import { keyOf } from '../adapters/tours/atlas.ts';
+import { keyOf } from '../adapters/sequences/state-graph.ts';
 import type { Step } from './follower.ts';
 
 export interface Path extends Step {

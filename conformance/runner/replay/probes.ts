@@ -8,7 +8,7 @@ import { sumOf, uniqueBy } from '../../support/index.ts';
 import { type Driver, isFailure, type Reply, type Request } from '../adapters/contract/contract.ts';
 import { type Edge, edgesFrom } from '../adapters/model/graph.ts';
 import type { LiveModel, TriedOnNode } from '../adapters/model/model.ts';
-import { keyOf } from '../adapters/tours/atlas.ts';
+import { keyOf } from '../adapters/sequences/state-graph.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
 import { Follower, type Oracle } from './follower.ts';
 import { type Experience, Forecast, isSame, type NodeCall, nameOf } from './forecast.ts';

@@ -1,13 +1,13 @@
 /**
  * A call may leave a timer behind, or wait for a later call. The steps of a trace show neither, so
- * tours repeat its calls, fire the timers, and try to end each wait. The tours' judge compares all
- * of that with the specification, as in `conform`.
+ * test sequences repeat its calls, fire the timers, and try to end each wait. The test sequences'
+ * oracle compares all of that with the specification, as in `conform`.
  */
 import { type Action, BACKGROUND, type Driver } from '../adapters/contract/contract.ts';
 import { PENDING, PHASE } from '../adapters/scheduler/moves.ts';
-import { repeated } from '../adapters/tours/schedules.ts';
-import type { Tour } from '../adapters/tours/tour.ts';
-import type { Traveller } from '../adapters/tours/traveller.ts';
+import type { SequenceRunner } from '../adapters/sequences/runner.ts';
+import { repeated } from '../adapters/sequences/schedules.ts';
+import type { TestSequence } from '../adapters/sequences/sequence.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import type { Follower, Oracle, Step } from './follower.ts';
@@ -19,34 +19,34 @@ const FIRE: Action = { type: BACKGROUND, [PENDING]: 0, [PHASE]: 'fire' };
 const MAX_TIMERS = 16;
 /** The most states of one trace at which the timers of all earlier calls fire. */
 const MAX_STOPS = 50;
-/** The random tours that look for the end of a wait, if no single call ends it. */
-const RESCUE = { tours: 40, calls: 25 } as const;
+/** The random test sequences that look for the end of a wait, if no single call ends it. */
+const RESCUE = { sequences: 40, calls: 25 } as const;
 
 /** Fires each timer right after its call, and then later in the trace. @throws Halt */
-export function* fireTimers(traveller: Traveller, calls: readonly Action[]): Coroutine<void> {
-  const legs = calls.map((call) => [call]);
+export function* fireTimers(runner: SequenceRunner, calls: readonly Action[]): Coroutine<void> {
+  const segments = calls.map((call) => [call]);
   let hasTimers = false;
-  yield* traveller.checked(function* (tour) {
-    for (const leg of [[], ...legs]) {
-      yield* traveller.repeat(tour, [leg]);
-      hasTimers = (yield* fireAll(tour)) || hasTimers;
+  yield* runner.checked(function* (sequence) {
+    for (const segment of [[], ...segments]) {
+      yield* runner.repeat(sequence, [segment]);
+      hasTimers = (yield* fireAll(sequence)) || hasTimers;
     }
   });
 
-  const stride = Math.ceil(legs.length / MAX_STOPS);
-  for (let stop = legs.length; hasTimers && stop > 0; stop -= stride)
-    yield* traveller.checked(function* (tour) {
-      yield* traveller.repeat(tour, legs.slice(0, stop));
-      yield* fireAll(tour);
-      yield* traveller.repeat(tour, legs.slice(stop));
+  const stride = Math.ceil(segments.length / MAX_STOPS);
+  for (let stop = segments.length; hasTimers && stop > 0; stop -= stride)
+    yield* runner.checked(function* (sequence) {
+      yield* runner.repeat(sequence, segments.slice(0, stop));
+      yield* fireAll(sequence);
+      yield* runner.repeat(sequence, segments.slice(stop));
     });
 }
 
 /** @returns whether there was a timer */
-function* fireAll(tour: Tour): Coroutine<boolean> {
+function* fireAll(sequence: TestSequence): Coroutine<boolean> {
   let fired = 0;
-  while (fired < MAX_TIMERS && tour.end === undefined) {
-    if ((yield* tour.take(repeated([FIRE]))).length === 0) break;
+  while (fired < MAX_TIMERS && sequence.end === undefined) {
+    if ((yield* sequence.take(repeated([FIRE]))).length === 0) break;
     fired += 1;
   }
   return fired > 0;
@@ -95,22 +95,23 @@ export interface Wait {
   readonly calls: readonly Action[];
 }
 
-/** Goes on after a wait until `traveller.resumed` has its type, or the budget is spent. */
-export function* endWait(traveller: Traveller, { type, calls }: Wait): Coroutine<void> {
-  const legs = calls.map((call) => [call]);
-  const isWaiting = (): boolean => !traveller.resumed.has(type);
+/** Goes on after a wait until `runner.resumed` has its type, or the budget is spent. */
+export function* endWait(runner: SequenceRunner, { type, calls }: Wait): Coroutine<void> {
+  const segments = calls.map((call) => [call]);
+  const isWaiting = (): boolean => !runner.resumed.has(type);
   let singles: readonly Action[] = [];
-  yield* traveller.checked(function* (tour) {
-    yield* traveller.repeat(tour, legs);
-    singles = tour.moves;
+  yield* runner.checked(function* (sequence) {
+    yield* runner.repeat(sequence, segments);
+    singles = sequence.moves;
   });
   for (const call of singles)
-    if (isWaiting()) yield* traveller.checked((tour) => traveller.repeat(tour, [...legs, [call]]));
+    if (isWaiting())
+      yield* runner.checked((sequence) => runner.repeat(sequence, [...segments, [call]]));
 
-  for (let left = RESCUE.tours; left > 0 && isWaiting(); left--)
-    yield* traveller.checked(function* (tour) {
-      yield* traveller.repeat(tour, legs);
-      yield* traveller.randomLegs(tour, RESCUE.calls, 0);
+  for (let left = RESCUE.sequences; left > 0 && isWaiting(); left--)
+    yield* runner.checked(function* (sequence) {
+      yield* runner.repeat(sequence, segments);
+      yield* runner.randomSegments(sequence, RESCUE.calls, 0);
     });
 }
 

@@ -34,7 +34,7 @@ export type Search = Searching | Walking | Widening;
 interface Searching extends Audited {
   readonly mode: 'exhaustive';
   readonly maxStates: number | undefined;
-  /** The seed of the tours of async code, if the user has chosen one. */
+  /** The seed of the test sequences of async code, if the user has chosen one. */
   readonly seed?: number | undefined;
 }
 

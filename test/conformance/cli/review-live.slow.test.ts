@@ -109,7 +109,7 @@ describe('a class', () => {
   });
 
   test('if an edit adds an unbounded counter to the code, `review` reports an incomplete check because the state space seems infinite', async () => {
-    // Async code would get tours, which need no finite number of states.
+    // Async code would get test sequences, which need no finite number of states.
     const out = await reviewed(
       'binding.ts --mutant-seconds 0',
       ['counter.ts', 'async add', 'add'],

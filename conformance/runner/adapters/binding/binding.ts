@@ -137,7 +137,7 @@ function describeAdapter(options: LiveOptions & AnyAdapter, title: string): Desc
   const isListed = (options.actions ?? network) !== undefined;
   const single: Description = {
     ...describe(options),
-    mayTour: (options.copy ?? network) === undefined,
+    allowsSequences: (options.copy ?? network) === undefined,
     lateTimers,
     neverOverlap: options.neverOverlap,
     returns,
@@ -158,7 +158,7 @@ function describeAdapter(options: LiveOptions & AnyAdapter, title: string): Desc
     concurrency,
     driver: (setting) => new InProcess(options, concurrency, setting),
   };
-  return single.mayTour ? { ...single, races } : single;
+  return single.allowsSequences ? { ...single, races } : single;
 }
 
 export function isLive(binding: AnyBinding): binding is LiveBinding {

@@ -3,12 +3,12 @@
  *
  * - A system that may be proved gets a search of all its states (proof.ts). So do other programs,
  *   nodes of a network, and systems with `copy`, whose calls never overlap.
- * - Code that is async or uses the clock can only be tested, and gets tours (tours/stage.ts). Only
- *   running the code shows that. So a few random calls come first, and a search is given up if it
- *   shows that later.
+ * - Code that is async or uses the clock can only be tested, and gets test sequences
+ *   (sequences/stage.ts). Only running the code shows that. So a few random calls come first, and a
+ *   search is given up if it shows that later.
  *
- * Tours have up to two stages. Single calls come first, so that a bug that needs no race has a path
- * without one. Races follow if the code is async.
+ * Test sequences have up to two stages. Single calls come first, so that a bug that needs no race
+ * has a path without one. Races follow if the code is async.
  */
 import { type Program, TlaError } from '../../../checker/index.ts';
 import { stopwatch } from '../../../support/index.ts';
@@ -20,24 +20,26 @@ import type { Unchecked } from '../../notes/notes.ts';
 import type { LiveBinding } from '../binding/binding.ts';
 import type { Driver } from '../contract/contract.ts';
 import { type Edge, Unfinished } from '../model/graph.ts';
-import { type Description, LiveModel, NeedsTours } from '../model/model.ts';
+import { type Description, LiveModel, NeedsSequences } from '../model/model.ts';
 import { RACES } from '../pending-work/deferred.ts';
-import { type Toured, type TourOptions, TourStage } from '../tours/stage.ts';
+import { SequenceStage, type StageOptions, type StageResult } from '../sequences/stage.ts';
 import { bindingNotes } from './binding-notes.ts';
 import { counterexamplePaths, coveringPaths } from './export.ts';
 import { Proof } from './proof.ts';
 import { reasonsOf, summarized, unlessShort, unusedHandlers, withNotes } from './summary.ts';
 import { isChoiceOfCode, type LeftOut, leftOutActions, uncalledActions } from './uncalled.ts';
 
-/** What a search goes over: the running system, or what the tours of a stage have recorded. */
+/**
+ * What a search goes over: the running system, or what the test sequences of a stage have recorded.
+ */
 export type Searched = 'system' | 'first stage' | 'second stage';
 
-export interface LiveCheck extends Omit<TourOptions, 'search' | 'onProgress'> {
+export interface LiveCheck extends Omit<StageOptions, 'search' | 'onProgress'> {
   search(binding: Binding<number, Edge>, over: Searched): Coroutine<LockstepResult>;
   /** The result of a check that had to stop. */
   stopped(why: string): LockstepResult;
   /** Called regularly outside of the search. It may throw to interrupt the check. */
-  onProgress(counts?: Parameters<TourOptions['onProgress']>[0]): void;
+  onProgress(counts?: Parameters<StageOptions['onProgress']>[0]): void;
   onWarning(text: string): void;
   /** The name of the model, if its paths are to be exported. */
   readonly exportAs: string | undefined;
@@ -52,7 +54,7 @@ export interface LiveResult {
 /** One stage, with the model that has all of its steps. */
 interface Checked extends LiveResult {
   readonly live: LiveModel;
-  readonly tours?: Toured;
+  readonly sequences?: StageResult;
 }
 
 /** @throws TlaError */
@@ -87,7 +89,7 @@ class Check {
     const isAsync = first.live.graph.options.driver.isAsync === true;
     if (races === undefined || first.result.verdict !== 'identical' || !isAsync) return first;
 
-    const second = yield* this.tour(races, undefined, first.tours);
+    const second = yield* this.runSequences(races, undefined, first.sequences);
     if (second.result.verdict !== 'identical') return { result: second.result, paths: undefined };
     return { result: joined(first, second), paths: first.paths };
   }
@@ -135,29 +137,30 @@ class Check {
       const { driver } = live.graph.options;
       try {
         requireDeviations(live);
-        if (description.mayTour && driver.tourer !== undefined) yield* driver.tourer.probe();
-        if (live.needsTours) return yield* this.tour(description, driver);
+        if (description.allowsSequences && driver.sequenceDriver !== undefined)
+          yield* driver.sequenceDriver.probe();
+        if (live.needsSequences) return yield* this.runSequences(description, driver);
         const result = yield* proof.attempt(live);
         if (result !== undefined)
           return yield* this.concluded(live, unlessShort(result, unusedHandlers(live)));
       } catch (error) {
-        if (!(error instanceof NeedsTours)) return yield* this.stoppedBy(error, live);
+        if (!(error instanceof NeedsSequences)) return yield* this.stoppedBy(error, live);
         break;
       } finally {
         live.close();
       }
     }
-    return yield* this.tour(description, undefined);
+    return yield* this.runSequences(description, undefined);
   }
 
   /**
    * @param driver a driver that has been probed, and has not searched
    * @param earlier the stage of single calls, if this is the stage of races after it
    */
-  private *tour(
+  private *runSequences(
     description: Description,
     driver: Driver | undefined,
-    earlier?: Toured,
+    earlier?: StageResult,
   ): Coroutine<Checked> {
     const { program, options } = this;
     const recorded = new LiveModel(
@@ -165,21 +168,21 @@ class Check {
       driver === undefined ? description : { ...description, driver: () => driver },
       { root: options.root, isRecorded: true },
     );
-    const search: TourOptions['search'] = (started) =>
+    const search: StageOptions['search'] = (started) =>
       options.search(started, earlier === undefined ? 'first stage' : 'second stage');
     const binding = { ...this.binding, live: description };
     try {
-      const stage = new TourStage(
+      const stage = new SequenceStage(
         program,
         binding,
         recorded,
         { ...options, search },
         earlier?.learned,
       );
-      const tours = yield* stage.run();
+      const sequences = yield* stage.run();
       const shortfall = earlier === undefined ? unusedHandlers(recorded) : undefined;
-      const found = yield* this.concluded(tours.live, unlessShort(tours.result, shortfall));
-      return { ...found, result: withTours(found.result, tours, options.seed), tours };
+      const found = yield* this.concluded(sequences.live, unlessShort(sequences.result, shortfall));
+      return { ...found, result: withSequences(found.result, sequences, options.seed), sequences };
     } catch (error) {
       return yield* this.stoppedBy(error, recorded);
     } finally {
@@ -239,17 +242,21 @@ function withLeftOut(checked: Checked, { actions, ignoredHelper }: LeftOut): Che
   return { ...checked, result: { ...result, verdict: 'incomplete', message } };
 }
 
-function withTours(result: LockstepResult, tours: Toured, seed: number): LockstepResult {
+function withSequences(
+  result: LockstepResult,
+  sequences: StageResult,
+  seed: number,
+): LockstepResult {
   const { live, states } = result;
   if (live === undefined) return result;
-  const { coverage, hasMissed, races } = tours;
+  const { coverage, hasMissed, races } = sequences;
   const notTried = [
     ...(coverage?.isCut ? [CUT] : []),
     ...(hasMissed ? [MISSED] : []),
     ...(live.notTried ?? []),
   ];
   const conflicts = coverage && { conflicts: { tried: coverage.tried, all: coverage.all } };
-  const hasRaces = tours.recorded.description.concurrency !== undefined;
+  const hasRaces = sequences.recorded.description.concurrency !== undefined;
   const summary: LiveSummary = {
     ...live,
     seed,

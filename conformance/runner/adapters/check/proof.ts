@@ -11,7 +11,8 @@
  * 4. If either stage has found a path whose states were merged wrongly, try again, and keep the
  *    states of that path apart from all others. The result is then no proof.
  *
- * The search is given up for tours as soon as the code turns out to be async, or to use the clock.
+ * The search is given up for test sequences as soon as the code turns out to be async, or to use
+ * the clock.
  *
  * Tests: test/conformance/runner/adapters/objects.test.ts and hidden-state.slow.test.ts.
  */
@@ -26,7 +27,7 @@ import { confirm, unconfirmed } from '../confirm/confirm.ts';
 import { sampleRoutes } from '../keys/outside.ts';
 import { type Edge, type Route, UnusableKey } from '../model/graph.ts';
 import { VARIANTS } from '../model/merge.ts';
-import { LiveModel, type ModelOptions, NeedsTours } from '../model/model.ts';
+import { LiveModel, type ModelOptions, NeedsSequences } from '../model/model.ts';
 import { firstWaiting, MAY_WAIT } from '../model/stuck.ts';
 
 export interface ProofOptions extends Pick<ModelOptions, 'root' | 'detectsGrowth' | 'onWarning'> {
@@ -65,12 +66,12 @@ export class Proof {
     const { program, binding, apart, isSplit } = this;
     const { root, detectsGrowth = false, isWalk, onWarning } = this.options;
     const options = { root, detectsGrowth, onWarning, apart, isSplit, keepsAllKeys: isWalk };
-    return new LiveModel(program, binding.live, { ...options, yieldsToTours: true });
+    return new LiveModel(program, binding.live, { ...options, yieldsToSequences: true });
   }
 
   /**
    * @returns undefined if another attempt is needed
-   * @throws Unfinished, NeedsTours
+   * @throws Unfinished, NeedsSequences
    */
   *attempt(live: LiveModel): Coroutine<LockstepResult | undefined> {
     try {
@@ -99,7 +100,7 @@ export class Proof {
       this.options.search(startedBinding(this.binding, live));
     const result = yield* search();
     if (result.verdict !== 'identical') return result;
-    if (live.needsTours) throw new NeedsTours();
+    if (live.needsSequences) throw new NeedsSequences();
     // The search reports a failure with its path. Running it again is cheap, because every step is
     // recorded.
     return this.failWaitingCall(live) ? yield* search() : result;
@@ -147,7 +148,7 @@ export class Proof {
       (withKeys ? yield* audit(graph, false, onProgress) : undefined) ??
       (withoutKeys ? yield* audit(graph, true, onProgress) : undefined);
     // Only a longer history may have shown that the code is async.
-    if (live.needsTours) throw new NeedsTours();
+    if (live.needsSequences) throw new NeedsSequences();
     return surprise;
   }
 }

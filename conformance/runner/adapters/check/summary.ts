@@ -8,7 +8,7 @@ import type { LiveModel } from '../model/model.ts';
 const NO_KEY = 'the binding has no `key`, so states with equal variables were treated as one';
 export const KEY_IS_WRONG =
   'two states with the same key behaved differently, so the key does not identify the whole state';
-const TOURED =
+const ONLY_SEQUENCES =
   'the code ran only in test sequences, so a bug that needs a rare history may be missed';
 
 /** The reasons why a check is no proof. */
@@ -20,7 +20,7 @@ export function reasonsOf(live: LiveModel): readonly string[] {
     driver.pending && 'the code leaves work behind that no call awaits',
     uncompared.size > 0 ? 'some fields of the calls were not compared' : undefined,
     driver.isAsync && neverOverlaps ? 'its async calls never overlapped' : undefined,
-    ...(live.isRecorded ? [TOURED, driver.unproved] : reasonsOfSearch(live)),
+    ...(live.isRecorded ? [ONLY_SEQUENCES, driver.unproved] : reasonsOfSearch(live)),
   ];
   return reasons.filter((reason) => reason !== undefined);
 }
@@ -119,7 +119,8 @@ function countOf(
   // An action that only ever changed hidden state has not taken its step.
   if (!live.reported.steps && ofStep !== undefined) return ofStep;
   if (searched > 0 || !live.isRecorded || ofStep === 0) return searched;
-  // Tours do not see hidden state, so an action that changes only that looks like a refusal.
+  // Test sequences do not see hidden state, so an action that changes only that looks like a
+  // refusal.
   return live.graph.expanded.flatMap(edgesFrom).filter(({ type }) => type === name).length;
 }
 

@@ -135,12 +135,12 @@ export interface Moved extends Tried {
 }
 
 /** A driver that keeps one system, and needs no keys. */
-export interface Tourer {
+export interface SequenceDriver {
   /**
-   * True if no proof is possible, so that tours replace the search. A few random calls may not have
-   * shown that yet.
+   * True if no proof is possible, so that test sequences replace the search. A few random calls may
+   * not have shown that yet.
    */
-  readonly isToured: boolean;
+  readonly needsSequences: boolean;
   /** The types of the actions that move the time. */
   readonly ticks: ReadonlySet<string>;
   /** Makes those random calls. */
@@ -182,7 +182,7 @@ export interface Driver {
   /** True if the kept system has a timer that no call awaits, and no action fires. */
   readonly hasIdleTimer?: boolean;
   /** Set if the system runs in this process. */
-  readonly tourer?: Tourer;
+  readonly sequenceDriver?: SequenceDriver;
   /**
    * The kinds of behaviour that were left out.
    * @param hasRaces true if this search or another one lets calls overlap

@@ -23,8 +23,8 @@ import {
   type Reply,
   type Request,
   type Scheduling,
+  type SequenceDriver,
   type Setting,
-  type Tourer,
   type Tried,
   type WatchedRoute,
 } from '../contract/contract.ts';
@@ -90,8 +90,8 @@ interface KeyParts {
 const VIRTUAL_CLOCK =
   'the clock was virtual, so a bug that needs other timing or other random numbers may be missed';
 
-export class InProcess implements Driver, Tourer {
-  readonly tourer: Tourer = this;
+export class InProcess implements Driver, SequenceDriver {
+  readonly sequenceDriver: SequenceDriver = this;
   unproved: string | undefined;
   isKeyPartial = false;
   hidden: readonly Unchecked[] = [];
@@ -150,7 +150,7 @@ export class InProcess implements Driver, Tourer {
     return isVirtual && (this.isAsync || this.seen.usesClock || overlap !== undefined);
   }
 
-  get isToured(): boolean {
+  get needsSequences(): boolean {
     return this.isUnprovable || this.adapter.clock !== undefined;
   }
 

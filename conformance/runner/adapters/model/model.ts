@@ -12,8 +12,8 @@
  * Invariant: a `Move` without `allowed` leads to a state that the specification reaches by the
  * move's steps, and that agrees with everything that `read` has returned.
  *
- * The edges come from a search, which asks the driver for them (`prepare`), or from tours, which
- * bring them (`record`).
+ * The edges come from a search, which asks the driver for them (`prepare`), or from test sequences,
+ * which bring them (`record`).
  */
 import type { Model as CodeModel } from '../../../../src/core/index.ts';
 import {
@@ -83,15 +83,15 @@ export interface Description {
    * awaited calls complete.
    */
   readonly concurrency?: number | undefined;
-  /** True if tours may replace the search. */
-  readonly mayTour?: boolean;
+  /** True if test sequences may replace the search. */
+  readonly allowsSequences?: boolean;
   /** Whether the binding has `actions`. For another program, only its replies show that. */
   readonly listsActions?: boolean;
-  /** The options of the binding that a search uses, and tours do not. */
+  /** The options of the binding that a search uses, and test sequences do not. */
   readonly searchOptions?: readonly string[];
   /**
-   * The same system with overlapping calls. It is toured after this one, if the code turns out to
-   * be async.
+   * The same system with overlapping calls. Its test sequences run after those of this one, if the
+   * code turns out to be async.
    */
   readonly races?: Description | undefined;
   readonly lateTimers?: number | undefined;
@@ -131,13 +131,16 @@ export interface ModelOptions {
   readonly isSplit?: boolean;
   /** Lifts the limit on variants, for walks and traces, which end without it. */
   readonly keepsAllKeys?: boolean;
-  /** True if tours bring the edges. States without a key are then merged by their variables. */
+  /**
+   * True if test sequences bring the edges. States without a key are then merged by their
+   * variables.
+   */
   readonly isRecorded?: boolean;
-  /** Makes `prepare` throw `NeedsTours` once no proof is possible. */
-  readonly yieldsToTours?: boolean;
+  /** Makes `prepare` throw `NeedsSequences` once no proof is possible. */
+  readonly yieldsToSequences?: boolean;
 }
 
-export class NeedsTours extends Error {}
+export class NeedsSequences extends Error {}
 
 /** A state of the whole system. */
 export interface Global {
@@ -220,9 +223,9 @@ export class LiveModel implements Running<number, Edge> {
   private readonly wildcards: Set<string> = new Set();
   readonly merger: Merger;
   private readonly hasResult: ResultTest | undefined;
-  private readonly yieldsToTours: boolean;
+  private readonly yieldsToSequences: boolean;
   private readonly ofNode: readonly (readonly Action[])[];
-  /** The recorded states in which the tours have tried every action. */
+  /** The recorded states in which the test sequences have tried every action. */
   private readonly allTried: Set<number> = new Set();
   /** The states in which a replay has tried only some actions, with their edges. */
   private readonly partlyTried: Map<number, Edge[]> = new Map();
@@ -258,7 +261,7 @@ export class LiveModel implements Running<number, Edge> {
     this.hasResult = returns && resultTest(returns, this.variables.result, this.values);
     this.labels = labelsFor(program, description);
     this.isRecorded = isRecorded;
-    this.yieldsToTours = options.yieldsToTours === true;
+    this.yieldsToSequences = options.yieldsToSequences === true;
     // The search for an explanation must not count towards the coverage of guards.
     this.steps = new Steps(
       program.guardCounts === undefined
@@ -399,7 +402,7 @@ export class LiveModel implements Running<number, Edge> {
     if (ahead !== undefined) yield* ahead;
     const [first] = states;
     if (first === undefined) return;
-    if (this.needsTours) throw new NeedsTours();
+    if (this.needsSequences) throw new NeedsSequences();
     // For a single system in this process, a batch would only run many states beyond a difference.
     const batch = (this.description.command ?? this.description.network) === undefined ? 1 : BATCH;
     if (!this.isPrepared(first)) yield* graph.expand(this.missing(states.slice(0, batch)));
@@ -411,10 +414,14 @@ export class LiveModel implements Running<number, Edge> {
     if (later.length > 0) this.ahead = begun(graph.expand(later));
   }
 
-  /** True once a search should give way to tours. */
-  get needsTours(): boolean {
-    const { mayTour = false } = this.description;
-    return this.yieldsToTours && mayTour && this.graph.options.driver.tourer?.isToured === true;
+  /** True once a search should give way to test sequences. */
+  get needsSequences(): boolean {
+    const { allowsSequences = false } = this.description;
+    return (
+      this.yieldsToSequences &&
+      allowsSequences &&
+      this.graph.options.driver.sequenceDriver?.needsSequences === true
+    );
   }
 
   /** The actions to try if the system does not list its own. */
@@ -428,7 +435,7 @@ export class LiveModel implements Running<number, Edge> {
     this.steps.offered.add(type);
   }
 
-  /** Adds an action that a tour or a replay has taken in a state. */
+  /** Adds an action that a test sequence or a replay has taken in a state. */
   record(s: number, tried: TriedOnNode): Edge {
     const { node = 0, received } = tried;
     const local = this.at(s).locals[node];

@@ -1,6 +1,6 @@
 /**
- * Decides when the code of one system runs. A tour or a search asks for one move at a time, and all
- * promise callbacks run between two moves:
+ * Decides when the code of one system runs. A test sequence or a search asks for one move at a
+ * time, and all promise callbacks run between two moves:
  *
  * - start a call, which is an action of the specification;
  * - start two calls in one tick, so that their promise callbacks interleave;

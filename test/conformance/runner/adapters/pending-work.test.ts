@@ -127,7 +127,7 @@ function action(work: () => Promise<unknown>, isAwaited: boolean, isWrong: boole
   };
 }
 
-/** With `copy`, the clock is real, and a search replaces the tours. */
+/** With `copy`, the clock is real, and a search replaces the test sequences. */
 const real = { ...base, copy: (s: System): System => ({ ...s }) };
 const NOTHING_LEFT = /^TESTED (?!.*the code leaves )/;
 const WRONG = [{ path: 'x', spec: '1', code: '2' }];

@@ -80,7 +80,7 @@ const awaiting =
 
 test.each<[string, (drop: Drop) => ReturnType<typeof checked>]>([
   ['with refines', (drop) => checked(PLAIN, drop, { relation: 'refines' })],
-  ['on tours', (drop) => checked(PLAIN, awaiting(drop))],
+  ['in test sequences', (drop) => checked(PLAIN, awaiting(drop))],
 ])(
   'code that is asked to remove one element of a set but removes another is caught %s',
   async (_, run) => {

@@ -1,4 +1,4 @@
-/** Tours, which replace the search for code that is async or uses the clock. */
+/** Test sequences, which replace the search for code that is async or uses the clock. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { World } from '../../../../conformance/runner/adapters/index.ts';
@@ -95,7 +95,7 @@ test.each(SEEDS)(
   },
 );
 
-test('the same seed gives the same tours, and the verdict counts the conflicts', async () => {
+test('the same seed gives the same test sequences, and the verdict counts the conflicts', async () => {
   const first = await orders(true, 1);
   const again = await orders(true, 1);
   const other = await orders(true, 2);
@@ -250,7 +250,7 @@ test('a small specification needs few systems, and no key', async () => {
   expect(systems).toBeLessThanOrEqual(300);
 });
 
-test('the search gives way to tours if the code is async only in a far state', async () => {
+test('the search gives way to test sequences if the code is async only in a far state', async () => {
   const { divergence } = await check(folder, {
     ...cell,
     spec: 'Long.tla',
@@ -283,7 +283,7 @@ test('an endless model ends as incomplete, with or without a limit on states', a
   );
 });
 
-test('an invariant is checked in the states of the tours, with a shortest path', async () => {
+test('an invariant is checked in the states of the test sequences, with a shortest path', async () => {
   const { result } = await check(folder, {
     ...cell,
     spec: 'Low.tla',

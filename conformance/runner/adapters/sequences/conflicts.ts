@@ -9,7 +9,7 @@ import type { Action } from '../contract/contract.ts';
 import type { LiveModel } from '../model/model.ts';
 import type { State } from '../model/steps.ts';
 import { isCompletion, MAX_TICKS } from '../scheduler/moves.ts';
-import { keyOf, type Place } from './atlas.ts';
+import { keyOf, type Vertex } from './state-graph.ts';
 
 /** What a call does in one state. If the specification has a choice, one result stands for all. */
 interface Effect {
@@ -34,44 +34,46 @@ function overlap(a: Effect, b: Effect): boolean {
 export class Conflicts {
   private readonly live: LiveModel;
   private readonly states: Map<string, Known> = new Map();
-  private readonly later: Map<Place, readonly Known[]> = new Map();
-  private readonly ofPlace: Map<Place, Known> = new Map();
+  private readonly later: Map<Vertex, readonly Known[]> = new Map();
+  private readonly ofPlace: Map<Vertex, Known> = new Map();
 
   constructor(live: LiveModel) {
     this.live = live;
   }
 
   /** True if the call changes a variable, or if the specification does not say what it does. */
-  hasEffect(place: Place, call: Action): boolean {
-    return !this.isDefined(call) || this.effect(this.at(place), call).changes.length > 0;
+  hasEffect(vertex: Vertex, call: Action): boolean {
+    return !this.isDefined(call) || this.effect(this.at(vertex), call).changes.length > 0;
   }
 
-  between(place: Place, a: Action, b: Action): boolean {
+  between(vertex: Vertex, a: Action, b: Action): boolean {
     if (!this.isDefined(a) || !this.isDefined(b))
-      return this.hasEffect(place, a) && this.hasEffect(place, b);
+      return this.hasEffect(vertex, a) && this.hasEffect(vertex, b);
     // The first call may decide now, and write only after the second one has.
-    const now = this.effect(this.at(place), a);
-    return this.moments(place).some(
+    const now = this.effect(this.at(vertex), a);
+    return this.moments(vertex).some(
       (state) => overlap(now, this.effect(state, b)) || this.inState(state, a, b),
     );
   }
 
   /** Says when a call has an effect: now, and as time passes. */
-  effectsOverTime(place: Place, call: Action): string {
+  effectsOverTime(vertex: Vertex, call: Action): string {
     if (!this.isDefined(call)) return '';
-    return this.moments(place)
+    return this.moments(vertex)
       .map((state) => this.effect(state, call).changes.length > 0)
       .join();
   }
 
-  /** A place's state, and those after each tick that may pass during a race. */
-  private moments(place: Place): readonly Known[] {
-    return getOrCompute(this.later, place, () => {
-      const { ticks } = this.live.graph.options.driver.tourer ?? {};
-      const tick = [...place.offers.values()].find(({ action }) => ticks?.has(action.type))?.action;
-      const moments = [this.at(place)];
+  /** A vertex's state, and those after each tick that may pass during a race. */
+  private moments(vertex: Vertex): readonly Known[] {
+    return getOrCompute(this.later, vertex, () => {
+      const { ticks } = this.live.graph.options.driver.sequenceDriver ?? {};
+      const tick = [...vertex.offers.values()].find(({ action }) =>
+        ticks?.has(action.type),
+      )?.action;
+      const moments = [this.at(vertex)];
       if (tick !== undefined && this.isDefined(tick))
-        for (let at = this.at(place); moments.length <= MAX_TICKS; moments.push(at))
+        for (let at = this.at(vertex); moments.length <= MAX_TICKS; moments.push(at))
           at = this.effect(at, tick).to;
       return moments;
     });
@@ -96,9 +98,9 @@ export class Conflicts {
     return !isCompletion(call) && this.live.steps.defines(call.type);
   }
 
-  private at(place: Place): Known {
-    return getOrCompute(this.ofPlace, place, () => {
-      const { state, open } = this.live.at(place.pair.state);
+  private at(vertex: Vertex): Known {
+    return getOrCompute(this.ofPlace, vertex, () => {
+      const { state, open } = this.live.at(vertex.pair.state);
       return this.known(open?.[0]?.state ?? state);
     });
   }
@@ -110,7 +112,7 @@ export class Conflicts {
   private effect(from: Known, call: Action): Effect {
     return getOrCompute(from.effects, keyOf(call), () => {
       const { steps } = this.live;
-      // The specification may fail beyond its constraints, where no tour goes on.
+      // The specification may fail beyond its constraints, where no sequence goes on.
       const runs = steps.isWithin(from.state) ? steps.after(from.state, call) : [];
       const effects = runs.map(({ state }) => ({
         to: this.known(state),

@@ -1,21 +1,21 @@
 /**
- * Tests a system that can have no proof, by tours. A tour keeps one system for many calls, where a
- * search would make a new one for every step. It needs no key, because it counts its coverage in
- * the states of the specification.
+ * Tests a system that cannot be searched exhaustively, with test sequences. A test sequence keeps
+ * one system for many calls, where a search would make a new one for every step. It needs no key,
+ * because it counts its coverage in the states of the specification.
  *
  * A stage has three parts:
  *
- * 1. The tours run (rounds.ts). The judge compares each step as it happens, and records it in a
- *    graph that has one node for each state of the specification.
- * 2. If a step is wrong, its tour is shrunk and repeated. The runner's search then goes along that
- *    one path, which gives the same report as for any other binding.
+ * 1. The sequences run (rounds.ts). The oracle compares each step as it happens, and records it in
+ *    a graph that has one node for each state of the specification.
+ * 2. If a step is wrong, its sequence is shrunk and repeated. The runner's search then goes along
+ *    that one path, which gives the same report as for any other binding.
  * 3. Otherwise the search goes over the recorded graph, without running any code. That checks the
  *    properties, counts the coverage, and finds a step that no call has taken.
  *
  * Invariant: every reported step has run on a new system, after exactly the reported path. The
  * recorded graph joins steps of different systems, so a difference in it is confirmed first.
  *
- * Tests: test/conformance/runner/adapters/tours.slow.test.ts and scheduler.slow.test.ts.
+ * Tests: test/conformance/runner/adapters/sequences.slow.test.ts and scheduler.slow.test.ts.
  */
 import { type Program, Random } from '../../../checker/index.ts';
 import { counted } from '../../../support/index.ts';
@@ -30,24 +30,24 @@ import {
   type Failure,
   isFailure,
   type Observation,
-  type Tourer,
+  type SequenceDriver,
 } from '../contract/contract.ts';
 import { type Edge, Unfinished } from '../model/graph.ts';
 import { LiveModel } from '../model/model.ts';
 import { MAY_WAIT } from '../model/stuck.ts';
-import { type Leg, legsOf, movesOf, type Place, type Way } from './atlas.ts';
-import { Judge } from './judge.ts';
-import { RACE_SHARE, type RaceCoverage, RaceRounds, tourSingleCalls } from './rounds.ts';
+import { Oracle } from './oracle.ts';
+import { RACE_SHARE, type RaceCoverage, RaceRounds, testSingleCalls } from './rounds.ts';
+import { Halt, SequenceRunner } from './runner.ts';
 import { Shrinker } from './shrink.ts';
-import { Halt, Traveller } from './traveller.ts';
+import { type History, movesOf, type Segment, segmentsOf, type Vertex } from './state-graph.ts';
 
-export interface TourOptions {
+export interface StageOptions {
   readonly root: string;
   readonly seed: number;
-  /** If set, these random tours replace all others. */
+  /** If set, these random sequences replace all others. */
   readonly walks: BoundModel['walks'];
-  /** If set, only these tours run. A replay repeats the calls of its trace in them. */
-  readonly route?: (traveller: Traveller) => Coroutine<void>;
+  /** If set, only these sequences run. A replay repeats the calls of its trace in them. */
+  readonly route?: (runner: SequenceRunner) => Coroutine<void>;
   /** The user's limit on states, which replaces the budget for races. */
   readonly maxStates: number | undefined;
   /** A limit on states that the user has not chosen. */
@@ -64,14 +64,14 @@ export interface Learned {
   readonly mayWait: ReadonlySet<string>;
 }
 
-export interface Toured {
+export interface StageResult {
   readonly result: LockstepResult;
   /** The recorded graph, or after a difference only its path. */
   readonly live: LiveModel;
   /** The recorded graph. */
   readonly recorded: LiveModel;
   readonly learned: Learned;
-  /** The number of legs in which calls have overlapped. */
+  /** The number of segments in which calls have overlapped. */
   readonly races: number;
   readonly coverage: RaceCoverage | undefined;
   /** True if a call was left out, because its state could not be reached again. */
@@ -80,25 +80,25 @@ export interface Toured {
 
 type Counts = Pick<LockstepResult, 'states' | 'transitions'>;
 
-/** A tour that has failed. */
+/** A sequence that has failed. */
 interface Failed {
-  readonly legs: readonly Leg[];
+  readonly segments: readonly Segment[];
   /** True if it has failed again on a new system. */
   readonly isConfirmed: boolean;
-  /** What the tours had compared before. */
+  /** What the sequences had compared before. */
   readonly counts: Counts;
 }
 
-export class TourStage {
+export class SequenceStage {
   private readonly program: Program;
   private readonly binding: LiveBinding;
-  private readonly options: TourOptions;
+  private readonly options: StageOptions;
   private readonly earlier: Learned | undefined;
   private readonly recorded: LiveModel;
   private readonly driver: Driver;
-  private readonly tourer: Tourer;
+  private readonly sequenceDriver: SequenceDriver;
   private readonly asyncTypes: Set<string>;
-  private traveller: Traveller | undefined;
+  private runner: SequenceRunner | undefined;
   private coverage: RaceCoverage | undefined;
 
   /** @param recorded a model with the option `isRecorded` */
@@ -106,11 +106,11 @@ export class TourStage {
     program: Program,
     binding: LiveBinding,
     recorded: LiveModel,
-    options: TourOptions,
+    options: StageOptions,
     earlier: Learned | undefined,
   ) {
     const { driver } = recorded.graph.options;
-    if (driver.tourer === undefined)
+    if (driver.sequenceDriver === undefined)
       throw new Error('internal: this driver cannot run test sequences');
     this.program = program;
     this.binding = binding;
@@ -118,43 +118,47 @@ export class TourStage {
     this.options = options;
     this.earlier = earlier;
     this.driver = driver;
-    this.tourer = driver.tourer;
+    this.sequenceDriver = driver.sequenceDriver;
     this.asyncTypes = new Set(earlier?.asyncTypes);
   }
 
   /** @throws TlaError, Unfinished */
-  *run(): Coroutine<Toured> {
-    const { recorded, tourer } = this;
-    const first = yield* tourer.open(false);
-    yield* tourer.release(isFailure(first));
+  *run(): Coroutine<StageResult> {
+    const { recorded, sequenceDriver } = this;
+    const first = yield* sequenceDriver.open(false);
+    yield* sequenceDriver.release(isFailure(first));
     recorded.graph.startWith(first);
-    const judge = new Judge(this.binding, recorded);
-    if (judge.start === undefined) return yield* this.searchRecorded();
+    const oracle = new Oracle(this.binding, recorded);
+    if (oracle.start === undefined) return yield* this.searchRecorded();
 
     // A guess about slow I/O may have given the first failure a schedule that no run repeats.
-    const hasty = yield* this.failure(judge, judge.start, false);
+    const hasty = yield* this.failure(oracle, oracle.start, false);
     if (hasty === undefined) return yield* this.searchRecorded();
     const failed = hasty.isConfirmed
       ? hasty
-      : ((yield* this.failure(judge, judge.start, true)) ?? hasty);
+      : ((yield* this.failure(oracle, oracle.start, true)) ?? hasty);
 
-    const { result, live } = yield* this.searchPath(first, failed.legs);
+    const { result, live } = yield* this.searchPath(first, failed.segments);
     if (result.divergence === undefined)
       throw new Error('internal: a failed test sequence has no difference');
     if (!failed.isConfirmed)
       throw unconfirmed(result.divergence, this.driver.pending ?? NOT_DETERMINISTIC);
     const moves = this.binding.live.concurrency !== undefined && {
-      moves: failed.legs.map(movesOf),
+      moves: failed.segments.map(movesOf),
     };
     const divergence = { ...result.divergence, ...moves };
-    return this.toured({ ...result, ...failed.counts, divergence }, live);
+    return this.resultOf({ ...result, ...failed.counts, divergence }, live);
   }
 
-  /** Runs the tours, and shrinks the first one that fails. */
-  private *failure(judge: Judge, start: Place, isPatient: boolean): Coroutine<Failed | undefined> {
-    const { tourer, options } = this;
-    const traveller: Traveller = new Traveller(judge, start, {
-      tourer,
+  /** Runs the sequences, and shrinks the first one that fails. */
+  private *failure(
+    oracle: Oracle,
+    start: Vertex,
+    isPatient: boolean,
+  ): Coroutine<Failed | undefined> {
+    const { sequenceDriver, options } = this;
+    const runner: SequenceRunner = new SequenceRunner(oracle, start, {
+      sequenceDriver,
       isPatient,
       random: Random.forRun(options.seed, Number(this.earlier !== undefined)),
       maxStates: (options.walks ? undefined : (options.maxStates ?? options.ceiling)) ?? Infinity,
@@ -163,25 +167,25 @@ export class TourStage {
       asyncTypes: this.asyncTypes,
       whyNoWait: this.waitTest(this.earlier?.mayWait, 'although it always does without a race'),
       onProgress: () =>
-        options.onProgress({ ...countsOf(judge), activity: this.activity(traveller) }),
+        options.onProgress({ ...countsOf(oracle), activity: this.activity(runner) }),
     });
-    this.traveller = traveller;
-    const way = yield* this.firstFailure(traveller);
-    if (way === undefined) return undefined;
+    this.runner = runner;
+    const history = yield* this.firstFailure(runner);
+    if (history === undefined) return undefined;
 
-    const counts = countsOf(judge);
-    const shrunk = yield* new Shrinker(traveller, legsOf(way)).run();
+    const counts = countsOf(oracle);
+    const shrunk = yield* new Shrinker(runner, segmentsOf(history)).run();
     if (shrunk !== undefined) yield* this.requireIndependentSystems();
-    return { legs: shrunk ?? legsOf(way), isConfirmed: shrunk !== undefined, counts };
+    return { segments: shrunk ?? segmentsOf(history), isConfirmed: shrunk !== undefined, counts };
   }
 
   /**
-   * If earlier systems have used up something that all share, any call fails, and a tour shrinks to
-   * one that is right by itself.
+   * If earlier systems have used up something that all share, any call fails, and a sequence
+   * shrinks to one that is right by itself.
    * @throws Unfinished
    */
   private *requireIndependentSystems(): Coroutine<void> {
-    const call = yield* this.tourer.firstNewFailure();
+    const call = yield* this.sequenceDriver.firstNewFailure();
     if (call === undefined) return;
     throw new Unfinished(
       `${this.recorded.actionText(call)} returned on the first system, but no longer does after the same calls`,
@@ -190,48 +194,48 @@ export class TourStage {
   }
 
   /** The number of states soon stops growing, and would look like a check that hangs. */
-  private activity({ spent, judge }: Traveller): string {
-    const done = spent.races > 0 ? counted(spent.races, 'race') : counted(spent.legs, 'call');
-    return `${done} in ${counted(judge.atlas.places.size, 'state')}`;
+  private activity({ spent, oracle }: SequenceRunner): string {
+    const done = spent.races > 0 ? counted(spent.races, 'race') : counted(spent.segments, 'call');
+    return `${done} in ${counted(oracle.graph.vertices.size, 'state')}`;
   }
 
-  /** @returns the way of the first tour that fails */
-  private *firstFailure(traveller: Traveller): Coroutine<Way | undefined> {
+  /** @returns the history of the first sequence that fails */
+  private *firstFailure(runner: SequenceRunner): Coroutine<History | undefined> {
     try {
-      yield* this.travel(traveller);
+      yield* this.runAll(runner);
     } catch (error) {
       if (!(error instanceof Halt)) throw error;
-      return error.way;
+      return error.history;
     }
     if (this.earlier !== undefined) return undefined;
 
     // Only now is it known which calls may wait, because some later action has ended their wait.
-    traveller.whyNoWait = this.waitTest(traveller.resumed, 'and no later action ends its wait');
-    for (const [type, way] of traveller.waits) {
-      if (traveller.whyNoWait({ type }) === undefined) continue;
-      const again = yield* traveller.tour((tour) =>
-        traveller.repeat(tour, legsOf(way).map(movesOf)),
+    runner.whyNoWait = this.waitTest(runner.resumed, 'and no later action ends its wait');
+    for (const [type, history] of runner.waits) {
+      if (runner.whyNoWait({ type }) === undefined) continue;
+      const again = yield* runner.run((sequence) =>
+        runner.repeat(sequence, segmentsOf(history).map(movesOf)),
       );
-      if (again.end === 'wrong') return again.way;
+      if (again.end === 'wrong') return again.history;
     }
     return undefined;
   }
 
-  private *travel(traveller: Traveller): Coroutine<void> {
+  private *runAll(runner: SequenceRunner): Coroutine<void> {
     const { walks, maxStates, route } = this.options;
     const isOfRaces = this.binding.live.concurrency !== undefined;
-    if (route !== undefined) yield* route(traveller);
+    if (route !== undefined) yield* route(runner);
     else if (walks !== undefined)
       for (let left = walks.count; left > 0; left--)
-        yield* traveller.wander(walks.depth, isOfRaces ? RACE_SHARE : 0);
+        yield* runner.runRandom(walks.depth, isOfRaces ? RACE_SHARE : 0);
     else if (isOfRaces)
-      this.coverage = yield* new RaceRounds(traveller, {
+      this.coverage = yield* new RaceRounds(runner, {
         triesAllPairs: maxStates !== undefined,
       }).run();
-    else yield* tourSingleCalls(traveller);
+    else yield* testSingleCalls(runner);
   }
 
-  /** A few tours may have missed the action that ends a wait, so they let any call wait. */
+  /** A few sequences may have missed the action that ends a wait, so they let any call wait. */
   private waitTest(
     mayWait: ReadonlySet<string> | undefined,
     why: string,
@@ -244,7 +248,7 @@ export class TourStage {
         : undefined;
   }
 
-  private *searchRecorded(): Coroutine<Toured> {
+  private *searchRecorded(): Coroutine<StageResult> {
     const { recorded, binding } = this;
     const result = yield* this.options.search(startedBinding(binding, recorded));
     const { divergence } = result;
@@ -253,13 +257,13 @@ export class TourStage {
         binding.live.concurrency === undefined && !(yield* confirm(recorded, divergence));
       if (!isReal) throw unconfirmed(divergence, NOT_DETERMINISTIC);
     }
-    return this.toured(result, recorded);
+    return this.resultOf(result, recorded);
   }
 
   private *searchPath(
     first: Observation | Failure,
-    legs: readonly Leg[],
-  ): Coroutine<Pick<Toured, 'result' | 'live'>> {
+    segments: readonly Segment[],
+  ): Coroutine<Pick<StageResult, 'result' | 'live'>> {
     const { program, binding, driver, recorded } = this;
     const live = new LiveModel(
       program,
@@ -268,20 +272,20 @@ export class TourStage {
     );
     for (const type of recorded.steps.offered) live.offer(type);
     live.graph.startWith(first);
-    live.recordPath(legs.flat());
+    live.recordPath(segments.flat());
     return { result: yield* this.options.search(startedBinding(binding, live)), live };
   }
 
-  private toured(result: LockstepResult, live: LiveModel): Toured {
-    const { traveller, recorded, coverage, asyncTypes } = this;
+  private resultOf(result: LockstepResult, live: LiveModel): StageResult {
+    const { runner, recorded, coverage, asyncTypes } = this;
     return {
       result,
       live,
       recorded,
       coverage,
-      learned: { asyncTypes, mayWait: traveller?.resumed ?? new Set() },
-      races: traveller?.spent.races ?? 0,
-      hasMissed: (traveller?.missed ?? 0) > 0,
+      learned: { asyncTypes, mayWait: runner?.resumed ?? new Set() },
+      races: runner?.spent.races ?? 0,
+      hasMissed: (runner?.missed ?? 0) > 0,
     };
   }
 }
@@ -289,6 +293,6 @@ export class TourStage {
 const NOT_DETERMINISTIC =
   'the system is not deterministic, or keeps state from earlier systems; make all state anew in `create`';
 
-function countsOf({ atlas, steps }: Judge): Counts {
-  return { states: atlas.places.size, transitions: steps };
+function countsOf({ graph, steps }: Oracle): Counts {
+  return { states: graph.vertices.size, transitions: steps };
 }

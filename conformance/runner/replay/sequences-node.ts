@@ -1,4 +1,7 @@
-/** Runs the tours of a replay: those that repeat a race, and those that finish unfinished work. */
+/**
+ * Runs the test sequences of a replay: those that repeat a race, and those that finish unfinished
+ * work.
+ */
 import { type Model, type Program, usageError } from '../../checker/index.ts';
 import { attempt } from '../../support/index.ts';
 import type { LiveBinding } from '../adapters/binding/binding.ts';
@@ -6,8 +9,8 @@ import { summarized } from '../adapters/check/summary.ts';
 import { type Action, isFields, isList, type Json } from '../adapters/contract/contract.ts';
 import type { Edge } from '../adapters/model/graph.ts';
 import { LiveModel } from '../adapters/model/model.ts';
-import { repeatRaces } from '../adapters/tours/repeat.ts';
-import { type TourOptions, TourStage } from '../adapters/tours/stage.ts';
+import { repeatRaces } from '../adapters/sequences/repeat.ts';
+import { SequenceStage, type StageOptions } from '../adapters/sequences/stage.ts';
 import { Inspection } from '../check/inspection.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
 import { lockstepWaiting } from '../compare/exhaustive.ts';
@@ -28,13 +31,13 @@ export interface LiveSetting {
  * @returns the result, and the types of the waiting calls that have returned
  * @throws TlaError, Unfinished
  */
-export function* toured(
+export function* runSequences(
   { program, model, root }: LiveSetting,
   binding: LiveBinding,
-  route: NonNullable<TourOptions['route']>,
+  route: NonNullable<StageOptions['route']>,
 ): Coroutine<{ readonly result: LockstepResult; readonly resumed: ReadonlySet<string> }> {
   const recorded = new LiveModel(program, binding.live, { root, isRecorded: true });
-  const options: TourOptions = {
+  const options: StageOptions = {
     root,
     seed: DEFAULT_SEED,
     walks: undefined,
@@ -54,7 +57,7 @@ export function* toured(
     onProgress() {},
   };
   try {
-    const stage = new TourStage(program, binding, recorded, options, undefined);
+    const stage = new SequenceStage(program, binding, recorded, options, undefined);
     const { result, live, learned } = yield* stage.run();
     const { unchecked = [], ...found } = summarized(live, result);
     return {
@@ -66,7 +69,7 @@ export function* toured(
   }
 }
 
-/** Makes the result of tours the result of a trace. */
+/** Makes the result of test sequences the result of a trace. */
 export function resultFor({ name }: NamedTrace, result: LockstepResult): ReplayResult {
   const { verdict, divergence, transitions } = result;
   const message = divergence?.message ?? result.message;
@@ -76,8 +79,8 @@ export function resultFor({ name }: NamedTrace, result: LockstepResult): ReplayR
 
 /**
  * The states of a race's trace do not show the order of the awaits, and a search for that order
- * would need thousands of systems. So the trace carries the scheduler's moves, and one tour takes
- * them again.
+ * would need thousands of systems. So the trace carries the scheduler's moves, and one test
+ * sequence takes them again.
  * @throws TlaError, Unfinished
  */
 export function* replayRace(
@@ -85,16 +88,19 @@ export function* replayRace(
   binding: LiveBinding,
   named: NamedTrace,
 ): Coroutine<ReplayResult> {
-  const legs = legsIn(named.name, named.trace.moves ?? '');
-  const { result } = yield* toured(setting, binding, (traveller) => repeatRaces(traveller, legs));
+  const segments = segmentsIn(named.name, named.trace.moves ?? '');
+  const { result } = yield* runSequences(setting, binding, (runner) =>
+    repeatRaces(runner, segments),
+  );
   return resultFor(named, result);
 }
 
 /** @throws TlaError `usage` */
-function legsIn(name: string, text: string): readonly (readonly Action[])[] {
-  const legs: Json | undefined = attempt(() => JSON.parse(text));
+function segmentsIn(name: string, text: string): readonly (readonly Action[])[] {
+  const segments: Json | undefined = attempt(() => JSON.parse(text));
   const isMove = (x: Json): x is Action => isFields(x) && typeof x.type === 'string';
-  const isLeg = (x: Json): x is readonly Action[] => isList(x) && x.length > 0 && x.every(isMove);
-  if (isList(legs) && legs.every(isLeg)) return legs;
+  const isSegment = (x: Json): x is readonly Action[] =>
+    isList(x) && x.length > 0 && x.every(isMove);
+  if (isList(segments) && segments.every(isSegment)) return segments;
   throw usageError(`${name}: #meta.moves is damaged; run \`conform\` again for a new trace`);
 }

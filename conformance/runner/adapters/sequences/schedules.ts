@@ -1,11 +1,11 @@
 /**
- * A schedule picks the moves of one leg of a tour. The leg ends as soon as the system is quiet. If
- * the schedule ends first, the tour lets the remaining calls take turns.
+ * A schedule picks the moves of one segment of a test sequence. The segment ends as soon as the
+ * system is quiet. If the schedule ends first, the sequence lets the remaining calls take turns.
  */
 import type { Random } from '../../../checker/index.ts';
 import { type Action, CHOICES, type Chooser, isList } from '../contract/contract.ts';
 import { callsOf, inOneTick, isCompletion, PENDING, PHASE } from '../scheduler/moves.ts';
-import { keyOf } from './atlas.ts';
+import { keyOf } from './state-graph.ts';
 
 /** What a schedule sees of the system. It changes with every move. */
 export interface View {
@@ -30,8 +30,10 @@ export type Decide = (count: number) => number;
 
 /** A call that runs alone gives way after this many moves, because it may poll for the other. */
 const MAX_ALONE = 40;
-/** After this many moves of one leg, the turns are random, and later further calls may start. */
-const LONG_LEG = { random: 100, withCalls: 300 } as const;
+/**
+ * After this many moves of one segment, the turns are random, and later further calls may start.
+ */
+const LONG_SEGMENT = { random: 100, withCalls: 300 } as const;
 
 export function isOffered(call: Action, { moves }: View): boolean {
   const key = keyOf(call);
@@ -45,11 +47,11 @@ function mayShareTick(first: Action, second: Action, view: View): boolean {
 /**
  * The move by which the calls take turns: the oldest wrapped call returns. Calls that read and then
  * write therefore all read before any of them writes.
- * @param count the number of moves in this leg so far
+ * @param count the number of moves in this segment so far
  */
 export function nextTurn({ moves }: View, count: number, random: () => Random): Action | undefined {
-  if (count >= LONG_LEG.withCalls) return random().pick(moves);
-  return count >= LONG_LEG.random
+  if (count >= LONG_SEGMENT.withCalls) return random().pick(moves);
+  return count >= LONG_SEGMENT.random
     ? random().pick(moves.filter(isCompletion))
     : moves.find(isCompletion);
 }
@@ -132,7 +134,7 @@ function* movesDecided([first, second]: Calls, decide: Decide, view: View): Iter
   yield isPair ? inOneTick(first, second) : first;
 
   let later = isPair ? undefined : second;
-  for (let count = 0; count < LONG_LEG.random; count++) {
+  for (let count = 0; count < LONG_SEGMENT.random; count++) {
     const calls = view.moves.filter((move) => !isCompletion(move));
     const ticks = calls.filter((move) => view.isTick(move));
     const isNext = (move: Action): boolean =>

@@ -1,14 +1,22 @@
 /**
- * Shortens a tour that has failed. Each candidate runs on a new system, and replaces the tour if it
- * fails in fewer moves.
+ * Shortens a test sequence that has failed. Each candidate runs on a new system, and replaces the
+ * sequence if it fails in fewer moves.
  */
 import { stopwatch, sumOf } from '../../../support/index.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
 import { type Action, isFailure } from '../contract/contract.ts';
 import { Stuck } from '../pending-work/waiter.ts';
 import { inOneTick } from '../scheduler/moves.ts';
-import { callCount, callsIn, costOf, type Leg, legsOf, movesOf, type Place } from './atlas.ts';
-import type { Traveller } from './traveller.ts';
+import type { SequenceRunner } from './runner.ts';
+import {
+  callCount,
+  callsIn,
+  costOf,
+  movesOf,
+  type Segment,
+  segmentsOf,
+  type Vertex,
+} from './state-graph.ts';
 
 type Plan = readonly (readonly Action[])[];
 
@@ -18,22 +26,22 @@ const BUDGET = { runs: 600, seconds: 30 } as const;
 const CONFIRMATIONS = 3;
 
 export class Shrinker {
-  private readonly traveller: Traveller;
-  private readonly original: readonly Leg[];
-  private best: readonly Leg[];
-  /** The place before each leg of the best tour, once that has been repeated. */
-  private places: readonly Place[] = [];
+  private readonly runner: SequenceRunner;
+  private readonly original: readonly Segment[];
+  private best: readonly Segment[];
+  /** The vertex before each segment of the best sequence, once that has been repeated. */
+  private vertices: readonly Vertex[] = [];
   private runs = 0;
   private readonly seconds: () => number = stopwatch();
 
-  constructor(traveller: Traveller, failed: readonly Leg[]) {
-    this.traveller = traveller;
+  constructor(runner: SequenceRunner, failed: readonly Segment[]) {
+    this.runner = runner;
     this.original = failed;
     this.best = failed;
   }
 
   /** @returns undefined if the failure does not recur */
-  *run(): Coroutine<readonly Leg[] | undefined> {
+  *run(): Coroutine<readonly Segment[] | undefined> {
     const again = yield* this.confirmed(this.original);
     if (again === undefined) return undefined;
     this.best = again;
@@ -41,37 +49,37 @@ export class Shrinker {
     for (let before = Infinity; totalCost(this.best) < before; ) {
       before = totalCost(this.best);
       yield* this.takeShortcuts();
-      yield* this.dropLegs();
+      yield* this.dropSegments();
       yield* this.simplifyRaces();
     }
     return this.best === again ? again : ((yield* this.confirmed(this.best)) ?? again);
   }
 
-  private *confirmed(legs: readonly Leg[]): Coroutine<readonly Leg[] | undefined> {
+  private *confirmed(segments: readonly Segment[]): Coroutine<readonly Segment[] | undefined> {
     for (let left = CONFIRMATIONS; left > 0; left--) {
-      const found = yield* this.failureOf(legs.map(movesOf), true);
+      const found = yield* this.failureOf(segments.map(movesOf), true);
       if (found === undefined) continue;
-      this.places = found.places;
-      return found.legs;
+      this.vertices = found.vertices;
+      return found.segments;
     }
     return undefined;
   }
 
-  /** Most failures need only their last legs, and the shortest way to the state before them. */
+  /** Most failures need only their last segments, and the shortest way to the state before them. */
   private *takeShortcuts(): Coroutine<void> {
-    const { judge, start } = this.traveller;
+    const { oracle, start } = this.runner;
     for (let kept = 1; kept < this.best.length; kept += 1 + (kept >> 2)) {
-      const isGoal = (place: Place): boolean => place === this.places.at(-kept);
+      const isGoal = (vertex: Vertex): boolean => vertex === this.vertices.at(-kept);
       const route =
-        judge.atlas.route(start, isGoal, ({ leg }) => callCount(leg) < 2) ??
-        judge.atlas.route(start, isGoal, () => true);
-      const legs = [...(route ?? []).map(({ leg }) => leg), ...this.best.slice(-kept)];
-      if (route === undefined || totalCost(legs) >= totalCost(this.best)) continue;
-      if (yield* this.tries(legs.map(movesOf))) return;
+        oracle.graph.route(start, isGoal, ({ segment }) => callCount(segment) < 2) ??
+        oracle.graph.route(start, isGoal, () => true);
+      const segments = [...(route ?? []).map(({ segment }) => segment), ...this.best.slice(-kept)];
+      if (route === undefined || totalCost(segments) >= totalCost(this.best)) continue;
+      if (yield* this.tries(segments.map(movesOf))) return;
     }
   }
 
-  private *dropLegs(): Coroutine<void> {
+  private *dropSegments(): Coroutine<void> {
     for (let size = this.best.length >> 1; size >= 1; size = size > 4 ? size >> 1 : size - 1)
       for (let at = 0; at + size < this.best.length; )
         if (!(yield* this.tries(this.plan.toSpliced(at, size)))) at += size > 2 ? size : 1;
@@ -79,7 +87,7 @@ export class Shrinker {
 
   private *simplifyRaces(): Coroutine<void> {
     for (let at = 0; at < this.best.length; at++)
-      for (const simpler of simplerLegs(this.plan[at] ?? []))
+      for (const simpler of simplerSegments(this.plan[at] ?? []))
         if (yield* this.tries(this.plan.toSpliced(at, 1, ...simpler))) break;
   }
 
@@ -96,35 +104,37 @@ export class Shrinker {
 
     this.runs += 1;
     const found = yield* this.failureOf(plan, false);
-    if (found === undefined || totalCost(found.legs) >= totalCost(this.best)) return false;
-    this.best = found.legs;
-    this.places = found.places;
+    if (found === undefined || totalCost(found.segments) >= totalCost(this.best)) return false;
+    this.best = found.segments;
+    this.vertices = found.vertices;
     return true;
   }
 
   private *failureOf(
     plan: Plan,
     isPatient: boolean,
-  ): Coroutine<{ readonly legs: readonly Leg[]; readonly places: readonly Place[] } | undefined> {
-    const { traveller } = this;
-    const places: Place[] = [];
-    const { end, way } = yield* traveller.tour(function* (tour) {
-      for (const leg of plan) {
-        const { place, way: before } = tour;
-        yield* traveller.repeat(tour, [leg]);
-        if (tour.way !== before) places.push(place);
+  ): Coroutine<
+    { readonly segments: readonly Segment[]; readonly vertices: readonly Vertex[] } | undefined
+  > {
+    const { runner } = this;
+    const vertices: Vertex[] = [];
+    const { end, history } = yield* runner.run(function* (sequence) {
+      for (const segment of plan) {
+        const { vertex, history: before } = sequence;
+        yield* runner.repeat(sequence, [segment]);
+        if (sequence.history !== before) vertices.push(vertex);
       }
     }, isPatient);
-    return end === 'wrong' ? { legs: legsOf(way), places } : undefined;
+    return end === 'wrong' ? { segments: segmentsOf(history), vertices } : undefined;
   }
 }
 
-function totalCost(legs: readonly Leg[]): number {
-  return sumOf(legs, costOf);
+function totalCost(segments: readonly Segment[]): number {
+  return sumOf(segments, costOf);
 }
 
-/** The legs that may replace one leg, the simplest first. */
-function simplerLegs(moves: readonly Action[]): readonly Plan[] {
+/** The segments that may replace one segment, the simplest first. */
+function simplerSegments(moves: readonly Action[]): readonly Plan[] {
   const calls = callsIn(moves);
   const [first, second] = calls;
   const without = moves.slice(1).map((_, i) => [moves.toSpliced(i + 1, 1)]);
@@ -132,7 +142,7 @@ function simplerLegs(moves: readonly Action[]): readonly Plan[] {
   if (second === undefined) return moves.length > 1 ? [[[first]], ...without] : [];
   const inRow = calls.map((call) => [call]);
   return [
-    ...inRow.map((leg) => [leg]),
+    ...inRow.map((segment) => [segment]),
     inRow,
     inRow.toReversed(),
     [[inOneTick(first, second)]],

@@ -1,6 +1,6 @@
 /**
- * Compares the moves of tours with the specification. It uses the search's own comparison, for one
- * step at a time, and records each new step in the live model.
+ * Compares the moves of test sequences with the specification. It uses the search's own comparison,
+ * for one step at a time, and records each new step in the live model.
  */
 import { getOrCompute } from '../../../support/index.ts';
 import { initialPairs } from '../../compare/initial.ts';
@@ -10,22 +10,22 @@ import { type LiveBinding, startedBinding } from '../binding/binding.ts';
 import { type Action, BACKGROUND, isFailure, type Moved } from '../contract/contract.ts';
 import type { Edge } from '../model/graph.ts';
 import type { LiveModel } from '../model/model.ts';
-import { Atlas, keyOf, type Offer, Place, type Way } from './atlas.ts';
+import { type History, keyOf, type Offer, StateGraph, Vertex } from './state-graph.ts';
 
 /** `outside` means that the step was right, but that nothing after it can be compared. */
-export type Outcome = Place | 'wrong' | 'outside';
+export type Outcome = Vertex | 'wrong' | 'outside';
 
-export class Judge {
-  readonly atlas: Atlas = new Atlas();
+export class Oracle {
+  readonly graph: StateGraph = new StateGraph();
   readonly live: LiveModel;
   /** Undefined if the initial states differ, or violate the constraints. */
-  readonly start: Place | undefined;
+  readonly start: Vertex | undefined;
   /** The number of different steps that were compared. */
   steps = 0;
   private readonly sides: Sides<number, Edge>;
   private readonly comparison: PairCheck<number, Edge>;
-  /** By the place, the cause and the result of a step. */
-  private readonly known: Map<Place, Map<string, Map<string, Outcome>>> = new Map();
+  /** By the vertex, the cause and the result of a step. */
+  private readonly known: Map<Vertex, Map<string, Map<string, Outcome>>> = new Map();
 
   /** @throws TlaError */
   constructor(binding: LiveBinding, live: LiveModel) {
@@ -34,48 +34,56 @@ export class Judge {
     this.comparison = pairCheck(this.sides);
     const initial = initialPairs(this.sides);
     const [first] = 'pairs' in initial ? initial.pairs : [];
-    this.start = first && this.atlas.placeOf(first);
+    this.start = first && this.graph.vertexOf(first);
     if (this.start !== undefined)
       this.offers(this.start, live.graph.roots[0]?.seen.actions ?? live.actionsOf(0), undefined);
   }
 
-  /** Records what is possible in a place. */
-  offers(place: Place, actions: readonly Action[], way: Way | undefined): readonly Offer[] {
-    const { lastOffers } = place;
+  /** Records what is possible at a vertex. */
+  offers(
+    vertex: Vertex,
+    actions: readonly Action[],
+    history: History | undefined,
+  ): readonly Offer[] {
+    const { lastOffers } = vertex;
     const isSame = (action: Action, i: number): boolean => lastOffers[i]?.action === action;
     if (actions.length === lastOffers.length && actions.every(isSame)) return lastOffers;
 
-    place.lastOffers = actions.map((action) => {
+    vertex.lastOffers = actions.map((action) => {
       const key = keyOf(action);
-      return getOrCompute(place.offers, key, () => {
+      return getOrCompute(vertex.offers, key, () => {
         this.live.offer(action.type);
-        return { action, key, way };
+        return { action, key, history };
       });
     });
-    return place.lastOffers;
+    return vertex.lastOffers;
   }
 
   /** @throws TlaError */
-  after(place: Place, move: Moved): Outcome {
-    const outcomes = getOrCompute(this.known, place, () => new Map<string, Map<string, Outcome>>());
+  after(vertex: Vertex, move: Moved): Outcome {
+    const outcomes = getOrCompute(
+      this.known,
+      vertex,
+      () => new Map<string, Map<string, Outcome>>(),
+    );
     const { action, seen } = move;
     const cause = causeOf(move);
     const result = JSON.stringify(isFailure(seen) ? seen.error : seen.variables);
     const ofCause = getOrCompute(outcomes, cause, () => new Map<string, Outcome>());
     return getOrCompute(ofCause, result, () => {
-      const edge = this.live.record(place.pair.state, { action, seen, text: this.textOf(move) });
-      const outcome = this.compare(place, edge);
+      const edge = this.live.record(vertex.pair.state, { action, seen, text: this.textOf(move) });
+      const outcome = this.compare(vertex, edge);
       // The same state may have other JSON, such as a set in another order.
-      if (outcome instanceof Place && [...ofCause.values()].includes(outcome))
+      if (outcome instanceof Vertex && [...ofCause.values()].includes(outcome))
         this.live.graph.remove(edge);
       else if (outcome !== 'wrong') this.steps += this.comparison.transitions;
       return outcome;
     });
   }
 
-  private compare(place: Place, edge: Edge): Outcome {
+  private compare(vertex: Vertex, edge: Edge): Outcome {
     const { live, sides, comparison } = this;
-    const { pair } = place;
+    const { pair } = vertex;
     const { label } = sides.labelFor(edge, pair.state);
     const agrees = comparison.compare(pair, { actions: [edge], hasLabel: (one) => one === label });
     // Code that is not written yet fails without a difference.
@@ -84,8 +92,8 @@ export class Judge {
     if (!agrees || allowed !== undefined) return 'wrong';
 
     const [next] = comparison.successors;
-    if (next === undefined) return isLost ? 'outside' : place;
-    return comparison.within.includes(next) ? this.atlas.placeOf(next) : 'outside';
+    if (next === undefined) return isLost ? 'outside' : vertex;
+    return comparison.within.includes(next) ? this.graph.vertexOf(next) : 'outside';
   }
 
   /** A recorded step stands for a whole race, whose last move would say little. */

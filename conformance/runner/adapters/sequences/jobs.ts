@@ -1,10 +1,10 @@
-/** The things to try in one place: a single call with all of its choices, or a race. */
+/** The things to try at one vertex: a single call with all of its choices, or a race. */
 import { type Random, usageError } from '../../../checker/index.ts';
 import { type Action, CHOICES, MAX_CHOICES } from '../contract/contract.ts';
 import { MAX_TICKS } from '../scheduler/moves.ts';
-import type { Leg, Offer } from './atlas.ts';
 import { Decisions } from './decisions.ts';
 import { decided, interrupted, type Pause, type Schedule, together } from './schedules.ts';
+import type { Offer, Segment } from './state-graph.ts';
 
 export interface Job {
   readonly offers: readonly [Offer, Offer?];
@@ -14,10 +14,10 @@ export interface Job {
    * Takes note of what that attempt did.
    * @param hasTime true if time could have passed in it
    */
-  learn(leg: Leg, hasTime: boolean): void;
-  /** True if an attempt must be the first thing that a tour does after entering the place. */
+  learn(segment: Segment, hasTime: boolean): void;
+  /** True if an attempt must be the first thing that a sequence does after entering the vertex. */
   readonly needsArrival?: boolean;
-  /** Set if its place could not be reached again with these calls on offer. */
+  /** Set if its vertex could not be reached again with these calls on offer. */
   isMissed?: true;
 }
 
@@ -98,13 +98,13 @@ export class Race implements Job {
     return decided(calls, this.decisions.decide);
   }
 
-  learn(leg: Leg, hasTime: boolean): void {
+  learn(segment: Segment, hasTime: boolean): void {
     const { pause } = this;
     const isFirst = this.attempts === 0;
     this.attempts += 1;
     if (isFirst) {
-      this.hasDecisions = leg.length > 1 || leg.some(({ action }) => CHOICES in action);
-      if (leg.length > 1 && (this.offers[1] !== undefined || hasTime))
+      this.hasDecisions = segment.length > 1 || segment.some(({ action }) => CHOICES in action);
+      if (segment.length > 1 && (this.offers[1] !== undefined || hasTime))
         this.pause = this.firstPauseAfter(0);
     } else if (pause !== undefined) this.pause = this.nextPause(pause);
     else {

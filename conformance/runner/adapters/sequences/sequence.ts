@@ -1,0 +1,134 @@
+/** A test sequence is a series of calls on one system. Each segment is compared as it ends. */
+import { Random } from '../../../checker/index.ts';
+import { once } from '../../../support/index.ts';
+import type { Coroutine } from '../../compare/coroutine.ts';
+import {
+  type Action,
+  type Failure,
+  isFailure,
+  type Moved,
+  type Observation,
+  type SequenceDriver,
+} from '../contract/contract.ts';
+import { isCompletion } from '../scheduler/moves.ts';
+import type { Oracle } from './oracle.ts';
+import { nextTurn, type Schedule, type View } from './schedules.ts';
+import { callCount, type History, type Offer, type Segment, Vertex } from './state-graph.ts';
+
+/** What the sequences of one stage share. */
+export interface SequenceContext {
+  readonly sequenceDriver: SequenceDriver;
+  readonly oracle: Oracle;
+  /** Says why a call must not wait for a later action, or returns undefined if it may. */
+  whyNoWait(call: Action): string | undefined;
+  /** Called after each segment that was right. */
+  onSegment(history: History): void;
+}
+
+/** A segment that is still busy after this many moves has a call that never returns. */
+const MAX_MOVES = 2000;
+
+export class TestSequence implements View {
+  /** The vertex after the last segment. */
+  vertex: Vertex;
+  /** What is possible there now. */
+  offers: readonly Offer[] = [];
+  history: History | undefined;
+  /** True if the system is new, or if its last segment was a single call from another vertex. */
+  hasJustArrived = true;
+  /** Set once the sequence cannot go on. */
+  end: 'wrong' | 'outside' | undefined;
+  moves: readonly Action[] = [];
+  hasRoomForPair = false;
+  private readonly context: SequenceContext;
+  private isBusy = false;
+
+  constructor(context: SequenceContext, start: Vertex, seen: Observation) {
+    this.context = context;
+    this.vertex = start;
+    this.see(seen);
+  }
+
+  isTick({ type }: Action): boolean {
+    return this.context.sequenceDriver.ticks.has(type);
+  }
+
+  /**
+   * Takes one segment. It is empty if the schedule has no possible move.
+   * @throws TlaError
+   */
+  *take(schedule: Schedule): Coroutine<Segment> {
+    const { sequenceDriver, oracle } = this.context;
+    const from = this.vertex;
+    const planned = schedule.moves(this)[Symbol.iterator]();
+    const random = once(() => Random.forRun(1, 0));
+    const segment: Moved[] = [];
+    const history = { segment, before: this.history };
+    do {
+      const move =
+        planned.next().value ?? (this.isBusy ? nextTurn(this, segment.length, random) : undefined);
+      if (move === undefined) break;
+      this.history = history;
+      segment.push(
+        this.withoutHang(yield* sequenceDriver.take(move, schedule.choose ?? (() => 0))),
+      );
+      if (segment.length >= MAX_MOVES) segment.splice(0, segment.length, ...neverEnding(segment));
+      this.compare(segment);
+    } while (this.isBusy && this.end === undefined);
+
+    if (segment.length === 0) return segment;
+    this.hasJustArrived = from !== this.vertex && callCount(segment) < 2;
+    if (this.end === undefined) oracle.graph.link(from, this.vertex, segment);
+    if (this.end !== 'wrong') this.context.onSegment(history);
+    return segment;
+  }
+
+  private compare(segment: Segment): void {
+    const move = segment.at(-1);
+    if (move === undefined) return;
+    const { seen, isVoid } = move;
+    // The variables are compared only at the end of a race.
+    const isCompared = isFailure(seen) || seen.isBusy !== true;
+    const outcome = isVoid
+      ? 'outside'
+      : isCompared
+        ? this.context.oracle.after(this.vertex, move)
+        : this.vertex;
+    if (!(outcome instanceof Vertex)) this.end = outcome;
+    else if (!isFailure(seen)) {
+      this.vertex = outcome;
+      this.see(seen);
+    }
+  }
+
+  private see({ actions, isBusy = false, hasRoomForPair = false }: Observation): void {
+    const { oracle } = this.context;
+    this.moves = actions ?? oracle.live.actionsOf(0);
+    this.isBusy = isBusy;
+    this.hasRoomForPair = hasRoomForPair;
+    if (!isBusy) this.offers = oracle.offers(this.vertex, this.moves, this.history);
+  }
+
+  private withoutHang(move: Moved): Moved {
+    const waits = isFailure(move.seen) ? undefined : move.seen.waits;
+    const error = waits?.map((call) => this.context.whyNoWait(call)).find(Boolean);
+    return error === undefined ? move : { ...move, seen: { error } };
+  }
+}
+
+/** Cuts a segment that does not end after the start of its last call. */
+function neverEnding(segment: Segment): Segment {
+  const seen: Failure = {
+    error:
+      'from here on, a call never returns. It is deadlocked, or it awaits something that the binding does not wrap',
+  };
+  const early = segment.slice(0, SHOWN_MOVES);
+  const last = Math.max(
+    0,
+    early.findLastIndex(({ action }) => !isCompletion(action)),
+  );
+  return early.slice(0, last + 1).map((move, i) => (i === last ? { ...move, seen } : move));
+}
+
+/** The calls that join later were started only to end the wait. */
+const SHOWN_MOVES = 100;
