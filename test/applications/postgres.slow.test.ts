@@ -56,7 +56,7 @@ it.for([
 ] as const)('correct code that %s passes', ([, env], ctx) => {
   expect(conform(ctx, env)).toEqual({
     code: 0,
-    // Waiting takes moves, so the budget may leave out some pairs.
+    // Waiting takes scheduler steps, so the budget may leave out some pairs.
     out: expect.stringMatching(/with \d{3} of \d{3} conflicting pairs/),
   });
 });

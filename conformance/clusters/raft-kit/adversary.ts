@@ -1,7 +1,7 @@
 /**
  * Chooses the steps of a run. Single random steps seldom finish an election, let alone the four of
- * Figure 8. So each move is a small plan, such as "elect this node with these voters, and hold back
- * its first entries". Plans read only the nodes' views, and never a message.
+ * Figure 8. So each tactic is a small plan, such as "elect this node with these voters, and hold
+ * back its first entries". Plans read only the nodes' views, and never a message.
  */
 import type { Random } from '../../checker/index.ts';
 import type { Coroutine } from '../../runner/index.ts';
@@ -13,10 +13,10 @@ import type { Step } from './schedule.ts';
 import { isFork, isUpToDate } from './view.ts';
 
 /**
- * Each run draws one of the weights of each move, as in swarm testing. A move with the name of a
- * hook needs that hook, and `pause` needs storage that pauses.
+ * Each run draws one of the weights of each tactic, as in swarm testing. A tactic with the name of
+ * a hook needs that hook, and `pause` needs storage that pauses.
  */
-const MOVES = {
+const TACTICS = {
   elect: [3, 6],
   duel: [0, 0, 1, 4],
   replicate: [3, 6],
@@ -35,7 +35,7 @@ const MOVES = {
   reconfigure: [0, 0, 2, 6],
 } as const;
 
-type Move = keyof typeof MOVES;
+type Tactic = keyof typeof TACTICS;
 
 /**
  * A leader that is cut off gets one of these numbers of timers to step down. Many Rafts never do,
@@ -53,7 +53,7 @@ export class Adversary extends Dice {
   private readonly cluster: Cluster;
   private readonly faults: FaultInjector;
   private readonly names: readonly string[];
-  private readonly moves: Move[];
+  private readonly tactics: Tactic[];
 
   constructor(cluster: Cluster, random: Random) {
     super(random);
@@ -62,12 +62,12 @@ export class Adversary extends Dice {
     const missing: readonly string[] = [...HOOKS, 'pause' as const].filter(
       (hook) => !cluster.supports(hook),
     );
-    this.moves = this.weighted(MOVES, (move) => !missing.includes(move));
+    this.tactics = this.weighted(TACTICS, (tactic) => !missing.includes(tactic));
     // A change of members is most dangerous while only some nodes know of the one before.
     const isChanging =
       new Set(this.names.map((name) => cluster.view(name).members.join())).size > 1;
     if (isChanging && cluster.supports('reconfigure'))
-      this.moves.push('reconfigure', 'depose', 'depose', 'depose');
+      this.tactics.push('reconfigure', 'depose', 'depose', 'depose');
     this.faults = new FaultInjector(cluster, random);
   }
 
@@ -78,7 +78,7 @@ export class Adversary extends Dice {
     // At the start, all nodes have the same term and can win.
     if (cluster.events.length === 0 && this.chance(30)) yield* this.duel();
     while (cluster.events.length < end && !cluster.isOver) {
-      yield* this[this.pick(this.moves)]();
+      yield* this[this.pick(this.tactics)]();
       if (this.chance(70) || cluster.events.length >= end) yield* this.faults.endPauses();
       if (cluster.warnings.has('OnlyCompleteLogsCanWin') && this.chance(70))
         yield* this.electIncomplete();
@@ -114,8 +114,8 @@ export class Adversary extends Dice {
     const node = this.pick(overwritten.length > 0 && this.chance(70) ? overwritten : others);
     yield* this.campaign(node, this.chance(70) ? this.majority(node) : this.group(node));
     // A new leader does not yet know what is committed.
-    if (this.moves.includes('reconfigure') && this.chance(50)) yield* this.reconfigure(node);
-    if (this.moves.includes('query') && this.chance(40)) yield* this.query(node);
+    if (this.tactics.includes('reconfigure') && this.chance(50)) yield* this.reconfigure(node);
+    if (this.tactics.includes('query') && this.chance(40)) yield* this.query(node);
     if (this.chance(60) && cluster.view(node).state === 'Leader') yield* this.submit(node);
     if (this.chance(overwritten.includes(node) ? 50 : this.faults.odds.late))
       yield* this.faults.flood(node);
@@ -168,7 +168,7 @@ export class Adversary extends Dice {
     if (old === undefined) return yield* this.elect();
     if (cluster.supports('query') && this.chance(40)) yield* this.delayReplies(old);
     if (this.chance(50)) yield* this.submit(old);
-    const changesMembers = this.moves.includes('reconfigure') && this.chance(50);
+    const changesMembers = this.tactics.includes('reconfigure') && this.chance(50);
     if (changesMembers) yield* this.change(old);
     const node = this.pick(this.names.filter((name) => name !== old));
     const voters = this.majority(node, old);
@@ -176,7 +176,7 @@ export class Adversary extends Dice {
     if (cluster.view(node).state !== 'Leader') return;
     if (changesMembers) yield* this.change(node);
     yield* this.round({ type: 'submit', node }, changesMembers ? this.majority(node, old) : voters);
-    if (this.moves.includes('compact')) yield* cluster.take({ type: 'compact', node });
+    if (this.tactics.includes('compact')) yield* cluster.take({ type: 'compact', node });
     if (cluster.supports('query'))
       yield* this.query(
         old,

@@ -1,7 +1,7 @@
 /**
  * Chooses the schedules of a check. Like the checker's guided search, it returns to the rarest
  * facts that it has seen. A broken rule of the second level is the best lead, even if that level is
- * not reported, because the harm is then only a few moves away.
+ * not reported, because the harm is then only a few steps away.
  *
  * Two kinds of schedules take turns: short planned ones (adversary.ts), and long ones on the shared
  * clock (long-run.ts). monitor.ts checks the specification's safety rules on every step of both.

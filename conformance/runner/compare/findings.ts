@@ -93,7 +93,7 @@ export interface Divergence {
   readonly codeState: unknown;
   /** The actions of a live system along the path. */
   readonly codeActions?: readonly unknown[];
-  /** For a race that a test sequence has found, the scheduler's moves for each call or race. */
+  /** For a race that a test sequence has found, the scheduler steps for each call or race. */
   readonly moves?: readonly (readonly unknown[])[];
   /**
    * The location of the specification's action, and the type of the code's action that is bound to

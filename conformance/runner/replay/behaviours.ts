@@ -112,18 +112,18 @@ export function ofCode(
 }
 
 /** A walk takes at most this many silent steps for each step of the specification. */
-const MOVES_PER_STEP = 10;
+const TRIES_PER_STEP = 10;
 
 /** A random behaviour. Every action gets the same share, however many parameters it has. */
 export function walk(behaviours: Behaviours, depth: number, random: Random): Reached | undefined {
   let at = random.pick(behaviours.initial());
-  for (let moves = 0; at !== undefined && at.depth < depth; moves++) {
+  for (let tries = 0; at !== undefined && at.depth < depth; tries++) {
     const from = at;
     const kindOf = (to: Reached): string | undefined =>
       to.depth === from.depth ? undefined : to.action?.name;
     const steps = behaviours.next(from).filter((to) => behaviours.isWithin(to));
     const next = random.pick(random.pick([...groupBy(steps, kindOf).values()]) ?? []);
-    if (next === undefined || moves >= MOVES_PER_STEP * depth) break;
+    if (next === undefined || tries >= TRIES_PER_STEP * depth) break;
     at = next;
   }
   return at;

@@ -92,7 +92,7 @@ export class Forecast {
       if (isNamed && !model.variables.hasNetwork) continue;
       const call = { local, action, received };
       const own = getOrCompute(experience, nameOf(call), () => new Set());
-      const position = this.positionOf(model.move(s, edge).steps[0]);
+      const position = this.positionOf(model.transition(s, edge).steps[0]);
       const step = model.steps.all[position];
       if (step === undefined) continue;
       if (received === undefined) {

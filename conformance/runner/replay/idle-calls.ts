@@ -18,8 +18,8 @@ import { hasNotFailed, type Probes } from './probes.ts';
 export interface Judge<Report> {
   /** Compares the trace again, with all that the model has recorded since. */
   again(): Coroutine<Report | undefined>;
-  /** Compares these moves of one system. */
-  along(moves: readonly TriedOnNode[]): Coroutine<Report | undefined>;
+  /** Compares these steps of one system. */
+  along(tried: readonly TriedOnNode[]): Coroutine<Report | undefined>;
 }
 
 /** An idle call, or the call that takes the trace's step. */
@@ -51,13 +51,13 @@ export class IdleCalls {
     for (let from = 0; ; ) {
       const start = steps.findIndex((step, i) => i >= from && this.idleIn(step.from).length > 0);
       if (start < 0) break;
-      const moves = steps.slice(0, start).flatMap(({ action }) => moveOf(action));
-      const upset = yield* this.firstUpset(start, moves);
+      const tried = steps.slice(0, start).flatMap(({ action }) => triedOf(action));
+      const upset = yield* this.firstUpset(start, tried);
       if (upset === undefined) break;
 
       // A report is shorter without the earlier idle calls, if they are not the cause.
       yield* probes.probe(upset.s);
-      const report = (yield* judge.again()) ?? (yield* judge.along(moves));
+      const report = (yield* judge.again()) ?? (yield* judge.along(tried));
       if (report !== undefined) return report;
       // The forecast was wrong, or the specification allows a later effect, as that of a wait.
       probes.forecast.learn(upset.s);
@@ -68,11 +68,11 @@ export class IdleCalls {
 
   /**
    * Follows the trace from a step on, until the system leaves it.
-   * @param moves receives the moves of that system
+   * @param tried receives the steps of that system
    */
   private *firstUpset(
     start: number,
-    moves: TriedOnNode[],
+    tried: TriedOnNode[],
   ): Coroutine<Pick<Check, 'at' | 's'> | undefined> {
     const { follower, model, paths } = this.probes;
     const s = this.steps[start]?.from ?? -1;
@@ -89,7 +89,7 @@ export class IdleCalls {
       const isQuiet = this.isQuiet(check, seen);
       const stays = isUnchanged(path, last[local.node] ?? seen, seen);
       last[local.node] = seen;
-      if (!isQuiet || !stays) moves.push({ node: local.node, action, received, seen });
+      if (!isQuiet || !stays) tried.push({ node: local.node, action, received, seen });
       if (check.expected === undefined || !model.graph.matches(seen, check.expected, true))
         return false;
       // Earlier idle calls may have changed the key.
@@ -152,7 +152,7 @@ export class IdleCalls {
   }
 }
 
-function moveOf({ from, action, received, to }: Edge): readonly TriedOnNode[] {
+function triedOf({ from, action, received, to }: Edge): readonly TriedOnNode[] {
   return to === undefined ? [] : [{ node: from.node, action, received, seen: to.seen }];
 }
 

@@ -106,7 +106,7 @@ export class LiveReplayer {
   private *attempts(trace: NamedTrace): Coroutine<ReplayResult> {
     const hasRaces = this.binding.live.concurrency !== undefined;
     let alone = this.start({ keepsAllKeys: true });
-    // A call that awaits is judged only after its hidden steps, which need every move.
+    // A call that awaits is judged only after its hidden steps, which need every scheduler step.
     let result = hasRaces
       ? yield* replayed(alone, trace, { isExact: true, limit: MAX_RACING_PATHS })
       : yield* this.withShortcuts(alone, trace);
@@ -151,7 +151,7 @@ export class LiveReplayer {
       if (result.verdict !== 'identical') return result;
       const wrong = yield* new IdleCalls(probes, replayer.lastSteps).run({
         again: () => this.divergenceIn(alone, trace),
-        along: (moves) => this.divergenceAlong(model, trace, moves),
+        along: (tried) => this.divergenceAlong(model, trace, tried),
       });
       isPass = wrong === undefined;
       if (isPass) for (const identity of probes.probed) this.earlier.probed.add(identity);
@@ -173,15 +173,15 @@ export class LiveReplayer {
     return result.divergence && result;
   }
 
-  /** Compares moves that have already run, and returns the result if they are wrong. */
+  /** Compares steps that have already run, and returns the result if they are wrong. */
   private *divergenceAlong(
     { graph }: LiveModel,
     trace: NamedTrace,
-    moves: readonly TriedOnNode[],
+    tried: readonly TriedOnNode[],
   ): Coroutine<ReplayResult | undefined> {
     const recorded = this.start({ isRecorded: true });
     for (const { seen } of graph.roots) recorded.model.graph.startWith(seen);
-    recorded.model.recordPath(moves);
+    recorded.model.recordPath(tried);
     const result = yield* replayed(recorded, trace, DEFAULT_OPTIONS);
     return result.divergence && result;
   }

@@ -163,7 +163,7 @@ export class Probes {
 
   private isAmong(s: number, edge: Edge, ahead: readonly StepAhead[]): boolean {
     const { model } = this;
-    const { to, steps, allowed } = model.move(s, edge);
+    const { to, steps, allowed } = model.transition(s, edge);
     if (allowed !== undefined) return false;
     if (to !== undefined) return this.forecast.isAmong({ steps, state: model.at(to).state }, ahead);
     // With a network, a step that changes nothing counts as a refusal.

@@ -79,8 +79,8 @@ export function resultFor({ name }: NamedTrace, result: LockstepResult): ReplayR
 
 /**
  * The states of a race's trace do not show the order of the awaits, and a search for that order
- * would need thousands of systems. So the trace carries the scheduler's moves, and one test
- * sequence takes them again.
+ * would need thousands of systems. So the trace carries the scheduler steps, and one test sequence
+ * takes them again.
  * @throws TlaError, Unfinished
  */
 export function* replayRace(
@@ -98,9 +98,9 @@ export function* replayRace(
 /** @throws TlaError `usage` */
 function segmentsIn(name: string, text: string): readonly (readonly Action[])[] {
   const segments: Json | undefined = attempt(() => JSON.parse(text));
-  const isMove = (x: Json): x is Action => isFields(x) && typeof x.type === 'string';
+  const isStep = (x: Json): x is Action => isFields(x) && typeof x.type === 'string';
   const isSegment = (x: Json): x is readonly Action[] =>
-    isList(x) && x.length > 0 && x.every(isMove);
+    isList(x) && x.length > 0 && x.every(isStep);
   if (isList(segments) && segments.every(isSegment)) return segments;
   throw usageError(`${name}: #meta.moves is damaged; run \`conform\` again for a new trace`);
 }

@@ -4,7 +4,7 @@
  * oracle compares all of that with the specification, as in `conform`.
  */
 import { type Action, BACKGROUND, type Driver } from '../adapters/contract/contract.ts';
-import { PENDING, PHASE } from '../adapters/scheduler/moves.ts';
+import { PENDING, PHASE } from '../adapters/scheduler/steps.ts';
 import type { SequenceRunner } from '../adapters/sequences/runner.ts';
 import { repeated } from '../adapters/sequences/schedules.ts';
 import type { TestSequence } from '../adapters/sequences/sequence.ts';
@@ -12,7 +12,7 @@ import type { Coroutine } from '../compare/coroutine.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import type { Follower, Oracle, Step } from './follower.ts';
 
-/** The move that fires the next timer. */
+/** The scheduler step that fires the next timer. */
 const FIRE: Action = { type: BACKGROUND, [PENDING]: 0, [PHASE]: 'fire' };
 
 /** An interval never ends, so at most this many timers fire in a row. */
@@ -102,7 +102,7 @@ export function* endWait(runner: SequenceRunner, { type, calls }: Wait): Corouti
   let singles: readonly Action[] = [];
   yield* runner.checked(function* (sequence) {
     yield* runner.repeat(sequence, segments);
-    singles = sequence.moves;
+    singles = sequence.steps;
   });
   for (const call of singles)
     if (isWaiting())

@@ -11,9 +11,9 @@ import { type Focus, type PairCheck, pairCheck } from '../compare/pair.ts';
 import type { Pair } from '../compare/paired-states.ts';
 import { Tally } from '../compare/result.ts';
 import { actionOf, codeOf, type Sides, sidesOf } from '../compare/sides.ts';
+import { ActionInfos } from './action-info.ts';
 import type { Run } from './far-run.ts';
 import { Focuses } from './focus.ts';
-import { Moves } from './moves.ts';
 import { Sizes } from './reach.ts';
 
 /** Progress is reported after this many comparisons. */
@@ -26,7 +26,7 @@ export class Comparer<S, A extends Tagged> {
   readonly sides: Sides<S, A>;
   readonly tally: Tally<S, A>;
   readonly sizes: Sizes;
-  readonly moves: Moves = new Moves();
+  readonly infos: ActionInfos = new ActionInfos();
   readonly focuses: Focuses<S, A>;
   /** The errors of the tested states that could not be compared. */
   readonly errors: TlaError[] = [];
@@ -64,7 +64,7 @@ export class Comparer<S, A extends Tagged> {
     this.sides = sidesOf(program, binding, replaceable);
     this.comparison = pairCheck(this.sides);
     this.tally = new Tally(this.sides);
-    this.focuses = new Focuses(this.sides, this.moves);
+    this.focuses = new Focuses(this.sides, this.infos);
     this.sizes = new Sizes(program.model);
   }
 
@@ -115,7 +115,7 @@ export class Comparer<S, A extends Tagged> {
   }
 
   private likeMismatch(): typeof this.suspects {
-    const { focuses, moves, sides } = this;
+    const { focuses, infos, sides } = this;
     const [first] = this.comparison.mismatches;
     if (first?.kind === 'spec-only') {
       const name = sides.program.instances[first.instance]?.name ?? '';
@@ -128,7 +128,7 @@ export class Comparer<S, A extends Tagged> {
       ((state) =>
         focuses.on(
           state,
-          (other) => other.type === action.type && moves.of(other).kind === moves.of(action).kind,
+          (other) => other.type === action.type && infos.of(other).kind === infos.of(action).kind,
         ))
     );
   }
@@ -158,7 +158,7 @@ export class Comparer<S, A extends Tagged> {
    * difference. A lost message breaks the path.
    */
   firstDifference({ states, actions }: Run<S, A>): Divergence | undefined {
-    const { sides, comparison, moves } = this;
+    const { sides, comparison, infos } = this;
     const path: Pair<S>[] = [];
     let isBroken = false;
     for (const [at, state] of states.entries()) {
@@ -167,7 +167,7 @@ export class Comparer<S, A extends Tagged> {
       const step =
         action &&
         comparison.successors.find(
-          (c) => `${c.keyA},${c.keyB}` === key && moves.of(c.action) === moves.of(action),
+          (c) => `${c.keyA},${c.keyB}` === key && infos.of(c.action) === infos.of(action),
         );
       isBroken ||= at > 0 && step === undefined;
       const found = this.compareAgain(() => step ?? sides.pair(state));

@@ -11,7 +11,7 @@ import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { Random } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import type { FarRuns, Wide } from '../compare/wide.ts';
-import { hasMoved, type Move, type Moves } from './moves.ts';
+import { type ActionInfo, type ActionInfos, hasChanged } from './action-info.ts';
 
 /**
  * A run has one more state than actions. It ends early if no action changes the state, or if the
@@ -52,29 +52,29 @@ const HEALTHS: readonly Health[] = ['up', 'up', 'up', 'up', 'up', 'up', 'paused'
  * The actions of one kind that a state offers. `fresh` are those that the run has not taken lately.
  */
 interface Offer<A> {
-  readonly move: Move;
+  readonly info: ActionInfo;
   readonly fresh: A[];
   readonly stale: A[];
 }
 
 export class FarRun<S, A extends Tagged> {
   private readonly code: CodeModel<S, A>;
-  private readonly moves: Moves;
+  private readonly infos: ActionInfos;
   private readonly random: Random;
   private readonly options: RunOptions<S>;
   private readonly lifetime: number;
   private readonly weights: Map<string, number> = new Map();
   private readonly healths: Map<string, Health> = new Map();
-  private readonly blocked: Map<Move, boolean> = new Map();
-  private readonly takenAt: Map<Move, number> = new Map();
+  private readonly blocked: Map<ActionInfo, boolean> = new Map();
+  private readonly takenAt: Map<ActionInfo, number> = new Map();
   private readonly sentAt: Map<object, number> = new Map();
   private step = 0;
-  private last: Move | undefined;
+  private last: ActionInfo | undefined;
   private burst = 0;
 
-  constructor(code: CodeModel<S, A>, moves: Moves, random: Random, options: RunOptions<S>) {
+  constructor(code: CodeModel<S, A>, infos: ActionInfos, random: Random, options: RunOptions<S>) {
     this.code = code;
-    this.moves = moves;
+    this.infos = infos;
     this.random = random;
     this.options = options;
     this.lifetime = random.pick(LIFETIMES) ?? 0;
@@ -106,7 +106,7 @@ export class FarRun<S, A extends Tagged> {
   }
 
   private record(action: A): void {
-    this.last = this.moves.of(action);
+    this.last = this.infos.of(action);
     this.takenAt.set(this.last, this.step);
     if (this.burst > 0) this.burst -= 1;
     else if (this.random.below(BURST_ONE_IN) === 0 && !this.isRare(this.last))
@@ -134,18 +134,18 @@ export class FarRun<S, A extends Tagged> {
       wait: this.waitingTime() / this.weightOf(offer),
     }));
     const bursting = offers.find(
-      ({ offer }) => this.burst > 0 && offer.move.kind === this.last?.kind,
+      ({ offer }) => this.burst > 0 && offer.info.kind === this.last?.kind,
     );
     if (bursting !== undefined) bursting.wait = 0;
     for (const { offer } of offers.sort((a, b) => a.wait - b.wait)) {
-      const { fresh, stale, move } = offer;
-      for (const actions of move.hasMessage && this.random.below(8) > 0
+      const { fresh, stale, info } = offer;
+      for (const actions of info.hasMessage && this.random.below(8) > 0
         ? [fresh, stale]
         : [[...fresh, ...stale]]) {
         while (actions.length > 0) {
           const [action] = actions.splice(this.random.below(actions.length), 1);
           const next = action && this.code.next(state, action);
-          if (action !== undefined && next !== undefined && hasMoved(state, next))
+          if (action !== undefined && next !== undefined && hasChanged(state, next))
             return { action, state: next };
         }
       }
@@ -156,44 +156,44 @@ export class FarRun<S, A extends Tagged> {
   private offers(state: S, withFaults: boolean): readonly Offer<A>[] {
     const byKind = new Map<string, Offer<A>>();
     for (const action of this.code.actions(state)) {
-      const move = this.moves.of(action);
-      if (withFaults && this.isBlocked(move)) continue;
-      let offer = byKind.get(move.kind);
+      const info = this.infos.of(action);
+      if (withFaults && this.isBlocked(info)) continue;
+      let offer = byKind.get(info.kind);
       if (offer === undefined) {
-        offer = { move, fresh: [], stale: [] };
-        byKind.set(move.kind, offer);
+        offer = { info, fresh: [], stale: [] };
+        byKind.set(info.kind, offer);
       }
       const isStale =
-        move.hasMessage &&
-        this.step - (this.takenAt.get(move) ?? Number.NEGATIVE_INFINITY) < this.lifetime;
+        info.hasMessage &&
+        this.step - (this.takenAt.get(info) ?? Number.NEGATIVE_INFINITY) < this.lifetime;
       (isStale ? offer.stale : offer.fresh).push(action);
     }
     return [...byKind.values()];
   }
 
-  private isBlocked(move: Move): boolean {
-    let isBlocked = this.blocked.get(move);
+  private isBlocked(info: ActionInfo): boolean {
+    let isBlocked = this.blocked.get(info);
     if (isBlocked === undefined) {
-      const healths = move.names.map((name) =>
+      const healths = info.names.map((name) =>
         getOrCompute(this.healths, name, () => this.random.pick(HEALTHS) ?? 'up'),
       );
-      isBlocked = healths.includes('paused') || (move.hasMessage && healths.includes('cut off'));
-      this.blocked.set(move, isBlocked);
+      isBlocked = healths.includes('paused') || (info.hasMessage && healths.includes('cut off'));
+      this.blocked.set(info, isBlocked);
     }
     return isBlocked;
   }
 
-  private isRare({ types }: Move): boolean {
+  private isRare({ types }: ActionInfo): boolean {
     return this.options.rare?.some((type) => types.includes(type)) === true;
   }
 
-  private weightOf({ move, fresh }: Offer<A>): number {
+  private weightOf({ info, fresh }: Offer<A>): number {
     const weight = getOrCompute(
       this.weights,
-      move.kind,
-      () => this.random.pick(this.isRare(move) ? RARE_WEIGHTS : WEIGHTS) ?? 1,
+      info.kind,
+      () => this.random.pick(this.isRare(info) ? RARE_WEIGHTS : WEIGHTS) ?? 1,
     );
-    if (!move.hasMessage) return weight;
+    if (!info.hasMessage) return weight;
     return weight * (fresh.length > 0 ? NEW_MESSAGE : OLD_MESSAGE);
   }
 

@@ -7,7 +7,7 @@ import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { BindingError, type Misfit } from '../compare/misfit.ts';
 import { type FieldRule, FUNCTION, fieldMisfits } from '../compare/options.ts';
 import type { WideModel } from '../compare/wide.ts';
-import { isObject } from './moves.ts';
+import { isObject } from './action-info.ts';
 import { isName } from './names.ts';
 
 const TEXT: FieldRule = ['a string', (x) => typeof x === 'string'];

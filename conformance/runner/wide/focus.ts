@@ -11,7 +11,7 @@ import { attempt, getOrCompute, groupBy } from '../../support/index.ts';
 import { NO_SUCH_STEP } from '../compare/labels.ts';
 import type { Focus } from '../compare/pair.ts';
 import type { Sides } from '../compare/sides.ts';
-import type { Moves } from './moves.ts';
+import type { ActionInfos } from './action-info.ts';
 
 /**
  * A sample spends about this much on each kind of action, in units of one refused action. It keeps
@@ -29,12 +29,12 @@ interface Yield {
 
 export class Focuses<S, A extends Tagged> {
   private readonly sides: Sides<S, A>;
-  private readonly moves: Moves;
+  private readonly infos: ActionInfos;
   private readonly yields: Map<string, Yield> = new Map();
 
-  constructor(sides: Sides<S, A>, moves: Moves) {
+  constructor(sides: Sides<S, A>, infos: ActionInfos) {
     this.sides = sides;
-    this.moves = moves;
+    this.infos = infos;
   }
 
   /**
@@ -76,10 +76,10 @@ export class Focuses<S, A extends Tagged> {
   sample(state: S, random: Random, within?: Focus<A>, whole?: readonly string[]): Focus<A> {
     const all = within?.actions ?? [...this.sides.code.actions(state)];
     const dropped = new Set<number | A>();
-    for (const [kind, actions] of groupBy(all, (action) => this.moves.of(action).kind)) {
+    for (const [kind, actions] of groupBy(all, (action) => this.infos.of(action).kind)) {
       const { tried, enabled } = this.yieldOf(kind);
       const cost = actions.length * (1 + (ENABLED_COST * enabled) / tried);
-      if (cost <= BUDGET_PER_KIND || this.moves.of(actions[0]).hasMessage) continue;
+      if (cost <= BUDGET_PER_KIND || this.infos.of(actions[0]).hasMessage) continue;
       for (const unit of new Set(actions.map((action) => this.unitOf(action, state))))
         if (random.below(cost) >= BUDGET_PER_KIND) dropped.add(unit);
     }
@@ -93,8 +93,8 @@ export class Focuses<S, A extends Tagged> {
 
   /** Learns from a comparison how often each kind of action is enabled. */
   learn({ actions }: Focus<A>, successors: readonly { readonly action: A }[]): void {
-    for (const action of actions) this.yieldOf(this.moves.of(action).kind).tried += 1;
-    for (const { action } of successors) this.yieldOf(this.moves.of(action).kind).enabled += 1;
+    for (const action of actions) this.yieldOf(this.infos.of(action).kind).tried += 1;
+    for (const { action } of successors) this.yieldOf(this.infos.of(action).kind).enabled += 1;
   }
 
   private yieldOf(kind: string): Yield {

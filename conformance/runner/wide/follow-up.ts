@@ -9,7 +9,7 @@
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { Random } from '../../checker/index.ts';
 import { groupBy } from '../../support/index.ts';
-import { hasMoved, type Move, type Moves } from './moves.ts';
+import { type ActionInfo, type ActionInfos, hasChanged } from './action-info.ts';
 
 /** A state after a step. */
 export interface FollowUp<S, A> {
@@ -21,24 +21,24 @@ export interface FollowUp<S, A> {
 }
 
 /** The first name in an action is usually that of the process that takes it. */
-function actorOf({ names }: Move): string | undefined {
+function actorOf({ names }: ActionInfo): string | undefined {
   return names[0];
 }
 
 export class FollowUps<S, A extends Tagged> {
   private readonly code: CodeModel<S, A>;
-  private readonly moves: Moves;
+  private readonly infos: ActionInfos;
   private readonly isPossible: (state: S) => boolean;
 
-  constructor(code: CodeModel<S, A>, moves: Moves, isPossible: (state: S) => boolean) {
+  constructor(code: CodeModel<S, A>, infos: ActionInfos, isPossible: (state: S) => boolean) {
     this.code = code;
-    this.moves = moves;
+    this.infos = infos;
     this.isPossible = isPossible;
   }
 
   /** The steps end early if no action leads to another possible state. */
   *from(start: S, steps: number, random: Random): Generator<FollowUp<S, A>> {
-    const { code, moves } = this;
+    const { code, infos } = this;
     let last: FollowUp<S, A> = { state: start, actions: [], isAffected: () => true };
     for (let n = 0; n < steps; n++) {
       const offered = [...code.actions(last.state)];
@@ -46,16 +46,16 @@ export class FollowUps<S, A extends Tagged> {
       if (taken === undefined) return;
       if (taken.hasThrown) {
         // The last sample has left this action out. A comparison reports the exception.
-        const move = moves.of(taken.action);
-        yield { ...last, isAffected: (action) => moves.of(action) === move };
+        const info = infos.of(taken.action);
+        yield { ...last, isAffected: (action) => infos.of(action) === info };
         return;
       }
 
-      const actor = actorOf(moves.of(taken.action));
-      const known = new Set(offered.map((action) => moves.of(action)));
+      const actor = actorOf(infos.of(taken.action));
+      const known = new Set(offered.map((action) => infos.of(action)));
       const isAffected = (action: A): boolean => {
-        const move = moves.of(action);
-        return actorOf(move) === actor || (move.hasMessage && !known.has(move));
+        const info = infos.of(action);
+        return actorOf(info) === actor || (info.hasMessage && !known.has(info));
       };
       last = { state: taken.state, actions: [...last.actions, taken.action], isAffected };
       yield last;
@@ -68,7 +68,7 @@ export class FollowUps<S, A extends Tagged> {
     actions: readonly A[],
     random: Random,
   ): { readonly action: A; readonly state: S; readonly hasThrown?: true } | undefined {
-    const kinds = [...groupBy(actions, (action) => this.moves.of(action).kind).values()];
+    const kinds = [...groupBy(actions, (action) => this.infos.of(action).kind).values()];
     for (const kind of shuffled(kinds, random))
       for (const action of shuffled(kind, random)) {
         let state: S | undefined;
@@ -77,7 +77,7 @@ export class FollowUps<S, A extends Tagged> {
         } catch {
           return { action, state: from, hasThrown: true };
         }
-        if (state !== undefined && hasMoved(from, state) && this.isPossible(state))
+        if (state !== undefined && hasChanged(from, state) && this.isPossible(state))
           return { action, state };
       }
     return undefined;

@@ -5,8 +5,8 @@
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import { attempt, sumOf } from '../../support/index.ts';
+import { type ActionInfo, type ActionInfos, hasChanged } from './action-info.ts';
 import type { Run } from './far-run.ts';
-import { hasMoved, type Move, type Moves } from './moves.ts';
 
 /**
  * Shrinking stops after the code has taken this many steps, so that the result is the same on every
@@ -17,7 +17,7 @@ const MAX_STEPS = 60_000;
 /** A comparison costs about as much as this many steps. */
 const STEPS_PER_COMPARISON = 30;
 
-function isAlike(a: Move, b: Move): boolean {
+function isAlike(a: ActionInfo, b: ActionInfo): boolean {
   return (
     a.kind === b.kind &&
     a.names.length === b.names.length &&
@@ -25,7 +25,7 @@ function isAlike(a: Move, b: Move): boolean {
   );
 }
 
-function distance(a: Move, b: Move): number {
+function distance(a: ActionInfo, b: ActionInfo): number {
   return a === b
     ? -1
     : sumOf([...a.numbers.keys()], (i) => Math.abs((a.numbers[i] ?? 0) - (b.numbers[i] ?? 0)));
@@ -33,13 +33,13 @@ function distance(a: Move, b: Move): number {
 
 export class RunShrinker<S, A extends Tagged> {
   private readonly code: CodeModel<S, A>;
-  private readonly moves: Moves;
+  private readonly infos: ActionInfos;
   private readonly fails: (state: S) => boolean;
   private steps = 0;
 
-  constructor(code: CodeModel<S, A>, moves: Moves, fails: (state: S) => boolean) {
+  constructor(code: CodeModel<S, A>, infos: ActionInfos, fails: (state: S) => boolean) {
     this.code = code;
-    this.moves = moves;
+    this.infos = infos;
     this.fails = fails;
   }
 
@@ -68,8 +68,8 @@ export class RunShrinker<S, A extends Tagged> {
   private withoutNames(given: Run<S, A>): Run<S, A> {
     let run = given;
     const labelsOf = (action: A): readonly string[] => [
-      this.moves.of(action).kind,
-      ...this.moves.of(action).names,
+      this.infos.of(action).kind,
+      ...this.infos.of(action).names,
     ];
     for (const label of new Set(given.actions.flatMap(labelsOf))) {
       if (this.steps >= MAX_STEPS) break;
@@ -104,7 +104,7 @@ export class RunShrinker<S, A extends Tagged> {
     let state = states.at(-1);
     if (state === undefined) return undefined;
     for (const like of wanted) {
-      const step: ReturnType<typeof this.stepLike> = this.stepLike(state, this.moves.of(like));
+      const step: ReturnType<typeof this.stepLike> = this.stepLike(state, this.infos.of(like));
       if (step === undefined) continue;
       state = step.state;
       states.push(state);
@@ -115,18 +115,21 @@ export class RunShrinker<S, A extends Tagged> {
   }
 
   /** Only offered actions count, because the code may accept a message that nobody has sent. */
-  private stepLike(from: S, wanted: Move): { readonly action: A; readonly state: S } | undefined {
+  private stepLike(
+    from: S,
+    wanted: ActionInfo,
+  ): { readonly action: A; readonly state: S } | undefined {
     let best: { readonly action: A; readonly distance: number } | undefined;
     for (const action of this.code.actions(from)) {
       if (action.type !== wanted.types[0]) continue;
-      const move = this.moves.of(action);
-      if (!isAlike(move, wanted)) continue;
-      const found = { action, distance: distance(move, wanted) };
+      const info = this.infos.of(action);
+      if (!isAlike(info, wanted)) continue;
+      const found = { action, distance: distance(info, wanted) };
       if (best === undefined || found.distance < best.distance) best = found;
     }
     const action = best?.action;
     const state = action && attempt(() => this.code.next(from, action));
-    return action !== undefined && state !== undefined && hasMoved(from, state)
+    return action !== undefined && state !== undefined && hasChanged(from, state)
       ? { action, state }
       : undefined;
   }

@@ -109,7 +109,7 @@ class WideTest<S, A extends Tagged> {
     this.binding = binding;
     this.options = options;
     this.comparer = comparer;
-    this.unusual = new Unusual(comparer.moves);
+    this.unusual = new Unusual(comparer.infos);
     if (options.isShipped !== true) return;
     // Hashing a large state again after a step is costly.
     comparer.sides.purity.trust();
@@ -168,13 +168,13 @@ class WideTest<S, A extends Tagged> {
   private farRuns(initial: readonly Pair<S>[]): Divergence | undefined {
     const { far = FAR_RUNS, seed, budget, onRun, onWarning } = this.options;
     const { comparer } = this;
-    const { moves } = comparer;
+    const { infos } = comparer;
     const lose = this.binding.wide?.lose;
     while (this.runs < far.count) {
       const random = Random.forRun(seed, this.runs++);
       const start = random.pick(initial);
       if (start === undefined) return undefined;
-      const steps = new FarRun(comparer.freshCode(), moves, random, { ...far, lose }).from(
+      const steps = new FarRun(comparer.freshCode(), infos, random, { ...far, lose }).from(
         start.state,
       );
       const run: GrowingRun<S, A> = { states: [start.state], actions: [] };
@@ -188,7 +188,7 @@ class WideTest<S, A extends Tagged> {
       onRun?.(run);
     }
     const unknown = far.rare?.find(
-      (type) => !comparer.sides.actionTypes.includes(type) && !moves.types.has(type),
+      (type) => !comparer.sides.actionTypes.includes(type) && !infos.types.has(type),
     );
     if (unknown !== undefined && far.count > 0)
       onWarning?.(`far.rare names ${unknown}, which is not an action of this model`);
@@ -234,10 +234,10 @@ class WideTest<S, A extends Tagged> {
   }
 
   private focusAt(state: S, action: A, random: Random): Focus<A> {
-    const { focuses, moves } = this.comparer;
+    const { focuses, infos } = this.comparer;
     if (random.below(WHOLE_STATE_ONE_IN) === 0) return focuses.sample(state, random);
-    const move = moves.of(action);
-    return focuses.on(state, (other) => other.type === action.type && moves.of(other) === move);
+    const info = infos.of(action);
+    return focuses.on(state, (other) => other.type === action.type && infos.of(other) === info);
   }
 
   private atEveryStep(
@@ -279,7 +279,7 @@ class WideTest<S, A extends Tagged> {
     this.options.onDifference?.(comparer.differingAction());
     const shrunk = new RunShrinker(
       comparer.freshCode(),
-      comparer.moves,
+      comparer.infos,
       (state: S) => comparer.isWithin(state) && comparer.differsIn(state),
     ).shrunk(run);
     return (shrunk && comparer.firstDifference(shrunk)) ?? comparer.differenceIn(last);
@@ -328,7 +328,7 @@ class WideTest<S, A extends Tagged> {
     steps: number,
     random: Random,
   ): FollowUp<S, A> | undefined {
-    const { sides, moves, focuses } = this.comparer;
+    const { sides, infos, focuses } = this.comparer;
     const constant = constantReader(sides.program.model);
     const isPossible = (state: S): boolean => {
       const { wide } = this.binding;
@@ -338,7 +338,7 @@ class WideTest<S, A extends Tagged> {
       this.followUpStates[answer ? 'possible' : 'impossible'] += 1;
       return answer;
     };
-    const followUps = new FollowUps(sides.code, moves, isPossible);
+    const followUps = new FollowUps(sides.code, infos, isPossible);
     for (const [n, start] of starts.entries()) {
       // The steps have a generator of their own, so that they do not depend on what is compared.
       const choices = Random.forRun(this.options.seed, n);

@@ -7,8 +7,8 @@
 import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
 import type { Random } from '../../checker/index.ts';
+import { type ActionInfos, isObject, lengthOf } from './action-info.ts';
 import type { Run } from './far-run.ts';
-import { isObject, lengthOf, type Moves } from './moves.ts';
 
 /** Changes are followed down to this depth, which reaches the parts of a process's fields. */
 const DEPTH = 4;
@@ -25,11 +25,11 @@ function sizeOf(x: unknown): number | undefined {
 }
 
 export class Unusual {
-  private readonly moves: Moves;
+  private readonly infos: ActionInfos;
   private readonly counts: Map<string, number> = new Map();
 
-  constructor(moves: Moves) {
-    this.moves = moves;
+  constructor(infos: ActionInfos) {
+    this.infos = infos;
   }
 
   /** Returns the positions of the states before the most unusual steps. */
@@ -39,7 +39,7 @@ export class Unusual {
     random: Random,
   ): ReadonlySet<number> {
     const scores = actions.map((action, at) => {
-      const { kind } = this.moves.of(action);
+      const { kind } = this.infos.of(action);
       const changes = new Set<string>();
       this.collect(states[at], states[at + 1], '', 0, changes);
       // The first step of each kind comes first. The random factor gives every other step a chance.
@@ -83,6 +83,6 @@ export class Unusual {
 
   /** The same step of another process is not unusual. */
   private anonymous(text: string): string {
-    return this.moves.names.has(text) ? '*' : text;
+    return this.infos.names.has(text) ? '*' : text;
   }
 }

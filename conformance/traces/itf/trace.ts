@@ -45,7 +45,7 @@ export interface ItfTrace {
   readonly loop: number | undefined;
   /** A description of the trace, stored in `#meta.description`. */
   readonly description: string | undefined;
-  /** For a race that `conform` has found, the scheduler's moves, stored in `#meta.moves`. */
+  /** For a race that `conform` has found, the scheduler steps, stored in `#meta.moves`. */
   readonly moves?: string | undefined;
 }
 

@@ -17,8 +17,8 @@ import {
   K_SET,
   K_STR,
 } from '../../values/heap.ts';
-import { keysIn } from './moves.ts';
 import type { Place, Step } from './scout.ts';
+import { keysIn } from './step-groups.ts';
 
 /**
  * A part of the state, and the process that it belongs to. All shared parts belong to one extra
@@ -193,13 +193,13 @@ export class Abstraction {
 
 /** The fact that a path has taken its last action so many times, and by so many processes. */
 function repetition(last: Step): number {
-  const { action } = last.move;
+  const { action } = last.group;
   const actors: (number | undefined)[] = [];
   for (
     let step: Step | undefined = last;
     step !== undefined && actors.length <= MANY;
     step = step.from.step
   )
-    if (step.move.action === action) actors.push(step.move.processes[0]);
+    if (step.group.action === action) actors.push(step.group.processes[0]);
   return mixA(mixA(actors.length, new Set(actors).size), action);
 }

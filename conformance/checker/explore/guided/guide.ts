@@ -8,8 +8,8 @@ import { evaluationError } from '../../common/errors.ts';
 import type { Program } from '../../compile/program/program.ts';
 import type { Random } from '../../values/chance.ts';
 import { Abstraction } from './abstraction.ts';
-import { type Move, Moves } from './moves.ts';
 import { type Arrival, type Place, Scout, type Step, stepsTo } from './scout.ts';
+import { type StepGroup, StepGroups } from './step-groups.ts';
 
 interface Fact {
   readonly hash: number;
@@ -36,7 +36,7 @@ interface Script extends Score {
  * preparation.
  */
 interface Action extends Score {
-  readonly moves: readonly Move[];
+  readonly groups: readonly StepGroup[];
   readonly scripts: Script[];
   taken: number;
 }
@@ -62,7 +62,7 @@ export class Guide {
   /** The steps whose properties the guide has checked. */
   checked = 0;
   private readonly scout: Scout;
-  private readonly moves: Moves;
+  private readonly groups: StepGroups;
   private readonly abstraction: Abstraction;
   private readonly actions: readonly Action[];
   private readonly random: Random;
@@ -77,12 +77,12 @@ export class Guide {
   constructor(program: Program, initial: Place, depth: number, random: Random) {
     program.load(initial.row, 0, initial.fpA, initial.fpB);
     this.scout = new Scout(program);
-    this.moves = new Moves(program, program.readS());
+    this.groups = new StepGroups(program, program.readS());
     this.depth = depth;
     this.random = random;
-    this.abstraction = new Abstraction(program, this.moves.processes, initial.row);
-    this.actions = this.moves.ofAction.map((moves) => ({
-      moves,
+    this.abstraction = new Abstraction(program, this.groups.processes, initial.row);
+    this.actions = this.groups.ofAction.map((groups) => ({
+      groups,
       scripts: [],
       taken: 0,
       tries: 1,
@@ -126,7 +126,10 @@ export class Guide {
     );
     // The shorter path is not checked yet, and may also be the shortest one to other facts.
     this.excursions += 1;
-    steps.reduce((at, { move, choice }) => this.visit(at, move, choice) ?? at, nth(steps, 0).from);
+    steps.reduce(
+      (at, { group, choice }) => this.visit(at, group, choice) ?? at,
+      nth(steps, 0).from,
+    );
     fact.isShortened = true;
     this.keepScripts(steps);
     return fact.place;
@@ -143,8 +146,8 @@ export class Guide {
       const [first, ...rest] = stepsTo(best).slice(omitted);
       let at = first?.from ?? best;
       let disabled = 0;
-      for (const { move, choice } of rest) {
-        const next = this.scout.go(at, move, choice, goal.violates === true);
+      for (const { group, choice } of rest) {
+        const next = this.scout.go(at, group, choice, goal.violates === true);
         at = next ?? at;
         if (at.violates === true || (next === undefined && ++disabled > 1)) break;
       }
@@ -156,8 +159,8 @@ export class Guide {
   /** Keeps two ends of a path: one since the previous step of its last action, and a random one. */
   private keepScripts(path: readonly Step[]): void {
     const actionsIn = (steps: readonly Step[]): readonly number[] =>
-      steps.map(({ move }) => move.action);
-    const { action } = nth(path, path.length - 1).move;
+      steps.map(({ group }) => group.action);
+    const { action } = nth(path, path.length - 1).group;
     const { scripts } = nth(this.actions, action);
     for (const first of [
       actionsIn(path).lastIndexOf(action, -2) + 1,
@@ -181,7 +184,7 @@ export class Guide {
     this.excursions += 1;
     this.mix = actions.filter(() => this.chance(0.7));
     const path = stepsTo(base);
-    const used = [...new Set(path.map(({ move }) => nth(actions, move.action)))];
+    const used = [...new Set(path.map(({ group }) => nth(actions, group.action)))];
     const aims = Array.from({ length: 2 + random.below(3) }, () =>
       this.least(
         this.chance(0.6) ? used : actions,
@@ -206,11 +209,11 @@ export class Guide {
   /** Lets another process repeat the recent steps of one, which is how quorums form. */
   private imitate(at: Place): Place {
     const { random } = this;
-    const p = random.pick(at.step?.move.processes ?? []);
+    const p = random.pick(at.step?.group.processes ?? []);
     const recent = stepsTo(at).slice(-1 - random.below(SCRIPT_STEPS));
     if (p === undefined) return this.replay(at, recent);
-    const own = recent.filter(({ move }) => move.processes.includes(p));
-    return this.replay(at, own, this.moves.shuffle(random, [p]));
+    const own = recent.filter(({ group }) => group.processes.includes(p));
+    return this.replay(at, own, this.groups.shuffle(random, [p]));
   }
 
   /**
@@ -221,9 +224,9 @@ export class Guide {
     for (let attempt = 0; attempt < 2; attempt++) {
       const script = this.least(scripts, 2, (one) => -worth(one));
       if (script === undefined) break;
-      const end = this.replay(at, script.steps, this.moves.shuffle(this.random));
+      const end = this.replay(at, script.steps, this.groups.shuffle(this.random));
       script.tries += 1;
-      if (end === at || end.step?.move.action !== script.steps.at(-1)?.move.action) continue;
+      if (end === at || end.step?.group.action !== script.steps.at(-1)?.group.action) continue;
       script.successes += 1;
       return end;
     }
@@ -235,9 +238,9 @@ export class Guide {
     let at = from;
     for (const step of steps) {
       if (this.chance(0.03)) at = this.wander(at, 1);
-      const move = renaming === undefined ? step.move : this.moves.renamed(step.move, renaming);
-      if (move !== undefined)
-        at = this.visit(at, move, this.chance(0.03) ? undefined : step.choice) ?? at;
+      const group = renaming === undefined ? step.group : this.groups.renamed(step.group, renaming);
+      if (group !== undefined)
+        at = this.visit(at, group, this.chance(0.03) ? undefined : step.choice) ?? at;
     }
     return at;
   }
@@ -256,14 +259,14 @@ export class Guide {
       tries--
     ) {
       const action = random.pick(this.mix);
-      const move = random.pick(action?.moves ?? []);
-      if (action === undefined || move === undefined || !this.chance(fairShare / action.taken))
+      const group = random.pick(action?.groups ?? []);
+      if (action === undefined || group === undefined || !this.chance(fairShare / action.taken))
         continue;
-      if (at.step?.move.processes.includes(move.processes[0] ?? -1) === false && this.chance(0.6))
+      if (at.step?.group.processes.includes(group.processes[0] ?? -1) === false && this.chance(0.6))
         continue;
-      const next = this.visit(at, move, this.chance(0.5) ? 0 : undefined);
+      const next = this.visit(at, group, this.chance(0.5) ? 0 : undefined);
       action.tries += 1;
-      if (next !== undefined) action.successes += action.moves.length;
+      if (next !== undefined) action.successes += action.groups.length;
       at = next ?? at;
     }
     return at;
@@ -272,16 +275,16 @@ export class Guide {
   /** Takes a step, checks it and records its facts. */
   private visit(
     from: Place,
-    move: Move,
+    group: StepGroup,
     choice: number = this.random.below(2 ** 30),
   ): Place | undefined {
     const place =
       from.depth < this.depth && this.violation === undefined
-        ? this.scout.go(from, move, choice, true)
+        ? this.scout.go(from, group, choice, true)
         : undefined;
     if (place === undefined) return undefined;
     this.checked += 1;
-    nth(this.actions, move.action).taken += 1;
+    nth(this.actions, group.action).taken += 1;
     if (place.violates === true) this.violation = place;
     else for (const hash of this.abstraction.facts(place)) this.record(hash, place);
     return place;

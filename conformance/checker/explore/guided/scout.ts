@@ -1,9 +1,9 @@
 /**
- * Takes single steps from any state that it has seen. It evaluates one move and checks one
- * successor, which is far cheaper than expanding the state.
+ * Takes single steps from any state that it has seen. It evaluates one group of steps and checks
+ * one successor, which is far cheaper than expanding the state.
  */
 import type { Predicate, Program, Sink } from '../../compile/program/program.ts';
-import type { Move } from './moves.ts';
+import type { StepGroup } from './step-groups.ts';
 
 /** A state, and the action instance that led to it. That is -1 for an initial state. */
 export interface Arrival {
@@ -23,9 +23,9 @@ export interface Place extends Arrival {
 
 export interface Step {
   readonly from: Place;
-  readonly move: Move;
+  readonly group: StepGroup;
   /**
-   * Which of the move's successors was taken, counted from the last. The last one tends to handle
+   * Which of the group's successors was taken, counted from the last. The last one tends to handle
    * the newest message.
    */
   readonly choice: number;
@@ -61,10 +61,10 @@ export class Scout implements Sink {
   }
 
   /**
-   * @returns undefined if the move cannot change the state, or if the chosen successor is outside
+   * @returns undefined if the group cannot change the state, or if the chosen successor is outside
    *   the constraints
    */
-  go(from: Place, move: Move, choice: number, checks: boolean): Place | undefined {
+  go(from: Place, group: StepGroup, choice: number, checks: boolean): Place | undefined {
     const { program } = this;
     if (this.at !== from) program.load(from.row, 0, from.fpA, from.fpB);
     program.model.run.level = from.depth + 1;
@@ -72,12 +72,12 @@ export class Scout implements Sink {
     this.checks = checks;
     this.successors = [];
     this.wanted = this.reached = undefined;
-    for (const instance of move.instances) program.step(instance);
+    for (const instance of group.instances) program.step(instance);
     const count = this.successors.length;
     const chosen = count === 0 ? undefined : this.successors[count - 1 - (choice % count)];
     if (chosen === undefined) return undefined;
     const { instance, fpA, fpB } = chosen;
-    this.wanted = { instance, fpA, fpB, step: { from, move, choice: choice % count } };
+    this.wanted = { instance, fpA, fpB, step: { from, group, choice: choice % count } };
     program.step(instance);
     return this.reached;
   }

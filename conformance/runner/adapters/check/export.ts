@@ -68,7 +68,7 @@ export function counterexamplePaths(
   }
   const s = Number(codeState);
   const all = [...live.code.actions(s)];
-  const wrong = all.filter((edge) => live.move(s, edge).allowed !== undefined);
+  const wrong = all.filter((edge) => live.transition(s, edge).allowed !== undefined);
   const last = [...wrong, ...all].find((edge) => live.text(edge) === step?.label) ?? wrong[0];
   if (last === undefined) return [];
   const path = edgesOf(live.at(s)).filter(({ from }) => from.node === last.from.node);
@@ -79,7 +79,7 @@ export function counterexamplePaths(
 
 function failingStep(live: LiveModel, s: number, edge: Edge): Json {
   const { action, from, to } = edge;
-  const [right, ...others] = live.move(s, edge).allowed ?? [];
+  const [right, ...others] = live.transition(s, edge).allowed ?? [];
   // Steps that the code reports are no standard for what it should have done.
   if (
     right !== undefined &&

@@ -30,8 +30,8 @@ export function leftOutActions(program: Program, live: LiveModel): LeftOut | und
   const hidden = program.instances.filter(isHidden);
   const helpers = [...new Set(hidden.map(({ name }) => name))];
   const ignored = helpers.filter((name) => live.steps.offered.has(name) && !actsOn(live, name));
-  // A move of such a binding may take several steps, so its result does not show which actions it
-  // has left out.
+  // An action of such a binding may take several steps, so its result does not show which actions
+  // it has left out.
   if (ignored.length === 0 && (live.variables.hasNetwork || live.reported.steps)) return undefined;
   const actions = untaken(program, live, () => true).filter(
     (name) => !live.steps.offered.has(name),
@@ -67,11 +67,13 @@ function untaken(
     variables.nodes.map((_, node) => variables.partOf(state, node)).join();
   const due = new Set<string>();
   const taken = new Set<string>();
-  // Comparing the moves may add states, which the search has not expanded.
+  // Comparing the transitions may add states, which the search has not expanded.
   for (const [s, { state }] of [...globals.entries()]) {
     if (!live.isVisited(s)) continue;
-    const moves = [...live.code.actions(s)].filter(counts).map((edge) => live.move(s, edge));
-    const reached = moves.flatMap(({ to, allowed }) =>
+    const transitions = [...live.code.actions(s)]
+      .filter(counts)
+      .map((edge) => live.transition(s, edge));
+    const reached = transitions.flatMap(({ to, allowed }) =>
       to === undefined || allowed !== undefined ? [] : [compared(live.at(to).state)],
     );
     const successors = successorsOf(program, state).filter(({ instance }) =>

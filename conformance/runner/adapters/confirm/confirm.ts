@@ -68,7 +68,7 @@ export function stepsOf(
   if (kind === 'initial') return { way: [], last: [] };
   const s = Number(codeState);
   const all = [...live.code.actions(s)];
-  const wrong = all.filter((edge) => live.move(s, edge).allowed !== undefined);
+  const wrong = all.filter((edge) => live.transition(s, edge).allowed !== undefined);
   return {
     way: codeActions === undefined ? edgesOf(live.at(s)) : typedAs(codeActions),
     last: wrong.length > 0 ? wrong : all,

@@ -122,12 +122,15 @@ export interface Reply {
 
 /**
  * Picks one of `count` options for `world.choose`.
- * @param position the number of earlier choices in this move
+ * @param position the number of earlier choices in this scheduler step
  */
 export type Chooser = (count: number, position: number) => number;
 
-/** The result of a move on the system that a driver keeps. Its action has the choices it made. */
-export interface Moved extends Tried {
+/**
+ * The result of a scheduler step on the system that a driver keeps. Its action has the choices it
+ * made.
+ */
+export interface TakenStep extends Tried {
   /** True if it has left callbacks, so that a further call in the same tick could matter. */
   readonly isAsync: boolean;
   /** True if it has turned out to be impossible, so that the system is of no further use. */
@@ -141,7 +144,7 @@ export interface SequenceDriver {
    * not have shown that yet.
    */
   readonly needsSequences: boolean;
-  /** The types of the actions that move the time. */
+  /** The types of the actions that advance the time. */
   readonly ticks: ReadonlySet<string>;
   /** Makes those random calls. */
   probe(): Coroutine<void>;
@@ -152,7 +155,7 @@ export interface SequenceDriver {
    * @param isPatient true to wait longer for real I/O
    */
   open(isPatient: boolean): Coroutine<Observation | Failure>;
-  take(move: Action, choose: Chooser): Coroutine<Moved>;
+  take(step: Action, choose: Chooser): Coroutine<TakenStep>;
   release(hasFailed: boolean): Coroutine<void>;
 }
 

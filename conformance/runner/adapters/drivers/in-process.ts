@@ -18,13 +18,13 @@ import {
   isList,
   type Json,
   MAX_CHOICES,
-  type Moved,
   type Observation,
   type Reply,
   type Request,
   type Scheduling,
   type SequenceDriver,
   type Setting,
+  type TakenStep,
   type Tried,
   type WatchedRoute,
 } from '../contract/contract.ts';
@@ -35,9 +35,9 @@ import { hiddenGap, keyGap, type Watched } from '../keys/variables.ts';
 import { RACES, Work } from '../pending-work/deferred.ts';
 import { isPromise, Stuck, Waiter } from '../pending-work/waiter.ts';
 import type { Context } from '../scheduler/held-calls.ts';
-import { callsOf } from '../scheduler/moves.ts';
-import { type Move, type Scheduled, Scheduler } from '../scheduler/scheduler.ts';
+import { type Scheduled, Scheduler, type SchedulerStep } from '../scheduler/scheduler.ts';
 import { Seen } from '../scheduler/seen.ts';
+import { callsOf } from '../scheduler/steps.ts';
 import { wrapperTargets } from '../scheduler/targets.ts';
 import { Surroundings } from '../scheduler/world.ts';
 import { Timer } from '../time/clock.ts';
@@ -50,7 +50,7 @@ import { UnknownNames } from './unknown-names.ts';
  * ever.
  */
 const MAX_WIND_DOWN = 32;
-/** The random walks that find out whether an action moves the time. */
+/** The random walks that find out whether an action advances the time. */
 const PROBE = { walks: 8, steps: 24 } as const;
 
 /** One system with its surroundings. */
@@ -66,8 +66,8 @@ interface Instance {
 }
 
 /**
- * A node in the tree of all paths. It keeps the key after its last move, which each longer path
- * would otherwise compute again.
+ * A node in the tree of all paths. It keeps the key after its last scheduler step, which each
+ * longer path would otherwise compute again.
  */
 interface Prefix {
   key?: string;
@@ -75,7 +75,7 @@ interface Prefix {
 }
 
 interface Attempt extends Tried {
-  readonly move: Move | undefined;
+  readonly step: SchedulerStep | undefined;
 }
 
 /**
@@ -213,20 +213,25 @@ export class InProcess implements Driver, SequenceDriver {
     }
   }
 
-  *take(move: Action, choose: Chooser, wantsKey: boolean = false, node?: string): Coroutine<Moved> {
+  *take(
+    step: Action,
+    choose: Chooser,
+    wantsKey: boolean = false,
+    node?: string,
+  ): Coroutine<TakenStep> {
     const instance = this.alive[this.positionOf(node)];
     if (instance === undefined) throw new Error('internal: the driver keeps no system');
     const { scheduler, around } = instance;
     let seen: Observation | Failure;
     try {
-      seen = yield* this.observe(instance, yield* this.step(instance, move, choose), !wantsKey);
+      seen = yield* this.observe(instance, yield* this.step(instance, step, choose), !wantsKey);
     } catch (error) {
       seen = failure(error);
     }
 
     // The second call of a pair does not start if the first one has ruled it out.
-    const { started, isAsync = false, isVoid = false } = scheduler.move;
-    const action = started.length === 1 ? callsOf(move)[0] : move;
+    const { started, isAsync = false, isVoid = false } = scheduler.step;
+    const action = started.length === 1 ? callsOf(step)[0] : step;
     return {
       action: around.taken.length === 0 ? action : { ...action, [CHOICES]: around.taken },
       seen,
@@ -312,7 +317,7 @@ export class InProcess implements Driver, SequenceDriver {
   }
 
   /**
-   * If an action moves the time, then the specification describes the timers, and the scheduler
+   * If an action advances the time, then the specification describes the timers, and the scheduler
    * must leave them alone. A few random walks find that out before the search. If they miss the
    * action, `world.advance` later fails with advice, so a miss cannot cause a pass. Races must know
    * that action too, because it does not count as one of their calls.
@@ -470,9 +475,9 @@ export class InProcess implements Driver, SequenceDriver {
       const waiting = [action];
       for (const variant of waiting) {
         const attempt = this.attempt(request, base, variant, waiting);
-        const { move, ...tried } = yield* this.withTeardown(attempt, ({ seen }) => isFailure(seen));
-        if (move !== undefined && !move.isAsync && waiting.length === 1) atomic.add(action);
-        if (move?.isVoid) continue;
+        const { step, ...tried } = yield* this.withTeardown(attempt, ({ seen }) => isFailure(seen));
+        if (step !== undefined && !step.isAsync && waiting.length === 1) atomic.add(action);
+        if (step?.isVoid) continue;
         next.push(tried);
         if (isStuck(tried)) return { state, next };
       }
@@ -514,10 +519,10 @@ export class InProcess implements Driver, SequenceDriver {
         action: made.length === 0 ? action : { ...action, [CHOICES]: made },
         seen: yield* this.observe(instance, effects, isKeyless),
         text: scheduler.text(),
-        move: scheduler.move,
+        step: scheduler.step,
       };
     } catch (error) {
-      return { action, seen: failure(error), text: scheduler?.text(), move: scheduler?.move };
+      return { action, seen: failure(error), text: scheduler?.text(), step: scheduler?.step };
     }
   }
 
@@ -550,7 +555,7 @@ export class InProcess implements Driver, SequenceDriver {
     this.worlds.add(around.world);
     const work = new Work(isPatient, this.scheduling.isVirtual ? scheduler.clock : undefined);
     if (this.scheduling.isVirtual) {
-      work.mover = scheduler;
+      work.stepper = scheduler;
       work.traffic.reset();
     }
     // The code gets copies, because it may keep and change them.
@@ -580,7 +585,7 @@ export class InProcess implements Driver, SequenceDriver {
     return new Scheduler({ settings, context, seen, actionText }, choose, isPatient);
   }
 
-  /** Makes one move of the scheduler. */
+  /** Makes one step of the scheduler. */
   private *step(instance: Instance, action: Action, choose?: Chooser): Coroutine<Effects> {
     const { adapter, waiter } = this;
     const { system, around, scheduler, work } = instance;
@@ -668,7 +673,7 @@ export class InProcess implements Driver, SequenceDriver {
     return {
       variables: returns === undefined ? variables : withoutResult(variables, returns),
       key: key && `${key} ${scheduler.key()}`,
-      actions: scheduler.moves(actions ?? setting.actions),
+      actions: scheduler.steps(actions ?? setting.actions),
       isBusy: scheduler.isBusy,
       hasRoomForPair: scheduler.room >= 2,
       ...effects,

@@ -18,7 +18,7 @@ import {
   type Sent,
   type Tried,
 } from '../contract/contract.ts';
-import { withPairs } from '../scheduler/moves.ts';
+import { withPairs } from '../scheduler/steps.ts';
 
 /** A state of the system, or of one node. */
 export interface NodeState {

@@ -9,8 +9,8 @@
  * describes. That result becomes the next state, and the runner then verifies it as it would for
  * pure code. If no result fits, the model builds a state from the JSON, and the runner reports it.
  *
- * Invariant: a `Move` without `allowed` leads to a state that the specification reaches by the
- * move's steps, and that agrees with everything that `read` has returned.
+ * Invariant: a `Transition` without `allowed` leads to a state that the specification reaches by
+ * the transition's steps, and that agrees with everything that `read` has returned.
  *
  * The edges come from a search, which asks the driver for them (`prepare`), or from test sequences,
  * which bring them (`record`).
@@ -166,7 +166,7 @@ export interface TriedOnNode extends Tried {
 }
 
 /** What an action means in one state. */
-export interface Move {
+export interface Transition {
   /** Undefined for a refusal or a failure. */
   readonly to: number | undefined;
   readonly steps: readonly SpecStep[];
@@ -199,7 +199,7 @@ const MAX_OPEN_STEPS = 8;
 const NAME_IT =
   "Use the specification's names for the action and its fields, or report the step and its values with `world.took`";
 
-const REFUSED: Move = { to: undefined, steps: NO_STEPS };
+const REFUSED: Transition = { to: undefined, steps: NO_STEPS };
 
 export class LiveModel implements Running<number, Edge> {
   readonly code: CodeModel<number, Edge>;
@@ -232,9 +232,9 @@ export class LiveModel implements Running<number, Edge> {
   private readonly visited: Set<number> = new Set();
   private readonly ids: Map<string, number> = new Map();
   /** The runner asks about the same state several times in a row. */
-  private last: { readonly state: number; readonly moves: Map<Edge, Move> } = {
+  private last: { readonly state: number; readonly transitions: Map<Edge, Transition> } = {
     state: -1,
-    moves: new Map(),
+    transitions: new Map(),
   };
   /** A batch that has been sent, and whose results are not recorded yet. */
   private ahead: Coroutine<void> | undefined;
@@ -348,7 +348,7 @@ export class LiveModel implements Running<number, Edge> {
     return this.description.relation === 'refines' && this.reported.steps && !this.reported.owed;
   }
 
-  /** The gaps in the moves so far. */
+  /** The gaps in the transitions so far. */
   unchecked(): readonly Unchecked[] {
     const fields = [...this.uncompared].map(
       (name): Unchecked => ({
@@ -384,7 +384,7 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   allowed(s: number, edge: Edge): readonly State[] | undefined {
-    return this.move(s, edge).allowed?.flatMap(({ steps, state }) =>
+    return this.transition(s, edge).allowed?.flatMap(({ steps, state }) =>
       steps.length === 0 ? [] : [state],
     );
   }
@@ -455,13 +455,13 @@ export class LiveModel implements Running<number, Edge> {
     yield* this.prepare([s]);
   }
 
-  /** Adds the moves of one system. Each gets a key of its own, so that no states are merged. */
-  recordPath(moves: readonly TriedOnNode[]): void {
+  /** Adds the steps of one system. Each gets a key of its own, so that no states are merged. */
+  recordPath(path: readonly TriedOnNode[]): void {
     let [s] = this.init();
-    for (const [i, { seen, ...move }] of moves.entries()) {
+    for (const [i, { seen, ...tried }] of path.entries()) {
       if (s === undefined) return;
       const keyed = isFailure(seen) ? seen : { ...seen, key: String(i) };
-      s = this.move(s, this.record(s, { ...move, seen: keyed })).to;
+      s = this.transition(s, this.record(s, { ...tried, seen: keyed })).to;
     }
   }
 
@@ -481,7 +481,7 @@ export class LiveModel implements Running<number, Edge> {
     if (this.isRecorded ? this.allTried.has(s) : !this.partlyTried.has(s)) return true;
     const isRefusal = (edge: Edge): boolean =>
       !(CHOICES in edge.action) &&
-      this.move(s, edge).allowed !== undefined &&
+      this.transition(s, edge).allowed !== undefined &&
       this.steps.named(edge.action).some(({ instances }) => instances.includes(instance));
     return this.actions(s).some(isRefusal);
   }
@@ -530,7 +530,7 @@ export class LiveModel implements Running<number, Edge> {
   reworded(message: string, s: number, edge: Edge): string {
     const { failure, calls = [] } = edge;
     const isOfGroup =
-      failure === undefined && calls.length > 0 && this.move(s, edge).allowed !== undefined;
+      failure === undefined && calls.length > 0 && this.transition(s, edge).allowed !== undefined;
     const text =
       (isOfGroup
         ? groupMessage(calls, this.wouldExplain(s, edge, calls), this.actionText)
@@ -569,7 +569,7 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   private register(type: string): void {
-    this.table[type] ??= (edge, from) => this.move(from, edge).steps;
+    this.table[type] ??= (edge, from) => this.transition(from, edge).steps;
   }
 
   private init(): readonly number[] {
@@ -624,28 +624,28 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   private next(s: number, edge: Edge): number | undefined {
-    const { to } = this.move(s, edge);
+    const { to } = this.transition(s, edge);
     if (edge.failure !== undefined) throw errorOf(edge.failure);
     return to;
   }
 
   /**
    * Whether the binding has `actions`. A state's own list does not show that, because the scheduler
-   * lists its moves there too.
+   * lists its transitions there too.
    */
   get listsActions(): boolean {
     return this.description.listsActions ?? this.graph.roots[0]?.seen.actions !== undefined;
   }
 
-  move(s: number, edge: Edge): Move {
-    if (this.last.state !== s) this.last = { state: s, moves: new Map() };
-    const { moves } = this.last;
-    let move = moves.get(edge);
-    if (move === undefined) {
-      move = this.explained(this.at(s), edge);
-      if (move !== REFUSED) moves.set(edge, move);
+  transition(s: number, edge: Edge): Transition {
+    if (this.last.state !== s) this.last = { state: s, transitions: new Map() };
+    const { transitions } = this.last;
+    let transition = transitions.get(edge);
+    if (transition === undefined) {
+      transition = this.explained(this.at(s), edge);
+      if (transition !== REFUSED) transitions.set(edge, transition);
     }
-    return move;
+    return transition;
   }
 
   /** Whether an action counts as a refusal if it changes nothing, even if it reports a step. */
@@ -653,7 +653,7 @@ export class LiveModel implements Running<number, Edge> {
     return received !== undefined || (steps !== undefined && this.variables.hasNetwork);
   }
 
-  private explained(from: Global, edge: Edge): Move {
+  private explained(from: Global, edge: Edge): Transition {
     const { to } = edge;
     if (to === undefined || edge.failure !== undefined)
       return { to: undefined, steps: this.claimOf(edge), allowed: this.runsOf(from.state, edge) };
@@ -700,8 +700,15 @@ export class LiveModel implements Running<number, Edge> {
     for (const { type } of unowed) this.skippable.unverified.set(type, edge.type);
   }
 
-  /** The move that lets the runner report an edge whose result the specification does not allow. */
-  private unexplained(from: Global, edge: Edge, { to, sent, allowed, isOwn }: Unexplained): Move {
+  /**
+   * The transition that lets the runner report an edge whose result the specification does not
+   * allow.
+   */
+  private unexplained(
+    from: Global,
+    edge: Edge,
+    { to, sent, allowed, isOwn }: Unexplained,
+  ): Transition {
     const stay: Run = { steps: NO_STEPS, state: from.state };
     // The runner reports this refusal when it finds that only the specification takes the step.
     // Another choice or action could hide that.
@@ -722,13 +729,13 @@ export class LiveModel implements Running<number, Edge> {
       nearest === undefined || nearest.steps.length === 0 || isOwn
         ? this.claimOf(edge)
         : nearest.steps;
-    const move = this.arrive(from, edge, to, sent, { steps, state });
+    const transition = this.arrive(from, edge, to, sent, { steps, state });
     // A wrong result may change nothing, but must not pass as a refusal.
-    return { ...move, to: move.to ?? (edge.calls && this.idOf(from)), allowed };
+    return { ...transition, to: transition.to ?? (edge.calls && this.idOf(from)), allowed };
   }
 
   /** Keeps all explanations of a race; see `Global.open`. */
-  private leaveOpen(from: Global, edge: Edge, to: NodeState, runs: readonly Run[]): Move {
+  private leaveOpen(from: Global, edge: Edge, to: NodeState, runs: readonly Run[]): Transition {
     for (const run of runs) this.noteLimits(edge, run, runs.length);
     // The code may be beyond the constraints, where the runner stops.
     const beyond = runs.find(({ state }) => !this.steps.isWithin(state));
@@ -841,7 +848,7 @@ export class LiveModel implements Running<number, Edge> {
     sent: readonly Message[],
     { steps, state }: Run,
     open?: readonly Run[],
-  ): Move {
+  ): Transition {
     const local = this.merger.merge(to, open?.map((run) => run.state) ?? [state]);
     if (
       steps.length === 0 &&

@@ -50,12 +50,12 @@ export const RACES = 'races';
 const SOCKETS = 'sockets';
 
 /** The scheduler, as a wait under a virtual clock sees it. */
-export interface Mover {
-  /** True if the move leaves calls for later moves. */
+export interface Stepper {
+  /** True if the scheduler step leaves calls for later scheduler steps. */
   readonly isBusy: boolean;
   /** Called if the code seems to poll with `setImmediate`. */
   unblock(): void;
-  /** The milliseconds without traffic after which the move stops waiting for I/O. */
+  /** The milliseconds without traffic after which the scheduler step stops waiting for I/O. */
   patience(): number;
   /** Called when it does. */
   stopWaiting(): void;
@@ -80,7 +80,7 @@ export class Work {
   readonly isPatient: boolean;
   readonly clock: Clock | undefined;
   readonly traffic: Traffic = new Traffic();
-  mover: Mover | undefined;
+  stepper: Stepper | undefined;
   /** What the system is doing, as the name of the gap for work that it leaves behind. */
   cause = 'create';
 
@@ -202,13 +202,13 @@ export class Tracker {
     for (let turn = 0, polls = 0; ; turn++) {
       yield* nextTurn(turn);
       const open = [...work.open.values()].filter(isOpen);
-      const { mover } = work;
+      const { stepper } = work;
       if (
-        mover !== undefined &&
+        stepper !== undefined &&
         open.some(({ type }) => type === 'Immediate') &&
         ++polls % POLLING_TURNS === 0
       ) {
-        this.run(work, () => mover.unblock());
+        this.run(work, () => stepper.unblock());
         turn = 0;
       }
       if (this.hasGivenUp || !open.some(endsSoon)) {
@@ -245,7 +245,7 @@ export class Tracker {
     // before it.
     const outlived =
       open.find(isSocket) ?? open[0] ?? late.find(({ type }) => type !== 'Immediate');
-    if (outlived !== undefined && work.mover?.isBusy !== true) this.leave(outlived, open, work);
+    if (outlived !== undefined && work.stepper?.isBusy !== true) this.leave(outlived, open, work);
     // What is left must not keep the process alive.
     for (const { object } of open) Reflect.get(object, 'unref')?.call(object);
     const { failure } = work;

@@ -83,8 +83,8 @@ export class Waiter {
         },
       );
     const needsResult = what === 'create' || what === 'read';
-    const isMove = !needsResult && what !== 'teardown';
-    const goesOn = isMove ? this.waitOfMove(work) : this.waitOutsideMoves(work, what);
+    const isStep = !needsResult && what !== 'teardown';
+    const goesOn = isStep ? this.waitOfStep(work) : this.waitOutsideSteps(work, what);
     const waits = (hasOpen: boolean): boolean => goesOn(hasOpen, call.isOver === true);
     work.traffic.listen();
     if (!(yield* this.tracker.drain(work, this.seconds, waits)))
@@ -93,10 +93,10 @@ export class Waiter {
     return typedAs(call.value);
   }
 
-  /** A move waits for I/O as long as the scheduler expects a reply. */
-  private waitOfMove({ traffic, mover }: Work): Wait {
+  /** A scheduler step waits for I/O as long as the scheduler expects a reply. */
+  private waitOfStep({ traffic, stepper }: Work): Wait {
     return (hasOpen, isOver) => {
-      const patience = mover?.patience() ?? 0;
+      const patience = stepper?.patience() ?? 0;
       if (patience === 0) return false;
       const { isUsed, silence } = traffic.look();
       const hasOwnIo = hasOpen && !isOver;
@@ -105,12 +105,12 @@ export class Waiter {
       // open before, it may wait for a later action.
       const longest = hasOwnIo ? Infinity : this.seconds * 1000 * SHARE_OF_TIMEOUT;
       if (silence < Math.min(patience, longest)) return true;
-      mover?.stopWaiting();
+      stepper?.stopWaiting();
       return false;
     };
   }
 
-  private waitOutsideMoves(work: Work, what: Caller): Wait {
+  private waitOutsideSteps(work: Work, what: Caller): Wait {
     let timersLeft = what === 'read' ? 0 : MAX_TIMERS;
     return (hasOpen, isOver) => {
       if (isOver) return false;

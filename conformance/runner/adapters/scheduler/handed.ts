@@ -1,7 +1,7 @@
 /**
  * Wraps what a wrapped call hands to the code: its result, as in `await pool.connect()`, and the
  * arguments of its callbacks, as in `db.transaction((tx) => ...)`. Otherwise all queries of such a
- * connection would run within one move, and hide their races.
+ * connection would run within one step, and hide their races.
  *
  * These objects may be a driver's connections, or the user's own entities. So they keep their
  * identity, and only their methods are replaced, until the system is torn down. A method that is
@@ -156,11 +156,11 @@ export class Handed {
   }
 
   private async resultOf(name: string, promise: Promise<unknown>): Promise<unknown> {
-    const { isInMove, seen } = this.scheduler;
+    const { isInStep, seen } = this.scheduler;
     try {
       return this.wrap(`${name}()`, await promise);
     } catch (error) {
-      seen.hasFailedCall ||= isInMove;
+      seen.hasFailedCall ||= isInStep;
       throw error;
     }
   }

@@ -3,8 +3,8 @@
  * result. The scheduler decides when it runs, and when the code gets that result.
  *
  * A call to a real database may run without an end, because it waits for a lock that another call
- * holds. Such a call is blocked: its move ends, so that the other call can go on, and a later move
- * waits for it again. That move is offered whether or not the reply has come, because the moves of
+ * holds. Such a call is blocked: its step ends, so that the other call can go on, and a later step
+ * waits for it again. That step is offered whether or not the reply has come, because the steps of
  * a race must not depend on the speed of the machine.
  */
 import { type AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
@@ -24,7 +24,7 @@ export interface Context {
 /** A wrapped call or a timer. */
 export interface Awaited {
   readonly task: Task | undefined;
-  /** The system's key after the move that made it. */
+  /** The system's key after the step that made it. */
   madeIn?: string;
 }
 
@@ -61,7 +61,7 @@ export class Held implements Awaited {
   /** True if it waits for code that has made wrapped calls of its own, as a transaction does. */
   hasChildren = false;
   result: Result | undefined;
-  /** Called when it has a result, if the current move lets it return. */
+  /** Called when it has a result, if the current step lets it return. */
   onResult: (() => void) | undefined;
   readonly promise: Promise<unknown>;
   resolve: (value: unknown) => void = () => {};
@@ -79,14 +79,14 @@ export class Held implements Awaited {
     });
   }
 
-  /** True if only a move of the scheduler lets it go on. */
-  get needsMove(): boolean {
+  /** True if only a step of the scheduler lets it go on. */
+  get needsStep(): boolean {
     return !this.isRunning || this.isBlocked;
   }
 
   /** True if it runs, and waits for nothing that the scheduler holds. */
   get isInFlight(): boolean {
-    return !this.needsMove && !this.hasChildren;
+    return !this.needsStep && !this.hasChildren;
   }
 
   async outcome(): Promise<Result> {
@@ -113,12 +113,12 @@ export class HeldCalls {
     this.context = context;
   }
 
-  /** The calls that only a move lets go on. */
+  /** The calls that only a step lets go on. */
   get parked(): readonly Held[] {
-    return this.all.filter((call) => call.needsMove);
+    return this.all.filter((call) => call.needsStep);
   }
 
-  /** The calls that a move may resume. Waiting for the same call again would only cost time. */
+  /** The calls that a step may resume. Waiting for the same call again would only cost time. */
   get resumable(): readonly Held[] {
     const { parked } = this;
     const first = parked.filter(
@@ -176,7 +176,7 @@ export class HeldCalls {
     call.onResult?.();
   }
 
-  /** Gives up waiting for the calls in flight, in favour of other moves. */
+  /** Gives up waiting for the calls in flight, in favour of other steps. */
   block(): void {
     for (const call of this.all.filter(({ isInFlight }) => isInFlight)) {
       call.isBlocked = true;

@@ -8,25 +8,25 @@ export type Holding = Partial<Pick<Held, 'queue' | 'isOpen'>>;
 export interface Interceptor {
   readonly settings: Scheduling;
   readonly seen: Seen;
-  /** Outside of moves, as in `create` and `read`, wrapped calls run at once. */
-  readonly isInMove: boolean;
-  /** True if a wrapped call that is made now waits for a move. */
+  /** Outside of steps, as in `create` and `read`, wrapped calls run at once. */
+  readonly isInStep: boolean;
+  /** True if a wrapped call that is made now waits for a step. */
   readonly holdsCalls: boolean;
   /**
    * Counts a wrapped call.
-   * @returns false if the move has made so many that it fails
+   * @returns false if the step has made so many that it fails
    */
   admit(text: () => string): boolean;
   /** @returns undefined if the call is to run at once */
   hold(text: () => string, perform: () => unknown, how?: Holding): Held | undefined;
-  /** Runs a held call now. Only its result waits for a move. */
+  /** Runs a held call now. Only its result waits for a step. */
   runNow(call: Held): void;
   /**
-   * Runs a call at once. If it returns a promise, the code gets the result only in a later move.
+   * Runs a call at once. If it returns a promise, the code gets the result only in a later step.
    * @param isWhole true if the wrapped calls that it makes are parts of it, and run at once
    */
   holdResult(text: () => string, perform: () => unknown, isWhole?: boolean): unknown;
-  /** Runs the target of a held call ahead of its move. */
+  /** Runs the target of a held call ahead of its step. */
   inside<T>(call: Held, perform: () => T): T;
   /** Forgets a call that has turned out to be synchronous. */
   release(call: Held): void;

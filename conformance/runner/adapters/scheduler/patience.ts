@@ -1,10 +1,10 @@
 /**
- * Decides how long a move waits for real I/O. Nothing tells a slow reply from one that needs
- * another move, as when a query waits for a row lock, or a request for a server whose store is
- * wrapped. So the wait depends on what else could happen.
+ * Decides how long a scheduler step waits for real I/O. Nothing tells a slow reply from one that
+ * needs another step, as when a query waits for a row lock, or a request for a server whose store
+ * is wrapped. So the wait depends on what else could happen.
  *
- * While other moves are possible, a wrong guess only changes the schedule, and the wait is brief.
- * If there is no other move, the call would count as waiting for a later action, and a wrong guess
+ * While other steps are possible, a wrong guess only changes the schedule, and the wait is brief.
+ * If there is no other step, the call would count as waiting for a later action, and a wrong guess
  * would blame correct code. So that wait lasts for the binding's whole `timeout`, until calls of
  * this action have been seen to outlast it.
  */
@@ -33,15 +33,15 @@ export class Patience {
     this.mode = isPatient ? 'patient' : 'usual';
   }
 
-  /** The milliseconds of silence after which the move ends. Infinity stands for the `timeout`. */
+  /** The milliseconds of silence after which the step ends. Infinity stands for the `timeout`. */
   milliseconds(hasTimer: boolean): number {
     const { held, mode } = this;
-    const hasMoves = held.parked.length > 0;
+    const hasSteps = held.parked.length > 0;
     const isExpected =
-      held.all.some((call) => call.isInFlight) || this.unparked > (hasMoves ? this.queued : 0);
+      held.all.some((call) => call.isInFlight) || this.unparked > (hasSteps ? this.queued : 0);
     // A reply to this group may also wake a call of an earlier one.
     if (!isExpected) return this.tasks.waiting.some((task) => task.isRunning) ? BRIEF[mode] : 0;
-    if (hasMoves) return BRIEF[mode];
+    if (hasSteps) return BRIEF[mode];
     if (this.runningTypes.every((type) => this.outlasting.has(type))) return AFTER_OUTLASTING[mode];
     return hasTimer ? BEFORE_TIMER : Infinity;
   }
@@ -63,7 +63,7 @@ export class Patience {
   }
 
   /**
-   * The number of running calls that wait for no move. Calls are only counted, because a wrapped
+   * The number of running calls that wait for no step. Calls are only counted, because a wrapped
    * call in a server does not show which request it serves.
    */
   private get unparked(): number {

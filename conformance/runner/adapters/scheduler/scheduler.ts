@@ -1,17 +1,17 @@
 /**
- * Decides when the code of one system runs. A test sequence or a search asks for one move at a
- * time, and all promise callbacks run between two moves:
+ * Decides when the code of one system runs. A test sequence or a search asks for one scheduler step
+ * at a time, and all promise callbacks run between two steps:
  *
  * - start a call, which is an action of the specification;
  * - start two calls in one tick, so that their promise callbacks interleave;
- * - let a wrapped call run, and return at once or in a later move, as a remote database does;
- * - fire the next timer, unless the binding moves the time itself.
+ * - let a wrapped call run, and return at once or in a later step, as a remote database does;
+ * - fire the next timer, unless the binding advances the time itself.
  *
  * Calls that overlap form a group. The group ends when the system is quiet, and must then match
- * some serial order of its calls. Without `overlap`, only the first move exists: wrapped calls and
+ * some serial order of its calls. Without `overlap`, only the first step exists: wrapped calls and
  * awaited timers complete within it, so each call is a whole group.
  *
- * A system is quiet once no move but a new call could make progress. A call that is still running
+ * A system is quiet once no step but a new call could make progress. A call that is still running
  * then waits for a later action.
  */
 import type { AsyncLocalStorage } from 'node:async_hooks';
@@ -28,32 +28,32 @@ import {
 } from '../contract/contract.ts';
 import { UNCHANGED } from '../contract/returns.ts';
 import { digest } from '../keys/key.ts';
-import type { Mover } from '../pending-work/deferred.ts';
+import type { Stepper } from '../pending-work/deferred.ts';
 import { isPromise } from '../pending-work/waiter.ts';
 import { Clock, type Timer } from '../time/clock.ts';
 import type { ActionText } from '../values/action-text.ts';
 import { isPlainPromise } from './handles.ts';
 import { type Awaited, type Context, Held, HeldCalls } from './held-calls.ts';
 import type { Holding, Interceptor } from './interceptor.ts';
-import { callsOf, MAX_TICKS, PENDING, PHASE } from './moves.ts';
 import { Patience } from './patience.ts';
 import type { Seen } from './seen.ts';
+import { callsOf, MAX_TICKS, PENDING, PHASE } from './steps.ts';
 import { type Task, Tasks } from './tasks.ts';
 
-/** What the current move has done. */
-export interface Move {
+/** What the current step has done. */
+export interface SchedulerStep {
   readonly started: Task[];
   text?: () => string;
   /**
    * True if it has left callbacks, so that a further call in the same tick could make a difference.
    */
   isAsync?: boolean;
-  /** The promise of `world.advance`, if the move has called it. */
+  /** The promise of `world.advance`, if the step has called it. */
   advanced?: Promise<void>;
   isLate?: true;
-  /** The first call that has run at once in it, and returns in a later move. */
+  /** The first call that has run at once in it, and returns in a later step. */
   ran?: string;
-  /** Set if the move has turned out to be impossible. */
+  /** Set if the step has turned out to be impossible. */
   isVoid?: true;
 }
 
@@ -65,7 +65,7 @@ export interface Scheduled {
   hasCallbacks(): boolean;
   /** True if the binding would try this action now. */
   lists(action: Action): boolean;
-  /** The key at the end of the move. */
+  /** The key at the end of the step. */
   finalKey(): string;
 }
 
@@ -82,7 +82,7 @@ const MAX_FIRED = 500;
  * A loop of wrapped calls that complete at once never yields to the event loop, so no time limit
  * could end it.
  */
-const MAX_CALLS_IN_MOVE = 10_000;
+const MAX_CALLS_IN_STEP = 10_000;
 
 /** What the schedulers of one driver share. */
 export interface Shared {
@@ -92,15 +92,15 @@ export interface Shared {
   readonly actionText: ActionText;
 }
 
-export class Scheduler implements Interceptor, Mover {
+export class Scheduler implements Interceptor, Stepper {
   readonly clock: Clock = new Clock();
   readonly settings: Scheduling;
   /** With `returns`, the result of the last call that had one. */
   result: Json | undefined;
-  move: Move = { started: [] };
+  step: SchedulerStep = { started: [] };
   readonly seen: Seen;
-  /** Outside of moves, as in `create` and `read`, wrapped calls run at once. */
-  isInMove = false;
+  /** Outside of steps, as in `create` and `read`, wrapped calls run at once. */
+  isInStep = false;
   private readonly context: AsyncLocalStorage<Context>;
   private readonly tasks: Tasks;
   private readonly held: HeldCalls;
@@ -114,7 +114,7 @@ export class Scheduler implements Interceptor, Mover {
     sinceTimer: 0,
   };
   private isWindingDown = false;
-  private callsInMove = 0;
+  private callsInStep = 0;
   private isTimeRead = false;
   /** The id of the last timer that was set before the current group. */
   private lastTimerBefore = 0;
@@ -138,11 +138,11 @@ export class Scheduler implements Interceptor, Mover {
     this.seen = seen;
     if (overlap !== undefined)
       this.clock.onSet = (timer) => void this.timers.set(timer, { task: context.getStore()?.task });
-    // One delay for each move keeps the number of choices linear in the number of timers.
+    // One delay for each step keeps the number of choices linear in the number of timers.
     if (lateness !== undefined)
       this.clock.lateness = () => {
-        if (!this.isInMove || this.move.isLate || !choose()) return 0;
-        this.move.isLate = true;
+        if (!this.isInStep || this.step.isLate || !choose()) return 0;
+        this.step.isLate = true;
         return lateness;
       };
   }
@@ -170,24 +170,25 @@ export class Scheduler implements Interceptor, Mover {
    */
   get room(): number {
     const { overlap = 1 } = this.settings;
-    const isCall = (task: Task): boolean => !task.isBackground && !(task.movesTime && overlap > 1);
+    const isCall = (task: Task): boolean =>
+      !task.isBackground && !(task.advancesTime && overlap > 1);
     return overlap - this.tasks.group.filter(isCall).length;
   }
 
   /**
-   * The moves that are possible now, except for pairs: those of `own` that may start, and the
+   * The steps that are possible now, except for pairs: those of `own` that may start, and the
    * completions.
    */
-  moves(own: readonly Action[]): readonly Action[] {
+  steps(own: readonly Action[]): readonly Action[] {
     const { room, settings } = this;
-    const ticks = this.tasks.group.filter((task) => task.movesTime).length;
+    const ticks = this.tasks.group.filter((task) => task.advancesTime).length;
     const mayStart = ({ type }: Action): boolean =>
       this.seen.ticks.has(type) && settings.overlap !== 1 ? ticks < MAX_TICKS : room > 0;
     return [...own.filter((call) => mayStart(call) && this.mayJoin(call)), ...this.completions()];
   }
 
   private completions(): readonly Action[] {
-    const move = (awaited: Awaited | undefined, at: number, phase: string): Action => ({
+    const step = (awaited: Awaited | undefined, at: number, phase: string): Action => ({
       type: this.ownerOf(awaited)?.action.type ?? BACKGROUND,
       [PENDING]: at,
       [PHASE]: phase,
@@ -195,26 +196,26 @@ export class Scheduler implements Interceptor, Mover {
     const completions = this.held.resumable.flatMap((call) => {
       const i = this.held.all.indexOf(call);
       const hasBegun = call.isRunning || call.result !== undefined;
-      return (hasBegun ? ['return'] : ['return', 'run']).map((phase) => move(call, i, phase));
+      return (hasBegun ? ['return'] : ['return', 'run']).map((phase) => step(call, i, phase));
     });
     const [timer] = this.settings.firesTimers ? this.clock.pending() : [];
     const { overtakes, sinceTimer } = this.group;
     const mayOvertake = overtakes < MAX_OVERTAKES || sinceTimer >= POLLS_BEFORE_TIMER;
     if (timer !== undefined && (completions.length === 0 || mayOvertake))
-      completions.push(move(this.timers.get(timer), 0, 'fire'));
+      completions.push(step(this.timers.get(timer), 0, 'fire'));
     return completions;
   }
 
   /**
-   * Begins a move. The caller waits for the result and for all callbacks, and then calls `finish`.
+   * Begins a step. The caller waits for the result and for all callbacks, and then calls `finish`.
    * @throws the code's error
    */
   begin(action: Action, system: Scheduled): unknown {
     const at = action[PENDING];
-    this.isInMove = true;
-    this.callsInMove = 0;
+    this.isInStep = true;
+    this.callsInStep = 0;
     if (this.isQuiet) this.lastTimerBefore = this.clock.made;
-    this.move = { started: [] };
+    this.step = { started: [] };
     if (action[PHASE] === 'fire') return this.fireTimer();
     if (typeof at === 'number') return this.complete(at, action[PHASE] === 'return');
     const [first, second] = callsOf(action);
@@ -222,7 +223,7 @@ export class Scheduler implements Interceptor, Mover {
     if (second === undefined) return ended;
     if (this.mayJoin(second) && system.lists(second))
       return Promise.all([ended, this.start(second, system)]);
-    this.move.isVoid = true;
+    this.step.isVoid = true;
     return ended;
   }
 
@@ -236,9 +237,9 @@ export class Scheduler implements Interceptor, Mover {
 
   /** @returns a promise for the end of the call, unless it has ended */
   private start(action: Action, system: Scheduled): Promise<unknown> | undefined {
-    const { settings, seen, move } = this;
+    const { settings, seen, step } = this;
     const task = this.tasks.add(action);
-    move.started.push(task);
+    step.started.push(task);
     task.isPending = true;
     // A context slows down every promise, so it is set only where something reads it.
     const made =
@@ -248,22 +249,22 @@ export class Scheduler implements Interceptor, Mover {
     if (isPromise(made) || system.hasCallbacks()) this.noteCallbacks();
     const end = (value: unknown): void => {
       task.isPending = false;
-      if (value === UNCHANGED || (made !== undefined && made === move.advanced)) return;
+      if (value === UNCHANGED || (made !== undefined && made === step.advanced)) return;
       if (settings.comparesResults) task.result = toJson(value, `The result of ${action.type}`);
       else if (value !== undefined) seen.returning.add(action.type);
     };
     if (isPromise(made)) return this.watched(task, Promise.resolve(made).then(end));
-    task.isDetached = move.isAsync === true && task.tracked === 0;
+    task.isDetached = step.isAsync === true && task.tracked === 0;
     return void end(made);
   }
 
   /**
-   * Records that the move has left callbacks. Those of `world.advance` do not count, because no
+   * Records that the step has left callbacks. Those of `world.advance` do not count, because no
    * call shares their tick.
    */
   noteCallbacks(): void {
-    if (this.move.advanced !== undefined) return;
-    this.move.isAsync = true;
+    if (this.step.advanced !== undefined) return;
+    this.step.isAsync = true;
     this.seen.isAsync = true;
   }
 
@@ -281,7 +282,7 @@ export class Scheduler implements Interceptor, Mover {
    * Only a call that joins another one is excused. Alone, it must take its step if that is enabled.
    */
   skip(): void {
-    const task = this.isInMove ? this.currentTask() : undefined;
+    const task = this.isInStep ? this.currentTask() : undefined;
     if (task !== undefined && task !== this.tasks.group[0]) task.isSkipped = true;
   }
 
@@ -290,25 +291,25 @@ export class Scheduler implements Interceptor, Mover {
    * names the action.
    */
   holdBack(): void {
-    if (this.isInMove) this.seen.heldBack.add(this.currentTask().action.type);
+    if (this.isInStep) this.seen.heldBack.add(this.currentTask().action.type);
     this.skip();
   }
 
   private currentTask(): Task {
     const own = this.context.getStore()?.task;
     return (
-      (own && this.tasks.group.includes(own) ? own : this.move.started.at(-1)) ??
+      (own && this.tasks.group.includes(own) ? own : this.step.started.at(-1)) ??
       this.tasks.background()
     );
   }
 
   /**
-   * A rejection fails the move in which it happens. The report names the call that rejected, if the
-   * move's own text does not.
+   * A rejection fails the step in which it happens. The report names the call that rejected, if the
+   * step's own text does not.
    */
   private watched(task: Task, call: Promise<void>): Promise<void> {
     const end = call.catch((error: unknown) => {
-      const [first, second] = this.move.started;
+      const [first, second] = this.step.started;
       const isClear =
         (first === task && second === undefined) ||
         error instanceof TlaError ||
@@ -330,7 +331,7 @@ export class Scheduler implements Interceptor, Mover {
    * @returns false if they are to be compared at once instead
    */
   report(kind: 'steps' | 'owed', steps: readonly Action[]): boolean {
-    if (this.settings.overlap === undefined || !this.isInMove) return false;
+    if (this.settings.overlap === undefined || !this.isInStep) return false;
     const task = this.currentTask();
     task[kind] = [...(task[kind] ?? []), ...steps];
     return true;
@@ -338,20 +339,20 @@ export class Scheduler implements Interceptor, Mover {
 
   get holdsCalls(): boolean {
     const inside = this.context.getStore()?.inside;
-    return this.settings.overlap !== undefined && this.isInMove && inside?.isRunning !== true;
+    return this.settings.overlap !== undefined && this.isInStep && inside?.isRunning !== true;
   }
 
   admit(text: () => string): boolean {
     // While winding down, wrapped calls complete at once, so polling would block the thread.
-    if (this.isWindingDown) return ++this.callsInMove <= MAX_CALLS_IN_MOVE;
-    if (!this.isInMove) return true;
+    if (this.isWindingDown) return ++this.callsInStep <= MAX_CALLS_IN_STEP;
+    if (!this.isInStep) return true;
     this.seen.isAsync = true;
     this.seen.hasWrappedCalls = true;
-    if (++this.callsInMove <= MAX_CALLS_IN_MOVE) return true;
+    if (++this.callsInStep <= MAX_CALLS_IN_STEP) return true;
     // A loop that retries would catch a rejection.
     this.failure ??= {
       error: new Error(
-        `it still calls ${text()} after ${grouped(MAX_CALLS_IN_MOVE)} wrapped calls, so it seems to poll for ever`,
+        `it still calls ${text()} after ${grouped(MAX_CALLS_IN_STEP)} wrapped calls, so it seems to poll for ever`,
       ),
     };
     return false;
@@ -381,8 +382,8 @@ export class Scheduler implements Interceptor, Mover {
   }
 
   runNow(call: Held): void {
-    call.isShown = this.move.ran === undefined;
-    this.move.ran ??= call.text;
+    call.isShown = this.step.ran === undefined;
+    this.step.ran ??= call.text;
     void this.held.resume(call);
   }
 
@@ -398,7 +399,7 @@ export class Scheduler implements Interceptor, Mover {
 
   release(call: Held): void {
     this.held.remove(call);
-    if (call.isShown) delete this.move.ran;
+    if (call.isShown) delete this.step.ran;
   }
 
   caller(): (callback: () => unknown) => unknown {
@@ -426,10 +427,10 @@ export class Scheduler implements Interceptor, Mover {
     const hasBegun = call.isRunning || call.result !== undefined;
     const subject = call.isShown ? call.text.replace(/\([^)].*/s, '(...)') : call.text;
     let returned: string | undefined;
-    this.move.text = () => {
+    this.step.text = () => {
       const end = returned ?? (call.isBlocked ? 'waits' : undefined);
       const verbs = [hasBegun ? undefined : 'runs', end].filter((verb) => verb !== undefined);
-      return moveText(task, subject, verbs.join(' and ') || 'waits');
+      return stepText(task, subject, verbs.join(' and ') || 'waits');
     };
     const onReturn = (result: string): void => {
       returned = result;
@@ -451,7 +452,7 @@ export class Scheduler implements Interceptor, Mover {
       const origin = this.timers.get(timer);
       const task = this.ownerOf(origin) ?? tasks.background();
       task.awaited(`${origin?.madeIn} fires`);
-      this.move.text = () => moveText(task, `a timer of ${timer.delay} ms`, 'fires');
+      this.step.text = () => stepText(task, `a timer of ${timer.delay} ms`, 'fires');
     }
     this.seen.longestFired = Math.max(this.seen.longestFired, timer.delay);
     group.sinceTimer = 0;
@@ -461,18 +462,18 @@ export class Scheduler implements Interceptor, Mover {
 
   /** `world.advance`, or `world.stall` if `isStalled`. @throws TlaError */
   advance(milliseconds: number, isStalled: boolean): Promise<void> {
-    if (this.settings.firesTimers && this.isInMove)
+    if (this.settings.firesTimers && this.isInStep)
       throw new TlaError(
         'config',
         `world.${isStalled ? 'stall' : 'advance'} needs \`clock: 'virtual'\` in the binding`,
       );
-    if (this.isInMove) {
+    if (this.isInStep) {
       const task = this.currentTask();
-      task.movesTime = true;
+      task.advancesTime = true;
       this.seen.ticks.add(task.action.type);
     }
-    this.move.advanced = this.clock.advance(milliseconds, isStalled);
-    return this.move.advanced;
+    this.step.advanced = this.clock.advance(milliseconds, isStalled);
+    return this.step.advanced;
   }
 
   now(): number {
@@ -490,15 +491,15 @@ export class Scheduler implements Interceptor, Mover {
   }
 
   /**
-   * Ends a move.
+   * Ends a step.
    * @returns its effects, with the group's calls if the system is quiet
    * @throws the code's error
    */
   finish(effects: Effects, system: Scheduled): Effects {
-    const { settings, tasks, move, clock } = this;
-    this.isInMove = false;
+    const { settings, tasks, step, clock } = this;
+    this.isInStep = false;
     // No time passes within a tick.
-    if (move.started.length > 1 && move.advanced !== undefined) move.isVoid = true;
+    if (step.started.length > 1 && step.advanced !== undefined) step.isVoid = true;
     if (this.failure !== undefined) throw this.failure.error;
     this.seen.isAsync ||=
       settings.firesTimers && (clock.timers.size > 0 || this.seen.longestFired >= 0);
@@ -541,15 +542,15 @@ export class Scheduler implements Interceptor, Mover {
     this.result = first.result;
   }
 
-  /** Describes the current move, unless the action's own text does. */
+  /** Describes the current step, unless the action's own text does. */
   text(): string | undefined {
-    const { ran } = this.move;
+    const { ran } = this.step;
     const own = this.ownText();
     return own && ran ? `${own}; then ${truncate(ran, 100)} runs` : own;
   }
 
   private ownText(): string | undefined {
-    const { started, text, isLate } = this.move;
+    const { started, text, isLate } = this.step;
     const [first, second] = started;
     if (this.settings.overlap === undefined && !isLate) return undefined;
     const late = isLate ? `, with a timer ${this.settings.lateness} ms late` : '';
@@ -566,9 +567,9 @@ export class Scheduler implements Interceptor, Mover {
    */
   windDown(): (() => unknown) | undefined {
     const step = this.nextStepDown();
-    this.isInMove = false;
+    this.isInStep = false;
     this.isWindingDown = step !== undefined;
-    this.callsInMove = 0;
+    this.callsInStep = 0;
     return step;
   }
 
@@ -584,7 +585,7 @@ export class Scheduler implements Interceptor, Mover {
     return timer && (() => this.clock.fire(timer));
   }
 
-  /** Lets code go on that polls with `setImmediate`, because the move would otherwise never end. */
+  /** Lets code go on that polls with `setImmediate`, because the step would otherwise never end. */
   unblock(): void {
     const call = this.held.resumable.find(({ isRunning }) => !isRunning);
     if (call !== undefined) void this.complete(this.held.all.indexOf(call), true);
@@ -643,6 +644,6 @@ function missing(what: string): TlaError {
 
 const STILL_RUNNING = `has not returned after ${MAX_FIRED} timers. If it should wait for a later action, set \`clock: 'virtual'\`, so that only \`world.advance\` fires timers`;
 
-function moveText(task: Task, subject: string, verb: string): string {
+function stepText(task: Task, subject: string, verb: string): string {
   return `${task.isBackground ? '' : `${task.text}: `}${truncate(subject, 100)} ${truncate(verb, 110)}`;
 }

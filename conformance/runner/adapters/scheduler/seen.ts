@@ -32,7 +32,7 @@ export class Seen {
    */
   longestFired = -1;
   longestLeft = -1;
-  /** Whether the code has made a wrapped call in a move, and whether one of them has failed. */
+  /** Whether the code has made a wrapped call in a step, and whether one of them has failed. */
   hasWrappedCalls = false;
   hasFailedCall = false;
   /**

@@ -32,7 +32,7 @@ export class Task {
    */
   isDetached = false;
   /** True if it has called `world.advance`. */
-  movesTime = false;
+  advancesTime = false;
   /** True if the binding held it back while another call was in progress. */
   isSkipped = false;
   /** With `returns`, its result. It stays undefined for `UNCHANGED`. */

@@ -37,7 +37,7 @@ export interface World {
   readonly clearTimeout: (timer: number | undefined) => void;
   /** The time in milliseconds. It starts at 0, and advances when a timer fires. */
   readonly now: () => number;
-  /** Moves the time forward, and fires the timers that become due. */
+  /** Advances the time, and fires the timers that become due. */
   readonly advance: (milliseconds: number) => Promise<void>;
   /** Like `advance`, but the timers fire only at the end, as after a busy event loop. */
   readonly stall: (milliseconds: number) => Promise<void>;

@@ -115,14 +115,14 @@ export class Wrappers {
         return { error };
       }
     });
-    const isInMove = scheduler.isInMove;
+    const isInStep = scheduler.isInStep;
     const perform = async (): Promise<unknown> => {
       try {
         const outcome = run();
         if ('error' in outcome) throw outcome.error;
         return handed.wrap(`${name}()`, await outcome.value);
       } catch (error) {
-        seen.hasFailedCall ||= isInMove;
+        seen.hasFailedCall ||= isInStep;
         throw error;
       }
     };
@@ -154,7 +154,7 @@ export class Wrappers {
       },
       release: (value) => {
         seen.awaited.add(name);
-        if (isInMove) seen.usedAtOnce.add(name);
+        if (isInStep) seen.usedAtOnce.add(name);
         if (held === undefined) return;
         scheduler.release(held);
         if (!isBuilder(value)) held.resolve(value);

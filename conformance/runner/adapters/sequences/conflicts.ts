@@ -8,7 +8,7 @@ import { getOrCompute } from '../../../support/index.ts';
 import type { Action } from '../contract/contract.ts';
 import type { LiveModel } from '../model/model.ts';
 import type { State } from '../model/steps.ts';
-import { isCompletion, MAX_TICKS } from '../scheduler/moves.ts';
+import { isCompletion, MAX_TICKS } from '../scheduler/steps.ts';
 import { keyOf, type Vertex } from './state-graph.ts';
 
 /** What a call does in one state. If the specification has a choice, one result stands for all. */

@@ -16,7 +16,7 @@ export interface Round<J extends Job> {
 }
 
 export interface Spent {
-  readonly moves: number;
+  readonly steps: number;
   readonly systems: number;
 }
 

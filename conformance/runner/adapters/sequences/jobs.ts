@@ -1,7 +1,7 @@
 /** The things to try at one vertex: a single call with all of its choices, or a race. */
 import { type Random, usageError } from '../../../checker/index.ts';
 import { type Action, CHOICES, MAX_CHOICES } from '../contract/contract.ts';
-import { MAX_TICKS } from '../scheduler/moves.ts';
+import { MAX_TICKS } from '../scheduler/steps.ts';
 import { Decisions } from './decisions.ts';
 import { decided, interrupted, type Pause, type Schedule, together } from './schedules.ts';
 import type { Offer, Segment } from './state-graph.ts';
@@ -40,7 +40,7 @@ export class Single implements Job {
     const [{ action }] = this.offers;
     if (++this.attempts > MAX_CHOICES)
       throw usageError(`${action.type} has more than ${MAX_CHOICES} combinations of choices`);
-    return { moves: () => [action], choose: this.decisions.decide };
+    return { steps: () => [action], choose: this.decisions.decide };
   }
 
   learn(): void {
@@ -57,7 +57,7 @@ const MAX_PAUSE = 40;
  * Two calls, or one call with its own wrapped calls and timers. The attempts come in this order:
  *
  * 1. The calls start together, and take turns.
- * 2. The first call is interrupted, once at each of its moves.
+ * 2. The first call is interrupted, once at each of its scheduler steps.
  * 3. Random schedules, none of them twice.
  */
 export class Race implements Job {

@@ -1,13 +1,13 @@
 /**
- * Compares the moves of test sequences with the specification. It uses the search's own comparison,
- * for one step at a time, and records each new step in the live model.
+ * Compares the scheduler steps of test sequences with the specification. It uses the search's own
+ * comparison, for one step at a time, and records each new step in the live model.
  */
 import { getOrCompute } from '../../../support/index.ts';
 import { initialPairs } from '../../compare/initial.ts';
 import { type PairCheck, pairCheck } from '../../compare/pair.ts';
 import { Sides } from '../../compare/sides.ts';
 import { type LiveBinding, startedBinding } from '../binding/binding.ts';
-import { type Action, BACKGROUND, isFailure, type Moved } from '../contract/contract.ts';
+import { type Action, BACKGROUND, isFailure, type TakenStep } from '../contract/contract.ts';
 import type { Edge } from '../model/graph.ts';
 import type { LiveModel } from '../model/model.ts';
 import { type History, keyOf, type Offer, StateGraph, Vertex } from './state-graph.ts';
@@ -21,7 +21,7 @@ export class Oracle {
   /** Undefined if the initial states differ, or violate the constraints. */
   readonly start: Vertex | undefined;
   /** The number of different steps that were compared. */
-  steps = 0;
+  transitions = 0;
   private readonly sides: Sides<number, Edge>;
   private readonly comparison: PairCheck<number, Edge>;
   /** By the vertex, the cause and the result of a step. */
@@ -60,23 +60,23 @@ export class Oracle {
   }
 
   /** @throws TlaError */
-  after(vertex: Vertex, move: Moved): Outcome {
+  after(vertex: Vertex, step: TakenStep): Outcome {
     const outcomes = getOrCompute(
       this.known,
       vertex,
       () => new Map<string, Map<string, Outcome>>(),
     );
-    const { action, seen } = move;
-    const cause = causeOf(move);
+    const { action, seen } = step;
+    const cause = causeOf(step);
     const result = JSON.stringify(isFailure(seen) ? seen.error : seen.variables);
     const ofCause = getOrCompute(outcomes, cause, () => new Map<string, Outcome>());
     return getOrCompute(ofCause, result, () => {
-      const edge = this.live.record(vertex.pair.state, { action, seen, text: this.textOf(move) });
+      const edge = this.live.record(vertex.pair.state, { action, seen, text: this.textOf(step) });
       const outcome = this.compare(vertex, edge);
       // The same state may have other JSON, such as a set in another order.
       if (outcome instanceof Vertex && [...ofCause.values()].includes(outcome))
         this.live.graph.remove(edge);
-      else if (outcome !== 'wrong') this.steps += this.comparison.transitions;
+      else if (outcome !== 'wrong') this.transitions += this.comparison.transitions;
       return outcome;
     });
   }
@@ -88,7 +88,7 @@ export class Oracle {
     const agrees = comparison.compare(pair, { actions: [edge], hasLabel: (one) => one === label });
     // Code that is not written yet fails without a difference.
     if (agrees && edge.failure !== undefined) return 'outside';
-    const { allowed, isLost } = live.move(pair.state, edge);
+    const { allowed, isLost } = live.transition(pair.state, edge);
     if (!agrees || allowed !== undefined) return 'wrong';
 
     const [next] = comparison.successors;
@@ -96,8 +96,8 @@ export class Oracle {
     return comparison.within.includes(next) ? this.graph.vertexOf(next) : 'outside';
   }
 
-  /** A recorded step stands for a whole race, whose last move would say little. */
-  private textOf({ seen, text }: Moved): string | undefined {
+  /** A recorded step stands for a whole race, whose last scheduler step would say little. */
+  private textOf({ seen, text }: TakenStep): string | undefined {
     const calls = isFailure(seen) ? [] : (seen.calls ?? []);
     const named = calls.filter(({ action }) => action.type !== BACKGROUND);
     return named.map(({ action }) => this.live.actionText(action)).join(' and ') || text;
@@ -105,7 +105,7 @@ export class Oracle {
 }
 
 /** All that the comparison depends on, besides the variables. The schedule of a race is not. */
-function causeOf({ action, seen }: Moved): string {
+function causeOf({ action, seen }: TakenStep): string {
   if (isFailure(seen)) return JSON.stringify([action]);
   const { calls, steps, owed, waits, resumes, isBusy } = seen;
   if (!(calls ?? steps ?? owed ?? waits ?? resumes ?? isBusy)) return keyOf(action);

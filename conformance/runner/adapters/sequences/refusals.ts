@@ -8,7 +8,7 @@ import type { Coroutine } from '../../compare/coroutine.ts';
 import type { Action } from '../contract/contract.ts';
 import type { SequenceRunner } from './runner.ts';
 import type { TestSequence } from './sequence.ts';
-import { type Link, movesOf, type Offer, type Vertex } from './state-graph.ts';
+import { type Link, type Offer, stepsOf, type Vertex } from './state-graph.ts';
 
 /** The most examples of one kind of refusal. */
 const EXAMPLES = 3;
@@ -38,7 +38,7 @@ export function* followRefusals(runner: SequenceRunner, budget: number): Corouti
       (vertex) => vertex === after.from,
       () => true,
     );
-    const segments = [...[...(route ?? []), after].map(({ segment }) => movesOf(segment)), [call]];
+    const segments = [...[...(route ?? []), after].map(({ segment }) => stepsOf(segment)), [call]];
     for (const type of new Set([...after.to.offers.values()].map(({ action }) => action.type))) {
       if (spent.segments >= limit) return;
       yield* runner.checked(function* (sequence) {

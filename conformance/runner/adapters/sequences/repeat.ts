@@ -1,7 +1,7 @@
 /**
  * Repeats a test sequence that once failed. A change of the code shifts its awaits, so that the
- * recorded moves may miss a race that is still there. Each race therefore also gets its other
- * schedules.
+ * recorded scheduler steps may miss a race that is still there. Each race therefore also gets its
+ * other schedules.
  */
 import type { Coroutine } from '../../compare/coroutine.ts';
 import type { Action } from '../contract/contract.ts';
@@ -10,7 +10,7 @@ import { Race } from './jobs.ts';
 import type { SequenceRunner } from './runner.ts';
 import { repeated, withoutChoices } from './schedules.ts';
 import type { TestSequence } from './sequence.ts';
-import { callsIn, keyOf, movesOf, type Offer } from './state-graph.ts';
+import { callsIn, keyOf, type Offer, stepsOf } from './state-graph.ts';
 
 type Segments = readonly (readonly Action[])[];
 
@@ -38,7 +38,7 @@ function* repeatSegment(
 ): Coroutine<void> {
   const left = [...callsIn(segment)];
   if (sequence.end === undefined)
-    for (const made of callsIn(movesOf(yield* sequence.take(repeated(segment))))) {
+    for (const made of callsIn(stepsOf(yield* sequence.take(repeated(segment))))) {
       const at = left.findIndex((call) => offerOf(call).key === offerOf(made).key);
       if (at >= 0) left.splice(at, 1);
     }

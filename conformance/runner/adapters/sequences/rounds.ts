@@ -1,14 +1,14 @@
 /** What the test sequences of a stage try, in which order, and what they may spend on it. */
 import { getOrCompute, groupBy } from '../../../support/index.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
-import { isCompletion } from '../scheduler/moves.ts';
+import { isCompletion } from '../scheduler/steps.ts';
 import type { Round, Spent } from './job-queue.ts';
 import { Race, Single } from './jobs.ts';
 import { followRefusals } from './refusals.ts';
 import type { SequenceRunner } from './runner.ts';
 import type { Offer, Vertex } from './state-graph.ts';
 
-const UNLIMITED: Spent = { moves: Infinity, systems: Infinity };
+const UNLIMITED: Spent = { steps: Infinity, systems: Infinity };
 
 /**
  * The lengths of random sequences, in turn. Short ones matter if the specification never goes back.
@@ -18,7 +18,7 @@ const LENGTHS: readonly number[] = [100, 12, 50, 25];
  * The segments of the random sequences: some for each step of the specification, within these
  * bounds.
  */
-const RANDOM_SEGMENTS = { perStep: 2, least: 1500, most: 20_000 } as const;
+const RANDOM_SEGMENTS = { perTransition: 2, least: 1500, most: 20_000 } as const;
 /** The most segments of the sequences that follow refused calls. */
 const AFTER_REFUSALS = 2500;
 /**
@@ -28,8 +28,8 @@ const LONG_SEQUENCE = 600;
 /** The share of races among the segments of random sequences. */
 export const RACE_SHARE = 0.4;
 
-/** The moves for each round of races. */
-const MOVES = {
+/** The scheduler steps for each round of races. */
+const STEPS = {
   calls: 2000,
   kinds: 12_000,
   arrivals: 4000,
@@ -61,13 +61,16 @@ export function* testSingleCalls(runner: SequenceRunner): Coroutine<void> {
   };
 
   yield* runner.cover(round);
-  const { perStep, least, most } = RANDOM_SEGMENTS;
-  const segments = Math.min(most, Math.max(least, perStep * oracle.steps));
+  const { perTransition, least, most } = RANDOM_SEGMENTS;
+  const segments = Math.min(most, Math.max(least, perTransition * oracle.transitions));
   const end = spent.segments + segments;
   yield* runRandomSequences(runner, segments, 0);
   // Long random sequences show most hidden damage in a small model. If the model's constraints have
   // cut them short, the sequences after refusals get their remaining segments.
-  yield* followRefusals(runner, Math.min(AFTER_REFUSALS, oracle.steps + end - spent.segments));
+  yield* followRefusals(
+    runner,
+    Math.min(AFTER_REFUSALS, oracle.transitions + end - spent.segments),
+  );
   yield* runner.runRandom(LONG_SEQUENCE, 0);
   // Hidden state may have led to new vertices.
   yield* runner.cover(round);
@@ -133,28 +136,28 @@ export class RaceRounds {
     const { runner, options } = this;
     const isNew = (race: Race): boolean => race.attempts === 0;
     const isUninterrupted = (race: Race): boolean => !race.isInterrupted;
-    const limit = (moves: number): Spent =>
-      options.triesAllPairs ? UNLIMITED : { ...UNLIMITED, moves: runner.spent.moves + moves };
+    const limit = (steps: number): Spent =>
+      options.triesAllPairs ? UNLIMITED : { ...UNLIMITED, steps: runner.spent.steps + steps };
 
     const hasAllStates = yield* runner.cover({
       jobsAt: (vertex) => this.callsAt(vertex),
       wants: isNew,
-      until: limit(MOVES.calls),
+      until: limit(STEPS.calls),
     });
-    const ofKinds = yield* this.coverKinds(limit(MOVES.kinds));
-    yield* this.coverOnArrival(ofKinds, limit(MOVES.arrivals));
-    const until = limit(MOVES.conflicts);
+    const ofKinds = yield* this.coverKinds(limit(STEPS.kinds));
+    yield* this.coverOnArrival(ofKinds, limit(STEPS.arrivals));
+    const until = limit(STEPS.conflicts);
     const jobsAt = (vertex: Vertex): readonly Race[] => this.shuffled(this.likelyAt(vertex));
     yield* runner.cover({ jobsAt, wants: isNew, until });
     const hasAllConflicts = yield* runner.cover({ jobsAt, wants: isUninterrupted, until });
     yield* runner.cover({
       jobsAt: (vertex) => this.shuffled(this.racesAt(vertex).others),
       wants: isUninterrupted,
-      until: limit(MOVES.others),
+      until: limit(STEPS.others),
     });
 
-    const { moves, systems } = runner.spent;
-    const last = { moves: moves + MOVES.random, systems: systems + SYSTEMS_FOR_RANDOM_SCHEDULES };
+    const { steps, systems } = runner.spent;
+    const last = { steps: steps + STEPS.random, systems: systems + SYSTEMS_FOR_RANDOM_SCHEDULES };
     for (const quota of QUOTAS) {
       const wants = (race: Race): boolean => !race.isDone && race.randomAttempts < quota;
       yield* runner.cover({ jobsAt, wants, until: last });

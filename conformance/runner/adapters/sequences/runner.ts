@@ -4,7 +4,7 @@ import { getOrCompute, groupBy } from '../../../support/index.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
 import { type Action, isFailure } from '../contract/contract.ts';
 import { MAX_DEPTH, tooDeep } from '../model/merge.ts';
-import { isCompletion, PHASE } from '../scheduler/moves.ts';
+import { isCompletion, PHASE } from '../scheduler/steps.ts';
 import { Conflicts } from './conflicts.ts';
 import { JobQueue, type Round, type Spent } from './job-queue.ts';
 import type { Job } from './jobs.ts';
@@ -15,10 +15,10 @@ import {
   callCount,
   type History,
   type Link,
-  movesOf,
   type Offer,
   type Segment,
   segmentsOf,
+  stepsOf,
   type Vertex,
 } from './state-graph.ts';
 
@@ -59,8 +59,8 @@ export class SequenceRunner implements SequenceContext {
   readonly conflicts: Conflicts;
   readonly options: RunnerOptions;
   readonly start: Vertex;
-  readonly spent: { moves: number; systems: number; segments: number; races: number } = {
-    moves: 0,
+  readonly spent: { steps: number; systems: number; segments: number; races: number } = {
+    steps: 0,
     systems: 0,
     segments: 0,
     races: 0,
@@ -87,7 +87,7 @@ export class SequenceRunner implements SequenceContext {
   onSegment(history: History): void {
     const { spent, options } = this;
     const { segment } = history;
-    spent.moves += segment.length;
+    spent.steps += segment.length;
     spent.races += Number(callCount(segment) > 1);
     const [first] = segment;
     if (first !== undefined && (first.isAsync || segment.length > 1))
@@ -171,8 +171,8 @@ export class SequenceRunner implements SequenceContext {
     yield* this.checked((sequence) => this.randomSegments(sequence, length, raceShare, rare));
   }
 
-  private hasSpent({ moves }: Spent): boolean {
-    return this.spent.moves >= moves;
+  private hasSpent({ steps }: Spent): boolean {
+    return this.spent.steps >= steps;
   }
 
   /** Runs one sequence. @throws Halt if it fails */
@@ -187,7 +187,7 @@ export class SequenceRunner implements SequenceContext {
     history: readonly Segment[],
     queue: JobQueue<J>,
   ): Coroutine<void> {
-    yield* this.repeat(sequence, history.map(movesOf));
+    yield* this.repeat(sequence, history.map(stepsOf));
     // The vertices whose jobs are not on offer in this sequence, and the links that have led
     // elsewhere.
     const avoided = new Set<Vertex | Link>();
@@ -230,7 +230,7 @@ export class SequenceRunner implements SequenceContext {
 
   *attempt(sequence: TestSequence, job: Job): Coroutine<void> {
     const segment = yield* sequence.take(job.schedule());
-    const passesTime = (move: Action): boolean => move[PHASE] === 'fire' || sequence.isTick(move);
+    const passesTime = (step: Action): boolean => step[PHASE] === 'fire' || sequence.isTick(step);
     const hasTime = segment.some(
       ({ seen }) => !isFailure(seen) && seen.isBusy && seen.actions?.some(passesTime),
     );
@@ -275,7 +275,7 @@ export class SequenceRunner implements SequenceContext {
   /** @returns the link that has led elsewhere, if any */
   private *follow(sequence: TestSequence, route: readonly Link[]): Coroutine<Link | undefined> {
     for (const link of route) {
-      yield* sequence.take(repeated(movesOf(link.segment)));
+      yield* sequence.take(repeated(stepsOf(link.segment)));
       if (sequence.end !== undefined || sequence.vertex !== link.to) return link;
     }
     return undefined;

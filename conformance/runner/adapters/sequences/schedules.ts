@@ -1,24 +1,25 @@
 /**
- * A schedule picks the moves of one segment of a test sequence. The segment ends as soon as the
- * system is quiet. If the schedule ends first, the sequence lets the remaining calls take turns.
+ * A schedule picks the scheduler steps of one segment of a test sequence. The segment ends as soon
+ * as the system is quiet. If the schedule ends first, the sequence lets the remaining calls take
+ * turns.
  */
 import type { Random } from '../../../checker/index.ts';
 import { type Action, CHOICES, type Chooser, isList } from '../contract/contract.ts';
-import { callsOf, inOneTick, isCompletion, PENDING, PHASE } from '../scheduler/moves.ts';
+import { callsOf, inOneTick, isCompletion, PENDING, PHASE } from '../scheduler/steps.ts';
 import { keyOf } from './state-graph.ts';
 
-/** What a schedule sees of the system. It changes with every move. */
+/** What a schedule sees of the system. It changes with every step. */
 export interface View {
-  readonly moves: readonly Action[];
+  readonly steps: readonly Action[];
   /** True if two calls may start in one tick. */
   readonly hasRoomForPair: boolean;
-  /** True for an action that moves the time. */
-  isTick(move: Action): boolean;
+  /** True for an action that advances the time. */
+  isTick(step: Action): boolean;
 }
 
 export interface Schedule {
   /** It calls a top-level generator, because V8 is slow to run a new generator function. */
-  moves(view: View): Iterable<Action>;
+  steps(view: View): Iterable<Action>;
   /** By default, `world.choose` returns its first option. */
   readonly choose?: Chooser;
 }
@@ -28,16 +29,16 @@ type Calls = readonly [Action, Action?];
 /** Picks one of `count` options. */
 export type Decide = (count: number) => number;
 
-/** A call that runs alone gives way after this many moves, because it may poll for the other. */
+/** A call that runs alone gives way after this many steps, because it may poll for the other. */
 const MAX_ALONE = 40;
 /**
- * After this many moves of one segment, the turns are random, and later further calls may start.
+ * After this many steps of one segment, the turns are random, and later further calls may start.
  */
 const LONG_SEGMENT = { random: 100, withCalls: 300 } as const;
 
-export function isOffered(call: Action, { moves }: View): boolean {
+export function isOffered(call: Action, { steps }: View): boolean {
   const key = keyOf(call);
-  return moves.some((move) => move === call || (move.type === call.type && keyOf(move) === key));
+  return steps.some((step) => step === call || (step.type === call.type && keyOf(step) === key));
 }
 
 function mayShareTick(first: Action, second: Action, view: View): boolean {
@@ -45,23 +46,23 @@ function mayShareTick(first: Action, second: Action, view: View): boolean {
 }
 
 /**
- * The move by which the calls take turns: the oldest wrapped call returns. Calls that read and then
+ * The step by which the calls take turns: the oldest wrapped call returns. Calls that read and then
  * write therefore all read before any of them writes.
- * @param count the number of moves in this segment so far
+ * @param count the number of steps in this segment so far
  */
-export function nextTurn({ moves }: View, count: number, random: () => Random): Action | undefined {
-  if (count >= LONG_SEGMENT.withCalls) return random().pick(moves);
+export function nextTurn({ steps }: View, count: number, random: () => Random): Action | undefined {
+  if (count >= LONG_SEGMENT.withCalls) return random().pick(steps);
   return count >= LONG_SEGMENT.random
-    ? random().pick(moves.filter(isCompletion))
-    : moves.find(isCompletion);
+    ? random().pick(steps.filter(isCompletion))
+    : steps.find(isCompletion);
 }
 
 /** Starts the calls as closely together as possible. */
 export function together(calls: Calls): Schedule {
-  return { moves: (view) => movesTogether(calls, view) };
+  return { steps: (view) => stepsTogether(calls, view) };
 }
 
-function* movesTogether([first, second]: Calls, view: View): Iterable<Action> {
+function* stepsTogether([first, second]: Calls, view: View): Iterable<Action> {
   if (second !== undefined && mayShareTick(first, second, view))
     return yield inOneTick(first, second);
   yield first;
@@ -70,11 +71,11 @@ function* movesTogether([first, second]: Calls, view: View): Iterable<Action> {
 
 /** Where a call is paused, and what happened there. */
 export interface Pause {
-  /** The moves of the first call before it. A wrapped call takes two: it runs, and it returns. */
+  /** The steps of the first call before it. A wrapped call takes two: it runs, and it returns. */
   readonly after: number;
-  /** The most moves that let time pass in it. */
+  /** The most steps that let time pass in it. */
   readonly time: number;
-  /** Set by the schedule: the number of such moves that were possible. */
+  /** Set by the schedule: the number of such steps that were possible. */
   possibleTime?: number;
 }
 
@@ -83,51 +84,51 @@ export interface Pause {
  * the first one go on. Most races need only one such interruption.
  */
 export function interrupted(calls: Calls, pause: Pause): Schedule {
-  return { moves: (view) => movesInterrupted(calls, pause, view) };
+  return { steps: (view) => stepsInterrupted(calls, pause, view) };
 }
 
-function* movesInterrupted([first, second]: Calls, pause: Pause, view: View): Iterable<Action> {
-  const isWrapped = (move: Action): boolean => isCompletion(move) && move[PHASE] !== 'fire';
+function* stepsInterrupted([first, second]: Calls, pause: Pause, view: View): Iterable<Action> {
+  const isWrapped = (step: Action): boolean => isCompletion(step) && step[PHASE] !== 'fire';
   yield first;
   for (let done = 0; done < pause.after; done++) {
-    const oldest = view.moves.filter(
-      (move) => isWrapped(move) && move[PENDING] === firstPending(view),
+    const oldest = view.steps.filter(
+      (step) => isWrapped(step) && step[PENDING] === firstPending(view),
     );
-    const move = oldest.at(-1) ?? view.moves.find(isCompletion);
-    if (move !== undefined) yield move;
+    const step = oldest.at(-1) ?? view.steps.find(isCompletion);
+    if (step !== undefined) yield step;
   }
 
-  const timeMove = (): Action | undefined =>
-    view.moves.find((move) => (isCompletion(move) ? !isWrapped(move) : view.isTick(move)));
+  const timeStep = (): Action | undefined =>
+    view.steps.find((step) => (isCompletion(step) ? !isWrapped(step) : view.isTick(step)));
   let passed = 0;
-  pause.possibleTime = Number(timeMove() !== undefined);
-  for (let move = timeMove(); move !== undefined && passed < pause.time; move = timeMove()) {
-    yield move;
+  pause.possibleTime = Number(timeStep() !== undefined);
+  for (let step = timeStep(); step !== undefined && passed < pause.time; step = timeStep()) {
+    yield step;
     passed += 1;
-    pause.possibleTime = passed + Number(timeMove() !== undefined);
+    pause.possibleTime = passed + Number(timeStep() !== undefined);
   }
 
   if (second === undefined || !isOffered(second, view)) return;
   // The paused calls keep their positions, because new ones are added at the end.
-  const paused = Math.max(-1, ...view.moves.filter(isWrapped).map((move) => Number(move[PENDING])));
+  const paused = Math.max(-1, ...view.steps.filter(isWrapped).map((step) => Number(step[PENDING])));
   yield second;
   for (let done = 0; done < MAX_ALONE; done++) {
-    const own = view.moves.find((move) => isWrapped(move) && Number(move[PENDING]) > paused);
+    const own = view.steps.find((step) => isWrapped(step) && Number(step[PENDING]) > paused);
     if (own === undefined) return;
     yield own;
   }
 }
 
-function firstPending({ moves }: View): unknown {
-  return moves.find(isCompletion)?.[PENDING];
+function firstPending({ steps }: View): unknown {
+  return steps.find(isCompletion)?.[PENDING];
 }
 
 /** Leaves every decision to `decide`. Further calls may join, as far as `concurrency` allows. */
 export function decided(calls: Calls, decide: Decide): Schedule {
-  return { choose: decide, moves: (view) => movesDecided(calls, decide, view) };
+  return { choose: decide, steps: (view) => stepsDecided(calls, decide, view) };
 }
 
-function* movesDecided([first, second]: Calls, decide: Decide, view: View): Iterable<Action> {
+function* stepsDecided([first, second]: Calls, decide: Decide, view: View): Iterable<Action> {
   const pick = <T>(options: readonly T[]): T | undefined =>
     options[options.length > 1 ? decide(options.length) : 0];
   const isPair = second !== undefined && mayShareTick(first, second, view) && decide(2) === 0;
@@ -135,70 +136,70 @@ function* movesDecided([first, second]: Calls, decide: Decide, view: View): Iter
 
   let later = isPair ? undefined : second;
   for (let count = 0; count < LONG_SEGMENT.random; count++) {
-    const calls = view.moves.filter((move) => !isCompletion(move));
-    const ticks = calls.filter((move) => view.isTick(move));
-    const isNext = (move: Action): boolean =>
+    const calls = view.steps.filter((step) => !isCompletion(step));
+    const ticks = calls.filter((step) => view.isTick(step));
+    const isNext = (step: Action): boolean =>
       later === undefined
-        ? second !== undefined && !view.isTick(move)
-        : keyOf(move) === keyOf(later);
+        ? second !== undefined && !view.isTick(step)
+        : keyOf(step) === keyOf(later);
     // Each kind of start counts once, or a long list of calls would crowd out the completions.
     const starts = [calls.filter(isNext), ticks].filter(({ length }) => length > 0);
-    const completions = usefulCompletions(view, starts.length > 0).map((move) => [move]);
-    const move = pick(pick([...completions, ...starts]) ?? []);
-    if (move === undefined) return;
-    if (!isCompletion(move) && isNext(move)) later = undefined;
-    yield move;
+    const completions = usefulCompletions(view, starts.length > 0).map((step) => [step]);
+    const step = pick(pick([...completions, ...starts]) ?? []);
+    if (step === undefined) return;
+    if (!isCompletion(step) && isNext(step)) later = undefined;
+    yield step;
   }
 }
 
 /** Running a call without returning makes a difference only if something can come in between. */
-function usefulCompletions({ moves }: View, hasStarts: boolean): readonly Action[] {
-  const all = moves.filter(isCompletion);
-  const others = all.filter((move) => move[PHASE] !== 'run');
+function usefulCompletions({ steps }: View, hasStarts: boolean): readonly Action[] {
+  const all = steps.filter(isCompletion);
+  const others = all.filter((step) => step[PHASE] !== 'run');
   return hasStarts || others.length > 1 ? all : others;
 }
 
 /**
- * Takes recorded moves again. It skips those that are impossible, as they may be after shrinking.
+ * Takes recorded steps again. It skips those that are impossible, as they may be after shrinking.
  */
 export function repeated(recorded: readonly Action[]): Schedule {
   const current: Current = { choices: [] };
   return {
     choose: (count, position) => Math.min(Number(current.choices[position] ?? 0), count - 1),
-    moves: (view) => movesRepeated(recorded, current, view),
+    steps: (view) => stepsRepeated(recorded, current, view),
   };
 }
 
-/** The recorded choices of the move that runs now. */
+/** The recorded choices of the step that runs now. */
 interface Current {
   choices: readonly unknown[];
 }
 
-function* movesRepeated(
+function* stepsRepeated(
   recorded: readonly Action[],
   current: Current,
   view: View,
 ): Iterable<Action> {
   for (const one of recorded) {
     const made = one[CHOICES];
-    const move = possible(withoutChoices(one), view);
+    const step = possible(withoutChoices(one), view);
     current.choices = isList(made) ? made : [];
-    if (move !== undefined) yield move;
+    if (step !== undefined) yield step;
   }
   current.choices = [];
 }
 
-export function withoutChoices(move: Action): Action {
+export function withoutChoices(step: Action): Action {
   // The same object keeps its cached key.
-  if (!(CHOICES in move)) return move;
-  const { [CHOICES]: _, ...fields } = move;
-  return { ...fields, type: move.type };
+  if (!(CHOICES in step)) return step;
+  const { [CHOICES]: _, ...fields } = step;
+  return { ...fields, type: step.type };
 }
 
-function possible(move: Action, view: View): Action | undefined {
-  if (isCompletion(move))
-    return view.moves.find((one) => one[PENDING] === move[PENDING] && one[PHASE] === move[PHASE]);
-  const [first, second] = callsOf(move);
+function possible(step: Action, view: View): Action | undefined {
+  if (isCompletion(step))
+    return view.steps.find((one) => one[PENDING] === step[PENDING] && one[PHASE] === step[PHASE]);
+  const [first, second] = callsOf(step);
   if (!isOffered(first, view)) return undefined;
-  return second === undefined || (view.hasRoomForPair && isOffered(second, view)) ? move : first;
+  return second === undefined || (view.hasRoomForPair && isOffered(second, view)) ? step : first;
 }

@@ -6,11 +6,11 @@ import {
   type Action,
   type Failure,
   isFailure,
-  type Moved,
   type Observation,
   type SequenceDriver,
+  type TakenStep,
 } from '../contract/contract.ts';
-import { isCompletion } from '../scheduler/moves.ts';
+import { isCompletion } from '../scheduler/steps.ts';
 import type { Oracle } from './oracle.ts';
 import { nextTurn, type Schedule, type View } from './schedules.ts';
 import { callCount, type History, type Offer, type Segment, Vertex } from './state-graph.ts';
@@ -25,8 +25,8 @@ export interface SequenceContext {
   onSegment(history: History): void;
 }
 
-/** A segment that is still busy after this many moves has a call that never returns. */
-const MAX_MOVES = 2000;
+/** A segment that is still busy after this many scheduler steps has a call that never returns. */
+const MAX_STEPS = 2000;
 
 export class TestSequence implements View {
   /** The vertex after the last segment. */
@@ -38,7 +38,7 @@ export class TestSequence implements View {
   hasJustArrived = true;
   /** Set once the sequence cannot go on. */
   end: 'wrong' | 'outside' | undefined;
-  moves: readonly Action[] = [];
+  steps: readonly Action[] = [];
   hasRoomForPair = false;
   private readonly context: SequenceContext;
   private isBusy = false;
@@ -54,25 +54,25 @@ export class TestSequence implements View {
   }
 
   /**
-   * Takes one segment. It is empty if the schedule has no possible move.
+   * Takes one segment. It is empty if the schedule has no possible scheduler step.
    * @throws TlaError
    */
   *take(schedule: Schedule): Coroutine<Segment> {
     const { sequenceDriver, oracle } = this.context;
     const from = this.vertex;
-    const planned = schedule.moves(this)[Symbol.iterator]();
+    const planned = schedule.steps(this)[Symbol.iterator]();
     const random = once(() => Random.forRun(1, 0));
-    const segment: Moved[] = [];
+    const segment: TakenStep[] = [];
     const history = { segment, before: this.history };
     do {
-      const move =
+      const step =
         planned.next().value ?? (this.isBusy ? nextTurn(this, segment.length, random) : undefined);
-      if (move === undefined) break;
+      if (step === undefined) break;
       this.history = history;
       segment.push(
-        this.withoutHang(yield* sequenceDriver.take(move, schedule.choose ?? (() => 0))),
+        this.withoutHang(yield* sequenceDriver.take(step, schedule.choose ?? (() => 0))),
       );
-      if (segment.length >= MAX_MOVES) segment.splice(0, segment.length, ...neverEnding(segment));
+      if (segment.length >= MAX_STEPS) segment.splice(0, segment.length, ...neverEnding(segment));
       this.compare(segment);
     } while (this.isBusy && this.end === undefined);
 
@@ -84,15 +84,15 @@ export class TestSequence implements View {
   }
 
   private compare(segment: Segment): void {
-    const move = segment.at(-1);
-    if (move === undefined) return;
-    const { seen, isVoid } = move;
+    const step = segment.at(-1);
+    if (step === undefined) return;
+    const { seen, isVoid } = step;
     // The variables are compared only at the end of a race.
     const isCompared = isFailure(seen) || seen.isBusy !== true;
     const outcome = isVoid
       ? 'outside'
       : isCompared
-        ? this.context.oracle.after(this.vertex, move)
+        ? this.context.oracle.after(this.vertex, step)
         : this.vertex;
     if (!(outcome instanceof Vertex)) this.end = outcome;
     else if (!isFailure(seen)) {
@@ -103,16 +103,16 @@ export class TestSequence implements View {
 
   private see({ actions, isBusy = false, hasRoomForPair = false }: Observation): void {
     const { oracle } = this.context;
-    this.moves = actions ?? oracle.live.actionsOf(0);
+    this.steps = actions ?? oracle.live.actionsOf(0);
     this.isBusy = isBusy;
     this.hasRoomForPair = hasRoomForPair;
-    if (!isBusy) this.offers = oracle.offers(this.vertex, this.moves, this.history);
+    if (!isBusy) this.offers = oracle.offers(this.vertex, this.steps, this.history);
   }
 
-  private withoutHang(move: Moved): Moved {
-    const waits = isFailure(move.seen) ? undefined : move.seen.waits;
+  private withoutHang(step: TakenStep): TakenStep {
+    const waits = isFailure(step.seen) ? undefined : step.seen.waits;
     const error = waits?.map((call) => this.context.whyNoWait(call)).find(Boolean);
-    return error === undefined ? move : { ...move, seen: { error } };
+    return error === undefined ? step : { ...step, seen: { error } };
   }
 }
 
@@ -122,13 +122,13 @@ function neverEnding(segment: Segment): Segment {
     error:
       'from here on, a call never returns. It is deadlocked, or it awaits something that the binding does not wrap',
   };
-  const early = segment.slice(0, SHOWN_MOVES);
+  const early = segment.slice(0, SHOWN_STEPS);
   const last = Math.max(
     0,
     early.findLastIndex(({ action }) => !isCompletion(action)),
   );
-  return early.slice(0, last + 1).map((move, i) => (i === last ? { ...move, seen } : move));
+  return early.slice(0, last + 1).map((step, i) => (i === last ? { ...step, seen } : step));
 }
 
 /** The calls that join later were started only to end the wait. */
-const SHOWN_MOVES = 100;
+const SHOWN_STEPS = 100;

@@ -1,20 +1,20 @@
 /**
  * Shortens a test sequence that has failed. Each candidate runs on a new system, and replaces the
- * sequence if it fails in fewer moves.
+ * sequence if it fails in fewer scheduler steps.
  */
 import { stopwatch, sumOf } from '../../../support/index.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
 import { type Action, isFailure } from '../contract/contract.ts';
 import { Stuck } from '../pending-work/waiter.ts';
-import { inOneTick } from '../scheduler/moves.ts';
+import { inOneTick } from '../scheduler/steps.ts';
 import type { SequenceRunner } from './runner.ts';
 import {
   callCount,
   callsIn,
   costOf,
-  movesOf,
   type Segment,
   segmentsOf,
+  stepsOf,
   type Vertex,
 } from './state-graph.ts';
 
@@ -22,7 +22,7 @@ type Plan = readonly (readonly Action[])[];
 
 /** Only a system that is slow to create reaches the time limit. */
 const BUDGET = { runs: 600, seconds: 30 } as const;
-/** With real I/O, a failure may depend on timing that no move controls. */
+/** With real I/O, a failure may depend on timing that no scheduler step controls. */
 const CONFIRMATIONS = 3;
 
 export class Shrinker {
@@ -57,7 +57,7 @@ export class Shrinker {
 
   private *confirmed(segments: readonly Segment[]): Coroutine<readonly Segment[] | undefined> {
     for (let left = CONFIRMATIONS; left > 0; left--) {
-      const found = yield* this.failureOf(segments.map(movesOf), true);
+      const found = yield* this.failureOf(segments.map(stepsOf), true);
       if (found === undefined) continue;
       this.vertices = found.vertices;
       return found.segments;
@@ -75,7 +75,7 @@ export class Shrinker {
         oracle.graph.route(start, isGoal, () => true);
       const segments = [...(route ?? []).map(({ segment }) => segment), ...this.best.slice(-kept)];
       if (route === undefined || totalCost(segments) >= totalCost(this.best)) continue;
-      if (yield* this.tries(segments.map(movesOf))) return;
+      if (yield* this.tries(segments.map(stepsOf))) return;
     }
   }
 
@@ -92,7 +92,7 @@ export class Shrinker {
   }
 
   private get plan(): Plan {
-    return this.best.map(movesOf);
+    return this.best.map(stepsOf);
   }
 
   private *tries(plan: Plan): Coroutine<boolean> {
@@ -134,12 +134,12 @@ function totalCost(segments: readonly Segment[]): number {
 }
 
 /** The segments that may replace one segment, the simplest first. */
-function simplerSegments(moves: readonly Action[]): readonly Plan[] {
-  const calls = callsIn(moves);
+function simplerSegments(steps: readonly Action[]): readonly Plan[] {
+  const calls = callsIn(steps);
   const [first, second] = calls;
-  const without = moves.slice(1).map((_, i) => [moves.toSpliced(i + 1, 1)]);
+  const without = steps.slice(1).map((_, i) => [steps.toSpliced(i + 1, 1)]);
   if (first === undefined) return without;
-  if (second === undefined) return moves.length > 1 ? [[[first]], ...without] : [];
+  if (second === undefined) return steps.length > 1 ? [[[first]], ...without] : [];
   const inRow = calls.map((call) => [call]);
   return [
     ...inRow.map((segment) => [segment]),

@@ -39,7 +39,7 @@ import { Oracle } from './oracle.ts';
 import { RACE_SHARE, type RaceCoverage, RaceRounds, testSingleCalls } from './rounds.ts';
 import { Halt, SequenceRunner } from './runner.ts';
 import { Shrinker } from './shrink.ts';
-import { type History, movesOf, type Segment, segmentsOf, type Vertex } from './state-graph.ts';
+import { type History, type Segment, segmentsOf, stepsOf, type Vertex } from './state-graph.ts';
 
 export interface StageOptions {
   readonly root: string;
@@ -143,10 +143,10 @@ export class SequenceStage {
       throw new Error('internal: a failed test sequence has no difference');
     if (!failed.isConfirmed)
       throw unconfirmed(result.divergence, this.driver.pending ?? NOT_DETERMINISTIC);
-    const moves = this.binding.live.concurrency !== undefined && {
-      moves: failed.segments.map(movesOf),
+    const schedule = this.binding.live.concurrency !== undefined && {
+      moves: failed.segments.map(stepsOf),
     };
-    const divergence = { ...result.divergence, ...moves };
+    const divergence = { ...result.divergence, ...schedule };
     return this.resultOf({ ...result, ...failed.counts, divergence }, live);
   }
 
@@ -214,7 +214,7 @@ export class SequenceStage {
     for (const [type, history] of runner.waits) {
       if (runner.whyNoWait({ type }) === undefined) continue;
       const again = yield* runner.run((sequence) =>
-        runner.repeat(sequence, segmentsOf(history).map(movesOf)),
+        runner.repeat(sequence, segmentsOf(history).map(stepsOf)),
       );
       if (again.end === 'wrong') return again.history;
     }
@@ -293,6 +293,6 @@ export class SequenceStage {
 const NOT_DETERMINISTIC =
   'the system is not deterministic, or keeps state from earlier systems; make all state anew in `create`';
 
-function countsOf({ graph, steps }: Oracle): Counts {
-  return { states: graph.vertices.size, transitions: steps };
+function countsOf({ graph, transitions }: Oracle): Counts {
+  return { states: graph.vertices.size, transitions };
 }

@@ -1,23 +1,24 @@
 /**
  * What the test sequences have learned about a system: the states of the specification that it has
- * reached, the calls that are possible there, and the moves that lead from one state to another.
- * The code may have hidden state, so the same moves may lead elsewhere the next time.
+ * reached, the calls that are possible there, and the scheduler steps that lead from one state to
+ * another. The code may have hidden state, so the same scheduler steps may lead elsewhere the next
+ * time.
  */
 import { getOrCompute, sumOf } from '../../../support/index.ts';
 import type { Pair } from '../../compare/paired-states.ts';
-import type { Action, Moved } from '../contract/contract.ts';
-import { callsOf, isCompletion } from '../scheduler/moves.ts';
+import type { Action, TakenStep } from '../contract/contract.ts';
+import { callsOf, isCompletion } from '../scheduler/steps.ts';
 
-/** The moves from one quiet state of a system to the next: a single call, or a race. */
-export type Segment = readonly Moved[];
+/** The scheduler steps from one quiet state of a system to the next: a single call, or a race. */
+export type Segment = readonly TakenStep[];
 
-export function movesOf(segment: Segment): readonly Action[] {
+export function stepsOf(segment: Segment): readonly Action[] {
   return segment.map(({ action }) => action);
 }
 
-/** The calls that some moves start. */
-export function callsIn(moves: readonly Action[]): readonly Action[] {
-  return moves.flatMap((move) => (isCompletion(move) ? [] : callsOf(move).flatMap((x) => x ?? [])));
+/** The calls that some scheduler steps start. */
+export function callsIn(steps: readonly Action[]): readonly Action[] {
+  return steps.flatMap((step) => (isCompletion(step) ? [] : callsOf(step).flatMap((x) => x ?? [])));
 }
 
 /**
@@ -29,8 +30,8 @@ export function callCount(segment: Segment): number {
 }
 
 /**
- * The moves and the calls of a segment, where calls that overlap count for more than calls in a
- * row.
+ * The scheduler steps and the calls of a segment, where calls that overlap count for more than
+ * calls in a row.
  */
 export function costOf(segment: Segment): number {
   return segment.length + 3 * callCount(segment) ** 2;

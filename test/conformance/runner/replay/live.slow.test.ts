@@ -140,7 +140,7 @@ test('fixed code passes the trace that exposed its race', async () => {
   expect(await modelOf('replay', 'atomic.mjs', 'lost.itf.json')).toMatchObject({ code: 0 });
 });
 
-test('the trace of a race is replayed by its moves, and by a search if it has none', async () => {
+test('the trace of a race is replayed by its scheduler steps, and by a search if it has none', async () => {
   await modelOf('conform', 'race.mjs', '--trace-out', 'moves.itf.json');
   const written = JSON.parse(folder.read('moves.itf.json'));
   const withMoves = (moves: string | undefined) => {
@@ -154,7 +154,7 @@ test('the trace of a race is replayed by its moves, and by a search if it has no
   const returns = { type: 'Deposit', '#pending': 0, '#phase': 'return' };
 
   expect(await withMoves(undefined)).toMatchObject({ code: 20 });
-  // These moves alone do not show the race, as after a change of the code.
+  // These scheduler steps alone do not show the race, as after a change of the code.
   expect(await withMoves(JSON.stringify([[a, returns, returns, b]]))).toMatchObject({ code: 20 });
   expect(await withMoves('[[{"type":"Withdraw"}]]')).toMatchObject({ code: 21 });
   expect(await withMoves('[[1')).toMatchObject({
@@ -219,7 +219,7 @@ test('the calls of a race are replayed one after the other if they can no longer
   });
 });
 
-test('the moves of a race are replayed even if the trace does not call it a race', async () => {
+test('the scheduler steps of a race are replayed even if the trace does not call it a race', async () => {
   await modelOf('conform', 'race.mjs', '--trace-out', 'plain.itf.json');
   folder.write({ 'plain.itf.json': folder.read('plain.itf.json').replace('in a race, ', '') });
   expect((await modelOf('replay', 'race.mjs', 'plain.itf.json')).divergence.step).toContain(

@@ -8,8 +8,8 @@ import type { Tagged } from '../../../src/core/index.ts';
 import { getOrCompute, isAnyMap, isAnySet } from '../../support/index.ts';
 import { Recent } from '../compare/recent.ts';
 
-/** Equal actions share one `Move`. */
-export interface Move {
+/** Equal actions share one `ActionInfo`. */
+export interface ActionInfo {
   /** The types of the action and of its message, such as `Receive VoteRequest`. */
   readonly kind: string;
   readonly types: readonly string[];
@@ -42,7 +42,7 @@ function unwrapped(action: Tagged): object {
   return others.length === 0 && isObject(only?.[1]) && 'type' in only[1] ? only[1] : action;
 }
 
-function moveOf(action: Tagged): Move {
+function infoOf(action: Tagged): ActionInfo {
   const types = new Set<string>();
   const names = new Set<string>();
   const numbers: number[] = [];
@@ -70,22 +70,22 @@ function plain(_: string, value: unknown): unknown {
   return typeof value === 'bigint' ? String(value) : value;
 }
 
-export class Moves {
+export class ActionInfos {
   /** Every name and every type that has occurred in an action. */
   readonly names: Set<string> = new Set();
   readonly types: Set<string> = new Set();
-  private readonly byObject: Recent<Move> = new Recent(CACHED_ACTIONS);
-  private readonly byText: Map<string, Move> = new Map();
+  private readonly byObject: Recent<ActionInfo> = new Recent(CACHED_ACTIONS);
+  private readonly byText: Map<string, ActionInfo> = new Map();
 
-  of(action: Tagged): Move {
-    let move = this.byObject.get(action);
-    if (move === undefined) {
-      move = getOrCompute(this.byText, JSON.stringify(action, plain), () => moveOf(action));
-      this.byObject.set(action, move);
-      for (const name of move.names) this.names.add(name);
-      for (const type of move.types) this.types.add(type);
+  of(action: Tagged): ActionInfo {
+    let info = this.byObject.get(action);
+    if (info === undefined) {
+      info = getOrCompute(this.byText, JSON.stringify(action, plain), () => infoOf(action));
+      this.byObject.set(action, info);
+      for (const name of info.names) this.names.add(name);
+      for (const type of info.types) this.types.add(type);
     }
-    return move;
+    return info;
   }
 }
 
@@ -93,7 +93,7 @@ export class Moves {
  * True if a step has changed the state. A model that adds history variables may return a copy of an
  * unchanged state.
  */
-export function hasMoved(from: unknown, to: unknown): boolean {
+export function hasChanged(from: unknown, to: unknown): boolean {
   if (to === undefined || to === from) return false;
   if (!isObject(from) || !isObject(to) || lengthOf(to) !== undefined) return true;
   const before = asRecord(from);

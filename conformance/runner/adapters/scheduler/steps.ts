@@ -1,4 +1,4 @@
-/** Encodes the scheduler's moves as actions. */
+/** Encodes the scheduler's steps as actions. */
 import { typedAs } from '../../compare/cast.ts';
 import type { Action, Observation } from '../contract/contract.ts';
 
@@ -11,30 +11,30 @@ export const PHASE = '#phase';
 /** The field with the two calls that start in one tick. */
 const PAIR = '#pair';
 
-/** The time moves at most this often during one race. */
+/** The time advances at most this often during one race. */
 export const MAX_TICKS = 3;
 
-/** True for a move that starts no call, but lets a wrapped call or a timer go on. */
-export function isCompletion(move: Action): boolean {
-  return PENDING in move;
+/** True for a step that starts no call, but lets a wrapped call or a timer go on. */
+export function isCompletion(step: Action): boolean {
+  return PENDING in step;
 }
 
 export function inOneTick(first: Action, second: Action): Action {
   return { type: first.type, [PAIR]: [first, second] };
 }
 
-/** The one or two calls that a move starts. */
-export function callsOf(move: Action): readonly [Action, Action?] {
-  return PAIR in move ? typedAs(move[PAIR]) : [move];
+/** The one or two calls that a step starts. */
+export function callsOf(step: Action): readonly [Action, Action?] {
+  return PAIR in step ? typedAs(step[PAIR]) : [step];
 }
 
-/** Adds the pairs that may start in one tick, for a search that tries every move. */
-export function withPairs(moves: readonly Action[], seen: Observation): readonly Action[] {
-  if (seen.hasRoomForPair !== true) return moves;
-  const calls = moves.filter((move) => !isCompletion(move));
+/** Adds the pairs that may start in one tick, for a search that tries every step. */
+export function withPairs(steps: readonly Action[], seen: Observation): readonly Action[] {
+  if (seen.hasRoomForPair !== true) return steps;
+  const calls = steps.filter((step) => !isCompletion(step));
   // A race between different calls is easier to read, so it comes first.
   const different = calls.flatMap((first) =>
     calls.filter((second) => second !== first).map((second) => inOneTick(first, second)),
   );
-  return [...moves, ...different, ...calls.map((call) => inOneTick(call, call))];
+  return [...steps, ...different, ...calls.map((call) => inOneTick(call, call))];
 }

@@ -10,10 +10,10 @@ import { type Heap, K_FN, K_REC, K_SEQ } from '../../values/heap.ts';
  * The instances of an action that concern the same processes. They differ in other parameters, such
  * as a term or a value.
  */
-export interface Move {
-  /** An index into `Moves.ofAction`. */
+export interface StepGroup {
+  /** An index into `StepGroups.ofAction`. */
   readonly action: number;
-  /** Indexes into `Moves.processes`. */
+  /** Indexes into `StepGroups.processes`. */
   readonly processes: readonly number[];
   readonly instances: readonly number[];
 }
@@ -26,13 +26,13 @@ export function keysIn(heap: Heap, value: number): readonly number[] {
   return Array.from({ length: heap.size(domain) }, (_, i) => heap.elem(domain, i));
 }
 
-export class Moves {
+export class StepGroups {
   /** A process is a value that is both the first parameter of an action and a key of a variable. */
   readonly processes: readonly number[];
-  readonly ofAction: readonly Move[][];
+  readonly ofAction: readonly StepGroup[][];
   /** For each process, those that are keys of the same variables, and so can take its place. */
   private readonly alike: readonly (readonly number[])[];
-  private readonly byKey: Map<string, Move & { readonly instances: number[] }> = new Map();
+  private readonly byKey: Map<string, StepGroup & { readonly instances: number[] }> = new Map();
 
   /** @param initial the values of the variables in an initial state */
   constructor({ instances, model }: Program, initial: readonly number[]) {
@@ -55,15 +55,15 @@ export class Moves {
         .map((value) => this.processes.indexOf(value))
         .filter((p) => p >= 0);
       const key = `${action} ${processes}`;
-      const move = this.byKey.get(key) ?? { action, processes, instances: [] };
-      if (move.instances.length === 0) this.ofAction[action]?.push(move);
-      move.instances.push(instance);
-      this.byKey.set(key, move);
+      const group = this.byKey.get(key) ?? { action, processes, instances: [] };
+      if (group.instances.length === 0) this.ofAction[action]?.push(group);
+      group.instances.push(instance);
+      this.byKey.set(key, group);
     });
   }
 
-  /** The same move by other processes, if the model has it. */
-  renamed({ action, processes }: Move, renaming: readonly number[]): Move | undefined {
+  /** The same group for other processes, if the model has it. */
+  renamed({ action, processes }: StepGroup, renaming: readonly number[]): StepGroup | undefined {
     return this.byKey.get(`${action} ${processes.map((p) => renaming[p])}`);
   }
 
