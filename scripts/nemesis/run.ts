@@ -21,7 +21,7 @@ export interface RunOptions {
   readonly seed: number;
   /** The built command. */
   readonly program: string;
-  /** The folder for data, logs and the evidence of a failure. */
+  /** The directory for data, logs and the evidence of a failure. */
   readonly folder: string;
   readonly port: number;
   /** Seconds within which all servers must serve again after a fault ends. */

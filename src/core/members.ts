@@ -67,7 +67,9 @@ function without(names: readonly string[], others: readonly string[]): readonly 
   return names.filter((name) => !others.includes(name));
 }
 
-/** Says why `leader` cannot hand over to `j`. Returns `undefined` if `j` is another voter. */
+/**
+ * Says why `leader` cannot transfer leadership to `j`. Returns `undefined` if `j` is another voter.
+ */
 export function whyNoSuccessor(
   leader: string,
   voters: readonly string[],

@@ -187,7 +187,7 @@ function receive(
   m: MultiPaxosMessage,
 ): Actions {
   if (isFromRemovedReplica(c, before, m) || m.to !== i) return nothing;
-  // A handover counts only if its sender still owns the highest ballot.
+  // A leadership transfer counts only if its sender still owns the highest ballot.
   if (m.type === 'HandOver')
     return startBallotIf(
       c,
@@ -267,7 +267,10 @@ function actionsForEvent(
     .exhaustive();
 }
 
-/** A leader that has lost its vote hands over to a voter that is caught up, and steps down. */
+/**
+ * A leader that has lost its vote transfers leadership to a voter that is caught up, and steps
+ * down.
+ */
 function retire(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Actions {
   if (Retire(c, i, s) === undefined) return nothing;
   const j = Newest(c, s).voters.find((name) => s.reading.current?.includes(name));

@@ -414,9 +414,9 @@ export const TermNeedsMajority: StepProperty = (c, s, t) =>
     const before = at(s.processes, i);
     const { currentTerm } = at(t.processes, i);
     if (currentTerm <= before.currentTerm) return true;
-    const isHandover = (m: PullRaftMessage): boolean =>
+    const isTransfer = (m: PullRaftMessage): boolean =>
       m.type === 'StepUpRequest' && m.term === before.currentTerm;
-    if (s.network.some((m) => m.to === i && (m.term === currentTerm || isHandover(m)))) return true;
+    if (s.network.some((m) => m.to === i && (m.term === currentTerm || isTransfer(m)))) return true;
     return before.state === 'DryRunCandidate' && IsQuorum(c, before.votesGranted);
   });
 
@@ -520,8 +520,8 @@ export const StatesInOrder: StepProperty = (c, s, t) =>
   });
 
 /**
- * A primary hands over only to a voter whose log is up to date, unless that member has moved on to
- * another term.
+ * A primary transfers leadership only to a voter whose log is up to date, unless that member has
+ * moved on to another term.
  */
 export const TransferIsToEqual: StepProperty = (c, s, t) =>
   t.network.every((m) => {

@@ -1,6 +1,6 @@
 /**
- * The actions of spec/pull-raft/PullRaft.tla for dry runs, handover and CheckQuorum. actions.ts
- * lists the sources.
+ * The actions of spec/pull-raft/PullRaft.tla for dry runs, leadership transfer and CheckQuorum.
+ * actions.ts lists the sources.
  */
 
 import { compare, none } from '../core/index.ts';

@@ -14,7 +14,8 @@
  * - A member sends its configuration to a candidate that has an older one, so removed members also
  *   learn of a change.
  * - The primary carries out a membership change in as many steps as it needs. If it is deposed
- *   first, the operator must ask again. A primary that removes itself hands over at the end.
+ *   first, the operator must ask again. A primary that removes itself transfers leadership at the
+ *   end.
  */
 
 import { match } from 'ts-pattern';
@@ -358,8 +359,8 @@ function handle(c: PullRaftConfig, i: string, message: MemberMessage): Course {
 }
 
 /**
- * Adopts the term of a message and then handles it. A message from a stranger, or for another
- * member, is dropped.
+ * Adopts the term of a message and then handles it. A message from an unknown server, or for
+ * another member, is dropped.
  */
 function receive(c: PullRaftConfig, i: string, m: PullRaftMessage): Course {
   if (!isBetweenMembers(c, m) || m.to !== i) return ignore;
@@ -535,7 +536,7 @@ function advanceChange(c: PullRaftConfig, i: string): Course {
     const { voters, learners } = config;
     if (compare([voters, learners], [wanted.voters, wanted.learners]) === 0) {
       if (!ConfigIsHeld(state)) return run;
-      // A primary that has removed itself hands over to a voter that has its whole log.
+      // A primary that has removed itself transfers leadership to a voter that has its whole log.
       return voters.includes(i)
         ? { ...run, state: withoutWanted(state) }
         : inTurn(...voters.map((j) => take(c, i, { type: 'StepDown', j })))(run);

@@ -100,7 +100,7 @@ export interface PullRaftBounds {
   readonly syncFrom: Readonly<Record<string, readonly string[]>>;
   readonly heartbeating: readonly string[];
   readonly crashable: readonly string[];
-  /** `Successor`: the members to which a primary may hand over. */
+  /** `Successor`: the members to which a primary may transfer leadership. */
   readonly successor: readonly string[];
   /** The last index that a client's request may get. */
   readonly maxIndex: Index;

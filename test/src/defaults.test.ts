@@ -40,7 +40,7 @@ test("a batch of Raft ends at the heartbeat's limit, or at 64 entries", () => {
   expect([sent(50), sent(1000)]).toEqual([[50], [64]]);
 });
 
-test('a leader of Raft without entries hands over to a voter that it has met since its election', () => {
+test('a leader of Raft without entries transfers leadership to a voter that it has met since its election', () => {
   const c = { ...alone, servers: ['a', 'b', 'c'], initVoters: ['a', 'b', 'c'], noOp: false };
   const leader: raft.RaftState = {
     ...raft.protocol.init({ ...c, servers: ['a', 'b'] }, 'a'),
@@ -61,7 +61,7 @@ test('a proposer of Paxos without input proposes nothing of its own', () => {
   expect([propose({}), propose({ p: ['x'] })]).toEqual([undefined, [paxos.msg2a(0, 'x')]]);
 });
 
-test('MultiPaxos delivers a handover as a new ballot', () => {
+test('MultiPaxos delivers a leadership transfer as a new ballot', () => {
   const m = { type: 'HandOver', to: 'b', from: 'a', bal: 1 } as const;
   expect(multiPaxos.delivery(m)).toEqual({ type: 'Phase1a', m });
 });

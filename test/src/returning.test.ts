@@ -1,6 +1,6 @@
 /**
  * The exported `step` functions cope with members that return empty. `simulate` cannot show that,
- * because the servers' recovery from old folders discards a member's earlier messages.
+ * because the servers' recovery from old data directories discards a member's earlier messages.
  */
 import { expect, it } from 'vitest';
 import type { Tagged } from '../../src/core/index.ts';

@@ -25,7 +25,7 @@ export function unnamed(text: string, named: RegExp): readonly string[] {
   return titles(text).filter((title) => !named.test(title));
 }
 
-/** The source of each test file in a folder, except the files in `beside`. */
+/** The source of each test file in a directory, except the files in `beside`. */
 export function testsIn(folder: URL, beside: readonly string[]): ReadonlyMap<string, string> {
   const names = readdirSync(folder).filter(
     (name) => name.endsWith('.test.ts') && !beside.includes(name),

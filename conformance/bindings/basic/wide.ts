@@ -1,4 +1,4 @@
-/** The wide models of the two basic protocols, and their generated states. */
+/** The property-based tests of the two basic protocols, and their generated states. */
 
 import type * as pull from '../../../src/basic/pull-raft.ts';
 import type * as push from '../../../src/basic/raft.ts';

@@ -1,4 +1,4 @@
-/** The wide models of the client protocol. */
+/** The property-based tests of the client protocol. */
 
 import type { ClientAction, ObservedClients } from '../../../src/client/index.ts';
 import type { Wide, WideModel } from '../../runner/index.ts';

@@ -101,7 +101,7 @@ function byServer<P, A extends Event, V>(rule: ServerRule<P, A, V>): SystemRule<
  * Makes a binding's `owed`. Only the list is reused: whether a step is enabled also depends on the
  * messages and the history.
  */
-export function owedByServer<P, A extends Event, O>(
+export function requiredByServer<P, A extends Event, O>(
   owed: ServerRule<P, A, readonly O[]>,
 ): SystemRule<P, A, readonly O[]> {
   return byServer((a, after, before) => Object.freeze(owed(a, after, before)));

@@ -33,7 +33,7 @@ export interface SpecModule<C, S, A extends Tagged = Tagged> {
   readonly names: Naming<A>;
 }
 
-/** Wide models, with the generator of their states. */
+/** Property-based tests, with the generator of their states. */
 export interface WideModels<C, S> extends Required<Pick<Wide<S, Tagged>, 'models' | 'lose'>> {
   state(draw: Draw, c: C, code: Model<S, Tagged>): S;
   isPossible(state: S, c: C): boolean;

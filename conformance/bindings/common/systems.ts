@@ -80,8 +80,8 @@ export function once(step: SpecStep): OwedStep<never> {
   return { name: step.name, parameters: step.parameters, unless: [step] };
 }
 
-/** Tests owed steps as if only these messages were in flight. */
-export function owedIn<M>(
+/** Tests required steps as if only these messages were in flight. */
+export function requiredIn<M>(
   network: Network<M>,
   ...steps: readonly OwedStep<never>[]
 ): readonly (Omit<OwedStep<never>, 'replacing'> & {
@@ -161,7 +161,7 @@ export function asked<P, M extends Tagged>(t: Tla, message: (m: M) => TlaValue):
 // model never delivers such messages.
 
 /** A server name that no model uses. */
-const STRANGER = 'stranger';
+const UNKNOWN_SERVER = 'stranger';
 
 /** The event of a message arriving at server `i`. */
 interface Received<M> {
@@ -177,7 +177,7 @@ interface Received<M> {
  *   right
  * @param more builds further messages that the server must ignore
  */
-export function strangersOf<P extends object, M, H>(
+export function invalidInputsOf<P extends object, M, H>(
   servers: readonly string[],
   message: (to: string, from: string, p: P) => M,
   ...more: readonly ((to: string, p: P) => M)[]
@@ -186,7 +186,7 @@ export function strangersOf<P extends object, M, H>(
     kept((p: P): readonly { readonly network: Network<M>; readonly action: Received<M> }[] => {
       const others = servers.filter((j) => j !== i).slice(0, 1);
       const sent = [
-        message(i, STRANGER, p),
+        message(i, UNKNOWN_SERVER, p),
         ...others.map((j) => message(j, j, p)),
         ...more.map((make) => make(i, p)),
       ];

@@ -1,6 +1,7 @@
 /**
- * The names, values and results of all wide models. Those of a small model are tame: s1, s2 and s3
- * have the same order as text, as keys of an object and in the configuration. Users' names do not.
+ * The names, values and results of all property-based tests. Those of a small model are tame: s1,
+ * s2 and s3 have the same order as text, as keys of an object and in the configuration. Users'
+ * names do not.
  */
 import type { WideModel } from '../../runner/index.ts';
 import { times } from './wide.ts';
@@ -66,8 +67,8 @@ function namesOf(protocol: string, turn: number): Readonly<Record<string, string
 export const STEPS = 3;
 
 /**
- * Gives wide models varied names, and a few steps from each generated state. The models take turns
- * with the lists of names.
+ * Gives property-based tests varied names, and a few steps from each generated state. The models
+ * take turns with the lists of names.
  * @param turn selects the lists of the first model, so that the bindings of a protocol can differ
  */
 export function varied(

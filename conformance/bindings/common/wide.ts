@@ -1,5 +1,6 @@
 /**
- * What the wide models of all protocols share: names, numbers near boundaries, and related logs.
+ * What the property-based tests of all protocols share: names, numbers near boundaries, and related
+ * logs.
  */
 import { compare, insert } from '../../../src/core/index.ts';
 import type { Draw } from '../../runner/index.ts';

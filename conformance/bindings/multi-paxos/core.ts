@@ -1,4 +1,4 @@
-/** MultiPaxos.tla, the proved module on which the others build, and its models. */
+/** MultiPaxos.tla, which has a theorem and on which the others build, and its models. */
 import { asGiven } from '../../../src/core/assert.ts';
 import { at, mapOf } from '../../../src/core/index.ts';
 import type {
@@ -15,9 +15,9 @@ import type {
 import * as code from '../../../src/multi-paxos/index.ts';
 import type { OwedStep } from '../../runner/index.ts';
 import { sameNames } from '../common/actions.ts';
-import { owedByServer, UNMATCHED_EVENTS } from '../common/by-server.ts';
+import { requiredByServer, UNMATCHED_EVENTS } from '../common/by-server.ts';
 import { modelsOf } from '../common/models.ts';
-import { once, owedIn, strangersOf } from '../common/systems.ts';
+import { invalidInputsOf, once, requiredIn } from '../common/systems.ts';
 import {
   multiPaxosConfig,
   multiPaxosHelpers,
@@ -70,7 +70,7 @@ const stepModels = modelsOf('MCMultiPaxos_step', [
  * replica must take the action that the event asks for, and then every action that no later event
  * would trigger.
  */
-function owedSteps(config: MultiPaxosModelConfig, specStep: ToSpecStep): StepRules['owed'] {
+function requiredSteps(config: MultiPaxosModelConfig, specStep: ToSpecStep): StepRules['owed'] {
   const followUps = mapOf(config.replicas, (i) =>
     (['BecomeLeader', 'Commit', 'Heartbeat', 'AnswerReads'] as const).map((type) =>
       specStep({ type, i }),
@@ -82,7 +82,7 @@ function owedSteps(config: MultiPaxosModelConfig, specStep: ToSpecStep): StepRul
       case 'Receive':
         // The replica has received only this message, so the others are removed from the network.
         return code.isBetweenReplicas(config, a.m)
-          ? owedIn([a.m], once(specStep({ ...code.delivery(a.m), i })))
+          ? requiredIn([a.m], once(specStep({ ...code.delivery(a.m), i })))
           : [];
       case 'ElectionTimeout':
         return [once(specStep({ type: 'Phase1a', i }))];
@@ -96,7 +96,7 @@ function owedSteps(config: MultiPaxosModelConfig, specStep: ToSpecStep): StepRul
         return [once(specStep(asGiven(a)))];
     }
   };
-  return owedByServer((a) => [...asked(a), ...at(followUps, a.i)]);
+  return requiredByServer((a) => [...asked(a), ...at(followUps, a.i)]);
 }
 
 /** A request that is more than `MAX_GAP` slots beyond the end of the log. */
@@ -126,8 +126,8 @@ export const multiPaxosCore: RunningModule<CoreAction> = {
     part: 'step',
     assembly: 'multiPaxosStep',
     rules: (c, specStep) => ({
-      owed: owedSteps(c, specStep),
-      strangers: strangersOf(c.replicas, promise, farAhead),
+      owed: requiredSteps(c, specStep),
+      strangers: invalidInputsOf(c.replicas, promise, farAhead),
     }),
     accept: { unmatched: UNMATCHED_EVENTS },
     models: stepModels,

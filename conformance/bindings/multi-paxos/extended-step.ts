@@ -14,16 +14,16 @@ import type {
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
 import type { OwedStep } from '../../runner/index.ts';
-import { owedByServer, UNMATCHED_EVENTS } from '../common/by-server.ts';
+import { requiredByServer, UNMATCHED_EVENTS } from '../common/by-server.ts';
 import { modelsOf } from '../common/models.ts';
-import { once, owedIn, strangersOf } from '../common/systems.ts';
+import { invalidInputsOf, once, requiredIn } from '../common/systems.ts';
 import type { ToSpecStep } from './binding.ts';
 import { stepDeepModels, stepRuns } from './deep.ts';
 import { commandsFor, eventProperties, isIgnored, membershipProperties } from './running.ts';
 import type { RunningModule, StepRules } from './step.ts';
 import { multiPaxosExtendedStepWide } from './wide.ts';
 
-type Owed = OwedStep<ObservedMultiPaxos>;
+type RequiredStep = OwedStep<ObservedMultiPaxos>;
 
 /**
  * The actions that no later event would trigger, so a replica must take them as soon as they are
@@ -75,10 +75,10 @@ function askedFor(
   }
 }
 
-function owedSteps(c: MultiPaxosModelConfig, specStep: ToSpecStep): StepRules['owed'] {
+function requiredSteps(c: MultiPaxosModelConfig, specStep: ToSpecStep): StepRules['owed'] {
   const followUps = mapOf(c.replicas, (i) => FOLLOW_UPS.map((type) => specStep({ type, i })));
   const after = (changed: Changed): NonNullable<StepRules['owed']> =>
-    owedByServer((a, _, before): readonly Owed[] => {
+    requiredByServer((a, _, before): readonly RequiredStep[] => {
       const steps = askedFor(c, a, before, changed).map((input) =>
         once(specStep({ ...input, i: a.i })),
       );
@@ -86,13 +86,19 @@ function owedSteps(c: MultiPaxosModelConfig, specStep: ToSpecStep): StepRules['o
       // messages are already in flight.
       const network = a.type === 'Receive' ? [a.m] : none<MultiPaxosMessage>();
       const asked =
-        a.type === 'Receive' || a.type === 'HeartbeatTimeout' ? owedIn(network, ...steps) : steps;
+        a.type === 'Receive' || a.type === 'HeartbeatTimeout'
+          ? requiredIn(network, ...steps)
+          : steps;
       return changed === 'nothing' ? asked : [...asked, ...at(followUps, a.i)];
     });
-  const owedIf = { nothing: after('nothing'), system: after('system'), history: after('history') };
+  const requiredIf = {
+    nothing: after('nothing'),
+    system: after('system'),
+    history: after('history'),
+  };
   return (a, to, from) => {
-    if (to === from) return owedIf.nothing(a, to, from);
-    return (to.history === from.history ? owedIf.system : owedIf.history)(a, to, from);
+    if (to === from) return requiredIf.nothing(a, to, from);
+    return (to.history === from.history ? requiredIf.system : requiredIf.history)(a, to, from);
   };
 }
 
@@ -130,9 +136,9 @@ export const extendedSteps: RunningModule['steps'] = {
   part: 'extended/step',
   assembly: 'multiPaxosMembersStep',
   rules: (c, specStep, own) => ({
-    owed: owedSteps(c, specStep),
+    owed: requiredSteps(c, specStep),
     properties: { ...membershipProperties(c, own), ...eventProperties(c, own) },
-    strangers: strangersOf(
+    strangers: invalidInputsOf(
       c.replicas,
       (to, from): MultiPaxosMessage => ({ type: 'ReadIndexRequest', to, from, read: 'unknown' }),
       misplacedPromise(c, (s) => code.Base(s)),

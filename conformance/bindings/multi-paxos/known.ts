@@ -139,7 +139,7 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
       {
         id: 'handle-no-operand-n9zo6',
         reason:
-          'Exposing it needs a candidate that installs a snapshot in which it is the only voter. old-folder-in-change.slow.test.ts tests that.',
+          'Exposing it needs a candidate that installs a snapshot in which it is the only voter. old-directory-in-change.slow.test.ts tests that.',
       },
       {
         id: 'receive-no-operand-ma2em',

@@ -37,7 +37,7 @@ export function loseStep(t: Tla): (a: Lose) => readonly SpecStep[] {
   return ({ i }) => [{ name: 'Lose', parameters: [t.model(i)] }];
 }
 
-/** Adds `Lose` to the rules for running replicas. It owes no step, and breaks no property. */
+/** Adds `Lose` to the rules for running replicas. It requires no step, and breaks no property. */
 export function withLosses<A extends Tagged>(
   t: Tla,
   { actions, owed, properties = {}, strangers }: Rules<ObservedMultiPaxos, A>,

@@ -19,9 +19,9 @@ import {
   type TlaValue,
 } from '../../runner/index.ts';
 import { grouped } from '../common/actions.ts';
-import { owedByServer } from '../common/by-server.ts';
+import { requiredByServer } from '../common/by-server.ts';
 import { modelsOf } from '../common/models.ts';
-import { once, owedIn, strangersOf } from '../common/systems.ts';
+import { invalidInputsOf, once, requiredIn } from '../common/systems.ts';
 import { type Code, perReplica, type ToSpecStep } from './binding.ts';
 import { commandsFor, eventProperties, membershipProperties } from './running.ts';
 import { type SnapshotVariable, snapshotsConfig, snapshotsVariables } from './snapshots.ts';
@@ -114,14 +114,14 @@ function stepRules(config: MultiPaxosModelConfig, specStep: ToSpecStep, own: Cod
   return {
     // A replica must take the requested action if it is enabled, and then every action that no
     // later event would trigger.
-    owed: owedByServer((event, _, before): readonly OwedStep<ObservedMultiPaxos>[] => {
+    owed: requiredByServer((event, _, before): readonly OwedStep<ObservedMultiPaxos>[] => {
       const { type, i, ...a } = event;
       const followUps = at(followUpsOf, i);
       if (event.type === 'Receive' && event.m.type === 'HeartbeatReply') {
         const heard = specStep({ type: 'HandleHeartbeatReply', i, m: event.m });
         // The replica has received only this message, so the others are removed from the
         // network.
-        return [...owedIn([event.m], once(heard)), ...followUps];
+        return [...requiredIn([event.m], once(heard)), ...followUps];
       }
       if (event.type === 'QuorumTimeout') return [specStep({ ...event, type: 'LoseQuorum' })];
       if (type === 'TakeSnapshot') return [...followUps, once(specStep({ type, i }))];
@@ -134,7 +134,7 @@ function stepRules(config: MultiPaxosModelConfig, specStep: ToSpecStep, own: Cod
       return [...followUps, ...changes.map((step) => ({ ...step, unless: changes }))];
     }),
     properties: { ...membershipProperties(config, own), ...eventProperties(config, own) },
-    strangers: strangersOf(
+    strangers: invalidInputsOf(
       config.replicas,
       (to, from, { maxBal }): MultiPaxosMessage => ({
         type: 'HandOver',

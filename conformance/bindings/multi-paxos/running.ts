@@ -246,7 +246,7 @@ interface Change {
 type Properties = NonNullable<Refinement<ObservedMultiPaxos, Action, string>['properties']>;
 
 /**
- * The rules on members, elections and handovers.
+ * The rules on members, elections and leadership transfers.
  * @param own the module to check
  */
 export function membershipProperties(c: MultiPaxosModelConfig, own: Code): Properties {
@@ -391,7 +391,10 @@ export function eventProperties(c: MultiPaxosModelConfig, own: Code): Properties
       );
       return state.phase === (isCutOff && c.checkQuorum === true ? 'idle' : 'lead');
     },
-    /** A leader hands over when it retires. Otherwise it does so only at an operator's request. */
+    /**
+     * A leader transfers leadership when it retires. Otherwise it does so only at an operator's
+     * request.
+     */
     HandsOver: ({ a, result }) =>
       a.type === 'TransferLeadership' || count(result, 'Retire') === count(result, 'HandOver'),
     /** A snapshot contains the state machine that the server passes. */

@@ -16,9 +16,9 @@ import {
   type Tla,
 } from '../../runner/index.ts';
 import { grouped } from '../common/actions.ts';
-import { owedByServer } from '../common/by-server.ts';
+import { requiredByServer } from '../common/by-server.ts';
 import { modelsOf } from '../common/models.ts';
-import { networkOf, once, owedIn, strangersOf } from '../common/systems.ts';
+import { invalidInputsOf, networkOf, once, requiredIn } from '../common/systems.ts';
 import {
   encoders,
   multiPaxosConfig,
@@ -83,14 +83,14 @@ function stepRules(config: MultiPaxosModelConfig, specStep: ToSpecStep): StepRul
   return {
     // A replica must answer a request with a promise or a snapshot, and must install a snapshot
     // that is ahead of its log.
-    owed: owedByServer((a): readonly OwedStep<ObservedMultiPaxos>[] => {
+    owed: requiredByServer((a): readonly OwedStep<ObservedMultiPaxos>[] => {
       if (a.type === 'TakeSnapshot') return [once(specStep({ type: a.type, i: a.i }))];
       if (a.type !== 'Receive') return [];
       const steps = code.delivered(config, a.m).map((input) => specStep({ ...input, i: a.i }));
       const due = steps.filter(({ name }) => name !== 'Otherwise');
-      return owedIn([a.m], ...due.map(once));
+      return requiredIn([a.m], ...due.map(once));
     }),
-    strangers: strangersOf(
+    strangers: invalidInputsOf(
       config.replicas,
       (to, from, { commit }): MultiPaxosMessage => ({
         type: 'Snapshot',
@@ -135,7 +135,8 @@ export const multiPaxosSnapshots: RunningModule = {
     part: 'snapshots/step',
     assembly: 'multiPaxosSnapshotsStep',
     rules: stepRules,
-    // The specification joins the steps of most events in `Otherwise`. core.ts says what they owe.
+    // The specification joins the steps of most events in `Otherwise`. core.ts says which steps
+    // they require.
     accept: { unmatched: ['Receive', ...LOCAL_EVENTS], skippable: LOCAL_EVENTS },
     models: modelsOf('MCMultiPaxosSnapshots', [
       { name: 'crash' },

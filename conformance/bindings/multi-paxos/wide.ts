@@ -1,6 +1,7 @@
 /**
- * The wide models of MultiPaxos. Most of the time goes to MultiPaxosExtended.tla. It covers every
- * feature, and its Next does not range over ballots and slots, so only there can they be large.
+ * The property-based tests of MultiPaxos. Most of the time goes to MultiPaxosExtended.tla. It
+ * covers every feature, and its Next does not range over ballots and slots, so only there can they
+ * be large.
  */
 
 import { compare } from '../../../src/core/index.ts';
@@ -246,8 +247,8 @@ export const multiPaxosWide: MultiPaxosWide = wideOf(
 );
 
 /**
- * MultiPaxos.tla's rules owe a heartbeat after any event, unless the same heartbeat is in flight.
- * So their states have those, and never lose them.
+ * MultiPaxos.tla's rules require a heartbeat after any event, unless the same heartbeat is in
+ * flight. So their states have those, and never lose them.
  */
 const announcedState: StateOf = (draw, c, messages) => {
   const state = restingState(draw, c, messages);

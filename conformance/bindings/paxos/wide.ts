@@ -1,4 +1,4 @@
-/** The wide models of Paxos, and their generated states. */
+/** The property-based tests of Paxos, and their generated states. */
 
 import { insert, mapOf } from '../../../src/core/index.ts';
 import {

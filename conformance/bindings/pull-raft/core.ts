@@ -1,4 +1,4 @@
-/** PullRaft.tla, the proved module on which the others build, and its models. */
+/** PullRaft.tla, which has a theorem and on which the others build, and its models. */
 import type { CoreAction, PullRaftMessage, PullRaftState } from '../../../src/pull-raft/index.ts';
 import { sameNames } from '../common/actions.ts';
 import { UNMATCHED_EVENTS } from '../common/by-server.ts';

@@ -39,15 +39,15 @@ import {
 } from '../../../src/pull-raft/index.ts';
 import type { OwedStep } from '../../runner/index.ts';
 import type { StepOf } from '../common/actions.ts';
-import { owedByServer, propertiesByServer } from '../common/by-server.ts';
-import { once, owedIn } from '../common/systems.ts';
+import { propertiesByServer, requiredByServer } from '../common/by-server.ts';
+import { once, requiredIn } from '../common/systems.ts';
 import type { Code } from './binding.ts';
 
 /** A system of running members, with its history variables. */
 export type Running = Observed<System<RunningMember, PullRaftMessage>, PullRaftHistory>;
 export type MemberEvent = { readonly i: string } & PullRaftEvent;
 
-type Owed = OwedStep<Running>;
+type RequiredStep = OwedStep<Running>;
 
 /** The action in which member i takes this input. */
 export function actionOf(i: string, input: PullRaftInput): PullRaftAction {
@@ -275,8 +275,8 @@ const RULES: Readonly<Record<string, Rule>> = {
     return took(handled, 'StartReadRound') === (isDue && before.reading.batch.length === 0);
   },
   /**
-   * A primary hands over only when it is asked to, or when a majority has confirmed a configuration
-   * in which it has no vote.
+   * A primary transfers leadership only when it is asked to, or when a majority has confirmed a
+   * configuration in which it has no vote.
    */
   HandsOverForAReason: (_, { a, state, taken }) => {
     const isRemoved = state.config?.voters.includes(a.i) === false && ConfigIsHeld(state);
@@ -343,19 +343,19 @@ const AT_ONCE = ['BecomeCandidate', 'BecomePrimary', 'WriteFirstEntry', 'AnswerR
  * The steps that a member must take for an event: what the event asks for, and then every enabled
  * action in `AT_ONCE`.
  */
-export function owedSteps(
+export function requiredSteps(
   config: PullRaftModelConfig,
   specStep: StepOf<PullRaftAction>,
-): (a: PullRaftStepAction, to: Running, from: Running) => readonly Owed[] {
+): (a: PullRaftStepAction, to: Running, from: Running) => readonly RequiredStep[] {
   const settled = mapOf(config.servers, (i) => AT_ONCE.map((type) => specStep({ type, i })));
   /** The actions that can handle a message. Those for a response exclude each other. */
-  const answers = kept((m: PullRaftMessage): readonly Owed[] => {
+  const answers = kept((m: PullRaftMessage): readonly RequiredStep[] => {
     const steps = isBetweenMembers(config, m)
       ? inputs(m).map((input) => specStep(actionOf(m.to, input)))
       : [];
     // Only this message has been delivered, so the others are hidden.
     const isChoice = m.type === 'PullEntriesResponse';
-    return owedIn(
+    return requiredIn(
       [m],
       ...steps.map((step) => (isChoice ? { ...step, unless: steps } : once(step))),
     );
@@ -364,7 +364,7 @@ export function owedSteps(
     a: Extract<MemberEvent, { readonly type: 'Receive' }>,
     after: RunningMember,
     before: RunningMember,
-  ): readonly Owed[] => {
+  ): readonly RequiredStep[] => {
     const { i, m } = a;
     if (!isWithinBounds(config, i, before, a)) return [];
     // A member that has left the primary, for example to roll back, must choose it again.
@@ -385,7 +385,7 @@ export function owedSteps(
     action: PullRaftStepAction,
     after: RunningMember,
     before: RunningMember,
-  ): readonly Owed[] =>
+  ): readonly RequiredStep[] =>
     match(action)
       .with({ type: 'Receive' }, (a) => received(a, after, before))
       .with({ type: 'ElectionTimeout' }, ({ i }) => [once(specStep({ type: 'Timeout', i }))])
@@ -412,24 +412,27 @@ export function owedSteps(
             'ChangeVoters',
           ),
         },
-        () => none<Owed>(),
+        () => none<RequiredStep>(),
       )
       .exhaustive();
-  return owedByServer((a: PullRaftStepAction, after: RunningMember, before): readonly Owed[] => {
-    const { i } = a;
-    const { wanted, config: known } = after;
-    const hasWantedVoters = wanted === undefined || compare(wanted.voters, known?.voters) === 0;
-    const mayCommit = hasWantedVoters && (known?.term !== after.currentTerm || ConfigIsHeld(after));
-    // A primary that has removed itself hands over as soon as it can.
-    const isDone = wanted !== undefined && hasWantedVoters && ConfigIsHeld(after);
-    return [
-      ...asked(a, after, before),
-      ...at(settled, i),
-      ...(mayCommit ? [specStep({ type: 'AdvanceCommitPoint', i })] : []),
-      ...(isDone && !wanted.voters.includes(i)
-        ? wanted.voters.map((j) => specStep({ type: 'StepDown', i, j }))
-        : []),
-      ...before.waiting.filter((m) => !waits(config, a, m, after)).flatMap(answers),
-    ];
-  });
+  return requiredByServer(
+    (a: PullRaftStepAction, after: RunningMember, before): readonly RequiredStep[] => {
+      const { i } = a;
+      const { wanted, config: known } = after;
+      const hasWantedVoters = wanted === undefined || compare(wanted.voters, known?.voters) === 0;
+      const mayCommit =
+        hasWantedVoters && (known?.term !== after.currentTerm || ConfigIsHeld(after));
+      // A primary that has removed itself transfers leadership as soon as it can.
+      const isDone = wanted !== undefined && hasWantedVoters && ConfigIsHeld(after);
+      return [
+        ...asked(a, after, before),
+        ...at(settled, i),
+        ...(mayCommit ? [specStep({ type: 'AdvanceCommitPoint', i })] : []),
+        ...(isDone && !wanted.voters.includes(i)
+          ? wanted.voters.map((j) => specStep({ type: 'StepDown', i, j }))
+          : []),
+        ...before.waiting.filter((m) => !waits(config, a, m, after)).flatMap(answers),
+      ];
+    },
+  );
 }

@@ -14,10 +14,10 @@ import type { Binding } from '../../runner/index.ts';
 import { actionTable } from '../common/actions.ts';
 import { MEMBER_CHANGES, plannedByServer, rememberingObserver } from '../common/by-server.ts';
 import { bindingOf, type ModelGroup } from '../common/modules.ts';
-import { strangersOf } from '../common/systems.ts';
+import { invalidInputsOf } from '../common/systems.ts';
 import { observedModel } from '../system/model.ts';
 import { type Code, type PullRaftModule, stepIn } from './binding.ts';
-import { actionOf, owedSteps, type Rule, type Running, runningProperties } from './running.ts';
+import { actionOf, type Rule, type Running, requiredSteps, runningProperties } from './running.ts';
 
 const CORE_EVENTS = [
   'Receive',
@@ -43,7 +43,7 @@ export interface RunningModule<A extends Tagged = Tagged> extends PullRaftModule
     readonly assembly: 'pullRaftStep' | 'pullRaftSnapshotsStep' | 'pullRaftMembersStep';
     /** The module's additions to the rules of running.ts. */
     readonly rules?: (c: PullRaftModelConfig) => Readonly<Record<string, Rule>>;
-    /** The messages for `strangersOf`. */
+    /** The messages for `invalidInputsOf`. */
     readonly strangers: readonly [
       (to: string, from: string, p: RunningMember) => PullRaftMessage,
       ...((to: string, p: RunningMember) => PullRaftMessage)[],
@@ -71,9 +71,9 @@ export function pullRaftStepBinding(
       );
       return {
         actions: actionTable(EVENTS[steps.assembly], planned),
-        owed: owedSteps(c, specStep),
+        owed: requiredSteps(c, specStep),
         properties: runningProperties(c, own, steps.rules?.(c)),
-        strangers: strangersOf(c.servers, ...steps.strangers),
+        strangers: invalidInputsOf(c.servers, ...steps.strangers),
         helpers: module.helpers?.(t, c, own),
       };
     },

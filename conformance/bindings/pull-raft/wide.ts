@@ -1,6 +1,6 @@
 /**
- * The wide models of pull-based Raft. Each model costs a compilation, so the modules share the
- * sizes and the switches between them.
+ * The property-based tests of pull-based Raft. Each model costs a compilation, so the modules share
+ * the sizes and the switches between them.
  */
 
 import type {
@@ -84,14 +84,14 @@ const MEMBERS: Family = {
 };
 
 /**
- * A member that takes single actions would otherwise change its source all the time, and a far run
- * would commit nothing.
+ * A member that takes single actions would otherwise change its source all the time, and a long
+ * random walk would commit nothing.
  */
 const ONE_SOURCE: Constants = { SyncFrom: '<- TowardsFirst' };
 
 interface Size {
   readonly servers: number;
-  /** The number of steps in the model's one far run. */
+  /** The number of steps in the model's one long random walk. */
   readonly depth: number;
   readonly generated: number;
   readonly constants: Constants;
@@ -229,7 +229,7 @@ export const pullRaftMembersWide: WideOf<PullRaftState> = wide(
     generated: 26,
     constants: {
       ...ONE_SOURCE,
-      // One voter needs no messages to commit, so even a short far run changes the members.
+      // One voter needs no messages to commit, so even a short random walk changes the members.
       // Generated states have any number of voters.
       InitVoter: '{s1}',
       Wanted: '<- SomeOfAll',

@@ -69,7 +69,7 @@ export function withClocks<A extends Tagged, T extends string>(
     next(s, action) {
       if (!isElapse(action)) return code.next(s, action);
       const processes = mapOf(servers, (i) => elapse(i, at(s.processes, i), at(action.d, i)));
-      // A far run skips the steps that change nothing, and tells them by identity.
+      // A long random walk skips the steps that change nothing, and tells them by identity.
       return { ...s, processes: same(s.processes, processes) };
     },
   };
@@ -89,7 +89,9 @@ function isTimed(a: RaftStepAction | TimedEvent): a is TimedEvent {
   return a.type === 'Elapse' || a.type === 'LeaseRead';
 }
 
-/** Adds these events to the rules for running servers. A read by lease is owed if it is enabled. */
+/**
+ * Adds these events to the rules for running servers. A read by lease is required if it is enabled.
+ */
 export function withTimedEvents(
   { actions, owed, properties = {}, strangers }: Rules<ObservedRaft, RaftStepAction>,
   specStep: StepOf<ServerAction>,

@@ -1,4 +1,4 @@
-/** Raft.tla, the proved module on which the others build, and its models. */
+/** Raft.tla, which has a theorem and on which the others build, and its models. */
 
 import type { ExtendedInput, RaftAction } from '../../../src/raft/index.ts';
 import { raftObserver } from '../../../src/raft/index.ts';

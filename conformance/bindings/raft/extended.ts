@@ -13,7 +13,7 @@ import {
 } from '../../runner/index.ts';
 import { prefixed, type ServerAction, type StepOf } from '../common/actions.ts';
 import { UNMATCHED_EVENTS } from '../common/by-server.ts';
-import { once, owedIn, perProcess } from '../common/systems.ts';
+import { once, perProcess, requiredIn } from '../common/systems.ts';
 import { raftConfig, values } from './binding.ts';
 import {
   extendedDeepModels,
@@ -28,7 +28,7 @@ import { raftExtendedStepWide, raftExtendedWide } from './wide.ts';
 
 type Variable = LeaseVariable | keyof code.Extended;
 
-type Owed = OwedStep<code.ObservedRaft>;
+type RequiredStep = OwedStep<code.ObservedRaft>;
 
 const ADDED = [
   'FollowerRead',
@@ -85,17 +85,17 @@ function extendedVariables(
 }
 
 /** What a server must do for an event, in addition to the duties in step.ts. */
-function moreOwed(
+function moreRequired(
   specStep: StepOf<ServerAction>,
   a: code.RaftStepAction,
   after: code.RaftState,
   before: code.RaftState,
-): readonly Owed[] {
+): readonly RequiredStep[] {
   // A repeated message does not change the network, so the duty to repeat it is tested in an empty
   // network.
-  const again = (action: ServerAction): readonly Owed[] =>
-    owedIn<never>(none(), once(specStep(action)));
-  return match<code.RaftStepAction, readonly Owed[]>(a)
+  const again = (action: ServerAction): readonly RequiredStep[] =>
+    requiredIn<never>(none(), once(specStep(action)));
+  return match<code.RaftStepAction, readonly RequiredStep[]>(a)
     .with({ type: 'ClientRead' }, ({ i, r }) =>
       // No client uses a name twice, so that event never occurs for a read that the server still
       // asks about.
@@ -139,7 +139,7 @@ export const raftExtended: RunningModule = {
     observer: 'raftExtendedStepObserver',
     atOnce: ['SendReadIndexes', 'AnswerFollowerReads'],
     replication: ['AppendRetained', 'SendSnapshotChunk'],
-    owed: moreOwed,
+    owed: moreRequired,
     // Time need not pass.
     accept: { unmatched: UNMATCHED_EVENTS, skippable: ['Elapse'] },
     models: extendedStepModels,

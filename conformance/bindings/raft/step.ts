@@ -27,17 +27,17 @@ import type { Binding, OwedStep, Refinement } from '../../runner/index.ts';
 import { actionTable, type ServerAction, type StepOf } from '../common/actions.ts';
 import {
   MEMBER_CHANGES,
-  owedByServer,
   plannedByServer,
   rememberingObserver,
+  requiredByServer,
 } from '../common/by-server.ts';
 import { bindingOf, type ModelGroup, type Rules } from '../common/modules.ts';
-import { once, owedIn, strangersOf } from '../common/systems.ts';
+import { invalidInputsOf, once, requiredIn } from '../common/systems.ts';
 import { observedModel } from '../system/model.ts';
 import { type RaftCode, type RaftModule, stepIn } from './binding.ts';
 import { elapseStep, type TimedEvent, withClocks, withTimedEvents } from './clocks.ts';
 
-type Owed = OwedStep<ObservedRaft>;
+type RequiredStep = OwedStep<ObservedRaft>;
 type Received = Extract<RaftStepAction, { readonly type: 'Receive' }>;
 type Table = Refinement<ObservedRaft, RaftStepAction, string>;
 
@@ -216,7 +216,7 @@ export interface RunningModule<A extends Tagged = Tagged> extends RaftModule<A> 
   readonly steps: ModelGroup<RaftModelConfig, ObservedRaft> & {
     readonly assembly: 'raftStep' | 'raftExtendedStep';
     readonly observer: 'raftStepObserver' | 'raftExtendedStepObserver';
-    /** The module's additions to `AT_ONCE`, `REPLICATION` and `owedSteps`. */
+    /** The module's additions to `AT_ONCE`, `REPLICATION` and `requiredSteps`. */
     readonly atOnce?: readonly string[];
     readonly replication?: readonly string[];
     readonly owed?: (
@@ -224,7 +224,7 @@ export interface RunningModule<A extends Tagged = Tagged> extends RaftModule<A> 
       a: RaftStepAction,
       after: RaftState,
       before: RaftState,
-    ) => readonly Owed[];
+    ) => readonly RequiredStep[];
   };
 }
 
@@ -234,7 +234,7 @@ export interface RunningModule<A extends Tagged = Tagged> extends RaftModule<A> 
  * `AT_ONCE`. A leader must also send new entries, and send more to a follower whose reply has moved
  * it and that is still behind. With batching, the heartbeat event names the receivers instead.
  */
-function owedSteps(
+function requiredSteps(
   added: RunningModule['steps'],
   specStep: StepOf<ServerAction>,
   config: RaftModelConfig,
@@ -245,7 +245,7 @@ function owedSteps(
       const unless = [...REPLICATION, ...(added.replication ?? [])].map((type) =>
         specStep({ type, i, j }),
       );
-      return unless.map((step): Owed => ({ ...step, unless }));
+      return unless.map((step): RequiredStep => ({ ...step, unless }));
     }),
   );
   const settled = mapOf(servers, (i) => [
@@ -255,7 +255,7 @@ function owedSteps(
   const commits = mapOf(servers, (i) => specStep({ type: 'AdvanceCommitIndex', i }));
   // The server has received only this message, so the others must not create obligations.
   const heard = kept((m: Parameters<typeof delivery>[0]) =>
-    owedIn<RaftMessage>(
+    requiredIn<RaftMessage>(
       [m],
       specStep({ type: 'UpdateTerm', i: m.to, t: m.term }),
       once(specStep(actionOf(m.to, delivery(m)))),
@@ -264,7 +264,7 @@ function owedSteps(
         : []),
     ),
   );
-  const received = (a: Received, after: RaftState, before: RaftState): readonly Owed[] => {
+  const received = (a: Received, after: RaftState, before: RaftState): readonly RequiredStep[] => {
     const { i, m } = a;
     if (!isBetweenServers(config, m) || !isWithinBounds(config, i, before, a)) return [];
     const { state, currentTerm, nextIndex } = after;
@@ -276,7 +276,7 @@ function owedSteps(
       : owed;
   };
   const requested = kept((a: Exclude<RaftStepAction, Received>) =>
-    match<typeof a, readonly Owed[]>(a)
+    match<typeof a, readonly RequiredStep[]>(a)
       .with({ type: 'ElectionTimeout' }, ({ i }) => [
         once(specStep({ type: 'Timeout', i })),
         specStep({ type: 'ForgetLeader', i }),
@@ -294,22 +294,24 @@ function owedSteps(
       ])
       .otherwise(() => [once(specStep(a))]),
   );
-  return owedByServer((a: RaftStepAction, after: RaftState, before): readonly Owed[] => {
-    const receivers = batching ? [] : servers.filter((j) => needsNewEntries(j, a, after, before));
-    const coversConfig = ConfigIndexes(after).every(
-      (n) => n <= (Committable(a.i, after) ?? after.commitIndex),
-    );
-    const commit = coversConfig ? [at(commits, a.i)] : [];
-    const caused = a.type === 'Receive' ? received(a, after, before) : requested(a);
-    const more = added.owed?.(specStep, a, after, before) ?? [];
-    return [
-      ...caused,
-      ...commit,
-      ...at(settled, a.i),
-      ...receivers.flatMap((j) => at(at(replication, a.i), j)),
-      ...more,
-    ];
-  });
+  return requiredByServer(
+    (a: RaftStepAction, after: RaftState, before): readonly RequiredStep[] => {
+      const receivers = batching ? [] : servers.filter((j) => needsNewEntries(j, a, after, before));
+      const coversConfig = ConfigIndexes(after).every(
+        (n) => n <= (Committable(a.i, after) ?? after.commitIndex),
+      );
+      const commit = coversConfig ? [at(commits, a.i)] : [];
+      const caused = a.type === 'Receive' ? received(a, after, before) : requested(a);
+      const more = added.owed?.(specStep, a, after, before) ?? [];
+      return [
+        ...caused,
+        ...commit,
+        ...at(settled, a.i),
+        ...receivers.flatMap((j) => at(at(replication, a.i), j)),
+        ...more,
+      ];
+    },
+  );
 }
 
 function voteRequest(to: string, candidateId: string, { currentTerm }: RaftState): RaftMessage {
@@ -344,9 +346,9 @@ export function raftStepBinding(
       const specStep = stepIn(module, t);
       const rules: Rules<ObservedRaft, RaftStepAction> = {
         actions: steps(specStep, c, own),
-        owed: owedSteps(module.steps, specStep, c),
+        owed: requiredSteps(module.steps, specStep, c),
         properties: properties(c),
-        strangers: strangersOf(c.servers, voteRequest),
+        strangers: invalidInputsOf(c.servers, voteRequest),
         helpers: module.helpers?.(t, own),
       };
       return clocks ? withTimedEvents(rules, specStep, elapseStep(t, c.servers, clocks)) : rules;

@@ -1,6 +1,6 @@
 /**
- * The wide models of Raft. A generated configuration has any number of voters, so few sizes
- * of `Server` are needed.
+ * The property-based tests of Raft. A generated configuration has any number of voters, so few
+ * sizes of `Server` are needed.
  */
 
 import { MAX_ENTRIES } from '../../../src/raft/constants.ts';
@@ -22,8 +22,8 @@ function far(depth: number, rare: readonly string[]): FarRuns {
 }
 
 /**
- * In far runs, the first `voters` vote, the next server is a learner, and any others may join.
- * Generated servers are all alike, so it is enough that a few may take over or be removed.
+ * In long random walks, the first `voters` vote, the next server is a learner, and any others may
+ * join. Generated servers are all alike, so it is enough that a few may take over or be removed.
  * Those actions are almost always enabled, and would take most of the time.
  */
 function cluster(

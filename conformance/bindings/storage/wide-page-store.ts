@@ -1,4 +1,4 @@
-/** The wide models of the page store, and their generated states. */
+/** The property-based tests of the page store, and their generated states. */
 
 import type { pageStore } from '../../../src/storage/index.ts';
 import type { Draw, Wide, WideModel } from '../../runner/index.ts';

@@ -1,4 +1,4 @@
-/** The wide models of Raft on disk, and their generated states. */
+/** The property-based tests of Raft on disk, and their generated states. */
 
 import { insert, mapOf } from '../../../src/core/index.ts';
 import type { raftOnDisk } from '../../../src/storage/index.ts';

@@ -48,7 +48,7 @@ function shapeIn(path: string): Shape {
 export function openFolder(path: string | undefined, wanted: Partial<Shape>): Folder {
   const isTemporary = path === undefined;
   const folder = path ?? mkdtempSync(join(tmpdir(), 'lockstep-cluster-'));
-  mkdirSync(folder, { recursive: true, mode: PRIVATE.folder });
+  mkdirSync(folder, { recursive: true, mode: PRIVATE.directory });
   if (existsSync(join(folder, FILE))) {
     const shape = shapeIn(folder);
     const { nodes = shape.nodes, protocol = shape.protocol, groups = shape.groups } = wanted;

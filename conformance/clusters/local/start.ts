@@ -64,7 +64,7 @@ export async function startCluster(
   const folder = openFolder(data === undefined ? undefined : resolve(cwd, data), wanted);
   try {
     // The trace folder may be inside the data folder, so it is created after that folder is opened.
-    if (trace !== undefined) mkdirSync(trace, { recursive: true, mode: PRIVATE.folder });
+    if (trace !== undefined) mkdirSync(trace, { recursive: true, mode: PRIVATE.directory });
     const count = folder.shape.nodes;
     const ports = new Ports();
     const resp = await ports.from('--resp-port', respPort, count);

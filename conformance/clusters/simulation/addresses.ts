@@ -1,4 +1,4 @@
-import { IdentityStore } from '../../../src/node/server/disk/data-folder.ts';
+import { IdentityStore } from '../../../src/node/server/disk/data-directory.ts';
 import { Directory } from '../../../src/node/server/membership/directory.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
@@ -34,7 +34,7 @@ export class Addresses {
 
   /** Starts a member behind its directory. */
   start(self: string, world: World, start: (world: World) => Node): Node {
-    // All options list the first members at their first addresses.
+    // All options list the initial members at their first addresses.
     const options = Object.fromEntries([
       [self, this.of(self)],
       ...this.cluster.settings.members.map((name) => [name, `${name}:${PORT}`]),
@@ -76,7 +76,7 @@ export class Addresses {
       agreed: { members: this.cluster.settings.members.join() },
       peers: {},
     };
-    return new IdentityStore(machines.folder(name).identity ?? fresh, (identity) =>
+    return new IdentityStore(machines.directory(name).identity ?? fresh, (identity) =>
       machines.writeIdentity(name, identity),
     );
   }

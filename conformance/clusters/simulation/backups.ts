@@ -11,7 +11,7 @@ import { linesOf, type Members } from './members.ts';
 import type { UserMachine } from './user-machine.ts';
 import { inVersion, LAST_VERSION, type Ticketed } from './versions.ts';
 
-/** An operator who reads exports and the folders of single members, as `restore` does. */
+/** An operator who reads exports and the data directories of single members, as `restore` does. */
 
 /**
  * The state that a restored cluster begins with. Each call returns a new copy, because `apply` may
@@ -39,8 +39,8 @@ export class Backups {
   }
 
   /**
-   * Reads the folder that a member would leave if it stopped now. It must give the state after that
-   * member's whole log.
+   * Reads the data directory that a member would leave if it stopped now. It must give the state
+   * after that member's whole log.
    * @throws Violation
    */
   salvage(): void {
@@ -78,7 +78,7 @@ export class Backups {
     return load();
   }
 
-  /** Reads a copy of the folder on another machine. */
+  /** Reads a copy of the data directory on another machine. */
   private read(self: string): Box<unknown> {
     let outcome: Box<unknown> | Error = new Error(
       `the data directory of ${self} was never read to its end`,
@@ -102,7 +102,7 @@ export class Backups {
       return { receive: () => {} };
     };
     const other = new Machines(0, [self], start, { handled: () => {}, ended: () => {} });
-    other.replaceFolder(self, this.cluster.machines.folder(self));
+    other.replaceDirectory(self, this.cluster.machines.directory(self));
     other.boot(self);
     while (other.step());
     if (outcome instanceof Error) throw outcome;

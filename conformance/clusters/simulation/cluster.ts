@@ -69,7 +69,10 @@ export class Cluster {
   readonly findings: Findings;
   readonly overlaps: Overlaps;
   readonly groups: readonly GroupChecks[];
-  /** Set until the founder of a restored cluster has saved its state. Nobody can call it before. */
+  /**
+   * Set until the bootstrap node of a restored cluster has saved its state. Nobody can call it
+   * before.
+   */
   isRestoring: boolean;
   /** With slow links, returns the padding of the next command. */
   padding: (() => string) | undefined;

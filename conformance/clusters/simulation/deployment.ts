@@ -23,7 +23,7 @@ interface Installed {
   /** The highest version that the server has ever had. */
   highest: number;
   settings: Own;
-  hasDigests: boolean;
+  hasChecksums: boolean;
 }
 
 /**
@@ -78,12 +78,12 @@ export class Deployment {
     }));
   }
 
-  /** The application of a server that starts, and the world in which it takes its time. */
+  /** The application of a server that starts, and the environment in which it takes its time. */
   program(name: string, world: World): { readonly app: App; readonly world: World } {
-    const { version, hasDigests } = this.of(name);
+    const { version, hasChecksums } = this.of(name);
     const given = this.subject.app(version);
     const app =
-      hasDigests || given.digester === undefined
+      hasChecksums || given.digester === undefined
         ? given
         : { ...given, digester: { ...given.digester, isOn: false } };
     const { executeInSteps } = app;
@@ -151,8 +151,8 @@ export class Deployment {
   }
 
   /**
-   * Returns true if a server was right to stop or to refuse its folder, because the cluster has
-   * left its version. It is then upgraded.
+   * Returns true if a server was right to stop or to refuse its data directory, because the cluster
+   * has left its version. It is then upgraded.
    */
   excuses(name: string, error: unknown): boolean {
     const isOutdated = error instanceof UnreadableError && this.of(name).version < this.enabled;
@@ -229,7 +229,7 @@ export class Deployment {
    * Election timeouts only grow, because the faults are timed by the shortest one. Leases depend on
    * them.
    */
-  private drawSettings(): Pick<Installed, 'settings' | 'hasDigests'> {
+  private drawSettings(): Pick<Installed, 'settings' | 'hasChecksums'> {
     const { cluster, random } = this;
     const { server, leaseReads, operations } = cluster.mix;
     const isOwn = operations.includes('settings');
@@ -244,7 +244,7 @@ export class Deployment {
         sessionTimeout: server.sessionTimeout,
         leaseReads: mixesLeases ? random.chance(0.7) : leaseReads,
       },
-      hasDigests: !isOwn || random.chance(0.8),
+      hasChecksums: !isOwn || random.chance(0.8),
     };
   }
 }

@@ -16,7 +16,7 @@ export interface Tally extends Counts {
    * For each pair of features, operations and faults, the number of seeds in which it overlapped.
    */
   readonly pairs: Readonly<Record<string, number>>;
-  /** The number of seeds in which an old folder came back. */
+  /** The number of seeds in which an old data directory came back. */
   readonly rolledBack: number;
   /**
    * The number of seeds whose logs were validated against the specification. `explained` counts the

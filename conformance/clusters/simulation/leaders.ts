@@ -1,6 +1,6 @@
 import type { Random } from '../../../src/replica/random.ts';
 import { anyOf, type Cluster, leadersOf } from './cluster.ts';
-import { askLeaders, hasHandedOver } from './operators.ts';
+import { askLeaders, hasTransferEnded } from './operators.ts';
 
 /**
  * The faults `depose` and `re-elect`, which keep terms short. Their timing follows the elections,
@@ -134,7 +134,7 @@ export class LeaderFaults {
       cluster.happened(
         're-elect',
         `${name} begins to transfer leadership to ${j}`,
-        hasHandedOver(cluster),
+        hasTransferEnded(cluster),
       ),
     );
   }

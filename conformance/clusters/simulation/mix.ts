@@ -66,9 +66,9 @@ export interface Mix {
   readonly plan: Plan;
   /** Whether all machines lose their power together, as the last fault. */
   readonly hasBlackout: boolean;
-  readonly hasOldFolders: boolean;
+  readonly hasOldDirectories: boolean;
   /** Whether removed members return empty. Ignored without `changes`. */
-  readonly hasEmptyFolders: boolean;
+  readonly hasEmptyDirectories: boolean;
   /** Whether a run with slow links ends with the trial of one slow machine. */
   readonly hasSlowMachine: boolean;
   /**
@@ -84,10 +84,10 @@ export interface Mix {
  * Whether a fault can begin while the steps run. A blackout does not count, because it follows the
  * last step.
  */
-export function hasSuddenFaults({ plan, hasOldFolders, messages, leaders }: Mix): boolean {
+export function hasSuddenFaults({ plan, hasOldDirectories, messages, leaders }: Mix): boolean {
   return (
     plan.kinds.some(isSuddenFault) ||
-    hasOldFolders ||
+    hasOldDirectories ||
     messages.hold > 0 ||
     messages.replay > 0 ||
     leaders.kinds.length > 0
@@ -162,8 +162,8 @@ export function mixOf(seed: number, without: readonly FaultKind[]): Mix {
       gap: Math.max(plan.gap, election * (isTargeted ? 10 : 0.3)),
     },
     hasBlackout: has('crash', 0.4),
-    hasOldFolders: mayLeaveSpecification && !without.includes('old-folder'),
-    hasEmptyFolders:
+    hasOldDirectories: mayLeaveSpecification && !without.includes('old-folder'),
+    hasEmptyDirectories:
       randomOf(seed, 'has empty folders').chance(0.5) &&
       !isValidated &&
       !without.includes('empty-folder'),

@@ -17,15 +17,15 @@ const CHANGES = [
   'ChangeVoters',
 ] as const;
 /**
- * A leader gives up a handover after its election timeout, which is at least this many
+ * A leader gives up a leadership transfer after its election timeout, which is at least this many
  * milliseconds.
  */
-const HANDOVER_MS = 150;
+const TRANSFER_MS = 150;
 
-/** Returns a test for the end of a handover that begins now. */
-export function hasHandedOver({ machines, watch }: Cluster): () => boolean {
+/** Returns a test for the end of a leadership transfer that begins now. */
+export function hasTransferEnded({ machines, watch }: Cluster): () => boolean {
   const { elections } = watch;
-  const isLate = machines.hasPassed(HANDOVER_MS);
+  const isLate = machines.hasPassed(TRANSFER_MS);
   return () => watch.elections > elections || isLate();
 }
 
@@ -45,7 +45,7 @@ export function askLeaders(
       server.change(group, change, (refusal) => {
         if (refusal !== undefined) return;
         if (change.type === 'TransferLeadership')
-          overlaps.begin('handover', hasHandedOver(cluster));
+          overlaps.begin('handover', hasTransferEnded(cluster));
         say(
           `${name} takes the change ${change.type} ${'voters' in change ? change.voters.join(', ') : change.j}`,
         );

@@ -31,11 +31,11 @@ import {
   type Workload,
 } from './cluster.ts';
 import { Deployment } from './deployment.ts';
-import { EmptyFolders } from './empty-folders.ts';
+import { EmptyDirectories } from './empty-directories.ts';
 import { LeaderFaults } from './leaders.ts';
 import { librarySubject, Members } from './members.ts';
 import { hasSuddenFaults, type Mix, mixOf } from './mix.ts';
-import { OldFolders } from './old-folders.ts';
+import { OldDirectories } from './old-directories.ts';
 import { OldMessages } from './old-messages.ts';
 import { Operators } from './operators.ts';
 import { type Activity, FEATURES, type Feature } from './pairs.ts';
@@ -171,7 +171,7 @@ class Run implements Driver {
   readonly backups: Backups | undefined;
   private readonly cluster: Cluster;
   private readonly options: RunOptions;
-  /** The state that the founder of a restored cluster starts with. */
+  /** The state that the bootstrap node of a restored cluster starts with. */
   private readonly backup: Backup | undefined;
   private readonly random: Random;
   private readonly deployment: Deployment;
@@ -184,8 +184,8 @@ class Run implements Driver {
   >;
   private readonly workload: Workload;
   private readonly operators: Operators;
-  private readonly oldFolders: OldFolders;
-  private readonly emptyFolders: EmptyFolders;
+  private readonly oldDirectories: OldDirectories;
+  private readonly emptyDirectories: EmptyDirectories;
   private readonly oldMessages: OldMessages;
   private readonly leaderFaults: LeaderFaults;
   private readonly wrongClock: WrongClock;
@@ -236,10 +236,10 @@ class Run implements Driver {
       }),
     });
 
-    this.oldFolders = new OldFolders(cluster, (name, isEmpty) =>
+    this.oldDirectories = new OldDirectories(cluster, (name, isEmpty) =>
       this.servers.rolledBack(name, isEmpty),
     );
-    this.emptyFolders = new EmptyFolders(cluster, this.oldFolders);
+    this.emptyDirectories = new EmptyDirectories(cluster, this.oldDirectories);
     this.oldMessages = new OldMessages(cluster);
     this.leaderFaults = new LeaderFaults(cluster);
     this.wrongClock = new WrongClock(cluster);
@@ -282,7 +282,7 @@ class Run implements Driver {
 
   handled(name: string): void {
     this.servers.look(name);
-    this.oldFolders.handled(name);
+    this.oldDirectories.handled(name);
     this.deployment.handled(name);
     this.progress.handled(name);
     this.wrongClock.handled(name);
@@ -319,7 +319,7 @@ class Run implements Driver {
     const backup =
       this.cluster.isRestoring && name === this.cluster.machines.names[0] ? this.backup : undefined;
     this.deployment.started(name);
-    this.oldFolders.started(name);
+    this.oldDirectories.started(name);
     const start = (own: World): Node =>
       this.servers.start(name, own, startingWith(app, backup?.()), settings);
     const node = this.addresses?.start(name, world, start) ?? start(world);
@@ -346,8 +346,8 @@ class Run implements Driver {
     ]);
     if (mix.operations.includes('mixed-leases'))
       happened('mixed-leases', 'each server has its own settings for leases', () => false);
-    if (mix.hasOldFolders) this.oldFolders.begin();
-    if (mix.hasEmptyFolders && mix.changes > 0) this.emptyFolders.begin();
+    if (mix.hasOldDirectories) this.oldDirectories.begin();
+    if (mix.hasEmptyDirectories && mix.changes > 0) this.emptyDirectories.begin();
   }
 
   elected(name: string, group: number): void {
@@ -389,8 +389,8 @@ class Run implements Driver {
       this.deployment,
       faults,
       this.operators,
-      this.oldFolders,
-      this.emptyFolders,
+      this.oldDirectories,
+      this.emptyDirectories,
       this.oldMessages,
       this.leaderFaults,
       this.wrongClock,
@@ -408,8 +408,8 @@ class Run implements Driver {
     this.polledAt = this.cluster.machines.now;
     const answered = workload.answered + ANSWERS_AFTER_FAULTS;
     await this.wait('hardly any client gets an answer', () => workload.answered >= answered);
-    if (!this.emptyFolders.haveReturned)
-      await this.wait('an emptied server has no vote', () => this.emptyFolders.haveReturned);
+    if (!this.emptyDirectories.haveReturned)
+      await this.wait('an emptied server has no vote', () => this.emptyDirectories.haveReturned);
     if (slowLinks !== undefined) {
       await this.judgeSlowLinks(slowLinks);
       if (this.cluster.mix.hasSlowMachine) await this.judgeSlowMachine(slowLinks);

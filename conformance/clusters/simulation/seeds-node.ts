@@ -50,7 +50,7 @@ export interface LogOptions {
    * off.
    */
   readonly validate: number;
-  /** A folder for all logs, as an absolute path. */
+  /** A directory for all logs, as an absolute path. */
   readonly folder?: string;
 }
 
@@ -124,7 +124,8 @@ function runName(protocol: ProtocolName, seed: number): string {
 }
 
 /**
- * Writes the logs for `lockstep validate`, with a folder for each run and a file for each server.
+ * Writes the logs for `lockstep validate`, with a directory for each run and a file for each
+ * server.
  */
 function write(folder: string, { protocol, seed }: RunOptions, logs: Logs): void {
   const run = join(folder, runName(protocol, seed));
@@ -195,7 +196,7 @@ const SEEDS_PER_JOB = 5;
 /** The number of events that are shown before a failure. */
 const SHOWN_EVENTS = 40;
 
-/** The folder that the suggested command uses for the logs of a failed run. */
+/** The directory that the suggested command uses for the logs of a failed run. */
 const LOGS = 'failed-run';
 
 /** Splits the seeds into jobs, alternating between the protocols. */

@@ -95,7 +95,7 @@ export class Servers<C, S, M, I extends Tagged, D> {
   private readonly config: C;
   private readonly groups: readonly (GroupChecks & { readonly rules: Rules<S, M> })[];
   private readonly running: Map<string, readonly Replica<S, M>[]> = new Map();
-  /** The value of `runs` when each server's folder was last emptied. */
+  /** The value of `runs` when each server's data directory was last emptied. */
   private readonly emptiedAt: Map<string, number> = new Map();
   private runs = 0;
 
@@ -149,7 +149,7 @@ export class Servers<C, S, M, I extends Tagged, D> {
   }
 
   /**
-   * A member of the library starts with only the first members, and meets the others at run time.
+   * A member of the library starts with only the initial members, and meets the others at run time.
    */
   private settingsOf(self: string, own: Own): Settings {
     const { settings: common, mix } = this.cluster;

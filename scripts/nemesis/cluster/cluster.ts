@@ -13,8 +13,8 @@ export type Condition = 'open' | 'shut' | { readonly slow: number };
 
 const helpOf: Map<string, string> = new Map();
 
-/** Release 0.5.0, from which upgrades start, founds a cluster unasked and lacks the option. */
-function foundingFlags(program: string): readonly string[] {
+/** Release 0.5.0, from which upgrades start, bootstraps a cluster unasked and lacks the option. */
+function bootstrapFlags(program: string): readonly string[] {
   const help =
     helpOf.get(program) ??
     spawnSync(process.execPath, [program, 'node', '--help'], { encoding: 'utf8' }).stdout;
@@ -257,7 +257,7 @@ export class Cluster {
     ];
     const times = ['--heartbeat', String(ELECTION / 10), '--election', String(ELECTION)];
     const trace = traces ? ['--trace', this.traceOf(name)] : [];
-    const first = this.started.has(name) ? [] : foundingFlags(program);
+    const first = this.started.has(name) ? [] : bootstrapFlags(program);
     this.started.add(name);
     const { node, command } = this.options.args(server);
     const args = [

@@ -9,8 +9,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, join } from 'node:path';
+import { isLockFile } from '../../../src/node/server/disk/directory-lock.ts';
 import { Files } from '../../../src/node/server/disk/files.ts';
-import { isLockFile } from '../../../src/node/server/disk/folder-lock.ts';
 import { MARK, MarkFile } from '../../../src/node/server/disk/high-water-mark.ts';
 import {
   BLOCK,
@@ -28,7 +28,10 @@ import { replace } from './members.ts';
 
 /** Disk faults: corrupted data and full disks. */
 
-/** Damage to the folder of a stopped server affects either durable data or an unfinished write. */
+/**
+ * Damage to the data directory of a stopped server affects either durable data or an unfinished
+ * write.
+ */
 
 const IDENTITY = 'server.json';
 
@@ -63,7 +66,7 @@ function piecesOf(folder: string, file: string): readonly Piece[] {
   return pieces;
 }
 
-/** Reads an undamaged folder. */
+/** Reads an undamaged data directory. */
 function contentsOf(folder: string): Contents {
   const numbers = (kind: string): readonly number[] =>
     readdirSync(folder)
@@ -132,7 +135,10 @@ type Expected = 'refuses' | 'drops a write';
 
 interface Damage {
   readonly expected: Expected;
-  /** @returns a description of the damage, or `undefined` if it does not apply to this folder */
+  /**
+   * @returns a description of the damage, or `undefined` if it does not apply to this data
+   * directory
+   */
   readonly make: (
     contents: Contents,
     random: Random,
@@ -227,7 +233,7 @@ function isSame({ from, to }: Piece, a: Buffer, b: Buffer): boolean {
   return a.subarray(from, to).equals(b.subarray(from, to));
 }
 
-/** Damages a folder. @param older an earlier copy of the folder */
+/** Damages a data directory. @param older an earlier copy of the data directory */
 function damage(
   folder: string,
   random: Random,
@@ -284,12 +290,15 @@ export const diskFull: Fault = {
   },
 };
 
-/** The log messages for an unusable folder, a dropped unfinished write, and a successful start. */
+/**
+ * The log messages for an unusable data directory, a dropped unfinished write, and a successful
+ * start.
+ */
 const REFUSAL = /damaged|cannot be read|has lost/;
 const DROPPED = /dropped the last write/;
 const SERVES = /serving clients/;
 
-/** Checks that the server detects the damage to its folder. @throws Problem */
+/** Checks that the server detects the damage to its data directory. @throws Problem */
 async function notice(
   cluster: Cluster,
   server: number,
@@ -315,9 +324,9 @@ async function notice(
 }
 
 /**
- * Damages a server's folder. If durable data is lost, the server must report that and refuse to
- * start. Its folder is then restored, or the server is replaced. If only an unfinished write is
- * damaged, the server must drop that write and report it.
+ * Damages a server's data directory. If durable data is lost, the server must report that and
+ * refuse to start. Its data directory is then restored, or the server is replaced. If only an
+ * unfinished write is damaged, the server must drop that write and report it.
  */
 export const corrupt: Fault = {
   name: 'corrupt',

@@ -7,7 +7,8 @@ import { type Fault, Problem } from './fault.ts';
 import { kill, pause } from './processes.ts';
 
 /**
- * Membership faults, such as replacing a server that has lost its folder (see docs/operating.md).
+ * Membership faults, such as replacing a server that has lost its data directory (see
+ * docs/operating.md).
  */
 
 /** The timeout for a membership change, in milliseconds. */
@@ -226,8 +227,8 @@ const otherLeader: Step = async (cluster, random, say) => {
 };
 
 /**
- * Replaces a server that has lost its folder. All servers vote at that time, so the others still
- * form a quorum.
+ * Replaces a server that has lost its data directory. All servers vote at that time, so the others
+ * still form a quorum.
  */
 const otherServer: Step = async (cluster, random, say) => {
   const server = random.below(cluster.servers.length);
@@ -249,7 +250,7 @@ export const members: Fault = {
     for (let n = 1 + random.below(3); n > 0; n--) {
       const step =
         [otherVoters, otherVoters, otherLeader, otherServer][random.below(4)] ?? otherVoters;
-      // A server that has lost its folder cannot restart.
+      // A server that has lost its data directory cannot restart.
       const trouble =
         step !== otherServer && random.chance(0.3) ? [kill, pause][random.below(2)] : undefined;
       await Promise.all([step(cluster, random, say), trouble?.happen(cluster, random, say)]);

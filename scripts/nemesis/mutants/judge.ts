@@ -11,7 +11,7 @@ import { Specification } from '../../../conformance/runner/validate/specificatio
 import { Validator } from '../../../conformance/runner/validate/validator.ts';
 import type { Trial } from './trial.ts';
 
-export function digestOf({ logs, history }: Trial): string {
+export function checksumOf({ logs, history }: Trial): string {
   return createHash('sha256')
     .update(JSON.stringify([[...logs], history]))
     .digest('hex');

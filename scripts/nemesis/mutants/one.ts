@@ -4,7 +4,7 @@
  */
 import { traceSpecifications } from '../../../conformance/bindings/traces.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
-import { digestOf, judgeTrial } from './judge.ts';
+import { checksumOf, judgeTrial } from './judge.ts';
 import type { Setting } from './trial.ts';
 
 export interface Job {
@@ -12,7 +12,7 @@ export interface Job {
   readonly protocol: ProtocolName;
   /** The URL of `trial.ts` built with the mutant. */
   readonly url: string;
-  /** The trials, each with its digest on the correct code. */
+  /** The trials, each with its checksum on the correct code. */
   readonly trials: readonly (Setting & { readonly digest: string })[];
 }
 
@@ -35,7 +35,7 @@ export async function work({ root, protocol, url, trials }: Job): Promise<Findin
   for (const [n, { digest, ...setting }] of trials.entries()) {
     const tried = trial(protocol, setting);
     // A trial that the mutant did not change needs no check.
-    if (digestOf(tried) === digest) continue;
+    if (checksumOf(tried) === digest) continue;
     different += 1;
     const { history, logs } = judgeTrial(root, spec, tried);
     if (history !== undefined || logs !== undefined)

@@ -9,7 +9,7 @@ import {
 } from '../../../conformance/mutation/code/sources-node.ts';
 import { answerOf, type PoolWorker, runInPool } from '../../../conformance/support/pool/pool.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
-import { digestOf } from './judge.ts';
+import { checksumOf } from './judge.ts';
 import type { Finding, Job } from './one.ts';
 import { scenes } from './scenes.ts';
 import { type Setting, trial } from './trial.ts';
@@ -82,7 +82,7 @@ export async function runMutants(options: MutantOptions): Promise<readonly Mutan
     settings.push(...Object.keys(scenes).map((scene) => ({ seed: 1, scene })));
   const trials = settings.map((setting) => ({
     ...setting,
-    digest: digestOf(trial(protocol, setting)),
+    digest: checksumOf(trial(protocol, setting)),
   }));
   const pool = {
     module: new URL('./one.ts', import.meta.url),

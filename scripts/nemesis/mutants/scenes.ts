@@ -283,7 +283,7 @@ function* oldSnapshot(stage: Stage): Generator<() => boolean, void> {
  * both a majority of the old voters and the new voter.
  * @param choose picks the new voter, and the servers that the leader can reach
  */
-function handedOver(
+function withTransfer(
   choose: (
     leader: string,
     a: string,
@@ -310,9 +310,9 @@ export const scenes: Readonly<
   'an old entry on a majority': { play: oldEntry, snapshotSize: 1e9 },
   'a long log of an old term': { play: longLog, snapshotSize: 1e9 },
   'an old answer to a snapshot': { play: oldSnapshot, snapshotSize: 1000 },
-  'all votes for one who is away': { play: handedOver((_, a, b) => [b, a]), snapshotSize: 1e9 },
+  'all votes for one who is away': { play: withTransfer((_, a, b) => [b, a]), snapshotSize: 1e9 },
   'all votes for a leader that is alone': {
-    play: handedOver((leader) => [leader]),
+    play: withTransfer((leader) => [leader]),
     snapshotSize: 1e9,
   },
 };

@@ -2,8 +2,8 @@
  * A replicated state machine in one call, and a cluster in memory to test it. See docs/library.md.
  */
 export { PROTOCOLS, type ProtocolName } from '../../replica/protocols/index.ts';
+export { DivergenceError } from '../server/checksums/digester.ts';
 export { OptionError } from '../server/contract/options.ts';
-export { DivergenceError } from '../server/digests/digester.ts';
 export { StoreError } from '../server/disk/identity.ts';
 export { SortedMap } from '../server/values/sorted-map.ts';
 export {

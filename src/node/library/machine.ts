@@ -24,8 +24,9 @@ export interface Codec<T> {
   decode(data: unknown): T;
   /**
    * Is called for each object in a state, and returns the data that stands for it in comparisons
-   * and digests, or `undefined` for the object's own properties. It serves for classes with private
-   * fields, closures or caches. Data that it leaves out is not protected from a lossy codec.
+   * and checksums, or `undefined` for the object's own properties. It serves for classes with
+   * private fields, closures or caches. Data that it leaves out is not protected from a lossy
+   * codec.
    */
   readonly contents?: ((part: object) => unknown) | undefined;
 }
@@ -74,7 +75,7 @@ export interface Evolving<S> {
   readonly migrate?: (state: never) => S;
   /**
    * With false, this member does not notice that it applies commands differently, and deletes its
-   * stored digests. Default: true.
+   * stored checksums. Default: true.
    */
   readonly digests?: boolean;
 }

@@ -139,8 +139,8 @@ export interface Member<S, C, R = undefined> {
   /** Makes a member the leader. */
   transferLeadership(name: string, options?: CallOptions): Promise<void>;
   /**
-   * Saves the whole state in this member's folder, and drops the log before it. Gives the index of
-   * the snapshot's last entry.
+   * Saves the whole state in this member's data directory, and drops the log before it. Gives the
+   * index of the snapshot's last entry.
    */
   snapshot(options?: CallOptions): Promise<number>;
   /**
@@ -155,8 +155,8 @@ export interface Member<S, C, R = undefined> {
     listener: (value: MemberEvents<S>[E]) => void,
   ): () => void;
   /**
-   * Refuses new calls, gives the pending ones 3 seconds to finish, hands over leadership, and
-   * closes the connections and the folder. The member remains part of the cluster.
+   * Refuses new calls, gives the pending ones 3 seconds to finish, transfers leadership, and
+   * closes the connections and the data directory. The member remains part of the cluster.
    */
   stop(): Promise<void>;
 }
@@ -200,7 +200,7 @@ type Settle<T> = (outcome: () => T) => void;
 /** A stopping member refuses a `new` call, but serves a step of a `pending` call until it halts. */
 type CallKind = 'new' | 'pending';
 
-/** Milliseconds until a read is repeated while the digests of members differ. */
+/** Milliseconds until a read is repeated while the checksums of members differ. */
 const DISPUTE_RETRY = 50;
 const DEFAULT_TIMEOUT = 10_000;
 /** Timers overflow above this. */
@@ -461,7 +461,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
       () =>
         this.open.size === 0 &&
         this.pendingExports === 0 &&
-        this.host.server.firstGroup.digests?.finish() !== false,
+        this.host.server.firstGroup.checksums?.finish() !== false,
     );
     return this.stopping;
   }
@@ -475,7 +475,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
       fail((mayHaveApplied) => new StoppedError(message, mayHaveApplied, cause));
   }
 
-  /** Emits `error` only after the pending calls have failed and the folder is unlocked. */
+  /** Emits `error` only after the pending calls have failed and the data directory is unlocked. */
   private failed(error: Error): void {
     this.halt(`${this.name} has failed: ${error.message.split('\n', 1).join('')}`, error);
     queueMicrotask(() => void this.stop().finally(() => this.emit('error', error)));
@@ -563,7 +563,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     [this.reading, this.readers] = [readers, new Set()];
     this.host.server.look(0, (result) => {
       this.reading = undefined;
-      const isDisputed = this.host.server.firstGroup.digests?.disputes.holdsClients === true;
+      const isDisputed = this.host.server.firstGroup.checksums?.disputes.holdsClients === true;
       if (result.type === 'done' && !isDisputed)
         for (const reader of readers) reader(result.response);
       // The reads are retried until each call's own timeout.

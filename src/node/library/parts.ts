@@ -4,7 +4,7 @@ import { isPlain } from '../server/values/json.ts';
 import { isSortedMap } from '../server/values/sorted-map.ts';
 
 /**
- * Defines the parts of a value that has a codec. The comparison of states and their digests both
+ * Defines the parts of a value that has a codec. The comparison of states and their checksums both
  * read a value through this file, so they cannot disagree about what belongs to it.
  */
 

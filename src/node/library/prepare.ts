@@ -1,11 +1,11 @@
 import { assert } from '../../core/index.ts';
+import type { Digester } from '../server/checksums/digester.ts';
 import { type EmbeddedApplication, loadAll } from '../server/contract/application.ts';
-import type { Digester } from '../server/digests/digester.ts';
 import { cloneJson } from '../server/values/json.ts';
 import { runAll, type Steps } from '../server/world/steps.ts';
 import { type Batch, batchOf, decodeInitial, encodeInitial, headerOf, readBatch } from './batch.ts';
-import { digestWith, hashesOf } from './codec-digest.ts';
-import { digestOf, mix } from './digest.ts';
+import { checksumOf, mix } from './checksum.ts';
+import { checksumWith, hashesOf } from './codec-checksum.ts';
 import { InvalidValueError } from './errors.ts';
 import { Lineage } from './lineage.ts';
 import {
@@ -80,7 +80,7 @@ function executorOf<S, C>(lineage: Lineage<S, C>, warn: Warn): App<S>['executeIn
       if (machine.codec?.state === undefined && rechecks-- > 0)
         checkIgnoredWrites(machine, state, command, time);
     });
-    // A replay has no caller to tell, and a folder of an earlier release has no digests.
+    // A replay has no caller to tell, and a data directory of an earlier release has no checksums.
     const fault = hasWarned
       ? undefined
       : executed.response.find(({ invalid, isApplied }) => invalid && !isApplied)?.invalid;
@@ -99,7 +99,7 @@ function* resultHashes(
   data: unknown,
   codec: Codec<unknown> | undefined,
 ): Steps<{ readonly digest: number; readonly exact?: number }> {
-  if (codec === undefined) return { digest: (yield* digestOf(data, 'plain')).digest };
+  if (codec === undefined) return { digest: (yield* checksumOf(data, 'plain')).digest };
   return yield* hashesOf(codec.decode(cloneJson(data)), data, codec);
 }
 
@@ -126,14 +126,14 @@ function digesterOf<S, C>(
     *state({ state, version, isLocal }, isFull) {
       if (isLocal) return { digest: 0, cost: 0 };
       const codec = lineage.at(version).codec?.state;
-      if (codec === undefined) return yield* digestOf(state, 'frozen');
+      if (codec === undefined) return yield* checksumOf(state, 'frozen');
       try {
-        const digest = yield* digestWith(codec, state, isFull || lineage.isChangedByLoading);
+        const digest = yield* checksumWith(codec, state, isFull || lineage.isChangedByLoading);
         lineage.isChangedByLoading ||= (digest.reloaded ?? digest.exact?.reloaded) !== undefined;
         return digest;
       } catch (error) {
         if (error instanceof InvalidValueError) throw unsavable(error);
-        // A snapshot reports a codec that fails. Without a digest, the corrected codec raises no
+        // A snapshot reports a codec that fails. Without a checksum, the corrected codec raises no
         // alarm.
         return undefined;
       }

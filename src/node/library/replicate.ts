@@ -14,14 +14,17 @@ import type { Apply, Inferred, Machine, Next, ResultOf, StateMachine } from './m
 import { checkTimeout, type Host, type Member, MemberHandle } from './member.ts';
 import { type Prepared, prepare, type Warn } from './prepare.ts';
 
-/** Starts a member with a folder and TCP connections. */
+/** Starts a member with a data directory and TCP connections. */
 
 /** The options of `replicate`. */
 export type ReplicateOptions<S, C, R = undefined> = StateMachine<S, C, R> & MemberOptions;
 
 /** Where and how a member runs. */
 export interface MemberOptions {
-  /** The name of this member. A member that has lost its folder must come back under a new name. */
+  /**
+   * The name of this member. A member that has lost its data directory must come back under a new
+   * name.
+   */
   readonly name: string;
   /**
    * The members that the cluster begins with, each with its `host:port`. A member that joins later
@@ -33,9 +36,9 @@ export interface MemberOptions {
    * or lists an address behind NAT.
    */
   readonly address?: string | undefined;
-  /** This member's own folder. It is created if it is missing. */
+  /** This member's own data directory. It is created if it is missing. */
   readonly data: string;
-  /** Must be the same on every member, and is stored in the folder. Default: `raft`. */
+  /** Must be the same on every member, and is stored in the data directory. Default: `raft`. */
   readonly protocol?: ProtocolName | undefined;
   /** The default time limit of calls, in milliseconds. Default: 10,000. */
   readonly timeout?: number | undefined;
@@ -47,8 +50,8 @@ export interface MemberOptions {
    */
   readonly election?: number | undefined;
   /**
-   * The cluster's name, which is stored in the folder. Members with different cluster names refuse
-   * each other.
+   * The cluster's name, which is stored in the data directory. Members with different cluster names
+   * refuse each other.
    */
   readonly cluster?: string | undefined;
   /**
@@ -61,17 +64,17 @@ export interface MemberOptions {
   readonly insecure?: boolean | undefined;
   /**
    * Skips the wait for the other members at the very first start. Never set it for a member that
-   * has lost its folder.
+   * has lost its data directory.
    */
   readonly isNew?: boolean | undefined;
   /**
-   * Founds a cluster. Set it on each member that `members` lists, for its first start only. Without
-   * it, such a member refuses an empty folder. `restore` does not need it.
+   * Bootstraps a cluster. Set it on each member that `members` lists, for its first start only.
+   * Without it, such a member refuses an empty data directory. `restore` does not need it.
    */
   readonly bootstrap?: boolean | undefined;
   /**
-   * Members that are gone for ever. A member whose folder is an old copy otherwise waits for every
-   * voter.
+   * Members that are gone for ever. A member whose data directory is an old copy otherwise waits
+   * for every voter.
    */
   readonly recoverWithout?: readonly string[] | undefined;
   /**
@@ -173,7 +176,7 @@ export function serverOptions(options: MemberOptions): ServerOptions {
     listen: address ?? own,
     tuning: { heartbeat, election },
     // A joining member need not wait for the others, because it is passive until it is added. They
-    // tell it if it has lost a folder.
+    // tell it if it has lost a data directory.
     isNew: options.isNew === true || members[name] === undefined,
   };
 }
@@ -187,7 +190,7 @@ function explained(error: unknown, signal: AbortSignal | undefined): never {
     !('code' in error)
   )
     throw new AbortError(false, signal.reason);
-  // The lists of first members usually differ because a joining member has listed itself.
+  // The lists of initial members usually differ because a joining member has listed itself.
   if (!(error instanceof StoreError && /refuses: \S+ has members /.test(error.message)))
     throw error;
   throw new StoreError(
@@ -200,8 +203,8 @@ function explained(error: unknown, signal: AbortSignal | undefined): never {
  * `members` run, so start them at the same time. Later, a majority is enough.
  * @throws OptionError if an option is wrong
  * @throws InvalidValueError if the initial state would not survive its codec
- * @throws StoreError if the folder is in use, damaged, or belongs to another member or cluster, or
- *   if a first member's folder is empty without `bootstrap`
+ * @throws StoreError if the data directory is in use, damaged, or belongs to another member or
+ *   cluster, or if an initial member's data directory is empty without `bootstrap`
  * @throws AbortError if the signal ends the wait
  * @throws Error if the port is taken
  * @example

@@ -2,8 +2,8 @@ import { stat } from 'node:fs/promises';
 import { asGiven } from '../../core/assert.ts';
 import { UnreadableError } from '../server/contract/application.ts';
 import { OptionError } from '../server/contract/options.ts';
-import { inBackupFolder } from '../server/disk/backup-folders.ts';
-import { checkRestorable } from '../server/disk/data-folder.ts';
+import { inBackupDirectory } from '../server/disk/backup-directories.ts';
+import { checkRestorable } from '../server/disk/data-directory.ts';
 import { StoreError } from '../server/disk/identity.ts';
 import { type Salvaged, salvage } from '../server/recovery/salvage.ts';
 import { ChunkError } from '../server/snapshots/chunks.ts';
@@ -11,14 +11,14 @@ import type { Apply, Box, Inferred, Machine, Next, ResultOf } from './machine.ts
 import type { Member } from './member.ts';
 import { type Prepared, prepare } from './prepare.ts';
 import { type MemberOptions, serverOptions, startMember, warnerOf } from './replicate.ts';
-import { digestOfLoaded } from './saving.ts';
+import { checksumOfLoaded } from './saving.ts';
 import { readSnapshotFile } from './snapshot-file.ts';
 
-/** Founds a new cluster with the state of an old one. */
+/** Bootstraps a new cluster with the state of an old one. */
 
 /**
- * The application that replays a member's folder. A log of MultiPaxos may lack the batch with the
- * initial state.
+ * The application that replays a member's data directory. A log of MultiPaxos may lack the batch
+ * with the initial state.
  */
 export function salvaging<S, C>({ app, withInitial }: Prepared<S, C>): Prepared<S, C>['app'] {
   return {
@@ -32,9 +32,9 @@ async function readExport<S, C>(
   path: string,
   { app, lineage }: Prepared<S, C>,
 ): Promise<Salvaged<Box<S>>> {
-  const file = await inBackupFolder(path, () => readSnapshotFile(path, app.loader()));
+  const file = await inBackupDirectory(path, () => readSnapshotFile(path, app.loader()));
   const { digest, value } = file;
-  if (app.digester.isOn && digest !== undefined && digest !== digestOfLoaded(value, lineage))
+  if (app.digester.isOn && digest !== undefined && digest !== checksumOfLoaded(value, lineage))
     throw new StoreError(
       `${path}: the codec gives another state than the one that was exported. Restore with the earlier codec, or with digests: false if the change is intended`,
     );
@@ -42,7 +42,7 @@ async function readExport<S, C>(
 }
 
 async function readSource<S, C>(path: string, prepared: Prepared<S, C>): Promise<Salvaged<Box<S>>> {
-  const found = await inBackupFolder(path, () => stat(path)).catch(() => undefined);
+  const found = await inBackupDirectory(path, () => stat(path)).catch(() => undefined);
   if (found === undefined)
     throw new StoreError(
       `${path} does not exist: give a file from exportSnapshot, or the data directory of a server`,
@@ -60,9 +60,9 @@ async function readSource<S, C>(path: string, prepared: Prepared<S, C>): Promise
 /**
  * Starts the only member of a new cluster, with the state of an old cluster. Add the other members
  * with `addMember`, and use `replicate` with the same options for later starts. If it fails or is
- * killed, call it again: `replicate` refuses the unfinished folder.
- * @param source a file from `exportSnapshot`, or the data folder of a stopped member. Every command
- *   in that member's log is applied.
+ * killed, call it again: `replicate` refuses the unfinished data directory.
+ * @param source a file from `exportSnapshot`, or the data directory of a stopped member. Every
+ *   command in that member's log is applied.
  * @throws OptionError unless `members` lists only this member, and `cluster` is a new name
  * @throws StoreError if `data` is not empty, or if the source is missing, damaged or in use
  * @example

@@ -6,7 +6,7 @@ import { pairedByContents } from './pairing.ts';
 import { type Form, formOf, isObject, isSameClass } from './parts.ts';
 
 /**
- * Defines "the same state" for snapshots, digests, the test cluster and the simulator. A copy
+ * Defines "the same state" for snapshots, checksums, the test cluster and the simulator. A copy
  * restores a state if it has all parts of that state. It may have more properties, which are the
  * defaults of `decode`. Two states are the same if they are equal, or become equal once both have
  * those defaults.

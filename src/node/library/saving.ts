@@ -6,7 +6,7 @@ import { cloneJson, frozenCopy, jsonCopy } from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';
 import { withFields } from '../server/world/fields.ts';
 import { runAll } from '../server/world/steps.ts';
-import { hashesOf } from './codec-digest.ts';
+import { hashesOf } from './codec-checksum.ts';
 import { InvalidValueError } from './errors.ts';
 import type { Lineage } from './lineage.ts';
 import { type Box, type Codec, decoded } from './machine.ts';
@@ -118,7 +118,7 @@ export function* saved<S, C>(
 }
 
 /** Hashes a state that was just decoded, if it has a codec. */
-export function digestOfLoaded<S, C>(
+export function checksumOfLoaded<S, C>(
   { state, version }: Box<S>,
   lineage: Lineage<S, C>,
 ): number | undefined {
@@ -126,7 +126,7 @@ export function digestOfLoaded<S, C>(
   return codec && runAll(hashesOf(state, codec.encode(state), codec)).exact;
 }
 
-/** Like `saved`. It returns the digest that the state must have when it is loaded again. */
+/** Like `saved`. It returns the checksum that the state must have when it is loaded again. */
 export function* exported<S, C>(
   box: Box<S>,
   lineage: Lineage<S, C>,
@@ -135,7 +135,7 @@ export function* exported<S, C>(
   yield* saved(box, lineage, (state) => {
     copy = { ...box, state };
   });
-  return digestOfLoaded(copy, lineage);
+  return checksumOfLoaded(copy, lineage);
 }
 
 function stateLoader<S>(codec: Codec<S> | undefined): Loader<Box<S>> {

@@ -22,7 +22,7 @@ type Origin = Omit<Salvaged<unknown>, 'value'>;
 /**
  * Returns the lines of a file. The first piece is taken before this function returns, which fixes
  * the state that is saved.
- * @param pieces may return a digest of the state, which is stored beside the checksum
+ * @param pieces may return a checksum of the state, which is stored beside the checksum
  */
 export function snapshotLines(
   { cluster, time }: Origin,

@@ -1,9 +1,9 @@
 import { setImmediate as yieldToCallers } from 'node:timers/promises';
 import { asGiven } from '../../core/assert.ts';
 import { type ProtocolName, withProtocol } from '../../replica/protocols/index.ts';
+import { DivergenceError } from '../server/checksums/digester.ts';
 import { OptionError, settingsFor } from '../server/contract/options.ts';
 import { createEmbedded } from '../server/create-server.ts';
-import { DivergenceError } from '../server/digests/digester.ts';
 import { type Clients, prepareStop } from '../server/planned-stop.ts';
 import { Machines } from '../server/simulation/machines.ts';
 import type { World } from '../server/world/world.ts';
@@ -17,7 +17,7 @@ import { checkedData } from './saving.ts';
 /** Real members on a simulated clock, network and disks, for tests of a user's state machine. */
 
 export interface TestClusterOptions {
-  /** The names of the first members. Default: a, b and c. */
+  /** The names of the initial members. Default: a, b and c. */
   readonly members?: readonly string[];
   /** Default: `raft`. */
   readonly protocol?: ProtocolName;
@@ -217,7 +217,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   async settle(): Promise<S> {
     const { leader, members } = await this.until('the servers did not catch up', () => {
       const [failure] = this.failures.values();
-      // The states show where the members differ, which digests cannot.
+      // The states show where the members differ, which checksums cannot.
       if (failure instanceof DivergenceError)
         this.compare([...this.handles.values()], { cause: failure });
       if (failure !== undefined) throw failure;

@@ -2,7 +2,7 @@ import { SIZES } from '../../replica/links/signals.ts';
 import { isMember } from '../../replica/outsiders.ts';
 import { addressOf, type ServerOptions } from './contract/options.ts';
 import type { LockstepServer } from './create-server.ts';
-import type { DataFolder } from './disk/data-folder.ts';
+import type { DataDirectory } from './disk/data-directory.ts';
 import { StoreError } from './disk/identity.ts';
 import { Directory } from './membership/directory.ts';
 import type { Emit } from './monitoring/events.ts';
@@ -56,7 +56,7 @@ export class Connections {
   /** @param isOpen whether servers that the options do not list may become members */
   constructor(
     { self, peers, key, tls }: ServerOptions,
-    store: DataFolder,
+    store: DataDirectory,
     isOpen: boolean,
     emit: Emit,
   ) {
@@ -101,11 +101,11 @@ export class Connections {
 
   /**
    * At the first start, waits until all other servers accept this one. This keeps a server that has
-   * lost its folder from rejoining under its old name.
+   * lost its data directory from rejoining under its old name.
    */
   async join(
     { isNew = false, signal }: ServerOptions,
-    store: DataFolder,
+    store: DataDirectory,
     emit: Emit,
   ): Promise<void> {
     if (store.identity.joined) return;
@@ -119,7 +119,7 @@ export class Connections {
       try {
         await asked;
       } catch (error) {
-        // Another server knows this server by a different folder.
+        // Another server knows this server by a different data directory.
         throw error instanceof RefusedError ? new StoreError(error.message) : error;
       } finally {
         clearInterval(timer);

@@ -5,6 +5,8 @@ import { membersOf } from '../../replica/elections.ts';
 import type { Records } from '../../replica/records.ts';
 import { openReplica, type Replica } from '../../replica/replica.ts';
 import type { Tracer } from '../../replica/trace/tracer.ts';
+import { Journal } from './checksums/journal.ts';
+import { isChecksumRecord } from './checksums/track.ts';
 import { type Application, type EmbeddedApplication, whyNotSend } from './contract/application.ts';
 import type {
   Result,
@@ -14,8 +16,6 @@ import type {
   Status,
   Change as Wanted,
 } from './contract/server.ts';
-import { Journal } from './digests/journal.ts';
-import { isDigestRecord } from './digests/track.ts';
 import { Membership } from './membership/membership.ts';
 import { Control } from './monitoring/control.ts';
 import { Reports } from './monitoring/reports.ts';
@@ -68,7 +68,7 @@ function openGroups<V, O, R>(
   const { settings, app, world } = shared;
   const own = Array.from({ length: settings.boundaries.length + 1 }, (): Records[number][] => []);
   for (const record of records)
-    if (!isFormatRecord(record[0]) && !isLedgerRecord(record[0]) && !isDigestRecord(record[0]))
+    if (!isFormatRecord(record[0]) && !isLedgerRecord(record[0]) && !isChecksumRecord(record[0]))
       own[record[0].group]?.push(record);
   return own.map((recordsOfGroup, group) => {
     const journal = app.digester && new Journal(app.digester, records, world);

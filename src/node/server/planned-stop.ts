@@ -6,14 +6,14 @@ import { type Clock, sleep, until } from './world/waiting.ts';
 
 /**
  * The steps before a server exits on request: it finishes the operations that it has accepted, and
- * then hands over leadership.
+ * then transfers leadership.
  */
 
 /**
- * Milliseconds for finishing the accepted operations, and then for the handover. Without a quorum,
- * neither can succeed.
+ * Milliseconds for finishing the accepted operations, and then for the leadership transfer. Without
+ * a quorum, neither can succeed.
  */
-const TIMEOUTS = { drain: 3000, handover: 3000 } as const;
+const TIMEOUTS = { drain: 3000, transfer: 3000 } as const;
 /**
  * A successor must apply within this many milliseconds what was committed when the search began.
  */
@@ -46,8 +46,8 @@ export interface Clients {
   halt(): void;
 }
 
-/** The handover of one group. */
-class Handover {
+/** The leadership transfer of one group. */
+class LeadershipTransfer {
   private readonly p: StopParts;
   private readonly n: number;
   private readonly group: Controlled['group'];
@@ -58,7 +58,7 @@ class Handover {
 
   constructor(p: StopParts, n: number, group: Controlled['group']) {
     [this.p, this.n, this.group, this.clock] = [p, n, group, p.control.clock];
-    this.end = this.clock.now() + TIMEOUTS.handover;
+    this.end = this.clock.now() + TIMEOUTS.transfer;
   }
 
   /** Returns the reason if this server is still the leader at the end. */
@@ -128,8 +128,8 @@ class Handover {
   }
 
   /**
-   * Pull-based Raft hands over only to a voter with the whole log, which needs a pause in the
-   * writes.
+   * Pull-based Raft transfers leadership only to a voter with the whole log, which needs a pause in
+   * the writes.
    */
   private async transfer(j: string): Promise<void> {
     this.tried.add(j);
@@ -169,7 +169,7 @@ export async function prepareStop(p: StopParts, clients: Clients): Promise<void>
   }
   await Promise.all(
     control.groups.map(async ({ group }, n) => {
-      const reason = await new Handover(p, n, group).run();
+      const reason = await new LeadershipTransfer(p, n, group).run();
       if (reason !== undefined && group.loop.view.voters.length > 1)
         emit({ level: 'info', event: 'no-handover', group: n, reason });
     }),

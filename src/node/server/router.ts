@@ -93,8 +93,8 @@ export class Router<V, O, R> {
     const { groups, firstGroup, versions, reports, rollbacks, control, dates } = this.server;
     if (isDated(message)) dates.heard(from, message.date);
     const isCensus = versions?.heard(from, message) === true;
-    const isDigests = firstGroup.digests?.disputes.heard(from, message) === true;
-    if (rollbacks.heard(from, message) || isCensus || isDigests || reports.heard(from, message))
+    const isChecksums = firstGroup.checksums?.disputes.heard(from, message) === true;
+    if (rollbacks.heard(from, message) || isCensus || isChecksums || reports.heard(from, message))
       return;
     if (!('group' in message)) return this.drop();
     const group = groups[message.group];

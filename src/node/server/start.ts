@@ -17,7 +17,7 @@ import {
 } from './contract/options.ts';
 import type { Server, Settings } from './contract/server.ts';
 import { type Cutting, configFor, createEmbedded, type LockstepServer } from './create-server.ts';
-import { checkUnused, type DataFolder, openDataFolder } from './disk/data-folder.ts';
+import { checkUnused, type DataDirectory, openDataDirectory } from './disk/data-directory.ts';
 import { type Identity, readIdentity, StoreError } from './disk/identity.ts';
 import { openTraceFile, type TraceFile } from './disk/trace-file.ts';
 import { SecondClusterError } from './membership/directory.ts';
@@ -29,7 +29,7 @@ import { ChunkError } from './snapshots/chunks.ts';
 import type { Peers } from './tcp/peers.ts';
 import { realWorld, type World } from './world/world.ts';
 
-/** Starts a server with a folder and TCP connections. */
+/** Starts a server with a data directory and TCP connections. */
 
 /** A server that runs in this process. */
 export interface RunningServer<O, R> {
@@ -37,23 +37,23 @@ export interface RunningServer<O, R> {
   /** Resolves only if the server fails. The process must then exit. */
   readonly failed: Promise<Error>;
   /**
-   * Refuses new operations with `timeout`, finishes the accepted ones, hands over leadership, and
-   * closes the connections and the folder. Without a quorum, it gives up after 3 seconds for the
-   * operations and 3 more for the handover.
+   * Refuses new operations with `timeout`, finishes the accepted ones, transfers leadership, and
+   * closes the connections and the data directory. Without a quorum, it gives up after 3 seconds
+   * for the operations and 3 more for the leadership transfer.
    */
   stop(): Promise<void>;
 }
 
 const POLL_MS = 10;
-/** How long a stop waits for the folder's last writes. */
+/** How long a stop waits for the data directory's last writes. */
 const CLOSING_MS = { normal: 10_000, stalled: 1000 } as const;
 
 /**
  * Stops waiting if the disk does not answer. The lock is held until the writes have ended, because
  * a late write would damage the next server's log.
  */
-async function closeFolder(
-  store: DataFolder,
+async function closeDirectory(
+  store: DataDirectory,
   trace: TraceFile | undefined,
   isStalled: boolean,
   emit: Emit,
@@ -124,11 +124,11 @@ async function untilLoaded<V, O, R>(
 }
 
 /**
- * Starts a server that replicates an application, with a data folder and connections to the other
- * servers. At its first start a server waits for all others, so start the servers of a new cluster
- * concurrently.
+ * Starts a server that replicates an application, with a data directory and connections to the
+ * other servers. At its first start a server waits for all others, so start the servers of a new
+ * cluster concurrently.
  * @throws OptionError if an option is invalid
- * @throws StoreError if the folder is damaged or belongs to another server
+ * @throws StoreError if the data directory is damaged or belongs to another server
  * @throws Error if a port is taken, or another server refuses this one
  */
 export async function startServer<V, O, R>(
@@ -159,12 +159,12 @@ export interface Started<V, O, R> extends RunningServer<O, R> {
   readonly server: LockstepServer<V, O, R>;
   readonly connections: Connections;
   readonly monitor: Monitor;
-  readonly store: Pick<DataFolder, 'finishRestore'>;
+  readonly store: Pick<DataDirectory, 'finishRestore'>;
   /** See `Clients`. */
   stop(halt?: () => void, isIdle?: () => boolean): Promise<void>;
 }
 
-/** @throws OptionError if the folder's protocol does not support an option */
+/** @throws OptionError if the data directory's protocol does not support an option */
 function checkProtocol(
   { leaseReads, syncFrom }: ServerOptions,
   agreed: Readonly<Record<string, string>>,
@@ -198,20 +198,23 @@ function checkMembers(
     );
 }
 
-/** Whether this is the first start of a first member. @throws StoreError for a foreign folder */
-function isFounder(
+/**
+ * Whether this is the first start of an initial member. @throws StoreError for a foreign data
+ * directory
+ */
+function isFirstStartOfInitialMember(
   { self, data, members, peers }: ServerOptions,
-  firstMembers: readonly string[] | undefined,
+  initialMembers: readonly string[] | undefined,
 ): boolean {
   const stored = readIdentity(data);
-  // An unfinished restore, or a folder with other files, needs other advice.
+  // An unfinished restore, or a data directory with other files, needs other advice.
   if (stored === undefined && existsSync(data)) checkUnused(data);
-  const founders =
-    firstMembers ?? members ?? stored?.agreed.members?.split(',') ?? Object.keys(peers);
-  return stored?.joined !== true && founders.includes(self);
+  const initial =
+    initialMembers ?? members ?? stored?.agreed.members?.split(',') ?? Object.keys(peers);
+  return stored?.joined !== true && initial.includes(self);
 }
 
-function unrequestedFounding({ self, data }: ServerOptions): StoreError {
+function unrequestedBootstrap({ self, data }: ServerOptions): StoreError {
   return new StoreError(
     `${resolve(data)} contains no cluster. If ${self} has run before, check the path and its volume; if its data directory is lost, join the cluster under a new name. To create a new cluster, start each initial member once with the option bootstrap: true, or --bootstrap`,
   );
@@ -219,14 +222,14 @@ function unrequestedFounding({ self, data }: ServerOptions): StoreError {
 
 /** @throws OptionError */
 function checkSources({ syncFrom, peers }: ServerOptions): void {
-  const stranger = syncFrom?.find((name) => peers[name] === undefined);
-  if (stranger !== undefined)
+  const unlisted = syncFrom?.find((name) => peers[name] === undefined);
+  if (unlisted !== undefined)
     throw new OptionError(
-      `the sync source ${stranger} is not among the servers: ${Object.keys(peers).join(', ')}`,
+      `the sync source ${unlisted} is not among the servers: ${Object.keys(peers).join(', ')}`,
     );
 }
 
-function worldOf(store: DataFolder, connections: Connections, fail: World['fail']): World {
+function worldOf(store: DataDirectory, connections: Connections, fail: World['fail']): World {
   const { directory } = connections;
   return {
     ...realWorld(store, (to, envelopes) => connections.send(to, envelopes), fail),
@@ -239,14 +242,14 @@ function worldOf(store: DataFolder, connections: Connections, fail: World['fail'
 /** Logs the server's changes and its failure. */
 function startMonitor<V, O, R>(
   server: LockstepServer<V, O, R>,
-  store: DataFolder,
+  store: DataDirectory,
   connections: Connections,
   emit: Emit,
 ): Monitor {
   const monitor = new Monitor({
     status: () => server.status(),
     control: server.control,
-    measureSpace: () => spaceOf(store.folder),
+    measureSpace: () => spaceOf(store.directory),
     whyUnreachable: (name) => connections.whyUnreachable(name),
     emit,
   });
@@ -290,21 +293,21 @@ function stopperOf<V, O, R>(
 
 /**
  * Like `startServer`.
- * @param firstMembers enables members that are not listed in `peers`. Only a new folder stores
- *   these names.
+ * @param initialMembers enables members that are not listed in `peers`. Only a new data directory
+ *   stores these names.
  */
 export async function startEmbedded<V, O, R>(
   options: ServerOptions,
   app: Application<V, O, R>,
-  firstMembers?: readonly string[],
+  initialMembers?: readonly string[],
   isRestoring = false,
 ): Promise<Started<V, O, R>> {
-  const isLibraryMember = firstMembers !== undefined;
+  const isLibraryMember = initialMembers !== undefined;
   checkOptions(options);
   // A member of the library may prefer a source that joins later.
   if (!isLibraryMember) checkSources(options);
-  const isFounding = !isRestoring && isFounder(options, firstMembers);
-  if (isFounding && options.bootstrap !== true) throw unrequestedFounding(options);
+  const isBootstrapping = !isRestoring && isFirstStartOfInitialMember(options, initialMembers);
+  if (isBootstrapping && options.bootstrap !== true) throw unrequestedBootstrap(options);
   const emit = eventLog(options.self, options.log);
   const warn = (reason: string, event: string): void => emit({ level: 'warn', event, reason });
   const closers: (() => Promise<void> | void)[] = [];
@@ -314,19 +317,19 @@ export async function startEmbedded<V, O, R>(
   try {
     const owner = {
       name: options.self,
-      ...agreement(options, firstMembers),
+      ...agreement(options, initialMembers),
       isComplete: isLibraryMember,
       isRestoring,
     };
-    const store = await openDataFolder(options.data, owner, warn);
+    const store = await openDataDirectory(options.data, owner, warn);
     let server: LockstepServer<V, O, R> | undefined;
     let trace: TraceFile | undefined;
-    closers.push(() => closeFolder(store, trace, server?.control.disk.isStalled === true, emit));
+    closers.push(() => closeDirectory(store, trace, server?.control.disk.isStalled === true, emit));
     // A member shares its thread with the user's program, which must go on if the disk stalls.
     if (isLibraryMember) store.disk.blockOnlyIn('checks');
     const { agreed } = store.identity;
     checkProtocol(options, agreed);
-    checkMembers(options, firstMembers ?? [], store.identity);
+    checkMembers(options, initialMembers ?? [], store.identity);
     if (options.bootstrap === true && store.identity.joined)
       warn(
         'the cluster exists, so leave out bootstrap: it would create another one if this data directory were missing',
@@ -337,7 +340,7 @@ export async function startEmbedded<V, O, R>(
     closers.push(() => connections.close());
     await connections.peers.listen(addressOf(options.listen ?? options.peers[options.self] ?? ''));
     await connections.join(options, store, emit);
-    if (isFounding)
+    if (isBootstrapping)
       emit({
         level: 'info',
         event: 'founding',

@@ -32,8 +32,8 @@
 import { assert } from '../../core/index.ts';
 import type { View } from '../../replica/contract/runnable.ts';
 import { DivergedError } from '../../replica/diverged.ts';
+import { CodecFault, DivergenceError } from './checksums/digester.ts';
 import { ApplyError, UnreadableError } from './contract/application.ts';
-import { CodecFault, DivergenceError } from './digests/digester.ts';
 import type { Components, Router } from './router.ts';
 import { ChunkError, DiskError } from './snapshots/chunks.ts';
 import type { PeerMessage } from './world/messages.ts';

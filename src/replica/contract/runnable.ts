@@ -133,8 +133,8 @@ export interface Terms {
   /** If the message requests or grants a vote, the term of that election. */
   readonly election: number | undefined;
   /**
-   * A leader's handover counts as a vote in the next term, because an only voter needs nothing more
-   * to win.
+   * A leadership transfer counts as a vote in the next term, because an only voter needs
+   * nothing more to win.
    */
   readonly isGrant: boolean;
 }
@@ -167,7 +167,7 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
   readonly name: string;
   /**
    * Builds the constants of a group, without the bounds of model checking.
-   * @param members the first members, sorted
+   * @param members the initial members, sorted
    * @param condense compacts a snapshot, for protocols that do not take its state machine from the
    *   event
    * @param servers all servers that can ever take part, sorted

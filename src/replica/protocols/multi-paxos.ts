@@ -89,7 +89,7 @@ function step(
   s: MultiPaxosState,
   event: ReplicaEvent<MultiPaxosMessage> | NewVoters,
 ): Taken<MultiPaxosState, MultiPaxosMessage, MultiPaxosInput> {
-  // A handover is a single message, so there is nothing to abort.
+  // A leadership transfer is a single message, so there is nothing to abort.
   if (event.type === 'AbortTransfer') return { state: s, send: none(), taken: none() };
   const result = handleEvent(c, self, s, event);
   const { state, send } = result;

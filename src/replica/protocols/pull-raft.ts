@@ -70,7 +70,7 @@ function leavesEarly(
   );
 }
 
-/** Explains why the primary cannot hand over to j now. */
+/** Explains why the primary cannot transfer leadership to j now. */
 function whyNoTransfer(c: PullRaftConfig, self: string, s: RunningMember, j: string): string {
   return (
     whyNoSuccessor(self, ConfigOf(c, s).voters, j) ??
@@ -154,7 +154,7 @@ export const pullRaft: Runnable<
   restart: runningProtocol.restart,
   durable: sharedDurable,
   act: runningProtocol.step,
-  // A handover takes one step, so there is never one to abort.
+  // A leadership transfer takes one step, so there is never one to abort.
   step: (c, i, s, event) =>
     event.type === 'AbortTransfer' ? { state: s, send: [], taken: [] } : step(c, i, s, event),
   checkQuorum: (c, i, s, heard) => step(c, i, s, { type: 'QuorumTimeout', heard }),
@@ -211,7 +211,7 @@ export const pullRaft: Runnable<
   }),
   restored: (_, { meta, snapshot, machine, first, log }) => {
     if (typeof meta !== 'object') return undefined;
-    // A folder that was written before snapshots existed has no snapshot record.
+    // A data directory that was written before snapshots existed has no snapshot record.
     const index = first - 1;
     const taken =
       index === 0

@@ -314,7 +314,7 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
     ).toBe(true);
   });
 
-  it('the property TransferIsToEqual fails if a primary hands over to a member that lacks an entry', () => {
+  it('the property TransferIsToEqual fails if a primary transfers leadership to a member that lacks an entry', () => {
     const after = changed({
       network: [...one.network, { type: 'StepUpRequest', to: 's2', from: 's1', term: 2 }],
     });

@@ -93,7 +93,7 @@ describe('ReturnToSecondary (Raft, section 5.2)', () => {
     expect(ReturnToSecondary(s, heartbeat(0, position(0, 0)))).toBeUndefined();
   });
 
-  it('a candidate that has lost follows the primary, and accepts a handover', () => {
+  it('a candidate that has lost follows the primary, and accepts a leadership transfer', () => {
     const { state, take, on } = replicaSet();
     take('s1', { type: 'ElectionTimeout' });
     on('s2', { type: 'ElectionTimeout' });

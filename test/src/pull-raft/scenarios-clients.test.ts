@@ -1,4 +1,4 @@
-/** Golden scenarios: elections, handing over, and reads, message by message. */
+/** Golden scenarios: elections, leadership transfer, and reads, message by message. */
 import { describe, expect, it } from 'vitest';
 import { cast, Play } from './play.ts';
 
@@ -58,8 +58,8 @@ describe('dry runs (the paper, dry run)', () => {
   });
 });
 
-describe('leadership handover (the paper, handover, and thesis 3.10)', () => {
-  it('after a leadership handover, the successor is elected without a dry run (pre-vote)', () => {
+describe('leadership transfer (the paper, handover, and thesis 3.10)', () => {
+  it('after a leadership transfer, the successor is elected without a dry run (pre-vote)', () => {
     const p = led();
     const m = p.send({ type: 'StepDown', i: 's1', j: 's2' });
     expect(p.at('s1')).toMatchObject({ state: 'Secondary', currentTerm: 1 });

@@ -1,7 +1,7 @@
 /**
- * Random walks of four members with dry runs, chaining, cursors, rollbacks, reads, handovers, a
- * non-voter and crashes, much as in spec/pull-raft/models/MCPullRaft_walks.cfg. Every property is
- * checked after each step.
+ * Random walks of four members with dry runs, chaining, cursors, rollbacks, reads, leadership
+ * transfers, a non-voter and crashes, much as in spec/pull-raft/models/MCPullRaft_walks.cfg. Every
+ * property is checked after each step.
  */
 import { describe, expect, it } from 'vitest';
 import type {

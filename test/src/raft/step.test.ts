@@ -182,7 +182,7 @@ describe('a cluster', () => {
     two.on('s1', { type: 'AddLearner', j: 's2' });
     two.on('s1', { type: 'AddServer', j: 's2' });
     two.on('s1', { type: 'RemoveServer', j: 's1' });
-    // The removed leader hands over, so the cluster need not wait for a timeout.
+    // The removed leader transfers leadership, so the cluster need not wait for a timeout.
     expect(two.state('s1')).toMatchObject({ state: 'Follower', commitIndex: 4 });
     expect(two.state('s2')).toMatchObject({ state: 'Leader', currentTerm: 2, commitIndex: 5 });
   });

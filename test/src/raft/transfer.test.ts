@@ -1,4 +1,4 @@
-/** Handing over the leadership. */
+/** Leadership transfer. */
 import { describe, expect, it } from 'vitest';
 import { actions } from '../../../src/raft/index.ts';
 import {

@@ -38,7 +38,7 @@ export class Cluster {
   private readonly protocol: ProtocolName;
   private readonly followerReads: boolean;
 
-  /** @param members the options of each first member */
+  /** @param members the options of each initial member */
   constructor(
     protocol: ProtocolName,
     seed = 1,

@@ -19,7 +19,9 @@ function officeIn(cluster: Cluster) {
   return { leader, term };
 }
 
-/** Hands over twice, and returns the messages that the learner got before the last term. */
+/**
+ * Transfers leadership twice, and returns the messages that the learner got before the last term.
+ */
 function oldMessages(cluster: Cluster): readonly Message[] {
   const messages: Message[] = [];
   cluster.passes = (message) => message.to !== 'd' || messages.push(message) > 0;
@@ -60,7 +62,7 @@ it.each(PROTOCOLS)('late messages to a restarted learner of %s cause no election
 it('a learner of MultiPaxos reveals a ballot that its leader does not know', () => {
   const cluster = withLearner('multi-paxos');
   const [from = ''] = ['a', 'b'].filter((name) => name !== officeIn(cluster).leader);
-  // The ballots of the three first members take turns.
+  // The ballots of the three initial members take turns.
   const bal = 300 + 'abc'.indexOf(from) + 1;
   cluster.passes = ({ body }) => read.peek(read.peek(body, 'm'), 'bal') !== bal;
   const learner = cluster.machines.get('d');

@@ -103,7 +103,7 @@ export interface Rules<S, M> {
   step(step: Step<S, M>): void;
   /** A message has left its server. */
   sent?(self: string, m: M): void;
-  /** The server's folder was replaced with an old copy. */
+  /** The server's data directory was replaced with an old copy. */
   rolledBack?(self: string): void;
 }
 

@@ -109,7 +109,7 @@ export class Watch {
   private readonly findings: Findings;
   private readonly onElected: (server: string, group: number) => void;
   private readonly groups: readonly GroupHistory[];
-  /** The servers whose folders were replaced, and that have not recovered. */
+  /** The servers whose data directories were replaced, and that have not recovered. */
   private readonly old: Map<string, 'copy' | 'empty'> = new Map();
 
   /** @param members the initial voters */
@@ -165,7 +165,7 @@ export class Watch {
    */
   survivesLossOf(servers: readonly string[]): boolean {
     return this.groups.every(({ committed, seen, voters }) => {
-      // A learner stops on purpose if the only voter that it knows has an old folder.
+      // A learner stops on purpose if the only voter that it knows has an old data directory.
       if (
         [...seen].some(
           ([name, { view }]) =>
@@ -223,9 +223,9 @@ export class Watch {
   }
 
   /**
-   * A server's folder was replaced. Until it has recovered, the entries that a copy lacks do not
-   * count against their durability. An empty folder has no such excuse, because its server must
-   * catch up before it gets a vote.
+   * A server's data directory was replaced. Until it has recovered, the entries that a copy lacks
+   * do not count against their durability. An empty data directory has no such excuse, because its
+   * server must catch up before it gets a vote.
    */
   rolledBack(server: string, isEmpty: boolean): void {
     this.old.set(server, isEmpty ? 'empty' : 'copy');

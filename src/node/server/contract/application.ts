@@ -1,5 +1,5 @@
 import type { StateMachine } from '../../../client/index.ts';
-import type { Digester } from '../digests/digester.ts';
+import type { Digester } from '../checksums/digester.ts';
 import { firstDifference, jsonFault } from '../values/json.ts';
 import { messageOf } from '../world/errors.ts';
 import type { Steps } from '../world/steps.ts';

@@ -12,7 +12,7 @@ export interface ServerOptions {
   readonly self: string;
   /** The `host:port` of every server, including this one, by name. */
   readonly peers: Readonly<Record<string, string>>;
-  /** The server's own data folder. It is created if it is missing. */
+  /** The server's own data directory. It is created if it is missing. */
   readonly data: string;
   /**
    * The `host:port` to listen on for other servers, if it differs from the address in `peers`, as
@@ -28,9 +28,9 @@ export interface ServerOptions {
   readonly cluster?: string;
   readonly protocol?: ProtocolName;
   /**
-   * The first members. At its very first start a server waits for all `peers`, members or not,
-   * because any of them may know that it has lost its folder. If some are listed only so that they
-   * can be added later, set `isNew` for that start.
+   * The initial members. At its very first start a server waits for all `peers`, members or not,
+   * because any of them may know that it has lost its data directory. If some are listed only so
+   * that they can be added later, set `isNew` for that start.
    */
   readonly members?: readonly string[];
   /**
@@ -51,13 +51,13 @@ export interface ServerOptions {
    */
   readonly isNew?: boolean;
   /**
-   * Founds a cluster. Set it on each first member, for its first start only. Without it, a first
-   * member refuses an empty folder.
+   * Bootstraps a cluster. Set it on each initial member, for its first start only. Without it, an
+   * initial member refuses an empty data directory.
    */
   readonly bootstrap?: boolean;
   /**
-   * Servers that are gone for ever. A server whose folder is an old copy recovers without them, so
-   * writes that only they had are lost.
+   * Servers that are gone for ever. A server whose data directory is an old copy recovers without
+   * them, so writes that only they had are lost.
    */
   readonly recoverWithout?: readonly string[];
   /**
@@ -131,7 +131,7 @@ export function boundariesFor(groups: number): readonly string[] {
  */
 export function agreement(
   options: ServerOptions,
-  firstMembers?: readonly string[],
+  initialMembers?: readonly string[],
 ): Record<'asked' | 'defaults', Record<string, string>> {
   const { cluster, protocol, members, groups, boundaries, acceptQuorum, peers } = options;
   const keys = boundaries ?? (groups === undefined ? undefined : boundariesFor(groups));
@@ -147,7 +147,7 @@ export function agreement(
     defaults: {
       cluster: 'lockstep',
       protocol: 'raft',
-      members: (firstMembers ?? Object.keys(peers)).toSorted().join(','),
+      members: (initialMembers ?? Object.keys(peers)).toSorted().join(','),
       boundaries: '[]',
     },
   };
@@ -171,8 +171,8 @@ export function checkOptions(options: ServerOptions): void {
   const own =
     peers[self] ?? refuse(`${self} is not among the servers: ${Object.keys(peers).join(', ')}`);
   for (const address of Object.values(peers)) addressOf(address);
-  const stranger = members.find((name) => peers[name] === undefined);
-  if (stranger !== undefined) refuse(`the member ${stranger} is not among the servers`);
+  const unlisted = members.find((name) => peers[name] === undefined);
+  if (unlisted !== undefined) refuse(`the member ${unlisted} is not among the servers`);
   if (options.recoverWithout?.includes(self) === true)
     refuse(`${self} cannot recover without itself`);
   if (![undefined, true, false].includes(options.bootstrap))

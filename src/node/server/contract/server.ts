@@ -20,7 +20,7 @@ export interface GatewaySettings {
 /** Settings of a server. Times are in milliseconds, sizes in characters. */
 export interface Settings {
   readonly self: string;
-  /** The first members of every group, sorted. */
+  /** The initial members of every group, sorted. */
   readonly members: readonly string[];
   /**
    * All servers that can ever take part, sorted. This includes servers that will be added later.
@@ -48,8 +48,8 @@ export interface Settings {
   /** For MultiPaxos: how many members must accept a command. Default: a majority. */
   readonly acceptQuorum?: number;
   /**
-   * Servers that are gone for ever. A server whose folder is an old copy recovers without them, so
-   * writes that only they had are lost.
+   * Servers that are gone for ever. A server whose data directory is an old copy recovers without
+   * them, so writes that only they had are lost.
    */
   readonly recoverWithout?: readonly string[];
   /**
@@ -124,7 +124,7 @@ export interface GroupStatus extends View {
   readonly commands: number;
   readonly sessions: number;
   readonly snapshot: SnapshotStatus;
-  /** Set while this server may not vote, because its folder is or may be an old copy. */
+  /** Set while this server may not vote, because its data directory is or may be an old copy. */
   readonly recovery?: {
     readonly state: 'checking' | 'waiting' | 'catching-up';
     readonly waitingFor: readonly string[];

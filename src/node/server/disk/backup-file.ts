@@ -4,8 +4,8 @@ import { chmod, lstat, readdir, realpath, rename, rm, stat, writeFile } from 'no
 import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { read } from '../../../core/index.ts';
-import { inBackupFolder } from './backup-folders.ts';
-import { holdsData } from './data-folder.ts';
+import { inBackupDirectory } from './backup-directories.ts';
+import { holdsData } from './data-directory.ts';
 import { hasCode, Output, PRIVATE } from './files.ts';
 import { FILE, StoreError } from './identity.ts';
 import { promised, type Task } from './tasks.ts';
@@ -45,7 +45,7 @@ function* fill(output: Output, portions: Iterable<Uint8Array>): Task {
 
 /** Writes a draft of `replaceBackup` durably. */
 export function fillDraft(draft: string, portions: Iterable<Uint8Array>): Promise<void> {
-  return inBackupFolder(draft, () =>
+  return inBackupDirectory(draft, () =>
     withFile(draft, 'r+', (fd) => promised(fill(new Output(fd), portions))),
   );
 }
@@ -63,7 +63,8 @@ async function targetOf(path: string): Promise<{ readonly target: string; readon
   const entry = await lstat(path).catch(unlessMissing);
   if (entry === undefined) return { target: path, mode: PRIVATE.file };
   const isLink = entry.isSymbolicLink();
-  // Unlike `realpath`, `stat` obeys the kernel's rules for other users' links in shared folders.
+  // Unlike `realpath`, `stat` obeys the kernel's rules for other users' links in shared
+  // directories.
   const found = isLink ? await stat(path).catch(unlessMissing) : entry;
   // The link may lead to a volume that is not mounted.
   if (found === undefined)
@@ -71,8 +72,8 @@ async function targetOf(path: string): Promise<{ readonly target: string; readon
   if (!found.isFile())
     throw new StoreError(`${path} is not a regular file, so a backup cannot replace it`);
   const target = isLink ? await realpath(path) : path;
-  const isInDataFolder = await stat(join(dirname(target), FILE)).catch(unlessMissing);
-  if (isInDataFolder && (basename(target) === FILE || holdsData(basename(target))))
+  const isInDataDirectory = await stat(join(dirname(target), FILE)).catch(unlessMissing);
+  if (isInDataDirectory && (basename(target) === FILE || holdsData(basename(target))))
     throw new StoreError(`${path} is a file of a server's data, so a backup must not replace it`);
   return { target, mode: found.mode & PRIVATE.file };
 }
@@ -87,31 +88,31 @@ export async function replaceBackup<T>(
   write: (draft: string) => Promise<T>,
 ): Promise<T> {
   const given = resolve(path);
-  const { target, mode } = await inBackupFolder(given, () => targetOf(given));
-  const folder = dirname(target);
+  const { target, mode } = await inBackupDirectory(given, () => targetOf(given));
+  const directory = dirname(target);
   // The name itself may be too long to be part of another name.
   const prefix = `.lockstep-${createHash('sha256').update(basename(target)).digest('hex').slice(0, 16)}-`;
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-    const draft = join(folder, `${prefix}${randomUUID()}.tmp`);
+    const draft = join(directory, `${prefix}${randomUUID()}.tmp`);
     let earlier: readonly string[] = [];
     try {
-      await inBackupFolder(target, async () => {
-        earlier = (await readdir(folder)).flatMap((name) =>
-          name.startsWith(prefix) ? [join(folder, name)] : [],
+      await inBackupDirectory(target, async () => {
+        earlier = (await readdir(directory)).flatMap((name) =>
+          name.startsWith(prefix) ? [join(directory, name)] : [],
         );
         await writeFile(draft, '', { mode: PRIVATE.file });
       });
       const result = await write(draft);
-      await inBackupFolder(target, async () => {
+      await inBackupDirectory(target, async () => {
         if (mode !== PRIVATE.file) await chmod(draft, mode);
         await removeAll(earlier);
         await rename(draft, target);
-        await withFile(folder, 'r', promisify(fsync));
+        await withFile(directory, 'r', promisify(fsync));
       });
       return result;
     } catch (error) {
       // The drafts of killed writers may be what fills the disk.
-      await inBackupFolder(target, () =>
+      await inBackupDirectory(target, () =>
         removeAll(hasCode(error, 'ENOSPC', 'EDQUOT') ? [draft, ...earlier] : [draft]),
       ).catch(() => {});
       if (!hasCode(error, 'ENOENT') || read.peek(error, 'path') !== draft) throw error;

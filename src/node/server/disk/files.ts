@@ -6,7 +6,7 @@ import { call, type Task } from './tasks.ts';
 /** Creates files durably. */
 
 /** The modes of everything that contains users' data. Only the owner has access. */
-export const PRIVATE = { file: 0o600, folder: 0o700 } as const;
+export const PRIVATE = { file: 0o600, directory: 0o700 } as const;
 
 /**
  * Large writes are synced in portions of this many bytes, because client writes queue behind all
@@ -28,9 +28,9 @@ export function closeQuietly(fd: number, fs: FileSystem = realSystem.fs): void {
   } catch {}
 }
 
-/** A new file survives a crash only if its folder was synced. */
-export function syncFolder(folder: string, fs: FileSystem = realSystem.fs): void {
-  const fd = fs.openSync(folder, 'r');
+/** A new file survives a crash only if its directory was synced. */
+export function syncDirectory(directory: string, fs: FileSystem = realSystem.fs): void {
+  const fd = fs.openSync(directory, 'r');
   try {
     fs.fsyncSync(fd);
   } finally {
@@ -76,23 +76,23 @@ export class Output {
   }
 }
 
-/** The files of a folder that this process has locked. */
+/** The files of a directory that this process has locked. */
 export class Files {
   readonly system: System;
   readonly fs: FileSystem;
   /** The path is absolute, because the program may change its working directory. */
-  readonly folder: string;
+  readonly directory: string;
 
-  constructor(folder: string, system: System = realSystem) {
-    [this.folder, this.system, this.fs] = [resolve(folder), system, system.fs];
+  constructor(directory: string, system: System = realSystem) {
+    [this.directory, this.system, this.fs] = [resolve(directory), system, system.fs];
   }
 
   path(name: string): string {
-    return join(this.folder, name);
+    return join(this.directory, name);
   }
 
   names(): readonly string[] {
-    return this.fs.readdirSync(this.folder);
+    return this.fs.readdirSync(this.directory);
   }
 
   /** Opens a file for reading until `use` returns. */
@@ -119,8 +119,8 @@ export class Files {
     const temporary = `${name}.new`;
     try {
       const fd = yield* this.open(temporary, 'w');
-      // Closing, and opening the folder, are synchronous, because each asynchronous call waits for
-      // a round of a busy server's event loop.
+      // Closing, and opening the directory, are synchronous, because each asynchronous call waits
+      // for a round of a busy server's event loop.
       try {
         const output = new Output(fd, this.system);
         yield* fill(output);
@@ -136,9 +136,9 @@ export class Files {
     }
   }
 
-  /** Like `syncFolder`, in the background. */
+  /** Like `syncDirectory`, in the background. */
   *syncNames(): Task {
-    const fd = this.fs.openSync(this.folder, 'r');
+    const fd = this.fs.openSync(this.directory, 'r');
     try {
       yield* call((done) => this.fs.fsync(fd, done));
     } finally {

@@ -1,10 +1,10 @@
 import { fstatSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { isLockFile } from './folder-lock.ts';
+import { isLockFile } from './directory-lock.ts';
 
 /**
- * Files that a shell, a supervisor or a file system may put into a new folder before the server
- * starts.
+ * Files that a shell, a supervisor or a file system may put into a new data directory before the
+ * server starts.
  */
 const HARMLESS = /^(log|.*\.(log|out|err|pid)|lost\+found|\.DS_Store|\.gitkeep|\.gitignore)$/;
 
@@ -22,11 +22,11 @@ function isOutput(path: string): boolean {
 }
 
 /**
- * Lists the files that prevent a folder from being used for new data. This process's own output, as
- * in `--data DIR >DIR/log`, is ignored.
+ * Lists the files that prevent a data directory from being used for new data. This process's own
+ * output, as in `--data DIR >DIR/log`, is ignored.
  */
-export function foreignFiles(folder: string): readonly string[] {
-  return readdirSync(folder).filter(
-    (name) => !HARMLESS.test(name) && !isLockFile(name) && !isOutput(join(folder, name)),
+export function foreignFiles(directory: string): readonly string[] {
+  return readdirSync(directory).filter(
+    (name) => !HARMLESS.test(name) && !isLockFile(name) && !isOutput(join(directory, name)),
   );
 }

@@ -46,7 +46,7 @@ export class MarkFile {
 
   /**
    * Returns the latest mark. Returns `undefined` if both slots are damaged, or if the file is
-   * missing, as in folders of earlier versions.
+   * missing, as in directories of earlier versions.
    */
   read(): Mark | undefined {
     if (!this.exists()) return undefined;

@@ -4,29 +4,34 @@ import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { read } from '../../../core/index.ts';
 import { messageOf } from '../world/errors.ts';
-import { PRIVATE, syncFolder } from './files.ts';
+import { PRIVATE, syncDirectory } from './files.ts';
 
-/** The JSON file that says which server and cluster a data folder belongs to. */
+/** The JSON file that says which server and cluster a data directory belongs to. */
 
 /**
- * The format of a folder. A folder of format 1 has no chunks of snapshots. Opening it raises its
- * format, because the releases that know only format 1 would skip what they cannot decode.
+ * The format of a data directory. Format 1 has no chunks of snapshots. Opening
+ * it raises its format, because the releases that know only format 1 would skip what they cannot
+ * decode.
  */
 export const FORMAT = 2;
 export const FILE = 'server.json';
 /**
- * The file's name until a restore has stored its state. No release starts a server in a folder that
- * has files but lacks `FILE`.
+ * The file's name until a restore has stored its state. No release starts a server in a data
+ * directory that has files but lacks `FILE`.
  */
 export const RESTORING = 'unfinished-restore.json';
-/** A server refuses to start while its folder contains this file, which gives the reason. */
+/**
+ * A server refuses to start while its data directory contains this file, which gives the reason.
+ */
 export const SECOND_CLUSTER = 'second-cluster';
 
 /** The facts that a server stores about itself and the others, for any protocol. */
 export interface Identity {
   readonly format: number;
   readonly name: string;
-  /** The folder's unique id. A server that comes back with a different id has lost its data. */
+  /**
+   * The data directory's unique id. A server that comes back with a different id has lost its data.
+   */
   readonly store: string;
   /**
    * Whether the server has joined the cluster. Until then it has made no promise that it could
@@ -35,7 +40,7 @@ export interface Identity {
   readonly joined: boolean;
   /** The cluster-wide settings, fixed when the cluster was created. */
   readonly agreed: Readonly<Record<string, string>>;
-  /** The folder ids of the other servers that have joined, by server name. */
+  /** The data directory ids of the other servers that have joined, by server name. */
   readonly peers: Readonly<Record<string, string>>;
   /**
    * Where the other members listen, in a cluster that takes members at run time (see `Directory`).
@@ -51,13 +56,13 @@ export interface Identity {
 }
 
 /**
- * Release 0.5.0 rejects new fields, but must open the folder if an upgrade is rolled back. So the
- * file stores the later fields in `peers`, under keys with a comma, which no name contains.
+ * Release 0.5.0 rejects new fields, but must open the data directory if an upgrade is rolled back.
+ * So the file stores the later fields in `peers`, under keys with a comma, which no name contains.
  */
 const CLUSTER_ID = ',cluster-id';
 const REPLACED = ',replaced,';
 
-/** Separates the folder ids in a stored `peers` from the other fields. */
+/** Separates the data directory ids in a stored `peers` from the other fields. */
 export function unpackPeers(
   stored: Readonly<Record<string, string>>,
 ): Pick<Identity, 'peers' | 'clusterId' | 'replaced'> {
@@ -86,16 +91,16 @@ export const readAddresses: (x: unknown) => Readonly<Record<string, Listed>> | u
 const { fieldsOf, flag, name, peek, record, text } = read;
 
 /**
- * The data folder is damaged, in use, or belongs to another server or cluster, so the server must
- * not start with it.
+ * The data directory is damaged, in use, or belongs to another server or cluster, so the server
+ * must not start with it.
  */
 export class StoreError extends Error {
   override name = 'StoreError';
 }
 
 /** Replaces a file atomically, and blocks until it is durable. */
-export function writeDurably(folder: string, file: string, text: string): void {
-  const path = join(folder, file);
+export function writeDurably(directory: string, file: string, text: string): void {
+  const path = join(directory, file);
   const temporary = `${path}.new`;
   try {
     writeFileSync(temporary, text, { flush: true, mode: PRIVATE.file });
@@ -104,7 +109,7 @@ export function writeDurably(folder: string, file: string, text: string): void {
     rmSync(temporary, { force: true });
     throw error;
   }
-  syncFolder(folder);
+  syncDirectory(directory);
 }
 
 /**
@@ -122,9 +127,9 @@ function hasValidSeal(text: string): boolean {
   return seal === '' || seal === sealOf(text.slice(0, end));
 }
 
-/** Returns `undefined` if the folder has no identity yet. @throws StoreError */
-export function readIdentity(folder: string): Identity | undefined {
-  const path = join(folder, FILE);
+/** Returns `undefined` if the data directory has no identity yet. @throws StoreError */
+export function readIdentity(directory: string): Identity | undefined {
+  const path = join(directory, FILE);
   if (!existsSync(path)) return undefined;
   const written = readFileSync(path, 'utf8');
   let said: unknown;
@@ -136,7 +141,7 @@ export function readIdentity(folder: string): Identity | undefined {
   const format = peek(said, 'format');
   if (typeof format === 'number' && format > FORMAT)
     throw new StoreError(
-      `${folder} was written by a newer version of lockstep (it has format ${format}, but this version reads up to ${FORMAT})`,
+      `${directory} was written by a newer version of lockstep (it has format ${format}, but this version reads up to ${FORMAT})`,
     );
   const addresses = readAddresses(peek(said, 'addresses'));
   const [, ...fields] =
@@ -172,7 +177,7 @@ export function readIdentity(folder: string): Identity | undefined {
 
 /** @throws Error if the write fails */
 export function writeIdentity(
-  folder: string,
+  directory: string,
   { clusterId, replaced = {}, ...identity }: Identity,
   file: string = FILE,
 ): void {
@@ -184,31 +189,32 @@ export function writeIdentity(
     undefined,
     2,
   );
-  writeDurably(folder, file, `${said}\n${sealOf(said)}\n`);
+  writeDurably(directory, file, `${said}\n${sealOf(said)}\n`);
 }
 
 /**
- * Ends the id of a folder that a restore has created. As a part of the id, it reaches all members.
+ * Ends the id of a data directory that a restore has created. As a part of the id, it reaches all
+ * members.
  */
 const RESTORED = '-restored';
 
 export const isRestored = (id = ''): boolean => id.endsWith(RESTORED);
 
 /** A UUID of version 7, which begins with its creation time in milliseconds. */
-export function newFolderId(time: number, isForRestore = false): string {
+export function newDirectoryId(time: number, isForRestore = false): string {
   const digits = Math.floor(time).toString(16).padStart(12, '0');
   return `${digits.slice(0, 8)}-${digits.slice(8)}-7${randomUUID().slice(15)}${isForRestore ? RESTORED : ''}`;
 }
 
 /**
- * Returns a key that sorts folder ids by age. The random ids of earlier releases count as the
- * oldest.
+ * Returns a key that sorts data directory ids by age. The random ids of earlier releases count as
+ * the oldest.
  */
 export const createdAt = (id = ''): string => (id.charAt(14) === '7' ? id.slice(0, 13) : '');
 
-/** Creates and stores the identity of a new folder. */
+/** Creates and stores the identity of a new data directory. */
 export function newIdentity(
-  folder: string,
+  directory: string,
   server: string,
   agreed: Readonly<Record<string, string>>,
   file: string = FILE,
@@ -216,11 +222,11 @@ export function newIdentity(
   const identity = {
     format: FORMAT,
     name: server,
-    store: newFolderId(Date.now(), file === RESTORING),
+    store: newDirectoryId(Date.now(), file === RESTORING),
     joined: false,
     agreed,
     peers: {},
   };
-  writeIdentity(folder, identity, file);
+  writeIdentity(directory, identity, file);
   return identity;
 }

@@ -2,7 +2,7 @@ import { assert } from '../../../core/index.ts';
 import type { Change, Disk, Key } from '../world/world.ts';
 import { Contents, type Held, makeBase } from './compaction.ts';
 import { type Blocking, DurableFile, Writer } from './durable-file.ts';
-import { type Files, syncFolder } from './files.ts';
+import { type Files, syncDirectory } from './files.ts';
 import { MARK, type Mark, MarkFile } from './high-water-mark.ts';
 import { StoreError } from './identity.ts';
 import {
@@ -54,7 +54,7 @@ interface Current {
 
 type Kind = 'base' | 'log';
 
-/** Lists the numbers of all bases or all logs in the folder, in ascending order. */
+/** Lists the numbers of all bases or all logs in the directory, in ascending order. */
 function numbersOf(files: Files, kind: Kind): readonly number[] {
   const names = files
     .names()
@@ -86,8 +86,8 @@ export class LogDisk implements Disk {
   private readonly say: (message: string) => void;
 
   /**
-   * @param store the folder's id, which seeds the checksums, so that records from another folder
-   *   are rejected
+   * @param store the directory's id, which seeds the checksums, so that records from another
+   *   directory are rejected
    */
   constructor(
     files: Files,
@@ -102,7 +102,7 @@ export class LogDisk implements Disk {
 
   /**
    * Creates the first log, replacing any files from an unfinished first start.
-   * @throws StoreError if the folder contains records
+   * @throws StoreError if the directory contains records
    */
   begin(): Promise<void> {
     return promised(this.makeFirstLog());
@@ -125,7 +125,7 @@ export class LogDisk implements Disk {
 
   read(): readonly (readonly [key: Key, value: string])[] {
     // After a kill, some files may exist only in the page cache.
-    syncFolder(this.files.folder, this.files.fs);
+    syncDirectory(this.files.directory, this.files.fs);
     const base = numbersOf(this.files, 'base').at(-1) ?? 0;
     if (base > 0 && !this.load('base', base).isEnded)
       throw this.damaged(`base-${base} cannot be read to its end`);
@@ -367,6 +367,6 @@ export class LogDisk implements Disk {
   }
 
   private damaged(how: string): StoreError {
-    return new StoreError(`the store in ${this.files.folder} is damaged: ${how}`);
+    return new StoreError(`the store in ${this.files.directory} is damaged: ${how}`);
   }
 }

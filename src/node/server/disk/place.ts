@@ -7,7 +7,7 @@ import { asError } from './tasks.ts';
  * or replaced succeed, but the next start would not find them.
  *
  * Since Linux 6.13, a `stat` of the file makes its next write update the inode, which takes much
- * longer. So the file is examined only if its folder has changed, or may have changed.
+ * longer. So the file is examined only if its directory has changed, or may have changed.
  */
 
 export const EXACT = { bigint: true } as const;
@@ -20,7 +20,7 @@ function isSameFile(a: FileId | undefined, b: FileId): boolean {
   return a?.ino === b.ino && a.dev === b.dev;
 }
 
-/** A state of the folder, and the time at which it was first seen. */
+/** A state of the directory, and the time at which it was first seen. */
 interface Seen {
   readonly status: Status;
   readonly since: number;
@@ -31,7 +31,7 @@ export class Place {
   private readonly path: string;
   private readonly id: FileId;
   private seen: Seen | undefined;
-  /** While the folder is in this state, the file is in its place. */
+  /** While the directory is in this state, the file is in its place. */
   private trusted: Seen | undefined;
 
   constructor(files: Files, name: string, id: FileId) {
@@ -40,9 +40,9 @@ export class Place {
 
   /** Returns an error if the file has left its place. */
   checkAtOnce(): Error | undefined {
-    const { fs, folder } = this.files;
+    const { fs, directory } = this.files;
     try {
-      const settled = this.settled(fs.statSync(folder, EXACT));
+      const settled = this.settled(fs.statSync(directory, EXACT));
       if (settled !== undefined && settled === this.trusted) return undefined;
       return this.compare(fs.statSync(this.path, EXACT), settled);
     } catch (error) {
@@ -52,8 +52,8 @@ export class Place {
 
   /** Like `checkAtOnce`, without blocking. */
   check(done: (error?: Error) => void): void {
-    const { fs, folder } = this.files;
-    fs.stat(folder, EXACT, (error, status) => {
+    const { fs, directory } = this.files;
+    fs.stat(directory, EXACT, (error, status) => {
       if (error) return done(this.explain(error));
       const settled = status && this.settled(status);
       if (settled !== undefined && settled === this.trusted) return done();
@@ -63,7 +63,7 @@ export class Place {
     });
   }
 
-  /** Returns the folder's state, if any further change will give it another timestamp. */
+  /** Returns the directory's state, if any further change will give it another timestamp. */
   private settled(status: Status): Seen | undefined {
     const now = this.files.system.now();
     const known = this.seen?.status;

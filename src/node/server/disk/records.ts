@@ -5,12 +5,12 @@ import type { FileSystem } from './system.ts';
 
 /**
  * The binary format of records. Each record starts on its own block, so a torn write cannot damage
- * another record. Its checksum is valid only in this file of this folder (`Good` in
+ * another record. Its checksum is valid only in this file of this directory (`Good` in
  * spec/storage/LogFile.tla). All numbers are little-endian.
  *
  * | bytes | field |
  * |---|---|
- * | 4 | checksum of the rest, seeded with the folder's id and the file's name |
+ * | 4 | checksum of the rest, seeded with the directory's id and the file's name |
  * | 4 | length of the contents |
  * | 6 | number of the record in the file, from 0 |
  * | 1 | kind |

@@ -9,13 +9,13 @@ export interface FileId {
 }
 
 export interface Status extends FileId {
-  /** The time of the last change. For a folder, that includes every change of its names. */
+  /** The time of the last change. For a directory, that includes every change of its names. */
   readonly ctimeNs: bigint;
 }
 
 /** The functions of `node:fs` that the log and the chunks use. */
 export interface FileSystem {
-  readdirSync(folder: string): string[];
+  readdirSync(directory: string): string[];
   existsSync(path: string): boolean;
   openSync(path: string, flags: 'r' | number): number;
   closeSync(fd: number): void;

@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { PRIVATE } from './files.ts';
 
 /**
- * A trace log on disk. Every call is asynchronous, so that a slow folder does not block the
+ * A trace log on disk. Every call is asynchronous, so that a slow directory does not block the
  * process.
  */
 export interface TraceFile {

@@ -9,7 +9,7 @@ export interface Roster {
   readonly name: string;
   /** The cluster's id. A server has none until it has heard, directly or not, of a leader. */
   readonly clusterId: string | undefined;
-  /** The ids of the data folders, by server name, including the server's own. */
+  /** The ids of the data directories, by server name, including the server's own. */
   readonly folders: Readonly<Record<string, string>>;
 }
 
@@ -31,21 +31,22 @@ export function disagreeOn(name: string, a: Roster, b: Roster): boolean {
   return knows(a, name) && knows(b, name) && !agreeOn(name, a, b);
 }
 
-export function isSameCluster(a: Roster, b: Roster, firstMembers: readonly string[]): boolean {
+export function isSameCluster(a: Roster, b: Roster, initialMembers: readonly string[]): boolean {
   const haveIds = a.clusterId !== undefined && b.clusterId !== undefined;
   if (haveIds && a.clusterId === b.clusterId) return true;
 
-  // Servers that have worked together stay together, even if their folders have no common id yet.
+  // Servers that have worked together stay together, even if their data directories have no common
+  // id yet.
   if (agreeOn(a.name, a, b) && agreeOn(b.name, a, b)) return true;
 
-  // Each cluster began with a majority of its first members, and two majorities share a name.
-  if (firstMembers.some((name) => disagreeOn(name, a, b))) return false;
+  // Each cluster began with a majority of its initial members, and two majorities share a name.
+  if (initialMembers.some((name) => disagreeOn(name, a, b))) return false;
   return !haveIds || Object.keys(a.folders).some((name) => agreeOn(name, a, b));
 }
 
 export interface Circumstances {
-  /** Whether this server is the only first member, which asks nobody before it starts. */
-  readonly isFounder: boolean;
+  /** Whether this server is the only initial member, which asks nobody before it starts. */
+  readonly isBootstrapNode: boolean;
   /** Whether the servers store addresses, as the library does. Only then can `isEdited` be true. */
   readonly isOpen: boolean;
   /**
@@ -62,35 +63,35 @@ export interface Circumstances {
 }
 
 /**
- * Whether the witness shows that this server's folder replaces a lost one. See `HasLostFolder` in
- * spec/safeguards/ClusterIdentity.tla.
+ * Whether the witness shows that this server's data directory replaces a lost one. See
+ * `HasLostFolder` in spec/safeguards/ClusterIdentity.tla.
  */
-export function hasLostFolder(own: Roster, witness: Roster, how: Circumstances): boolean {
-  const { isFounder, isOpen, isEdited, hasSameSettings, isNamed } = how;
+export function hasLostDirectory(own: Roster, witness: Roster, how: Circumstances): boolean {
+  const { isBootstrapNode, isOpen, isEdited, hasSameSettings, isNamed } = how;
 
-  // Only a witness that knows this server's name by another folder shows anything.
+  // Only a witness that knows this server's name by another data directory shows anything.
   if (!disagreeOn(own.name, own, witness)) return false;
 
-  // A repeated restore creates new folders with the same names on purpose, and the witness may be
-  // left over from an earlier attempt.
+  // A repeated restore creates new data directories with the same names on purpose, and the witness
+  // may be left over from an earlier attempt.
   if (isRestored(own.folders[own.name])) return false;
   const isWitnessRestored = Object.values(witness.folders).some(isRestored);
-  if (isWitnessRestored && !isFounder && !isNamed) return false;
+  if (isWitnessRestored && !isBootstrapNode && !isNamed) return false;
 
   const created = createdAt(own.folders[own.name]);
   const remembered = createdAt(witness.folders[own.name]);
 
-  // The settings may have been stored only in the lost folder.
+  // The settings may have been stored only in the lost data directory.
   const settingsMayMatch = isOpen || hasSameSettings;
-  const hasFoundedAgain = isFounder && created > remembered && !isEdited;
-  if (hasFoundedAgain && settingsMayMatch) return true;
+  const hasBootstrappedAgain = isBootstrapNode && created > remembered && !isEdited;
+  if (hasBootstrappedAgain && settingsMayMatch) return true;
 
-  // Common acquaintances would prove nothing, because a folder of an earlier release may contain
-  // ids that it copied from any visitor.
+  // Common acquaintances would prove nothing, because a data directory of an earlier release may
+  // contain ids that it copied from any visitor.
   const knowsNoThird = Object.keys(own.folders).every(
     (name) => name === own.name || (name === witness.name && agreeOn(name, own, witness)),
   );
   // Age alone does not clear this server, because its clock may have been wrong.
-  const isOlderStranger = created < remembered && isEdited;
-  return knowsNoThird && hasSameSettings && !isOlderStranger;
+  const isOfOlderCluster = created < remembered && isEdited;
+  return knowsNoThird && hasSameSettings && !isOfOlderCluster;
 }

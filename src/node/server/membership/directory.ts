@@ -1,7 +1,7 @@
 import { read } from '../../../core/index.ts';
 import { whyNoName } from '../../../replica/names.ts';
 import { addressOf } from '../contract/options.ts';
-import type { IdentityStore } from '../disk/data-folder.ts';
+import type { IdentityStore } from '../disk/data-directory.ts';
 import {
   type Listed,
   readAddresses,
@@ -15,14 +15,14 @@ import type { Peers } from '../tcp/peers.ts';
 import {
   type Circumstances,
   disagreeOn,
-  hasLostFolder,
+  hasLostDirectory,
   isSameCluster,
   newClusterId,
   type Roster,
 } from './cluster-identity.ts';
 
 /**
- * Tracks the cluster's id, and the address and the data folder id of every other server. Servers
+ * Tracks the cluster's id, and the address and the data directory id of every other server. Servers
  * exchange directories on each new connection and after each change, before any other message. So
  * no message from another cluster is handled (see `isSameCluster`).
  *
@@ -68,13 +68,13 @@ const VERSION_STEP = { call: 1000, edit: 1 } as const;
 
 const readTable = read.record(read.name);
 
-function lostFolder(name: string): string {
+function lostDirectory(name: string): string {
   return `${name} has taken part before, and has lost what it knew: start it under another name, add that as a member, and remove ${name}`;
 }
 
 /**
- * A founder has lost its folder. It must stay stopped, because it would accept writes again at each
- * start.
+ * A bootstrap node has lost its data directory. It must stay stopped, because it would accept
+ * writes again at each start.
  */
 export class SecondClusterError extends StoreError {}
 
@@ -112,7 +112,7 @@ export class Directory {
   /** Starts notifying the connections and the server of added members. */
   serve(peers: Users['peers'], server: Users['server']): void {
     this.users = { peers, server };
-    // The options of a later start may no longer list a first member.
+    // The options of a later start may no longer list an initial member.
     for (const [name, address] of Object.entries(this.isOpen ? this.given : {}))
       if (name !== this.store.identity.name && this.listed(name) === undefined)
         this.store.list(name, { address, version: 0 });
@@ -135,7 +135,7 @@ export class Directory {
 
   /**
    * See `World.leads`. Waiting for a majority ensures that any two servers that create an id know a
-   * common folder.
+   * common data directory.
    */
   leads(term: number, voters: readonly string[]): void {
     if (this.store.identity.clusterId !== undefined) return;
@@ -151,8 +151,8 @@ export class Directory {
   }
 
   /**
-   * Stops a founder if an authenticated visitor shows that it has lost its folder. Other servers
-   * wait for the visitor's directory.
+   * Stops a bootstrap node if an authenticated visitor shows that it has lost its data directory.
+   * Other servers wait for the visitor's directory.
    */
   confront(
     { name, store }: Visitor,
@@ -160,7 +160,7 @@ export class Directory {
     hasSameSettings: boolean,
   ): void {
     const folders = { [name]: store, [this.store.identity.name]: folder };
-    if (this.isFounder)
+    if (this.isBootstrapNode)
       this.stopIfLost(
         { name, clusterId: undefined, folders },
         { isEdited, hasSameSettings, isNamed: false },
@@ -183,7 +183,7 @@ export class Directory {
     if ((read.peek(identity.peers, name) ?? folder) !== folder)
       return clusterId && clusterId !== identity.clusterId
         ? otherCluster(name, identity.name)
-        : lostFolder(name);
+        : lostDirectory(name);
     const { folder: before, refusal } = this.visits.get(name) ?? {};
     if (before === folder && refusal !== undefined && performance.now() < refusal.until)
       return refusal.why;
@@ -193,8 +193,8 @@ export class Directory {
   }
 
   /**
-   * Whether messages from this connected server are accepted. Its folder id is stored before its
-   * first message is handled.
+   * Whether messages from this connected server are accepted. Its data directory id is stored
+   * before its first message is handled.
    * @throws FrameError
    */
   admits(name: string): boolean {
@@ -242,7 +242,7 @@ export class Directory {
     const clusterId = read.name(read.peek(data, 'clusterId')) ?? stored.clusterId;
     const roster = { name: from, clusterId, folders: { ...stored.peers, [from]: visit.folder } };
     const received = { roster, addresses, edits: readTable(read.peek(data, 'edits')) ?? {} };
-    // A first start that fails must not tie the folder to the cluster of a visitor.
+    // A first start that fails must not tie the data directory to the cluster of a visitor.
     if (this.users === undefined) visit.early = received;
     else this.take(visit, received);
     this.admits(from);
@@ -260,15 +260,15 @@ export class Directory {
       hasSameSettings: true,
       isNamed,
     });
-    const firstMembers = this.store.identity.agreed.members?.split(',') ?? [];
-    const isForeign = !isLost && !isSameCluster(own, theirs, firstMembers);
+    const initialMembers = this.store.identity.agreed.members?.split(',') ?? [];
+    const isForeign = !isLost && !isSameCluster(own, theirs, initialMembers);
     if (isForeign || disagreeOn(own.name, own, theirs)) {
-      const why = isForeign ? otherCluster(theirs.name, own.name) : lostFolder(own.name);
+      const why = isForeign ? otherCluster(theirs.name, own.name) : lostDirectory(own.name);
       visit.refusal = { why, until: performance.now() + REFUSAL_MS };
       return;
     }
     visit.isChecked = true;
-    // A server that was never added may still start again with a new folder.
+    // A server that was never added may still start again with a new data directory.
     const isListed = this.addressOf(theirs.name) !== undefined;
     this.learn(
       Object.fromEntries(
@@ -279,25 +279,29 @@ export class Directory {
     if (this.isOpen) this.takeAddresses(received);
   }
 
-  private get isFounder(): boolean {
+  private get isBootstrapNode(): boolean {
     return this.store.identity.agreed.members === this.store.identity.name;
   }
 
-  /** Returns whether the witness shows that this server has lost its folder. */
-  private stopIfLost(witness: Roster, how: Omit<Circumstances, 'isFounder' | 'isOpen'>): boolean {
+  /** Returns whether the witness shows that this server has lost its data directory. */
+  private stopIfLost(
+    witness: Roster,
+    how: Omit<Circumstances, 'isBootstrapNode' | 'isOpen'>,
+  ): boolean {
     const { name } = this.store.identity;
-    const { isFounder, isOpen } = this;
-    if (!hasLostFolder(this.roster(), witness, { ...how, isFounder, isOpen })) return false;
+    const { isBootstrapNode, isOpen } = this;
+    if (!hasLostDirectory(this.roster(), witness, { ...how, isBootstrapNode, isOpen }))
+      return false;
     const doubt = `If ${name} has never lost its data directory, stop ${witness.name}, which then belongs to another cluster`;
-    if (isFounder) {
+    if (isBootstrapNode) {
       const damage = `Its empty data directory has bootstrapped a second cluster, whose writes the cluster of ${witness.name} lacks, so stop any servers that it has added`;
       this.users?.server.fail(
         new SecondClusterError(
-          `${lostFolder(name)}. ${damage}. ${doubt}, and delete the file ${SECOND_CLUSTER} in the data directory of ${name}`,
+          `${lostDirectory(name)}. ${damage}. ${doubt}, and delete the file ${SECOND_CLUSTER} in the data directory of ${name}`,
         ),
       );
     } else if (this.isOpen)
-      this.users?.server.fail(new StoreError(`${lostFolder(name)}. ${doubt}`));
+      this.users?.server.fail(new StoreError(`${lostDirectory(name)}. ${doubt}`));
     return true;
   }
 

@@ -45,8 +45,8 @@ export class Control {
   readonly groups: readonly Controlled[];
   readonly disk: DiskWatch;
   /**
-   * Set when a planned stop begins. Other servers then neither count on this one nor hand over to
-   * it.
+   * Set when a planned stop begins. Other servers then neither count on this one nor transfer
+   * leadership to it.
    */
   isStopping = false;
   /** While it is set, new operations are refused as not executed. */

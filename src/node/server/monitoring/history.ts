@@ -39,7 +39,11 @@ export interface Leadership {
 type Why = Pick<Leadership, 'cause' | 'reason'>;
 
 /** The message with which a leader asks its successor to run for election, in each protocol. */
-const HANDOVERS: ReadonlySet<unknown> = new Set(['TimeoutNowRequest', 'StepUpRequest', 'HandOver']);
+const TRANSFER_MESSAGES: ReadonlySet<unknown> = new Set([
+  'TimeoutNowRequest',
+  'StepUpRequest',
+  'HandOver',
+]);
 
 /** A recent message that explains the next change of leader. */
 interface Clue extends Why {
@@ -105,7 +109,7 @@ export class History {
 
   /** Looks for a clue in a message that this server sends or receives. */
   message(from: string, to: string, message: GroupMessage): void {
-    if (message.kind === 'protocol' && HANDOVERS.has(read.peek(message.m, 'type'))) {
+    if (message.kind === 'protocol' && TRANSFER_MESSAGES.has(read.peek(message.m, 'type'))) {
       // The message may be a duplicate that arrives after the election has begun.
       const term =
         read.index(read.peek(message.m, 'term') ?? read.peek(message.m, 'bal')) ?? this.view.term;

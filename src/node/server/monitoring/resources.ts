@@ -17,7 +17,7 @@ export interface Limit {
 /** Sizes in bytes. */
 export interface Space {
   readonly folder: number;
-  /** The part of the folder that holds the log, including preallocated space. */
+  /** The part of the data directory that holds the log, including preallocated space. */
   readonly log: number;
   readonly diskFree: number;
   readonly diskTotal: number;
@@ -37,7 +37,7 @@ async function bytesAt(path: string): Promise<number> {
   }
 }
 
-/** @throws Error if the folder cannot be read */
+/** @throws Error if the data directory cannot be read */
 export async function spaceOf(data: string): Promise<Space> {
   let folder = 0;
   let log = 0;
@@ -51,8 +51,8 @@ export async function spaceOf(data: string): Promise<Space> {
 }
 
 /**
- * The free bytes that a server should keep: room for a copy of its folder, and a tenth of the disk
- * up to 10 GiB.
+ * The free bytes that a server should keep: room for a copy of its data directory, and a tenth of
+ * the disk up to 10 GiB.
  */
 export function reserveOf({ folder, diskTotal }: Space): number {
   return Math.max(folder, Math.min(diskTotal / 10, 10 * 2 ** 30));

@@ -8,8 +8,8 @@ const VERDICTS = ['intact', 'old', 'recovering', 'diverged'] as const;
 
 /**
  * The sender's judgement of one run of the receiver. `recovering`: the receiver has said itself
- * that its folder is old. `diverged`: the receiver must stop, because it has committed entries by
- * itself on top of an old folder.
+ * that its data directory is old. `diverged`: the receiver must stop, because it has committed
+ * entries by itself on top of an old data directory.
  */
 export interface Verdict {
   readonly run: number;

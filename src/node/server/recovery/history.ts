@@ -1,7 +1,7 @@
 import { read } from '../../../core/index.ts';
 import { oneOf, withFields } from '../world/fields.ts';
 
-/** The history of a data folder, and how another server tells that a part of it is missing. */
+/** The history of a data directory, and how another server tells that a part of it is missing. */
 
 /** A history keeps this many runs. */
 export const MAX_RUNS = 16;
@@ -12,9 +12,9 @@ const OUTCOMES = ['committed', 'alone', 'recovered'] as const;
 export interface Run {
   /** A random number. */
   readonly id: number;
-  /** The number of writes that the folder contained at the start. */
+  /** The number of writes that the data directory contained at the start. */
   readonly from: number;
-  /** The wall-clock time of the start. It never decides whether a folder is old. */
+  /** The wall-clock time of the start. It never decides whether a data directory is old. */
   readonly time: number;
   /**
    * `committed`: the server committed new entries without knowing of a rollback. `alone`: it did
@@ -24,8 +24,8 @@ export interface Run {
 }
 
 /**
- * What a server remembers of another server's folder: the ids of its runs, and the highest number
- * of writes that the last of them confirmed.
+ * What a server remembers of another server's data directory: the ids of its runs, and the highest
+ * number of writes that the last of them confirmed.
  */
 export interface Memory {
   readonly runs: readonly number[];
@@ -35,8 +35,8 @@ export interface Memory {
 }
 
 /**
- * `old`: the folder lacks confirmed writes. After that, its server has either `recovered`, or has
- * `diverged` by committing without them, possibly `alone`.
+ * `old`: the data directory lacks confirmed writes. After that, its server has either `recovered`,
+ * or has `diverged` by committing without them, possibly `alone`.
  */
 export type Finding = 'intact' | 'old' | 'recovered' | 'diverged' | 'alone';
 
@@ -45,7 +45,7 @@ export const readRuns: read.Reader<readonly Run[]> = read.list(
   withFields({ id: read.index, from: read.index, time: read.index }, { outcome: oneOf(OUTCOMES) }),
 );
 
-/** Compares a folder's history with what is remembered of it. */
+/** Compares a data directory's history with what is remembered of it. */
 export function examine(runs: readonly Run[], memory: Memory | undefined): Finding {
   if (memory === undefined || includes(runs, memory)) return 'intact';
   const common = runs.findLastIndex(({ id }) => memory.runs.includes(id));

@@ -5,7 +5,7 @@ import type { Records } from '../../../replica/records.ts';
 import type { Change, Key } from '../world/world.ts';
 import { MAX_RUNS, type Memory, type Run, readRuns } from './history.ts';
 
-/** The records with a folder's own history and its memory of other folders. */
+/** The records with a data directory's own history and its memory of other data directories. */
 
 /** The numbers of writes. This small record is part of every write. */
 const COUNTS: Key = { group: 0, part: 'meta', index: 2 };
@@ -23,11 +23,13 @@ export function isLedgerRecord({ group, part, index }: Key): boolean {
   );
 }
 
-/** What a server knows about its own folder. */
+/** What a server knows about its own data directory. */
 export interface Own {
   /** The last run is the current one. */
   readonly runs: readonly Run[];
-  /** The server that found the folder to be old. It is set until the recovery is complete. */
+  /**
+   * The server that found the data directory to be old. It is set until the recovery is complete.
+   */
   readonly noticedBy: string | undefined;
   /**
    * For each group, the highest term in which a forgotten vote may have been given. It is empty if

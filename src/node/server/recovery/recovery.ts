@@ -3,19 +3,22 @@ import type { Rank } from '../../../replica/contract/runnable.ts';
 import type { Limits } from '../../../replica/limits.ts';
 
 /**
- * Decides what a server with an old folder may do in one group. The rules are those of
+ * Decides what a server with an old data directory may do in one group. The rules are those of
  * spec/recovery/RecoveryRules.tla.
  */
 
 /** A server's state in one group. */
 export interface Standing {
-  /** Whether the server has noticed that its folder is old, and has not caught up in this group. */
+  /**
+   * Whether the server has noticed that its data directory is old, and has not caught up in this
+   * group.
+   */
   readonly isOld: boolean;
   readonly term: number;
   readonly rank: Rank;
   /**
-   * The rank with which the server started. Old folders are ordered by it, because it cannot change
-   * unnoticed.
+   * The rank with which the server started. Old data directories are ordered by it, because it
+   * cannot change unnoticed.
    */
   readonly firstRank: Rank;
   /** A decision needs a quorum of each set. There are two during a change of voters. */
@@ -49,7 +52,7 @@ export interface Survey {
    */
   readonly floor: number;
   readonly answers: readonly Answer[];
-  /** The server that found the folder to be old. */
+  /** The server that found the data directory to be old. */
   readonly witness: string;
   /** The servers that the operator has declared gone. */
   readonly gone: readonly string[];
@@ -138,7 +141,8 @@ function blockerOf(survey: Survey, newest: Standing): string | undefined {
   const isVoter = (one: (typeof all)[number]): boolean =>
     electoratesOf(one).flat().includes(one.server);
 
-  // In the Rafts, a voter refuses an older log, and old folders vote only to complete a quorum.
+  // In the Rafts, a voter refuses an older log, and old data directories vote only to complete a
+  // quorum.
   const intact = answers.filter(({ isOld }) => !isOld);
   const isRefused = (candidate: Standing): boolean =>
     own.promised === undefined &&
@@ -182,8 +186,8 @@ function electionLimits(
   const ownSets = setsInNeed(survey, own);
   // RecoveryRules!Expected. In MultiPaxos, the promises of the bypassed voters come first.
   const granters = awaited.length > 0 ? awaited : answers;
-  // A handover counts as a grant for the next term. A candidate expects none, because the promises
-  // for its next ballot could then overtake those of the bypassed voters.
+  // A leadership transfer counts as a grant for the next term. A candidate expects none, because
+  // the promises for its next ballot could then overtake those of the bypassed voters.
   const elections = own.promised?.length === 0 ? [own.term, own.term + 1] : [own.term];
   const expected = [
     ...complete.map(({ server, term }) => ({ from: server, election: term, isGrant: false })),
@@ -262,8 +266,8 @@ function setsInNeed(survey: Survey, candidate: Standing): Standing['voters'] {
 }
 
 /**
- * A server is needed only in a set whose votes count. Otherwise old folders could elect a leader
- * without the intact server.
+ * A server is needed only in a set whose votes count. Otherwise old data directories could elect a
+ * leader without the intact server.
  */
 function electoratesOf({ electorates, voters }: Standing): Standing['voters'] {
   return electorates ?? voters;

@@ -1,16 +1,17 @@
 /**
- * Recovery from a data folder that was replaced with an older copy.
+ * Recovery from a data directory that was replaced with an older copy.
  *
  * The protocols assume that a disk never forgets. Suppose that s1 and s2 commit an entry that s3
  * lacks, and an operator then restores s2 from a backup. Now s2 and s3 are a majority without the
- * entry, and could elect a leader that overwrites it. The old folder is valid in itself, so only
- * another server can notice the rollback:
+ * entry, and could elect a leader that overwrites it. The old data directory is valid in itself, so
+ * only another server can notice the rollback:
  *
  * 1. Every message is stamped with its sender's run (one start of the server) and its number of
  *    durable writes. The receiver remembers the highest number (ledger.ts).
- * 2. A starting server shows its folder's history to the others, and takes no part until they have
- *    compared it with their memory (history.ts), or a timeout has passed. If s1 remembers write 90
- *    of a run, but the next run of s2 began at write 70, then s1 is a witness that s2 is old.
+ * 2. A starting server shows its data directory's history to the others, and takes no part until
+ *    they have compared it with their memory (history.ts), or a timeout has passed. If s1 remembers
+ *    write 90 of a run, but the next run of s2 began at write 70, then s1 is a witness that s2 is
+ *    old.
  * 3. The old server stores that fact, so that a restart does not end the recovery. The others
  *    discard its earlier acknowledgements.
  * 4. It asks every voter for its term. The highest term is its floor, because it may have voted in
@@ -19,18 +20,18 @@
  *
  * Invariant: a recovering server follows no leader below its floor, and votes only in later terms.
  * It votes only if the intact servers and the better copies cannot form a quorum without it. So old
- * folders cannot outvote the intact servers that have the forgotten entries. In the example, s2
- * abstains, and s3 cannot win without s1.
+ * data directories cannot outvote the intact servers that have the forgotten entries. In the
+ * example, s2 abstains, and s3 cannot win without s1.
  *
  * This assumes that a witness answers before the timeout, that each committed entry and each
  * leader's term is still on an intact voter, and that a server that is asked knows the newest
- * voters. If an old folder turns out to have committed new entries, a server stops with
+ * voters. If an old data directory turns out to have committed new entries, a server stops with
  * `DivergedError`. spec/recovery/README.md has all the rules, including those for changes of
  * voters.
  *
  * Tests: test/src/node/server/specified/recovery.slow.test.ts compares this code with the
  * specifications in spec/recovery. test/src/node/server/recovery/rollback.slow.test.ts restores old
- * folders in clusters of each protocol.
+ * data directories in clusters of each protocol.
  */
 import { DivergedError } from '../../../replica/diverged.ts';
 import { electors, membersOf } from '../../../replica/elections.ts';
@@ -78,8 +79,8 @@ interface RollbackParts {
 
 export class Rollbacks {
   /**
-   * The server that found the folder to be old. It stays set after the recovery, until this server
-   * stops.
+   * The server that found the data directory to be old. It stays set after the recovery, until this
+   * server stops.
    */
   witness: string | undefined;
   private readonly p: Omit<RollbackParts, 'records'>;
@@ -94,14 +95,14 @@ export class Rollbacks {
    */
   private check: { beatsLeft: number } | undefined;
   /**
-   * For each group, while the folder is old. A group that has caught up keeps its last value, and
-   * recovers again only after a restart.
+   * For each group, while the data directory is old. A group that has caught up keeps its last
+   * value, and recovers again only after a restart.
    */
   private recoveries: readonly Recovery[] = [];
   private serial = 0;
   private quietBeats = 0;
 
-  /** @throws Error if the folder's history is damaged */
+  /** @throws Error if the data directory's history is damaged */
   constructor({ records, ...p }: RollbackParts) {
     this.p = p;
     const own = records.filter(([key]) => isLedgerRecord(key));
@@ -117,7 +118,7 @@ export class Rollbacks {
       last: view.last,
     }));
 
-    // The handshake of the connections has already established that an empty folder is new.
+    // The handshake of the connections has already established that an empty data directory is new.
     this.check =
       records.length === 0 || this.isOld ? undefined : { beatsLeft: Number.POSITIVE_INFINITY };
     if (this.isOnlyVoter) this.limitCheck('warm');
@@ -140,7 +141,7 @@ export class Rollbacks {
   /**
    * Returns true if the message needs no further handling, because it is a greeting, or must be
    * ignored until its sender is linked.
-   * @throws DivergedError if either server has committed entries on top of an old folder
+   * @throws DivergedError if either server has committed entries on top of an old data directory
    */
   heard(from: string, message: PeerMessage): boolean {
     const { stamp, kind } = message;
@@ -159,8 +160,8 @@ export class Rollbacks {
       if (greeting === undefined) this.greet(from, true);
     }
 
-    // A former leader may answer forwarded requests from an old folder in which it is the only
-    // voter.
+    // A former leader may answer forwarded requests from an old data directory in which it is the
+    // only voter.
     const isSuspect =
       kind === 'protocol' || kind === 'offer' || (kind === 'reply' && peer.verdict !== undefined);
     return greeting !== undefined || (!isLinked && isSuspect);
@@ -241,7 +242,7 @@ export class Rollbacks {
     if (hasChanged || greeting.wantsAnswer) this.greet(from, hasChanged && !peer.isLinked);
   }
 
-  /** Acts on what a peer has found out about this server's folder. @throws DivergedError */
+  /** Acts on what a peer has found out about this server's data directory. @throws DivergedError */
   private acceptOpinion(from: string, { opinion }: Peer): void {
     const leadsAlone = (group: Group): boolean =>
       group.loop.view.role === 'leader' && hasOnlyVoter(group, this.p.settings.self);
@@ -254,7 +255,10 @@ export class Rollbacks {
     if (opinion === 'old' && !hasNoticed) this.notice(from);
   }
 
-  /** The memory of a lost write is kept until its server has recorded that its folder is old. */
+  /**
+   * The memory of a lost write is kept until its server has recorded that its data directory is
+   * old.
+   */
   private judge(from: string, peer: Peer, run: number, { runs, isOld }: Greeting): void {
     const finding = examine(runs, this.ledger.memoryOf(from));
     const is = this.verdictOn(from, finding, isOld);
@@ -266,12 +270,13 @@ export class Rollbacks {
   }
 
   /**
-   * @param knowsItIsOld what the other server says of its own folder
+   * @param knowsItIsOld what the other server says of its own data directory
    * @throws DivergedError if this server must stop to keep its log
    */
   private verdictOn(from: string, finding: Finding, knowsItIsOld: boolean): Verdict['is'] {
     const hasLostWrites = finding !== 'intact' && finding !== 'recovered';
-    // An old folder has forgotten runs of other servers, so an unknown run proves nothing to it.
+    // An old data directory has forgotten runs of other servers, so an unknown run proves nothing
+    // to it.
     if (hasLostWrites && !this.isOld) {
       // A removed server gets no more entries, so its log is safe, and its list of voters may be
       // long out of date.
@@ -288,7 +293,8 @@ export class Rollbacks {
         throw new DivergedError(
           `${from} was started from an old copy of its data directory, and has committed new entries since`,
         );
-      // No other voter shares its new entries, so one old folder does not stop all intact servers.
+      // No other voter shares its new entries, so one old data directory does not stop all intact
+      // servers.
       if (finding === 'alone') return 'diverged';
     }
 
@@ -296,7 +302,7 @@ export class Rollbacks {
     return hasLostWrites ? 'old' : 'intact';
   }
 
-  /** Another server remembers writes that this folder lacks. */
+  /** Another server remembers writes that this data directory lacks. */
   private notice(noticedBy: string): void {
     const { ledger } = this;
     const floors = this.p.groups.map(({ loop }, n) =>

@@ -1,9 +1,9 @@
 import { type ProtocolName, protocolName, withProtocol } from '../../../replica/protocols/index.ts';
 import { openReplica, type Replica } from '../../../replica/replica.ts';
+import { Journal } from '../checksums/journal.ts';
 import type { EmbeddedApplication } from '../contract/application.ts';
 import { settingsFor } from '../contract/options.ts';
-import { Journal } from '../digests/journal.ts';
-import { openDataFolder } from '../disk/data-folder.ts';
+import { openDataDirectory } from '../disk/data-directory.ts';
 import { readIdentity, StoreError } from '../disk/identity.ts';
 import { Chunks, type Guard } from '../snapshots/chunks.ts';
 import { load } from '../snapshots/loader.ts';
@@ -13,7 +13,7 @@ import { runSlice, type Steps } from '../world/steps.ts';
 import { type ChunkStore, type Disk, realTimers, type World } from '../world/world.ts';
 
 /**
- * Computes the state in the folder of a stopped server with one group, without asking other
+ * Computes the state in the data directory of a stopped server with one group, without asking other
  * servers.
  */
 
@@ -39,8 +39,8 @@ export interface Remains {
 /**
  * Applies the whole log, because the lost servers may have committed and acknowledged any entry of
  * it (spec/store/Salvage.tla).
- * @param journal the stored digests. An entry that has one was applied, so it is committed even if
- *   the stored commit index is lower.
+ * @param journal the stored checksums. An entry that has one was applied, so it is committed even
+ *   if the stored commit index is lower.
  */
 export function* replay<V, O, R>(
   replica: Replica,
@@ -117,19 +117,19 @@ export function salvageState<V, O, R>(
 }
 
 /**
- * @throws StoreError if the folder is in use or is no data folder
+ * @throws StoreError if the data directory is in use or is not a data directory
  * @throws Error if the application cannot replay it
  */
 export async function salvage<V, O, R>(
-  folder: string,
+  directory: string,
   app: EmbeddedApplication<V, O, R>,
 ): Promise<Salvaged<V>> {
-  const identity = readIdentity(folder);
+  const identity = readIdentity(directory);
   const protocol = protocolName(identity?.agreed.protocol ?? '');
   if (identity === undefined || protocol === undefined)
-    throw new StoreError(`${folder} is not the data directory of a server`);
+    throw new StoreError(`${directory} is not the data directory of a server`);
   const { name: self, agreed } = identity;
-  const store = await openDataFolder(folder, { name: self, asked: {}, defaults: {} });
+  const store = await openDataDirectory(directory, { name: self, asked: {}, defaults: {} });
   try {
     const { members, sessionTimeout } = settingsFor({ self, peers: {} }, agreed, self);
     const remains = {

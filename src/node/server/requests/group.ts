@@ -16,10 +16,10 @@ import {
 } from '../../../replica/loop.ts';
 import { isMember } from '../../../replica/outsiders.ts';
 import type { Replica } from '../../../replica/replica.ts';
+import { Checksums } from '../checksums/checksums.ts';
+import { Disputes } from '../checksums/disputes.ts';
+import type { Journal } from '../checksums/journal.ts';
 import type { GroupStatus, Result } from '../contract/server.ts';
-import { Digests } from '../digests/digests.ts';
-import { Disputes } from '../digests/disputes.ts';
-import type { Journal } from '../digests/journal.ts';
 import { ChangeQueue } from '../membership/change-queue.ts';
 import { type SnapshotParts, Snapshots } from '../snapshots/snapshots.ts';
 import { encodeBatch, encodeEntry } from '../state/batch.ts';
@@ -82,7 +82,7 @@ export class Group<V, O, R> {
   readonly changes: ChangeQueue;
   readonly snapshots: Snapshots<V, O, R>;
   readonly gateway: Gateway<O, R>;
-  readonly digests: Digests<V, R> | undefined;
+  readonly checksums: Checksums<V, R> | undefined;
   readonly clock: GroupClock;
   private readonly p: GroupParts<V, O, R>;
   private readonly commands: Commands = new Commands();
@@ -130,9 +130,9 @@ export class Group<V, O, R> {
       () => this.clock.date(),
     );
     this.gateway = new Gateway(settings.gateway, settings.sessionTimeout / 3, p.admit);
-    this.digests = p.journal && this.digestsOf(p.journal);
+    this.checksums = p.journal && this.checksumsOf(p.journal);
     const isConfirmed = (position: number): boolean =>
-      this.digests?.disputes.isConfirmed(position) !== false;
+      this.checksums?.disputes.isConfirmed(position) !== false;
     this.snapshots = new Snapshots(p, {
       loop: this.loop,
       isBusy: () => this.isBusy,
@@ -147,11 +147,11 @@ export class Group<V, O, R> {
     this.relay(registerRequest(`${this.p.settings.gateway.client}.snapshots`), () => {});
   }
 
-  private digestsOf(journal: Journal<V, R>): Digests<V, R> {
+  private checksumsOf(journal: Journal<V, R>): Checksums<V, R> {
     const { settings, world, machine, app, send } = this.p;
     const since = Math.max(0, Math.floor(world.time()));
     const warn = (reason: string): void => app.digester?.warn(reason);
-    return new Digests(
+    return new Checksums(
       journal,
       new Disputes({ settings, journal, since, voters: () => this.view.voters, send, warn }),
       machine,
@@ -313,8 +313,8 @@ export class Group<V, O, R> {
     // A jump of the date is noticed only against an earlier reading.
     if (beat) this.clock.date();
     this.snapshots.tick();
-    this.digests?.tick(beat);
-    if (this.digests?.needsEntry === true) this.touchLog();
+    this.checksums?.tick(beat);
+    if (this.checksums?.needsEntry === true) this.touchLog();
     this.loop.tick(beat, period);
     this.p.wake();
   }
@@ -327,7 +327,7 @@ export class Group<V, O, R> {
     const { loop, snapshots } = this;
     assert(this.work === undefined, 'a turn begins before the last one has ended');
     this.forward();
-    if (this.digests?.isInDoubt !== true) snapshots.shorten();
+    if (this.checksums?.isInDoubt !== true) snapshots.shorten();
     loop.takeEvents();
     snapshots.follow();
     this.changes.decide();
@@ -337,9 +337,9 @@ export class Group<V, O, R> {
     for (const { from, client } of this.work.refusedReads) this.refuse(from, client);
     this.post(this.work.sendNow);
     const { write } = this.work;
-    return this.digests === undefined
+    return this.checksums === undefined
       ? write
-      : [...write, ...this.digests.changes(write.length > 0, snapshots.base)];
+      : [...write, ...this.checksums.changes(write.length > 0, snapshots.base)];
   }
 
   /** Sends the messages that waited for the write. */
@@ -359,7 +359,7 @@ export class Group<V, O, R> {
     this.work = undefined;
     this.changes.answer();
     this.snapshots.collect();
-    this.digests?.advance();
+    this.checksums?.advance();
     this.runMachine(work);
     this.forward();
     this.isTicked &&= this.loop.applied < this.view.commit;
@@ -432,7 +432,7 @@ export class Group<V, O, R> {
    */
   private runMachine(work: Turn<Reader<O> | Surveyor>): void {
     if (work.apply.length > 0) this.backlog = this.apply(work);
-    else if (!this.snapshots.isLoading) this.backlog ??= this.digests?.whenIdle();
+    else if (!this.snapshots.isLoading) this.backlog ??= this.checksums?.whenIdle();
     if (this.backlog !== undefined && runSlice(this.backlog, this.p.world))
       this.backlog = undefined;
     if (this.readers.length === 0 && work.reads.length === 0) return;
@@ -456,7 +456,7 @@ export class Group<V, O, R> {
 
   private show(): void {
     const { machine } = this.p;
-    this.digests?.disputes.judge();
+    this.checksums?.disputes.judge();
     for (const see of this.watchers) see(machine.applied(), machine.value());
   }
 
@@ -519,7 +519,7 @@ export class Group<V, O, R> {
   }
 
   private hasWork(): boolean {
-    if (this.digests?.journal.hasWork === true) return true;
+    if (this.checksums?.journal.hasWork === true) return true;
     if (this.isBusy || this.isApplying() || this.loop.hasWork() || this.changes.hasWork)
       return true;
     return this.view.role === 'leader' ? this.mayAppend() : !this.commands.isEmpty;
@@ -527,7 +527,7 @@ export class Group<V, O, R> {
 
   private mayAppend(): boolean {
     // A snapshot needs a moment at which every committed entry is applied.
-    if (this.isBusy || this.digests?.disputes.holdsClients === true) return false;
+    if (this.isBusy || this.checksums?.disputes.holdsClients === true) return false;
     return (
       !this.commands.isEmpty &&
       this.p.world.now() >= this.heldUntil &&

@@ -1,5 +1,5 @@
 import type { Random } from '../../../replica/random.ts';
-import { CHUNK_PREFIX, ChunkFolder } from '../disk/chunk-folder.ts';
+import { CHUNK_PREFIX, ChunkDirectory } from '../disk/chunk-directory.ts';
 import { Files } from '../disk/files.ts';
 import { MARK } from '../disk/high-water-mark.ts';
 import { LogDisk } from '../disk/log-disk.ts';
@@ -7,10 +7,12 @@ import type { System } from '../disk/system.ts';
 import { messageOf } from '../world/errors.ts';
 import type { Change, ChunkStore, Done, Key, World } from '../world/world.ts';
 import { Acknowledged, LostWrite, type Records } from './acknowledged.ts';
-import { type FileCall, FOLDER, SimulatedFileSystem } from './file-system.ts';
-import { SimulatedFolder } from './folder.ts';
+import { SimulatedDirectory } from './directory.ts';
+import { DIRECTORY, type FileCall, SimulatedFileSystem } from './file-system.ts';
 
-/** Runs a server's real log and chunk files on a simulated folder, with delays and faults. */
+/**
+ * Runs a server's real log and chunk files on a simulated data directory, with delays and faults.
+ */
 
 /** The error of a call that a simulated fault has hit. */
 export class DiskFault extends Error {}
@@ -58,7 +60,7 @@ const CACHED = 0.02;
 
 export class SimulatedDisk {
   fault: WriteFault | undefined;
-  private folder: SimulatedFolder = new SimulatedFolder();
+  private directory: SimulatedDirectory = new SimulatedDirectory();
   private acknowledged: Acknowledged = new Acknowledged();
   private readonly machine: string;
   private readonly random: Random;
@@ -81,39 +83,39 @@ export class SimulatedDisk {
   /** Whether the chunk's name would survive a power failure. */
   hasChunk(name: string): boolean {
     const file = CHUNK_PREFIX + name;
-    return this.folder.cache.has(file) && this.folder.disk.has(file);
+    return this.directory.cache.has(file) && this.directory.disk.has(file);
   }
 
   copy(): DiskCopy {
-    return { records: this.records(), files: this.folder.copy() };
+    return { records: this.records(), files: this.directory.copy() };
   }
 
   /** Call it while no process runs. */
   replace({ records, files }: DiskCopy): void {
     this.acknowledged = new Acknowledged(records);
-    this.folder = SimulatedFolder.of(files);
+    this.directory = SimulatedDirectory.of(files);
   }
 
   /** The running process must end. */
   losePower(): void {
-    this.folder = this.folder.afterPowerFailure(this.random);
+    this.directory = this.directory.afterPowerFailure(this.random);
   }
 
   /**
-   * Deletes the folder under the running process, as a move to another volume does. The next
-   * process gets the moved files.
+   * Deletes the data directory under the running process, as a move to another volume does. The
+   * next process gets the moved files.
    */
-  loseFolder(): void {
-    this.folder.isDeleted = true;
-    this.folder = SimulatedFolder.of(this.folder.copy());
+  loseDirectory(): void {
+    this.directory.isDeleted = true;
+    this.directory = SimulatedDirectory.of(this.directory.copy());
   }
 
-  /** Opens the folder for a new process. @throws LostWrite */
+  /** Opens the data directory for a new process. @throws LostWrite */
   open(user: DiskUser): Pick<World, 'disk' | 'chunks'> {
-    if (this.folder.cache.size === 0 && this.records().length === 0) this.format();
-    const { folder, random } = this;
-    const files = filesIn(folder, user, (call) => this.schedule(call, user));
-    const chunks = new ChunkFolder(files);
+    if (this.directory.cache.size === 0 && this.records().length === 0) this.format();
+    const { directory, random } = this;
+    const files = filesIn(directory, user, (call) => this.schedule(call, user));
+    const chunks = new ChunkDirectory(files);
     const log = new LogDisk(files, this.machine, this.logSize);
     // Events take no simulated time, so a blocking call could be hit by no fault.
     log.blockOnlyIn('nothing');
@@ -123,7 +125,7 @@ export class SimulatedDisk {
     const later =
       <T>(done: Done<T>, most: number = CACHED): Done<T> =>
       (result) => {
-        const isExcused = result instanceof Error && folder.isDeleted;
+        const isExcused = result instanceof Error && directory.isDeleted;
         const told = isExcused ? new DiskFault(result.message) : result;
         user.tell(random.between(0, most), () => done(told));
       };
@@ -155,12 +157,12 @@ export class SimulatedDisk {
    * @throws LostWrite
    */
   private checkRemoval(name: string): void {
-    const { cache, disk } = this.folder;
+    const { cache, disk } = this.directory;
     if (cache.has(name) || !disk.has(name) || name.startsWith(CHUNK_PREFIX)) return;
     const left = [...disk].flatMap(([other, file]) =>
       cache.has(other) && !other.startsWith(CHUNK_PREFIX) ? [[other, file.disk.all] as const] : [],
     );
-    const files = filesIn(SimulatedFolder.of(new Map(left)), STOPPED, () => {});
+    const files = filesIn(SimulatedDirectory.of(new Map(left)), STOPPED, () => {});
     const start = `after a power failure at the removal of ${name}, a restart of ${this.machine}`;
     this.read(new LogDisk(files, this.machine, this.logSize), start);
   }
@@ -180,7 +182,7 @@ export class SimulatedDisk {
       steps.push(f);
       return () => {};
     };
-    const files = filesIn(this.folder, { ...STOPPED, after }, (call) =>
+    const files = filesIn(this.directory, { ...STOPPED, after }, (call) =>
       after(0, () => complete(call)),
     );
     void new LogDisk(files, this.machine, this.logSize).begin();
@@ -223,14 +225,14 @@ export class SimulatedDisk {
 }
 
 function filesIn(
-  folder: SimulatedFolder,
+  directory: SimulatedDirectory,
   { now, after }: Clock,
   schedule: (call: FileCall) => void,
 ): Files {
-  const fs = new SimulatedFileSystem(folder, (call) =>
+  const fs = new SimulatedFileSystem(directory, (call) =>
     call.isBlocking ? complete(call) : schedule(call),
   );
-  return new Files(FOLDER, { fs, now, after, syncsWrites: true });
+  return new Files(DIRECTORY, { fs, now, after, syncsWrites: true });
 }
 
 function complete(call: FileCall): void {
@@ -239,7 +241,7 @@ function complete(call: FileCall): void {
 }
 
 /** Node compresses on other threads, whose timing no seed determines. */
-function uncompressed(chunks: ChunkFolder, later: <T>(done: Done<T>) => Done<T>): ChunkStore {
+function uncompressed(chunks: ChunkDirectory, later: <T>(done: Done<T>) => Done<T>): ChunkStore {
   return {
     names: () => chunks.names(),
     write: (name, bytes, done) => chunks.write(name, bytes, later(done)),

@@ -236,7 +236,7 @@ export class Faults<P extends Process> {
       case 'disk-stall':
         return this.failWrite(kind, victim, random, { type: 'stall', for: length });
       case 'lost-folder':
-        return this.loseFolder(victim, length);
+        return this.loseDirectory(victim, length);
       case 'pause':
         this.say(`${victim} stands still for ${Math.round(length)} ms`);
         if (machines.process(victim) !== undefined)
@@ -272,15 +272,18 @@ export class Faults<P extends Process> {
     });
   }
 
-  /** The operator restarts the server with its moved folder, unless it has stopped by itself. */
-  private loseFolder(victim: string, length: number): void {
+  /**
+   * The operator restarts the server with its moved data directory, unless it has stopped by
+   * itself.
+   */
+  private loseDirectory(victim: string, length: number): void {
     const { machines } = this;
     const hasRestarted = machines.hasRestarted(victim);
     const mend = (): void => {
       if (!hasRestarted()) machines.crash(victim);
     };
     this.say(`the data directory of ${victim} is moved away`);
-    machines.loseFolder(victim);
+    machines.loseDirectory(victim);
     this.onEpisode('lost-folder', hasRestarted);
     this.mends.push(mend);
     machines.after(length, mend);

@@ -2,18 +2,18 @@ import { constants } from 'node:fs';
 import { basename } from 'node:path';
 import type { FileId, FileSystem, Status } from '../disk/system.ts';
 import { asError, type Callback } from '../disk/tasks.ts';
-import { SimulatedFile, type SimulatedFolder } from './folder.ts';
+import { type SimulatedDirectory, SimulatedFile } from './directory.ts';
 
-/** The file calls of one process on a simulated folder. */
+/** The file calls of one process on a simulated directory. */
 
-/** The path of every simulated folder. */
-export const FOLDER = '/simulated';
+/** The path of every simulated directory. */
+export const DIRECTORY = '/simulated';
 
 /** A call that has begun. A write is already in the cache then. */
 export interface FileCall {
   /** `write` is durable when it ends, and `change` is any change that needs a later `sync`. */
   readonly kind: 'read' | 'write' | 'change' | 'sync';
-  /** The name of the file, or an empty string for the folder. */
+  /** The name of the file, or an empty string for the directory. */
   readonly name: string;
   /** A blocking call must be answered at once. */
   readonly isBlocking: boolean;
@@ -27,7 +27,7 @@ type What = Pick<FileCall, 'kind' | 'name'>;
 
 interface Descriptor {
   readonly name: string;
-  /** Absent for the folder itself. */
+  /** Absent for the directory itself. */
   readonly file: SimulatedFile | undefined;
   readonly syncsWrites: boolean;
 }
@@ -37,17 +37,17 @@ function systemError(code: string, what: string | number): Error {
 }
 
 export class SimulatedFileSystem implements FileSystem {
-  private readonly folder: SimulatedFolder;
+  private readonly directory: SimulatedDirectory;
   private readonly schedule: (call: FileCall) => void;
   private readonly descriptors: Map<number, Descriptor> = new Map();
   private readonly inodes: WeakMap<SimulatedFile, bigint> = new WeakMap();
   private numbers = 0;
-  /** The folder's timestamp, which counts the changes of its names. */
+  /** The directory's timestamp, which counts the changes of its names. */
   private changed = 1n;
 
   /** @param schedule decides when and how each call ends */
-  constructor(folder: SimulatedFolder, schedule: (call: FileCall) => void) {
-    [this.folder, this.schedule] = [folder, schedule];
+  constructor(directory: SimulatedDirectory, schedule: (call: FileCall) => void) {
+    [this.directory, this.schedule] = [directory, schedule];
   }
 
   readdirSync(): string[] {
@@ -55,12 +55,12 @@ export class SimulatedFileSystem implements FileSystem {
   }
 
   existsSync(path: string): boolean {
-    return !this.folder.isDeleted && this.names().has(basename(path));
+    return !this.directory.isDeleted && this.names().has(basename(path));
   }
 
   openSync(path: string, flags: 'r' | 'w' | number): number {
     const names = this.names();
-    const name = path === FOLDER ? '' : basename(path);
+    const name = path === DIRECTORY ? '' : basename(path);
     if (flags === 'w') {
       names.set(name, new SimulatedFile());
       this.changed += 1n;
@@ -76,8 +76,8 @@ export class SimulatedFileSystem implements FileSystem {
   }
 
   statSync(path: string): Status {
-    if (this.folder.isDeleted) throw systemError('ENOENT', path);
-    const id = path === FOLDER ? { dev: 0n, ino: 0n } : this.idOf(this.fileAt(path));
+    if (this.directory.isDeleted) throw systemError('ENOENT', path);
+    const id = path === DIRECTORY ? { dev: 0n, ino: 0n } : this.idOf(this.fileAt(path));
     return { ...id, ctimeNs: this.changed };
   }
 
@@ -198,7 +198,7 @@ export class SimulatedFileSystem implements FileSystem {
 
   private sync(fd: number): void {
     const { file } = this.descriptor(fd);
-    if (file === undefined) this.folder.syncNames();
+    if (file === undefined) this.directory.syncNames();
     else file.sync();
   }
 
@@ -210,8 +210,8 @@ export class SimulatedFileSystem implements FileSystem {
   }
 
   private names(): Map<string, SimulatedFile> {
-    if (this.folder.isDeleted) throw systemError('ENOENT', FOLDER);
-    return this.folder.cache;
+    if (this.directory.isDeleted) throw systemError('ENOENT', DIRECTORY);
+    return this.directory.cache;
   }
 
   private fileAt(path: string): SimulatedFile {

@@ -31,7 +31,7 @@ interface Clock {
 }
 
 /** A copy of a machine's disk. */
-export interface Folder extends DiskCopy {
+export interface DirectoryCopy extends DiskCopy {
   readonly identity?: Identity | undefined;
 }
 
@@ -163,14 +163,14 @@ export class Machines<P extends Process> {
   }
 
   /** Copies the machine's disk at one moment. */
-  folder(name: string): Folder {
+  directory(name: string): DirectoryCopy {
     const { disk, identity } = this.machine(name);
     return { ...disk.copy(), identity };
   }
 
-  /** See `SimulatedDisk.loseFolder`. */
-  loseFolder(name: string): void {
-    this.machine(name).disk.loseFolder();
+  /** See `SimulatedDisk.loseDirectory`. */
+  loseDirectory(name: string): void {
+    this.machine(name).disk.loseDirectory();
   }
 
   writeIdentity(name: string, identity: Identity): void {
@@ -178,11 +178,11 @@ export class Machines<P extends Process> {
   }
 
   /** Kills the machine's process, and replaces its disk with a copy. */
-  replaceFolder(name: string, folder: Folder): void {
+  replaceDirectory(name: string, directory: DirectoryCopy): void {
     const machine = this.machine(name);
     this.end(machine, undefined);
-    machine.identity = folder.identity;
-    machine.disk.replace(folder);
+    machine.identity = directory.identity;
+    machine.disk.replace(directory);
   }
 
   /** Pauses the machine's process. Its events are delivered when it resumes. */
@@ -285,7 +285,7 @@ export class Machines<P extends Process> {
     });
   }
 
-  /** The world as one run of a process sees it. */
+  /** The environment as one run of a process sees it. */
   private world(machine: Machine<P>, run: Run<P>): World {
     const random = randomOf(this.seed, `${machine.name}.${machine.starts}`);
     const { rate } = machine.clock;

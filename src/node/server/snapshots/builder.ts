@@ -18,7 +18,7 @@ import { ChunkWriter, type WriterParts } from './writer.ts';
 const MAX_VALUES = 5000;
 /**
  * The base is rebuilt when the files are longer than a new base would be, by this share. That
- * bounds the folder's size.
+ * bounds the data directory's size.
  */
 const MAX_WASTE = 0.25;
 /**

@@ -147,7 +147,7 @@ export class Chunks {
     return this.prefix + createHash('sha256').update(bytes).digest('hex').slice(0, 32);
   }
 
-  /** Existing data folders may have names without the CRC-32. */
+  /** Existing data directories may have names without the CRC-32. */
   private matches(name: string, bytes: Uint8Array): boolean {
     const hash = this.hashOf(bytes);
     return name === hash || name === hash + checksumOf(bytes);

@@ -3,9 +3,9 @@ import { assert, read } from '../../../core/index.ts';
 import type { MachineAt } from '../../../replica/contract/runnable.ts';
 import type { Loop } from '../../../replica/loop.ts';
 import type { Replica } from '../../../replica/replica.ts';
+import type { Journal } from '../checksums/journal.ts';
 import { type EmbeddedApplication, UnreadableError } from '../contract/application.ts';
 import type { Settings, SnapshotStatus } from '../contract/server.ts';
-import type { Journal } from '../digests/journal.ts';
 import { linesOf, splitSnapshot } from '../state/snapshot-format.ts';
 import type { Replicated } from '../state/state-machine.ts';
 import type { ChunkEnvelope, FetchEnvelope, OfferEnvelope } from '../world/envelope.ts';
@@ -378,7 +378,7 @@ export class Snapshots<V, O, R> {
     const { chunks, builder } = this.disk;
     const { app, world, guard, machine, wake } = this.p;
     // A codec may give the base other defaults than this state has, and a restart must reproduce
-    // the quick digests.
+    // the quick checksums.
     const needsBase =
       manifest.base.count > 0 &&
       app.digester?.isOn === true &&

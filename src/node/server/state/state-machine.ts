@@ -12,14 +12,14 @@ import {
 import { asGiven } from '../../../core/assert.ts';
 import { assert } from '../../../core/index.ts';
 import type { Condense, MachineAt } from '../../../replica/contract/runnable.ts';
+import { DivergenceError } from '../checksums/digester.ts';
+import type { Journal } from '../checksums/journal.ts';
 import {
   type Application,
   ApplyError,
   type EmbeddedApplication,
   UnreadableError,
 } from '../contract/application.ts';
-import { DivergenceError } from '../digests/digester.ts';
-import type { Journal } from '../digests/journal.ts';
 import { runAll, type Steps } from '../world/steps.ts';
 import { decodeBatch } from './batch.ts';
 import { BaseReader, type Counted, type Restorer, readTexts, textsOf } from './snapshot-format.ts';

@@ -13,7 +13,7 @@ interface Handlers {
 }
 
 /** The maximum frame size before the handshake completes, in bytes. */
-const MAX_STRANGERS_FRAME = 8192;
+const MAX_HANDSHAKE_FRAME = 8192;
 /** The maximum frame size after the handshake, in bytes. */
 const MAX_FRAME: number = 256 * 2 ** 20;
 /**
@@ -25,7 +25,7 @@ const MAX_WAITING: number = 32 * 2 ** 20;
 /** A socket that carries frames, with bounded buffers. */
 export class Connection {
   private readonly socket: Socket;
-  private readonly reader = new FrameReader(checksum, MAX_STRANGERS_FRAME);
+  private readonly reader = new FrameReader(checksum, MAX_HANDSHAKE_FRAME);
   private seal: Seal = checksum;
   private reason: string | undefined;
   /** The number of beats since data last arrived. */

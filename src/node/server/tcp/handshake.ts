@@ -33,7 +33,7 @@ const VERSION = 1;
 /** This server's side of a handshake. */
 export interface Party {
   readonly self: string;
-  /** The unique id of the server's data folder. */
+  /** The unique id of the server's data directory. */
   readonly store: string;
   /** Whether the server has joined. Until then it connects only to ask for permission. */
   readonly joined: boolean;
@@ -41,7 +41,7 @@ export interface Party {
   readonly agreed: Readonly<Record<string, string>>;
   /** Returns the cluster's id, or '' if it has none yet. */
   readonly clusterId: () => string;
-  /** Detects a lost folder, even between servers that refuse each other. */
+  /** Detects a lost data directory, even between servers that refuse each other. */
   readonly memory?: {
     recall(name: string): Expected | undefined;
     confront(visitor: Visitor, expected: Expected, hasSameSettings: boolean): void;
@@ -51,8 +51,8 @@ export interface Party {
 }
 
 /**
- * The folder by which a dialer knows the acceptor, and whether the acceptor's address in its
- * options was edited.
+ * The data directory by which a dialer knows the acceptor, and whether the acceptor's address in
+ * its options was edited.
  */
 export interface Expected {
   readonly folder: string;
@@ -193,7 +193,7 @@ export class Acceptor {
     // A cluster with another name, such as a restored one, may reuse names and addresses.
     if (agreed.cluster === this.party.agreed.cluster)
       this.expected = readExpected(peek(said, 'expected'));
-    // The expected folder counts only after authentication, so the refusal waits.
+    // The expected data directory counts only after authentication, so the refusal waits.
     if (this.difference !== undefined && this.expected === undefined)
       return refuse(this.difference);
     this.hello = body;

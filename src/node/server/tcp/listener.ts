@@ -8,7 +8,7 @@ import { listen } from './listen.ts';
 /**
  * The maximum number of connections with an unfinished handshake. Beyond it, the oldest is closed.
  */
-export const MAX_STRANGERS = 256;
+export const MAX_UNIDENTIFIED = 256;
 
 export interface ListenerOptions {
   readonly party: Party;
@@ -23,7 +23,7 @@ export interface ListenerOptions {
   broken(who: string, why: string): void;
 }
 
-interface Stranger {
+interface Unidentified {
   readonly socket: Socket;
   readonly since: number;
 }
@@ -38,7 +38,7 @@ export class Listener {
   private readonly options: ListenerOptions;
   private readonly server: Server;
   /** The connections with an unfinished handshake, oldest first. */
-  private readonly strangers: Map<string, Stranger> = new Map();
+  private readonly unidentified: Map<string, Unidentified> = new Map();
   /**
    * The current connection of each server. A new connection replaces the old one, which is
    * presumably dead.
@@ -72,7 +72,7 @@ export class Listener {
   beat(): void {
     for (const connection of this.known.values()) connection.beat(TIMES.patience);
     const now = performance.now();
-    for (const { socket, since } of this.strangers.values()) {
+    for (const { socket, since } of this.unidentified.values()) {
       if (now - since < TIMES.handshake) break;
       socket.destroy();
     }
@@ -93,14 +93,14 @@ export class Listener {
     socket.setNoDelay(true);
     const place = connectionKey(socket);
     this.sockets.add(socket);
-    this.strangers.set(place, { socket, since: performance.now() });
+    this.unidentified.set(place, { socket, since: performance.now() });
     socket.on('error', () => {});
     socket.on('close', () => {
       this.sockets.delete(socket);
-      this.strangers.delete(place);
+      this.unidentified.delete(place);
     });
-    const [oldest] = this.strangers.values();
-    if (this.strangers.size > MAX_STRANGERS) oldest?.socket.destroy();
+    const [oldest] = this.unidentified.values();
+    if (this.unidentified.size > MAX_UNIDENTIFIED) oldest?.socket.destroy();
   }
 
   private accept(socket: Socket): void {
@@ -134,7 +134,7 @@ export class Listener {
   }
 
   private know(socket: Socket, name: string, connection: Connection): void {
-    this.strangers.delete(connectionKey(socket));
+    this.unidentified.delete(connectionKey(socket));
     this.disconnect(name);
     this.known.set(name, connection);
     this.options.met(name);

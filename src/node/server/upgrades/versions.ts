@@ -119,8 +119,8 @@ export class Versions<V, O> {
 
   /**
    * Enables the newest format that the data contains or all members support. The data counts
-   * because a folder from before log formats has no record of its format. Call it at the start and
-   * with each heartbeat.
+   * because a data directory from before log formats has no record of its format. Call it at the
+   * start and with each heartbeat.
    */
   beat(): void {
     const { formats, groups } = this.p;
@@ -168,7 +168,7 @@ export class Versions<V, O> {
     if (groups.some(({ loop }) => loop.view.leader !== undefined))
       this.refusesFrom = Math.min(this.refusesFrom, world.now() + GRACE * settings.election);
     const members = this.members();
-    // A server that has not joined yet knows only the first members.
+    // A server that has not joined yet knows only the initial members.
     if (!members.includes(settings.self) || this.refusesFrom === Number.POSITIVE_INFINITY) return;
     const announced = this.announcedBy(members);
     if (!groups.some(({ loop }) => loop.view.role === 'leader')) return;

@@ -2,7 +2,7 @@ import { asGiven } from '../../../core/assert.ts';
 
 /**
  * The immutable B+ tree inside a `SortedMap`. Empty nodes are removed, but small nodes are not
- * merged. The tree's shape depends on its history, so no snapshot, digest or result may depend on
+ * merged. The tree's shape depends on its history, so no snapshot, checksum or result may depend on
  * the shape.
  */
 export interface Tree {
@@ -16,7 +16,7 @@ export interface Tree {
    * frozen.
    */
   readonly depth: number | undefined;
-  /** The sum of the entries' hashes, once a digest has computed it from frozen values. */
+  /** The sum of the entries' hashes, once a checksum has computed it from frozen values. */
   hash: number | undefined;
 }
 

@@ -68,7 +68,7 @@ export interface RefusalEnvelope {
   readonly report?: unknown;
   readonly greeting?: unknown;
   readonly digests?: unknown;
-  /** Without it, release 0.5.0 answers `digests` with full digests only, which are slow. */
+  /** Without it, release 0.5.0 answers `digests` with full checksums only, which are slow. */
   readonly knowsQuick?: unknown;
   readonly census?: unknown;
 }
@@ -78,7 +78,7 @@ export const NO_GROUP = 1_000_000;
 
 /** Facts about the sender, attached to envelopes of every kind. */
 export interface Announcement {
-  /** The sender's run, and the number of durable writes in its folder. */
+  /** The sender's run, and the number of durable writes in its data directory. */
   readonly stamp?: readonly [run: number, writes: number];
   /** What the sender's clock says, in milliseconds since 1970. See `isDated`. */
   readonly date?: number;

@@ -32,14 +32,14 @@ interface ReportMessage {
   readonly report: unknown;
 }
 
-/** The history of the sender's folder. `readGreeting` validates it. */
+/** The history of the sender's data directory. `readGreeting` validates it. */
 interface GreetingMessage {
   readonly kind: 'greeting';
   readonly greeting: unknown;
 }
 
-/** The sender's digests. `readStatement` validates them. */
-interface DigestsMessage {
+/** The sender's checksums. `readStatement` validates them. */
+interface ChecksumsMessage {
   readonly kind: 'digests';
   readonly digests: unknown;
 }
@@ -57,7 +57,7 @@ export type PeerMessage = (
   | GroupMessage
   | ReportMessage
   | GreetingMessage
-  | DigestsMessage
+  | ChecksumsMessage
   | CensusMessage
 ) &
   Announcement;

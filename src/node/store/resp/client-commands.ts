@@ -45,8 +45,8 @@ const hello: Run = (args, client, { access }) => {
       n += 2;
     } else return refuse(`Syntax error in HELLO option '${options[n]}'`);
   }
-  const stranger = credentials === undefined ? undefined : enter(credentials, client, access);
-  if (stranger !== undefined) return stranger;
+  const refusal = credentials === undefined ? undefined : enter(credentials, client, access);
+  if (refusal !== undefined) return refusal;
   if (access !== undefined && client.user === undefined) return refuse(WHO, 'NOAUTH');
   if (name !== undefined) {
     const named = rename(name, client);

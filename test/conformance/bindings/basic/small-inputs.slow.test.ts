@@ -1,7 +1,7 @@
 /**
  * Compares the basic protocols with their specifications for every small input of one server. This
  * finds bugs that need several small values to coincide, which generated states can miss. It costs
- * more than the wide models, so it is a test and not a part of `conform`.
+ * more than the property-based tests, so it is a test and not a part of `conform`.
  */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';

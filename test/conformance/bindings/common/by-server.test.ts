@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import {
-  owedByServer,
   propertiesByServer,
+  requiredByServer,
 } from '../../../../conformance/bindings/common/by-server.ts';
 
 interface Server {
@@ -14,13 +14,13 @@ const timeout = { type: 'Timeout', i: 'a' };
 const restart = { type: 'Restart', i: 'a' };
 const system = (a: Server, b: Server = low) => ({ processes: { a, b } });
 
-it('owed steps are listed again only for another event, or another state of its own server', () => {
+it('required steps are listed again only for another event, or another state of its own server', () => {
   const list = vi.fn(({ type }: typeof timeout, after: Server, before: Server) => [
     type,
     before.term,
     after.term,
   ]);
-  const owed = owedByServer(list);
+  const owed = requiredByServer(list);
   expect(owed(timeout, system(high), system(low))).toEqual(['Timeout', 1, 2]);
   expect(owed(timeout, system(high, high), system(low, high))).toEqual(['Timeout', 1, 2]);
   expect(list).toHaveBeenCalledOnce();

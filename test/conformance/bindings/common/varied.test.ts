@@ -10,7 +10,7 @@ const PREFIX: Record<string, string> = { paxos: 'a', 'multi-paxos': 'r' };
 const serversOf = ({ protocol, names }: (typeof models)[number], count: number): string[] =>
   Array.from({ length: count }, (_, k) => names?.[`${PREFIX[protocol] ?? 's'}${k + 1}`] ?? '');
 
-test('every wide model takes steps, with names that a server accepts, out of order', () => {
+test('every property-based test takes steps, with names that a server accepts, out of order', () => {
   for (const model of models) {
     expect(model.steps).toBeGreaterThan(1);
     expect(serversOf(model, 9).map(whyNoName)).toEqual(Array(9).fill(undefined));
@@ -25,7 +25,7 @@ test('every protocol meets every list of names', () => {
   }
 });
 
-test("the log file's wide models take steps, and have the empty command", () => {
+test("the log file's property-based tests take steps, and have the empty command", () => {
   const own = bindings.find(({ part }) => part === 'log-file')?.wide?.models ?? [];
   expect(own).not.toEqual([]);
   for (const { steps, names } of own) {

@@ -1,5 +1,6 @@
 /**
- * The wide models find bugs that need more replicas, votes or senders than the small models have.
+ * The property-based tests find bugs that need more replicas, votes or senders than the small
+ * models have.
  */
 
 import { Stream } from 'fast-check';

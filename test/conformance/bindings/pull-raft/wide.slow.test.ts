@@ -1,6 +1,6 @@
 /**
- * The wide models of pull-based Raft must catch faults that need more members, or longer logs, than
- * the small models have.
+ * The property-based tests of pull-based Raft must catch faults that need more members, or longer
+ * logs, than the small models have.
  */
 
 import { describe, expect, it } from 'vitest';
@@ -29,7 +29,7 @@ function faulty(fault: Fault): typeof code {
   };
 }
 
-describe('a wide model of pull-based Raft catches', () => {
+describe('a property-based test of pull-based Raft catches', () => {
   it('a primary that answers only 16 reads of a batch', async () => {
     const own = faulty((outcome) => outcome && { ...outcome, send: outcome.send.slice(0, 16) });
     const checked = expectLockstep(pullRaftBinding(pullRaftCore, own), { root, model: 'wide_2' });

@@ -1,6 +1,6 @@
 /**
- * Raft's wide models catch bugs that need a larger cluster, a longer batch or a larger number than
- * any small model has.
+ * Raft's property-based tests catch bugs that need a larger cluster, a longer batch or a larger
+ * number than any small model has.
  */
 
 import { expect, test } from 'vitest';
@@ -24,7 +24,10 @@ function protocolWith(bug: Bug): typeof code.protocol {
   };
 }
 
-/** A difference from a far run takes longer to shrink, and the subject here is the generator. */
+/**
+ * A difference from a long random walk takes longer to shrink, and the subject here is the
+ * generator.
+ */
 function withoutRuns(module: RaftModule): RaftModule {
   const wide = module.actions.wide ?? expect.unreachable();
   const models = wide.models.map((model) => ({ ...model, far: { count: 0, depth: 0 } }));

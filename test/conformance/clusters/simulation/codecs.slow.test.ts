@@ -1,4 +1,4 @@
-/** The digests, the test cluster and the simulator judge the same codecs. */
+/** The checksums, the test cluster and the simulator judge the same codecs. */
 import { Map as ImmutableMap } from 'immutable';
 import { expect, it } from 'vitest';
 import { simulate } from '../../../../conformance/clusters/simulation/run.ts';
@@ -144,7 +144,7 @@ async function afterSnapshot(machine: AnyMachine) {
   return cluster;
 }
 
-/** The other two checks run without digests, which could find a loss in their place. */
+/** The other two checks run without checksums, which could find a loss in their place. */
 async function verdicts(machine: AnyMachine) {
   const alone = { ...machine, digests: false };
   const failureOf = (run: Promise<unknown>) =>
@@ -166,9 +166,12 @@ it.each([
   ['adds a default to results', answering(filled)],
   ['fills a map in another order', decoding((list) => list.toReversed())],
   ['rebuilds a persistent map', persistent as AnyMachine],
-])('the digests, the test cluster and the simulator accept a codec that %s', async (_, machine) => {
-  expect(await verdicts(machine)).toEqual({});
-});
+])(
+  'the checksums, the test cluster and the simulator accept a codec that %s',
+  async (_, machine) => {
+    expect(await verdicts(machine)).toEqual({});
+  },
+);
 
 const reset = (job: Job): Job => ({ ...job, retries: 0 });
 
@@ -191,14 +194,17 @@ it.each([
   ['overwrites a value in a private field', hiding((list) => list.map(reset))],
   ['drops an item in a private field', hiding((list) => list.slice(0, 2).map(filled))],
   ['reverses a list in a private field', hiding((list) => list.toReversed())],
-])('the digests, the test cluster and the simulator report a codec that %s', async (_, machine) => {
-  const lost = expect.stringContaining('is different after encode and decode');
-  expect(await verdicts(machine)).toEqual({
-    digests: lost,
-    testCluster: lost,
-    simulator: 'CodecRestores',
-  });
-});
+])(
+  'the checksums, the test cluster and the simulator report a codec that %s',
+  async (_, machine) => {
+    const lost = expect.stringContaining('is different after encode and decode');
+    expect(await verdicts(machine)).toEqual({
+      digests: lost,
+      testCluster: lost,
+      simulator: 'CodecRestores',
+    });
+  },
+);
 
 it('the simulator reports an apply() that treats a default unlike a missing property', async () => {
   const machine = decoding((list) => list.map(filled));

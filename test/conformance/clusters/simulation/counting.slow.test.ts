@@ -57,7 +57,7 @@ it.each([
   ['accepts', {}, true],
   ['refuses', { plant: refusesHandovers }, false],
 ])(
-  'a handover counts as a re-election only if the leader takes it (the leader %s)',
+  'a leadership transfer counts as a re-election only if the leader takes it (the leader %s)',
   async (_, options, isCounted) => {
     const said: string[] = [];
     const { faults, pairs } = await run(ELECTIONS, {

@@ -68,7 +68,7 @@ function ownVersionCounts() {
   });
 }
 
-/** A restore reads its copy of the folder on a machine of its own. */
+/** A restore reads its copy of the data directory on a machine of its own. */
 function restoreDropsLog() {
   const { salvage } = Backups.prototype;
   const { open } = SimulatedDisk.prototype;
@@ -84,7 +84,7 @@ function restoreDropsLog() {
   });
 }
 
-/** Replaces the sync of the folder that follows the renaming of a new file of this kind. */
+/** Replaces the sync of the data directory that follows the renaming of a new file of this kind. */
 function insteadOfSync(kind: string, replacement: (files: Files, number: string) => Task) {
   const { make } = Files.prototype;
   vi.spyOn(Files.prototype, 'make').mockImplementation(function (this: Files, name, ...rest) {

@@ -149,7 +149,9 @@ export const tornWrites: Plant = {
   }),
 };
 
-/** Every server tells the same history after each start, so nobody objects to an old folder. */
+/**
+ * Every server tells the same history after each start, so nobody objects to an old data directory.
+ */
 export const nobodyObjects: Plant = {
   world: (world) => {
     const changed = (e: Envelope): Envelope => {
@@ -162,8 +164,8 @@ export const nobodyObjects: Plant = {
 };
 
 /**
- * A server notices that its folder is old, but does not recognize votes, and so gives them before
- * it has caught up.
+ * A server notices that its data directory is old, but does not recognize votes, and so gives them
+ * before it has caught up.
  */
 export const oldFoldersVote: Plant = {
   protocol: (runnable) => {

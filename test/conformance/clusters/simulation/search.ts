@@ -45,7 +45,7 @@ export const OLD_FOLDERS: Mix = {
   ...base,
   pause: 100,
   leaders: { kinds: ['depose'], tenure: 600 },
-  hasOldFolders: true,
+  hasOldDirectories: true,
 };
 
 export type Planted = readonly [

@@ -78,7 +78,10 @@ class Run {
     }
   }
 
-  /** Most interruptions come before a call on the folder's names, where the order matters most. */
+  /**
+   * Most interruptions come before a call on the data directory's names, where the order matters
+   * most.
+   */
   private isInterrupted({ name }: Exporter): boolean {
     return this.random.chance(files.calls.get(name)?.isOnNames ? 0.5 : 0.03);
   }

@@ -19,8 +19,8 @@ export interface HeldCall {
 const SYNCS = ['fsync', 'fdatasync'];
 
 /**
- * A shared folder whose file calls wait until the test finishes them, and then take effect at once.
- * Each user reaches the folder through its own link, and makes one call at a time.
+ * A shared data directory whose file calls wait until the test finishes them, and then take effect
+ * at once. Each user reaches the data directory through its own link, and makes one call at a time.
  */
 export class HeldFiles {
   readonly folder: string;

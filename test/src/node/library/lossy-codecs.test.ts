@@ -120,7 +120,7 @@ describe('the comparison of a state with its copy', () => {
     },
   );
 
-  it.each(VALUES)('the digest of a state with a codec covers %s', (_, create) => {
+  it.each(VALUES)('the checksum of a state with a codec covers %s', (_, create) => {
     expect(exactDigest(create(1))).toBe(exactDigest(create(1)));
     expect(exactDigest(create(1))).not.toBe(exactDigest(create(2)));
   });
@@ -131,14 +131,14 @@ describe('the comparison of a state with its copy', () => {
     ['a Map', (list) => new Map(list.map((n) => [n, { n }]))],
     ['a Set of objects', (list) => new Set(list.map((n) => ({ at: [n] })))],
     ['a Map with dates as keys', (list) => new Map(list.map((n) => [new Date(n), n]))],
-  ])('snapshots and digests ignore the order of %s', (_, create) => {
+  ])('snapshots and checksums ignore the order of %s', (_, create) => {
     const state = create([1, 2, 3]);
     const copy = create([3, 1, 2]);
     expect(faultOf(state, copy)).toBeUndefined();
     expect(exactDigest(state)).toBe(exactDigest(copy));
   });
 
-  it('the digest of a state with a cycle covers the order of its encoded lists', () => {
+  it('the checksum of a state with a cycle covers the order of its encoded lists', () => {
     interface Ring {
       readonly list: readonly number[];
       self?: Ring;
@@ -210,7 +210,7 @@ describe('the comparison of a state with its copy', () => {
     expect(fault).toContain(reason);
   });
 
-  it('with `contents`, snapshots and digests see a private field', () => {
+  it('with `contents`, snapshots and checksums see a private field', () => {
     const contents = (x: object) => (x instanceof Private ? [x.value()] : undefined);
     const [one, same, other] = [1, 1, 2].map((n) => ({ part: new Private(n) }));
     expect(faultOf(one, same, contents)).toBeUndefined();

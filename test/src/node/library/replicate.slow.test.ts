@@ -1,4 +1,4 @@
-/** Members with real folders and connections. */
+/** Members with real data directories and connections. */
 import { randomBytes } from 'node:crypto';
 import fs, { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
@@ -127,7 +127,7 @@ it.each(PROTOCOLS)(
 );
 
 it.each(PROTOCOLS)(
-  'a first member of a %s cluster can be removed, and added again at another address',
+  'an initial member of a %s cluster can be removed, and added again at another address',
   async (protocol) => {
     const options = { protocol, members: first('ab') };
     const [a, b] = await Promise.all([start('a', options), start('b', options)]);
@@ -140,7 +140,7 @@ it.each(PROTOCOLS)(
   },
 );
 
-it('a member that is stopped while a disk write hangs keeps its data folder locked until that write ends', async () => {
+it('a member that is stopped while a disk write hangs keeps its data directory locked until that write ends', async () => {
   const members = first('a');
   const a = await start('a', { members });
   // A fast disk must not make the member switch to blocking writes.
@@ -168,7 +168,7 @@ it('a member that is stopped while a disk write hangs keeps its data folder lock
     .toBeGreaterThanOrEqual(30);
 });
 
-it('a member whose data folder is deleted reports a failed disk instead of acknowledging a command', async () => {
+it('a member whose data directory is deleted reports a failed disk instead of acknowledging a command', async () => {
   const events: string[] = [];
   const log = (line: string): void => void events.push(JSON.parse(line).event);
   const a = await start('a', { members: first('a'), log });
@@ -182,7 +182,7 @@ it('a member whose data folder is deleted reports a failed disk instead of ackno
 });
 
 it.each(['a', 'd'])(
-  'a member that restarts after its data folder was deleted stops with a StoreError (member "%s")',
+  'a member that restarts after its data directory was deleted stops with a StoreError (member "%s")',
   async (name) => {
     const members = first('a');
     const [a, d] = await Promise.all([start('a', { members }), start('d', { members })]);
@@ -236,7 +236,7 @@ it('starting with a `members` list that does not match the cluster fails with ad
   expect(await again.submit('x')).toBe(0);
 });
 
-it('replicate() refuses a folder that is in use, belongs to another member or protocol, or is damaged', async () => {
+it('replicate() refuses a data directory that is in use, belongs to another member or protocol, or is damaged', async () => {
   const options = { members: first('a'), data: join(scratch, 'a') };
   const refusal = (words: string) => ({
     name: 'StoreError',
@@ -289,7 +289,7 @@ it('an abort signal cancels the wait for the other members at the first start', 
   });
 });
 
-it('a member whose apply throws releases its folder and port, and resumes once apply is fixed', async () => {
+it('a member whose apply throws releases its data directory and port, and resumes once apply is fixed', async () => {
   const members = first('a');
   const broken = await start('a', { members, apply: (_, item) => JSON.parse(item) });
   const failed = new Promise<Error>((resolve) => broken.on('error', resolve));

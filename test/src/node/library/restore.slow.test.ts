@@ -1,4 +1,4 @@
-/** New clusters from exported snapshots and from the folders of survivors. */
+/** New clusters from exported snapshots and from the data directories of survivors. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,8 +13,8 @@ import {
   restore,
   SortedMap,
 } from '../../../../src/node/library/index.ts';
-import { isDigestRecord } from '../../../../src/node/server/digests/track.ts';
-import { openDataFolder } from '../../../../src/node/server/disk/data-folder.ts';
+import { isChecksumRecord } from '../../../../src/node/server/checksums/track.ts';
+import { openDataDirectory } from '../../../../src/node/server/disk/data-directory.ts';
 import { useLoopClock } from '../loop-clock.ts';
 
 const list = {
@@ -98,7 +98,7 @@ it.each(['backup', 'old/a'])(
 );
 
 it.each(PROTOCOLS)(
-  'restore() starts a new %s cluster with all writes from one surviving data folder, and old members cannot join it',
+  'restore() starts a new %s cluster with all writes from one surviving data directory, and old members cannot join it',
   async (protocol) => {
     const old = (name: string) => kept(replicate(options('old', name, 'abc', protocol)));
     const [a, b] = await Promise.all([old('a'), old('b'), old('c')]);
@@ -131,21 +131,21 @@ it('restore() from a MultiPaxos log with a missing slot still recovers the comma
   const a = await replicate(old);
   for (const item of ['missed', 'x', 'y']) await a.submit(item);
   await a.stop();
-  const store = await openDataFolder(old.data, { name: 'a', asked: {}, defaults: {} });
+  const store = await openDataDirectory(old.data, { name: 'a', asked: {}, defaults: {} });
   const records = store.disk.read();
   const gap = records.findLast(([, value]) => value.includes('missed'))?.[0].index ?? 0;
   const changes = records.map(([key, value]) => {
     if (key.part === 'log' && key.index <= gap) return { key, value: JSON.stringify(NoVote) };
     if (key.part === 'meta' && key.index === 0)
       return { key, value: JSON.stringify({ ...JSON.parse(value), commit: 0 }) };
-    return { key, value: isDigestRecord(key) ? undefined : value };
+    return { key, value: isChecksumRecord(key) ? undefined : value };
   });
   await new Promise((done) => store.disk.write(changes, done));
   await store.close();
   expect(await (await kept(restore(old.data, options('new', 'a')))).read()).toEqual(['x', 'y']);
 });
 
-it('restore() loads an exported snapshot into an empty folder and migrates its state to the new version', async () => {
+it('restore() loads an exported snapshot into an empty data directory and migrates its state to the new version', async () => {
   const file = join(scratch, 'snapshot');
   const copy = join(scratch, 'copy');
   const fresh = options('new', 'a');
@@ -187,7 +187,7 @@ it('restore() loads an exported snapshot into an empty folder and migrates its s
 });
 
 it.each(PROTOCOLS)(
-  'a restored %s folder has a command that timed out in its log, and lacks the commands that never reached it',
+  'a restored %s data directory has a command that timed out in its log, and lacks the commands that never reached it',
   async (protocol) => {
     const old = (name: string) =>
       kept(replicate({ ...options('old', name, 'abc', protocol), election: 1000 }));
@@ -210,7 +210,7 @@ it.each(PROTOCOLS)(
   },
 );
 
-it('a folder whose apply() was not deterministic can be restored only with digests: false', async () => {
+it('a data directory whose apply() was not deterministic can be restored only with digests: false', async () => {
   const old = options('old', 'a');
   const a = await kept(
     replicate({
@@ -227,7 +227,7 @@ it('a folder whose apply() was not deterministic can be restored only with diges
   expect(await (await kept(replicate(options('new', 'a')))).read()).toEqual(['x', 'y']);
 });
 
-it('only restore() opens the folder of an aborted restore, and of two concurrent calls one succeeds', async () => {
+it('only restore() opens the data directory of an aborted restore, and of two concurrent calls one succeeds', async () => {
   const file = join(scratch, 'snapshot');
   const fresh = options('new', 'a');
   const old = createTestCluster(list).member('a');
@@ -272,7 +272,7 @@ it('the snapshot of a cluster without commands contains its initial state', asyn
   expect(await (await kept(restore(file, options('new', 'a')))).read()).toEqual(['first']);
 });
 
-it('restore() brings back a SortedMap from a file and from a folder', async () => {
+it('restore() brings back a SortedMap from a file and from a data directory', async () => {
   const keyed = {
     initial: new SortedMap([['z', 0]]),
     apply: (map: SortedMap<number>, key: string) => ({ state: map.with(key, map.size) }),

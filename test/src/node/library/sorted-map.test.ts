@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { expect, it } from 'vitest';
-import { digestOf } from '../../../../src/node/library/digest.ts';
+import { checksumOf } from '../../../../src/node/library/checksum.ts';
 import {
   createTestCluster,
   PROTOCOLS,
@@ -23,7 +23,7 @@ const keyed = {
 };
 const filled = (size: number, value: unknown): Values =>
   new SortedMap(Array.from({ length: size }, (_, n) => [`k${n}`, value]));
-const digest = (x: unknown): number => runAll(digestOf(x, 'frozen')).digest;
+const digest = (x: unknown): number => runAll(checksumOf(x, 'frozen')).digest;
 
 function frozen<T>(x: T): T {
   const result = frozenCopy(x, 'state');
@@ -37,7 +37,7 @@ function reloaded<T>(x: T): T {
   return joiner.finish() as T;
 }
 
-it('a SortedMap agrees with a Map while it grows and shrinks, and neither its order nor its digest depends on its history', () => {
+it('a SortedMap agrees with a Map while it grows and shrinks, and neither its order nor its checksum depends on its history', () => {
   let map = keyed.initial;
   let seed = 1;
   const model = new Map<string, unknown>();
@@ -87,7 +87,7 @@ it('keys and undefined values behave as in a JSON object', () => {
   expect(() => new SortedMap({ a: 1 } as never)).toThrow('not iterable');
 });
 
-it('deep comparisons and digests see the entries of a map', () => {
+it('deep comparisons and checksums see the entries of a map', () => {
   const map = frozen(filled(100, 1));
   const same = map.with('k', 1).without('k');
   const other = frozen(map.with('k7', 2));
@@ -250,7 +250,7 @@ async function visitsIn(work: () => unknown): Promise<number> {
 }
 
 it.each([1000, 100_000])(
-  'among %i keys, a command and its digest visit one leaf each, and a command without effect visits none',
+  'among %i keys, a command and its checksum visit one leaf each, and a command without effect visits none',
   async (size) => {
     const apply = (map: Values, key: string) => ({
       state: map.has(key) ? map.with(key, COUNTED) : map,
@@ -264,7 +264,7 @@ it.each([1000, 100_000])(
 );
 
 it.each([1000, 20_000])(
-  'a member with %i keys visits under 150 values per command, including its snapshots and digests',
+  'a member with %i keys visits under 150 values per command, including its snapshots and checksums',
   async (size) => {
     const a = createTestCluster({
       ...keyed,

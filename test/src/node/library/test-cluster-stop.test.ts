@@ -3,7 +3,7 @@ import { createTestCluster, PROTOCOLS } from '../../../../src/node/library/index
 import { sum } from './changes.ts';
 
 it.each(PROTOCOLS)(
-  'stop() in a %s test cluster answers pending calls, and hands over leadership',
+  'stop() in a %s test cluster answers pending calls, and transfers leadership',
   async (protocol) => {
     const cluster = createTestCluster({ ...sum, protocol });
     const leader = await cluster.leader();

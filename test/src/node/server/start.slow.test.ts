@@ -91,7 +91,7 @@ async function newLeader(): Promise<Name> {
 describe('a cluster of servers', () => {
   useLoopClock();
 
-  it('a member whose data folder was deleted cannot rejoin its cluster until the folder is put back', async () => {
+  it('a member whose data directory was deleted cannot rejoin its cluster until the directory is put back', async () => {
     const cluster = 'one';
     // A small snapshotSize forces snapshots.
     await startAll(cluster, {
@@ -120,7 +120,7 @@ describe('a cluster of servers', () => {
       .toBe(2);
     for (const name of NAMES) await stop(name);
 
-    // The agreed settings are read from the folder.
+    // The agreed settings are read from the data directory.
     await startAll(cluster);
     expect(await submit(running.get('n3'), { type: 'get', key: 'a' })).toEqual({
       type: 'value',
@@ -239,7 +239,7 @@ describe('starting a server', () => {
     }
   });
 
-  it('aborting a new server while it waits for its peers releases its data folder and port', async () => {
+  it('aborting a new server while it waits for its peers releases its data directory and port', async () => {
     const stopping = new AbortController();
     const said: string[] = [];
     const starting = startNode(
@@ -247,7 +247,7 @@ describe('starting a server', () => {
     );
     setTimeout(() => stopping.abort(), 200);
     await expect(starting).rejects.toThrow('stopped before it took part');
-    // The aborted start has released its folder and port.
+    // The aborted start has released its data directory and port.
     const again = await start('n1', 'alone', { isNew: true });
     expect(again.server.status().groups[0]?.role).toBe('follower');
   });
@@ -258,7 +258,7 @@ describe('starting a server', () => {
     ).rejects.toThrow('stopped before it took part');
   });
 
-  it('a server refuses a folder that is in use, damaged, or made for another server or other settings', async () => {
+  it('a server refuses a data directory that is in use, damaged, or made for another server or other settings', async () => {
     const node = await start('n1', 'mine', { isNew: true });
     const folder = join(scratch, 'mine', 'n1');
     await expect(startNode(optionsFor('n1', 'mine'))).rejects.toThrow(

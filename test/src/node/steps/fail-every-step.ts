@@ -103,7 +103,7 @@ const shapeOf = (text = ''): string => text.replaceAll(/[0-9a-f-]{12,}|steps-\w+
 
 function faultsAt(call: string, n: number): readonly Fault['kind'][] {
   if (IS_EXHAUSTIVE || (n + SEED) % 4 === 0) return FAULTS;
-  // These calls change no file, so the kill at the next call leaves the same folder.
+  // These calls change no file, so the kill at the next call leaves the same data directory.
   return /: (read|f?stat|exists|close|f(data)?sync)/.test(call) ? ['fail'] : ['fail', 'kill'];
 }
 

@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import { basename } from 'node:path';
 import { propertiesOf } from '../../../../src/core/assert.ts';
 import { read } from '../../../../src/core/index.ts';
-import { BackupJobs } from '../../../../src/node/server/disk/backup-folders.ts';
+import { BackupJobs } from '../../../../src/node/server/disk/backup-directories.ts';
 import { LogDisk } from '../../../../src/node/server/disk/log-disk.ts';
 import { BLOCK } from '../../../../src/node/server/disk/records.ts';
 import { type Call, directly, invoke, patch } from './patch.ts';

@@ -42,13 +42,13 @@ function serviceOf(member: List): ListService {
 }
 
 class Members extends Cluster<ListService> {
-  founders = 'ab';
+  initialMembers = 'ab';
   machine = first;
   readonly extra: Record<string, Partial<MemberOptions>> = {};
 
   /** Starts a cluster that a leads, with a snapshot and a later write. */
   async found(names: string): Promise<void> {
-    this.founders = names;
+    this.initialMembers = names;
     await this.startAll(names);
     await this.on('a', (a) => a.transferLeadership('a'));
     await this.write('a');
@@ -89,7 +89,7 @@ class Members extends Cluster<ListService> {
   private options(name: string, hooks: Hooks) {
     const place = {
       name,
-      members: addressesOf(this.founders),
+      members: addressesOf(this.initialMembers),
       address: addressesOf(name)[name],
       data: this.folderOf(name),
       bootstrap: true,

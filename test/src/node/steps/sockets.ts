@@ -97,7 +97,7 @@ function listen({ owner, self: server, args }: Call): unknown {
     owner.later(() => server.emit('error', systemError('EADDRINUSE', 'listen')));
     return server;
   }
-  // A socket in a folder has an entry there, which is no regular file.
+  // A socket in a data directory has an entry there, which is no regular file.
   if (typeof place === 'string' && !place.startsWith('\0')) directly(() => symlinkSync('.', place));
   listeners.set(place, { owner, server });
   owner.held.set(server, { what, release: () => listeners.delete(place) });

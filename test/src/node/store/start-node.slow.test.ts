@@ -1,4 +1,4 @@
-/** Nodes with real sockets and folders, as an operator sees them. */
+/** Nodes with real sockets and data directories, as an operator sees them. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

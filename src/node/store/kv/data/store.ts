@@ -50,7 +50,7 @@ export class WrongType extends Error {
 const SHORT = 64;
 
 /**
- * Identifies a key's state by its expiry time and its value, the value's digest or its revision.
+ * Identifies a key's state by its expiry time and its value, the value's checksum or its revision.
  */
 function markOf(stored: Stored): string {
   const value = valueIn(stored);

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { openDataFolder } from '../../../../../src/node/server/disk/data-folder.ts';
+import { openDataDirectory } from '../../../../../src/node/server/disk/data-directory.ts';
 import { Folder } from '../../../../conformance/cli/support.ts';
 
 function folderWith(files: Readonly<Record<string, string>>): Folder {
@@ -12,9 +12,9 @@ function folderWith(files: Readonly<Record<string, string>>): Folder {
   return folder;
 }
 
-it('a new server refuses a data folder that has a leftover write-ahead log file but no server.json', async () => {
-  const open = (files: Readonly<Record<string, string>>): ReturnType<typeof openDataFolder> =>
-    openDataFolder(folderWith(files).path, { name: 'n1', asked: {}, defaults: {} });
+it('a new server refuses a data directory that has a leftover write-ahead log file but no server.json', async () => {
+  const open = (files: Readonly<Record<string, string>>): ReturnType<typeof openDataDirectory> =>
+    openDataDirectory(folderWith(files).path, { name: 'n1', asked: {}, defaults: {} });
   const store = await open({ log: 'starting', 'n1.pid': '1' });
   expect(store.identity.name).toBe('n1');
   await store.close();
@@ -23,7 +23,7 @@ it('a new server refuses a data folder that has a leftover write-ahead log file 
   );
 });
 
-it('the check for unexpected files in a data folder ignores files that the process’s stdout or stderr is redirected to', () => {
+it('the check for unexpected files in a data directory ignores files that the process’s stdout or stderr is redirected to', () => {
   const folder = folderWith({ 'notes.txt': '', 'n1.log': 'earlier' });
   const out = openSync(join(folder.path, 'ready.json'), 'w');
   const err = openSync(join(folder.path, 'messages'), 'w');

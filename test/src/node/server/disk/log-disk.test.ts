@@ -62,7 +62,7 @@ const after = (before: Content, changes: readonly Change[]): Content => {
   return result;
 };
 
-/** Reads a folder as a starting server does. */
+/** Reads a directory as a starting server does. */
 async function contentOf(folder: string): Promise<Content> {
   const disk = new LogDisk(new Files(folder), STORE, SIZE);
   try {
@@ -75,7 +75,7 @@ async function contentOf(folder: string): Promise<Content> {
 }
 
 /**
- * Performs the writes in a new folder, adds an unfinished file, and returns the folder. With
+ * Performs the writes in a new directory, adds an unfinished file, and returns the directory. With
  * `isKilled`, the end of the log is not marked.
  */
 async function writtenTo(
@@ -187,7 +187,7 @@ describe('the disk of a server', () => {
     );
   });
 
-  it('after damage to any file, a cleanly closed folder either loads completely or is refused', async () => {
+  it('after damage to any file, a cleanly closed directory either loads completely or is refused', async () => {
     const writes = Array.from({ length: 14 }, (_, n): readonly Change[] => [
       { key: { group: 0, part: 'log', index: n }, value: `${n}`.repeat(3000) },
     ]);
@@ -254,7 +254,7 @@ describe('the disk of a server', () => {
     expect(readFileSync(path).equals(bytes)).toBe(true);
   });
 
-  it('a folder with a missing or truncated file is reported as damaged', async () => {
+  it('a directory with a missing or truncated file is reported as damaged', async () => {
     const writes = Array.from({ length: 12 }, (_, n): readonly Change[] => [
       { key: { group: 0, part: 'log', index: n }, value: 'x'.repeat(9000) },
     ]);
@@ -421,7 +421,7 @@ describe('the disk of a server', () => {
     expect(await contentOf(folder)).toEqual({ '0 meta 0': 'first' });
   });
 
-  it('a write-ahead log file is reported as damaged if it was written under the id of another data folder', async () => {
+  it('a write-ahead log file is reported as damaged if it was written under the id of another data directory', async () => {
     const folder = await writtenTo([[{ key: { group: 0, part: 'meta', index: 0 }, value: '1' }]]);
     expect(() => new LogDisk(new Files(folder), 'another store', SIZE).read()).toThrow(
       'damaged: log-1 cannot be read',

@@ -3,7 +3,7 @@ import { Files } from '../../../../../src/node/server/disk/files.ts';
 import { Place } from '../../../../../src/node/server/disk/place.ts';
 import { realSystem } from '../../../../../src/node/server/disk/system.ts';
 
-/** A log whose folder keeps its timestamp, whatever happens. */
+/** A log whose directory keeps its timestamp, whatever happens. */
 function logIn(ctimeNs: bigint) {
   const log = { ino: 2n, looks: 0, now: 0 };
   const statSync = (path: string) => {
@@ -19,7 +19,7 @@ function logIn(ctimeNs: bigint) {
   return { log, checkAt };
 }
 
-it('the log is no longer examined once its folder has stayed unchanged', () => {
+it('the log is no longer examined once its directory has stayed unchanged', () => {
   const { log, checkAt } = logIn(1n);
   for (const now of [0, 10, 20, 30, 40, 5000]) expect(checkAt(now)).toBeUndefined();
   expect(log.looks).toBe(3);

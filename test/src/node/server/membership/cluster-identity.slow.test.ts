@@ -29,7 +29,7 @@ it.each([
   { protocol: 'pull-raft', host: 'replicate', hasId: true },
   { protocol: 'multi-paxos', host: 'startServer', hasId: false },
 ] as const)(
-  'peers send no protocol messages to a server started on another cluster’s data folder ($host, $protocol, id stored: $hasId)',
+  'peers send no protocol messages to a server started on another cluster’s data directory ($host, $protocol, id stored: $hasId)',
   async ({ protocol, host, hasId }) => {
     scratch = mkdtempSync(join(tmpdir(), 'lockstep-identity-'));
     const names = [...'xyz'];

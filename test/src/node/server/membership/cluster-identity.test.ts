@@ -1,12 +1,15 @@
 import { expect, it } from 'vitest';
 import {
-  hasLostFolder,
+  hasLostDirectory,
   isSameCluster,
   newClusterId,
   type Roster,
 } from '../../../../../src/node/server/membership/cluster-identity.ts';
 
-/** In `a1 b2 / X`, the server a has folder 1, knows b by folder 2, and has the cluster id X. */
+/**
+ * In `a1 b2 / X`, the server a has data directory 1, knows b by data directory 2, and has the
+ * cluster id X.
+ */
 function roster(text: string): Roster {
   const [folders = '', clusterId] = text.split(' / ');
   return {
@@ -66,9 +69,9 @@ it.each([
   },
 );
 
-it('a server detects that its data folder was replaced when a peer remembers a different folder id for it', () => {
+it('a server detects that its data directory was replaced when a peer remembers a different data directory id for it', () => {
   const how = {
-    isFounder: false,
+    isBootstrapNode: false,
     isOpen: true,
     isEdited: false,
     hasSameSettings: true,
@@ -76,7 +79,7 @@ it('a server detects that its data folder was replaced when a peer remembers a d
   };
   expect(
     ['b1', 'b1 c2', 'b1 a1', 'b2'].map((own) =>
-      hasLostFolder(roster(own), roster('c2 b2 a1'), how),
+      hasLostDirectory(roster(own), roster('c2 b2 a1'), how),
     ),
   ).toEqual([true, true, false, false]);
 });

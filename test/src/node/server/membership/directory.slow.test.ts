@@ -1,6 +1,6 @@
 /** Real directories, which reach each other only at the addresses that they dial. */
 import { expect, it } from 'vitest';
-import { IdentityStore } from '../../../../../src/node/server/disk/data-folder.ts';
+import { IdentityStore } from '../../../../../src/node/server/disk/data-directory.ts';
 import { Directory } from '../../../../../src/node/server/membership/directory.ts';
 import { type Random, randomOf } from '../../../../../src/replica/random.ts';
 import { SEED } from '../../../../seed.ts';

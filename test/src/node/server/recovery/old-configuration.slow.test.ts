@@ -1,6 +1,6 @@
 /**
- * Pull-based Raft changes its voters without a log entry, so a folder can have the newest log and
- * outdated voters.
+ * Pull-based Raft changes its voters without a log entry, so a data directory can have the newest
+ * log and outdated voters.
  */
 import { describe, expect, it } from 'vitest';
 import { pullRaft } from '../../../../../src/replica/protocols/pull-raft.ts';
@@ -8,7 +8,9 @@ import { ask, NAMES, type TestCluster, threeServers, total } from '../../cluster
 
 const ELECTION = 300;
 
-/** Adds two voters to n1, and then replaces its folder with a copy from before that change. */
+/**
+ * Adds two voters to n1, and then replaces its data directory with a copy from before that change.
+ */
 function withOldFolder(): TestCluster {
   const cluster = threeServers(pullRaft, { members: ['n1'], election: ELECTION });
   cluster.run(2 * ELECTION);

@@ -46,20 +46,23 @@ function expectNoSecondLeader(cluster: TestCluster): void {
   expect([total(cluster, 'n1'), cluster.failed]).toEqual([1, []]);
 }
 
-describe.each(PROTOCOLS)('a server of %s whose old folder makes it the only voter', (protocol) => {
-  it('a partitioned server does not elect itself after a restore from an old backup that lists it as the only voter', () => {
-    expectNoSecondLeader(cutOffDuringRecovery(protocol, true));
-  });
+describe.each(PROTOCOLS)(
+  'a server of %s whose old data directory makes it the only voter',
+  (protocol) => {
+    it('a partitioned server does not elect itself after a restore from an old backup that lists it as the only voter', () => {
+      expectNoSecondLeader(cutOffDuringRecovery(protocol, true));
+    });
 
-  it('a delayed leadership transfer to a server just restored from a backup does not create a second leader', () => {
-    const cluster = cutOffDuringRecovery(protocol, false);
-    const { term, leader = '' } = cluster.servers.get('n2')?.status().groups[0] ?? {};
-    const handover = {
-      raft: { type: 'TimeoutNowRequest', term, leaderId: leader },
-      'pull-raft': { type: 'StepUpRequest', term, from: leader },
-      'multi-paxos': { type: 'HandOver', bal: term, from: leader },
-    }[protocol];
-    cluster.inject(leader, 'n1', { ...handover, to: 'n1' });
-    expectNoSecondLeader(cluster);
-  });
-});
+    it('a delayed leadership transfer to a server just restored from a backup does not create a second leader', () => {
+      const cluster = cutOffDuringRecovery(protocol, false);
+      const { term, leader = '' } = cluster.servers.get('n2')?.status().groups[0] ?? {};
+      const handover = {
+        raft: { type: 'TimeoutNowRequest', term, leaderId: leader },
+        'pull-raft': { type: 'StepUpRequest', term, from: leader },
+        'multi-paxos': { type: 'HandOver', bal: term, from: leader },
+      }[protocol];
+      cluster.inject(leader, 'n1', { ...handover, to: 'n1' });
+      expectNoSecondLeader(cluster);
+    });
+  },
+);

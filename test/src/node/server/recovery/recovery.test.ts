@@ -1,6 +1,6 @@
 /**
- * Tests the election limits of a server with an old folder, while the servers disagree on the
- * voters.
+ * Tests the election limits of a server with an old data directory, while the servers disagree on
+ * the voters.
  */
 import { expect, it } from 'vitest';
 import { type Answer, recoveryOf } from '../../../../../src/node/server/recovery/recovery.ts';
@@ -123,7 +123,7 @@ it('while MultiPaxos shrinks five voters to two, a restored server promises a ba
   expect(expected([...'bcd'])).not.toContainEqual(request);
 });
 
-it('a recovering server of MultiPaxos expects a handover, unless it is a candidate', () => {
+it('a recovering server of MultiPaxos expects a leadership transfer, unless it is a candidate', () => {
   const expected = (promised: readonly string[]) =>
     limitsOf({ ...standing('a', 7, 5, [['a']], true), promised }, standing('b', 7, 5, [['a']]))
       .expected;

@@ -53,7 +53,7 @@ function ledByFirst(cluster: TestCluster): (change: ClusterChange) => void {
   return change;
 }
 
-it('the only voter of pull-raft recovers from a folder in which it is a learner', () => {
+it('the only voter of pull-raft recovers from a data directory in which it is a learner', () => {
   const settings = { members: ['n1'], servers: ['n1', 'n2'], heartbeat: 100, election: ELECTION };
   const cluster = withProtocol('pull-raft', (runnable) => threeServers(runnable, settings));
   const change = ledByFirst(cluster);

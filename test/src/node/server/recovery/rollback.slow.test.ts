@@ -88,7 +88,7 @@ class Scene {
   }
 }
 
-describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
+describe.each(PROTOCOLS)('old copies of data directories, with %s', (protocol) => {
   it('a follower restored from an outdated backup catches up without causing an election', () => {
     const scene = new Scene(protocol);
     const termOf = (): unknown => scene.cluster.servers.get('n1')?.status().groups[0]?.term;
@@ -230,7 +230,9 @@ describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with 
   const totals = (cluster: TestCluster, names = NAMES): unknown =>
     names.map((name) => total(cluster, name));
 
-  /** Copies the folder of n1, adds the other servers, writes, and starts n1 from the copy. */
+  /**
+   * Copies the data directory of n1, adds the other servers, writes, and starts n1 from the copy.
+   */
   function restored(changes: readonly (typeof VOTERS)[number][]): TestCluster {
     const cluster = withProtocol(protocol, (runnable) =>
       threeServers(runnable, { members: ['n1'], election: ELECTION }),
@@ -310,14 +312,14 @@ describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with 
   });
 });
 
-describe('comparing a folder’s history with a peer’s memory of it', () => {
+describe('comparing a data directory’s history with a peer’s memory of it', () => {
   const memory = { runs: [1, 2], writes: 20, time: 2 };
   const start = [
     { id: 1, time: 1, from: 0 },
     { id: 2, time: 2, from: 10, outcome: 'committed' },
   ] as const;
 
-  it("a server's data folder counts as outdated if a peer remembers more of its writes than the folder contains", () => {
+  it("a server's data directory counts as outdated if a peer remembers more of its writes than it contains", () => {
     expect(examine([...start, { id: 3, time: 3, from: 20 }], memory)).toBe('intact');
     expect(examine([...start, { id: 3, time: 3, from: 19 }], memory)).toBe('old');
     expect(examine([start[0], { id: 3, time: 3, from: 30 }], memory)).toBe('old');
@@ -348,7 +350,7 @@ describe('comparing a folder’s history with a peer’s memory of it', () => {
     expect(examine([start[0], unknown, { id: 3, time: 3, from: 30 }], memory)).toBe('old');
   });
 
-  it('a data folder restored from an outdated backup is detected even if the server has restarted more often than the folder can record', () => {
+  it('a data directory restored from an outdated backup is detected even if the server has restarted more often than its history can record', () => {
     const runs = (from: number): Run[] =>
       Array.from({ length: MAX_RUNS }, (_, n) => ({ id: 9 + n, time: 9 + n, from: from + n }));
     expect([examine(runs(20), memory), examine(runs(1), memory)]).toEqual(['intact', 'old']);

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { asGiven } from '../../../../../src/core/assert.ts';
+import type { Digester } from '../../../../../src/node/server/checksums/digester.ts';
+import { Journal } from '../../../../../src/node/server/checksums/journal.ts';
 import type { EmbeddedApplication } from '../../../../../src/node/server/contract/application.ts';
-import type { Digester } from '../../../../../src/node/server/digests/digester.ts';
-import { Journal } from '../../../../../src/node/server/digests/journal.ts';
 import { replay } from '../../../../../src/node/server/recovery/salvage.ts';
 import { encodeBatch, encodeEntry } from '../../../../../src/node/server/state/batch.ts';
 import { Replicated } from '../../../../../src/node/server/state/state-machine.ts';

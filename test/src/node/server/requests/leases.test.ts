@@ -115,7 +115,7 @@ describe('a server that restarts', () => {
       'follower',
     ]);
     // They also wait three election timeouts for the silent leader, which might remember more of
-    // their folders.
+    // their data directories.
     cluster.run(3 * ELECTION);
     expect(
       others.some((name) => cluster.servers.get(name)?.status().groups[0]?.role === 'leader'),

@@ -428,18 +428,18 @@ describe('the chunks on the disk', () => {
     const follower = c.start();
     c.write(60);
     c.machines.run(100);
-    const { records, files } = c.machines.folder(follower);
+    const { records, files } = c.machines.directory(follower);
     const chunksIn = (names: Iterable<string>) =>
       [...names].filter((name) => name.startsWith('chunk-'));
     const orphan = `chunk-0-${'0'.repeat(32)}`;
-    c.machines.replaceFolder(follower, {
+    c.machines.replaceDirectory(follower, {
       records,
       files: new Map([...files, [orphan, Buffer.from('x')]]),
     });
     c.machines.boot(follower);
     c.write(1);
     c.machines.run(1000);
-    expect(chunksIn(c.machines.folder(follower).files.keys())).toEqual(chunksIn(files.keys()));
+    expect(chunksIn(c.machines.directory(follower).files.keys())).toEqual(chunksIn(files.keys()));
   });
 
   it('two concurrent requests to store the same snapshot chunk cause only one disk write', () => {

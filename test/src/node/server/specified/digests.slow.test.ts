@@ -1,9 +1,12 @@
 /** Compares the journals and disputes of several members with spec/safeguards/Digests.tla. */
 import { expect, it } from 'vitest';
-import { type Digester, DivergenceError } from '../../../../../src/node/server/digests/digester.ts';
-import { Digests } from '../../../../../src/node/server/digests/digests.ts';
-import { Disputes } from '../../../../../src/node/server/digests/disputes.ts';
-import { Journal } from '../../../../../src/node/server/digests/journal.ts';
+import { Checksums } from '../../../../../src/node/server/checksums/checksums.ts';
+import {
+  type Digester,
+  DivergenceError,
+} from '../../../../../src/node/server/checksums/digester.ts';
+import { Disputes } from '../../../../../src/node/server/checksums/disputes.ts';
+import { Journal } from '../../../../../src/node/server/checksums/journal.ts';
 import type { PeerMessage } from '../../../../../src/node/server/world/messages.ts';
 import { type Random, randomOf } from '../../../../../src/replica/random.ts';
 import type { Records } from '../../../../../src/replica/records.ts';
@@ -16,7 +19,7 @@ const NOTHING = { samples: [], compared: 0 };
 const digests = { outcome: NOTHING, state: NOTHING, since: 0, support: 0, wantsAnswer: true };
 const QUESTION: PeerMessage = { kind: 'digests', digests };
 
-/** A command's outcome and the state after it are one number, which is its own digest. */
+/** A command's outcome and the state after it are one number, which is its own checksum. */
 const digester: Digester<number, number> = {
   isOn: true,
   *outcome(response) {
@@ -35,7 +38,7 @@ class Member {
   readonly i: number;
   digest = 0;
   stopped = 'no';
-  readonly digests: Digests<number, number>;
+  readonly digests: Checksums<number, number>;
   /** The latest statement of each other member. */
   private readonly heard: Map<Member, PeerMessage> = new Map();
   private said: PeerMessage = QUESTION;
@@ -53,7 +56,7 @@ class Member {
       send: (_, said) => Object.assign(this, { said }),
       warn: () => {},
     });
-    this.digests = new Digests(journal, disputes, {
+    this.digests = new Checksums(journal, disputes, {
       commands: () => Math.sign(this.digest),
       value: () => this.digest,
     });
@@ -71,7 +74,7 @@ class Member {
   }
 
   hear(other: Member): Line {
-    // A stranger's question gets the whole statement, and changes nothing.
+    // An unknown server's question gets the whole statement, and changes nothing.
     other.digests.disputes.heard('stranger', QUESTION);
     this.heard.set(other, other.said);
     this.digests.disputes.heard(String(other.i), other.said);

@@ -142,7 +142,7 @@ it.each<[string, number, readonly HistoryAction['type'][]]>([
   ['DivergedHistory.tla', 1, ['Commit', 'Meet']],
   ['DivergedGroups.tla', 2, ['CommitIn', 'Recover', 'MeetLater']],
 ])(
-  'after commits on top of an old folder, the server or its witness stops, as %s specifies',
+  'after commits on top of an old data directory, the server or its witness stops, as %s specifies',
   async (module, groups, own) => {
     const binding = liveBinding<Pair, HistoryAction>({
       spec: `spec/safeguards/${module}`,

@@ -1,16 +1,19 @@
 /**
- * Connects real folders, handshakes and directories without sockets, and compares them with
- * spec/safeguards/Visitors.tla.
+ * Connects real data directories, handshakes and `Directory` objects without sockets, and compares
+ * them with spec/safeguards/Visitors.tla.
  */
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { DataFolder, openDataFolder } from '../../../../../src/node/server/disk/data-folder.ts';
+import {
+  DataDirectory,
+  openDataDirectory,
+} from '../../../../../src/node/server/disk/data-directory.ts';
 import {
   type Identity,
-  newFolderId,
+  newDirectoryId,
   readIdentity,
   StoreError,
   writeIdentity,
@@ -31,11 +34,11 @@ const FOLDERS = [1, 2, 3].flatMap((cluster) =>
     settings: cluster < 3 ? 'raft' : 'pull-raft',
   })),
 );
-/** The position of the folder that a restore has created. */
+/** The position of the data directory that a restore has created. */
 const RESTORED = 1;
-/** The time 0 stands for a folder of an earlier release. */
+/** The time 0 stands for a data directory of an earlier release. */
 const IDS: readonly string[] = FOLDERS.map(({ created }, n) =>
-  created === 0 ? randomUUID() : newFolderId(created, n + 1 === RESTORED),
+  created === 0 ? randomUUID() : newDirectoryId(created, n + 1 === RESTORED),
 );
 const idOf = (position: number): string => IDS[position - 1] ?? '';
 /** Nothing dials these addresses. */
@@ -45,15 +48,15 @@ const scratch = mkdtempSync(join(tmpdir(), 'lockstep-identity-'));
 afterAll(() => rmSync(scratch, { recursive: true }));
 
 /**
- * Returns a position in `FOLDERS`, from 1. Most folders belong to the first cluster, so that many
- * visits succeed.
+ * Returns a position in `FOLDERS`, from 1. Most data directories belong to the first cluster, so
+ * that many visits succeed.
  */
 function someFolder(random: Random, name: string): number {
   const cluster = random.chance(0.7) ? 1 : random.pick([2, 2, 3]);
   return FOLDERS.findIndex((one) => one.name === name && one.cluster === cluster) + 1;
 }
 
-/** A server whose folder starts with arbitrary knowledge. */
+/** A server whose data directory starts with arbitrary knowledge. */
 class Host {
   readonly f: number;
   readonly directory: Directory;
@@ -89,7 +92,7 @@ class Host {
     };
     mkdirSync(this.path, { recursive: true });
     writeIdentity(this.path, identity);
-    const folder = new DataFolder(this.path, identity, undefined as never, async () => {});
+    const folder = new DataDirectory(this.path, identity, undefined as never, async () => {});
     this.edited = isOpen ? listed.map(([other]) => other).filter(() => random.chance(0.3)) : [];
     const given = listed.map(([other, address]) => [
       other,
@@ -174,21 +177,21 @@ class Host {
   }
 }
 
-function meeting(random: Random, founders: readonly string[]): readonly Line[] {
+function meeting(random: Random, initial: readonly string[]): readonly Line[] {
   const first = random.pick(NAMES);
   const second = random.pick(NAMES);
   const isOpen = random.chance(0.5);
-  if (first === second) return meeting(random, founders);
+  if (first === second) return meeting(random, initial);
   const key = random.below(2);
-  const a = new Host(random, first, isOpen, key, founders);
-  const b = new Host(random, second, isOpen, key, founders);
+  const a = new Host(random, first, isOpen, key, initial);
+  const b = new Host(random, second, isOpen, key, initial);
   const loads = [a, b].map((host) => ({ action: 'Load', f: host.f, ...host.stored() }));
   return [...loads, a.lead(3, NAMES.slice(random.below(3))), b.receive(a), a.receive(b)];
 }
 
-/** The first call creates the folder. */
+/** The first call creates the data directory. */
 async function opening(name: string, settings: string): Promise<Line> {
-  const opens = await openDataFolder(join(scratch, 'opened'), {
+  const opens = await openDataDirectory(join(scratch, 'opened'), {
     name,
     asked: { protocol: settings },
     defaults: {},
@@ -200,7 +203,7 @@ async function opening(name: string, settings: string): Promise<Line> {
 }
 
 it.each(['abc', 'a'])(
-  '600 random pairs of servers admit or refuse each other, and store ids, as Visitors.tla specifies (first members: %s)',
+  '600 random pairs of servers admit or refuse each other, and store ids, as Visitors.tla specifies (initial members: %s)',
   async (first) => {
     const random = randomOf(SEED, 'folders');
     const lines = Array.from({ length: 600 }, () => meeting(random, [...first])).flat();

@@ -1,4 +1,4 @@
-/** Maps the bytes in a folder to the variables of spec/storage/LogFolder.tla. */
+/** Maps the bytes in a directory to the variables of spec/storage/LogFolder.tla. */
 import { crc32 } from 'node:zlib';
 import {
   BLOCK,
@@ -8,7 +8,7 @@ import {
   seedOf,
   spaceFor,
 } from '../../../../../src/node/server/disk/records.ts';
-import { type Files, filesOf, type Image, imageOf } from './folder-images.ts';
+import { type Files, filesOf, type Image, imageOf } from './directory-images.ts';
 
 export const STORE = 'a store';
 export const KEYS: readonly number[] = [1, 2, 3];
@@ -112,7 +112,7 @@ export function viewOf(image: Image): {
 }
 
 /**
- * The folder without each of its files, and without each last record of a log whose loss
+ * The directory without each of its files, and without each last record of a log whose loss
  * `IsNoticeable`.
  */
 export function afterDamage(image: Image): readonly Image[] {

@@ -8,12 +8,12 @@ import { Files } from '../../../../../src/node/server/disk/files.ts';
 import { StoreError } from '../../../../../src/node/server/disk/identity.ts';
 import { LogDisk } from '../../../../../src/node/server/disk/log-disk.ts';
 import { BLOCK } from '../../../../../src/node/server/disk/records.ts';
+import type { SimulatedDirectory } from '../../../../../src/node/server/simulation/directory.ts';
 import {
+  DIRECTORY,
   type FileCall,
-  FOLDER,
   SimulatedFileSystem,
 } from '../../../../../src/node/server/simulation/file-system.ts';
-import type { SimulatedFolder } from '../../../../../src/node/server/simulation/folder.ts';
 import type { Change } from '../../../../../src/node/server/world/world.ts';
 import { type Random, randomOf } from '../../../../../src/replica/random.ts';
 import { SEED } from '../../../../seed.ts';
@@ -24,7 +24,7 @@ import {
   type Image,
   imageNow,
   imageOf,
-} from './folder-images.ts';
+} from './directory-images.ts';
 import {
   ABSENT,
   afterDamage,
@@ -64,12 +64,12 @@ function changesOf(change: readonly number[]): readonly Change[] {
   );
 }
 
-/** A process on a folder. The test ends its asynchronous calls in any order. */
+/** A process on a directory. The test ends its asynchronous calls in any order. */
 class Process {
   /** Whether writes to logs reach only the cache, and report an error. */
   isFailing = false;
   readonly disk: LogDisk;
-  private readonly folder: SimulatedFolder;
+  private readonly folder: SimulatedDirectory;
   private readonly changed: () => void;
   private readonly pending: (() => void)[] = [];
   private readonly timers: Set<() => void> = new Set();
@@ -83,7 +83,7 @@ class Process {
       return () => void this.timers.delete(f);
     };
     const system = { fs, after, now: () => 0, syncsWrites: true };
-    this.disk = new LogDisk(new Files(FOLDER, system), STORE, SIZE);
+    this.disk = new LogDisk(new Files(DIRECTORY, system), STORE, SIZE);
   }
 
   get image(): Image {
@@ -172,7 +172,7 @@ class CrashTree {
   }
 
   /**
-   * Runs the first script on a new folder, and each later script after every crash of the one
+   * Runs the first script on a new directory, and each later script after every crash of the one
    * before.
    */
   async grow(scripts: readonly Script[]): Promise<void> {
@@ -192,7 +192,7 @@ class CrashTree {
     }
   }
 
-  /** Each distinct folder is tried once for each script. */
+  /** Each distinct directory is tried once for each script. */
   private async branch(
     action: string,
     before: Image,

@@ -1,4 +1,4 @@
-/** Compares the decisions about old data folders, as servers make them, with spec/recovery. */
+/** Compares the decisions about old data directories, as servers make them, with spec/recovery. */
 import { expect, it } from 'vitest';
 import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
@@ -232,7 +232,7 @@ class Ledgers {
   }
 }
 
-it('the code that detects a data folder restored from an outdated copy agrees with FolderHistory.tla in every model state', async () => {
+it('the code that detects a data directory restored from an outdated copy agrees with FolderHistory.tla in every model state', async () => {
   type Action = { readonly type: 'Write' | 'Copy' | 'Restart' | 'Restore' | 'Examine' };
   const binding = liveBinding<
     Ledgers,

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { checksum, encodeFrame, keyFrom } from '../../../../../src/node/server/tcp/frames.ts';
 import type { Party } from '../../../../../src/node/server/tcp/handshake.ts';
 import { TIMES } from '../../../../../src/node/server/tcp/link.ts';
-import { MAX_STRANGERS } from '../../../../../src/node/server/tcp/listener.ts';
+import { MAX_UNIDENTIFIED } from '../../../../../src/node/server/tcp/listener.ts';
 import { type Certificates, Peers } from '../../../../../src/node/server/tcp/peers.ts';
 import type { Envelope, WireItem } from '../../../../../src/node/server/world/envelope.ts';
 
@@ -350,7 +350,7 @@ describe('invalid incoming connections', () => {
   it('a flood of connections that never send a handshake does not prevent a real peer from connecting', async () => {
     vi.useFakeTimers({ toFake: ['performance'] });
     const b = await side('b', {});
-    const silent = Array.from({ length: MAX_STRANGERS + 100 }, () => strange(b.port, ''));
+    const silent = Array.from({ length: MAX_UNIDENTIFIED + 100 }, () => strange(b.port, ''));
     const open = (): number => silent.filter(({ socket }) => !socket.closed).length;
     const a = await side('a', { b: b.port });
     a.peers.dial(a.party);
@@ -358,7 +358,7 @@ describe('invalid incoming connections', () => {
     a.peers.send('b', [envelope(1)]);
     await until(() => b.received.length === 1);
     // The clock stands still, so only the limit on their number can close connections.
-    await until(() => open() <= MAX_STRANGERS);
+    await until(() => open() <= MAX_UNIDENTIFIED);
     vi.advanceTimersByTime(TIMES.handshake - 1);
     // Timers fire in order, so the listener has looked at its connections by then.
     for (let beats = 0; beats < 2; beats++) await sleep(TIMES.beat);

@@ -1,4 +1,4 @@
-/** Backups and trace logs in a folder that does not answer. */
+/** Backups and trace logs in a directory that does not answer. */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -14,12 +14,12 @@ type Functions = Record<string, (...args: unknown[]) => unknown>;
 const running: { stop(): Promise<void> }[] = [];
 let scratch = '';
 let ports: readonly number[] = [];
-/** The synchronous calls in slow folders, and the asynchronous calls that wait there. */
+/** The synchronous calls in slow directories, and the asynchronous calls that wait there. */
 let blocking: string[] = [];
 let held: (() => void)[] = [];
 let isAsleep = false;
 
-/** Wraps the file functions. A folder is slow if its name begins with `share`. */
+/** Wraps the file functions. A directory is slow if its name begins with `share`. */
 function interceptFiles(): void {
   const plain = fs as unknown as Functions;
   const promised = fs.promises as unknown as Functions;
@@ -112,7 +112,7 @@ async function stateIn(file: string): Promise<number> {
   return member.read();
 }
 
-it('exports to slow folders leave threads for commands and for other exports', async () => {
+it('exports to slow directories leave threads for commands and for other exports', async () => {
   const a = await start('a');
   const exportsTo = (folder: string) =>
     [...'12345'].map((name) => a.exportSnapshot(join(scratch, folder, name)));
@@ -127,7 +127,7 @@ it('exports to slow folders leave threads for commands and for other exports', a
   expect(await stateIn(join(scratch, 'share/1'))).toBe(1);
 });
 
-it('stop() waits for an export whose folder answers late, and refuses new exports meanwhile', async () => {
+it('stop() waits for an export whose directory answers late, and refuses new exports meanwhile', async () => {
   const a = await start('a');
   const file = join(scratch, 'share/backup');
   await a.submit(1);
@@ -155,7 +155,7 @@ it('an export that has read the state finishes after its member has stopped', as
   expect(await stateIn(file)).toBe(1);
 });
 
-it('an export fails and keeps the old backup if its folder answers only after the member has stopped', async () => {
+it('an export fails and keeps the old backup if its directory answers only after the member has stopped', async () => {
   const a = await start('a');
   const file = join(scratch, 'share/backup');
   await a.submit(1);

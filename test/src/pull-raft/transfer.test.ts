@@ -1,4 +1,4 @@
-/** Handing over, and stepping down without a majority. */
+/** Leadership transfer, and stepping down without a majority. */
 import { describe, expect, it } from 'vitest';
 import { actions } from '../../../src/pull-raft/index.ts';
 import {
@@ -26,14 +26,14 @@ describe('StepDown (the paper, handover, and thesis 3.10)', () => {
     reading: reading({ queue: ['r1'], round: 2 }),
   });
 
-  it('in a leadership handover, the primary steps down, drops its pending reads and tells its successor to run for election', () => {
+  it('in a leadership transfer, the primary steps down, drops its pending reads and tells its successor to run for election', () => {
     expect(StepDown(c, 's1', s, 's2')).toEqual({
       state: { ...s, state: 'Secondary', reading: reading() },
       send: [{ type: 'StepUpRequest', to: 's2', from: 's1', term: 2 }],
     });
   });
 
-  it('a primary hands over only to a member that has its whole log', () => {
+  it('a primary transfers leadership only to a member that has its whole log', () => {
     expect(StepDown(c, 's1', s, 's3')).toBeUndefined();
     expect(StepDown(c, 's1', { ...s, log: entries(1, 2, 2) }, 's2')).toBeUndefined();
     // An older term at the same index means a different log.
@@ -42,7 +42,7 @@ describe('StepDown (the paper, handover, and thesis 3.10)', () => {
     ).toBeUndefined();
   });
 
-  it('a primary cannot hand over to itself, a non-voter or an unknown server', () => {
+  it('a primary cannot transfer leadership to itself, a non-voter or an unknown server', () => {
     const known = {
       ...s,
       lastPosition: {

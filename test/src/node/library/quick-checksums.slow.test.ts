@@ -1,4 +1,4 @@
-/** A large state with a codec gets quick digests, which skip the round trip through the codec. */
+/** A large state with a codec gets quick checksums, which skip the round trip through the codec. */
 import { afterEach, expect, it, vi } from 'vitest';
 import { createTestCluster, PROTOCOLS } from '../../../../src/node/library/index.ts';
 import { randomOf } from '../../../../src/replica/random.ts';
@@ -30,7 +30,7 @@ const added = (answers: readonly unknown[]) =>
 
 afterEach(() => void vi.restoreAllMocks());
 
-it('digests do not decode a large state that needs no defaults, even after snapshots and restarts', async () => {
+it('checksums do not decode a large state that needs no defaults, even after snapshots and restarts', async () => {
   const cluster = createTestCluster(listing);
   await cluster.member('a').submit({ id: 1, size: 2 });
   for (const name of NAMES) await cluster.member(name).snapshot();

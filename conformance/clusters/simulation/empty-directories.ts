@@ -1,24 +1,24 @@
 import type { Random } from '../../../src/replica/random.ts';
 import { anyOf, type Cluster, groupAt, leadersOf } from './cluster.ts';
-import type { OldFolders } from './old-folders.ts';
+import type { OldDirectories } from './old-directories.ts';
 import { askLeaders } from './operators.ts';
 
 /**
- * The fault `empty-folder`. An operator removes a member, empties its folder, and adds it again
- * under the same name, within the assumptions of spec/raft/members.md. Real connections refuse such
- * a member. The simulated network has no handshake, so the servers take the empty folder for a very
- * old copy.
+ * The fault `empty-folder`. An operator removes a member, empties its data directory, and adds it
+ * again under the same name, within the assumptions of spec/raft/members.md. Real connections
+ * refuse such a member. The simulated network has no handshake, so the servers take the empty data
+ * directory for a very old copy.
  */
-export class EmptyFolders {
+export class EmptyDirectories {
   private readonly cluster: Cluster;
-  private readonly oldFolders: OldFolders;
+  private readonly oldDirectories: OldDirectories;
   private readonly random: Random;
   /** The member that was emptied, until it has recovered and votes in every group. */
   private returning: string | undefined;
   private isOver = false;
 
-  constructor(cluster: Cluster, oldFolders: OldFolders) {
-    [this.cluster, this.oldFolders] = [cluster, oldFolders];
+  constructor(cluster: Cluster, oldDirectories: OldDirectories) {
+    [this.cluster, this.oldDirectories] = [cluster, oldDirectories];
     this.random = cluster.random('empty folders');
   }
 
@@ -36,7 +36,7 @@ export class EmptyFolders {
     });
   }
 
-  /** Empties no more folders. A member that is on its way back is still added. */
+  /** Empties no more data directories. A member that is on its way back is still added. */
   end(): void {
     this.isOver = true;
   }
@@ -60,7 +60,7 @@ export class EmptyFolders {
   }
 
   private empty(name: string): void {
-    if (!this.oldFolders.empty(name)) return;
+    if (!this.oldDirectories.empty(name)) return;
     this.returning = name;
     this.cluster.happened(
       'empty-folder',
@@ -71,7 +71,7 @@ export class EmptyFolders {
 
   private bringBack(j: string): void {
     const { cluster } = this;
-    if (this.isVoter(j) && this.oldFolders.hasRecovered(j)) {
+    if (this.isVoter(j) && this.oldDirectories.hasRecovered(j)) {
       cluster.findings.count('empty-member-votes-again');
       this.returning = undefined;
       return;

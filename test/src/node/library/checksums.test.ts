@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { produce } from '../../../../src/core/index.ts';
-import { digestOf } from '../../../../src/node/library/digest.ts';
+import { checksumOf } from '../../../../src/node/library/checksum.ts';
 import { createTestCluster, PROTOCOLS, RejectedError } from '../../../../src/node/library/index.ts';
 import { runAll } from '../../../../src/node/server/world/steps.ts';
 import { answerOf, answersOf, NAMES, restart, sum } from './changes.ts';
@@ -193,10 +193,12 @@ it('similar JSON values, such as 0 and "0" or [1, 2] and [2, 1], get different c
     `${long}a`,
     `${long}b`,
   ];
-  expect(new Set(values.map((x) => runAll(digestOf(x, 'plain')).digest)).size).toBe(values.length);
+  expect(new Set(values.map((x) => runAll(checksumOf(x, 'plain')).digest)).size).toBe(
+    values.length,
+  );
   expect([
-    runAll(digestOf(values, 'plain')).digest,
-    runAll(digestOf(values, 'encoded')).digest,
+    runAll(checksumOf(values, 'plain')).digest,
+    runAll(checksumOf(values, 'encoded')).digest,
   ]).toMatchInlineSnapshot(`
     [
       261904212,

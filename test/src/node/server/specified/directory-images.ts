@@ -1,9 +1,9 @@
-/** Immutable images of a simulated folder, and the images that a power failure can leave. */
+/** Immutable images of a simulated directory, and the images that a power failure can leave. */
 import {
   SECTOR,
+  SimulatedDirectory,
   SimulatedFile,
-  SimulatedFolder,
-} from '../../../../../src/node/server/simulation/folder.ts';
+} from '../../../../../src/node/server/simulation/directory.ts';
 
 const EMPTY: Buffer = Buffer.alloc(0);
 
@@ -12,7 +12,7 @@ interface Layers<T> {
   readonly disk: T;
 }
 
-/** The folder at one moment. Names refer to positions in `inodes`. */
+/** The directory at one moment. Names refer to positions in `inodes`. */
 export interface Image {
   readonly names: Layers<Readonly<Record<string, number>>>;
   readonly inodes: readonly Layers<Buffer>[];
@@ -27,7 +27,7 @@ export function filesOf({ names, inodes }: Image, layer: keyof Layers<unknown>):
   ]);
 }
 
-/** A folder in which everything is durable. */
+/** A directory in which everything is durable. */
 export function imageOf(files: Files): Image {
   const names = Object.fromEntries(files.map(([name], inode) => [name, inode]));
   return {
@@ -57,7 +57,8 @@ function survivors({ cache, disk }: Layers<Buffer>): readonly Buffer[] {
 }
 
 /**
- * The folders that a power failure can leave. Each name and each file is affected independently.
+ * The directories that a power failure can leave. Each name and each file is affected
+ * independently.
  */
 export function afterPowerFailure({ names, inodes }: Image): readonly Image[] {
   let folders: readonly Files[] = [[]];
@@ -73,11 +74,11 @@ export function afterPowerFailure({ names, inodes }: Image): readonly Image[] {
   return folders.map(imageOf);
 }
 
-export function folderOf({ names, inodes }: Image): SimulatedFolder {
+export function folderOf({ names, inodes }: Image): SimulatedDirectory {
   const files = inodes.map(({ cache, disk }) => new SimulatedFile(cache, disk));
   const layer = (own: Image['names']['cache']) =>
     new Map(Object.entries(own).map(([name, inode]) => [name, files[inode] as SimulatedFile]));
-  return new SimulatedFolder(layer(names.cache), layer(names.disk));
+  return new SimulatedDirectory(layer(names.cache), layer(names.disk));
 }
 
 /** Unchanged contents keep their buffer, because the parsed records are cached by buffer. */
@@ -90,9 +91,9 @@ function frozen(bytes: SimulatedFile['cache']): Buffer {
   return copy;
 }
 
-export function imageNow({ cache, disk }: SimulatedFolder): Image {
+export function imageNow({ cache, disk }: SimulatedDirectory): Image {
   const files = [...new Set([...cache.values(), ...disk.values()])];
-  const layer = (own: SimulatedFolder['disk']) =>
+  const layer = (own: SimulatedDirectory['disk']) =>
     Object.fromEntries([...own].map(([name, file]) => [name, files.indexOf(file)]));
   return {
     names: { cache: layer(cache), disk: layer(disk) },

@@ -6,7 +6,7 @@ import type { Change, Key } from '../world/world.ts';
 import type { Hashes } from './digester.ts';
 
 /**
- * A digest, and the number of client entries that were applied when it was taken. That position
+ * A checksum, and the number of client entries that were applied when it was taken. That position
  * means the same on every server.
  */
 export type Sample = readonly [
@@ -38,7 +38,7 @@ export function sampleOf(position: number, { digest, reloaded, exact, isQuick }:
   return isQuick === true || reloaded !== undefined ? long : [position, digest];
 }
 
-/** A digest covers the outcome of one operation, or the whole state. */
+/** A checksum covers the outcome of one operation, or the whole state. */
 export const KINDS = ['outcome', 'state'] as const;
 export type Kind = (typeof KINDS)[number];
 
@@ -46,7 +46,7 @@ export const readSamples: read.Reader<readonly Sample[]> = read.list((x): Sample
   Array.isArray(x) && x.length >= 2 && x.every(isIndex) ? asRead(x) : undefined,
 );
 
-/** The index of the first record with digests. */
+/** The index of the first record with checksums. */
 const FIRST_RECORD = 1000;
 /**
  * A record covers this many positions. The last record is rewritten with every write, so it must be
@@ -54,12 +54,12 @@ const FIRST_RECORD = 1000;
  */
 const PAGE = 16;
 
-export function isDigestRecord({ group, part, index }: Key): boolean {
+export function isChecksumRecord({ group, part, index }: Key): boolean {
   return group === 0 && part === 'meta' && index >= FIRST_RECORD;
 }
 
 /**
- * A server's digests of one kind, in the order of their positions, and their records on the disk.
+ * A server's checksums of one kind, in the order of their positions, and their records on the disk.
  */
 export class Track {
   private readonly offset: number;
@@ -72,7 +72,7 @@ export class Track {
     this.offset = FIRST_RECORD + KINDS.indexOf(kind);
     this.samples = records.flatMap(([key, text]) => {
       const samples =
-        isDigestRecord(key) && (key.index - this.offset) % KINDS.length === 0
+        isChecksumRecord(key) && (key.index - this.offset) % KINDS.length === 0
           ? readSamples(parsed(text))
           : [];
       if (samples === undefined) throw new Error('a record of checksums is damaged');
@@ -80,7 +80,7 @@ export class Track {
     });
   }
 
-  /** The position of the latest digest, or 0. */
+  /** The position of the latest checksum, or 0. */
   get last(): number {
     return this.samples.at(-1)?.[0] ?? 0;
   }
@@ -106,7 +106,7 @@ export class Track {
       this.touch(this.samples.splice(0, this.countBefore(position)));
   }
 
-  /** Returns whether there were any quick digests. */
+  /** Returns whether there were any quick checksums. */
   dropQuick(): boolean {
     if (!this.mayHaveQuick) return false;
     this.mayHaveQuick = false;

@@ -1,7 +1,7 @@
 import type { Random } from '../../../replica/random.ts';
 
 /**
- * A folder behind a page cache. Names and contents change in the cache, and reach the disk when
+ * A directory behind a page cache. Names and contents change in the cache, and reach the disk when
  * they are synced. A power failure keeps any part of the rest.
  */
 
@@ -59,10 +59,10 @@ export class SimulatedFile {
   }
 }
 
-export class SimulatedFolder {
+export class SimulatedDirectory {
   readonly cache: Map<string, SimulatedFile>;
   disk: ReadonlyMap<string, SimulatedFile>;
-  /** Open files outlive their folder. */
+  /** Open files outlive their directory. */
   isDeleted = false;
 
   constructor(
@@ -72,9 +72,9 @@ export class SimulatedFolder {
     [this.cache, this.disk] = [new Map(cache), new Map(disk)];
   }
 
-  /** A folder in which these files are durable. */
-  static of(files: ReadonlyMap<string, Uint8Array>): SimulatedFolder {
-    return new SimulatedFolder(
+  /** A directory in which these files are durable. */
+  static of(files: ReadonlyMap<string, Uint8Array>): SimulatedDirectory {
+    return new SimulatedDirectory(
       new Map([...files].map(([name, bytes]) => [name, new SimulatedFile(bytes)])),
     );
   }
@@ -92,7 +92,7 @@ export class SimulatedFolder {
    * Each name and each sector survives independently of all others, so a later change can survive
    * an earlier one.
    */
-  afterPowerFailure(random: Random): SimulatedFolder {
+  afterPowerFailure(random: Random): SimulatedDirectory {
     const share = random.pick([0, 0.5, 0.5, 0.5, 1]);
     const survives = (): boolean => random.chance(share);
     const left = new Map<string, SimulatedFile>();
@@ -103,6 +103,6 @@ export class SimulatedFolder {
       const isShared = [...left.values()].includes(file);
       left.set(name, isShared ? new SimulatedFile(file.disk.all) : file);
     }
-    return new SimulatedFolder(left);
+    return new SimulatedDirectory(left);
   }
 }

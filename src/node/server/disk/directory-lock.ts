@@ -9,12 +9,12 @@ import { closeQuietly, hasCode } from './files.ts';
 import { StoreError } from './identity.ts';
 
 /**
- * The lock of a data folder. The holder keeps a token in the subfolder `lock`. The kernel shows any
- * container whether the token's owner is alive, even if it is paused. The token is a locked file
- * or, without the program flock, a listening socket. A file is better because some tools cannot
- * copy a socket.
+ * The lock of a data directory. The holder keeps a token in the subdirectory `lock`. The kernel
+ * shows any container whether the token's owner is alive, even if it is paused. The token is a
+ * locked file or, without the program flock, a listening socket. A file is better because some
+ * tools cannot copy a socket.
  *
- * A server prepares a subfolder with its token, and renames it to `lock`. That succeeds only if
+ * A server prepares a subdirectory with its token, and renames it to `lock`. That succeeds only if
  * `lock` is missing or empty, so only one server wins. No name of a token is used twice, so
  * deleting a dead token cannot hit a live one.
  */
@@ -22,20 +22,20 @@ import { StoreError } from './identity.ts';
 const LOCK = 'lock';
 /** The size of a socket's address on Linux. Longer paths are cut off without an error. */
 const ADDRESS_BYTES = 108;
-/** A folder with a path of this length leaves room for the socket's name, also on macOS. */
+/** A directory with a path of this length leaves room for the socket's name, also on macOS. */
 const SHORT_PATH = 60;
 /** The flag of macOS that locks a file as it is opened. Node does not export it. */
 const O_EXLOCK = 0x20;
 /** The errors of a file system that cannot store sockets. */
 const UNSUPPORTED = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EINVAL'];
 
-/** Whether an entry of a data folder belongs to the lock. */
+/** Whether an entry of a data directory belongs to the lock. */
 export function isLockFile(name: string): boolean {
   return /^lock(-[0-9a-f]{16})?$/.test(name);
 }
 
-const inUse = (folder: string): StoreError =>
-  new StoreError(`${folder} is in use by another server`);
+const inUse = (directory: string): StoreError =>
+  new StoreError(`${directory} is in use by another server`);
 
 /** Returns `undefined` if another process has deleted the file, or does not let this one see it. */
 function ifPossible<T>(access: () => T): T | undefined {
@@ -92,36 +92,39 @@ async function isHeld(token: string): Promise<boolean> {
   );
 }
 
-/** Calls `use` with a path to the folder that fits into a socket's address. */
-async function withShortPath(folder: string, use: (path: string) => Promise<void>): Promise<void> {
-  if (Buffer.byteLength(folder) <= SHORT_PATH) return use(folder);
+/** Calls `use` with a path to the directory that fits into a socket's address. */
+async function withShortPath(
+  directory: string,
+  use: (path: string) => Promise<void>,
+): Promise<void> {
+  if (Buffer.byteLength(directory) <= SHORT_PATH) return use(directory);
   if (fs.existsSync('/proc/self/fd')) {
-    const fd = fs.openSync(folder, 'r');
+    const fd = fs.openSync(directory, 'r');
     return use(`/proc/self/fd/${fd}`).finally(() => fs.closeSync(fd));
   }
   const link = `/tmp/lockstep-${randomBytes(8).toString('hex')}`;
-  fs.symlinkSync(folder, link);
+  fs.symlinkSync(directory, link);
   return use(link).finally(() => fs.unlinkSync(link));
 }
 
-class FolderLock {
+class DirectoryLock {
   /** The path as the user gave it. */
   private readonly shown: string;
-  private readonly folder: string;
+  private readonly directory: string;
   private readonly id: string = randomBytes(8).toString('hex');
   private readonly sockets: Server[] = [];
   private readonly files: number[] = [];
 
-  constructor(folder: string) {
-    [this.shown, this.folder] = [folder, resolve(folder)];
+  constructor(directory: string) {
+    [this.shown, this.directory] = [directory, resolve(directory)];
   }
 
   async take(warn: (message: string) => void): Promise<void> {
     // On macOS, a paused holder whose queue of connections is full would look dead.
     if (process.platform === 'darwin')
-      this.files.push(fs.openSync(this.folder, O_EXLOCK | fs.constants.O_NONBLOCK));
+      this.files.push(fs.openSync(this.directory, O_EXLOCK | fs.constants.O_NONBLOCK));
     try {
-      await withShortPath(this.folder, (path) => this.takeInside(path));
+      await withShortPath(this.directory, (path) => this.takeInside(path));
     } catch (error) {
       if (read.peek(error, 'syscall') !== 'listen' || !hasCode(error, ...UNSUPPORTED)) throw error;
       if (process.platform !== 'linux' && process.platform !== 'darwin') throw error;
@@ -136,15 +139,15 @@ class FolderLock {
     for (const socket of this.sockets.splice(0).reverse())
       await new Promise((done) => socket.close(done));
     // A leftover does no harm, and the next holder may already own `lock`.
-    await fs.promises.unlink(join(this.folder, LOCK, this.id)).catch(() => {});
+    await fs.promises.unlink(join(this.directory, LOCK, this.id)).catch(() => {});
     for (const name of [LOCK, `${LOCK}-${this.id}`])
-      await fs.promises.rmdir(join(this.folder, name)).catch(() => {});
+      await fs.promises.rmdir(join(this.directory, name)).catch(() => {});
     for (const fd of this.files.splice(0)) closeQuietly(fd);
   }
 
-  private async takeInside(folder: string): Promise<void> {
-    const lock = join(folder, LOCK);
-    const own = join(folder, `${LOCK}-${this.id}`);
+  private async takeInside(directory: string): Promise<void> {
+    const lock = join(directory, LOCK);
+    const own = join(directory, `${LOCK}-${this.id}`);
     for (const name of ifPossible(() => fs.readdirSync(lock)) ?? []) {
       if (!/^[0-9a-f]{16}$/.test(name))
         throw new Error(`${LOCK}/${name} is not a file of a server, so move it away`);
@@ -153,9 +156,9 @@ class FolderLock {
     }
     fs.mkdirSync(own);
     try {
-      // The next server may run as another user. Whoever may write to the folder must be able to
+      // The next server may run as another user. Whoever may write to the directory must be able to
       // test and delete the token.
-      const mode = fs.statSync(folder).mode & 0o777;
+      const mode = fs.statSync(directory).mode & 0o777;
       ifPossible(() => fs.chmodSync(own, mode | 0o700));
       await this.createToken(join(own, this.id));
       ifPossible(() => fs.chmodSync(join(own, this.id), 0o666));
@@ -167,9 +170,9 @@ class FolderLock {
     }
     // A winner deletes the preparations of the others, because they may have been killed.
     if (!fs.existsSync(join(lock, this.id))) throw inUse(this.shown);
-    for (const name of fs.readdirSync(folder))
+    for (const name of fs.readdirSync(directory))
       if (name !== LOCK && isLockFile(name))
-        ifPossible(() => fs.rmSync(join(folder, name), { recursive: true }));
+        ifPossible(() => fs.rmSync(join(directory, name), { recursive: true }));
   }
 
   private async createToken(path: string): Promise<void> {
@@ -181,11 +184,11 @@ class FolderLock {
   }
 
   /**
-   * Also listens on an abstract socket that is named after the folder. That is the only lock of a
-   * server that can store no token, so every server must take it.
+   * Also listens on an abstract socket that is named after the directory. That is the only lock of
+   * a server that can store no token, so every server must take it.
    */
   private async takeOutside(): Promise<void> {
-    const { dev, ino } = fs.statSync(this.folder, { bigint: true });
+    const { dev, ino } = fs.statSync(this.directory, { bigint: true });
     const name = `lockstep-${createHash('sha256').update(`${dev} ${ino}`).digest('hex').slice(0, 32)}`;
     this.sockets.push(await listen(`\0${name}`));
     // Node 20 pads an abstract name with zeros, and later versions do not. On Node 20, this second
@@ -196,18 +199,18 @@ class FolderLock {
 }
 
 /**
- * Locks a folder, and returns a function that unlocks it.
+ * Locks a directory, and returns a function that unlocks it.
  * @throws StoreError if another server holds the lock, in this or another process
  */
-export async function lockFolder(
-  folder: string,
+export async function lockDirectory(
+  directory: string,
   warn: (message: string) => void = () => {},
 ): Promise<() => Promise<void>> {
   if (process.platform === 'win32')
     throw new StoreError(
       'a server cannot make its writes durable on Windows: run it on Linux or macOS',
     );
-  const lock = new FolderLock(folder);
+  const lock = new DirectoryLock(directory);
   try {
     await lock.take(warn);
     return () => lock.release();
@@ -215,7 +218,7 @@ export async function lockFolder(
     await lock.release();
     if (error instanceof StoreError) throw error;
     throw hasCode(error, 'EADDRINUSE', 'EAGAIN')
-      ? inUse(folder)
-      : new StoreError(`${folder} cannot be locked: ${messageOf(error)}`);
+      ? inUse(directory)
+      : new StoreError(`${directory} cannot be locked: ${messageOf(error)}`);
   }
 }

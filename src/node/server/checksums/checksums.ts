@@ -10,12 +10,12 @@ interface Machine<V> {
 
 /**
  * A server with a faulty codec stops after this many heartbeats. The others need it to commit
- * the same entries, so that they find the fault and delete their digests too.
+ * the same entries, so that they find the fault and delete their checksums too.
  */
 const LAST_BEATS = 3;
 
-/** Fits the work on digests into the turns of a group. */
-export class Digests<V, R> {
+/** Fits the work on checksums into the turns of a group. */
+export class Checksums<V, R> {
   readonly journal: Journal<V, R>;
   readonly disputes: Disputes<V, R>;
   private readonly machine: Machine<V>;
@@ -24,8 +24,8 @@ export class Digests<V, R> {
   private isResting = false;
   private isWriteDue = false;
   /**
-   * The position of the latest digest of the state that is being written, and of the latest one on
-   * the disk.
+   * The position of the latest checksum of the state that is being written, and of the latest one
+   * on the disk.
    */
   private writing = 0;
   private durable = 0;
@@ -47,7 +47,7 @@ export class Digests<V, R> {
   }
 
   /**
-   * Whether an idle log must grow, because each position has only one digest, and a doubt needs
+   * Whether an idle log must grow, because each position has only one checksum, and a doubt needs
    * another.
    */
   get needsEntry(): boolean {
@@ -57,7 +57,7 @@ export class Digests<V, R> {
     );
   }
 
-  /** Asks for a last digest before a planned stop. Returns true once it is on the disk. */
+  /** Asks for a last checksum before a planned stop. Returns true once it is on the disk. */
   finish(): boolean {
     this.final ??= this.machine.commands();
     // The stop must not hide the failure.

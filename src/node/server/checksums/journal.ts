@@ -5,29 +5,29 @@ import { CodecFault, type Digest, type Digester, DivergenceError } from './diges
 import { agree, KINDS, type Kind, type Sample, sampleOf, Track } from './track.ts';
 
 /**
- * Takes a server's digests, stores them, and compares them when a restart executes the same
+ * Takes a server's checksums, stores them, and compares them when a restart executes the same
  * commands again (docs/design/server.md).
  *
- * Every outcome gets a digest. Digests of the state are rationed, because their cost grows with the
- * state.
+ * Every outcome gets a checksum. Checksums of the state are rationed, because their cost grows with
+ * the state.
  */
 
 /**
- * The allowances for digests of the state, in values visited: for each entry, for each millisecond,
- * and the most that time can save up.
+ * The allowances for checksums of the state, in values visited: for each entry, for each
+ * millisecond, and the most that time can save up.
  */
 const ALLOWANCE = { entry: 200, millisecond: 50, saved: 1_000_000 } as const;
 /**
- * Commands wait for this many steps of a digest. The other steps run in the background, if the
+ * Commands wait for this many steps of a checksum. The other steps run in the background, if the
  * state is immutable.
  */
 const FIRST_STEPS = 20;
 /**
- * The digests of this many positions before the snapshot's base are kept, for servers that are
+ * The checksums of this many positions before the snapshot's base are kept, for servers that are
  * behind.
  */
 const HISTORY = 1024;
-/** The first digest that can settle a doubt is due within this many positions. */
+/** The first checksum that can settle a doubt is due within this many positions. */
 export const RECHECK = 8;
 
 export function describe(kind: Kind, position: number): string {
@@ -46,9 +46,9 @@ function isRound(position: number, interval: number): boolean {
 
 export class Journal<V, R> {
   readonly tracks: Readonly<Record<Kind, Track>>;
-  /** The positions at which other servers took their latest digests of the state. */
+  /** The positions at which other servers took their latest checksums of the state. */
   wanted: readonly number[] = [];
-  /** Whether another server needs full digests. */
+  /** Whether another server needs full checksums. */
   isFull = false;
   /** The latest `Witness.doubt`. */
   doubt: number | undefined;
@@ -58,7 +58,7 @@ export class Journal<V, R> {
   private readonly digester: Digester<V, R>;
   private readonly world: Pick<World, 'now'>;
   private background: Steps | undefined;
-  /** The position and the cost of this run's latest digest of the state. */
+  /** The position and the cost of this run's latest checksum of the state. */
   private taken = 0;
   private cost = 0;
   private saved: { readonly amount: number; readonly at: number };
@@ -74,7 +74,7 @@ export class Journal<V, R> {
     return this.background !== undefined;
   }
 
-  /** Whether an earlier run has left digests after this position. */
+  /** Whether an earlier run has left checksums after this position. */
   isReplaying(position: number): boolean {
     return KINDS.some((kind) => position < this.tracks[kind].last);
   }
@@ -95,7 +95,7 @@ export class Journal<V, R> {
   }
 
   /**
-   * Returns the work for a digest of a resting state, if it needs one.
+   * Returns the work for a checksum of a resting state, if it needs one.
    * @param isUrgent whether to ignore the allowance
    */
   rested(position: number, value: V, isUrgent: boolean): Steps | undefined {
@@ -105,20 +105,20 @@ export class Journal<V, R> {
       : undefined;
   }
 
-  /** Continues a digest in the background. */
+  /** Continues a checksum in the background. */
   work(): void {
     if (this.background !== undefined && runSlice(this.background, this.world))
       this.background = undefined;
   }
 
-  /** Deletes all digests, and takes no more. */
+  /** Deletes all checksums, and takes no more. */
   discard(): void {
     this.isOn = false;
     for (const kind of KINDS) this.tracks[kind].dropBefore(Number.POSITIVE_INFINITY);
   }
 
   /**
-   * Makes the server fail soon, and deletes the digests, because they could stop the corrected
+   * Makes the server fail soon, and deletes the checksums, because they could stop the corrected
    * codec at its start.
    * @throws the error itself, unless it is a fault of the codec
    */
@@ -129,7 +129,7 @@ export class Journal<V, R> {
   }
 
   /**
-   * A restart must reproduce each stored quick digest. So call this before a write stores a
+   * A restart must reproduce each stored quick checksum. So call this before a write stores a
    * snapshot that may load as a different state.
    */
   dropQuick(): void {
@@ -170,7 +170,7 @@ export class Journal<V, R> {
   private *takeState(position: number, value: V): Steps {
     if (this.background !== undefined) yield* this.background;
     this.taken = position;
-    const work = this.digestState(position, value);
+    const work = this.checksumState(position, value);
     // A replay waits for the comparison, so that it serves no read from a wrong state.
     const mayGoOn = this.digester.isImmutable(value) && position > this.tracks.state.last;
     for (let n = 1; work.next().done !== true; n++) {
@@ -182,7 +182,7 @@ export class Journal<V, R> {
     }
   }
 
-  private *digestState(position: number, value: V): Steps {
+  private *checksumState(position: number, value: V): Steps {
     const stored = this.tracks.state.at(position);
     let found: Digest | undefined;
     try {

@@ -15,13 +15,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 import { afterAll, expect, it } from 'vitest';
-import { lockFolder } from '../../../../../src/node/server/disk/folder-lock.ts';
+import { lockDirectory } from '../../../../../src/node/server/disk/directory-lock.ts';
 import { realAbstractSockets, realContainer } from '../../../../conformance/engines/real.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-lock-'));
 const outfile = join(scratch, 'lock.cjs');
 const source = fileURLToPath(
-  new URL('../../../../../src/node/server/disk/folder-lock.ts', import.meta.url),
+  new URL('../../../../../src/node/server/disk/directory-lock.ts', import.meta.url),
 );
 buildSync({ entryPoints: [source], bundle: true, platform: 'node', outfile });
 const children: ChildProcess[] = [];
@@ -34,7 +34,7 @@ afterAll(() => {
 const IN_USE = 'is in use by another server';
 const newFolder = (name = 'data'): string => mkdtempSync(join(scratch, name));
 const locking = (folder: string): string =>
-  `require(${JSON.stringify(outfile)}).lockFolder(${JSON.stringify(folder)}).then(() => 'held', String).then(console.log)`;
+  `require(${JSON.stringify(outfile)}).lockDirectory(${JSON.stringify(folder)}).then(() => 'held', String).then(console.log)`;
 
 const WITHOUT_FLOCK = "process.env.PATH = '/nowhere';";
 
@@ -58,7 +58,7 @@ it.for([
   [200, 'a file'],
   [200, 'a socket'],
 ] as const)(
-  'a second container cannot lock a data folder until the first dies (%i-character folder name, locked with %s)',
+  'a second container cannot lock a data directory until the first dies (%i-character directory name, locked with %s)',
   async ([length, token], ctx) => {
     const folder = newFolder('x'.repeat(length));
     const prefix = realContainer(ctx);
@@ -72,16 +72,16 @@ it.for([
   },
 );
 
-it('on a system without flock, a paused process keeps its data folder locked, even if another process tries hundreds of times', async () => {
+it('on a system without flock, a paused process keeps its data directory locked, even if another process tries hundreds of times', async () => {
   const folder = newFolder();
   (await run(WITHOUT_FLOCK + locking(folder))).child.kill('SIGSTOP');
   const before = readdirSync(join(folder, 'lock'));
   // This overflows the socket's queue of connections.
-  for (let n = 0; n < 600; n++) await expect(lockFolder(folder)).rejects.toThrow(IN_USE);
+  for (let n = 0; n < 600; n++) await expect(lockDirectory(folder)).rejects.toThrow(IN_USE);
   expect(readdirSync(join(folder, 'lock'))).toEqual(before);
 });
 
-it('copying a locked data folder does not leave the copy locked, provided that the flock program is installed', async (ctx) => {
+it('copying a locked data directory does not leave the copy locked, provided that the flock program is installed', async (ctx) => {
   const folder = newFolder();
   const copy = newFolder();
   await run(locking(folder), realContainer(ctx));
@@ -90,12 +90,12 @@ it('copying a locked data folder does not leave the copy locked, provided that t
   expect((await run(locking(copy))).said).toBe('held');
 });
 
-it('of 20 concurrent attempts to lock a killed server’s data folder, exactly one succeeds', async () => {
+it('of 20 concurrent attempts to lock a killed server’s data directory, exactly one succeeds', async () => {
   const folder = newFolder('ü'.repeat(100));
   await (await run(locking(folder))).kill();
   mkdirSync(join(folder, 'lock-0123456789abcdef'));
   const results = await Promise.all(
-    Array.from({ length: 20 }, () => lockFolder(folder).catch(String)),
+    Array.from({ length: 20 }, () => lockDirectory(folder).catch(String)),
   );
   expect(results.filter((result) => typeof result === 'string')).toEqual(
     Array(19).fill(expect.stringContaining(IN_USE)),
@@ -104,24 +104,24 @@ it('of 20 concurrent attempts to lock a killed server’s data folder, exactly o
   expect(readdirSync(folder)).toEqual([]);
 });
 
-it('a server that can store no token in the folder, and one that can, exclude each other', async (ctx) => {
+it('a server that can store no token in the directory, and one that can, exclude each other', async (ctx) => {
   realAbstractSockets(ctx);
   const folder = newFolder();
   const { dev, ino } = statSync(folder, { bigint: true });
   const name = `lockstep-${createHash('sha256').update(`${dev} ${ino}`).digest('hex').slice(0, 32)}`;
   const path = JSON.stringify(`\0${name}`);
   const withoutToken = `net.createServer().on('error', (e) => console.log(e.code)).listen(${path}, () => console.log('held'))`;
-  const unlock = await lockFolder(folder);
+  const unlock = await lockDirectory(folder);
   expect((await run(withoutToken)).said).toBe('EADDRINUSE');
   await unlock();
   await run(withoutToken);
-  await expect(lockFolder(folder)).rejects.toThrow(IN_USE);
+  await expect(lockDirectory(folder)).rejects.toThrow(IN_USE);
 });
 
-it('if a data folder\'s "lock" subfolder contains an unknown file, locking fails with the file\'s name and does not delete it', async () => {
+it('if a data directory\'s "lock" subdirectory contains an unknown file, locking fails with the file\'s name and does not delete it', async () => {
   const folder = newFolder();
   mkdirSync(join(folder, 'lock'));
   writeFileSync(join(folder, 'lock', 'notes'), '');
-  await expect(lockFolder(folder)).rejects.toThrow('lock/notes is not a file of a server');
+  await expect(lockDirectory(folder)).rejects.toThrow('lock/notes is not a file of a server');
   expect(readdirSync(join(folder, 'lock'))).toEqual(['notes']);
 });

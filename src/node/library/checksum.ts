@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { asRecord } from '../../core/assert.ts';
-import type { Digest } from '../server/digests/digester.ts';
+import type { Digest } from '../server/checksums/digester.ts';
 import { isPlain, keysOf, MAX_DEPTH } from '../server/values/json.ts';
 import { isSortedMap, rootOf } from '../server/values/sorted-map.ts';
 import { childOf, type Tree } from '../server/values/sorted-tree.ts';
@@ -14,7 +14,7 @@ import type { Steps } from '../server/world/steps.ts';
 /**
  * `frozen` data cannot change, so the hashes of its large parts are reused. In `encoded` data the
  * order of lists is ignored too, because a codec may list equal maps or sets in different orders.
- * `valueDigestOf` covers the order that matters.
+ * `valueChecksumOf` covers the order that matters.
  */
 export type Source = 'plain' | 'frozen' | 'encoded';
 
@@ -186,7 +186,7 @@ class Hasher {
 }
 
 /** The data must not change until the last step. @throws TypeError if it is not JSON */
-export function* digestOf(data: unknown, source: Source): Steps<Digest> {
+export function* checksumOf(data: unknown, source: Source): Steps<Digest> {
   const hasher = new Hasher(data, source);
   for (hasher.step(); hasher.result === undefined; hasher.step()) yield;
   return { digest: hasher.result >>> 0, cost: hasher.cost };

@@ -1,6 +1,6 @@
 /**
- * Replaces the leader's folder during a change of voters, when only one other server has the last
- * write.
+ * Replaces the leader's data directory during a change of voters, when only one other server has
+ * the last write.
  */
 import { describe, expect, it } from 'vitest';
 import type { ClusterChange } from '../../../../../src/replica/loop.ts';
@@ -45,7 +45,7 @@ class Scene {
     expect(refusals).toEqual([undefined]);
   }
 
-  /** Copies the leader's folder. The result puts the copy back, and repairs the network. */
+  /** Copies the leader's data directory. The result puts the copy back, and repairs the network. */
   copy(): () => void {
     const { cluster, leader } = this;
     const copy = new Map(cluster.disks.get(leader));

@@ -3,7 +3,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { openDataFolder } from '../../../../../src/node/server/disk/data-folder.ts';
+import { openDataDirectory } from '../../../../../src/node/server/disk/data-directory.ts';
 import { readIdentity } from '../../../../../src/node/server/disk/identity.ts';
 
 let folder = '';
@@ -16,10 +16,10 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-const opened = () => openDataFolder(folder, { name: 'n1', asked: {}, defaults: {} });
+const opened = () => openDataDirectory(folder, { name: 'n1', asked: {}, defaults: {} });
 const chunkFiles = (): string[] => readdirSync(folder).filter((file) => file.startsWith('chunk-'));
 
-it('writing a snapshot chunk reports success only after both the file and its folder are fsynced', async () => {
+it('writing a snapshot chunk reports success only after both the file and its directory are fsynced', async () => {
   const data = await opened();
   const steps: string[] = [];
   for (const call of ['fdatasync', 'fsync'] as const)

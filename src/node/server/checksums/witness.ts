@@ -1,14 +1,14 @@
 import { read } from '../../../core/index.ts';
 import { agree, isQuick, KINDS, type Kind, readSamples, type Sample, type Track } from './track.ts';
 
-/** The digests of one kind in a statement. */
+/** The checksums of one kind in a statement. */
 interface Part {
   readonly samples: readonly Sample[];
-  /** The sender has compared the receiver's digests up to this position. */
+  /** The sender has compared the receiver's checksums up to this position. */
   readonly compared: number;
 }
 
-/** The message in which a server shows its digests to another. */
+/** The message in which a server shows its checksums to another. */
 export interface Statement extends Readonly<Record<Kind, Part>> {
   /** When the sender started, in milliseconds since 1970. */
   readonly since: number;
@@ -27,7 +27,7 @@ export const readStatement: read.Reader<Statement> = read.object<Statement>({
   wantsAnswer: read.flag,
 });
 
-/** The first digest in which two servers differ. */
+/** The first checksum in which two servers differ. */
 export interface Difference {
   readonly kind: Kind;
   readonly position: number;
@@ -37,17 +37,17 @@ export interface Difference {
 export class Witness {
   readonly name: string;
   readonly run: number;
-  /** The latest statement. A server whose digests are off sends none. */
+  /** The latest statement. A server whose checksums are off sends none. */
   statement: Statement | undefined;
   /** The heartbeats since that statement, and since the difference was found. */
   silence = 0;
   age = 0;
   difference: Difference | undefined;
-  /** Set once a quick digest has differed. */
+  /** Set once a quick checksum has differed. */
   needsFull = false;
   /**
-   * The latest position at which a quick digest differed, until later digests agree or full digests
-   * differ.
+   * The latest position at which a quick checksum differed, until later checksums agree or full
+   * checksums differ.
    */
   doubt: number | undefined;
   /** Set once this server has won the dispute. */
@@ -67,7 +67,9 @@ export class Witness {
     this.next = { outcome: 0, state: 0 };
   }
 
-  /** Compares the digests up to this server's own position. Returns the difference if it is new. */
+  /**
+   * Compares the checksums up to this server's own position. Returns the difference if it is new.
+   */
   compare(tracks: Readonly<Record<Kind, Track>>): Difference | undefined {
     const isNew = this.difference === undefined;
     for (const kind of KINDS) this.compareKind(kind, tracks[kind]);

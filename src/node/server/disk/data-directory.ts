@@ -1,9 +1,9 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type Draft, produce } from '../../../core/index.ts';
-import { ChunkFolder } from './chunk-folder.ts';
-import { Files, PRIVATE, syncFolder } from './files.ts';
-import { lockFolder } from './folder-lock.ts';
+import { ChunkDirectory } from './chunk-directory.ts';
+import { lockDirectory } from './directory-lock.ts';
+import { Files, PRIVATE, syncDirectory } from './files.ts';
 import { foreignFiles } from './foreign-files.ts';
 import {
   FILE,
@@ -21,13 +21,13 @@ import {
 import { LogDisk } from './log-disk.ts';
 
 /**
- * A server's data folder, with its identity and its records. Only one process can open it at a
+ * A server's data directory, with its identity and its records. Only one process can open it at a
  * time.
  */
 
 type Agreed = Readonly<Record<string, string>>;
 
-/** The expected owner of a folder. */
+/** The expected owner of a data directory. */
 interface Owner {
   readonly name: string;
   /** The cluster-wide settings that the operator has specified. */
@@ -40,8 +40,8 @@ interface Owner {
    */
   readonly isComplete?: boolean;
   /**
-   * Set if the server's state comes from a backup. Only another restore can open the folder until
-   * `finishRestore` is called.
+   * Set if the server's state comes from a backup. Only another restore can open the data directory
+   * until `finishRestore` is called.
    */
   readonly isRestoring?: boolean;
 }
@@ -60,8 +60,8 @@ export class IdentityStore {
   }
 
   /**
-   * Stores the folder ids of the servers that had none, and the cluster's id if it is greater.
-   * Returns whether anything was new.
+   * Stores the data directory ids of the servers that had none, and the cluster's id if it is
+   * greater. Returns whether anything was new.
    */
   learn(folders: Readonly<Record<string, string>>, clusterId = ''): boolean {
     const before = this.known;
@@ -92,24 +92,24 @@ export class IdentityStore {
   }
 }
 
-export class DataFolder extends IdentityStore {
+export class DataDirectory extends IdentityStore {
   readonly disk: LogDisk;
-  readonly chunks: ChunkFolder;
-  readonly folder: string;
+  readonly chunks: ChunkDirectory;
+  readonly directory: string;
   private readonly unlock: () => Promise<void>;
   /** The name of the identity's file. */
   private file: string;
 
   constructor(
-    folder: string,
+    directory: string,
     identity: Identity,
     disk: LogDisk,
     unlock: () => Promise<void>,
     file: string = FILE,
   ) {
-    super(identity, (changed) => writeIdentity(folder, changed, this.file));
-    [this.folder, this.disk, this.unlock, this.file] = [folder, disk, unlock, file];
-    this.chunks = new ChunkFolder(new Files(folder));
+    super(identity, (changed) => writeIdentity(directory, changed, this.file));
+    [this.directory, this.disk, this.unlock, this.file] = [directory, disk, unlock, file];
+    this.chunks = new ChunkDirectory(new Files(directory));
   }
 
   /** Records that this server has joined, so other servers may now rely on its promises. */
@@ -119,13 +119,15 @@ export class DataFolder extends IdentityStore {
     });
   }
 
-  /** Makes the folder usable for later starts. Call it when the restored state is durable. */
+  /**
+   * Makes the data directory usable for later starts. Call it when the restored state is durable.
+   */
   finishRestore(): void {
-    const unfinished = join(this.folder, RESTORING);
-    const finished = join(this.folder, FILE);
+    const unfinished = join(this.directory, RESTORING);
+    const finished = join(this.directory, FILE);
     renameSync(unfinished, finished);
     try {
-      syncFolder(this.folder);
+      syncDirectory(this.directory);
     } catch (error) {
       renameSync(finished, unfinished);
       throw error;
@@ -135,10 +137,10 @@ export class DataFolder extends IdentityStore {
 
   /** Makes later starts fail. An unfinished restore cannot start anyway, and may be repeated. */
   markSecondCluster(reason: string): void {
-    if (this.file === FILE) writeDurably(this.folder, SECOND_CLUSTER, reason);
+    if (this.file === FILE) writeDurably(this.directory, SECOND_CLUSTER, reason);
   }
 
-  /** Brings a folder of format 1 to the current format. */
+  /** Brings a data directory of format 1 to the current format. */
   raiseFormat(): void {
     if (this.identity.format < FORMAT)
       this.change((known) => {
@@ -146,7 +148,7 @@ export class DataFolder extends IdentityStore {
       });
   }
 
-  /** Closes the files and unlocks the folder. */
+  /** Closes the files and unlocks the data directory. */
   async close(): Promise<void> {
     await this.chunks.close();
     await this.disk.closed();
@@ -156,104 +158,104 @@ export class DataFolder extends IdentityStore {
 
 /**
  * Lists the files of an unfinished restore.
- * @throws StoreError unless the folder is missing, is empty or contains such a restore
+ * @throws StoreError unless the data directory is missing, is empty or contains such a restore
  */
-export function checkRestorable(folder: string): readonly string[] {
-  const files = existsSync(folder) ? foreignFiles(folder) : [];
+export function checkRestorable(directory: string): readonly string[] {
+  const files = existsSync(directory) ? foreignFiles(directory) : [];
   if (files.includes(FILE) || (files.length > 0 && !files.includes(RESTORING)))
     throw new StoreError(
-      `${folder} is not empty: restore into a new directory, or start a restored server with replicate`,
+      `${directory} is not empty: restore into a new directory, or start a restored server with replicate`,
     );
   return files.filter(holdsData);
 }
 
-/** Whether a name in a data folder is that of the log, its mark or a snapshot. */
+/** Whether a name in a data directory is that of the log, its mark or a snapshot. */
 export function holdsData(name: string): boolean {
   return /^(mark|(log|base)-\d+|chunk-[0-9a-f-]+)(\.new)?$/.test(name);
 }
 
 /** Discards any earlier attempt, which no client has used. */
-function beginRestore(folder: string, { name, asked, defaults }: Owner): Identity {
-  for (const file of checkRestorable(folder)) rmSync(join(folder, file));
-  return newIdentity(folder, name, { ...defaults, ...asked }, RESTORING);
+function beginRestore(directory: string, { name, asked, defaults }: Owner): Identity {
+  for (const file of checkRestorable(directory)) rmSync(join(directory, file));
+  return newIdentity(directory, name, { ...defaults, ...asked }, RESTORING);
 }
 
-/** @throws StoreError unless a server can begin in this folder, which has no identity */
-export function checkUnused(folder: string): void {
+/** @throws StoreError unless a server can begin in this data directory, which has no identity */
+export function checkUnused(directory: string): void {
   // A server that was killed during its first start may have left an unfinished identity file.
-  const files = foreignFiles(folder).filter((file) => file !== `${FILE}.new`);
+  const files = foreignFiles(directory).filter((file) => file !== `${FILE}.new`);
   if (files.includes(RESTORING))
-    throw new StoreError(`the restore into ${folder} has not finished: call restore again`);
+    throw new StoreError(`the restore into ${directory} has not finished: call restore again`);
   if (files.length > 0)
     throw new StoreError(
-      `${folder} has files but no ${FILE} (it contains ${JSON.stringify(files[0])}): it is not the data directory of a server, or has lost the file that names its owner`,
+      `${directory} has files but no ${FILE} (it contains ${JSON.stringify(files[0])}): it is not the data directory of a server, or has lost the file that names its owner`,
     );
 }
 
 /**
- * Reads the folder's identity, or creates one.
- * @throws StoreError if the folder belongs to another server or cluster
+ * Reads the data directory's identity, or creates one.
+ * @throws StoreError if the data directory belongs to another server or cluster
  */
-function recognize(folder: string, { name, asked, defaults, isComplete }: Owner): Identity {
-  const found = readIdentity(folder);
+function recognize(directory: string, { name, asked, defaults, isComplete }: Owner): Identity {
+  const found = readIdentity(directory);
   if (found === undefined) {
-    checkUnused(folder);
-    return newIdentity(folder, name, { ...defaults, ...asked });
+    checkUnused(directory);
+    return newIdentity(directory, name, { ...defaults, ...asked });
   }
   if (found.name !== name)
     throw new StoreError(
-      `${folder} belongs to ${found.name}, not to ${name}: give each server its own data directory`,
+      `${directory} belongs to ${found.name}, not to ${name}: give each server its own data directory`,
     );
-  if (existsSync(join(folder, SECOND_CLUSTER)))
-    throw new StoreError(`${folder}: ${readFileSync(join(folder, SECOND_CLUSTER), 'utf8')}`);
-  rmSync(join(folder, `${FILE}.new`), { force: true });
+  if (existsSync(join(directory, SECOND_CLUSTER)))
+    throw new StoreError(`${directory}: ${readFileSync(join(directory, SECOND_CLUSTER), 'utf8')}`);
+  rmSync(join(directory, `${FILE}.new`), { force: true });
   if (isComplete === true && !found.joined) {
     const corrected = { ...found, agreed: { ...defaults, ...asked } };
-    writeIdentity(folder, corrected);
+    writeIdentity(directory, corrected);
     return corrected;
   }
   const other = Object.keys(asked).find((what) => asked[what] !== found.agreed[what]);
   if (other !== undefined)
     throw new StoreError(
-      `${folder} belongs to a cluster with ${other} ${found.agreed[other]}, which cannot change to ${asked[other]}`,
+      `${directory} belongs to a cluster with ${other} ${found.agreed[other]}, which cannot change to ${asked[other]}`,
     );
   return found;
 }
 
 /**
- * Creates a folder and its missing parents, and syncs each parent so that the folders survive a
- * crash.
+ * Creates a directory and its missing parents, and syncs each parent so that the directories
+ * survive a crash.
  */
-function makeFolder(folder: string, isRestoring: boolean): void {
-  const first = mkdirSync(folder, { recursive: true, mode: PRIVATE.folder });
-  // Locking takes time and can fail, and an empty folder would start as an empty cluster.
-  if (isRestoring && (first !== undefined || foreignFiles(folder).length === 0))
-    appendFileSync(join(folder, RESTORING), '', { mode: PRIVATE.file });
+function makeDirectory(directory: string, isRestoring: boolean): void {
+  const first = mkdirSync(directory, { recursive: true, mode: PRIVATE.directory });
+  // Locking takes time and can fail, and an empty data directory would start as an empty cluster.
+  if (isRestoring && (first !== undefined || foreignFiles(directory).length === 0))
+    appendFileSync(join(directory, RESTORING), '', { mode: PRIVATE.file });
   if (first === undefined) return;
-  for (let made = resolve(folder); made.length >= resolve(first).length; made = dirname(made))
-    syncFolder(dirname(made));
+  for (let made = resolve(directory); made.length >= resolve(first).length; made = dirname(made))
+    syncDirectory(dirname(made));
 }
 
 /**
- * Opens or creates a server's data folder.
+ * Opens or creates a server's data directory.
  * @throws StoreError if it belongs to another server or cluster, cannot be read, or is in use
  */
-export async function openDataFolder(
-  folder: string,
+export async function openDataDirectory(
+  directory: string,
   owner: Owner,
   warn?: (reason: string, event: string) => void,
-): Promise<DataFolder> {
+): Promise<DataDirectory> {
   const { isRestoring = false } = owner;
-  makeFolder(folder, isRestoring);
-  const unlock = await lockFolder(folder, (reason) => warn?.(reason, 'weak-lock'));
+  makeDirectory(directory, isRestoring);
+  const unlock = await lockDirectory(directory, (reason) => warn?.(reason, 'weak-lock'));
   try {
-    const identity = isRestoring ? beginRestore(folder, owner) : recognize(folder, owner);
-    const disk = new LogDisk(new Files(folder), identity.store, undefined, (reason) =>
+    const identity = isRestoring ? beginRestore(directory, owner) : recognize(directory, owner);
+    const disk = new LogDisk(new Files(directory), identity.store, undefined, (reason) =>
       warn?.(reason, 'disk-repaired'),
     );
     if (!identity.joined) await disk.begin();
-    const opened = new DataFolder(
-      resolve(folder),
+    const opened = new DataDirectory(
+      resolve(directory),
       identity,
       disk,
       unlock,

@@ -8,7 +8,7 @@ import { Ports } from '../../../../../conformance/clusters/local/nodes.ts';
 import { LOCKSTEP } from '../../../../processes.ts';
 import { NAMES } from '../../cluster.ts';
 
-it('if two of three servers restart from old copies of their data folders, they recover the latest writes from the third', async () => {
+it('if two of three servers restart from old copies of their data directories, they recover the latest writes from the third', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-copies-'));
   const ports = await new Ports().any(6);
   const peers = NAMES.map((name, n) => `${name}=127.0.0.1:${ports[n]}`).join(',');
@@ -63,7 +63,7 @@ it('if two of three servers restart from old copies of their data folders, they 
   for (const name of NAMES) start(name);
   await put('old');
   for (const name of victims) {
-    // A paused server's folder does not change while it is copied.
+    // A paused server's data directory does not change while it is copied.
     running.get(name)?.kill('SIGSTOP');
     cpSync(join(folder, name), join(folder, `${name}.copy`), {
       recursive: true,

@@ -10,10 +10,10 @@ function awaited<T>(start: () => Promise<T>): Task<T> {
 }
 
 /**
- * The chunks of all groups, as files in the data folder. Jobs of one kind run one after another, so
- * that they leave threads of the pool for the log's writes.
+ * The chunks of all groups, as files in the data directory. Jobs of one kind run one after another,
+ * so that they leave threads of the pool for the log's writes.
  */
-export class ChunkFolder implements ChunkStore {
+export class ChunkDirectory implements ChunkStore {
   private readonly files: Files;
   private readonly found: readonly string[];
   private readonly changes: Queue = new Queue();

@@ -1,22 +1,23 @@
 import { examine } from '../../../src/node/server/recovery/history.ts';
 import { isLedgerRecord, Ledger } from '../../../src/node/server/recovery/ledger.ts';
-import type { Folder } from '../../../src/node/server/simulation/machines.ts';
+import type { DirectoryCopy } from '../../../src/node/server/simulation/machines.ts';
 import { electors } from '../../../src/replica/elections.ts';
 import type { Random } from '../../../src/replica/random.ts';
 import type { Cluster } from './cluster.ts';
 
 /**
- * The fault `old-folder`. An operator copies the folders of running servers, and later puts copies
- * back on some of the servers. No protocol survives that in general, so the operator keeps to the
- * assumptions of spec/recovery/README.md:
+ * The fault `old-folder`. An operator copies the data directories of running servers, and later
+ * puts copies back on some of the servers. No protocol survives that in general, so the operator
+ * keeps to the assumptions of spec/recovery/README.md:
  *
- * - Each committed entry remains with a voter whose folder is intact (`Watch.survivesLossOf`).
- * - For each copy, a voter with an intact folder remembers a write that the copy lacks.
+ * - Each committed entry remains with a voter whose data directory is intact
+ *   (`Watch.survivesLossOf`).
+ * - For each copy, a voter with an intact data directory remembers a write that the copy lacks.
  * - That voter answers in time. If other faults delay it, the operator restarts the server before
  *   its check times out.
  */
 
-/** The number of copies that are kept of each folder. */
+/** The number of copies that are kept of each data directory. */
 const MAX_COPIES = 4;
 /**
  * The operator restarts a server that is still checking after this fraction of an election timeout.
@@ -24,24 +25,24 @@ const MAX_COPIES = 4;
 const IN_TIME = 0.7;
 
 interface Copy {
-  readonly folder: Folder;
+  readonly directory: DirectoryCopy;
   /** The servers that are voters of every group, according to the copy. */
   readonly voters: readonly string[];
 }
 
-function ledgerOf(records: Folder['records']): Ledger {
+function ledgerOf(records: DirectoryCopy['records']): Ledger {
   const own = records.filter(([key]) => isLedgerRecord(key));
   return new Ledger(own, 'the next start', 0);
 }
 
-export class OldFolders {
+export class OldDirectories {
   private readonly cluster: Cluster;
   private readonly random: Random;
   private readonly onRollback: (server: string, isEmpty: boolean) => void;
   private readonly copies: Map<string, readonly Copy[]> = new Map();
   /**
-   * The servers with an old folder that have not recovered, and whether each has recorded that on
-   * its disk.
+   * The servers with an old data directory that have not recovered, and whether each has recorded
+   * that on its disk.
    */
   private readonly victims: Map<string, boolean> = new Map();
   private isOver = false;
@@ -103,8 +104,8 @@ export class OldFolders {
   }
 
   /**
-   * Empties a server's folder, if all others are intact and will notice. An empty folder skips the
-   * check at its start, so it would follow a leader that does not remember it.
+   * Empties a server's data directory, if all others are intact and will notice. An empty data
+   * directory skips the check at its start, so it would follow a leader that does not remember it.
    */
   empty(name: string): boolean {
     const { machines, watch } = this.cluster;
@@ -120,10 +121,10 @@ export class OldFolders {
     return true;
   }
 
-  private replace(name: string, folder: Folder): void {
+  private replace(name: string, directory: DirectoryCopy): void {
     const { machines, watch } = this.cluster;
-    const isEmpty = folder.records.length === 0;
-    machines.replaceFolder(name, folder);
+    const isEmpty = directory.records.length === 0;
+    machines.replaceDirectory(name, directory);
     this.victims.set(name, false);
     watch.rolledBack(name, isEmpty);
     this.onRollback(name, isEmpty);
@@ -137,11 +138,11 @@ export class OldFolders {
       const voters = machines.names.filter((other) =>
         groups.every((view) => electors(view).includes(other)),
       );
-      const folder = machines.folder(name);
-      if (folder.records.length > 0)
+      const directory = machines.directory(name);
+      if (directory.records.length > 0)
         this.copies.set(
           name,
-          [...(this.copies.get(name) ?? []), { folder, voters }].slice(-MAX_COPIES),
+          [...(this.copies.get(name) ?? []), { directory, voters }].slice(-MAX_COPIES),
         );
     }
   }
@@ -156,7 +157,7 @@ export class OldFolders {
         : [];
     });
     const names = chosen.map(({ name }) => name);
-    // The witness of an earlier rollback must keep its folder until it has told the victim.
+    // The witness of an earlier rollback must keep its data directory until it has told the victim.
     const isPending = [...this.victims].some(
       ([name, hasNoticed]) => !hasNoticed && !names.includes(name),
     );
@@ -164,8 +165,8 @@ export class OldFolders {
     const intact = machines.names.filter(
       (name) => !names.includes(name) && !this.victims.has(name),
     );
-    const isRemembered = ({ name, folder, voters }: (typeof chosen)[number]): boolean => {
-      const { runs } = ledgerOf(folder.records).own;
+    const isRemembered = ({ name, directory, voters }: (typeof chosen)[number]): boolean => {
+      const { runs } = ledgerOf(directory.records).own;
       return intact.some(
         (other) =>
           voters.includes(other) &&
@@ -173,8 +174,8 @@ export class OldFolders {
       );
     };
     if (!chosen.every(isRemembered)) return;
-    for (const { name, folder } of chosen) {
-      this.replace(name, folder);
+    for (const { name, directory } of chosen) {
+      this.replace(name, directory);
       happened('old-folder', `an old data directory of ${name} comes back`, () =>
         this.hasRecovered(name),
       );

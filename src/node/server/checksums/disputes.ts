@@ -5,7 +5,7 @@ import type { Kind } from './track.ts';
 import { type Difference, readStatement, type Statement, Witness } from './witness.ts';
 
 /**
- * Exchanges digests with the other servers, and decides who must stop if they differ.
+ * Exchanges checksums with the other servers, and decides who must stop if they differ.
  *
  * - A server goes on if a majority of the voters agrees with it, and stops if a majority differs
  *   from it.
@@ -13,9 +13,9 @@ import { type Difference, readStatement, type Statement, Witness } from './witne
  *   that started later, because its code is the newer one.
  */
 
-/** Without new digests, statements are sent with one of this many heartbeats. */
+/** Without new checksums, statements are sent with one of this many heartbeats. */
 const BEATS = 3;
-/** The most digests of one kind in a statement. */
+/** The most checksums of one kind in a statement. */
 const MAX_SAMPLES = 4096;
 
 interface DisputeParts<V, R> {
@@ -45,7 +45,7 @@ export class Disputes<V, R> {
   private hasDiffered = false;
   private support = 0;
   private beats = 0;
-  /** The sum of the latest digests' positions at the last round of statements. */
+  /** The sum of the latest checksums' positions at the last round of statements. */
   private told = 0;
 
   constructor(p: DisputeParts<V, R>) {
@@ -70,7 +70,7 @@ export class Disputes<V, R> {
 
   /**
    * Whether a majority agrees with the state at this position, or all running voters that take
-   * digests do.
+   * checksums do.
    */
   isConfirmed(position: number): boolean {
     const asked = this.voting().filter((one) => this.isUp(one) && one.difference === undefined);
@@ -109,7 +109,7 @@ export class Disputes<V, R> {
     this.present.clear();
   }
 
-  /** Compares new digests, and decides the disputes that can be decided. */
+  /** Compares new checksums, and decides the disputes that can be decided. */
   judge(): void {
     const { journal, warn } = this.p;
     for (const witness of this.witnesses.values()) {
@@ -121,10 +121,10 @@ export class Disputes<V, R> {
     }
     for (const opponent of this.opponents())
       if (opponent.difference !== undefined) this.decide(opponent, opponent.difference);
-    this.askForFullDigests();
+    this.askForFullChecksums();
   }
 
-  private askForFullDigests(): void {
+  private askForFullChecksums(): void {
     const { journal } = this.p;
     journal.isFull = false;
     journal.doubt = undefined;
@@ -178,7 +178,7 @@ export class Disputes<V, R> {
   private lose({ kind, position }: Difference, against: readonly Witness[]): void {
     const names = against.map(({ name }) => name).toSorted();
     this.defeat ??= new DivergenceError(`${describe(kind, position)} than ${names.join(' and ')}`);
-    // The wrong digests would stop a corrected version at its start.
+    // The wrong checksums would stop a corrected version at its start.
     this.p.journal.discard();
   }
 

@@ -1,7 +1,7 @@
 import { asGiven } from '../../core/assert.ts';
 import { MAX_DEPTH } from '../server/values/json.ts';
 import type { Steps } from '../server/world/steps.ts';
-import { hashOfNumber, hashOfText, LARGE, mix, STEP } from './digest.ts';
+import { hashOfNumber, hashOfText, LARGE, mix, STEP } from './checksum.ts';
 import type { Codec } from './machine.ts';
 import { type Form, formOf, isObject } from './parts.ts';
 
@@ -11,7 +11,7 @@ import { type Form, formOf, isObject } from './parts.ts';
  * the function must not change.
  */
 
-export interface ValueDigest {
+export interface ValueChecksum {
   /** `undefined` if the value has a cycle, is too deep, or has parts that cannot be read. */
   readonly digest: number | undefined;
   /** Whether the value has functions or instances of a user's class, which all hash alike. */
@@ -135,10 +135,10 @@ class Hasher {
 }
 
 /** The value must not change until the last step. */
-export function* valueDigestOf(
+export function* valueChecksumOf(
   value: unknown,
   contents: Codec<unknown>['contents'],
-): Steps<ValueDigest> {
+): Steps<ValueChecksum> {
   const hasher = new Hasher(value, contents);
   for (hasher.step(); !hasher.isDone; hasher.step()) yield;
   return { digest: hasher.result, hasCode: hasher.hasCode, cost: hasher.cost };

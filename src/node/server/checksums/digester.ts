@@ -16,8 +16,8 @@ export interface Hashes extends Hash {
    */
   readonly exact?: Hash;
   /**
-   * A quick digest omits the costly `reloaded`. So it can show that two servers agree, but only
-   * full digests show that they differ.
+   * A quick checksum omits the costly `reloaded`. So it can show that two servers agree, but only
+   * full checksums show that they differ.
    */
   readonly isQuick?: boolean;
 }
@@ -28,15 +28,15 @@ export interface Digest extends Hashes {
 }
 
 /**
- * An application's part in the comparison of servers. Equal values must give equal digests on every
- * server, also after a snapshot.
+ * An application's part in the comparison of servers. Equal values must give equal checksums on
+ * every server, also after a snapshot.
  */
 export interface Digester<V, R> {
-  /** If false, the server takes no digests, and deletes those on its disk. */
+  /** If false, the server takes no checksums, and deletes those on its disk. */
   readonly isOn: boolean;
   /** @param value the state after the operation */
   outcome(response: R, value: V): Steps<Hashes>;
-  /** Gives `undefined` if the state cannot be read. @param isFull forbids a quick digest */
+  /** Gives `undefined` if the state cannot be read. @param isFull forbids a quick checksum */
   state(value: V, isFull: boolean): Steps<Digest | undefined>;
   /**
    * Whether an error of `state` or `Application.save` means that a snapshot would not restore the

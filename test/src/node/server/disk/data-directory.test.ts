@@ -14,9 +14,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
-  type DataFolder,
-  openDataFolder,
-} from '../../../../../src/node/server/disk/data-folder.ts';
+  type DataDirectory,
+  openDataDirectory,
+} from '../../../../../src/node/server/disk/data-directory.ts';
 import { realSystem } from '../../../../../src/node/server/disk/system.ts';
 import { openTraceFile } from '../../../../../src/node/server/disk/trace-file.ts';
 
@@ -31,11 +31,11 @@ afterEach(() => {
   rmSync(scratch, { recursive: true });
 });
 
-const opened = () => openDataFolder(folder, { name: 'n1', asked: {}, defaults: {} });
+const opened = () => openDataDirectory(folder, { name: 'n1', asked: {}, defaults: {} });
 const modeOf = (path: string): string => (statSync(path).mode & 0o777).toString(8);
 
 /** Returns the error's message, and whether the write ended before the call returned. */
-function write({ disk }: DataFolder, value: string): Promise<[string | undefined, boolean]> {
+function write({ disk }: DataDirectory, value: string): Promise<[string | undefined, boolean]> {
   let isAtOnce = true;
   return new Promise((resolve) => {
     disk.write([{ key: { group: 0, part: 'meta', index: 0 }, value }], (error) =>
@@ -72,7 +72,7 @@ describe.each([
     data.disk.read();
     await expect.poll(() => readdirSync(folder)).toContain('log-2');
     for (let n = 0; n < 10; n++) {
-      // The folder's timestamp must really be old when the disk begins to trust it.
+      // The data directory's timestamp must really be old when the disk begins to trust it.
       if (n === 5) now.mockReturnValue(await sleep(30, 30));
       expect((await write(data, value))[0]).toBeUndefined();
     }
@@ -104,7 +104,7 @@ describe.each([
   });
 });
 
-it('a new data folder, its files and a trace log are private', async () => {
+it('a new data directory, its files and a trace log are private', async () => {
   const data = await opened();
   data.disk.read();
   data.join();
@@ -118,7 +118,7 @@ it('a new data folder, its files and a trace log are private', async () => {
   expect([modeOf(folder), modeOf(join(scratch, 'parent'))]).toEqual(['700', '700']);
 });
 
-it('a folder that others may read still opens, and keeps its mode', async () => {
+it('a data directory that others may read still opens, and keeps its mode', async () => {
   const first = await opened();
   first.disk.read();
   first.join();

@@ -1,6 +1,6 @@
 /**
- * A founder is the only first member of its cluster, so it asks nobody before it starts on an empty
- * folder.
+ * A bootstrap node is the only initial member of its cluster, so it asks nobody before it starts on
+ * an empty data directory.
  */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -73,7 +73,7 @@ async function start(name: Name, more: Options = {}) {
   return member;
 }
 
-/** Founds a cluster, adds members, and writes 1. */
+/** Bootstraps a cluster, adds members, and writes 1. */
 async function found(names: readonly Name[], options: Options = {}) {
   const a = await start('a', options);
   for (const name of names) {
@@ -89,7 +89,9 @@ async function loseFounder(): Promise<void> {
   renameSync(folder('a'), folder('lost'));
 }
 
-/** Waits until the founder has stopped or has refused a visitor, and returns the failures. */
+/**
+ * Waits until the bootstrap node has stopped or has refused a visitor, and returns the failures.
+ */
 async function verdict(
   refusal: RegExp = /^a logs.*(another cluster|lost what|not told|, and a has)/m,
 ): Promise<typeof failures> {
@@ -101,7 +103,7 @@ async function verdict(
 
 describe.each(PROTOCOLS)('with %s', (protocol) => {
   it.each(['leader', 'follower', 'removed', 'moved'])(
-    'a wiped founder that has added a member stops when its former cluster reaches it, and stays stopped (it was: %s)',
+    'a wiped bootstrap node that has added a member stops when its former cluster reaches it, and stays stopped (it was: %s)',
     async (role) => {
       const options = { protocol, key: 'sixteen characters' };
       const own = { ...options, address: at(role === 'moved' ? 'spare' : 'a') };
@@ -129,7 +131,7 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
     },
   );
 
-  it('a wiped founder of startServer stops although its peers do not list the former member', async () => {
+  it('a wiped bootstrap node of startServer stops although its peers do not list the former member', async () => {
     const serve = async (self: Name, names: readonly Name[]) => {
       const { data, log } = optionsOf(self, {});
       const peers = Object.fromEntries(names.map((name) => [name, at(name)]));
@@ -152,7 +154,7 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
   });
 });
 
-it('a wiped founder stops even if it has given the name of the former member to a new member', async () => {
+it('a wiped bootstrap node stops even if it has given the name of the former member to a new member', async () => {
   await found(['b']);
   await loseFounder();
   const [wiped] = await Promise.all([
@@ -164,7 +166,7 @@ it('a wiped founder stops even if it has given the name of the former member to 
   expect(await verdict()).toMatchObject({ a: SECOND_CLUSTER });
 });
 
-it('a wiped founder stops even if its protocol was stored only in the lost folder', async () => {
+it('a wiped bootstrap node stops even if its protocol was stored only in the lost data directory', async () => {
   await found(['b'], { protocol: 'multi-paxos' });
   await loseFounder();
   await found([]);
@@ -172,7 +174,7 @@ it('a wiped founder stops even if its protocol was stored only in the lost folde
   expect(await verdict()).toMatchObject({ a: SECOND_CLUSTER });
 });
 
-it('a wiped founder without members stops even if its clock was set back', async () => {
+it('a wiped bootstrap node without members stops even if its clock was set back', async () => {
   await found(['b']);
   await loseFounder();
   const clock = vi.spyOn(Date, 'now').mockReturnValue(1000);
@@ -181,7 +183,7 @@ it('a wiped founder without members stops even if its clock was set back', async
   expect(await verdict()).toMatchObject({ a: SECOND_CLUSTER });
 });
 
-it('a wiped founder without members stops at a new address too, and starts with its data once the file second-cluster is deleted', async () => {
+it('a wiped bootstrap node without members stops at a new address too, and starts with its data once the file second-cluster is deleted', async () => {
   await found(['b']);
   await loseFounder();
   const members = { a: at('spare') };
@@ -193,7 +195,7 @@ it('a wiped founder without members stops at a new address too, and starts with 
   expect(await (await start('a')).read()).toBe(1);
 });
 
-it('a founder whose folder is back is not stopped by a member of the second cluster', async () => {
+it('a bootstrap node whose data directory is back is not stopped by a member of the second cluster', async () => {
   await found(['b']);
   await loseFounder();
   await found(['d']);
@@ -202,7 +204,7 @@ it('a founder whose folder is back is not stopped by a member of the second clus
   expect([await verdict(), await a.submit(1)]).toEqual([{}, 2]);
 });
 
-it('a founder with members is not stopped by a member of an older cluster that was given its address by mistake', async () => {
+it('a bootstrap node with members is not stopped by a member of an older cluster that was given its address by mistake', async () => {
   await found(['b']);
   await loseFounder();
   const members = { a: at('spare') };
@@ -216,7 +218,7 @@ it('a founder with members is not stopped by a member of an older cluster that w
 });
 
 it.each([{ cluster: 'other' }, { key: 'another long secret' }])(
-  'a founder with %j is not stopped by the cluster that had its address',
+  'a bootstrap node with %j is not stopped by the cluster that had its address',
   async (other) => {
     const key = 'sixteen characters';
     await found(['b'], { key });
@@ -235,7 +237,7 @@ const FORBIDDEN = {
   message: expect.stringMatching(/a contains no cluster.*new name.*bootstrap: true/),
 };
 
-it('by default a first member refuses a missing or empty folder, and leaves nothing behind', async () => {
+it('by default an initial member refuses a missing or empty data directory, and leaves nothing behind', async () => {
   const server: ServerOptions = {
     self: 'a',
     peers: { a: at('a') },
@@ -253,14 +255,14 @@ it('by default a first member refuses a missing or empty folder, and leaves noth
   await found([], { isNew: false });
 });
 
-it('by default a first member refuses a folder whose first start was aborted', async () => {
+it('by default an initial member refuses a data directory whose first start was aborted', async () => {
   await expect(
     start('a', { members: { a: at('a'), b: at('b') }, signal: AbortSignal.timeout(50) }),
   ).rejects.toThrow('abort');
   await expect(start('a', { bootstrap: undefined })).rejects.toMatchObject(FORBIDDEN);
 });
 
-it('restore, restarts and joining members need no bootstrap, and the restored founder is refused once it is wiped', async () => {
+it('restore, restarts and joining members need no bootstrap, and the restored bootstrap node is refused once it is wiped', async () => {
   await found([]);
   await loseFounder();
   const options = { cluster: 'restored', bootstrap: undefined };
@@ -283,7 +285,7 @@ it('a member warns if it is asked to found a cluster that exists', async () => {
   expect(await warnings({})).toBe(1);
 });
 
-it('a member logs that it founds a cluster, and that its digests are off', async () => {
+it('a member logs that it bootstraps a cluster, and that its checksums are off', async () => {
   const events = async (options: Options): Promise<readonly string[]> => {
     await (await start('a', options)).stop();
     return logged.splice(0).flatMap((line) => /"(founding|digests-off)"/.exec(line)?.[1] ?? []);
@@ -318,7 +320,7 @@ describe('with a restore that is repeated under the same name', () => {
     logged = [];
   });
 
-  it('a leftover member does not stop a restored founder, whether that is alone, has reused its name or has restarted', async () => {
+  it('a leftover member does not stop a restored bootstrap node, whether that is alone, has reused its name or has restarted', async () => {
     const a = await restored(second('a'));
     await start('b', { cluster });
     expect(await verdict()).toEqual({});
@@ -343,7 +345,7 @@ describe('with a restore that is repeated under the same name', () => {
   );
 
   it.each(['a', 'b'] as const)(
-    'the member %s of a restored cluster still stops if it has lost its folder',
+    'the member %s of a restored cluster still stops if it has lost its data directory',
     async (name) => {
       rmSync(folder(name), { recursive: true });
       await Promise.all([start('a', { cluster }), start('b', { cluster })]);
