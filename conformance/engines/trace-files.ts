@@ -39,6 +39,10 @@ export interface TraceInFile {
  * @returns the traces, and each entry of a folder that was left out, with the reason
  * @throws TlaError `usage` if there is no trace, if a named file is not a trace, or if a trace is
  *   damaged
+ * @example
+ * // In this trace, count is 0, 3 and 2.
+ * for (const { trace } of readTraces('good.itf.json').traces)
+ *   console.log(trace.plain().states.length); // => 3
  */
 export function readTraces(
   paths: string | URL | readonly (string | URL)[],

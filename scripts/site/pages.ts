@@ -195,8 +195,8 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
   'Embed a protocol': [['docs/library.md'], ['docs/running.md'], ['docs/operating.md']],
   Reference: [
     ...reference('install', 'cli', 'api', 'bindings', 'pure-bindings', 'test-runners'),
-    ...reference('models', 'model-checker', 'tlc-and-apalache', 'ci', 'replay', 'review'),
-    ...reference('logs', 'trace-logs', 'mutation', 'adapters', 'raft-kit', 'explorer'),
+    ...reference('models', 'model-checker', 'tlc-and-apalache'),
+    ...reference('trace-logs', 'explorer'),
     ...reference('simulation', 'glossary', 'benchmarks'),
     ['docs/upgrading.md'],
   ],

@@ -1,6 +1,6 @@
 ---------------------------------------- MODULE RelaxedRaft ----------------------------------------
 \* BasicRaft with the safe variations that implementations commonly make. It allows every step of
-\* BasicRaft under the same name. docs/reference/logs.md shows how to validate a cluster's logs with it.
+\* BasicRaft under the same name. docs/validate.md shows how to validate a cluster's logs with it.
 EXTENDS Integers, Sequences
 
 \* BasicRaft explains these names.

@@ -11,6 +11,7 @@ import { argumentsOf, blocksOf, EXAMPLE, pageCommands } from '../../scripts/site
 import { markdownFiles } from '../../scripts/site/pages.ts';
 import { compiled } from '../conformance/cli/compile.ts';
 import { Folder } from '../conformance/cli/support.ts';
+import { Project } from './project.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
@@ -63,7 +64,10 @@ it.for(pages)('%s quotes real files and real outputs', async (path, ctx) => {
     if (language !== 'sh') continue;
 
     const hasBug = markers.includes('<!-- with the bug -->');
-    if (hasBug) expect(read(path).replaceAll('\n', ' ')).toContain(`elete \`${BUG}\` from`);
+    if (hasBug)
+      expect(read(path)).toContain(
+        path === 'docs/tutorial.md' ? `\`${BUG}\`` : 'tutorial.md#the-bug-that-the-guides-use',
+      );
     folder.write({ 'src/pool.ts': hasBug ? correct.replace(` ${BUG}`, '') : correct });
     output = '';
     for (const { line, exit, why } of pageCommands(`${markers}\`\`\`sh\n${text}\`\`\``).commands) {
@@ -75,6 +79,27 @@ it.for(pages)('%s quotes real files and real outputs', async (path, ctx) => {
     }
   }
   expect(commands).toBeGreaterThan(0);
+});
+
+it('the test files in the guide to replay pass', async (ctx) => {
+  const project = new Project();
+  ctx.onTestFinished(() => project.remove());
+  await project.run(['init', '--example', 'pool']);
+  project.install();
+  const tests = Object.fromEntries(
+    blocksOf(read('docs/replay.md')).flatMap(({ file, text }) =>
+      file?.endsWith('.test.ts') ? [[file, text]] : [],
+    ),
+  );
+  project.write(tests);
+
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--maxWorkers=1', ...Object.keys(tests)],
+    { cwd: project.path, encoding: 'utf8', env: { ...process.env, NO_COLOR: '1' } },
+  );
+  expect(status, stdout + stderr).toBe(0);
+  expect(stdout).toContain('3 passed (3)');
 });
 
 it("the example compiles, and a renamed action is a compile error in the binding's handler", async (ctx) => {

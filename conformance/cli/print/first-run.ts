@@ -15,7 +15,7 @@ export function swapText({ tlc, sany }: ExistingTools): string {
     'The quickest way to use Lockstep is to replace the word that starts Java or TLC. `lockstep tlc` takes the usual options of TLC, and has its exit codes:',
     '  - java -cp tla2tools.jar tlc2.TLC OPTIONS Spec.tla',
     '  + lockstep tlc -cp tla2tools.jar tlc2.TLC OPTIONS Spec.tla',
-    "docs/reference/ci.md shows how a runner gets that command. Lockstep's own workflow adds reports and a cache, but does not read your scripts' options.",
+    "docs/ci.md shows how a runner gets that command. Lockstep's own workflow adds reports and a cache, but does not read your scripts' options.",
   ];
   const forSany = [
     'This repository runs SANY:',

@@ -15,7 +15,7 @@ function requestOf(node: string, step: Input): Request {
 }
 
 /**
- * The protocol of docs/reference/raft-kit.md. The network carries `message` and `payload` together,
+ * The protocol of docs/raft-kit.md. The network carries `message` and `payload` together,
  * and reports show only the first.
  */
 function jsonProtocol(driver: ChildDriver): Protocol {

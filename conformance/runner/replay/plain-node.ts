@@ -284,7 +284,7 @@ export class PlainReplay {
     if (i > LONG_PATH && searched.length > 0 && !this.hasWarned) {
       this.hasWarned = true;
       this.setting.warn(
-        `${this.file.name}: the step to state ${i + 1} needs a search, which is slow. See "Replay time" in docs/reference/replay.md`,
+        `${this.file.name}: the step to state ${i + 1} needs a search, which is slow. See "Replay time" in docs/replay.md`,
       );
     }
     for (const branch of searched) {

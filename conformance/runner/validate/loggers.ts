@@ -1,4 +1,4 @@
-/** The fields that a logger adds to every line. docs/reference/logs.md has the same list. */
+/** The fields that a logger adds to every line. docs/validate.md has the same list. */
 import { PREFIX } from './text/prefixes.ts';
 import { USUAL_SOURCES } from './text/times.ts';
 

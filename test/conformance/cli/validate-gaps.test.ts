@@ -76,7 +76,7 @@ describe('a field of an event', () => {
   });
 
   it("needs no option if the manual lists it as a logger's own", async () => {
-    const page = readFileSync('docs/reference/logs.md', 'utf8');
+    const page = readFileSync('docs/validate.md', 'utf8');
     const [, paragraph = ''] = /A logger's own fields are(.*?)\n\n/s.exec(page) ?? [];
     const names = [...paragraph.matchAll(/`(.+?)`/g)].map(([, name = '']) => name);
     expect(names.filter(isLoggersOwn)).toEqual(names);

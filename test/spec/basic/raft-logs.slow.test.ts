@@ -1,36 +1,29 @@
 /**
- * Continues the example of docs/reference/logs.md with each variation of RelaxedRaft, and with
+ * Continues the example of docs/validate.md with each variation of RelaxedRaft, and with
  * mistakes that resemble them.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { root } from '../../../scripts/models/manifest.ts';
-import { pageCommands } from '../../../scripts/site/commands.ts';
+import { blocksOf } from '../../../scripts/site/commands.ts';
 import { Folder, type Ran } from '../../conformance/cli/support.ts';
 
 type Step = readonly [action: string, server: number, fields?: object];
 
-const page = readFileSync(join(root, '../docs/reference/logs.md'), 'utf8');
+const page = readFileSync(join(root, '../docs/validate.md'), 'utf8');
 const SPEC = join(root, 'basic/RelaxedRaft.tla');
-const OPTIONS = [
-  '--config',
-  'cluster.cfg',
-  '--merge',
-  '--skew',
-  '5',
-  '--field',
-  'action=msg',
-  '--skip',
-  'listening',
-];
+const [, OPTIONS = ''] = /RelaxedRaft\.tla (--config .*)/.exec(page) ?? [];
+const FILES = Object.fromEntries(
+  blocksOf(page).flatMap(({ file, text }) => (file === undefined ? [] : [[file, text]])),
+);
 
 /**
  * After the example, server 1 leads term 1. Both servers hold one entry, and only the leader knows
  * that it is committed.
  */
 function validateAfterExample(steps: readonly Step[]): Promise<Ran> {
-  const files = { ...pageCommands(page).files };
+  const files = { ...FILES };
   for (const [index, [msg, i, fields]] of steps.entries()) {
     const time = new Date(Date.UTC(2026, 4, 4, 10, index));
     files[`raft${i}.log`] += `${JSON.stringify({ time, msg, i, ...fields })}\n`;
@@ -38,7 +31,7 @@ function validateAfterExample(steps: readonly Step[]): Promise<Ran> {
   const folder = new Folder();
   onTestFinished(() => folder.remove());
   folder.write(files);
-  return folder.run(['validate', 'raft1.log', 'raft2.log', '--spec', SPEC, ...OPTIONS]);
+  return folder.run(['validate', 'raft1.log', 'raft2.log', '--spec', SPEC, ...OPTIONS.split(' ')]);
 }
 
 const send = (prev: number, n: number): Step => ['AppendEntries', 1, { j: 2, prev, n }];
@@ -62,6 +55,7 @@ const RIVAL: readonly Step[] = [
 ];
 
 it.each<[string, readonly Step[]]>([
+  ['the example itself', []],
   ['pipelining and skipping back', [NO_OP, NO_OP, send(1, 2), send(2, 3), send(0, 3)]],
   ['a late request for a vote', [['RequestVote', 1, { j: 3, m: { term: 1 } }]]],
   ['a refused vote that could be granted', [...RIVAL, vote(false)]],

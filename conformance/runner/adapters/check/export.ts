@@ -1,6 +1,6 @@
 /**
  * Writes paths with their expected variables, which the libraries replay without Lockstep.
- * docs/reference/adapters.md has the format.
+ * docs/other-languages.md has the format.
  */
 import type { Divergence } from '../../compare/findings.ts';
 import { type Fields, type Json, VERSION } from '../contract/contract.ts';

@@ -1,6 +1,6 @@
 /**
  * Runs a system in a child process, which speaks JSON lines on stdin and stdout.
- * docs/reference/adapters.md describes the protocol.
+ * docs/other-languages.md describes the protocol.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { isTooDeep, MAX_DEPTH, TlaError, TOO_DEEP } from '../../../checker/index.ts';

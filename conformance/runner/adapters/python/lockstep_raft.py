@@ -1,6 +1,6 @@
 """Connects a Raft that uses asyncio to Lockstep's Raft kit: create a `RaftAdapter`, and call `serve`.
 
-Each node has its own event loop, virtual clock and random numbers. The manual's page is docs/reference/raft-kit.md.
+Each node has its own event loop, virtual clock and random numbers. The manual's page is docs/raft-kit.md.
 """
 
 from __future__ import annotations
