@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import manifest from './package.json' with { type: 'json' };
-import { GATE_TESTS } from './scripts/ci/gate-tests.ts';
+import { PRE_MERGE_TESTS } from './scripts/ci/pre-merge-tests.ts';
 
 /**
  * These tests need vitest's loader, because they mock modules or load a project that imports this
@@ -96,14 +96,16 @@ export default defineConfig({
     projects: [
       ...projects('fast', ['test/**/*.test.ts'], replacing('.test.ts'), [
         '**/*.slow.test.ts',
-        ...GATE_TESTS,
+        ...PRE_MERGE_TESTS,
       ]),
       ...projects(
-        'slow-gate',
-        GATE_TESTS,
-        GATE_TESTS.filter((path) => REPLACING.includes(path.replace(/(\.slow)?\.test\.ts$/, ''))),
+        'slow-pre-merge',
+        PRE_MERGE_TESTS,
+        PRE_MERGE_TESTS.filter((path) =>
+          REPLACING.includes(path.replace(/(\.slow)?\.test\.ts$/, '')),
+        ),
       ),
-      ...projects('slow', ['test/**/*.slow.test.ts'], replacing('.slow.test.ts'), GATE_TESTS),
+      ...projects('slow', ['test/**/*.slow.test.ts'], replacing('.slow.test.ts'), PRE_MERGE_TESTS),
     ],
     coverage: { include: ['{src,conformance}/**/*.{ts,tsx}'], reportsDirectory: 'coverage' },
   },

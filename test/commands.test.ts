@@ -248,7 +248,7 @@ commandTest(
   },
 );
 
-// Serving must first build the page, so conformance/explorer/served.test.ts tests it in the gate.
+// Serving must first build the page, so conformance/explorer/served.test.ts tests it.
 commandTest(['explore'], 'an unknown subject is refused', () => {
   const { status, stderr } = run('explore nothing --port 0');
   expect(stderr).toContain('There is no protocol or specification nothing; protocols are: paxos');

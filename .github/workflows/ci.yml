@@ -1,4 +1,4 @@
-# On every push: the gate on one version of Node, and the fast tier on the other supported versions.
+# On every push: pre-merge CI on one version of Node, and the fast tier on the other supported versions.
 name: ci
 
 on:
@@ -84,7 +84,7 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm run test
-      - run: npx vitest run --project "slow-gate*"
+      - run: npx vitest run --project "slow-pre-merge*"
 
   # The job "ci" covers Linux. This job runs the fast tier, and the slow tests that depend most on the system's files and sockets.
   macos:
@@ -103,4 +103,4 @@ jobs:
       - if: ${{ !cancelled() }}
         run: npm run test
       - if: ${{ !cancelled() }}
-        run: npx vitest run --project "slow-gate*"
+        run: npx vitest run --project "slow-pre-merge*"

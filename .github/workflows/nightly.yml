@@ -14,7 +14,7 @@ concurrency:
   cancel-in-progress: false
 
 jobs:
-  # A push runs only the gate, and only on Node 22.
+  # A push runs only pre-merge CI, and only on Node 22.
   ci:
     runs-on: ubuntu-24.04
     timeout-minutes: 200

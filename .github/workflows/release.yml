@@ -14,7 +14,7 @@ concurrency:
   cancel-in-progress: false
 
 jobs:
-  # A push runs only the gate, so nothing is released until the full run has passed on the tagged commit.
+  # A push runs only pre-merge CI, so nothing is released until the full run has passed on the tagged commit.
   full:
     runs-on: ubuntu-24.04
     timeout-minutes: 200

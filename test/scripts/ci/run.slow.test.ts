@@ -59,13 +59,13 @@ function ci(
   return { code: status, out: stdout + stderr, calls: folder.read('calls') };
 }
 
-it("the gate runs the static checks, then the README's commands and all protocols, and says what it left out", () => {
+it("pre-merge CI runs the static checks, then the README's commands and all protocols, and says what it left out", () => {
   const { code, out, calls } = ci();
   expect(code, out).toBe(0);
   const lastStatic = Math.max(...STATIC.map((name) => calls.indexOf(name)));
   expect(STATIC.filter((name) => !calls.includes(name))).toEqual([]);
   expect(calls.slice(0, lastStatic)).not.toMatch(TEST_OR_CHECK);
-  expect(calls).toMatch(/\nstart[\s\S]*\ntest --[\s\S]*\nvitest run --project slow-gate\* /);
+  expect(calls).toMatch(/\nstart[\s\S]*\ntest --[\s\S]*\nvitest run --project slow-pre-merge\* /);
   expect(calls).toMatch(/^lockstep conform --require-coverage --reporter /m);
   expect(out).toMatch(/^NOT RUN most slow tests.*\.ci\/run --full\n\d+ passed, 0 failed\n$/m);
 });
@@ -93,7 +93,7 @@ it('--list prints the steps that a run takes, and runs none', () => {
 });
 
 it.each([
-  ['the gate', 'lint', []],
+  ['pre-merge CI', 'lint', []],
   ['the full run', 'lint', ['--full']],
 ])('%s starts no test or model if the step %s fails', (_, name, args) => {
   const { code, out, calls } = ci(args, { FAIL: name });
@@ -109,8 +109,8 @@ it.each([
 });
 
 it.each([
-  ['the gate', 'node', []],
-  ['the gate', 'as-user', []],
+  ['pre-merge CI', 'node', []],
+  ['pre-merge CI', 'as-user', []],
   ['the full run', 'as-user', ['--full']],
 ])('%s fails if .ci/%s fails', (_, name, args) => {
   folder.write({ [`clone/.ci/${name}`]: '#!/bin/sh\nexit 1\n' });
@@ -145,7 +145,7 @@ describe('--only', () => {
   });
 
   it('fails if its step fails', () => {
-    expect(ci(['--only', 'slow-tests'], { FAIL: 'slow-gate' })).toMatchObject({
+    expect(ci(['--only', 'slow-tests'], { FAIL: 'slow-pre-merge' })).toMatchObject({
       code: 1,
       out: expect.stringContaining('FAILED step slow-tests'),
     });
@@ -156,7 +156,7 @@ describe('--only', () => {
     expect([code, out]).toEqual([
       2,
       expect.stringMatching(
-        /^error: the gate has no step 'guards'; it has: languages .* slow-tests/m,
+        /^error: pre-merge CI has no step 'guards'; it has: languages .* slow-tests/m,
       ),
     ]);
   });

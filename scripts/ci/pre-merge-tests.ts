@@ -1,11 +1,11 @@
 /**
- * The slow tests that the gate runs. A file without `.slow` in its name needs only Node, but costs
- * too much for `npm test`. Its entry here both moves it to the slow tier and puts it in the gate,
- * so a test cannot leave the gate by leaving `npm test`.
+ * The slow tests that pre-merge CI runs. A file without `.slow` in its name needs only Node, but
+ * costs too much for `npm test`. Its entry here both moves it to the slow tier and puts it in
+ * pre-merge CI, so a test cannot leave pre-merge CI by leaving `npm test`.
  *
- * To run only these files: npx vitest run --project "slow-gate*"
+ * To run only these files: npx vitest run --project "slow-pre-merge*"
  */
-export const GATE_TESTS: readonly string[] = [
+export const PRE_MERGE_TESTS: readonly string[] = [
   'test/ci-summary.test.ts',
   'test/compat/stored-failures.slow.test.ts',
   'test/compat/stored-library.slow.test.ts',
