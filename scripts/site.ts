@@ -23,9 +23,9 @@ import ts from 'typescript';
 import { resolvePreviews } from '../conformance/explorer/open/previews-node.ts';
 import { hostedExplorer } from '../conformance/runner/project/settings.ts';
 import { allCoverage } from './models/features/index.ts';
-import { generatedPages } from './site/generated.ts';
 import { GENERATED, siteBase } from './site/pages.ts';
 import { writeSources } from './site/source.ts';
+import { generatedPages } from './site-pages.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const docs = `${root}docs`;

@@ -10,8 +10,8 @@ import { coverageOf, gapsOf } from '../../scripts/models/features/coverage.ts';
 import { allCoverage } from '../../scripts/models/features/index.ts';
 import { raftFeatures } from '../../scripts/models/features/raft.ts';
 import { defaultModelsTable, modelsPage } from '../../scripts/models/page.ts';
-import { generatedPages } from '../../scripts/site/generated.ts';
 import { deadLinks } from '../../scripts/site/pages.ts';
+import { generatedPages } from '../../scripts/site-pages.ts';
 
 const all = await allCoverage();
 

@@ -1,8 +1,8 @@
 /** The pages that only the site has, because they restate other files at length. */
-import { optionsPage } from '../cli-reference.ts';
-import type { Coverage } from '../models/features/coverage.ts';
-import { folders } from '../models/manifest.ts';
-import { modelsPage } from '../models/page.ts';
+import { optionsPage } from './cli-reference.ts';
+import type { Coverage } from './models/features/coverage.ts';
+import { folders } from './models/manifest.ts';
+import { modelsPage } from './models/page.ts';
 
 /** The text of each page, by the path in the repository that its links start from. */
 export async function generatedPages(
