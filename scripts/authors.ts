@@ -1,6 +1,6 @@
 /**
  * Checks our specifications against their authors' specifications, which are not in this
- * repository. See docs/proofs.md.
+ * repository. See docs/design/build.md.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

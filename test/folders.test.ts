@@ -71,11 +71,15 @@ const FEATURES = {
 };
 
 it.each(Object.entries(FEATURES))(
-  'each feature of protocol %s has a FEATURE.md in spec/ and matching source and test files',
+  'each feature of protocol %s has a page or a section in spec/ and matching source and test files',
   (protocol, features) => {
-    const paths = features
+    const readme = readFileSync(join(root, 'spec', protocol, 'README.md'), 'utf8').toLowerCase();
+    const pages = features
+      .filter((feature) => !readme.includes(`\n## ${feature}\n`))
+      .map((feature) => `spec/${protocol}/${feature}.md`);
+    const code = features
       .map((feature) => `${protocol}/${feature}`)
-      .flatMap((name) => [`spec/${name}.md`, `src/${name}.ts`, `test/src/${name}.test.ts`]);
-    expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
+      .flatMap((name) => [`src/${name}.ts`, `test/src/${name}.test.ts`]);
+    expect([...pages, ...code].filter((path) => !existsSync(join(root, path)))).toEqual([]);
   },
 );

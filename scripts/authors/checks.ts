@@ -1,6 +1,6 @@
 /**
  * The models in which our specifications are compared with their authors' specifications.
- * docs/proofs.md describes the mappings.
+ * docs/design/build.md describes the mappings.
  */
 
 /** The right side of each constant in a configuration, such as `= 2` or `<- Majorities`. */

@@ -16,7 +16,7 @@ function copyRenamed(path: string, name: string, folder: string, seen = new Set<
   const header = new RegExp(`(-{4,}\\s*MODULE\\s+)${name}\\b`);
   if (!header.test(text))
     throw new Error(
-      `${path} does not contain the module ${name}. docs/proofs.md says where to get it.`,
+      `${path} does not contain the module ${name}. docs/design/build.md says where to get it.`,
     );
   const follow = (imported: string): string => {
     const sibling = join(dirname(path), `${imported}.tla`);

@@ -12,7 +12,7 @@ import type {
 
 /**
  * The actions of spec/multi-paxos/MultiPaxosExtended.tla that let a follower answer reads. See
- * spec/multi-paxos/extended.md.
+ * spec/multi-paxos/README.md.
  */
 
 type Result = Outcome<MultiPaxosState, MultiPaxosMessage>;

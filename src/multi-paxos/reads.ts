@@ -5,7 +5,7 @@ import type { MultiPaxosConfig, MultiPaxosMessage, MultiPaxosState, WaitingRead 
 
 /**
  * The actions of MultiPaxos.tla that answer linearizable reads without using a slot. See
- * spec/multi-paxos/reads.md.
+ * spec/multi-paxos/README.md.
  */
 
 type Result = Outcome<MultiPaxosState, MultiPaxosMessage>;

@@ -13,7 +13,7 @@ import type {
 
 /**
  * The part of spec/multi-paxos/MultiPaxosExtended.tla that keeps decided values behind a snapshot.
- * See spec/multi-paxos/extended.md. Lockstep's servers do not use this option
+ * See spec/multi-paxos/README.md. Lockstep's servers do not use this option
  * (spec/storage/snapshot-files.md).
  */
 

@@ -17,7 +17,7 @@ import type {
 
 /**
  * The actions that spec/multi-paxos/MultiPaxosSnapshots.tla adds. See
- * spec/multi-paxos/snapshots.md.
+ * spec/multi-paxos/README.md.
  */
 
 type Result = Outcome<MultiPaxosState, MultiPaxosMessage>;
