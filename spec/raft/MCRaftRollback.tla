@@ -36,9 +36,10 @@ ThenThird == <<{s1}, {s3}>>
 ThenAnyone == <<{s1}, Server>>
 Rivals == <<{s1, s3}>>
 
-\* All folders are replaced before anything else happens.
+\* All directories are replaced before anything else happens.
 RestoresComeFirst == restores < MaxRestores => msgs = {} /\ \A i \in Server : mode[i] \in {"normal", "checking"} /\ answers[i] = NoAnswers
 
-\* The folder is replaced only after the second election, and the first leader appends only after that.
+\* The directory is replaced only after the second election, and the first leader appends only after
+\* that.
 ElectionComesFirst == (restores > 0 => Cardinality(elections) = 2) /\ (restores = 0 => LastIndex(s1) = 1)
 =============================================================================

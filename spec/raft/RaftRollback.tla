@@ -1,6 +1,6 @@
 ----------------------------- MODULE RaftRollback -----------------------------
 (***************************************************************************)
-(* Raft, when an operator replaces a server's data folder with an older    *)
+(* Raft, when an operator replaces a server's data directory with an older *)
 (* copy.  The server has then forgotten terms, votes and entries that it   *)
 (* had confirmed.  rollback.md explains the rules that keep Raft safe.     *)
 (*                                                                         *)
@@ -11,24 +11,24 @@
 EXTENDS Raft
 
 CONSTANTS
-    Restorable,    \* the servers whose folders may be replaced
-    Copyable,      \* the servers whose folders may be copied at any time; the copies of the others are empty
-    MaxRestores    \* how often a folder may be replaced
+    Restorable,    \* the servers whose directories may be replaced
+    Copyable,      \* the servers whose directories may be copied at any time; the copies of the others are empty
+    MaxRestores    \* how often a directory may be replaced
 
 VARIABLES
-    mode,          \* mode[i]: "normal", "checking" after a start, or "waiting" and then "catching-up" with an old folder
+    mode,          \* mode[i]: "normal", "checking" after a start, or "waiting" and then "catching-up" with an old directory
     floor,         \* floor[i]: i may have voted in any term up to this one: DURABLE
-    rank,          \* rank[i]: the end of the log with which i started, while its folder is old
+    rank,          \* rank[i]: the end of the log with which i started, while its directory is old
     answers,       \* answers[i][j]: the latest answer of j since i started, or Nil
-    witnesses,     \* witnesses[i]: the servers that remember a write that i's folder lacks: DURABLE on those servers
-    copy,          \* copy[i]: the operator's copy of i's folder
-    restores       \* how often a folder was replaced
+    witnesses,     \* witnesses[i]: the servers that remember a write that i's directory lacks: DURABLE on those servers
+    copy,          \* copy[i]: the operator's copy of i's directory
+    restores       \* how often a directory was replaced
 
 recoveryVars == <<mode, floor, rank, answers, witnesses>>
 operatorVars == <<copy, restores>>
 rollbackVars == <<vars, recoveryVars, operatorVars>>
 
-\* True if i knows that its folder is an old copy. This fact is durable.
+\* True if i knows that its directory is an old copy. This fact is durable.
 IsOld(i) == mode[i] \in {"waiting", "catching-up"}
 
 \* False while i handles no messages of Raft, and sends none.
@@ -60,7 +60,7 @@ RollbackInit == Init /\ RecoveryInit
 -----------------------------------------------------------------------------
 \* The operator
 
-\* The operator copies the folder of i.
+\* The operator copies the directory of i.
 Copy(i) ==
     /\ i \in Copyable /\ restores < MaxRestores
     /\ copy' = [copy EXCEPT ![i] = Folder(i)]
@@ -112,7 +112,8 @@ Between(i, j) == {m \in msgs : m.to = j /\ SenderOf(m) = i}
 \* True if every other server has answered i.
 HasHeardAll(i) == \A j \in Server \ {i} : answers[i][j] # Nil
 
-\* Witness j tells i that its folder is old. i records that on its disk, and asks everybody again.
+\* Witness j tells i that its directory is old. i records that on its disk, and asks everybody
+\* again.
 Notice(i, j) ==
     /\ mode[i] = "checking" /\ j \in witnesses[i]
     /\ mode' = [mode EXCEPT ![i] = "waiting"]
@@ -127,8 +128,9 @@ Standing(j) ==
 \* The answer to a server that only checks.
 NoObjection == [term |-> 0, isOld |-> FALSE, rank |-> NoRank, last |-> -1]
 
-\* Server j answers i, and learns the rank of i from the question. If i says that its folder is old, j forgets what i had confirmed.
-\* A server that learns of another's start ignores the messages from before that start.
+\* Server j answers i, and learns the rank of i from the question. If i says that its directory is
+\* old, j forgets what i had confirmed. A server that learns of another's start ignores the messages
+\* from before that start.
 Answer(i, j) ==
     /\ i # j /\ mode[i] # "normal"
     /\ j \in witnesses[i] => IsOld(i)
@@ -182,7 +184,7 @@ Recover(i) ==
     /\ answers' = [answers EXCEPT ![i] = NoAnswers]
     /\ UNCHANGED <<vars, floor, witnesses, operatorVars>>
 
-\* An ordinary restart. A server with an old folder has to ask everybody again.
+\* An ordinary restart. A server with an old directory has to ask everybody again.
 RestartAndAsk(i) ==
     /\ Restart(i)
     /\ mode' = [mode EXCEPT ![i] = IF IsOld(i) THEN "waiting" ELSE @]

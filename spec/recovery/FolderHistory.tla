@@ -1,8 +1,8 @@
 ---------------------------- MODULE FolderHistory ---------------------------
 (***************************************************************************)
-(* How a witness can tell that another server's folder is an old copy. The *)
-(* folder counts its writes and lists its runs. The witness remembers one  *)
-(* run and one count.                                                      *)
+(* How a witness can tell that another server's directory is an old copy.  *)
+(* The directory counts its writes and lists its runs. The witness         *)
+(* remembers one run and one count.                                        *)
 (*                                                                         *)
 (* The code is ledger.ts and history.ts in src/node/server/recovery.       *)
 (***************************************************************************)
@@ -12,10 +12,10 @@ CONSTANTS MaxStarts, MaxWrites
 
 VARIABLES
     folder,    \* the server's runs, each with its id and the count at its start, and its count of writes
-    contents,  \* history: the writes that the folder contains
+    contents,  \* history: the writes that the directory contains
     copy,      \* the operator's copy of folder and contents
     memory,    \* the run and the count that the witness has last heard
-    known,     \* history: the writes that the folder contained at that time
+    known,     \* history: the writes that the directory contained at that time
     finding    \* the witness's judgement of the current run: "none", "intact" or "old"
 
 vars == <<folder, contents, copy, memory, known, finding>>
@@ -51,13 +51,13 @@ Copy ==
     /\ copy' = [folder |-> folder, contents |-> contents]
     /\ UNCHANGED <<folder, contents, memory, known, finding>>
 
-\* The folder lists the remembered run, and the run after it began with all remembered writes.
+\* The directory lists the remembered run, and the run after it began with all remembered writes.
 IsIntact ==
     \E n \in DOMAIN folder.runs :
         /\ folder.runs[n].id = memory.run
         /\ n < Len(folder.runs) => folder.runs[n + 1].from >= memory.writes
 
-\* The witness hears from the server. It keeps its memory if the folder is old.
+\* The witness hears from the server. It keeps its memory if the directory is old.
 Examine ==
     /\ finding' = IF IsIntact THEN "intact" ELSE "old"
     /\ IF IsIntact

@@ -17,7 +17,7 @@ AnyoneAlways == [t \in 1 .. 8 |-> Everyone]
 
 IsBounded(net) == Cardinality(net \cup blocked) <= MaxMessages
 
-\* An action constraint: all folders are replaced before anything else happens.
+\* An action constraint: all directories are replaced before anything else happens.
 RestoresComeFirst == restores < MaxRestores => restores' > restores \/ blocked' # blocked
 
 -----------------------------------------------------------------------------

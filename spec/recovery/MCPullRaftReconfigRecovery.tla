@@ -9,7 +9,7 @@ SecondFromFirst == [i \in Server |-> IF i = s2 THEN {s1} ELSE {}]
 AllVote == {[voters |-> Server, learners |-> {}]}
 AnyVoters == [voters : SUBSET Server, learners : {{}}]
 
-\* s1 committed one entry as the only voter, and its folder was copied. It then made the others
+\* s1 committed one entry as the only voter, and its directory was copied. It then made the others
 \* voters, without a new entry.
 Grown(later) ==
     /\ CommittedState(Everyone, later)
@@ -20,7 +20,7 @@ Grown(later) ==
 
 ThirdLeads == Grown({s2, s3}) /\ [][ConfigRecoveryNext]_<<reconfigVars, folderVars>>
 
-\* An action constraint: s3 commits an entry with s2 in three messages. Then the folder of s1 is
+\* An action constraint: s3 commits an entry with s2 in three messages. Then the directory of s1 is
 \* replaced, and s2 sends nothing more.
 CommitComesFirst ==
     /\ restores = 0 => Cardinality(msgs') <= 3 /\ currentTerm' = currentTerm /\ syncSource'[s1] = Nil

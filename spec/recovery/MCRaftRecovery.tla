@@ -40,7 +40,7 @@ FirstIsDeposed == Committed(Everyone, {s2, s3}) /\ [][RecoveryNext]_<<vars, fold
 MessagesBound == IsBounded(msgs)
 ThirdIsCutOff == \A m \in msgs : s3 \notin {m.to, HeaderOf(m).from}
 
-\* Folders are replaced only when s1 leads and s3 is a candidate, and only votes are sent.
+\* Directories are replaced only when s1 leads and s3 is a candidate, and only votes are sent.
 ElectionComesFirst ==
     /\ restores > 0 => elections # {} /\ votedFor[s3] = s3
     /\ restores = 1 => \A i \in Server : mode[i] # "old" /\ Cardinality(unaware[i]) # 1

@@ -1,6 +1,6 @@
 ------------------------- MODULE MultiPaxosRecovery -------------------------
 (***************************************************************************)
-(* MultiPaxos, when data folders may be replaced with older copies.        *)
+(* MultiPaxos, when data directories may be replaced with older copies.    *)
 (***************************************************************************)
 EXTENDS MultiPaxos, OldFolders
 
@@ -11,7 +11,8 @@ ViewOf(i) ==
 
 Views == [i \in Replica |-> ViewOf(i)]
 
-\* A promise counts as a vote in an election, and so does the handover of MultiPaxosMembers.tla.
+\* A promise counts as a vote in an election, and so does the leadership transfer of
+\* MultiPaxosMembers.tla.
 HeaderOf(m) ==
     [from |-> IF "from" \in DOMAIN m THEN m.from ELSE Owner(m.bal), term |-> m.bal,
      isGrant |-> m.type \in {"1b", "HandOver"},

@@ -12,14 +12,14 @@ EXTENDS Recovery
 
 CONSTANTS
     Restartable,  \* the servers that may restart; this replaces the protocol's Crashable
-    Copyable,     \* the servers whose folders may be copied at any time
-    Restorable,   \* the servers whose folders may be replaced
-    MaxRestores   \* how often a folder may be replaced
+    Copyable,     \* the servers whose directories may be copied at any time
+    Restorable,   \* the servers whose directories may be replaced
+    MaxRestores   \* how often a directory may be replaced
 
 VARIABLES
     blocked,   \* the messages that their receivers would drop now
-    copy,      \* copy[i]: the operator's copy of the folder of i
-    restores   \* how often a folder was replaced
+    copy,      \* copy[i]: the operator's copy of the directory of i
+    restores   \* how often a directory was replaced
 
 operatorVars == <<copy, restores>>
 folderVars == <<recoveryVars, operatorVars, blocked>>
@@ -69,7 +69,7 @@ StartFromOwnFolder(i, view) ==
     /\ Start(i, LedgerOf(i), view)
     /\ UNCHANGED <<witnesses, operatorVars, blocked>>
 
-\* Server i loses its memory of the others too. The module assumes that every old folder keeps a
+\* Server i loses its memory of the others too. The module assumes that every old directory keeps a
 \* witness among the servers that it asks.
 StartFromCopy(i, view) ==
     /\ i \in Restorable /\ restores < MaxRestores
@@ -80,6 +80,6 @@ StartFromCopy(i, view) ==
     /\ restores' = restores + 1
     /\ UNCHANGED <<copy, blocked>>
 
-\* The servers whose folders lack no write.
+\* The servers whose directories lack no write.
 Intact == {i \in Everyone : mode[i] # "old" /\ witnesses[i] = {}}
 =============================================================================

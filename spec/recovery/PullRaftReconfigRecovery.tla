@@ -1,13 +1,13 @@
 ---------------------- MODULE PullRaftReconfigRecovery ----------------------
 (***************************************************************************)
 (* PullRaftRecovery.tla with changes of voters. The configuration is       *)
-(* outside the log, so a folder with the newest log may still list         *)
+(* outside the log, so a directory with the newest log may still list      *)
 (* outdated voters.                                                        *)
 (***************************************************************************)
 EXTENDS PullRaftRecovery, PullRaftReconfig
 
-\* A primary commits only while this holds. If only its own folder had the configuration, no member
-\* could tell later whose reports had counted.
+\* A primary commits only while this holds. If only its own directory had the configuration, no
+\* member could tell later whose reports had counted.
 VotersKnowConfig(i) == config[i].term = currentTerm[i] => ConfigIsHeld(i)
 
 IsSettled(i) == state[i] = "Primary" /\ LogIsHeld(i) /\ VotersKnowConfig(i)
@@ -35,8 +35,8 @@ LoadFolder(i, folder) ==
 -----------------------------------------------------------------------------
 ConfigFilter == Filter(msgs, ConfigAdmitted) /\ UNCHANGED <<forgettable, otherVars, base, configVars>>
 
-\* A member may adopt a configuration before it has the log. So the primary waits until a majority of
-\* the new voters has the committed entries, or one old folder among them could lose an entry.
+\* A member may adopt a configuration before it has the log. So the primary waits until a majority
+\* of the new voters has the committed entries, or one old directory among them could lose an entry.
 NewVotersHoldLog(i, voters) == IsMajority(Reported(i, commitPoint[i].index), voters)
 
 ConfigProtocolStep ==

@@ -1,6 +1,7 @@
 -------------------------- MODULE PullRaftRecovery --------------------------
 (***************************************************************************)
-(* Pull-based Raft, when data folders may be replaced with older copies.   *)
+(* Pull-based Raft, when data directories may be replaced with older       *)
+(* copies.                                                                 *)
 (***************************************************************************)
 EXTENDS PullRaft, OldFolders
 
@@ -11,7 +12,8 @@ ViewOf(i) ==
 
 Views == [i \in Server |-> ViewOf(i)]
 
-\* A handover counts as a vote. Like a dry run, it is about the term after the one in the message.
+\* A leadership transfer counts as a vote. Like a dry run, it is about the term after the one in the
+\* message.
 HeaderOf(m) ==
     LET isGrant == m.type = "StepUpRequest" \/ (m.type = "RequestVoteResponse" /\ m.voteGranted)
         ahead == IF m.type = "StepUpRequest" \/ m.dryRun THEN 1 ELSE 0

@@ -1,6 +1,6 @@
 ---------------------------- MODULE RaftRecovery ----------------------------
 (***************************************************************************)
-(* Raft, when data folders may be replaced with older copies.              *)
+(* Raft, when data directories may be replaced with older copies.          *)
 (***************************************************************************)
 EXTENDS Raft, OldFolders
 
@@ -16,10 +16,10 @@ ViewOf(i) ==
 
 Views == [i \in Server |-> ViewOf(i)]
 
-\* A handover counts as a vote, because an only voter needs nothing more to win.
+\* A leadership transfer counts as a vote, because an only voter needs nothing more to win.
 IsHandover(m) == m.type = "TimeoutNowRequest"
 
-\* A pre-vote and a handover are about the term after the one in the message.
+\* A pre-vote and a leadership transfer are about the term after the one in the message.
 HeaderOf(m) ==
     LET isGrant == IsHandover(m) \/ ("voteGranted" \in DOMAIN m /\ m.voteGranted)
         ahead == IF IsHandover(m) \/ m.type \in {"RequestPreVoteRequest", "RequestPreVoteResponse"} THEN 1 ELSE 0
@@ -68,8 +68,8 @@ IsFiltered == msgs = Admitted(msgs, Views, HeaderOf)
 
 FilterMessages == Filter(msgs, Admitted(msgs, Views, HeaderOf)) /\ UNCHANGED <<forgettable, otherVars>>
 
-\* A leader commits nothing by a configuration that its majority lacks. If only the leader's folder had
-\* the configuration, no server could tell later whose acknowledgements had counted.
+\* A leader commits nothing by a configuration that its majority lacks. If only the leader's
+\* directory had the configuration, no server could tell later whose acknowledgements had counted.
 CoversConfig(i, n) == \A k \in ConfigIndexes(i) : k <= n
 
 ProtocolStep ==

@@ -1,8 +1,8 @@
 ------------------------------ MODULE Recovery ------------------------------
 (***************************************************************************)
-(* An operator may replace a server's data folder with an older copy. This *)
-(* module specifies how servers notice that and recover, for any protocol. *)
-(* The code is src/node/server/recovery/rollbacks.ts.                      *)
+(* An operator may replace a server's data directory with an older copy.   *)
+(* This module specifies how servers notice that and recover, for any      *)
+(* protocol. The code is src/node/server/recovery/rollbacks.ts.            *)
 (*                                                                         *)
 (* A protocol passes its state as the parameter views. For each server, a  *)
 (* view has the fields term, commit, rank, voters, electorates and last,   *)
@@ -13,11 +13,11 @@ EXTENDS RecoveryRules
 VARIABLES
     mode,       \* mode[i]: "normal", "checking" after a start, or "old", which is DURABLE
     floor,      \* floor[i]: i may have forgotten votes up to this term: DURABLE
-    noticedBy,  \* noticedBy[i]: the server that found the folder of i to be old, or i: DURABLE
+    noticedBy,  \* noticedBy[i]: the server that found the directory of i to be old, or i: DURABLE
     firstRank,  \* firstRank[i]: the rank with which i started, unless its mode is "normal"
     surveyed,   \* surveyed[i]: the answers that i has received, while its mode is "old"
     unaware,    \* unaware[i]: the servers that have not accepted the latest start of i
-    witnesses   \* witnesses[i]: the servers that remember a write that the folder of i lacks
+    witnesses   \* witnesses[i]: the servers that remember a write that the directory of i lacks
 
 recoveryVars == <<mode, floor, noticedBy, firstRank, surveyed, unaware, witnesses>>
 
@@ -49,7 +49,7 @@ Limits(i, views) ==
 
 MayCampaign(i, views) == Limits(i, views).takesPart /\ Limits(i, views).mayCampaign
 
-\* The part of a folder that belongs to this module.
+\* The part of a directory that belongs to this module.
 LedgerOf(i) == [isOld |-> mode[i] = "old", floor |-> floor[i], noticedBy |-> noticedBy[i]]
 
 RecoveryInit ==
@@ -62,7 +62,7 @@ RecoveryInit ==
     /\ witnesses = [i \in Everyone |-> {}]
 
 -----------------------------------------------------------------------------
-\* Server i starts from a folder with this ledger and this view. The caller sets witnesses.
+\* Server i starts from a directory with this ledger and this view. The caller sets witnesses.
 Start(i, ledger, view) ==
     /\ mode' = [mode EXCEPT ![i] = IF ledger.isOld THEN "old" ELSE "checking"]
     /\ floor' = [floor EXCEPT ![i] = IF ledger.isOld THEN Largest({ledger.floor, view.term}) ELSE ledger.floor]
@@ -71,7 +71,7 @@ Start(i, ledger, view) ==
     /\ surveyed' = [surveyed EXCEPT ![i] = {}]
     /\ unaware' = [unaware EXCEPT ![i] = Everyone \ {i}]
 
-\* Witness j tells i that its folder is old. FolderHistory.tla specifies how j knows that.
+\* Witness j tells i that its directory is old. FolderHistory.tla specifies how j knows that.
 Notice(i, j, views) ==
     /\ mode[i] = "checking" /\ j \in witnesses[i]
     /\ mode' = [mode EXCEPT ![i] = "old"]
@@ -79,7 +79,7 @@ Notice(i, j, views) ==
     /\ noticedBy' = [noticedBy EXCEPT ![i] = j]
     /\ UNCHANGED <<firstRank, surveyed, unaware, witnesses>>
 
-\* A witness accepts a server only after that server has recorded that its folder is old.
+\* A witness accepts a server only after that server has recorded that its directory is old.
 Accepts(j, i) == j \in witnesses[i] => mode[i] = "old"
 
 \* An answer is void once its server is known to have started again.
@@ -117,7 +117,7 @@ BecomeNormal(i) ==
     /\ witnesses' = [witnesses EXCEPT ![i] = {}]
     /\ UNCHANGED unaware
 
-\* No voter remembers more than the folder of i contains.
+\* No voter remembers more than the directory of i contains.
 Pass(i, views) ==
     /\ mode[i] = "checking" /\ HasChecked(i, views)
     /\ BecomeNormal(i)

@@ -1,6 +1,6 @@
 ---------------------------- MODULE RecoveryRules ---------------------------
 (***************************************************************************)
-(* What a server may do while its data folder is an old copy. The rules    *)
+(* What a server may do while its data directory is an old copy. The rules *)
 (* are the same for all protocols, and a ballot counts as a term.          *)
 (*                                                                         *)
 (* The code that servers call is in                                        *)
@@ -139,7 +139,8 @@ Candidates(s) == {a \in s.answers : KnowsVoters(s, a) /\ IsNeededBy(s, a) /\ (s.
 
 \* The election messages of MultiPaxos that the server handles now. It promises a ballot only after
 \* the candidate has reported that this ballot bypasses nobody. As a candidate, it handles the
-\* promises of the bypassed voters first. A handover counts as a grant for the next term. A candidate
+\* promises of the bypassed voters first. A leadership transfer counts as a grant for the next term.
+\* A candidate
 \* expects none, because the promises for its next ballot could then overtake the bypassed voters'.
 Expected(s) ==
     {[from |-> a.server, election |-> a.term, isGrant |-> FALSE] : a \in {b \in s.answers : Bypassed(s, b) = {}}}

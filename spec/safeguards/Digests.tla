@@ -1,10 +1,10 @@
 ------------------------------- MODULE Digests ------------------------------
 (***************************************************************************)
 (* Members apply the same command, but their code may differ. They compare *)
-(* digests of the outcome, and each decides by itself whether to stop.     *)
+(* checksums of the outcome, and each decides by itself whether to stop.   *)
 (*                                                                         *)
 (* The code is disputes.ts, witness.ts and journal.ts in                   *)
-(* src/node/server/digests.                                                *)
+(* src/node/server/checksums.                                              *)
 (***************************************************************************)
 EXTENDS Naturals, FiniteSets
 
@@ -82,7 +82,8 @@ Next ==
 
 Spec == Init /\ [][Next]_member
 
-\* After a restart, a member applies the command again, and compares the digest with the stored one.
+\* After a restart, a member applies the command again, and compares the checksum with the stored
+\* one.
 Replay(i, d) ==
     /\ i \in Running /\ member[i].digest # 0
     /\ member' = [member EXCEPT ![i].stopped = IF d = member[i].digest THEN "no" ELSE "replay"]

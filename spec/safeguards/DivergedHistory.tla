@@ -1,6 +1,6 @@
 --------------------------- MODULE DivergedHistory --------------------------
 (***************************************************************************)
-(* A server starts from an old folder while its witness is unreachable,    *)
+(* A server starts from an old directory while its witness is unreachable, *)
 (* which spec/recovery assumes away. If it commits entries before the two  *)
 (* meet, their logs have forked, and one must stop to keep its data.       *)
 (*                                                                         *)
@@ -11,11 +11,11 @@ EXTENDS Naturals, Sequences
 CONSTANT MaxRuns
 
 VARIABLES
-    isOld,      \* the folder lacks a write that the witness remembers
+    isOld,      \* the directory lacks a write that the witness remembers
     runs,       \* the outcome of each run since then: "none", "committed" or "alone": DURABLE
-    isAlone,    \* the folder lists the server as the only voter
+    isAlone,    \* the directory lists the server as the only voter
     leads,      \* the server is a leader
-    hasForked,  \* history: the server has committed on top of the old folder
+    hasForked,  \* history: the server has committed on top of the old directory
     result      \* "unstarted", "apart", and then the result of the meeting
 
 vars == <<isOld, runs, isAlone, leads, hasForked, result>>

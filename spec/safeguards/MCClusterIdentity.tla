@@ -11,16 +11,16 @@ Cluster(n, names, settings) == [name : names, cluster : {n}, created : {n}, sett
 \* A cluster was created again with the same names.
 Twins == Cluster(1, {"a", "b", "c"}, "raft") \cup Cluster(2, {"b", "c"}, "raft")
 
-\* d joined later, and its name has a second folder. e runs another protocol.
+\* d joined later, and its name has a second directory. e runs another protocol.
 Latecomers == Cluster(1, {"a", "b", "d"}, "raft") \cup Cluster(2, {"d"}, "raft") \cup Cluster(3, {"e"}, "pull-raft")
 
-\* The founder a has lost its folder. Its second cluster uses the same names.
+\* The bootstrap node a has lost its directory. Its second cluster uses the same names.
 Refounded == {[name |-> name, cluster |-> n, created |-> n, settings |-> "raft"] : name \in {"a", "b", "c"}, n \in 1 .. 2}
 
 VotersOf(f) == IF f.cluster = 1 \/ f.name \in FirstMembers THEN FirstMembers ELSE {f.name}
 
-\* The assumption: servers of different clusters meet only in these cases. Otherwise an empty folder
-\* joins the first cluster that connects to it.
+\* The assumption: servers of different clusters meet only in these cases. Otherwise an empty
+\* directory joins the first cluster that connects to it.
 MayMeet(f, g) ==
     \/ f.cluster = g.cluster
     \/ f.settings # g.settings
@@ -42,7 +42,7 @@ Spec == Init /\ [][Next]_<<knows, id>>
 ClustersStayApart == \A f \in Folder : \A g \in knows[f] : g.cluster = f.cluster
 NoClusterSplits == \A f, g \in Folder : f.cluster = g.cluster => Admits(f, g)
 
-\* Every member that has heard of the lost folder stops the founder of the second cluster.
+\* Every member that has heard of the lost directory stops the bootstrap node of the second cluster.
 SecondFounderStops == \A f, g \in Folder, isOpen \in BOOLEAN :
     IsFounder(f) /\ ~IsFounder(g) /\ g.cluster < f.cluster /\ f.name \in NamesIn(knows[g]) => HasLostFolder(f, g, isOpen, FALSE)
 
@@ -50,7 +50,7 @@ SecondFounderStops == \A f, g \in Folder, isOpen \in BOOLEAN :
 HealthyServersGoOn == \A f, g \in Folder, isOpen, isEdited \in BOOLEAN :
     f.name # g.name /\ knows[f] # {f} /\ HasLostFolder(f, g, isOpen, isEdited) => g.cluster < f.cluster /\ ~isEdited
 
-\* A server that joins connects to the founder first.
+\* A server that joins connects to the bootstrap node first.
 JoinsFounder(f, g) == IF f.cluster = g.cluster THEN KnowsMajority(f, FirstMembers) \/ KnowsMajority(g, FirstMembers)
                       ELSE KnowsMajority(f, FirstMembers) /\ KnowsMajority(g, FirstMembers)
 

@@ -1,6 +1,7 @@
 ----------------------------- MODULE MCVisitors -----------------------------
 (***************************************************************************)
-(* Servers of two clusters connect in every way, even with empty folders.  *)
+(* Servers of two clusters connect in every way, even with empty           *)
+(* directories.                                                            *)
 (***************************************************************************)
 EXTENDS Visitors, MCClusterIdentity
 

@@ -1,8 +1,8 @@
 ------------------------ MODULE TraceClusterIdentity ------------------------
 (***************************************************************************)
-(* Explains the log of a test that connects real folders. The test also    *)
-(* loads arbitrary knowledge, such as an earlier release may have left. A  *)
-(* folder appears in the log as its position in the header.                *)
+(* Explains the log of a test that connects real directories. The test     *)
+(* also loads arbitrary knowledge, such as an earlier release may have     *)
+(* left. A directory appears in the log as its position in the header.     *)
 (***************************************************************************)
 EXTENDS Visitors
 

@@ -1,6 +1,6 @@
 ---------------------------- MODULE TraceDigests ----------------------------
 (***************************************************************************)
-(* Explains the log of a test in which members compare digests. The test   *)
+(* Explains the log of a test in which members compare checksums. The test *)
 (* also delays statements for longer than Digests.tla assumes.             *)
 (***************************************************************************)
 EXTENDS Digests

@@ -9,7 +9,7 @@
 (*   isAdded    the visitor's directory has that address                   *)
 (*   isEdited   the visitor's address for the host was edited              *)
 (*   isNamed    the host's options list the visitor at its own address     *)
-(*   restored   the folders that a restore has created                     *)
+(*   restored   the directories that a restore has created                 *)
 (***************************************************************************)
 EXTENDS ClusterIdentity
 
@@ -21,19 +21,20 @@ IsMember(how) == how.isListed \/ how.isAdded
 Trusts(host, visitor, how) == ShakesHands(host, visitor, how) /\ Admits(host, visitor)
 Handles(host, visitor, how) == Trusts(host, visitor, how) /\ IsMember(how)
 
-\* A repeated restore creates new folders with the same names on purpose.
+\* A repeated restore creates new directories with the same names on purpose.
 MayBeLeftOver(host, visitor, how) ==
     \/ host \in how.restored
     \/ ~IsFounder(host) /\ ~how.isNamed /\ knows[visitor] \cap how.restored # {}
 
-\* The handshake names the folder that the visitor expects.
+\* The handshake names the directory that the visitor expects.
 Stops(host, visitor, how) ==
     /\ KeysMatch(how.keys)
     /\ IsFounder(host) \/ how.isOpen
     /\ ~MayBeLeftOver(host, visitor, how)
     /\ HasLostFolder(host, visitor, how.isOpen, how.isEdited)
 
-\* A visitor that was never added may still start again with a new folder, so its folder is not stored.
+\* A visitor that was never added may still start again with a new directory, so its directory is
+\* not stored.
 Connect(host, visitor, how) ==
     IF ~Trusts(host, visitor, how) THEN UNCHANGED <<knows, id>>
     ELSE Learn(host, {f \in knows[visitor] : f = visitor => IsMember(how)}, id[visitor])

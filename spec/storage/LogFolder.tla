@@ -208,6 +208,6 @@ Spec == Init /\ [][Next]_vars
 \* A start finds every acknowledged write, and all or nothing of the write that was under way.
 NothingIsLost == ~IsUp /\ LooksWhole => Recovered \in {promised, latest}
 
-\* Crashes alone never make a server refuse its folder.
+\* Crashes alone never make a server refuse its directory.
 OpensUnlessDamaged == ~IsUp /\ ~damaged => LooksWhole
 =============================================================================

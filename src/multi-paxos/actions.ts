@@ -65,20 +65,20 @@ import type {
  * The actions of spec/multi-paxos/MultiPaxos.tla, with the same names and in the same order. Each
  * guard is one early `return undefined`, in the order of the conjuncts. An action that handles a
  * message takes it as a parameter, and the caller checks that the message is in flight and
- * addressed to this replica. Section numbers refer to Leslie Lamport, "Paxos Made Simple" (2001).
+ * addressed to this server. Section numbers refer to Leslie Lamport, "Paxos Made Simple" (2001).
  */
 
 export { AnswerReads, ClientRead, StartReadRound } from './reads.ts';
 
 type Result = Outcome<MultiPaxosState, MultiPaxosMessage>;
 
-/** MultiPaxos!See: a replica that sees a higher ballot adopts it and steps down. */
+/** MultiPaxos!See: a server that sees a higher ballot adopts it and steps down. */
 function See(s: MultiPaxosState, b: Ballot): MultiPaxosState {
   return b > s.maxBal ? { ...s, maxBal: b, ...StepDown } : s;
 }
 
 /**
- * MultiPaxos!Phase1a, section 3 and section 2.2, phase 1(a). After an election timeout, the replica
+ * MultiPaxos!Phase1a, section 3 and section 2.2, phase 1(a). After an election timeout, the server
  * starts its next ballot, for all slots after its last committed one. It counts its own promise at
  * once.
  * MultiPaxosExtended!DoPhase1a: it drops the reads that have no index yet, because it has no leader
@@ -104,7 +104,7 @@ export function Phase1a(
 
 /**
  * MultiPaxos!Phase1b, section 3 and section 2.2, phase 1(b). If the ballot is the highest that it
- * has seen, the replica promises to accept no lower ballot in any slot, and reports its votes in
+ * has seen, the server promises to accept no lower ballot in any slot, and reports its votes in
  * the requested slots.
  * MultiPaxosSnapshots!Phase1bSinceBase: it refuses if its snapshot has replaced a requested slot,
  * because it could not report that vote.
@@ -172,7 +172,7 @@ export function ProposeAgain(
 
 /**
  * MultiPaxos!BecomeLeader, section 3 and section 2.2, phase 2(a). With promises from a quorum, the
- * replica leads until it sees a higher ballot. It proposes all reported values again, and the slots
+ * server leads until it sees a higher ballot. It proposes all reported values again, and the slots
  * after them are free for new commands. MultiPaxosMembers!BecomeLeaderOfVoters: it needs a quorum
  * of every voter set of the slots in which it may propose.
  */
@@ -226,7 +226,7 @@ export function Resend(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Resu
 }
 
 /**
- * MultiPaxos!Phase2b, section 2.2, phase 2(b). The replica accepts a proposal unless it has
+ * MultiPaxos!Phase2b, section 2.2, phase 2(b). The server accepts a proposal unless it has
  * promised a higher ballot, and raises `maxBal` to the proposal's ballot. It stores no vote for a
  * slot in its snapshot, because only the decided value can be proposed there.
  */
@@ -273,9 +273,9 @@ function Decided(c: MultiPaxosConfig, s: MultiPaxosState): Slot {
 
 /**
  * MultiPaxos!Commit, section 2.3 and section 3. The leader commits decided slots in order.
- * MultiPaxosMembers!CommitByVoters: a replica that has not replied since the previous commit no
+ * MultiPaxosMembers!CommitByVoters: a server that has not replied since the previous commit no
  * longer counts as caught up. If the voters of the next slots change, the leader steps down,
- * because the new voters have not promised. It sends a last heartbeat first, because replicas learn
+ * because the new voters have not promised. It sends a last heartbeat first, because servers learn
  * a decision only from a heartbeat at the ballot of their vote.
  */
 export function Commit(c: MultiPaxosConfig, s: MultiPaxosState): Result {
@@ -312,7 +312,7 @@ export function Heartbeat(c: MultiPaxosConfig, i: string, s: MultiPaxosState): R
 }
 
 /**
- * MultiPaxos!Learned: how far the replica can commit when the leader of ballot b has committed up
+ * MultiPaxos!Learned: how far the server can commit when the leader of ballot b has committed up
  * to slot n. It stops at the first slot without a vote at b, because a value accepted at a lower
  * ballot may differ from the decided one.
  */
@@ -323,7 +323,7 @@ function Learned(s: MultiPaxosState, b: Ballot, n: Slot): Slot {
 }
 
 /**
- * MultiPaxos!HandleHeartbeat, section 2.3. The replica commits as far as it can, and reports the
+ * MultiPaxos!HandleHeartbeat, section 2.3. The server commits as far as it can, and reports the
  * first slot that it is missing.
  */
 export function HandleHeartbeat(
@@ -343,14 +343,14 @@ export function HandleHeartbeat(
   };
 }
 
-/** Records that replica j has confirmed the current round of reads. */
+/** Records that server j has confirmed the current round of reads. */
 function withConfirmation(reading: Reading, j: string): Reading {
   return produce(reading, (next) => {
     next.acks = castDraft(insert(reading.acks, j));
   });
 }
 
-/** Records whether replica j is caught up. */
+/** Records whether server j is caught up. */
 function withReply(reading: Reading, j: string, isCurrent: boolean): Reading {
   const { current = none(), heard = none() } = reading;
   if (isCurrent) return update(reading, { current: insert(current, j), heard: insert(heard, j) });
@@ -382,7 +382,7 @@ export function HandleHeartbeatReply(
 }
 
 /**
- * MultiPaxos!Restart, section 2.5. The replica restarts from its durable state. It never reuses a
+ * MultiPaxos!Restart, section 2.5. The server restarts from its durable state. It never reuses a
  * ballot, because `maxBal` is at least the highest ballot that it started.
  */
 export function Restart(d: MultiPaxosDurable): MultiPaxosState {
@@ -391,7 +391,7 @@ export function Restart(d: MultiPaxosDurable): MultiPaxosState {
 
 /**
  * MultiPaxos!LoseQuorum, section 2.4. During the last election timeout, the leader has heard only
- * from the replicas in `heard`. They are not a quorum, so it steps down, and its heartbeats no
+ * from the servers in `heard`. They are not a quorum, so it steps down, and its heartbeats no
  * longer prevent an election.
  * MultiPaxosMembers!LoseQuorumOfVoters: it needs a quorum of every voter set of the next slots.
  */

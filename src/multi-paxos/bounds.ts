@@ -1,6 +1,6 @@
 /**
- * The bounds of a model that depend on a replica's state. The other bounds are domains in next.ts.
- * A real replica has neither.
+ * The bounds of a model that depend on a server's state. The other bounds are domains in next.ts.
+ * A real server has neither.
  */
 import { compare } from '../core/index.ts';
 import { LastSlot } from './log.ts';
@@ -24,7 +24,7 @@ function overshoots(
   return PROPOSING.includes(type) && LastSlot(after) > bounds.maxSlot;
 }
 
-/** True if the model lets replica i take this action. */
+/** True if the model lets server i take this action. */
 export function allowsAction(
   c: Config,
   i: string,
@@ -37,7 +37,7 @@ export function allowsAction(
 
 /**
  * True if one of an event's actions needs a ballot or a slot that the model lacks. The model then
- * leaves out the whole event, because a running replica never takes only a part of it.
+ * leaves out the whole event, because a running server never takes only a part of it.
  */
 export function needsMoreRoom(
   c: Config,
@@ -49,7 +49,7 @@ export function needsMoreRoom(
   return taken.some((input) => overshoots(c, input, state));
 }
 
-/** True if the model lets replica i react to this event. */
+/** True if the model lets server i react to this event. */
 export function allowsEvent(
   c: Config,
   i: string,

@@ -18,7 +18,7 @@ import type {
 type Result = Outcome<MultiPaxosState, MultiPaxosMessage>;
 
 /**
- * MultiPaxosExtended!SendChunk. The replica sends a requested chunk, unless it has a newer snapshot
+ * MultiPaxosExtended!SendChunk. The server sends a requested chunk, unless it has a newer snapshot
  * by now.
  */
 export function SendChunk(
@@ -32,7 +32,7 @@ export function SendChunk(
 }
 
 /**
- * MultiPaxosExtended!ReceiveChunk. The replica appends the next chunk. After the last chunk it
+ * MultiPaxosExtended!ReceiveChunk. The server appends the next chunk. After the last chunk it
  * installs the snapshot, and otherwise it asks for more. It also answers a repeated first chunk,
  * which resumes a transfer after a loss. It ignores other duplicates, so that they do not multiply.
  * Chunks of different senders are never joined, because two servers may encode the same state

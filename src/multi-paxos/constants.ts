@@ -16,7 +16,7 @@ export function Alpha(c: MultiPaxosConfig): number | undefined {
 
 const sorted = kept((names: readonly string[]) => sortedSet(names));
 
-/** The default is sorted, because two replicas with different orders could use the same ballot. */
+/** The default is sorted, because two servers with different orders could use the same ballot. */
 export function Order(c: MultiPaxosConfig): readonly string[] {
   return c.order ?? sorted(c.voters ?? c.replicas);
 }

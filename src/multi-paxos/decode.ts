@@ -24,7 +24,7 @@ const positive: Reader<number> = (x) => {
   return n === 0 ? undefined : n;
 };
 
-/** There must be at least one voter, and no replica may be both a voter and a learner. */
+/** There must be at least one voter, and no server may be both a voter and a learner. */
 const members: Reader<Members> = where(
   object<Members>({ voters: names, learners: names }),
   ({ voters, learners }) => voters.length > 0 && !learners.some((name) => voters.includes(name)),

@@ -18,7 +18,7 @@ import type {
 type Result = Outcome<MultiPaxosState, MultiPaxosMessage>;
 
 /**
- * MultiPaxosExtended!FollowerRead. A replica accepts a read if another replica owns the highest
+ * MultiPaxosExtended!FollowerRead. A server accepts a read if another server owns the highest
  * ballot that it has seen.
  */
 export function FollowerRead(
@@ -72,7 +72,7 @@ export function HandleReadIndexResponse(
 }
 
 /**
- * MultiPaxosExtended!AnswerFollowerReads. The replica answers the waiting reads whose index it has
+ * MultiPaxosExtended!AnswerFollowerReads. The server answers the waiting reads whose index it has
  * committed.
  */
 export function AnswerFollowerReads(s: MultiPaxosState): Result {

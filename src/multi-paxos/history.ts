@@ -27,7 +27,7 @@ import type {
 } from './types.ts';
 
 /**
- * The history variables of MultiPaxos.tla. Properties refer to them, but replicas cannot read them.
+ * The history variables of MultiPaxos.tla. Properties refer to them, but servers cannot read them.
  */
 
 /** MultiPaxos!Init for the history variables. */
@@ -71,7 +71,7 @@ function CommittedBy(s: MultiPaxosState, n: Slot, committed: readonly Entry[]): 
 }
 
 /**
- * The history after replica i took one action from `before` to `after`. Returns `undefined` for a
+ * The history after server i took one action from `before` to `after`. Returns `undefined` for a
  * repeated read, because clients use each ID once.
  */
 export function remember(
@@ -85,7 +85,7 @@ export function remember(
   switch (input.type) {
     case 'Phase2b': {
       const { slot, bal, val } = input.m;
-      // The replica does not store a vote for a slot in its snapshot, so that vote is taken from
+      // The server does not store a vote for a slot in its snapshot, so that vote is taken from
       // the message.
       return slot <= Base(before)
         ? update(h, { cast: insert(h.cast, { acc: i, slot, bal, val }) })

@@ -180,7 +180,7 @@ export const OneValuePerBallot: Invariant = (_, s) => {
   );
 };
 
-/** A replica votes only for a value that was proposed at that ballot. */
+/** A server votes only for a value that was proposed at that ballot. */
 export const AcceptedWasProposed: Invariant = (c, s) =>
   s.history.cast.every(({ acc, slot, bal, val }) => {
     const isThis = (m: MultiPaxosMessage): boolean =>
@@ -188,12 +188,12 @@ export const AcceptedWasProposed: Invariant = (c, s) =>
     return acc === Owner(c, bal) || s.network.some(isThis);
   });
 
-/** No vote has a ballot above its replica's `maxBal`. */
+/** No vote has a ballot above its server's `maxBal`. */
 export const VotedBelowSeen: Invariant = (c, s) =>
   eachReplica(c, s, ({ votes, maxBal }) => items(votes).every(({ bal }) => bal <= maxBal));
 
 /**
- * A replica stores the highest vote that it cast in each slot, so its promises report the truth.
+ * A server stores the highest vote that it cast in each slot, so its promises report the truth.
  */
 export const LastVoteRemembered: Invariant = (c, s) => {
   const { cast } = s.history;
@@ -211,7 +211,7 @@ export const LastVoteRemembered: Invariant = (c, s) => {
 };
 
 /**
- * A replica keeps its promise in every slot that the promise covers, including slots beyond the end
+ * A server keeps its promise in every slot that the promise covers, including slots beyond the end
  * of its log.
  */
 export const PromisesKept: Invariant = (_, s) =>
@@ -223,7 +223,7 @@ export const PromisesKept: Invariant = (_, s) =>
     );
   });
 
-/** Section 2.1: every entry that a replica has committed was chosen. */
+/** Section 2.1: every entry that a server has committed was chosen. */
 export const LearnedIsChosen: Invariant = (c, s) =>
   eachReplica(c, s, (state) =>
     slots(state.commit, Base(state)).every((slot) =>
@@ -231,7 +231,7 @@ export const LearnedIsChosen: Invariant = (c, s) =>
     ),
   );
 
-/** Two replicas have the same entry in every slot that both have committed. */
+/** Two servers have the same entry in every slot that both have committed. */
 export const LogsAgree: Invariant = (c, s) =>
   eachReplica(c, s, (a) =>
     eachReplica(c, s, (b) =>
@@ -274,7 +274,7 @@ export const PhaseHasItsOwn: Invariant = (c, s) =>
   });
 
 /**
- * Every promise, acceptance and read confirmation that a replica counts was really given for its
+ * Every promise, acceptance and read confirmation that a server counts was really given for its
  * current ballot.
  */
 export const CountedHaveAnswered: Invariant = (c, s) =>
@@ -303,7 +303,7 @@ export const CountedHaveAnswered: Invariant = (c, s) =>
     );
   });
 
-/** No replica sends a reply to itself. */
+/** No server sends a reply to itself. */
 export const NobodyAnswersItself: Invariant = (_, s) =>
   s.network.every((m) => !('from' in m) || m.from !== m.to);
 
@@ -321,7 +321,7 @@ export const LeaderKeepsBallot: StepProperty = (c, s, t) =>
     (i) => at(s.processes, i).phase !== 'lead' || at(t.processes, i).phase !== 'prepare',
   );
 
-/** Only a leader sends proposals, so a restarted replica does not continue with its old ballot. */
+/** Only a leader sends proposals, so a restarted server does not continue with its old ballot. */
 export const OnlyLeadersPropose: StepProperty = (c, s, t) => {
   const known = new Set(s.network.filter(is2a).map((m) => JSON.stringify(m)));
   return t.network.filter(is2a).every((m) => {

@@ -35,7 +35,7 @@ export const NoOp: Entry = { type: 'noop' };
 
 /**
  * Lower ballots are assigned by position in `order`, and ballots from this one on by a hash of the
- * replica's name. So a replica that joins later has its own ballots, and every replica can compute
+ * server's name. So a server that joins later has its own ballots, and every server can compute
  * their owner.
  */
 const FIRST_BY_NAME: Ballot = 2 ** 30;
@@ -44,8 +44,8 @@ const FIRST_BY_NAME: Ballot = 2 ** 30;
 const ROUND_SIZE = 2 ** 8;
 
 /**
- * A replica's position in a round of ballots: its index in `order`, or else
- * NamedBallots!HashedPlace. A leader refuses to add a replica whose position is taken, because only
+ * A server's position in a round of ballots: its index in `order`, or else
+ * NamedBallots!HashedPlace. A leader refuses to add a server whose position is taken, because only
  * the first name at a position may lead.
  */
 export function PlaceOf(c: MultiPaxosConfig, name: string): number {
@@ -59,8 +59,8 @@ export function PlaceOf(c: MultiPaxosConfig, name: string): number {
 }
 
 /**
- * MultiPaxos!Owner, section 2.5: the only replica that may use this ballot, or `undefined` if no
- * known replica owns it.
+ * MultiPaxos!Owner, section 2.5: the only server that may use this ballot, or `undefined` if no
+ * known server owns it.
  */
 export function Owner(c: MultiPaxosConfig, b: Ballot): string | undefined {
   if (b >= FIRST_BY_NAME) return c.replicas.find((name) => PlaceOf(c, name) === b % ROUND_SIZE);
@@ -74,7 +74,7 @@ function nextOf(place: number, maxBal: Ballot, round: number): Ballot {
 }
 
 /**
- * The minimum of MultiPaxos!OwnBallots: replica i's next ballot above `maxBal`, or `undefined` if
+ * The minimum of MultiPaxos!OwnBallots: server i's next ballot above `maxBal`, or `undefined` if
  * it owns none.
  */
 export function NextBallot(c: MultiPaxosConfig, i: string, maxBal: Ballot): Ballot | undefined {
@@ -128,20 +128,20 @@ export function VoteAt(log: List<Vote>, s: Slot): Vote {
 }
 
 /**
- * MultiPaxos!Base: the last slot in the replica's snapshot. Its log of votes starts after that
+ * MultiPaxos!Base: the last slot in the server's snapshot. Its log of votes starts after that
  * slot.
  */
 export function Base(s: Pick<MultiPaxosDurable, 'snapshot'>): Slot {
   return s.snapshot?.slot ?? 0;
 }
 
-/** `Len(votes[i])`: the last slot in the replica's log. */
+/** `Len(votes[i])`: the last slot in the server's log. */
 export function LastSlot(s: Pick<MultiPaxosDurable, 'snapshot' | 'votes'>): Slot {
   return Base(s) + s.votes.length;
 }
 
 /**
- * `VoteAt(votes[i], slot)`: the replica's vote in a slot, or `NoVote` if a snapshot has replaced
+ * `VoteAt(votes[i], slot)`: the server's vote in a slot, or `NoVote` if a snapshot has replaced
  * the slot.
  */
 export function VoteOf(s: Pick<MultiPaxosDurable, 'snapshot' | 'votes'>, slot: Slot): Vote {
@@ -231,7 +231,7 @@ export function unlessEmpty<T>(list: readonly T[]): readonly T[] | undefined {
 const NoReading: Reading = { queue: none(), batch: none(), round: 0, acks: none() };
 
 /**
- * MultiPaxos!StepDown: the proposer's variables, reset for a replica that is neither a candidate
+ * MultiPaxos!StepDown: the proposer's variables, reset for a server that is neither a candidate
  * nor a leader.
  */
 export const StepDown: Pick<MultiPaxosState, 'phase' | 'promised' | 'best' | 'acks' | 'reading'> = {
@@ -243,7 +243,7 @@ export const StepDown: Pick<MultiPaxosState, 'phase' | 'promised' | 'best' | 'ac
 };
 
 /**
- * The largest gap that a replica leaves in its log, because gaps use memory. It ignores a request
+ * The largest gap that a server leaves in its log, because gaps use memory. It ignores a request
  * that is further ahead, as if the request were lost. The specification has no such limit.
  */
 export const MAX_GAP = 1_000_000;

@@ -95,7 +95,7 @@ export function snapshotChunk(
   };
 }
 
-/** Builds one message for each replica except i. */
+/** Builds one message for each server except i. */
 export function toOthers<M>(
   c: MultiPaxosConfig,
   i: string,
@@ -128,7 +128,7 @@ export function sender(c: MultiPaxosConfig, m: ReplicaMessage): string | undefin
 }
 
 /**
- * Whether both the sender and the receiver are known replicas. No action handles any other message.
+ * Whether both the sender and the receiver are known servers. No action handles any other message.
  */
 export function isBetweenReplicas(c: MultiPaxosConfig, m: MultiPaxosMessage): m is ReplicaMessage {
   return (
@@ -164,7 +164,7 @@ export function asksForSlots(m: ReplicaMessage): m is Msg1a | HeartbeatReply {
 }
 
 /**
- * All inputs that a message in flight makes possible. `HandOver` adds none, because a replica may
+ * All inputs that a message in flight makes possible. `HandOver` adds none, because a server may
  * start a ballot at any time.
  */
 export function delivered(c: MultiPaxosConfig, m: MultiPaxosMessage): readonly MultiPaxosInput[] {

@@ -15,7 +15,7 @@ import type {
 
 /**
  * The domains of Next in each of the four specifications, first for single actions and then for the
- * events of running replicas. All assemblies run the same code. They differ only in which actions
+ * events of running servers. All assemblies run the same code. They differ only in which actions
  * or events a model checker tries.
  */
 
@@ -37,7 +37,7 @@ type OfEvents = Assembly<
   MultiPaxosStepAction
 >;
 
-/** For each replica, one action of each type. */
+/** For each server, one action of each type. */
 function forReplicas<T extends string>(
   c: Config,
   ...types: readonly T[]
@@ -46,7 +46,7 @@ function forReplicas<T extends string>(
 }
 
 /**
- * For each replica, one action of this type for each set of replicas that it may have heard from.
+ * For each server, one action of this type for each set of servers that it may have heard from.
  * Without `checkQuorum`, one set is enough.
  */
 function forHeard<T extends string>(
@@ -65,7 +65,7 @@ function snapshots(c: Config): readonly { readonly type: 'TakeSnapshot'; readonl
   return (c.bounds.compacting ?? c.replicas).map((i) => ({ type: 'TakeSnapshot', i }));
 }
 
-/** For each replica, one action of this type for each replica that may succeed it. */
+/** For each server, one action of this type for each server that may succeed it. */
 function forSuccessors<T extends string>(
   c: Config,
   type: T,
@@ -140,7 +140,7 @@ export const multiPaxosExtended: OfActions = {
   ],
 };
 
-/** Running replicas, with the events that MultiPaxos.tla covers. */
+/** Running servers, with the events that MultiPaxos.tla covers. */
 export const multiPaxosStep: OfEvents = {
   protocol: {
     ...protocol,
@@ -165,7 +165,7 @@ export const multiPaxosStep: OfEvents = {
   allows: allowsEvent,
 };
 
-/** Running replicas that also take snapshots. */
+/** Running servers that also take snapshots. */
 export const multiPaxosSnapshotsStep: OfEvents = {
   ...multiPaxosStep,
   actions: (c) => [...multiPaxosStep.actions(c), ...snapshots(c)],
@@ -174,7 +174,7 @@ export const multiPaxosSnapshotsStep: OfEvents = {
 const CHANGES = ['AddLearner', 'AddServer', 'RemoveServer'] as const;
 
 /**
- * Running replicas that also take snapshots and change their membership. The options of
+ * Running servers that also take snapshots and change their membership. The options of
  * MultiPaxosExtended.tla add no events.
  */
 export const multiPaxosMembersStep: OfEvents = {

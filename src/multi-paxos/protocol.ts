@@ -26,14 +26,14 @@ import type {
 
 const is: TypeTest<MultiPaxosInput> = typeTest();
 
-/** MultiPaxos!Init for one replica, which has seen no ballot and accepted nothing. */
+/** MultiPaxos!Init for one server, which has seen no ballot and accepted nothing. */
 export function init(c: MultiPaxosConfig): MultiPaxosState {
   checkDistinct(c.replicas, c.order);
   return actions.Restart({ maxBal: 0, votes: none(), commit: 0 });
 }
 
 /**
- * Applies one action to replica i. The caller must check that a message comes from a replica, as
+ * Applies one action to server i. The caller must check that a message comes from a server, as
  * Next does in the specification.
  */
 export function step(
@@ -102,7 +102,7 @@ export function durable(s: MultiPaxosState): MultiPaxosDurable {
   return { ...d, votes: arrayOf(d.votes) };
 }
 
-/** The state of a replica that restarts from its durable state. */
+/** The state of a server that restarts from its durable state. */
 export function restart(c: MultiPaxosConfig, _: string, d: MultiPaxosDurable): MultiPaxosState {
   checkDistinct(c.replicas, c.order);
   return actions.Restart(d);
@@ -111,7 +111,7 @@ export function restart(c: MultiPaxosConfig, _: string, d: MultiPaxosDurable): M
 /**
  * MultiPaxos as a `Protocol`, for drivers and model checkers.
  * @example
- * console.log(protocol.init({ replicas: ['a'], order: ['a'] }, 'a').commit); // => 0
+ * console.log(protocol.init({ servers: ['a'], order: ['a'] }, 'a').commit); // => 0
  */
 export const protocol: Protocol<
   MultiPaxosConfig,

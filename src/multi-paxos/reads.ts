@@ -30,7 +30,7 @@ export function ClientRead(s: MultiPaxosState, r: string, from?: string): Result
 
 /**
  * MultiPaxos!StartReadRound, section 3. The queued reads become one batch, which a new round of
- * heartbeats confirms. Replies to earlier heartbeats cannot prove that the replica was still the
+ * heartbeats confirms. Replies to earlier heartbeats cannot prove that the server was still the
  * leader when the reads arrived.
  */
 export function StartReadRound(i: string, s: MultiPaxosState): Result {

@@ -32,13 +32,13 @@ function MachineAt(s: MultiPaxosState, n: Slot): readonly Value[] {
   return machine;
 }
 
-/** MultiPaxosSnapshots!Forget: the replica's votes in the slots after n. */
+/** MultiPaxosSnapshots!Forget: the server's votes in the slots after n. */
 function Forget(s: MultiPaxosState, n: Slot): List<Vote> {
   return n >= LastSlot(s) ? none() : s.votes.slice(n - Base(s));
 }
 
 /**
- * MultiPaxosSnapshots!TakeSnapshot and MultiPaxosMembers!TakeSettledSnapshot. The replica replaces
+ * MultiPaxosSnapshots!TakeSnapshot and MultiPaxosMembers!TakeSettledSnapshot. The server replaces
  * its committed slots with its state machine. It waits until all membership changes have taken
  * effect, because a snapshot does not record the slot of a change. It also waits until `best` is
  * empty, because `best` must start at the same slot as `votes`. That guard also excludes every
@@ -71,7 +71,7 @@ export function TakeSnapshot(
 }
 
 /**
- * MultiPaxosSnapshots!SendSnapshot. The replica sends its snapshot to a candidate or a follower
+ * MultiPaxosSnapshots!SendSnapshot. The server sends its snapshot to a candidate or a follower
  * that asks about a slot in it. MultiPaxosExtended!DoSendSnapshot: a follower gets no snapshot if
  * the slot is retained. With `chunkSize`, only the first chunk is sent.
  */
@@ -92,9 +92,9 @@ export function SendSnapshot(
 }
 
 /**
- * MultiPaxosSnapshots!InstallSnapshot. A snapshot beyond the replica's last committed slot replaces
+ * MultiPaxosSnapshots!InstallSnapshot. A snapshot beyond the server's last committed slot replaces
  * its log up to that point. A candidate gives up its ballot. A leader ignores snapshots, because it
- * commits those slots itself. MultiPaxosExtended!ForgetPartial: the replica drops its retained
+ * commits those slots itself. MultiPaxosExtended!ForgetPartial: the server drops its retained
  * slots and its partial snapshots.
  */
 export function InstallSnapshot(

@@ -26,13 +26,13 @@ import type {
 } from './types.ts';
 
 /**
- * A running replica handles one event at a time, and takes all actions that follow from it. It
+ * A running server handles one event at a time, and takes all actions that follow from it. It
  * changes the specification's variables only through its actions, so the specification's safety
- * properties also hold for running replicas.
+ * properties also hold for running servers.
  */
 
 /**
- * An event at a running replica: a message, a timeout, or a request from a client or an operator.
+ * An event at a running server: a message, a timeout, or a request from a client or an operator.
  */
 export type MultiPaxosEvent =
   | { readonly type: 'Receive'; readonly m: MultiPaxosMessage }
@@ -41,13 +41,13 @@ export type MultiPaxosEvent =
   | { readonly type: 'ClientRead'; readonly r: string }
   | { readonly type: 'TakeSnapshot'; readonly machine?: readonly Value[] }
   /**
-   * For `checkQuorum`. `heard` lists the replicas that a leader has heard from during the last
+   * For `checkQuorum`. `heard` lists the servers that a leader has heard from during the last
    * election timeout.
    */
   | { readonly type: 'QuorumTimeout'; readonly heard: readonly string[] }
   | MembershipRequest;
 
-/** An event at replica `i`, or a crash and restart of that replica. */
+/** An event at server `i`, or a crash and restart of that server. */
 export type MultiPaxosStepAction =
   | ({ readonly i: string } & MultiPaxosEvent)
   | { readonly type: 'Restart'; readonly i: string };
@@ -86,7 +86,7 @@ function takeAndAdvance(c: MultiPaxosConfig, i: string, input: MultiPaxosInput):
   return andThen(take(c, i, input), advance(c, i));
 }
 
-/** Starts a ballot if the replica's state at that point meets the condition. */
+/** Starts a ballot if the server's state at that point meets the condition. */
 function startBallotIf(
   c: MultiPaxosConfig,
   i: string,
@@ -95,15 +95,15 @@ function startBallotIf(
   return when(condition, (run) => takeAndAdvance(c, i, { type: 'Phase1a' })(run));
 }
 
-/** Whether replica j votes in any of the next slots, according to state `s`. */
+/** Whether server j votes in any of the next slots, according to state `s`. */
 function isVoter(c: MultiPaxosConfig, s: MultiPaxosState, j: string): boolean {
   return Electorates(c, s).some((voters) => voters.includes(j));
 }
 
 /**
- * Whether replica i may run for election. A learner or a replica that has not joined yet may not,
+ * Whether server i may run for election. A learner or a server that has not joined yet may not,
  * unless it is already collecting promises or must reveal its ballot (see `noteRejection`). A
- * removed replica may, because it can be the only one that knows the new members.
+ * removed server may, because it can be the only one that knows the new members.
  */
 export function mayRunForElection(c: MultiPaxosConfig, i: string, s: MultiPaxosState): boolean {
   if (s.phase === 'prepare' || s.hasRejected === true) return true;
@@ -112,9 +112,9 @@ export function mayRunForElection(c: MultiPaxosConfig, i: string, s: MultiPaxosS
 }
 
 /**
- * Whether a message is a prepare request from a removed replica, which the receiver ignores. The
+ * Whether a message is a prepare request from a removed server, which the receiver ignores. The
  * request is not ignored if its sender has committed more than the receiver, or if the sender owns
- * the highest ballot, because a removed leader leads until another replica takes over.
+ * the highest ballot, because a removed leader leads until another server takes over.
  */
 export function isFromRemovedReplica(
   c: MultiPaxosConfig,
@@ -128,7 +128,7 @@ export function isFromRemovedReplica(
 }
 
 /**
- * A non-voter may have promised a ballot that only it and a removed replica know about. It then has
+ * A non-voter may have promised a ballot that only it and a removed server know about. It then has
  * to reject the leader and every candidate, until it starts a higher ballot to make them aware of
  * it. It waits for its election timeout, because the request may just be late: starting at once
  * would depose a working leader, whose messages would then be late too.
@@ -141,7 +141,7 @@ function noteRejection(c: MultiPaxosConfig, i: string, m: MultiPaxosMessage): Ac
   );
 }
 
-/** The ballot is no longer hidden once the replica hears a leader or a candidate, or is one. */
+/** The ballot is no longer hidden once the server hears a leader or a candidate, or is one. */
 function forgetRejection(before: MultiPaxosState, run: Taken): Taken {
   if (before.hasRejected !== true || !restartsTimer(before, run.state, run.taken)) return run;
   const { hasRejected: _, ...state } = run.state;
@@ -296,9 +296,9 @@ function advanceMembership(c: MultiPaxosConfig, i: string, run: Taken): Taken {
 }
 
 /**
- * Handles one event at replica i. The function is pure, and is defined for every state and event.
+ * Handles one event at server i. The function is pure, and is defined for every state and event.
  * @example
- * const c = { replicas: ['a', 'b'], order: ['a', 'b'] };
+ * const c = { servers: ['a', 'b'], order: ['a', 'b'] };
  * const after = step(c, 'a', protocol.init(c, 'a'), { type: 'ElectionTimeout' });
  * console.log(after.state.phase); // => prepare
  */

@@ -34,7 +34,7 @@ import type { List, Observed, System } from '../core/index.ts';
  * is the field `from` of the pending reads.
  */
 
-/** A ballot number. It encodes a round and the replica that owns the ballot. */
+/** A ballot number. It encodes a round and the server that owns the ballot. */
 export type Ballot = number;
 
 /** A position in the log, from 1. */
@@ -70,7 +70,7 @@ export interface Snapshot {
   readonly members?: Members;
 }
 
-/** The entry that a replica accepted in a slot, with its ballot: `Vote(bal, val)` or `NoVote`. */
+/** The entry that a server accepted in a slot, with its ballot: `Vote(bal, val)` or `NoVote`. */
 export interface Vote {
   readonly bal: Ballot;
   readonly val?: Entry;
@@ -86,7 +86,7 @@ export interface WaitingRead {
   readonly from?: string;
 }
 
-/** The first commands of the snapshot that replica `from` took after `slot`. */
+/** The first commands of the snapshot that server `from` took after `slot`. */
 export interface PartialSnapshot {
   readonly from: string;
   readonly slot: Slot;
@@ -100,15 +100,15 @@ export interface Reading {
   /** The reads that the current round confirms. */
   readonly batch: readonly WaitingRead[];
   readonly round: number;
-  /** The replicas that confirmed in this round that they have seen no higher ballot. */
+  /** The servers that confirmed in this round that they have seen no higher ballot. */
   readonly acks: readonly string[];
   /**
-   * The replicas that have recently reported that they are caught up. Absent if there are none, or
+   * The servers that have recently reported that they are caught up. Absent if there are none, or
    * if `alpha` is not set.
    */
   readonly current?: readonly string[];
   /**
-   * The replicas in `current` that have reported since the leader's last commit. Absent if there
+   * The servers in `current` that have reported since the leader's last commit. Absent if there
    * are none.
    */
   readonly heard?: readonly string[];
@@ -117,38 +117,38 @@ export interface Reading {
 /** The bounds of a model. A real cluster has none. */
 export interface MultiPaxosBounds {
   readonly maxBallot: Ballot;
-  /** `Input`: the commands that clients submit to each replica. */
+  /** `Input`: the commands that clients submit to each server. */
   readonly input: Readonly<Record<string, readonly Value[]>>;
   /** The last slot in which a leader may propose. */
   readonly maxSlot: Slot;
   readonly crashable: readonly string[];
-  /** `Compacting`: the replicas that may take snapshots. Default: all. */
+  /** `Compacting`: the servers that may take snapshots. Default: all. */
   readonly compacting?: readonly string[];
-  /** `Successor`: the replicas to which leadership may be transferred. Default: all. */
+  /** `Successor`: the servers to which leadership may be transferred. Default: all. */
   readonly successors?: readonly string[];
 }
 
 /** The constants that the protocol itself uses. The defaults are the settings of servers. */
 export interface MultiPaxosConfig {
-  /** `Replica`: all known replicas. */
+  /** `Replica`: all known servers. */
   readonly replicas: readonly string[];
   /**
-   * `Order`: the initial replicas that may lead. They own the ballots in turn, so the list must be
+   * `Order`: the initial servers that may lead. They own the ballots in turn, so the list must be
    * the same everywhere and never change. Default: `voters`, or else `replicas`, sorted.
    */
   readonly order?: readonly string[];
   /**
-   * `MaxEntries`: the most slots that a leader resends at once to a replica that is behind.
+   * `MaxEntries`: the most slots that a leader resends at once to a server that is behind.
    * Default: 16.
    */
   readonly maxEntries?: number;
   /**
-   * `AcceptSize`: how many replicas must accept a value before it is chosen. Default: a majority.
+   * `AcceptSize`: how many servers must accept a value before it is chosen. Default: a majority.
    */
   readonly acceptSize?: number;
   /**
    * `PrepareSize`: how many promises a leader needs. Default: `acceptSize`. The two sizes must add
-   * up to more than the number of replicas.
+   * up to more than the number of servers.
    */
   readonly prepareSize?: number;
   /**
@@ -158,7 +158,7 @@ export interface MultiPaxosConfig {
   readonly alpha?: number;
   /**
    * `FirstVoters`: the initial voters, which must be the same everywhere. Without them and `alpha`,
-   * all replicas vote, and the membership is fixed.
+   * all servers vote, and the membership is fixed.
    */
   readonly voters?: readonly string[];
   /**
@@ -166,14 +166,14 @@ export interface MultiPaxosConfig {
    * no quorum. Default: true.
    */
   readonly checkQuorum?: boolean;
-  /** `FollowerReads`: a replica that follows a leader accepts reads. Default: false. */
+  /** `FollowerReads`: a server that follows a leader accepts reads. Default: false. */
   readonly followerReads?: boolean;
   /**
    * `ChunkSize`: the most commands of a snapshot in one message, at least 1. Default: a snapshot is
    * sent in one piece.
    */
   readonly chunkSize?: number;
-  /** `MaxRetained`: how many slots a replica keeps in memory behind its snapshot. Default: 0. */
+  /** `MaxRetained`: how many slots a server keeps in memory behind its snapshot. Default: 0. */
   readonly maxRetained?: number;
 }
 
@@ -189,7 +189,7 @@ export interface MultiPaxosModelConfig extends MultiPaxosConfig {
 }
 
 /**
- * The state that survives a crash. Without `maxBal` and `votes`, a replica could break a promise,
+ * The state that survives a crash. Without `maxBal` and `votes`, a server could break a promise,
  * reuse a ballot or lose a chosen value. Without `commit`, it would have to learn the whole log
  * again.
  */
@@ -197,19 +197,19 @@ export interface MultiPaxosDurable {
   readonly maxBal: Ballot;
   readonly votes: List<Vote>;
   readonly commit: Slot;
-  /** Absent until the replica takes or installs a snapshot. */
+  /** Absent until the server takes or installs a snapshot. */
   readonly snapshot?: Snapshot;
 }
 
 export type Phase = 'idle' | 'prepare' | 'lead';
 
-/** The state of one replica, which acts as proposer, acceptor and learner. */
+/** The state of one server, which acts as proposer, acceptor and learner. */
 export interface MultiPaxosState extends MultiPaxosDurable {
   readonly phase: Phase;
   readonly promised: readonly string[];
   /** For each slot, the highest vote that the promises reported. */
   readonly best: List<Vote>;
-  /** For each proposed slot after `commit`, the replicas that accepted the proposal. */
+  /** For each proposed slot after `commit`, the servers that accepted the proposal. */
   readonly acks: readonly (readonly string[])[];
   readonly reading: Reading;
   /**
@@ -217,9 +217,9 @@ export interface MultiPaxosState extends MultiPaxosDurable {
    * `undefined` while they are empty.
    */
   readonly asking?: readonly string[] | undefined;
-  /** The reads that this replica answers once it has committed their index. */
+  /** The reads that this server answers once it has committed their index. */
   readonly waiting?: readonly WaitingRead[] | undefined;
-  /** The snapshots that this replica has received in part, at most one from each sender. */
+  /** The snapshots that this server has received in part, at most one from each sender. */
   readonly incoming?: readonly PartialSnapshot[] | undefined;
   /** The decided values of the last slots that the snapshot covers. */
   readonly retained?: readonly Entry[] | undefined;
@@ -288,14 +288,14 @@ export interface HeartbeatReply {
   readonly missing: Slot;
 }
 
-/** A snapshot sent to another replica: an element of `copies` in MultiPaxosSnapshots.tla. */
+/** A snapshot sent to another server: an element of `copies` in MultiPaxosSnapshots.tla. */
 export interface SnapshotMessage extends Snapshot {
   readonly type: 'Snapshot';
   readonly to: string;
   readonly from: string;
 }
 
-/** MultiPaxosMembers!HandOverMsg: a leader asks another replica to start a ballot. */
+/** MultiPaxosMembers!HandOverMsg: a leader asks another server to start a ballot. */
 export interface HandOverMessage {
   readonly type: 'HandOver';
   readonly to: string;
@@ -351,7 +351,7 @@ export interface ReadResponse {
   readonly index: Slot;
 }
 
-/** A message from one replica to another. */
+/** A message from one server to another. */
 export type ReplicaMessage =
   | Msg1a
   | Msg1b
@@ -366,7 +366,7 @@ export type ReplicaMessage =
   | ReadIndexRequest
   | ReadIndexResponse;
 
-/** Any message that a replica sends, to another replica or to a client. */
+/** Any message that a server sends, to another server or to a client. */
 export type MultiPaxosMessage = ReplicaMessage | ReadResponse;
 
 /** A vote in the history. */
@@ -377,7 +377,7 @@ export interface Cast {
   readonly val: Entry;
 }
 
-/** The history variables. Properties refer to them, but replicas cannot read them. */
+/** The history variables. Properties refer to them, but servers cannot read them. */
 export interface MultiPaxosHistory {
   readonly cast: readonly Cast[];
   readonly committed: readonly Entry[];
@@ -394,7 +394,7 @@ export type MultiPaxosSystem = System<MultiPaxosState, MultiPaxosMessage>;
 export type ObservedMultiPaxos = Observed<MultiPaxosSystem, MultiPaxosHistory>;
 
 /**
- * An input for one replica. `type` names an action of the specification, and the other fields are
+ * An input for one server. `type` names an action of the specification, and the other fields are
  * the action's parameters.
  */
 export type MultiPaxosInput =
@@ -410,7 +410,7 @@ export type MultiPaxosInput =
     }
   | { readonly type: 'Propose'; readonly v: Value; readonly members?: Members }
   | { readonly type: 'ClientRead'; readonly r: string }
-  /** `heard` lists the replicas that the leader has heard from during the last election timeout. */
+  /** `heard` lists the servers that the leader has heard from during the last election timeout. */
   | { readonly type: 'LoseQuorum'; readonly heard: readonly string[] }
   | Delivery
   | SnapshotInput
@@ -464,7 +464,7 @@ export type Delivery =
     >;
 
 /**
- * An action of the whole system: an input for replica `i`, or a crash and restart of that replica.
+ * An action of the whole system: an input for server `i`, or a crash and restart of that server.
  */
 export type MultiPaxosAction =
   | ({ readonly i: string } & MultiPaxosInput)

@@ -2,7 +2,7 @@
  * The actions of spec/pull-raft/PullRaft.tla, one function each, with the same names and in the
  * same order. Each guard is an early `return undefined`, in the order of the conjuncts. An action
  * that handles a message takes it as a parameter, and the caller checks that the message is
- * addressed to this member. The extensions other than cursors are in leadership.ts, reads.ts,
+ * addressed to this server. The extensions other than cursors are in leadership.ts, reads.ts,
  * snapshots.ts and members.ts.
  *
  * "The paper" is Siyuan Zhou and Shuai Mu, "Fault-Tolerant Replication with Pull-Based Consensus in
@@ -80,7 +80,7 @@ import type {
 export const NoReading: Reading = { queue: none(), batch: none(), round: 0, acks: none() };
 
 /**
- * PullRaft!UpdateTerm, Raft section 5.1, and SERVER-22136. A member that sees a higher term adopts
+ * PullRaft!UpdateTerm, Raft section 5.1, and SERVER-22136. A server that sees a higher term adopts
  * it and becomes a secondary. The message is handled afterwards, so a report with a newer term
  * deposes a primary before the primary can count it.
  */
@@ -112,7 +112,7 @@ function askForVotes(
 }
 
 /**
- * PullRaft!StartElection: the member becomes a candidate in the next term, votes for itself, and
+ * PullRaft!StartElection: the server becomes a candidate in the next term, votes for itself, and
  * asks the others.
  */
 export function StartElection(
@@ -131,9 +131,9 @@ export function StartElection(
 }
 
 /**
- * PullRaft!Timeout, Raft section 5.2, and thesis 9.6. The member has not heard from a primary for a
+ * PullRaft!Timeout, Raft section 5.2, and thesis 9.6. The server has not heard from a primary for a
  * while, so it runs for election. In a dry run it first asks whether it would win, without raising
- * its term, so that a member that was cut off does not depose the primary when it returns.
+ * its term, so that a server that was cut off does not depose the primary when it returns.
  */
 export function Timeout(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
   if (!c.voters.includes(i)) return undefined;
@@ -144,7 +144,7 @@ export function Timeout(c: PullRaftConfig, i: string, s: PullRaftState): PullRaf
 }
 
 /**
- * PullRaft!HandleRequestVoteRequest, Raft sections 5.2 and 5.4.1. A member grants one vote per
+ * PullRaft!HandleRequestVoteRequest, Raft sections 5.2 and 5.4.1. A server grants one vote per
  * term, to a candidate whose log and configuration are at least as new as its own. A vote in a dry
  * run is not recorded.
  */
@@ -177,7 +177,7 @@ export function HandleRequestVoteResponse(
 
 /**
  * PullRaft!BecomePrimary, Raft section 5.2, and the paper. A candidate with a majority of the votes
- * becomes primary. It keeps its sync source so that it can catch up, and forgets the other members'
+ * becomes primary. It keeps its sync source so that it can catch up, and forgets the other servers'
  * positions because they are from older terms.
  */
 export function BecomePrimary(c: PullRaftConfig, s: PullRaftState): PullRaftOutcome {
@@ -222,10 +222,10 @@ export function ClientRequest(_c: PullRaftConfig, s: PullRaftState, v: Value): P
   return { state: { ...s, log: append(s.log, { term: s.currentTerm, value: v }) }, send: none() };
 }
 
-// Pulling. Any member may ask any other for the entries that follow its own log.
+// Pulling. Any server may ask any other for the entries that follow its own log.
 
 /**
- * PullRaft!ChooseSyncSource, the paper. The member chooses j as its sync source. Any choice is
+ * PullRaft!ChooseSyncSource, the paper. The server chooses j as its sync source. Any choice is
  * allowed, because safety must not depend on it. A primary that accepts writes has no sync source.
  */
 export function ChooseSyncSource(
@@ -241,7 +241,7 @@ export function ChooseSyncSource(
 }
 
 /**
- * PullRaft!PullEntries, the paper. The member asks its sync source for entries, starting at the
+ * PullRaft!PullEntries, the paper. The server asks its sync source for entries, starting at the
  * index of its own last entry. It will compare the first entry of the response and append the rest.
  */
 export function PullEntries(i: string, s: PullRaftState): PullRaftOutcome {
@@ -251,7 +251,7 @@ export function PullEntries(i: string, s: PullRaftState): PullRaftOutcome {
 
 /**
  * PullRaft!HandlePullEntriesRequest, the paper, and
- * PullRaftInitialSync!SyncHandlePullEntriesRequest. A member answers every query, regardless of
+ * PullRaftInitialSync!SyncHandlePullEntriesRequest. A server answers every query, regardless of
  * terms and roles. It sends its snapshot if it has compacted the requested entries.
  */
 export function HandlePullEntriesRequest(
@@ -264,7 +264,7 @@ export function HandlePullEntriesRequest(
 }
 
 /**
- * PullRaft!HandlePullEntriesResponse, the paper. The logs match, so the member appends the new
+ * PullRaft!HandlePullEntriesResponse, the paper. The logs match, so the server appends the new
  * entries and learns its source's commit point.
  */
 export function HandlePullEntriesResponse(
@@ -283,7 +283,7 @@ export function HandlePullEntriesResponse(
 
 /**
  * PullRaft!Rollback, the paper, and SERVER-27403 and SERVER-54374. The logs diverge and the
- * source's log is newer, so the member removes its last entry. It also leaves its source and
+ * source's log is newer, so the server removes its last entry. It also leaves its source and
  * abandons any election, and it does not learn a commit point. The action repeats until the logs
  * match. A primary never rolls back.
  */
@@ -311,7 +311,7 @@ export function Rollback(
 }
 
 /**
- * PullRaft!LeaveSyncSource, the paper, and SERVER-27403. The member leaves a sync source that is of
+ * PullRaft!LeaveSyncSource, the paper, and SERVER-27403. The server leaves a sync source that is of
  * no use to it.
  */
 export function LeaveSyncSource(
@@ -328,8 +328,8 @@ export function LeaveSyncSource(
 // Positions and the commit point.
 
 /**
- * PullRaft!UpdatePosition, the paper. The member reports its own position to its sync source, and
- * forwards the positions that other members have reported to it.
+ * PullRaft!UpdatePosition, the paper. The server reports its own position to its sync source, and
+ * forwards the positions that other servers have reported to it.
  */
 export function UpdatePosition(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
   if (s.syncSource === undefined) return undefined;
@@ -337,9 +337,9 @@ export function UpdatePosition(c: PullRaftConfig, i: string, s: PullRaftState): 
 }
 
 /**
- * PullRaft!HandleUpdatePositionRequest, the paper, and SERVER-22136. The member keeps the newest
- * known position of every other member. A report with a newer term waits for UpdateTerm, so the
- * member adopts that term before it forwards or counts the positions.
+ * PullRaft!HandleUpdatePositionRequest, the paper, and SERVER-22136. The server keeps the newest
+ * known position of every other server. A report with a newer term waits for UpdateTerm, so the
+ * server adopts that term before it forwards or counts the positions.
  */
 export function HandleUpdatePositionRequest(
   c: PullRaftConfig,
@@ -386,7 +386,7 @@ export function AdvanceCommitPoint(
 // Heartbeats, which also carry positions and the commit point.
 
 /**
- * PullRaft!LearnByHeartbeat, SERVER-27123. The member learns the sender's position. It learns the
+ * PullRaft!LearnByHeartbeat, SERVER-27123. The server learns the sender's position. It learns the
  * sender's commit point only if that has the term of its own last entry, because otherwise the two
  * logs may have diverged. Its commit point never passes the end of its log.
  */
@@ -395,7 +395,7 @@ function LearnByHeartbeat(
   m: HeartbeatRequest | HeartbeatResponse,
 ): PullRaftState {
   return produce(s, (next) => {
-    // A draft cannot set the key `__proto__`, which is a valid name for a member.
+    // A draft cannot set the key `__proto__`, which is a valid name for a server.
     next.lastPosition = except(
       s.lastPosition,
       m.from,
@@ -406,7 +406,7 @@ function LearnByHeartbeat(
   });
 }
 
-/** PullRaft!Heartbeat, the paper. The member sends a heartbeat to another member j. */
+/** PullRaft!Heartbeat, the paper. The server sends a heartbeat to another server j. */
 export function Heartbeat(
   _c: PullRaftConfig,
   i: string,
@@ -418,7 +418,7 @@ export function Heartbeat(
 }
 
 /**
- * PullRaft!HandleHeartbeatRequest, the paper, and SERVER-27123. The member learns from the
+ * PullRaft!HandleHeartbeatRequest, the paper, and SERVER-27123. The server learns from the
  * heartbeat. Its response describes its state before that. It confirms no round of an older term,
  * because the sender may be primary again, and may use the same number for a later round.
  */
@@ -433,7 +433,7 @@ export function HandleHeartbeatRequest(
 }
 
 /**
- * PullRaft!HandleHeartbeatResponse, the paper, and thesis 6.4. The member learns from the response.
+ * PullRaft!HandleHeartbeatResponse, the paper, and thesis 6.4. The server learns from the response.
  * A response in the primary's term also confirms, for its round of reads, that the primary still
  * leads.
  */
@@ -449,7 +449,7 @@ export function HandleHeartbeatResponse(s: PullRaftState, m: HeartbeatResponse):
 
 /**
  * PullRaft!MayHaveLost. A primary may send an entry while it is still writing it to disk, so a
- * crash can lose an entry that others have. A member that may have been primary in its current term
+ * crash can lose an entry that others have. A server that may have been primary in its current term
  * therefore counts a restart as a rollback, which makes the others compare logs with it again.
  */
 function MayHaveLost(c: PullRaftConfig, i: string | undefined, d: PullRaftDurable): boolean {
@@ -457,9 +457,9 @@ function MayHaveLost(c: PullRaftConfig, i: string | undefined, d: PullRaftDurabl
 }
 
 /**
- * PullRaft!Restart, Raft Figure 2, and PullRaftInitialSync!SyncRestart. The member restarts with
+ * PullRaft!Restart, Raft Figure 2, and PullRaftInitialSync!SyncRestart. The server restarts with
  * only its durable state. Its commit point falls back to its snapshot.
- * @param i the member's name. It may be omitted if the member never sends an entry before that
+ * @param i the server's name. It may be omitted if the server never sends an entry before that
  *   entry is on its disk.
  */
 export function Restart(c: PullRaftConfig, d: PullRaftDurable, i?: string): PullRaftState {
@@ -484,13 +484,13 @@ export function Restart(c: PullRaftConfig, d: PullRaftDurable, i?: string): Pull
 // Cursors, which are an extension.
 
 /**
- * PullRaft!GetMore, the paper (MongoDB's getMore). A member with a cursor asks for the entries
+ * PullRaft!GetMore, the paper (MongoDB's getMore). A server with a cursor asks for the entries
  * after its last one, without comparing the logs again.
  */
 export function GetMore(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
   if (!Cursor(c)) return undefined;
   if (s.cursor === -1) return undefined;
-  // This guard only narrows the type, because a member with a cursor always has a sync source.
+  // This guard only narrows the type, because a server with a cursor always has a sync source.
   if (s.syncSource === undefined) return undefined;
   return { state: s, send: [pullEntriesRequest(i, s, s.syncSource, true)] };
 }

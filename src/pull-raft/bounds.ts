@@ -1,17 +1,17 @@
 /**
- * The bounds of a model that depend on a member's state. The other bounds are domains in next.ts. A
- * real member has neither.
+ * The bounds of a model that depend on a server's state. The other bounds are domains in next.ts. A
+ * real server has neither.
  */
 import { ConfigOf, LastIndex } from './log.ts';
 import type { PullRaftEvent } from './step.ts';
 import type { PullRaftInput, PullRaftModelConfig, PullRaftState, Term } from './types.ts';
 
-/** PullRaft!MayStand. True if the model lets member i run for election after this term. */
+/** PullRaft!MayStand. True if the model lets server i run for election after this term. */
 function mayStandAfter({ bounds }: PullRaftModelConfig, i: string, term: Term): boolean {
   return bounds.electable[term]?.includes(i) === true;
 }
 
-/** True if the model lets member i take this action, or react to this event. */
+/** True if the model lets server i take this action, or react to this event. */
 export function isWithinBounds(
   c: PullRaftModelConfig,
   i: string,

@@ -37,10 +37,10 @@ export function MaxEntries(c: PullRaftConfig): number {
   return c.maxEntries ?? 16;
 }
 
-/** With a shorter interval, a single late heartbeat would make a member switch its source. */
+/** With a shorter interval, a single late heartbeat would make a server switch its source. */
 export const DEFAULT_SOURCES: SourceChoice = { preferred: none(), interval: 2 };
 
-/** How a running member chooses among the secondaries, or `undefined` if it chooses none. */
+/** How a running server chooses among the secondaries, or `undefined` if it chooses none. */
 export function sourcesOf(c: PullRaftConfig): SourceChoice | undefined {
   if (c.sources === false || !Chaining(c) || !Cursor(c)) return undefined;
   return c.sources ?? DEFAULT_SOURCES;

@@ -67,7 +67,7 @@ const configId: Reader<ConfigId> = (x) => {
   return all(found) && found[0] > 0 ? { version: found[0], term: found[1] } : undefined;
 };
 
-/** A configuration has at least one voter, and no member is both a voter and a learner. */
+/** A configuration has at least one voter, and no server is both a voter and a learner. */
 const memberConfig: Reader<MemberConfig> = (x) => {
   const fields = fieldsOf(x, ['voters', 'learners', 'version', 'term']) ?? [];
   const found = [
@@ -117,7 +117,7 @@ function durableFields(x: unknown): PullRaftDurable | undefined {
  */
 export const decodeDurable: Reader<PullRaftDurable> = omittable('votedFor', durableFields);
 
-/** The fields that all messages between members begin with. */
+/** The fields that all messages between servers begin with. */
 const HEAD: readonly string[] = ['type', 'to', 'from', 'term'];
 
 interface Head {

@@ -32,9 +32,9 @@ import type {
   PullRaftSystem,
 } from './types.ts';
 
-/** The history variables of PullRaft.tla. Properties refer to them, but no member can read them. */
+/** The history variables of PullRaft.tla. Properties refer to them, but no server can read them. */
 
-/** Running members and their messages. */
+/** Running servers and their messages. */
 type RunningSystem = System<RunningMember, PullRaftMessage>;
 
 /** PullRaft!Init, for the history variables. */
@@ -68,7 +68,7 @@ function CommittedBy(
 }
 
 /**
- * A member's whole log. The entries that its snapshot covers are committed, so they are taken from
+ * A server's whole log. The entries that its snapshot covers are committed, so they are taken from
  * the history.
  */
 function wholeLog(s: PullRaftState, committed: readonly CommittedEntry[]): readonly Entry[] {
@@ -78,7 +78,7 @@ function wholeLog(s: PullRaftState, committed: readonly CommittedEntry[]): reado
 }
 
 /**
- * The history after member i has taken an action. It is `undefined` if a read's name is reused,
+ * The history after server i has taken an action. It is `undefined` if a read's name is reused,
  * which clients never do.
  */
 function remember(
@@ -119,7 +119,7 @@ export function pullRaftObserver(
   return observerOfActions(() => initHistory(c), remember);
 }
 
-/** Maintains the history variables for a system of running members, with one event per step. */
+/** Maintains the history variables for a system of running servers, with one event per step. */
 export function pullRaftStepObserver(
   c: PullRaftModelConfig,
 ): Observer<RunningSystem, PullRaftStepAction, PullRaftHistory> {

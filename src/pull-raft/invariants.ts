@@ -155,7 +155,7 @@ function eachMember(
   return c.servers.every((i) => holds(at(s.processes, i)));
 }
 
-/** True if `holds` accepts every member's states before and after the step. */
+/** True if `holds` accepts every server's states before and after the step. */
 function eachStep(
   c: PullRaftModelConfig,
   s: ObservedPullRaft,
@@ -195,7 +195,7 @@ export const LogsAreWritten: Invariant = (c, s) =>
     return compare(items(state.log), written.slice(0, LastIndex(state))) === 0;
   });
 
-/** True if the member has the entry that was committed at index k. */
+/** True if the server has the entry that was committed at index k. */
 function Holds(s: ObservedPullRaft, state: PullRaftState, k: Index): boolean {
   return (
     k <= LastIndex(state) && compare(state.log.at(k - 1), s.history.committed[k - 1]?.entry) === 0
@@ -211,14 +211,14 @@ export const LeaderCompleteness: Invariant = (c, s) =>
     );
   });
 
-/** Every quorum contains a member that has each committed entry. */
+/** Every quorum contains a server that has each committed entry. */
 export const CommittedIsDurable: Invariant = (c, s) =>
   s.history.committed.every((_, k) => {
     const lacking = c.servers.filter((i) => !Holds(s, at(s.processes, i), k + 1));
     return !IsQuorum(c, lacking);
   });
 
-/** A member's commit point is the position of an entry in its own log. */
+/** A server's commit point is the position of an entry in its own log. */
 export const CommitPointInLog: Invariant = (c, s) =>
   eachMember(c, s, (state) => {
     const p = state.commitPoint;
@@ -226,7 +226,7 @@ export const CommitPointInLog: Invariant = (c, s) =>
   });
 
 /**
- * Every entry up to a member's commit point is the entry that a primary committed at that index.
+ * Every entry up to a server's commit point is the entry that a primary committed at that index.
  */
 export const CommitPointIsCommitted: Invariant = (c, s) =>
   eachMember(c, s, (state) => {
@@ -248,7 +248,7 @@ export const ReadsAreLinearizable: Invariant = (_, s) => {
 };
 
 /**
- * Only candidates have votes, and only primaries have reads. No member pulls from itself, and a
+ * Only candidates have votes, and only primaries have reads. No server pulls from itself, and a
  * writable primary pulls from nobody.
  */
 export const StateHasItsOwn: Invariant = (c, s) =>
@@ -267,7 +267,7 @@ export const StateHasItsOwn: Invariant = (c, s) =>
   });
 
 /**
- * Every vote, read acknowledgement and cursor that a member holds comes from a response that was
+ * Every vote, read acknowledgement and cursor that a server holds comes from a response that was
  * sent to it.
  */
 export const CountedHaveAnswered: Invariant = (c, s) =>
@@ -334,7 +334,7 @@ export const ResponsesHaveRequests: Invariant = (_, s) => {
   });
 };
 
-/** True if the message reports this position for member j. */
+/** True if the message reports this position for server j. */
 function reports(m: PullRaftMessage, j: string, { term, index }: Position): boolean {
   if (
     m.type !== 'UpdatePositionRequest' &&
@@ -350,7 +350,7 @@ function reports(m: PullRaftMessage, j: string, { term, index }: Position): bool
   );
 }
 
-/** Every position that a member knows was reported to it, in its current term or an earlier one. */
+/** Every position that a server knows was reported to it, in its current term or an earlier one. */
 export const PositionsAreReported: Invariant = (c, s) =>
   c.servers.every((i) => {
     const { currentTerm, lastPosition } = at(s.processes, i);
@@ -393,11 +393,11 @@ export const ReadsWaitOnce: Invariant = (c, s) => {
   );
 };
 
-/** A member's term never decreases, even after a crash. */
+/** A server's term never decreases, even after a crash. */
 export const MonotonicTerm: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after) => after.currentTerm >= before.currentTerm);
 
-/** A member never changes its vote within a term. */
+/** A server never changes its vote within a term. */
 export const VoteIsFinal: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after) => {
     if (after.currentTerm !== before.currentTerm || before.votedFor === undefined) return true;
@@ -405,7 +405,7 @@ export const VoteIsFinal: StepProperty = (c, s, t) =>
   });
 
 /**
- * With dry runs, a member raises its term only if a majority would elect it, a primary has handed
+ * With dry runs, a server raises its term only if a majority would elect it, a primary has handed
  * over to it, or it has seen that term in a message.
  */
 export const TermNeedsMajority: StepProperty = (c, s, t) =>
@@ -420,7 +420,7 @@ export const TermNeedsMajority: StepProperty = (c, s, t) =>
     return before.state === 'DryRunCandidate' && IsQuorum(c, before.votesGranted);
   });
 
-/** A member's commit point moves back only when the member restarts. */
+/** A server's commit point moves back only when the server restarts. */
 export const MonotonicCommitPoint: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
     const before = at(s.processes, i);
@@ -440,7 +440,7 @@ export const MonotonicLastPosition: StepProperty = (c, s, t) =>
     return c.servers.every((j) => !Newer(at(before.lastPosition, j), at(after.lastPosition, j)));
   });
 
-/** A member never rolls back an entry at or before its commit point. */
+/** A server never rolls back an entry at or before its commit point. */
 export const NoRollbackBehindCommitPoint: StepProperty = (c, s, t) =>
   eachStep(
     c,
@@ -462,7 +462,7 @@ export const PrimaryAppendOnly: StepProperty = (c, s, t) =>
     return after.log.slice(LastIndex(before)).every(({ term }) => term === before.currentTerm);
   });
 
-/** True if member i's sync source has sent it a response that satisfies `is`. */
+/** True if server i's sync source has sent it a response that satisfies `is`. */
 function sourceHasSent(
   s: ObservedPullRaft,
   i: string,
@@ -475,8 +475,8 @@ function sourceHasSent(
 }
 
 /**
- * A member appends only entries that it wrote or that its sync source sent. Without chaining, the
- * source must be a primary. With `sourceTermChecked`, the source must be in the member's term.
+ * A server appends only entries that it wrote or that its sync source sent. Without chaining, the
+ * source must be a primary. With `sourceTermChecked`, the source must be in the server's term.
  */
 export const EntriesAreFromSource: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
@@ -494,7 +494,7 @@ export const EntriesAreFromSource: StepProperty = (c, s, t) =>
   });
 
 /**
- * A member rolls back an entry only if its sync source has a newer log without that entry. Without
+ * A server rolls back an entry only if its sync source has a newer log without that entry. Without
  * chaining, the source must be a primary.
  */
 export const RollbackIsForNewer: StepProperty = (c, s, t) =>
@@ -520,7 +520,7 @@ export const StatesInOrder: StepProperty = (c, s, t) =>
   });
 
 /**
- * A primary transfers leadership only to a voter whose log is up to date, unless that member has
+ * A primary transfers leadership only to a voter whose log is up to date, unless that server has
  * moved on to another term.
  */
 export const TransferIsToEqual: StepProperty = (c, s, t) =>

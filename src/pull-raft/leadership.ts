@@ -11,7 +11,7 @@ import { stepUpRequest } from './messages.ts';
 import type { PullRaftConfig, PullRaftOutcome, PullRaftState, StepUpRequest } from './types.ts';
 
 /**
- * PullRaft!BecomeCandidate, thesis 9.6. The dry run has succeeded, so the member starts the real
+ * PullRaft!BecomeCandidate, thesis 9.6. The dry run has succeeded, so the server starts the real
  * election.
  */
 export function BecomeCandidate(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
@@ -40,7 +40,7 @@ export function StepDown(
 }
 
 /**
- * PullRaft!HandleStepUpRequest, the paper, and thesis 3.10. The member runs for election without a
+ * PullRaft!HandleStepUpRequest, the paper, and thesis 3.10. The server runs for election without a
  * dry run, because the primary of its term has asked it to.
  */
 export function HandleStepUpRequest(

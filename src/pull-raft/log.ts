@@ -26,7 +26,7 @@ const noPositionsOf = kept(
 );
 
 /**
- * PullRaft!NoPositions: no member's position is known. The result is cached, so all members share
+ * PullRaft!NoPositions: no server's position is known. The result is cached, so all members share
  * one object.
  */
 export function NoPositions(c: PullRaftConfig): PositionMap {
@@ -63,7 +63,7 @@ export function LastOf(entries: List<Entry>): Position {
 }
 
 /**
- * PullRaftInitialSync!base: the last index that the member's snapshot covers, or 0 without a
+ * PullRaftInitialSync!base: the last index that the server's snapshot covers, or 0 without a
  * snapshot.
  */
 export function Base(s: PullRaftDurable): Index {
@@ -71,7 +71,7 @@ export function Base(s: PullRaftDurable): Index {
 }
 
 /**
- * The entries that a member has kept behind its snapshot. `after.index` is
+ * The entries that a server has kept behind its snapshot. `after.index` is
  * PullRaftInitialSync!Oldest.
  */
 export function Retained({ snapshot }: PullRaftDurable): RetainedEntries {
@@ -102,7 +102,7 @@ export function LastPosition(s: PullRaftDurable): Position {
 }
 
 /**
- * PullRaft!Positions: the last known position of every member. Member i takes its own position from
+ * PullRaft!Positions: the last known position of every server. Server i takes its own position from
  * its log.
  */
 export function Positions(i: string, s: PullRaftState): PositionMap {
@@ -143,14 +143,14 @@ export function HasCommittedInTerm(s: PullRaftState): boolean {
 }
 
 /**
- * PullRaft!Current: true if m carries entries and answers the query that the member would send now.
+ * PullRaft!Current: true if m carries entries and answers the query that the server would send now.
  */
 export function Current(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): boolean {
   return m.snapshot === undefined && IsAnswer(c, s, m);
 }
 
 /**
- * True if m comes from the member's sync source and answers the query that the member would send
+ * True if m comes from the server's sync source and answers the query that the server would send
  * now.
  */
 export function IsAnswer(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): boolean {
@@ -161,14 +161,14 @@ export function IsAnswer(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResp
   return true;
 }
 
-/** PullRaft!Allowed: without chaining, a member may pull only from a primary. */
+/** PullRaft!Allowed: without chaining, a server may pull only from a primary. */
 export function Allowed(c: PullRaftConfig, m: PullEntriesResponse): boolean {
   return Chaining(c) || m.primary;
 }
 
 /**
  * PullRaft!StaysInTerm. A source that has returned with an empty disk counts its rollbacks from 0
- * again, so its `rollbackId` proves nothing. A new entry in the term of the member's last entry
+ * again, so its `rollbackId` proves nothing. A new entry in the term of the server's last entry
  * does, because one primary wrote both.
  */
 function StaysInTerm(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): boolean {
@@ -177,7 +177,7 @@ function StaysInTerm(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse
 }
 
 /**
- * PullRaft!Agrees: true if the source has the member's last entry. A new query compares the first
+ * PullRaft!Agrees: true if the source has the server's last entry. A new query compares the first
  * entry of m. A continued query only checks that the source has not rolled back since that
  * comparison.
  */
@@ -186,15 +186,15 @@ export function Agrees(c: PullRaftConfig, s: PullRaftState, m: PullEntriesRespon
   return m.index === 0 || m.entries[0]?.term === LastTerm(s);
 }
 
-/** PullRaft!Appended: the member's log, followed by the new entries in m. */
+/** PullRaft!Appended: the server's log, followed by the new entries in m. */
 export function Appended(s: PullRaftState, m: PullEntriesResponse): List<Entry> {
   return spliced(s.log, s.log.length, m.entries.slice(m.exclusive || m.index === 0 ? 0 : 1));
 }
 
 /**
- * PullRaft!LearnedFrom: the commit point that a member learns from its source. `last` is the end of
- * the member's log, which is a prefix of the source's log. The result never exceeds `last`
- * (SERVER-39831). The member learns nothing while its last term is older than the commit point's
+ * PullRaft!LearnedFrom: the commit point that a server learns from its source. `last` is the end of
+ * the server's log, which is a prefix of the source's log. The result never exceeds `last`
+ * (SERVER-39831). The server learns nothing while its last term is older than the commit point's
  * term, because a log that forked between those terms would look newer and could still cause a
  * rollback.
  */
@@ -203,13 +203,13 @@ export function LearnedFrom(m: PullEntriesResponse, last: Position): Position {
 }
 
 /**
- * PullRaft!Useless: true if the member should leave its sync source, for one of these reasons.
- * - The member may not pull from that source.
+ * PullRaft!Useless: true if the server should leave its sync source, for one of these reasons.
+ * - The server may not pull from that source.
  * - The source's log may have changed during the query.
- * - The logs diverge, but the member cannot roll back, because it is primary or the source is not
+ * - The logs diverge, but the server cannot roll back, because it is primary or the source is not
  *   ahead (SERVER-27403).
  * - The source is not ahead and will not get ahead, because it is not primary and pulls from nobody
- *   or from this member.
+ *   or from this server.
  */
 export function Useless(
   c: PullRaftConfig,
@@ -258,7 +258,7 @@ export function Id(c: ConfigId | undefined): ConfigId {
   return c === undefined ? FIRST : { version: c.version, term: c.term };
 }
 
-/** `config[i]`: the member's configuration, which may be the first one. */
+/** `config[i]`: the server's configuration, which may be the first one. */
 export function ConfigOf(c: PullRaftConfig, s: PullRaftState): MemberConfig {
   return s.config ?? { voters: sortedSet(c.voters), learners: none(), ...FIRST };
 }
@@ -274,7 +274,7 @@ const withMembers = kept((c: PullRaftConfig) =>
 );
 
 /**
- * PullRaftReconfig!Voters: the constants, with the voters of the member's current configuration in
+ * PullRaftReconfig!Voters: the constants, with the voters of the server's current configuration in
  * place of the first voters.
  */
 export function among(c: PullRaftConfig, { config }: PullRaftState): PullRaftConfig {

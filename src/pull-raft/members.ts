@@ -1,6 +1,6 @@
 /**
  * Membership changes: the actions that spec/pull-raft/PullRaftReconfig.tla adds. The other actions
- * need no change, because `protocol.step` passes them the voters of the member's current
+ * need no change, because `protocol.step` passes them the voters of the server's current
  * configuration. reconfig.ts names the paper.
  */
 import { append, compare, insert, none } from '../core/index.ts';
@@ -31,7 +31,7 @@ import type {
   PullRaftState,
 } from './types.ts';
 
-/** The member with a new configuration, which only the members in `heldBy` have confirmed. */
+/** The server with a new configuration, which only the members in `heldBy` have confirmed. */
 function withConfig(
   s: PullRaftState,
   config: MemberConfig,
@@ -113,7 +113,7 @@ export function Reconfigure(
 }
 
 /**
- * PullRaftReconfig!SendConfig. The member sends its configuration to j. The first configuration is
+ * PullRaftReconfig!SendConfig. The server sends its configuration to j. The first configuration is
  * not sent, because every member has it.
  */
 export function SendConfig(
@@ -129,9 +129,9 @@ export function SendConfig(
 }
 
 /**
- * PullRaftReconfig!HandleConfigRequest. A member that is not primary adopts a newer configuration.
+ * PullRaftReconfig!HandleConfigRequest. A server that is not primary adopts a newer configuration.
  * It also abandons any election, because its votes came from the old voters. The response names the
- * configuration that the member now has.
+ * configuration that the server now has.
  */
 export function HandleConfigRequest(
   i: string,
@@ -158,7 +158,7 @@ export function HandleConfigRequest(
 }
 
 /**
- * PullRaftReconfig!HandleConfigResponse. The member records that the sender has the same
+ * PullRaftReconfig!HandleConfigResponse. The server records that the sender has the same
  * configuration and the same term.
  */
 export function HandleConfigResponse(s: PullRaftState, m: ConfigResponse): PullRaftOutcome {

@@ -75,7 +75,7 @@ function between(list: List<Entry>, before: Index, n: Index, last: Index): reado
 
 /**
  * PullRaftInitialSync!EntriesResponse: the entries from index n to `last`. The entry before the
- * oldest one that the member has is sent without its value, which is enough because the receiver
+ * oldest one that the server has is sent without its value, which is enough because the receiver
  * only compares its term.
  */
 function entriesFrom(s: PullRaftState, n: Index, last: Index): readonly Entry[] {
@@ -181,7 +181,7 @@ export function readResponse(r: string, i: string, s: PullRaftState): ReadRespon
 }
 
 /**
- * True if both the sender and the receiver are servers of the replica set. A member ignores any
+ * True if both the sender and the receiver are servers of the replica set. A server ignores any
  * other message.
  */
 export function isBetweenMembers(c: PullRaftConfig, m: PullRaftMessage): m is MemberMessage {

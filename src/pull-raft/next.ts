@@ -70,7 +70,7 @@ function isCore(action: PullRaftAction): action is CoreAction {
   return FEATURE_ACTIONS.every((type) => type !== action.type);
 }
 
-/** The action of this type for each member i. */
+/** The action of this type for each server i. */
 function each<const T>(
   { servers }: Config,
   type: T,
@@ -78,7 +78,7 @@ function each<const T>(
   return servers.map((i) => ({ type, i }));
 }
 
-/** The action of this type for each member i, and each of its partners j. */
+/** The action of this type for each server i, and each of its partners j. */
 function pairs<const T>(
   c: Config,
   type: T,
@@ -97,7 +97,7 @@ function snapshots(c: Config): readonly { readonly type: 'TakeSnapshot'; readonl
 }
 
 /**
- * The action of this type for each member i and each set of members. Without CheckQuorum, one set
+ * The action of this type for each server i and each set of members. Without CheckQuorum, one set
  * shows that the action is disabled.
  */
 function eachHeard<const T>(
@@ -185,7 +185,7 @@ export const pullRaftMembers: Actions<PullRaftAction> = {
   ],
 };
 
-/** A system of running members, with one event per step. It corresponds to PullRaft.tla. */
+/** A system of running servers, with one event per step. It corresponds to PullRaft.tla. */
 export const pullRaftStep: Events<CoreEvent> = {
   protocol: { ...runningProtocol, step: (c, i, s, event) => unlessIdle(s, step(c, i, s, event)) },
   network: 'set',
@@ -206,7 +206,7 @@ export const pullRaftStep: Events<CoreEvent> = {
 };
 
 /**
- * A system of running members that also take snapshots. It corresponds to PullRaftInitialSync.tla.
+ * A system of running servers that also take snapshots. It corresponds to PullRaftInitialSync.tla.
  */
 export const pullRaftSnapshotsStep: Events<SnapshotsEvent> = {
   ...pullRaftStep,
@@ -214,7 +214,7 @@ export const pullRaftSnapshotsStep: Events<SnapshotsEvent> = {
 };
 
 /**
- * A system of running members that also take snapshots and change their membership. It corresponds
+ * A system of running servers that also take snapshots and change their membership. It corresponds
  * to PullRaftReconfig.tla.
  */
 export const pullRaftMembersStep: Events<PullRaftStepAction> = {

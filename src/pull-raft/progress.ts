@@ -33,7 +33,7 @@ export type Enabledness = (
   enabled: readonly PullRaftAction[],
 ) => boolean;
 
-/** The responses in flight that answer the member's current query. */
+/** The responses in flight that answer the server's current query. */
 function answers(
   c: PullRaftModelConfig,
   s: ObservedPullRaft,
@@ -45,7 +45,7 @@ function answers(
   );
 }
 
-/** True if the action of this type is enabled for member i and response m. */
+/** True if the action of this type is enabled for server i and response m. */
 function can(
   enabled: readonly PullRaftAction[],
   type: PullRaftAction['type'],
@@ -58,7 +58,7 @@ function can(
 }
 
 /**
- * A member can leave a source that pulls from it, is not primary and is not ahead. Otherwise the
+ * A server can leave a source that pulls from it, is not primary and is not ahead. Otherwise the
  * two could wait for each other forever.
  */
 export const CyclesAreLeft: Enabledness = (c, s, enabled) =>
@@ -70,7 +70,7 @@ export const CyclesAreLeft: Enabledness = (c, s, enabled) =>
     });
   });
 
-/** A member can leave a source that pulls from nobody, is not primary and is not ahead. */
+/** A server can leave a source that pulls from nobody, is not primary and is not ahead. */
 export const IdleSourceIsLeft: Enabledness = (c, s, enabled) =>
   c.servers.every((i) => {
     const state = at(s.processes, i);
@@ -81,7 +81,7 @@ export const IdleSourceIsLeft: Enabledness = (c, s, enabled) =>
     });
   });
 
-/** A member can append the entries of an allowed source that has its last entry. */
+/** A server can append the entries of an allowed source that has its last entry. */
 export const NewsAreTaken: Enabledness = (c, s, enabled) =>
   c.servers.every((i) => {
     const state = at(s.processes, i);
@@ -92,7 +92,7 @@ export const NewsAreTaken: Enabledness = (c, s, enabled) =>
   });
 
 /**
- * A member can roll back if its log diverges from its source's newer log. Otherwise it could never
+ * A server can roll back if its log diverges from its source's newer log. Otherwise it could never
  * replicate from that source.
  */
 export const ForkIsRolledBack: Enabledness = (c, s, enabled) =>
@@ -142,7 +142,7 @@ function informed(c: PullRaftModelConfig, s: ObservedPullRaft): readonly string[
   );
 }
 
-/** Some member has learned a commit point without any heartbeat, so it came from a sync source. */
+/** Some server has learned a commit point without any heartbeat, so it came from a sync source. */
 export const LearnsFromItsSource: Invariant = (c, s) =>
   informed(c, s).some((i) => {
     const isHeartbeat = (type: string): boolean =>
@@ -151,7 +151,7 @@ export const LearnsFromItsSource: Invariant = (c, s) =>
   });
 
 /**
- * Some member has learned a commit point that no sync source sent it, so it came from a heartbeat.
+ * Some server has learned a commit point that no sync source sent it, so it came from a heartbeat.
  */
 export const LearnsByHeartbeat: Invariant = (c, s) =>
   informed(c, s).some((i) =>
@@ -161,7 +161,7 @@ export const LearnsByHeartbeat: Invariant = (c, s) =>
   );
 
 /**
- * Every term in which some member may run for election has had a primary. This fails if votes from
+ * Every term in which some server may run for election has had a primary. This fails if votes from
  * old terms block elections.
  */
 export const EveryTermCanHaveAPrimary: Invariant = (c, s) => {

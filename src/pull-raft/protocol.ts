@@ -29,7 +29,7 @@ function isForPulledEntries(input: PullRaftInput): input is PullRaftInput & {
 }
 
 /**
- * PullRaft!Init, for one member: a secondary in term 0, with an empty log and without a sync
+ * PullRaft!Init, for one server: a secondary in term 0, with an empty log and without a sync
  * source.
  */
 export function init(c: PullRaftConfig): PullRaftState {
@@ -38,7 +38,7 @@ export function init(c: PullRaftConfig): PullRaftState {
 }
 
 /**
- * Applies one input to member i. As in the specification, Next checks that the servers named in an
+ * Applies one input to server i. As in the specification, Next checks that the servers named in an
  * input exist.
  */
 export function step(
@@ -117,13 +117,13 @@ export function durable(s: PullRaftState): PullRaftDurable {
   return { ...d, log: arrayOf(d.log) };
 }
 
-/** The member's state after a crash, rebuilt from its durable state. */
+/** The server's state after a crash, rebuilt from its durable state. */
 export function restart(c: PullRaftConfig, i: string, d: PullRaftDurable): PullRaftState {
   checkDistinct(c.servers, c.voters);
   return actions.Restart(c, d, i);
 }
 
-/** Pull-based Raft for one member, with one action per step. */
+/** Pull-based Raft for one server, with one action per step. */
 export const protocol: Protocol<
   PullRaftConfig,
   PullRaftState,

@@ -23,7 +23,7 @@ export function ClientRead(s: PullRaftState, r: string): PullRaftOutcome {
 
 /**
  * PullRaft!StartReadRound, thesis 6.4. The queued reads become a batch with a new round number.
- * Later heartbeats carry that number, so their responses prove that the member was still primary
+ * Later heartbeats carry that number, so their responses prove that the server was still primary
  * after the reads arrived.
  */
 export function StartReadRound(i: string, s: PullRaftState): PullRaftOutcome {
@@ -40,7 +40,7 @@ export function StartReadRound(i: string, s: PullRaftState): PullRaftOutcome {
 }
 
 /**
- * PullRaft!AnswerReads, thesis 6.4. A majority has confirmed that the member is still primary, so
+ * PullRaft!AnswerReads, thesis 6.4. A majority has confirmed that the server is still primary, so
  * it answers the whole batch.
  */
 export function AnswerReads(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {

@@ -31,7 +31,7 @@ export interface Configuration {
   readonly candidates?: readonly string[] | undefined;
 }
 
-/** The state of one member. */
+/** The state of one server. */
 export interface Member {
   readonly currentTerm: Term;
   readonly state: 'Secondary' | 'Primary';
@@ -96,7 +96,7 @@ function Holds(a: Member, b: Member, n: Index): boolean {
   return a.log.length >= n && a.log[n - 1] === b.log[n - 1];
 }
 
-/** The replica set with a change to member i. */
+/** The replica set with a change to server i. */
 export function having(s: ReplicaSet, i: string, change: Partial<Member>): ReplicaSet {
   return { ...s, members: except(s.members, i, { ...at(s.members, i), ...change }) };
 }
@@ -113,7 +113,7 @@ function MayVote(voter: Member, candidate: Member, t: Term): boolean {
 }
 
 /**
- * PullLogReconfig!BecomePrimary, as in the paper. A majority Q of its configuration elects member
+ * PullLogReconfig!BecomePrimary, as in the paper. A majority Q of its configuration elects server
  * i, which stamps that configuration with its new term.
  */
 export function BecomePrimary(
@@ -138,7 +138,7 @@ export function BecomePrimary(
   return { ...s, members, elections: insert(s.elections, { term: t, primary: i }) };
 }
 
-/** PullLogReconfig!UpdateTerm. Member i adopts the higher term of member j. */
+/** PullLogReconfig!UpdateTerm. Server i adopts the higher term of server j. */
 export function UpdateTerm(s: ReplicaSet, i: string, j: string): Acted {
   const { currentTerm } = at(s.members, j);
   if (currentTerm <= at(s.members, i).currentTerm) return undefined;
@@ -154,7 +154,7 @@ export function Write(c: ReconfigConfig, s: ReplicaSet, i: string): Acted {
 }
 
 /**
- * PullLogReconfig!Pull. Member i copies the next entry from member j, whose log extends its own.
+ * PullLogReconfig!Pull. Server i copies the next entry from server j, whose log extends its own.
  */
 export function Pull(s: ReplicaSet, i: string, j: string): Acted {
   const member = at(s.members, i);
@@ -168,7 +168,7 @@ export function Pull(s: ReplicaSet, i: string, j: string): Acted {
 }
 
 /**
- * PullLogReconfig!Rollback. Member i removes its last entry, because the newer log of member j does
+ * PullLogReconfig!Rollback. Server i removes its last entry, because the newer log of server j does
  * not contain it.
  */
 export function Rollback(s: ReplicaSet, i: string, j: string): Acted {
@@ -219,7 +219,7 @@ export function Commit(s: ReplicaSet, i: string, n: Index, isHeld: typeof IsHeld
 // Configurations.
 
 /**
- * PullLogReconfig!TakeConfig, as in the paper. Member i adopts the newer configuration of member j.
+ * PullLogReconfig!TakeConfig, as in the paper. Server i adopts the newer configuration of server j.
  */
 export function TakeConfig(s: ReplicaSet, i: string, j: string): Acted {
   const { config } = at(s.members, j);

@@ -22,7 +22,7 @@ function lastOf(known: RetainedEntries, count: number): RetainedEntries {
 }
 
 /**
- * PullRaftInitialSync!TakeSnapshot. The member replaces the entries up to its commit point with a
+ * PullRaftInitialSync!TakeSnapshot. The server replaces the entries up to its commit point with a
  * snapshot.
  */
 export function TakeSnapshot(
@@ -60,7 +60,7 @@ export function TakeSnapshot(
 }
 
 /**
- * PullRaftInitialSync!InitialSync. The member replaces its log with its sync source's snapshot. It
+ * PullRaftInitialSync!InitialSync. The server replaces its log with its sync source's snapshot. It
  * keeps its term and its vote.
  */
 export function InitialSync(

@@ -1,5 +1,5 @@
 /**
- * Decides which sync source a running member wants (spec/pull-raft/chaining.md). These decisions
+ * Decides which sync source a running server wants (spec/pull-raft/chaining.md). These decisions
  * affect only progress and traffic, because PullRaft!ChooseSyncSource allows any source at any
  * time. step.ts takes the actions.
  */
@@ -10,7 +10,7 @@ import { LastIndex, LastPosition, Newer, NoPosition } from './log.ts';
 import type { Position, PullEntriesResponse, PullRaftConfig, PullRaftState } from './types.ts';
 
 /**
- * A member reviews its source at regular intervals. It remembers these facts between reviews, until
+ * A server reviews its source at regular intervals. It remembers these facts between reviews, until
  * its term changes.
  */
 export interface Review {
@@ -21,13 +21,13 @@ export interface Review {
    * The number of heartbeat timeouts for which the primary's last heartbeat still counts as recent.
    */
   readonly contact: number;
-  /** The member's own position at the last review. */
+  /** The server's own position at the last review. */
   readonly own: Position;
   /** The primary's position at the last review. */
   readonly announced: Position;
   /**
    * The primary's position at the review before that. A healthy chain has delivered it to every
-   * member.
+   * server.
    */
   readonly due: Position;
 }
@@ -57,13 +57,13 @@ export function afterHeartbeat<S extends Member>(c: PullRaftConfig, s: S): S {
     : { ...s, review: { ...reviewOf(s), contact: sources.interval + 1 } };
 }
 
-/** The other members. A server that is not a member itself looks for no source. */
+/** The other servers. A server that is not a member itself looks for no source. */
 function peers(c: PullRaftConfig, i: string): readonly string[] {
   const members = c.members ?? c.servers;
   return members.includes(i) ? c.servers.filter((j) => j !== i && members.includes(j)) : none();
 }
 
-/** The preferred sources that are listed before the member itself, the primary and `limit`. */
+/** The preferred sources that are listed before the server itself, the primary and `limit`. */
 function preferred(c: PullRaftConfig, i: string, s: Member, limit?: string): readonly string[] {
   const names = sourcesOf(c)?.preferred ?? none<string>();
   const end = names.findIndex((j) => j === i || j === s.primary || j === limit);
@@ -71,7 +71,7 @@ function preferred(c: PullRaftConfig, i: string, s: Member, limit?: string): rea
 }
 
 /**
- * True if secondary j pulls through this member. Only reports, which travel towards the primary,
+ * True if secondary j pulls through this server. Only reports, which travel towards the primary,
  * can have brought its position here.
  */
 function isDownstream(s: Member, j: string): boolean {
@@ -84,7 +84,7 @@ function isLagging(s: Member): boolean {
 }
 
 /**
- * The sources that a member would rather have than its current one. It catches up from the primary
+ * The sources that a server would rather have than its current one. It catches up from the primary
  * first.
  */
 function betterSources(c: PullRaftConfig, i: string, s: Member): readonly string[] {
@@ -124,7 +124,7 @@ export function afterTimeout<S extends Member>(
   return { state, candidates: isStuck ? peers(c, i).filter((j) => j !== s.syncSource) : none() };
 }
 
-/** True if a candidate's response shows that the member should pull from that candidate. */
+/** True if a candidate's response shows that the server should pull from that candidate. */
 export function shouldSwitch(
   c: PullRaftConfig,
   i: string,
@@ -132,7 +132,7 @@ export function shouldSwitch(
   m: PullEntriesResponse,
 ): boolean {
   if (sourcesOf(c) === undefined || m.exclusive || m.from === s.syncSource) return false;
-  // A member that is ahead cannot have got its last entry through this member.
+  // A server that is ahead cannot have got its last entry through this server.
   if (reviewOf(s).contact === 0)
     return m.index === LastIndex(s) && Newer(m.position, LastPosition(s));
   const keepsUp = m.position.term === s.currentTerm && m.position.index >= m.index;
@@ -144,7 +144,7 @@ export function shouldSwitch(
   );
 }
 
-/** True if a member that hears the primary stays with another source. */
+/** True if a server that hears the primary stays with another source. */
 export function keepsSource(c: PullRaftConfig, i: string, s: Member): boolean {
   const j = s.syncSource;
   if (j === undefined || !preferred(c, i, s).includes(j)) return false;

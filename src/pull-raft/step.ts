@@ -1,17 +1,17 @@
 /**
- * A running member. It turns each event into a sequence of the specification's actions, so every
+ * A running server. It turns each event into a sequence of the specification's actions, so every
  * safety property of the specification also holds for it. The specification leaves some choices
  * open, and this file makes them:
  *
- * - Only a primary sends heartbeats. A member pulls from their sender, unless sources.ts chooses a
+ * - Only a primary sends heartbeats. A server pulls from their sender, unless sources.ts chooses a
  *   secondary.
- * - A query from a member that is up to date waits until there are new entries (MongoDB's
+ * - A query from a server that is up to date waits until there are new entries (MongoDB's
  *   awaitData).
  * - A new primary writes its first entry immediately. It does not catch up, because uncommitted
  *   entries may be lost.
  * - No configuration is sent before the first membership change. After that, every new primary
  *   stamps its configuration with its term and sends it to the members.
- * - A member sends its configuration to a candidate that has an older one, so removed members also
+ * - A server sends its configuration to a candidate that has an older one, so removed members also
  *   learn of a change.
  * - The primary carries out a membership change in as many steps as it needs. If it is deposed
  *   first, the operator must ask again. A primary that removes itself transfers leadership at the
@@ -74,13 +74,13 @@ import type {
 } from './types.ts';
 
 /**
- * A running member: its state in the specification, and some bookkeeping that does not affect
+ * A running server: its state in the specification, and some bookkeeping that does not affect
  * safety.
  */
 export interface RunningMember extends PullRaftState {
-  /** The primary of the member's term, if the member has received a heartbeat from it. */
+  /** The primary of the server's term, if the server has received a heartbeat from it. */
   readonly primary: string | undefined;
-  /** The queries that wait for new entries, at most one per member. */
+  /** The queries that wait for new entries, at most one per server. */
   readonly waiting: readonly PullEntriesRequest[];
   /** The membership that this primary is changing to. */
   readonly wanted?: Members;
@@ -88,7 +88,7 @@ export interface RunningMember extends PullRaftState {
   readonly review?: Review;
 }
 
-/** Every event of a running member. */
+/** Every event of a running server. */
 export type PullRaftEvent =
   | { readonly type: 'Receive'; readonly m: PullRaftMessage }
   | { readonly type: 'ElectionTimeout' | 'HeartbeatTimeout' }
@@ -103,7 +103,7 @@ export type PullRaftEvent =
   | { readonly type: 'TakeSnapshot'; readonly machine?: readonly string[] }
   | MemberChange;
 
-/** An event of the whole system, which happens to member `i`. */
+/** An event of the whole system, which happens to server `i`. */
 export type PullRaftStepAction =
   | ({ readonly i: string } & PullRaftEvent)
   | { readonly type: 'Restart'; readonly i: string };
@@ -117,7 +117,7 @@ type Course = CourseOf<RunningMember, PullRaftMessage, PullRaftInput>;
 const ignore: Course = (run) => run;
 
 /**
- * Carries the result of an action over to a running member. The member forgets the primary when its
+ * Carries the result of an action over to a running server. The server forgets the primary when its
  * term changes.
  */
 function running(
@@ -166,7 +166,7 @@ function isUpToDate(s: RunningMember, m: PullEntriesRequest): boolean {
 }
 
 /**
- * Under load, a member that leaves the primary is slightly ahead of its new source. So its first
+ * Under load, a server that leaves the primary is slightly ahead of its new source. So its first
  * query may wait too.
  */
 function mayWait(c: PullRaftConfig, s: RunningMember, m: PullEntriesRequest): boolean {
@@ -257,7 +257,7 @@ function follow(c: PullRaftConfig, i: string, j: string): Course {
 }
 
 /**
- * Handles entries from the sync source. If the logs match, the member reports any progress and asks
+ * Handles entries from the sync source. If the logs match, the server reports any progress and asks
  * for more. Otherwise it rolls back or leaves the source, and starts a new query if the source is
  * the current primary or is ahead.
  */
@@ -287,7 +287,7 @@ function installSnapshot(c: PullRaftConfig, i: string, m: PullEntriesResponse): 
 }
 
 /**
- * Handles a response. If its sender is a better source, the member switches first, and reports so
+ * Handles a response. If its sender is a better source, the server switches first, and reports so
  * that the new chain knows of it.
  */
 function receiveResponse(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course {
@@ -314,9 +314,9 @@ function receiveReport(c: PullRaftConfig, i: string, m: UpdatePositionRequest): 
 }
 
 /**
- * Handles a heartbeat. If it is in the member's term, its sender is the primary, so the member ends
+ * Handles a heartbeat. If it is in the server's term, its sender is the primary, so the server ends
  * its election or its dry run. It pulls from the primary unless it has a working source that it
- * prefers. A member whose log has diverged from the primary's could wait forever for more entries,
+ * prefers. A server whose log has diverged from the primary's could wait forever for more entries,
  * so it compares the logs again.
  */
 function receiveHeartbeat(c: PullRaftConfig, i: string, m: HeartbeatRequest): Course {
@@ -336,7 +336,7 @@ function receiveHeartbeat(c: PullRaftConfig, i: string, m: HeartbeatRequest): Co
   });
 }
 
-/** Handles a message after the member has adopted its term. */
+/** Handles a message after the server has adopted its term. */
 function handle(c: PullRaftConfig, i: string, message: MemberMessage): Course {
   const settled = (course: Course): Course => andThen(course, settle(c, i));
   return match(message)
@@ -360,7 +360,7 @@ function handle(c: PullRaftConfig, i: string, message: MemberMessage): Course {
 
 /**
  * Adopts the term of a message and then handles it. A message from an unknown server, or for
- * another member, is dropped.
+ * another server, is dropped.
  */
 function receive(c: PullRaftConfig, i: string, m: PullRaftMessage): Course {
   if (!isBetweenMembers(c, m) || m.to !== i) return ignore;
@@ -382,7 +382,7 @@ function read(c: PullRaftConfig, i: string, r: string): Course {
 
 /**
  * Repeats the query, because it may have been lost or the source may have restarted. At a review,
- * the member also queries its candidates. Only a sync source can be queried, so it chooses each
+ * the server also queries its candidates. Only a sync source can be queried, so it chooses each
  * candidate in turn, and then its source again.
  */
 function queryAgain(c: PullRaftConfig, i: string): Course {
@@ -396,7 +396,7 @@ function queryAgain(c: PullRaftConfig, i: string): Course {
 }
 
 /**
- * A primary sends heartbeats. Any other member answers the first queries that still wait, and
+ * A primary sends heartbeats. Any other server answers the first queries that still wait, and
  * queries again.
  */
 function onHeartbeatTimeout(c: PullRaftConfig, i: string): Course {
@@ -552,7 +552,7 @@ function advanceChange(c: PullRaftConfig, i: string): Course {
   };
 }
 
-/** Repeats `advanceChange` until the primary has to wait for other members. */
+/** Repeats `advanceChange` until the primary has to wait for other servers. */
 function advanceChangeFully(c: PullRaftConfig, i: string): Course {
   const once = advanceChange(c, i);
   return (run) => {
@@ -608,7 +608,7 @@ function handsDownConfig(
 
 /**
  * Runs after each event once the membership has changed. A primary resends its configuration until
- * every member has confirmed it. A member sends its configuration to a candidate with an older one,
+ * every member has confirmed it. A server sends its configuration to a candidate with an older one,
  * and to a primary whose configuration it has not received yet. A member without a vote cannot run
  * for election, so its election timeout only makes it forget the primary.
  */
@@ -670,7 +670,7 @@ function actionsForEvent(c: PullRaftConfig, i: string, event: PullRaftEvent): Co
 }
 
 /**
- * Applies one event to a running member. It is a pure function, and accepts any event in any state.
+ * Applies one event to a running server. It is a pure function, and accepts any event in any state.
  * @example
  * const c = { servers: ['a'], voters: ['a'] };
  * const after = step(c, 'a', runningProtocol.init(c, 'a'), { type: 'ElectionTimeout' });
@@ -705,7 +705,7 @@ function started(s: PullRaftState): RunningMember {
 }
 
 /**
- * A running member as a `Protocol` with one action per step. Its `init` and `restart` return the
+ * A running server as a `Protocol` with one action per step. Its `init` and `restart` return the
  * states that `step` takes. Trace logs use it to find the states between the actions of an event.
  * @example
  * const c = { servers: ['a'], voters: ['a'] };

@@ -2,7 +2,7 @@
 import type { PullRaftInput, PullRaftState } from './types.ts';
 
 /**
- * The election timer restarts when the member hears from the primary, grants a vote or runs for
+ * The election timer restarts when the server hears from the primary, grants a vote or runs for
  * election.
  * @example
  * const c = { servers: ['a', 'b'], voters: ['a', 'b'] };

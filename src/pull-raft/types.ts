@@ -12,7 +12,7 @@ import type { List, Observed, Outcome, System } from '../core/index.ts';
  *   a snapshot.
  * - `base[i]` of PullRaftInitialSync.tla is the index of the snapshot's position, or 0 without a
  *   snapshot.
- * - `config` and `heldBy` of PullRaftReconfig.tla are omitted while the member has the first
+ * - `config` and `heldBy` of PullRaftReconfig.tla are omitted while the server has the first
  *   configuration.
  */
 
@@ -39,11 +39,11 @@ export interface Position {
   readonly index: Index;
 }
 
-/** The last known position of each member. */
+/** The last known position of each server. */
 export type PositionMap = Readonly<Record<string, Position>>;
 
 /**
- * The last entries that a snapshot covers. They are kept so that a slightly slow member needs no
+ * The last entries that a snapshot covers. They are kept so that a slightly slow server needs no
  * initial sync.
  */
 export interface RetainedEntries {
@@ -52,7 +52,7 @@ export interface RetainedEntries {
   readonly entries: readonly Entry[];
 }
 
-/** Replaces a member's log entries up to a position (PullRaftInitialSync.tla). */
+/** Replaces a server's log entries up to a position (PullRaftInitialSync.tla). */
 export interface PullRaftSnapshot {
   /** The position of the last entry that the snapshot covers. */
   readonly position: Position;
@@ -114,10 +114,10 @@ export interface PullRaftBounds {
   readonly maxVersion?: number;
 }
 
-/** How a running member chooses among the secondaries. */
+/** How a running server chooses among the secondaries. */
 export interface SourceChoice {
   /**
-   * The members to pull from instead of the primary, best first. A member ignores the names from
+   * The members to pull from instead of the primary, best first. A server ignores the names from
    * its own name on.
    */
   readonly preferred: readonly string[];
@@ -131,7 +131,7 @@ export interface PullRaftConfig {
   readonly servers: readonly string[];
   /**
    * `Voter`: the voters of the first configuration, which must be the same on all members. The
-   * other members replicate the log, but do not count towards a quorum.
+   * other servers replicate the log, but do not count towards a quorum.
    */
   readonly voters: readonly string[];
   /** The members that receive a running primary's heartbeats. The default is all servers. */
@@ -142,26 +142,26 @@ export interface PullRaftConfig {
    */
   readonly positionTerm?: boolean;
   /**
-   * The rules for a member that is removed, and returns with an empty disk. The default is true.
+   * The rules for a server that is removed, and returns with an empty disk. The default is true.
    * Turn this off only to see how committed entries get lost.
    */
   readonly returningMembers?: boolean;
   /**
-   * A member ignores responses from a sync source in an older term. The paper does not require
+   * A server ignores responses from a sync source in an older term. The paper does not require
    * this, and the default is false.
    */
   readonly sourceTermChecked?: boolean;
-  /** A member may pull from a secondary. The default is true. */
+  /** A server may pull from a secondary. The default is true. */
   readonly chaining?: boolean;
   /**
-   * By default, a running member pulls from a secondary only if it does not hear the primary. With
+   * By default, a running server pulls from a secondary only if it does not hear the primary. With
    * `false`, or without `chaining` or `cursor`, it chooses only the primary.
    */
   readonly sources?: SourceChoice | false;
-  /** A member asks whether it would be elected before it raises its term. The default is true. */
+  /** A server asks whether it would be elected before it raises its term. The default is true. */
   readonly dryRun?: boolean;
   /**
-   * A member may continue a query after the last entry that it received, without comparing the logs
+   * A server may continue a query after the last entry that it received, without comparing the logs
    * again. The default is true.
    */
   readonly cursor?: boolean;
@@ -192,21 +192,21 @@ export interface PullRaftDurable {
   readonly currentTerm: Term;
   readonly votedFor: string | undefined;
   readonly log: List<Entry>;
-  /** How many entries the member has ever rolled back. */
+  /** How many entries the server has ever rolled back. */
   readonly rollbackId: number;
   /** Covers the entries that precede `log`. */
   readonly snapshot?: PullRaftSnapshot;
-  /** The current configuration. It is omitted while the member has the first one. */
+  /** The current configuration. It is omitted while the server has the first one. */
   readonly config?: MemberConfig;
 }
 
 export type Role = 'Secondary' | 'DryRunCandidate' | 'Candidate' | 'Primary';
 
-/** The state of one member. */
+/** The state of one server. */
 export interface PullRaftState extends PullRaftDurable {
   readonly state: Role;
   readonly votesGranted: readonly string[];
-  /** The member from which this one pulls, and to which it reports. */
+  /** The server from which this one pulls, and to which it reports. */
   readonly syncSource: string | undefined;
   /**
    * The source's `rollbackId` when the logs were last compared, or -1 if there is no query to
@@ -274,7 +274,7 @@ export interface PullEntriesResponse {
   readonly snapshot?: PullRaftSnapshot;
 }
 
-/** Reports the last known position of every member. Its term is 0 if `positionTerm` is off. */
+/** Reports the last known position of every server. Its term is 0 if `positionTerm` is off. */
 export interface UpdatePositionRequest {
   readonly type: 'UpdatePositionRequest';
   readonly to: string;
@@ -317,7 +317,7 @@ export interface ConfigRequest {
   readonly config: MemberConfig;
 }
 
-/** Names the configuration that a member has after it has handled a `ConfigRequest`. */
+/** Names the configuration that a server has after it has handled a `ConfigRequest`. */
 export interface ConfigResponse {
   readonly type: 'ConfigResponse';
   readonly to: string;
@@ -336,7 +336,7 @@ export interface ReadResponse {
   readonly index: Index;
 }
 
-/** A message from one member to another. */
+/** A message from one server to another. */
 export type MemberMessage =
   | RequestVoteRequest
   | RequestVoteResponse
@@ -352,7 +352,7 @@ export type MemberMessage =
 /** Every message of the protocol. */
 export type PullRaftMessage = MemberMessage | ReadResponse;
 
-/** Records that a member was elected in a term. */
+/** Records that a server was elected in a term. */
 export interface Election {
   readonly term: Term;
   readonly primary: string;
@@ -364,7 +364,7 @@ export interface CommittedEntry {
   readonly term: Term;
 }
 
-/** The history variables. Properties refer to them, but no member can read them. */
+/** The history variables. Properties refer to them, but no server can read them. */
 export interface PullRaftHistory {
   readonly elections: readonly Election[];
   /** The longest log of each term's primary, starting with term 1. */
@@ -383,7 +383,7 @@ export type PullRaftSystem = System<PullRaftState, PullRaftMessage>;
 export type ObservedPullRaft = Observed<PullRaftSystem, PullRaftHistory>;
 
 /**
- * An input that is not a message: a timeout, a request, or a step that the member takes by itself.
+ * An input that is not a message: a timeout, a request, or a step that the server takes by itself.
  */
 type LocalInput =
   | { readonly type: 'Timeout' | 'BecomeCandidate' | 'BecomePrimary' }
@@ -430,13 +430,13 @@ export type Delivery =
   | { readonly type: 'HandleConfigResponse'; readonly m: ConfigResponse };
 
 /**
- * Every input of one member. `type` names an action of the specification, and the other fields are
+ * Every input of one server. `type` names an action of the specification, and the other fields are
  * its parameters.
  */
 export type PullRaftInput = LocalInput | Delivery;
 
 /**
- * An action of the whole system, in which member `i` acts. An action that handles a message from
+ * An action of the whole system, in which server `i` acts. An action that handles a message from
  * `j` also carries the message, because several may be in flight and each gives a different step.
  */
 export type PullRaftAction =
@@ -445,7 +445,7 @@ export type PullRaftAction =
   | { readonly type: 'Restart'; readonly i: string };
 
 /**
- * The result of an action: the member's next state and the messages to send, or `undefined` if the
+ * The result of an action: the server's next state and the messages to send, or `undefined` if the
  * action is not enabled.
  */
 export type PullRaftOutcome = Outcome<PullRaftState, PullRaftMessage>;

@@ -154,7 +154,7 @@ export function encoders(t: Tla): Encoders {
 }
 
 /**
- * The parameters of an action after the replica. An action that handles a message takes them from
+ * The parameters of an action after the server. An action that handles a message takes them from
  * the message.
  */
 function parameters(t: Tla, c: MultiPaxosConfig, a: MultiPaxosAction): readonly TlaValue[] {
@@ -192,7 +192,7 @@ export function multiPaxosSpecStep(t: Tla, c: MultiPaxosConfig): ToSpecStep {
   return (a) => ({ name: a.type, parameters: [t.model(a.i), ...parameters(t, c, a)] });
 }
 
-/** A variable that maps each replica to a value computed from its state. */
+/** A variable that maps each server to a value computed from its state. */
 export function perReplica(
   t: Tla,
   c: MultiPaxosConfig,

@@ -53,7 +53,7 @@ const models = modelsOf('MCMultiPaxos', [
 ]);
 
 /**
- * These models allow more heartbeats than the others, because a running replica sends one whenever
+ * These models allow more heartbeats than the others, because a running server sends one whenever
  * it becomes the leader or commits.
  */
 const stepModels = modelsOf('MCMultiPaxos_step', [
@@ -66,8 +66,8 @@ const stepModels = modelsOf('MCMultiPaxos_step', [
 ]);
 
 /**
- * The steps that a replica must take for an event, although the specification only allows them. The
- * replica must take the action that the event asks for, and then every action that no later event
+ * The steps that a server must take for an event, although the specification only allows them. The
+ * server must take the action that the event asks for, and then every action that no later event
  * would trigger.
  */
 function requiredSteps(config: MultiPaxosModelConfig, specStep: ToSpecStep): StepRules['owed'] {
@@ -80,7 +80,7 @@ function requiredSteps(config: MultiPaxosModelConfig, specStep: ToSpecStep): Ste
     const { i } = a;
     switch (a.type) {
       case 'Receive':
-        // The replica has received only this message, so the others are removed from the network.
+        // The server has received only this message, so the others are removed from the network.
         return code.isBetweenReplicas(config, a.m)
           ? requiredIn([a.m], once(specStep({ ...code.delivery(a.m), i })))
           : [];

@@ -1,12 +1,12 @@
 /** The deep models of MultiPaxos, and the runs that they start after. */
 import type { ActionPattern, DeepModel, Run } from '../common/deep.ts';
 
-/** One pattern of this type for each replica. */
+/** One pattern of this type for each server. */
 function at(type: string, replicas: readonly string[]): readonly ActionPattern[] {
   return replicas.map((i) => ({ type, i }));
 }
 
-/** Replica i starts a ballot, and leads with the promises of these replicas. */
+/** Server i starts a ballot, and leads with the promises of these servers. */
 function elect(i: string, ...others: readonly string[]): Run {
   return [
     { type: 'Phase1a', i },
@@ -20,7 +20,7 @@ function propose(i: string, ...values: readonly string[]): Run {
 }
 
 /**
- * These followers accept and learn all proposals of leader i. The messages to other replicas are
+ * These followers accept and learn all proposals of leader i. The messages to other servers are
  * lost.
  */
 function replicate(i: string, ...followers: readonly string[]): Run {
@@ -65,7 +65,7 @@ export const coreRuns: Readonly<Record<string, Run>> = {
 
 export const coreDeepModels: readonly DeepModel[] = [{ name: 'duel' }, { name: 'returned' }];
 
-/** r1 leads, and three replicas have committed six slots. */
+/** r1 leads, and three servers have committed six slots. */
 const sixSlots: Run = [
   ...elect('r1', 'r2'),
   ...propose('r1', 'v1', 'v2', 'v2'),
@@ -169,7 +169,7 @@ export const extendedDeepModels: readonly DeepModel[] = [
 ];
 
 /**
- * Running replicas receive all messages of a ballot, except the replies to heartbeats. With two
+ * Running servers receive all messages of a ballot, except the replies to heartbeats. With two
  * ballots at once, a learner would reject and accept heartbeats in turn for ever.
  */
 function deliveries(bal: number): readonly ActionPattern[] {

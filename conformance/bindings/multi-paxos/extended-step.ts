@@ -1,5 +1,5 @@
 /**
- * What MultiPaxosExtended.tla demands of running replicas, and its models of them. The models
+ * What MultiPaxosExtended.tla demands of running servers, and its models of them. The models
  * include the exact settings of servers, with their ballots by name.
  */
 
@@ -26,7 +26,7 @@ import { multiPaxosExtendedStepWide } from './wide.ts';
 type RequiredStep = OwedStep<ObservedMultiPaxos>;
 
 /**
- * The actions that no later event would trigger, so a replica must take them as soon as they are
+ * The actions that no later event would trigger, so a server must take them as soon as they are
  * enabled.
  */
 const FOLLOW_UPS = [
@@ -40,7 +40,7 @@ const FOLLOW_UPS = [
 /** What an event has changed. An accepted read changes the history. */
 type Changed = 'nothing' | 'system' | 'history';
 
-/** The actions that an event asks for. The replica must take each of them that is enabled. */
+/** The actions that an event asks for. The server must take each of them that is enabled. */
 function askedFor(
   c: MultiPaxosModelConfig,
   a: MultiPaxosStepAction,
@@ -103,7 +103,7 @@ function requiredSteps(c: MultiPaxosModelConfig, specStep: ToSpecStep): StepRule
 }
 
 /**
- * Builds a promise that starts outside the receiver's log. No replica sends such a promise, and
+ * Builds a promise that starts outside the receiver's log. No server sends such a promise, and
  * merging it would shift the slots.
  */
 function misplacedPromise(

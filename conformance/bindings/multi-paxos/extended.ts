@@ -88,7 +88,7 @@ const FEATURE_ACTIONS = [
 
 const names = prefixed('Do', [...Object.keys(ACTIONS), ...FEATURE_ACTIONS, ...ADDED], ADDED);
 
-/** An action that handles a message has only the replica as its parameter. */
+/** An action that handles a message has only the server as its parameter. */
 function stepOf(t: Tla, c: code.MultiPaxosConfig): ToSpecStep {
   const specStep = multiPaxosSpecStep(t, c);
   return (a) => ('m' in a ? specStepWith(t, a.type, a.i) : specStep(a));

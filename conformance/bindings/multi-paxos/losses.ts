@@ -4,7 +4,7 @@ import type { MultiPaxosModelConfig, ObservedMultiPaxos } from '../../../src/mul
 import { asNumber, type SpecStep, type Tla } from '../../runner/index.ts';
 import type { Constants, Rules } from '../common/modules.ts';
 
-/** MCMultiPaxosExtended!Lose: all messages on their way to replica `i` are lost. */
+/** MCMultiPaxosExtended!Lose: all messages on their way to server `i` are lost. */
 export interface Lose {
   readonly type: 'Lose';
   readonly i: string;
@@ -37,7 +37,7 @@ export function loseStep(t: Tla): (a: Lose) => readonly SpecStep[] {
   return ({ i }) => [{ name: 'Lose', parameters: [t.model(i)] }];
 }
 
-/** Adds `Lose` to the rules for running replicas. It requires no step, and breaks no property. */
+/** Adds `Lose` to the rules for running servers. It requires no step, and breaks no property. */
 export function withLosses<A extends Tagged>(
   t: Tla,
   { actions, owed, properties = {}, strangers }: Rules<ObservedMultiPaxos, A>,

@@ -112,14 +112,14 @@ function stepRules(config: MultiPaxosModelConfig, specStep: ToSpecStep, own: Cod
     ),
   );
   return {
-    // A replica must take the requested action if it is enabled, and then every action that no
+    // A server must take the requested action if it is enabled, and then every action that no
     // later event would trigger.
     owed: requiredByServer((event, _, before): readonly OwedStep<ObservedMultiPaxos>[] => {
       const { type, i, ...a } = event;
       const followUps = at(followUpsOf, i);
       if (event.type === 'Receive' && event.m.type === 'HeartbeatReply') {
         const heard = specStep({ type: 'HandleHeartbeatReply', i, m: event.m });
-        // The replica has received only this message, so the others are removed from the
+        // The server has received only this message, so the others are removed from the
         // network.
         return [...requiredIn([event.m], once(heard)), ...followUps];
       }

@@ -1,4 +1,4 @@
-/** Bugs in how a running replica reacts to events. */
+/** Bugs in how a running server reacts to events. */
 import type { Catalogue, Mutant } from '../../mutation/index.ts';
 import { membersStep } from './mutants-members.ts';
 
@@ -52,7 +52,7 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-/** The mutants of running replicas. W17 is the control. */
+/** The mutants of running servers. W17 is the control. */
 export const multiPaxosStepMutants: Catalogue = {
   ...membersStep,
   entry: 'src/multi-paxos/index.ts',

@@ -293,7 +293,7 @@ const core = boundByModels('multi-paxos', (own?: Code) => multiPaxosBinding(mult
 });
 
 /**
- * Running replicas are judged by their models alone, because no property describes a skipped step.
+ * Running servers are judged by their models alone, because no property describes a skipped step.
  */
 const step = boundByModels('multi-paxos/step', (own?: Code) =>
   multiPaxosStepBinding(multiPaxosCore, own),

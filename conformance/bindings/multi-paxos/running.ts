@@ -1,6 +1,6 @@
 /**
- * The rules of running replicas. The specifications allow more than a running replica does, so
- * properties fix the rest: which change a leader proposes, when a replica starts a ballot, when a
+ * The rules of running servers. The specifications allow more than a running server does, so
+ * properties fix the rest: which change a leader proposes, when a server starts a ballot, when a
  * leader steps down, and when it sends heartbeats. They repeat the rules of src/multi-paxos/step.ts
  * independently, so that a mutant of that file cannot change them.
  */
@@ -30,7 +30,7 @@ import type { Refinement } from '../../runner/index.ts';
 import { propertiesByServer } from '../common/by-server.ts';
 import type { Code } from './binding.ts';
 
-/** The first ballot that is assigned by a hash of the replica's name. */
+/** The first ballot that is assigned by a hash of the server's name. */
 const FIRST_BY_NAME = 2 ** 30;
 
 /** The members that an operator asks for, or `undefined` if the event is not a valid change. */
@@ -63,7 +63,7 @@ function between(first: number, last: number): readonly number[] {
   return Array.from({ length: Math.max(0, last - first) }, (_, n) => first + 1 + n);
 }
 
-/** Whether the replica is a leader with no change in progress. */
+/** Whether the server is a leader with no change in progress. */
 function mayChange(c: MultiPaxosModelConfig, s: MultiPaxosState): boolean {
   const isOpen = between(s.commit, LastSlot(s)).some(
     (slot) => VoteOf(s, slot).val?.members !== undefined,
@@ -91,10 +91,10 @@ export function commandsFor(
   );
 }
 
-/** One replica's view of another. */
+/** One server's view of another. */
 interface Status {
   readonly isVoter: boolean;
-  /** True for a voter, a learner, and a removed replica that is still the leader. */
+  /** True for a voter, a learner, and a removed server that is still the leader. */
   readonly isKnown: boolean;
 }
 
@@ -105,7 +105,7 @@ function statusOf(c: MultiPaxosModelConfig, s: MultiPaxosState, j: string): Stat
 }
 
 /**
- * Whether a message is a prepare request from a removed replica that has not committed more than
+ * Whether a message is a prepare request from a removed server that has not committed more than
  * the receiver.
  */
 export function isIgnored(
@@ -118,12 +118,12 @@ export function isIgnored(
   );
 }
 
-/** Whether a replica must answer a prepare request with a promise. */
+/** Whether a server must answer a prepare request with a promise. */
 function mustPromise(c: MultiPaxosModelConfig, s: MultiPaxosState, m: Msg1a): boolean {
   return m.bal > s.maxBal && m.first > Base(s) && !isIgnored(c, s, m);
 }
 
-/** Whether an event gives a replica a reason to run for election. */
+/** Whether an event gives a server a reason to run for election. */
 function isReasonToRun(
   c: MultiPaxosModelConfig,
   a: Action,
@@ -139,7 +139,7 @@ function isReasonToRun(
   if (a.type !== 'Receive') return false;
   const { m } = a;
   switch (m.type) {
-    // The leader has chosen this replica as its successor.
+    // The leader has chosen this server as its successor.
     case 'HandOver':
       return mayLead && m.bal === s.maxBal;
     // A non-voter has outbid this leader.
@@ -181,7 +181,7 @@ function hasNewVoters(
 }
 
 /**
- * Whether every replica, including one that joined later, picks its lowest ballot above the highest
+ * Whether every server, including one that joined later, picks its lowest ballot above the highest
  * that it has seen. Models reach only the low ballots that are assigned by position in `order`, so
  * this also tries the ballots that are assigned by name.
  */
@@ -192,7 +192,7 @@ function haveBallots(own: Code, { bounds: _, ...c }: MultiPaxosModelConfig): boo
   const replicas = [...order, ...between(2, c.replicas.length).map((k) => `r${k}`), 'n', 'n69'];
   const open = { ...c, order, replicas };
   const start = own.protocol.init(open, first);
-  // With fixed membership, a replica outside `order` owns no ballot.
+  // With fixed membership, a server outside `order` owns no ballot.
   const { alpha: __, voters: ___, ...closed } = open;
   if (own.actions.Phase1a(closed, 'n', start) !== undefined) return false;
   const isLeast = (j: string, seen: number): boolean => {
@@ -236,7 +236,7 @@ function haveQuorums(own: Code, c: MultiPaxosModelConfig): boolean {
   );
 }
 
-/** An event, with the replica's states around it. */
+/** An event, with the server's states around it. */
 interface Change {
   readonly a: Action;
   readonly before: MultiPaxosState;
@@ -270,7 +270,7 @@ export function membershipProperties(c: MultiPaxosModelConfig, own: Code): Prope
       const made = VoteOf(after, LastSlot(before) + 1).val?.members;
       return made === undefined || compare(made, granted(c, a, before)) === 0;
     },
-    /** A replica starts a ballot if and only if it has a reason to. */
+    /** A server starts a ballot if and only if it has a reason to. */
     StandsForAReason: ({ a, after, before }) => {
       const seen =
         a.type === 'Receive' && a.m.type === '1a'
@@ -285,7 +285,7 @@ export function membershipProperties(c: MultiPaxosModelConfig, own: Code): Prope
       );
     },
     /**
-     * A replica ignores a prepare request from a removed replica, unless that replica has committed
+     * A server ignores a prepare request from a removed server, unless that server has committed
      * more.
      */
     HearsMembers: ({ a, after, before }) => {
@@ -326,7 +326,7 @@ function acceptSize(c: MultiPaxosModelConfig, voters: readonly string[]): number
 }
 
 /**
- * The rules on what a replica does for one event.
+ * The rules on what a server does for one event.
  * @param own the module to check
  */
 export function eventProperties(c: MultiPaxosModelConfig, own: Code): Properties {
@@ -340,7 +340,7 @@ export function eventProperties(c: MultiPaxosModelConfig, own: Code): Properties
     taken.filter((input) => input.type === type).length;
   const ofReplica = propertiesByServer(handle, {
     /**
-     * A replica sends heartbeats when it becomes the leader, when it commits, and when its timer
+     * A server sends heartbeats when it becomes the leader, when it commits, and when its timer
      * expires. The last one is up to date.
      */
     AnnouncesProgress: ({ a, result, before }) => {
@@ -410,7 +410,7 @@ export function eventProperties(c: MultiPaxosModelConfig, own: Code): Properties
   return {
     ...ofReplica,
     /**
-     * A replica knows the members of the last change that it has committed. The specification has
+     * A server knows the members of the last change that it has committed. The specification has
      * no learners, so it cannot check them.
      */
     KnowsTheMembers: (a, { processes, history }) => {

@@ -81,7 +81,7 @@ const models = modelsOf('MCMultiPaxosSnapshots', [
 
 function stepRules(config: MultiPaxosModelConfig, specStep: ToSpecStep): StepRules {
   return {
-    // A replica must answer a request with a promise or a snapshot, and must install a snapshot
+    // A server must answer a request with a promise or a snapshot, and must install a snapshot
     // that is ahead of its log.
     owed: requiredByServer((a): readonly OwedStep<ObservedMultiPaxos>[] => {
       if (a.type === 'TakeSnapshot') return [once(specStep({ type: a.type, i: a.i }))];
@@ -102,7 +102,7 @@ function stepRules(config: MultiPaxosModelConfig, specStep: ToSpecStep): StepRul
     ),
     properties: {
       /**
-       * A replica starts a new ballot after installing a snapshot if and only if it was
+       * A server starts a new ballot after installing a snapshot if and only if it was
        * collecting promises.
        */
       AsksAgain: (a, to, from) => {

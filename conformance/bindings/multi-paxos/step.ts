@@ -1,5 +1,5 @@
 /**
- * The binding of running replicas (src/multi-paxos/step.ts). Each event corresponds to a sequence
+ * The binding of running servers (src/multi-paxos/step.ts). Each event corresponds to a sequence
  * of the specification's actions, which the code reports through `plan`.
  */
 import type { Tagged } from '../../../src/core/index.ts';
@@ -40,13 +40,13 @@ const ADDED_EVENTS = {
   multiPaxosMembersStep: ['TakeSnapshot', 'TransferLeadership', ...MEMBER_CHANGES],
 };
 
-/** What a module demands of running replicas. Each can demand only the steps that it names. */
+/** What a module demands of running servers. Each can demand only the steps that it names. */
 export type StepRules = Pick<
   Rules<ObservedMultiPaxos, MultiPaxosStepAction>,
   'owed' | 'properties' | 'strangers'
 >;
 
-/** A module with its models of running replicas. */
+/** A module with its models of running servers. */
 export interface RunningModule<A extends Tagged = Tagged> extends MultiPaxosModule<A> {
   readonly steps: ModelGroup<MultiPaxosModelConfig, ObservedMultiPaxos> & {
     readonly assembly: 'multiPaxosStep' | 'multiPaxosSnapshotsStep' | 'multiPaxosMembersStep';
@@ -56,7 +56,7 @@ export interface RunningModule<A extends Tagged = Tagged> extends MultiPaxosModu
 
 type ReplicaEvent = { readonly i: string } & MultiPaxosEvent;
 
-/** Binds running replicas to a module. */
+/** Binds running servers to a module. */
 export function multiPaxosStepBinding(
   module: RunningModule,
   own: Code = code,

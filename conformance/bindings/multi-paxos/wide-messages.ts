@@ -8,10 +8,10 @@ import { upTo } from '../common/wide.ts';
 import type { Replica } from './wide-replicas.ts';
 import { near, type Owned, type Scene, snapshotAt, votesAfter } from './wide-scene.ts';
 
-/** Makes a message for a replica, unless the model or the replica has no use for that kind. */
+/** Makes a message for a server, unless the model or the server has no use for that kind. */
 type Maker = (scene: Scene, receiver: Replica) => ReplicaMessage | undefined;
 
-/** Another replica, which is mostly one that is not counted yet. */
+/** Another server, which is mostly one that is not counted yet. */
 function senderFor(
   { c, draw }: Scene,
   { i }: Replica,
@@ -23,7 +23,7 @@ function senderFor(
 }
 
 /**
- * The ballot of a request, which is close to the receiver's highest. No replica sends a request to
+ * The ballot of a request, which is close to the receiver's highest. No server sends a request to
  * itself.
  */
 function requestBallot(
@@ -269,7 +269,7 @@ const ANY = [
   readIndexRequest,
 ];
 
-/** What a replica mostly receives in each phase. */
+/** What a server mostly receives in each phase. */
 const EXPECTED: Readonly<Record<Replica['state']['phase'], readonly Maker[]>> = {
   idle: [
     proposal,
@@ -300,7 +300,7 @@ const EXPECTED: Readonly<Record<Replica['state']['phase'], readonly Maker[]>> = 
 };
 
 /**
- * The messages for one replica. It gets at most one prepare request for each ballot, because the
+ * The messages for one server. It gets at most one prepare request for each ballot, because the
  * ballot's owner sends only one.
  * @param count the number of attempts
  */

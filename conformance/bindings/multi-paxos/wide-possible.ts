@@ -35,7 +35,7 @@ function isUsablePromise(s: MultiPaxosState, base: Slot, m: MultiPaxosMessage): 
   return m.first > base && m.first <= base + s.best.length + 1;
 }
 
-/** The changes of members that a replica has committed, or may now commit, are the decided ones. */
+/** The changes of members that a server has committed, or may now commit, are the decided ones. */
 function learnsDecidedMembers(
   s: MultiPaxosState,
   base: Slot,

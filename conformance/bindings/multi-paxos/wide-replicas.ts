@@ -1,5 +1,5 @@
 /**
- * The replicas of a generated state. Most are one message away from a quorum, from the end of a
+ * The servers of a generated state. Most are one message away from a quorum, from the end of a
  * transfer, or from a commit.
  */
 import { insert, type List, none, spliced } from '../../../src/core/index.ts';
@@ -29,13 +29,13 @@ import {
   votesAfter,
 } from './wide-scene.ts';
 
-/** A replica with its name and its view of the log. */
+/** A server with its name and its view of the log. */
 export interface Replica extends View {
   readonly i: string;
   readonly state: MultiPaxosState;
 }
 
-/** The committed part of a replica's log. `votes` starts after `base`. */
+/** The committed part of a server's log. `votes` starts after `base`. */
 interface Past {
   readonly i: string;
   readonly maxBal: Ballot;
@@ -53,7 +53,7 @@ const IDLE = {
   reading: NO_READING,
 } as const;
 
-/** A long log is split into chunks, as it is in a replica that has written it. */
+/** A long log is split into chunks, as it is in a server that has written it. */
 function listOf(votes: readonly Vote[]): List<Vote> {
   return spliced(none(), 0, votes);
 }
@@ -92,7 +92,7 @@ function pastOf(scene: Scene, i: string, maxBal: Ballot, isBehind: boolean): Pas
   };
 }
 
-/** An idle replica with these votes after its committed slots. */
+/** An idle server with these votes after its committed slots. */
 function withVotes(
   scene: Scene,
   { i, maxBal, base, commit, votes: committed }: Past,
@@ -170,12 +170,12 @@ function follower(scene: Scene, i: string): Replica {
     Math.max(0, bal - draw.below(2)),
   );
   const replica = withVotes(scene, past, [...accepted, ...others]);
-  // A replica drops these reads when it starts a ballot.
+  // A server drops these reads when it starts a ballot.
   const asking = c.followerReads === true && owner !== i ? someReads(scene) : [];
   return withFields(replica, { ...incomingOf(scene, past), ...(asking.length > 0 && { asking }) });
 }
 
-/** The highest reported votes are at least as many as the replica's own, which it reports first. */
+/** The highest reported votes are at least as many as the server's own, which it reports first. */
 function candidate(scene: Scene, i: string, bal: Ballot): Replica {
   const { draw, span } = scene;
   const past = pastOf(scene, i, bal, draw.oneIn(2));
@@ -200,7 +200,7 @@ function candidate(scene: Scene, i: string, bal: Ballot): Replica {
 }
 
 /**
- * The replicas that have accepted each of the next slots. Most have a quorum, so that one more
+ * The servers that have accepted each of the next slots. Most have a quorum, so that one more
  * reply decides many at once.
  */
 function acksOf(scene: Scene, replica: Replica, count: number): MultiPaxosState['acks'] {
@@ -280,7 +280,7 @@ function leader(scene: Scene, i: string, bal: Ballot): Replica {
   });
 }
 
-/** Draws a role for replica i, and returns a function that draws replicas in that role. */
+/** Draws a role for server i, and returns a function that draws servers in that role. */
 function roleOf(scene: Scene, i: string): () => Replica {
   const { draw, ballots } = scene;
   const own = ballots.filter(({ owner }) => owner === i);
@@ -294,7 +294,7 @@ export function anyReplica(scene: Scene, i: string): Replica {
 }
 
 /**
- * Whether a replica could lead, commit, answer reads, go on proposing or retire. A running replica
+ * Whether a server could lead, commit, answer reads, go on proposing or retire. A running server
  * does all that before its next event.
  */
 function hasWorkLeft(scene: Scene, replica: Replica): boolean {
@@ -325,7 +325,7 @@ function hasWorkLeft(scene: Scene, replica: Replica): boolean {
  */
 const TRIES = 12;
 
-/** A replica without work left. */
+/** A server without work left. */
 export function restingReplica(scene: Scene, i: string): Replica {
   const drawReplica = roleOf(scene, i);
   for (let n = 0; n < TRIES; n++) {

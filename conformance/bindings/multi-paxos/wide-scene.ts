@@ -1,5 +1,5 @@
 /**
- * What the replicas and messages of a generated state have in common: a few ballots, and the
+ * What the servers and messages of a generated state have in common: a few ballots, and the
  * decided log. This file repeats the rules for owners and voters, so that a fault in the code's
  * rules cannot hide itself by changing the states.
  */
@@ -44,7 +44,7 @@ const NO_OP: Entry = { type: 'noop' };
 const FIRST_BY_NAME = 2 ** 30;
 const ROUND_SIZE = 2 ** 8;
 
-/** NamedBallots!NamedOwner, which is undefined for a place that no replica has. */
+/** NamedBallots!NamedOwner, which is undefined for a place that no server has. */
 function ownersOf({ order, replicas }: MultiPaxosModelConfig): (bal: Ballot) => string | undefined {
   const hash = (name: string): number =>
     [...name].reduce((sum, x) => (31 * sum + x.charCodeAt(0)) % (ROUND_SIZE - order.length), 0);
@@ -58,7 +58,7 @@ function ownersOf({ order, replicas }: MultiPaxosModelConfig): (bal: Ballot) => 
 }
 
 /**
- * About two ballots for each replica. Later members own only ballots by name, so most states have
+ * About two ballots for each server. Later members own only ballots by name, so most states have
  * those.
  */
 function ballotsOf(draw: Draw, c: MultiPaxosModelConfig): readonly Owned[] {
@@ -157,7 +157,7 @@ export function snapshotAt({ decided }: Scene, slot: Slot): Snapshot {
 }
 
 /**
- * A replica's view of the log: the last slot of its snapshot, and its entries from the first slot
+ * A server's view of the log: the last slot of its snapshot, and its entries from the first slot
  * on.
  */
 export interface View {
@@ -210,7 +210,7 @@ export function hasQuorums(
 }
 
 /**
- * Replica i, some non-voters, and just enough voters for a quorum of each set. If `isShort`, one
+ * Server i, some non-voters, and just enough voters for a quorum of each set. If `isShort`, one
  * set lacks one voter where that is possible.
  */
 export function nearQuorums(

@@ -18,7 +18,7 @@ import { anyReplica, type Replica, restingReplica } from './wide-replicas.ts';
 import { type Scene, sceneOf } from './wide-scene.ts';
 
 /**
- * The history has every vote that a replica holds. Only the votes that a proposal repeats matter to
+ * The history has every vote that a server holds. Only the votes that a proposal repeats matter to
  * a step, so the others are left out.
  */
 export function repeatedVotes(
@@ -35,7 +35,7 @@ export function repeatedVotes(
 }
 
 /**
- * The history's log, which may disagree with the replicas' committed slots, as it would after a
+ * The history's log, which may disagree with the servers' committed slots, as it would after a
  * fault. It keeps the changes of members, because the property `KnowsTheMembers` reads them there.
  */
 function committedOf({ draw, decided, entry }: Scene): readonly Entry[] {
@@ -80,7 +80,7 @@ export function anyState(
   );
 }
 
-/** A state of running replicas between two events. */
+/** A state of running servers between two events. */
 export function restingState(
   draw: Draw,
   c: MultiPaxosModelConfig,

@@ -43,7 +43,7 @@ function wideOf(
   };
 }
 
-/** Gives `Replica`, `Crashable` and these constants the set of all replicas. */
+/** Gives `Replica`, `Crashable` and these constants the set of all servers. */
 function replicas(count: number, ...more: readonly string[]): readonly string[] {
   return ['Replica', 'Crashable', ...more].map((name) => `${name} = ${setOf('r', count)}`);
 }
@@ -117,7 +117,7 @@ export const multiPaxosExtendedWide: MultiPaxosWide = wideOf(
     {
       name: 'wide_nine',
       config: SERVER,
-      // With `CheckQuorum`, each replica would have an action for each of 512 sets.
+      // With `CheckQuorum`, each server would have an action for each of 512 sets.
       constants: [
         ...cluster(9, 7, 5),
         'Alpha = 4',

@@ -57,7 +57,7 @@ export function pullRaftHelpers(
 ): Readonly<Record<string, PullRaftHelper>> {
   const v = values(t, c);
   const { ofProcess, ofMessage, ofSets } = asked<PullRaftState, PullRaftMessage>(t, v.message);
-  /** Applies `is` to the member's commit point and each position that it knows, in both orders. */
+  /** Applies `is` to the server's commit point and each position that it knows, in both orders. */
   const ofPositions =
     (is: (p: Position, q: Position) => TlaValue): PullRaftHelper =>
     (s, { i }) => {
@@ -168,7 +168,7 @@ export function values(t: Tla, { servers }: PullRaftModelConfig): Values {
 /** The variables `V` of a specification, as functions of a state of the code. */
 export type Variables<V extends string> = Readonly<Record<V, Abstraction<ObservedPullRaft>>>;
 
-/** A variable that has one value for each member. */
+/** A variable that has one value for each server. */
 export function perMember(
   t: Tla,
   { servers }: PullRaftModelConfig,

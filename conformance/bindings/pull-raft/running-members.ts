@@ -1,5 +1,5 @@
 /**
- * The rules that a running member follows during membership changes. The specification leaves open
+ * The rules that a running server follows during membership changes. The specification leaves open
  * when it takes each action.
  */
 import { match } from 'ts-pattern';
@@ -42,14 +42,14 @@ function madeBy({ taken }: Handled): readonly Members[] {
   return taken.flatMap((input) => (input.type === 'Reconfigure' ? [input.wanted] : []));
 }
 
-/** True if the message suggests that its sender has not seen the member's configuration. */
+/** True if the message suggests that its sender has not seen the server's configuration. */
 function needsConfig(
   m: PullRaftMessage,
   { config }: RunningMember,
   { currentTerm }: RunningMember,
 ): boolean {
   if (config === undefined) return false;
-  // A primary that has not sent a configuration of its own term may not know the member's
+  // A primary that has not sent a configuration of its own term may not know the server's
   // configuration.
   if (m.type === 'HeartbeatRequest') return m.term === currentTerm && config.term < currentTerm;
   const { version, term } = (m.type === 'RequestVoteRequest' && m.config) || {
@@ -61,7 +61,7 @@ function needsConfig(
   );
 }
 
-/** True if a retired primary is asked by a member that has its log, but not its configuration. */
+/** True if a retired primary is asked by a server that has its log, but not its configuration. */
 function asksRetired(m: PullRaftMessage, s: RunningMember): boolean {
   if (m.type !== 'PullEntriesRequest' || s.config === undefined) return false;
   const hasLog = m.exclusive && m.index === LastIndex(s);
@@ -69,7 +69,7 @@ function asksRetired(m: PullRaftMessage, s: RunningMember): boolean {
   return isRetired && hasLog && !(s.heldBy ?? none()).includes(m.from);
 }
 
-/** The members to which a member must send its configuration during an event. */
+/** The members to which a server must send its configuration during an event. */
 function configReceivers(c: PullRaftModelConfig, handled: Handled): readonly string[] {
   const { a, before, state } = handled;
   const asks =
@@ -255,7 +255,7 @@ export const MEMBERS_RULES: Readonly<Record<string, Rule>> = {
         : undefined)
     );
   },
-  /** A member sends its configuration to exactly the members that need it. */
+  /** A server sends its configuration to exactly the members that need it. */
   TellsWhoHasToKnow: (c, handled) => {
     const { a, taken } = handled;
     const told = taken.flatMap((input) => (input.type === 'SendConfig' ? [input.j] : []));

@@ -1,5 +1,5 @@
 /**
- * The rules that every running member follows, in all three bindings of src/pull-raft/step.ts. The
+ * The rules that every running server follows, in all three bindings of src/pull-raft/step.ts. The
  * specification only says which steps are allowed, so without these rules, code that did nothing
  * would pass.
  */
@@ -43,13 +43,13 @@ import { propertiesByServer, requiredByServer } from '../common/by-server.ts';
 import { once, requiredIn } from '../common/systems.ts';
 import type { Code } from './binding.ts';
 
-/** A system of running members, with its history variables. */
+/** A system of running servers, with its history variables. */
 export type Running = Observed<System<RunningMember, PullRaftMessage>, PullRaftHistory>;
 export type MemberEvent = { readonly i: string } & PullRaftEvent;
 
 type RequiredStep = OwedStep<Running>;
 
-/** The action in which member i takes this input. */
+/** The action in which server i takes this input. */
 export function actionOf(i: string, input: PullRaftInput): PullRaftAction {
   return 'm' in input ? { ...input, i, j: input.m.from } : { ...input, i };
 }
@@ -59,7 +59,7 @@ function heartbeatReceivers(c: PullRaftModelConfig, { config }: RunningMember): 
   return config === undefined ? (c.members ?? c.servers) : [...config.voters, ...config.learners];
 }
 
-/** True if the message shows that its sender is the primary of the member's term. */
+/** True if the message shows that its sender is the primary of the server's term. */
 function isOfPrimary(m: PullRaftMessage, { currentTerm }: RunningMember): boolean {
   return (
     m.term === currentTerm &&
@@ -91,7 +91,7 @@ function isPreferred(c: PullRaftModelConfig, j: string | undefined): boolean {
   return sourcesOf(c)?.preferred.some((name) => name === j) === true;
 }
 
-/** One event at one member, with the member's state before it and the code's result. */
+/** One event at one server, with the server's state before it and the code's result. */
 export interface Handled extends Taken {
   readonly a: MemberEvent;
   readonly before: RunningMember;
@@ -100,13 +100,13 @@ export interface Handled extends Taken {
 /** A rule about the handling of one event. */
 export type Rule = (c: PullRaftModelConfig, handled: Handled) => boolean;
 
-/** True if the member took an action of this type. */
+/** True if the server took an action of this type. */
 export function took({ taken }: Handled, type: PullRaftInput['type']): boolean {
   return taken.some((input) => input.type === type);
 }
 
 /**
- * True if the primary's heartbeat shows that the member's log has diverged. A continued query would
+ * True if the primary's heartbeat shows that the server's log has diverged. A continued query would
  * then wait for ever.
  */
 function learnsOfFork({ a, state }: Handled): boolean {
@@ -115,7 +115,7 @@ function learnsOfFork({ a, state }: Handled): boolean {
   return a.m.position.term > LastTerm(state) && a.m.position.index <= LastIndex(state);
 }
 
-/** True if the member has switched to the sender of a response. */
+/** True if the server has switched to the sender of a response. */
 function switches(handled: Handled): boolean {
   const { a, before } = handled;
   return (
@@ -129,7 +129,7 @@ function switches(handled: Handled): boolean {
 /** The rules for every event except a restart. */
 const RULES: Readonly<Record<string, Rule>> = {
   /**
-   * A member learns the primary from a heartbeat. It forgets the primary when its term changes, or,
+   * A server learns the primary from a heartbeat. It forgets the primary when its term changes, or,
    * without a vote, at a timeout.
    */
   KnowsThePrimary: (_, { a, before, state }) => {
@@ -142,7 +142,7 @@ const RULES: Readonly<Record<string, Rule>> = {
     );
   },
   /**
-   * A member keeps exactly the queries of up-to-date members waiting, and only the latest query of
+   * A server keeps exactly the queries of up-to-date members waiting, and only the latest query of
    * each.
    */
   OthersWaitForMore: (c, { a, before, state }) => {
@@ -155,7 +155,7 @@ const RULES: Readonly<Record<string, Rule>> = {
     );
   },
   /**
-   * A member answers a query only if the query has just arrived or has been waiting, and does not
+   * A server answers a query only if the query has just arrived or has been waiting, and does not
    * wait any longer.
    */
   AnswersWhatWasAsked: (c, { a, before, state, taken }) => {
@@ -168,7 +168,7 @@ const RULES: Readonly<Record<string, Rule>> = {
     );
   },
   /**
-   * A member chooses the primary. With `sources`, it also chooses a member that has answered and is
+   * A server chooses the primary. With `sources`, it also chooses a server that has answered and is
    * ahead or preferred.
    */
   ChoosesUsefulSources: (c, { a, before, state, taken }) => {
@@ -185,7 +185,7 @@ const RULES: Readonly<Record<string, Rule>> = {
     return Newer(a.m.position, LastPosition(before)) || isPreferred(c, a.m.from);
   },
   /**
-   * A member starts a query exactly when it has to compare logs, or when its previous query may
+   * A server starts a query exactly when it has to compare logs, or when its previous query may
    * have been lost.
    */
   StartsQueries: (_, handled) => {
@@ -196,14 +196,14 @@ const RULES: Readonly<Record<string, Rule>> = {
     const isDue = repeats || hasNewSource || took(handled, 'InitialSync') || learnsOfFork(handled);
     return took(handled, 'PullEntries') === (isDue && state.syncSource !== undefined);
   },
-  /** A member continues its query exactly when the query was answered or may have been lost. */
+  /** A server continues its query exactly when the query was answered or may have been lost. */
   ContinuesQueries: (_, handled) => {
     const isDue =
       handled.a.type === 'HeartbeatTimeout' || took(handled, 'HandlePullEntriesResponse');
     return took(handled, 'GetMore') === (isDue && handled.state.cursor !== -1);
   },
   /**
-   * A member reports to its sync source exactly when its log has grown, a report has told it
+   * A server reports to its sync source exactly when its log has grown, a report has told it
    * something new, or it has switched.
    */
   ReportsNews: (_, handled) => {
@@ -240,7 +240,7 @@ const RULES: Readonly<Record<string, Rule>> = {
     );
   },
   /**
-   * Queries, reports and heartbeats describe the member's log and round of reads as they are after
+   * Queries, reports and heartbeats describe the server's log and round of reads as they are after
    * the event.
    */
   SendsNothingOutdated: (_, { a, state, send }) =>
@@ -299,7 +299,7 @@ const RULES: Readonly<Record<string, Rule>> = {
     ),
 };
 
-/** The properties of a binding of running members: the common rules, and `more`. */
+/** The properties of a binding of running servers: the common rules, and `more`. */
 export function runningProperties(
   config: PullRaftModelConfig,
   own: Code,
@@ -334,13 +334,13 @@ export function runningProperties(
 }
 
 /**
- * A member must take these actions as soon as they are enabled, because no later event would
+ * A server must take these actions as soon as they are enabled, because no later event would
  * trigger them.
  */
 const AT_ONCE = ['BecomeCandidate', 'BecomePrimary', 'WriteFirstEntry', 'AnswerReads'] as const;
 
 /**
- * The steps that a member must take for an event: what the event asks for, and then every enabled
+ * The steps that a server must take for an event: what the event asks for, and then every enabled
  * action in `AT_ONCE`.
  */
 export function requiredSteps(
@@ -367,11 +367,11 @@ export function requiredSteps(
   ): readonly RequiredStep[] => {
     const { i, m } = a;
     if (!isWithinBounds(config, i, before, a)) return [];
-    // A member that has left the primary, for example to roll back, must choose it again.
+    // A server that has left the primary, for example to roll back, must choose it again.
     const hasLeft = before.syncSource === m.from && after.syncSource === undefined;
     const follows =
       m.type === 'PullEntriesResponse' ? hasLeft : !isPreferred(config, after.syncSource);
-    // No other member leads in a primary's own term, but a generated message may claim so.
+    // No other server leads in a primary's own term, but a generated message may claim so.
     const hasLed = before.state === 'Primary' && before.currentTerm === m.term;
     return [
       specStep({ type: 'UpdateTerm', i, t: m.term }),

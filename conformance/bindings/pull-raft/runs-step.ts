@@ -1,13 +1,13 @@
-/** The scripted runs that the deep models of running members start after, event by event. */
+/** The scripted runs that the deep models of running servers start after, event by event. */
 import type { ActionPattern, Run } from '../common/deep.ts';
 import { write } from './runs.ts';
 
-/** Member i receives a message of this type, with these fields. */
+/** Server i receives a message of this type, with these fields. */
 function receive(i: string, from: string, type: string, fields: object = {}): ActionPattern {
   return { type: 'Receive', i, m: { type, from, ...fields } };
 }
 
-/** Member i wins a dry run and an election with the vote of j. */
+/** Server i wins a dry run and an election with the vote of j. */
 function elect(i: string, j: string): Run {
   const round = (dryRun: boolean): Run => [
     receive(j, i, 'RequestVoteRequest', { dryRun }),
@@ -16,7 +16,7 @@ function elect(i: string, j: string): Run {
   return [{ type: 'ElectionTimeout', i }, ...round(true), ...round(false)];
 }
 
-/** Member j, whose log is empty, hears of primary i, gets one response, and reports. */
+/** Server j, whose log is empty, hears of primary i, gets one response, and reports. */
 function follow(i: string, j: string): Run {
   return [
     receive(j, i, 'HeartbeatRequest'),
@@ -26,7 +26,7 @@ function follow(i: string, j: string): Run {
   ];
 }
 
-/** Member j confirms this version of the configuration of primary i. */
+/** Server j confirms this version of the configuration of primary i. */
 function confirm(i: string, j: string, version: number): Run {
   return [
     receive(j, i, 'ConfigRequest', { config: { version } }),

@@ -1,10 +1,10 @@
 /**
  * The scripted runs that the deep models of pull-based Raft start after, action by action.
- * runs-step.ts has those of running members.
+ * runs-step.ts has those of running servers.
  */
 import type { Run } from '../common/deep.ts';
 
-/** Member j answers the request of candidate i, and i counts the vote. */
+/** Server j answers the request of candidate i, and i counts the vote. */
 function vote(i: string, j: string, m: { readonly term: number; readonly dryRun: boolean }): Run {
   return [
     { type: 'HandleRequestVoteRequest', i: j, j: i, m },
@@ -49,7 +49,7 @@ function choose(i: string, j: string): Run {
 }
 
 /**
- * Member i, whose log ends at this index, sends a query, and its source j answers. The response
+ * Server i, whose log ends at this index, sends a query, and its source j answers. The response
  * stays in flight.
  */
 function query(i: string, j: string, index: number): Run {
@@ -59,7 +59,7 @@ function query(i: string, j: string, index: number): Run {
   ];
 }
 
-/** Member i appends one response of j for each of these indexes. */
+/** Server i appends one response of j for each of these indexes. */
 function pull(i: string, j: string, ...indexes: readonly number[]): Run {
   return indexes.flatMap((index) => [
     ...query(i, j, index),
@@ -67,7 +67,7 @@ function pull(i: string, j: string, ...indexes: readonly number[]): Run {
   ]);
 }
 
-/** Member j reports its position, and primary i commits. */
+/** Server j reports its position, and primary i commits. */
 function commit(i: string, j: string): Run {
   return [
     { type: 'UpdatePosition', i: j },
@@ -88,7 +88,7 @@ function beat(i: string, j: string): Run {
   ];
 }
 
-/** Member j adopts the configuration of primary i, and confirms it. */
+/** Server j adopts the configuration of primary i, and confirms it. */
 function spread(i: string, j: string): Run {
   return [
     { type: 'SendConfig', i, j },

@@ -8,7 +8,7 @@ import { type Server, withoutEntries } from '../server/server.ts';
 
 const disk = recordDisk<code.PullRaftConfig, code.PullRaftState, code.PullRaftDurable>({
   ...runnable,
-  // What a running member adds to its state is not durable.
+  // What a running server adds to its state is not durable.
   durable: (state) => runnable.durable(asGiven(state)),
 });
 

@@ -48,7 +48,7 @@ export function syncVariables(t: Tla, config: PullRaftModelConfig): Variables<Sy
 }
 
 /**
- * Tests whether a member's snapshot has the position and the retained entries that its state
+ * Tests whether a server's snapshot has the position and the retained entries that its state
  * machine implies. The specification's variables show neither, so a fault in them would otherwise
  * appear only when a later query asks for that very entry.
  */

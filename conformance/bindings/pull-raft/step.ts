@@ -1,5 +1,5 @@
 /**
- * The binding of running members (src/pull-raft/step.ts). Each event corresponds to the sequence of
+ * The binding of running servers (src/pull-raft/step.ts). Each event corresponds to the sequence of
  * actions that `plan` returns for it, which may be empty.
  */
 import type { Tagged } from '../../../src/core/index.ts';
@@ -37,7 +37,7 @@ const EVENTS = {
   pullRaftMembersStep: [...CORE_EVENTS, 'TakeSnapshot', ...MEMBER_CHANGES],
 };
 
-/** A module with its models of running members. */
+/** A module with its models of running servers. */
 export interface RunningModule<A extends Tagged = Tagged> extends PullRaftModule<A> {
   readonly steps: ModelGroup<PullRaftModelConfig, Running> & {
     readonly assembly: 'pullRaftStep' | 'pullRaftSnapshotsStep' | 'pullRaftMembersStep';
@@ -51,7 +51,7 @@ export interface RunningModule<A extends Tagged = Tagged> extends PullRaftModule
   };
 }
 
-/** Binds running members to a module. */
+/** Binds running servers to a module. */
 export function pullRaftStepBinding(
   module: RunningModule,
   own: Code = code,

@@ -24,14 +24,14 @@ import {
   without,
 } from './wide-past.ts';
 
-/** A member's state, with the facts that its messages are derived from. */
+/** A server's state, with the facts that its messages are derived from. */
 export interface Member<S extends PullRaftState = PullRaftState> {
   readonly i: string;
   readonly s: S;
   /** The whole log, including the entries of the snapshot. */
   readonly log: Log;
   readonly voters: readonly string[];
-  /** The primary of the member's term. */
+  /** The primary of the server's term. */
   readonly leader: string;
 }
 
@@ -41,7 +41,7 @@ const NO_READING: Reading = { queue: none(), batch: none(), round: 0, acks: none
 type Seat = Pick<Member, 'i' | 'voters'>;
 
 /**
- * Member i, and other voters so that there are `short` fewer than a majority. Members without a
+ * Server i, and other voters so that there are `short` fewer than a majority. Members without a
  * vote are added, because they must not count.
  */
 export function nearMajority(
@@ -135,7 +135,7 @@ function stored(
 }
 
 /**
- * Each action reads only one member, so a term may have several primaries here. That gives a large
+ * Each action reads only one server, so a term may have several primaries here. That gives a large
  * cluster more than one decision about a majority in each state.
  */
 function drawStanding(draw: Draw, past: Past, i: string): Standing<Entry> {
@@ -155,7 +155,8 @@ function logOfPrimary(draw: Draw, log: Log, term: number, isRunning: boolean): L
  * @param isRunning a running primary has written its first entry, and has stamped its configuration
  *   with its term
  */
-// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: it draws the fields of one member, which depend on each other
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: it draws the fields of one server,
+// which depend on each other
 export function memberOf(draw: Draw, past: Past, i: string, isRunning: boolean): Member {
   const { c } = past;
   const { term, leader, leads, log: inherited } = drawStanding(draw, past, i);

@@ -124,7 +124,7 @@ function branchOf({ draw, past, s, log, header }: Occasion): Log {
 }
 
 /**
- * A committed entry is never rolled back. So if a member has only a snapshot, its source has that
+ * A committed entry is never rolled back. So if a server has only a snapshot, its source has that
  * snapshot's entries.
  */
 function sourceLog(occasion: Occasion): Log {
@@ -172,7 +172,7 @@ const response: Maker = (occasion) => {
   return { ...m, ...(syncSource !== undefined && { syncSource }), ...(snapshot && { snapshot }) };
 };
 
-/** Some reports tell nothing new, some have news of one member, and some of many. */
+/** Some reports tell nothing new, some have news of one server, and some of many. */
 const report: Maker = ({ draw, past, header, s, log }) => {
   const { servers, positionTerm } = past.c;
   const rarity = draw.pick([1, 2, servers.length]);

@@ -1,5 +1,5 @@
 /**
- * The running members of a generated state. A running member takes some actions as soon as they are
+ * The running servers of a generated state. A running server takes some actions as soon as they are
  * enabled, and running.ts requires that after every event. So these members are at rest, and most
  * are one message away from such an action.
  */

@@ -33,13 +33,13 @@ import { type Past, pastOf } from './wide-past.ts';
 
 export type State<S> = Observed<System<S, PullRaftMessage>, PullRaftHistory>;
 
-/** Only a running member has waiting queries. */
+/** Only a running server has waiting queries. */
 export type AnyMember = PullRaftState & Partial<Pick<RunningMember, 'waiting'>>;
 
 export type MemberOf<S extends AnyMember> = (draw: Draw, past: Past, i: string) => Member<S>;
 
 /**
- * Most of a state's cost is in the actions without a message, so it pays to give each member
+ * Most of a state's cost is in the actions without a message, so it pays to give each server
  * several.
  */
 const MESSAGES_PER_MEMBER = 8;
@@ -61,7 +61,7 @@ function historyOf({ c, committed, reigns }: Past, members: readonly Member[]): 
 }
 
 /**
- * The specification answers a query only if it is in flight, so a query that waits at a member is
+ * The specification answers a query only if it is in flight, so a query that waits at a server is
  * never lost.
  */
 export function withoutOldMessages<S extends AnyMember>(
@@ -85,7 +85,7 @@ export function isPossible({ processes, network, history }: State<AnyMember>): b
   const pullsAfterFirstEntry = (s: AnyMember): boolean => Writable(s) && s.syncSource !== undefined;
   const hasCommitPoint = (s: AnyMember): boolean =>
     s.commitPoint.index <= Base(s) || EntryAt(s, s.commitPoint.index)?.term === s.commitPoint.term;
-  // A snapshot is committed, so no answer of a sync source makes a member roll it back.
+  // A snapshot is committed, so no answer of a sync source makes a server roll it back.
   const rollsBackSnapshot = (m: PullRaftMessage): boolean => {
     if (m.type !== 'PullEntriesResponse' || m.exclusive || m.snapshot !== undefined) return false;
     const s = at(processes, m.to);
@@ -112,8 +112,8 @@ function drawFrom(seed: number): Draw {
 }
 
 /**
- * One choice decides a member and its messages, and the choice 0 leaves it in its initial state. A
- * difference needs only one member, so shrinking soon clears the others, and then has only the few
+ * One choice decides a server and its messages, and the choice 0 leaves it in its initial state. A
+ * difference needs only one server, so shrinking soon clears the others, and then has only the few
  * choices of the past to try.
  */
 export function stateOf<S extends AnyMember>(

@@ -84,7 +84,7 @@ const MEMBERS: Family = {
 };
 
 /**
- * A member that takes single actions would otherwise change its source all the time, and a long
+ * A server that takes single actions would otherwise change its source all the time, and a long
  * random walk would commit nothing.
  */
 const ONE_SOURCE: Constants = { SyncFrom: '<- TowardsFirst' };
@@ -235,7 +235,7 @@ export const pullRaftMembersWide: WideOf<PullRaftState> = wide(
       Wanted: '<- SomeOfAll',
       VoterSets: `{${VOTER_SETS.join(', ')}}`,
       Heartbeating: '{s1, s9}',
-      // With these rules, hardly any generated member could get a vote.
+      // With these rules, hardly any generated server could get a vote.
       ReturningMembers: false,
     },
   }),

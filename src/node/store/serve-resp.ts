@@ -39,15 +39,15 @@ function sectionsOf(status: Status, figures: Figures): Readonly<Record<string, S
       uptime_in_seconds: Math.floor(figures.seconds),
     },
     clients: { connected_clients: figures.clients, maxclients: figures.maxClients },
-    // Clients hold back their commands while `loading` is set. A node never sets it.
+    // Clients hold back their commands while `loading` is set. A server never sets it.
     persistence: { loading: 0, aof_enabled: 1 },
-    // A node never evicts keys.
+    // A server never evicts keys.
     memory: { maxmemory: 0, maxmemory_policy: 'noeviction' },
     stats: {
       total_connections_received: figures.connections,
       total_commands_processed: figures.commands,
     },
-    // Every node accepts every command, so each reports itself as a master.
+    // Every server accepts every command, so each reports itself as a master.
     replication: { role: 'master', connected_slaves: 0 },
     lockstep: { node: self, protocol, members: members.join(','), ...ofGroups },
   };

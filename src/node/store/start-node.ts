@@ -28,7 +28,7 @@ export interface NodeOptions extends ServerOptions {
   readonly password?: string;
 }
 
-/** A running node of the key-value store, with its actual ports. */
+/** A running server of the key-value store, with its actual ports. */
 export interface RunningNode extends RunningServer<KvOp, KvResponse> {
   readonly respPort: number;
   readonly httpPort: number;
@@ -44,7 +44,7 @@ function accessIn({ users, password }: NodeOptions): Access | undefined {
 }
 
 /**
- * Starts a node of the key-value store, and serves its clients.
+ * Starts a server of the key-value store, and serves its clients.
  * @throws the same errors as `startServer`
  * @example
  * const node = await startNode({

@@ -111,7 +111,7 @@ const areReads = both(
   ordered((x) => `${typeof x === 'object' && x !== null ? Reflect.get(x, 'read') : ''}`),
 );
 
-/** A state of one replica: just the fields of `MultiPaxosState`. */
+/** A state of one server: just the fields of `MultiPaxosState`. */
 export const isState: Test = record({
   maxBal: isNumber,
   votes: isLog,

@@ -1,4 +1,4 @@
-/** A cluster of running replicas. Every message passes through JSON and `decode`. */
+/** A cluster of running servers. Every message passes through JSON and `decode`. */
 import { expect } from 'vitest';
 import { at, mapOf } from '../../../src/core/index.ts';
 import {

@@ -1,4 +1,4 @@
-/** Follower reads, chunks and retained slots in a cluster of running replicas. */
+/** Follower reads, chunks and retained slots in a cluster of running servers. */
 import { describe, expect, it } from 'vitest';
 import { Cluster } from './cluster.ts';
 

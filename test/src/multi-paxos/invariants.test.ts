@@ -108,11 +108,11 @@ describe('each invariant', () => {
     ).toEqual(['AcceptedWasProposed']);
   });
 
-  it('the property VotedBelowSeen fails for a vote above the replica’s highest ballot', () => {
+  it('the property VotedBelowSeen fails for a vote above the server’s highest ballot', () => {
     expect(violated({ replicas: { r1: { maxBal: 0 } } })).toEqual(['VotedBelowSeen']);
   });
 
-  it('the property LastVoteRemembered fails if a replica forgets a vote or stores a vote that it never cast', () => {
+  it('the property LastVoteRemembered fails if a server forgets a vote or stores a vote that it never cast', () => {
     expect(violated({ replicas: { r3: { maxBal: 1, votes: [{ bal: 1, val: x }] } } })).toEqual([
       'LastVoteRemembered',
     ]);
@@ -127,7 +127,7 @@ describe('each invariant', () => {
     expect(violated({ history: withVotes({ ...late, bal: 2 }) })).not.toContain('PromisesKept');
   });
 
-  it('LearnedIsChosen and LogsAgree fail if a replica commits a value that was not chosen', () => {
+  it('LearnedIsChosen and LogsAgree fail if a server commits a value that was not chosen', () => {
     const wrong = { maxBal: 1, votes: [{ bal: 1, val: y }], commit: 1 };
     expect(violated({ replicas: { r3: wrong } })).toEqual([
       'LastVoteRemembered',
@@ -158,7 +158,7 @@ describe('each invariant', () => {
     expect(violated({ replicas: { r3: { reading } } })).toEqual(['PhaseHasItsOwn']);
   });
 
-  it('the property CountedHaveAnswered fails if a replica counts a reply that was never sent', () => {
+  it('the property CountedHaveAnswered fails if a server counts a reply that was never sent', () => {
     const { reading } = replica(one, 'r2');
     expect(violated({ replicas: { r3: { phase: 'prepare', promised: ['r1'] } } })).toEqual([
       'CountedHaveAnswered',
@@ -172,7 +172,7 @@ describe('each invariant', () => {
     ]);
   });
 
-  it('the property NobodyAnswersItself fails if a replica sends a reply to itself', () => {
+  it('the property NobodyAnswersItself fails if a server sends a reply to itself', () => {
     expect(violated({ network: [{ type: '2b', to: 'r2', from: 'r2', bal: 2, slot: 1 }] })).toEqual([
       'NobodyAnswersItself',
     ]);
@@ -183,7 +183,7 @@ describe('each property of a step', () => {
   const breaks = (name: string, changes: Changes): boolean =>
     stepProperties[name]?.(c, one, changed(changes)) === false;
 
-  it('the property MonotonicMaxBal fails if a replica’s ballot decreases', () => {
+  it('the property MonotonicMaxBal fails if a server’s ballot decreases', () => {
     expect(breaks('MonotonicMaxBal', { replicas: { r1: { maxBal: 1 } } })).toBe(true);
     expect(breaks('MonotonicMaxBal', {})).toBe(false);
   });
@@ -199,7 +199,7 @@ describe('each property of a step', () => {
     expect(breaks('LeaderKeepsBallot', { replicas: { r2: { phase: 'idle' } } })).toBe(false);
   });
 
-  it('the property OnlyLeadersPropose fails if a replica sends an accept request while it is not the leader', () => {
+  it('the property OnlyLeadersPropose fails if a server sends an accept request while it is not the leader', () => {
     const again: MultiPaxosMessage = { type: '2a', to: 'r3', bal: 2, slot: 1, val: y };
     expect(breaks('OnlyLeadersPropose', { network: [again] })).toBe(false);
     expect(

@@ -1,5 +1,5 @@
 /**
- * Tests membership changes in a running replica. `conform` compares them with the specification.
+ * Tests membership changes in a running server. `conform` compares them with the specification.
  */
 import { describe, expect, it } from 'vitest';
 import {
@@ -144,7 +144,7 @@ describe('a server', () => {
     ]).toEqual([true, false, false, true]);
   });
 
-  it('a replica ignores a prepare request from a non-member, unless the sender has committed more slots than it has', () => {
+  it('a server ignores a prepare request from a non-member, unless the sender has committed more slots than it has', () => {
     const learning = {
       ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }),
       phase: 'idle',
@@ -196,7 +196,7 @@ describe('a server', () => {
   });
 });
 
-it('an idle replica does not become leader without running phase 1, even if misconfigured quorum sizes would require no promises', () => {
+it('an idle server does not become leader without running phase 1, even if misconfigured quorum sizes would require no promises', () => {
   const c: MultiPaxosConfig = { ...config, acceptSize: FIRST.length + 1 };
   expect(step(c, 'n4', protocol.init(c, 'n4'), { type: 'HeartbeatTimeout' }).state.phase).toBe(
     'idle',

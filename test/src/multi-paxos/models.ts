@@ -19,10 +19,10 @@ import { Stage, startOf } from '../stage.ts';
 
 export const replicas: readonly string[] = ['r1', 'r2', 'r3'];
 
-/** Three replicas, without model bounds. */
+/** Three servers, without model bounds. */
 export const cluster = { replicas, order: replicas } satisfies MultiPaxosConfig;
 
-/** Three replicas, with bounds that are wide enough for the tests. */
+/** Three servers, with bounds that are wide enough for the tests. */
 export function config(changes: Partial<MultiPaxosModelConfig> = {}): MultiPaxosModelConfig {
   const values = ['x', 'y', 'z'];
   const input = Object.fromEntries(replicas.map((i) => [i, values]));
@@ -111,7 +111,7 @@ export class Play extends Stage<ObservedMultiPaxos, MultiPaxosAction, MultiPaxos
     this.exchange(this.act({ type: 'Propose', i, v }), ...others);
   }
 
-  /** A replica's slots as text: a command, "-" for a no-op, or "?" for a gap. */
+  /** A server's slots as text: a command, "-" for a no-op, or "?" for a gap. */
   log(i: string): string {
     const text = (type: string | undefined, value: string): string =>
       type === undefined ? '?' : value;

@@ -43,7 +43,7 @@ describe('MultiPaxos.tla and src/multi-paxos', () => {
       expect(Object.keys(action)).toEqual(['type', ...parameters(action.type)]);
   });
 
-  it('after one of three replicas sends a prepare request, the model offers a Phase1b action for each of the other two', () => {
+  it('after one of three servers sends a prepare request, the model offers a Phase1b action for each of the other two', () => {
     const c = config({ order: ['r1'] });
     const m = model(c);
     const [asked] = [...m.actions(start(c))].flatMap((a) =>

@@ -112,7 +112,7 @@ describe('learning (section 2.3)', () => {
 });
 
 describe('a crash (section 2.5)', () => {
-  it('a replica keeps its ballot, votes and commit index in a crash, and never reuses a ballot', () => {
+  it('a server keeps its ballot, votes and commit index in a crash, and never reuses a ballot', () => {
     const play = new Play();
     play.elect('r1', 'r2');
     play.propose('r1', 'x', 'r2');
@@ -138,10 +138,10 @@ describe('ballots (section 2.5)', () => {
   });
 });
 
-describe('messages that no correct replica sends', () => {
+describe('messages that no correct server sends', () => {
   const s = protocol.init(cluster, 'r1');
 
-  it('a replica refuses an accept request for a slot that is too far beyond the end of its log', () => {
+  it('a server refuses an accept request for a slot that is too far beyond the end of its log', () => {
     const m = { type: '2a', to: 'r1', bal: 2, slot: MAX_GAP + 1, val: { type: 'noop' } } as const;
     expect(protocol.step(cluster, 'r1', s, { type: 'Phase2b', m })).toBeUndefined();
     expect(
@@ -149,7 +149,7 @@ describe('messages that no correct replica sends', () => {
     ).toHaveLength(3);
   });
 
-  it('a replica whose snapshot ends at a very high slot accepts a proposal for the next slot', () => {
+  it('a server whose snapshot ends at a very high slot accepts a proposal for the next slot', () => {
     const late = { ...s, commit: 2 * MAX_GAP, snapshot: { slot: 2 * MAX_GAP, machine: [] } };
     const m = {
       type: '2a',
@@ -161,7 +161,7 @@ describe('messages that no correct replica sends', () => {
     expect(protocol.step(cluster, 'r1', late, { type: 'Phase2b', m })?.state.votes).toHaveLength(1);
   });
 
-  it('a replica whose prepare request covers all slots ignores a promise that leaves out slot 1', () => {
+  it('a server whose prepare request covers all slots ignores a promise that leaves out slot 1', () => {
     const prepares = protocol.step(cluster, 'r1', s, { type: 'Phase1a' })?.state ?? s;
     const m = { type: '1b', to: 'r1', from: 'r2', bal: 1, first: 2, votes: [] } as const;
     expect(protocol.step(cluster, 'r1', prepares, { type: 'ReceivePromise', m })).toBeUndefined();

@@ -17,7 +17,7 @@ import { exported, read, specification } from '../specification.ts';
 import { type Weights, walkUntil } from '../walk.ts';
 import { cluster, config, violated } from './models.ts';
 
-/** Three running replicas. Only messages to the replicas in `away` are lost. */
+/** Three running servers. Only messages to the servers in `away` are lost. */
 class Replicas {
   readonly states: Map<string, MultiPaxosState> = new Map();
   readonly away: Set<string> = new Set();
@@ -47,7 +47,7 @@ class Replicas {
 
 const whole = { slot: 3, machine: ['x', 'y', 'z'] };
 
-describe('a replica that lacks compacted slots', () => {
+describe('a server that lacks compacted slots', () => {
   it('a follower that lacks compacted slots receives the leader’s snapshot', () => {
     const all = Replicas.behind();
     expect([all.at('r1').votes.length, all.at('r3').commit]).toEqual([0, 0]);
@@ -58,7 +58,7 @@ describe('a replica that lacks compacted slots', () => {
     expect([all.at('r3').commit, all.at('r3').votes.length]).toEqual([4, 1]);
   });
 
-  it('a replica that lacks compacted slots installs a snapshot before it becomes leader', () => {
+  it('a server that lacks compacted slots installs a snapshot before it becomes leader', () => {
     const all = Replicas.behind();
     all.happen('r3', { type: 'ElectionTimeout' });
     expect(all.at('r3')).toMatchObject({ phase: 'lead', commit: 3, snapshot: whole, votes: [] });

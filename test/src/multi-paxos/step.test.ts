@@ -1,5 +1,5 @@
 /**
- * Tests the events of running replicas, from the first timeout until all replicas know that an
+ * Tests the events of running servers, from the first timeout until all servers know that an
  * entry is committed.
  */
 import { describe, expect, it } from 'vitest';
@@ -38,7 +38,7 @@ class Cluster extends RunningCluster<
   }
 }
 
-/** With two replicas, the order of the actions is fixed. */
+/** With two servers, the order of the actions is fixed. */
 const pair: MultiPaxosConfig = { replicas: ['r1', 'r2'], order: ['r1', 'r2'] };
 
 describe('a cluster', () => {
@@ -57,7 +57,7 @@ describe('a cluster', () => {
     expect(Owner(pair, two.state('r2').maxBal)).toBe('r1');
   });
 
-  it('a client’s command commits on every replica', () => {
+  it('a client’s command commits on every server', () => {
     const two = new Cluster(pair);
     two.on('r1', { type: 'ElectionTimeout' });
     two.take();
@@ -74,7 +74,7 @@ describe('a cluster', () => {
     expect(two.commits()).toEqual([1, 1]);
   });
 
-  it('a replica that was partitioned during a change of leader catches up from the new leader', () => {
+  it('a server that was partitioned during a change of leader catches up from the new leader', () => {
     const three = new Cluster({ ...cluster, maxEntries: 2 });
     three.on('r1', { type: 'ElectionTimeout' });
     three.cutOff.add('r3');
@@ -99,7 +99,7 @@ describe('a cluster', () => {
     );
   });
 
-  it('after all replicas restart, phase 1 covers only the uncommitted slots', () => {
+  it('after all servers restart, phase 1 covers only the uncommitted slots', () => {
     const three = new Cluster(cluster);
     three.on('r1', { type: 'ElectionTimeout' });
     for (const v of ['a', 'b', 'c']) three.on('r1', { type: 'ClientRequest', v });
@@ -130,7 +130,7 @@ describe('a cluster', () => {
     expect(three.toClients).toEqual([{ type: 'ReadResponse', bal: 0, read: 'q1', index: 1 }]);
   });
 
-  it('a replica that is not the leader refuses client requests', () => {
+  it('a server that is not the leader refuses client requests', () => {
     const three = new Cluster(cluster);
     three.on('r1', { type: 'ElectionTimeout' });
     three.take();
@@ -145,7 +145,7 @@ describe('a cluster', () => {
 });
 
 describe('a single-replica cluster', () => {
-  it('a single replica commits writes and answers reads immediately', () => {
+  it('a single server commits writes and answers reads immediately', () => {
     const one = new Cluster({ replicas: ['r1'], order: ['r1'] });
     one.on('r1', { type: 'ElectionTimeout' });
     one.on('r1', { type: 'ClientRequest', v: 'x' });

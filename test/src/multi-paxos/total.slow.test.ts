@@ -64,7 +64,7 @@ describe('handlers are total', () => {
       expect(count).toBeGreaterThan(numRuns / 100);
   });
 
-  it('a message from or to an unknown replica is dropped', () => {
+  it('a message from or to an unknown server is dropped', () => {
     const stranger = fc.constantFrom('r4', '', 'constructor', '__proto__');
     fc.assert(
       fc.property(anyState, anyMessage, stranger, (s, m, name) => {

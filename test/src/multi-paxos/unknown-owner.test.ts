@@ -1,4 +1,4 @@
-/** A replica may get a request for a ballot whose owner it has not met yet. No model has one. */
+/** A server may get a request for a ballot whose owner it has not met yet. No model has one. */
 import { expect, test } from 'vitest';
 import {
   actions,
@@ -20,11 +20,11 @@ const prepare = { type: '1a', to: 'a', bal, first: 2 } as const;
 const proposal = { type: '2a', to: 'a', bal, slot: 1, val: { type: 'noop' } } as const;
 const heartbeat = { type: 'Heartbeat', to: 'a', bal, commit: 0, round: 0 } as const;
 
-test('the ballot has an owner only once the replica knows its name', () => {
+test('the ballot has an owner only once the server knows its name', () => {
   expect([Owner(config, bal), Owner(wider, bal)]).toEqual([undefined, 'late']);
 });
 
-test.each([prepare, proposal, heartbeat])('a running replica ignores a $type until then', (m) => {
+test.each([prepare, proposal, heartbeat])('a running server ignores a $type until then', (m) => {
   expect(step(config, 'a', start, { type: 'Receive', m }).taken).toEqual([]);
   expect(step(wider, 'a', start, { type: 'Receive', m }).send).toMatchObject([{ to: 'late' }]);
 });

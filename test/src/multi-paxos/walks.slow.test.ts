@@ -1,5 +1,5 @@
 /**
- * Random walks of three replicas that can all lead and crash. Every property is checked after each
+ * Random walks of three servers that can all lead and crash. Every property is checked after each
  * step.
  */
 import { describe, expect, it } from 'vitest';
@@ -57,7 +57,7 @@ describe('random walks', () => {
     for (const type of types) expect(fired.get(type) ?? 0, type).toBeGreaterThan(OFTEN);
   });
 
-  it('the specification’s properties hold after every event in random walks of running replicas', () => {
+  it('the specification’s properties hold after every event in random walks of running servers', () => {
     const types = [
       'Receive',
       'ElectionTimeout',

@@ -149,7 +149,7 @@ export const anyMessage: fc.Arbitrary<PullRaftMessage> = fc
   );
 
 /**
- * Adapts a message so that the member probably accepts it: the term matches, and a response fits
+ * Adapts a message so that the server probably accepts it: the term matches, and a response fits
  * the current request.
  */
 function fitting(s: PullRaftState, m: MemberMessage): MemberMessage {

@@ -1,4 +1,4 @@
-/** Tests which entries a primary commits, and how the other members learn the commit point. */
+/** Tests which entries a primary commits, and how the other servers learn the commit point. */
 import { describe, expect, it } from 'vitest';
 import {
   actions,
@@ -51,7 +51,7 @@ describe('AdvanceCommitPoint (the paper, commit)', () => {
     expect(committed(knowing(position(3, 4), position(3, 3)))).toEqual(position(3, 4));
   });
 
-  it('a primary does not commit an entry that no other member has', () => {
+  it('a primary does not commit an entry that no other server has', () => {
     expect(committed(knowing(position(0, 0)))).toBeUndefined();
   });
 
@@ -67,7 +67,7 @@ describe('AdvanceCommitPoint (the paper, commit)', () => {
     ).toEqual(position(3, 4));
   });
 
-  it('a member that is not primary does not commit an entry, even if a majority has reported it', () => {
+  it('a server that is not primary does not commit an entry, even if a majority has reported it', () => {
     const rest = {
       log: entries(3),
       lastPosition: positions({ s2: position(3, 1), s3: position(3, 1) }),
@@ -105,7 +105,7 @@ describe('AdvanceCommitPoint (the paper, commit)', () => {
 });
 
 describe('entries of older terms (Raft section 5.4.2, and the paper, commit)', () => {
-  it('a primary does not commit an entry of an older term, even if every member has it', () => {
+  it('a primary does not commit an entry of an older term, even if every server has it', () => {
     const s = primary(3, {
       log: entries(1, 2),
       lastPosition: positions({ s2: position(2, 2), s3: position(2, 2) }),
@@ -152,16 +152,16 @@ describe('learning the commit point from a heartbeat (SERVER-27123)', () => {
   };
   const both = (p: Position): readonly Position[] => [p, p];
 
-  it('a member whose log ends in term 2 adopts a commit point of term 2 from a heartbeat', () => {
+  it('a server whose log ends in term 2 adopts a commit point of term 2 from a heartbeat', () => {
     expect(learned(position(2, 2))).toEqual(both(position(2, 2)));
     expect(learned(position(2, 3))).toEqual(both(position(2, 3)));
   });
 
-  it('a member caps a heartbeat’s commit point at the end of its own log (SERVER-39831)', () => {
+  it('a server caps a heartbeat’s commit point at the end of its own log (SERVER-39831)', () => {
     expect(learned(position(2, 7))).toEqual(both(position(2, 3)));
   });
 
-  it('a member whose log ends in term 2 ignores a commit point of any other term in a heartbeat', () => {
+  it('a server whose log ends in term 2 ignores a commit point of any other term in a heartbeat', () => {
     for (const p of [position(1, 1), position(3, 4), position(3, 1), position(0, 0)])
       expect(learned(p)).toEqual(both(position(0, 0)));
   });
@@ -170,7 +170,7 @@ describe('learning the commit point from a heartbeat (SERVER-27123)', () => {
     expect(learned(position(2, 2), { commitPoint: position(2, 3) })).toEqual(both(position(2, 3)));
   });
 
-  it('a member with an empty log ignores a heartbeat’s commit point', () => {
+  it('a server with an empty log ignores a heartbeat’s commit point', () => {
     expect(learned(position(2, 2), { log: [] })).toEqual(both(position(0, 0)));
     expect(learned(position(0, 0), { log: [] })).toEqual(both(position(0, 0)));
   });
@@ -179,14 +179,14 @@ describe('learning the commit point from a heartbeat (SERVER-27123)', () => {
 describe('learning the commit point from the sync source (SERVER-39831, SERVER-39367)', () => {
   const s = secondary({ currentTerm: 3, log: entries(1), syncSource: 's2' });
 
-  it('a member adopts the commit point in a pull response, even if it points to an entry of an older term', () => {
+  it('a server adopts the commit point in a pull response, even if it points to an entry of an older term', () => {
     const m = pulled(3, entries(1, 2, 3), 1, { commitPoint: position(3, 3) });
     expect(HandlePullEntriesResponse(c, s, m)?.state.commitPoint).toEqual(position(3, 3));
     const older = pulled(3, entries(1, 2, 3), 1, { commitPoint: position(1, 1) });
     expect(HandlePullEntriesResponse(c, s, older)?.state.commitPoint).toEqual(position(1, 1));
   });
 
-  it('a member that has pulled entries up to index 2 commits only up to 2, even if the sender has committed 3', () => {
+  it('a server that has pulled entries up to index 2 commits only up to 2, even if the sender has committed 3', () => {
     const m = {
       ...pulled(3, entries(1, 2), 1, { commitPoint: position(2, 3) }),
       position: position(3, 4),
@@ -194,7 +194,7 @@ describe('learning the commit point from the sync source (SERVER-39831, SERVER-3
     expect(HandlePullEntriesResponse(c, s, m)?.state.commitPoint).toEqual(position(2, 2));
   });
 
-  it('a member whose log ends in term 2 ignores a commit point of term 3 in a pull response', () => {
+  it('a server whose log ends in term 2 ignores a commit point of term 3 in a pull response', () => {
     const m = {
       ...pulled(3, entries(1, 2), 1, { commitPoint: position(3, 3) }),
       position: position(3, 3),
@@ -204,7 +204,7 @@ describe('learning the commit point from the sync source (SERVER-39831, SERVER-3
     expect(HandlePullEntriesResponse(c, known, m)?.state.commitPoint).toBe(known.commitPoint);
   });
 
-  it('a member ignores the commit point of a sync source whose log has diverged (SERVER-54374)', () => {
+  it('a server ignores the commit point of a sync source whose log has diverged (SERVER-54374)', () => {
     const m = pulled(3, entries(2, 3), 1, { commitPoint: position(3, 2) });
     expect(HandlePullEntriesResponse(c, s, m)).toBeUndefined();
     expect(Rollback(c, s, m)?.state.commitPoint).toEqual(position(0, 0));

@@ -12,7 +12,7 @@ import { isMessage, isState } from './shapes.ts';
 describe('decoding corrupted messages', () => {
   testDecoding({ decode, isMessage, anyMessage });
 
-  it("handling a randomly corrupted message that still decodes never makes a member's state malformed", () => {
+  it("handling a randomly corrupted message that still decodes never makes a server's state malformed", () => {
     let reached = 0;
     fc.assert(
       fc.property(anyState, anyMessage, anyChange, (s, sent, change) => {

@@ -194,7 +194,7 @@ describe('decode', () => {
     expect(Object.getPrototypeOf(propertiesOf(of(strange)).positions)).toBe(Object.prototype);
   });
 
-  it('the decoder rejects a member name that is empty or not a string', () => {
+  it('the decoder rejects a server name that is empty or not a string', () => {
     for (const key of ['to', 'from']) {
       expect(decode({ ...stepUp(1), [key]: '' })).toBeUndefined();
       expect(decode({ ...stepUp(1), [key]: 1 })).toBeUndefined();

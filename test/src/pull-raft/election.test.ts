@@ -79,7 +79,7 @@ describe('Timeout (the paper, dry run, and thesis 9.6)', () => {
     }
   });
 
-  it('a member requests votes only from voters, and a non-voter never starts an election', () => {
+  it('a server requests votes only from voters, and a non-voter never starts an election', () => {
     expect(Timeout(twoVote, 's1', secondary())?.send.map((m) => m.to)).toEqual(['s2']);
     expect(Timeout(twoVote, 's3', secondary())).toBeUndefined();
     expect(Timeout({ ...twoVote, dryRun: false }, 's3', secondary())).toBeUndefined();
@@ -87,7 +87,7 @@ describe('Timeout (the paper, dry run, and thesis 9.6)', () => {
 });
 
 describe('Timeout without the dry run (Raft section 5.2, leader election)', () => {
-  it('with dry runs (pre-votes) off, a member that times out raises its term, votes for itself and requests votes', () => {
+  it('with dry runs (pre-votes) off, a server that times out raises its term, votes for itself and requests votes', () => {
     const s = secondary({
       currentTerm: 2,
       votedFor: 's2',
@@ -119,7 +119,7 @@ describe('Timeout without the dry run (Raft section 5.2, leader election)', () =
 });
 
 describe('BecomeCandidate (the paper, dry run, and thesis 9.6)', () => {
-  it('a member that wins the dry run (pre-vote) becomes a candidate in the next term and requests votes', () => {
+  it('a server that wins the dry run (pre-vote) becomes a candidate in the next term and requests votes', () => {
     const s = dryRunCandidate(2, {
       votedFor: 's3',
       votesGranted: ['s1', 's2'],
@@ -134,7 +134,7 @@ describe('BecomeCandidate (the paper, dry run, and thesis 9.6)', () => {
     ]);
   });
 
-  it('a member becomes a candidate only with pre-votes from a majority of the voters', () => {
+  it('a server becomes a candidate only with pre-votes from a majority of the voters', () => {
     expect(BecomeCandidate(c, 's1', dryRunCandidate(2))).toBeUndefined();
     expect(
       BecomeCandidate(twoVote, 's1', dryRunCandidate(2, { votesGranted: ['s1', 's3'] })),
@@ -144,7 +144,7 @@ describe('BecomeCandidate (the paper, dry run, and thesis 9.6)', () => {
     ).toBeDefined();
   });
 
-  it('a member cannot take the BecomeCandidate action unless it is in a dry run (pre-vote)', () => {
+  it('a server cannot take the BecomeCandidate action unless it is in a dry run (pre-vote)', () => {
     const votesGranted = ['s1', 's2', 's3'];
     for (const s of [
       secondary({ votesGranted }),
@@ -156,7 +156,7 @@ describe('BecomeCandidate (the paper, dry run, and thesis 9.6)', () => {
 });
 
 describe('UpdateTerm (Raft section 5.1)', () => {
-  it('a member that sees a higher term adopts that term, clears its vote and becomes a secondary', () => {
+  it('a server that sees a higher term adopts that term, clears its vote and becomes a secondary', () => {
     for (const s of [
       secondary({ currentTerm: 2, votedFor: 's2' }),
       dryRunCandidate(2),
@@ -187,7 +187,7 @@ describe('UpdateTerm (Raft section 5.1)', () => {
     );
   });
 
-  it('a member does not take the UpdateTerm action for a message of its current term or an older one', () => {
+  it('a server does not take the UpdateTerm action for a message of its current term or an older one', () => {
     for (const t of [0, 1, 2]) expect(UpdateTerm(candidate(2), t)).toBeUndefined();
   });
 });
@@ -222,7 +222,7 @@ describe('HandleRequestVoteRequest (Raft Figure 2, RequestVote, and section 5.4.
     expect(again?.state).toBe(voted);
   });
 
-  it('a member that has voted refuses other candidates in the same term', () => {
+  it('a server that has voted refuses other candidates in the same term', () => {
     for (const s of [secondary({ currentTerm: 2, votedFor: 's3' }), candidate(2), primary(2)])
       expect(HandleRequestVoteRequest('s1', s, requestVote(2, position(9, 9)))).toEqual({
         state: s,
@@ -246,7 +246,7 @@ describe('HandleRequestVoteRequest (Raft Figure 2, RequestVote, and section 5.4.
     ['a candidate with the same last term and a shorter log is refused', position(2, 2), false],
     ['a candidate with an empty log is refused by a voter that has entries', position(0, 0), false],
   ])(
-    'a member votes only for a candidate whose log is at least as up to date as its own (case: %s)',
+    'a server votes only for a candidate whose log is at least as up to date as its own (case: %s)',
     (_, last, voteGranted) => {
       const s = secondary({ currentTerm: 2, log: entries(1, 2, 2) });
       const result = HandleRequestVoteRequest('s1', s, requestVote(2, last));
@@ -255,7 +255,7 @@ describe('HandleRequestVoteRequest (Raft Figure 2, RequestVote, and section 5.4.
     },
   );
 
-  it('a member handles a vote request of a newer term only after it has adopted that term, even in a dry run (pre-vote)', () => {
+  it('a server handles a vote request of a newer term only after it has adopted that term, even in a dry run (pre-vote)', () => {
     for (const dryRun of [false, true])
       expect(
         HandleRequestVoteRequest(
@@ -266,7 +266,7 @@ describe('HandleRequestVoteRequest (Raft Figure 2, RequestVote, and section 5.4.
       ).toBeUndefined();
   });
 
-  it('after voting in a higher term, a member refuses to vote in a lower term (SERVER-114780)', () => {
+  it('after voting in a higher term, a server refuses to vote in a lower term (SERVER-114780)', () => {
     const voted = HandleRequestVoteRequest(
       's1',
       secondary({ currentTerm: 3 }),
@@ -290,7 +290,7 @@ describe('HandleRequestVoteRequest (the paper, dry run)', () => {
     voteGranted: true,
   };
 
-  it('a member grants a dry-run vote without changing its state, even if it has already voted', () => {
+  it('a server grants a dry-run vote without changing its state, even if it has already voted', () => {
     for (const s of [
       secondary({ currentTerm: 2 }),
       secondary({ currentTerm: 2, votedFor: 's3' }),
@@ -303,7 +303,7 @@ describe('HandleRequestVoteRequest (the paper, dry run)', () => {
     }
   });
 
-  it('a member refuses a dry-run vote to a candidate with an older term or a stale log', () => {
+  it('a server refuses a dry-run vote to a candidate with an older term or a stale log', () => {
     const s = secondary({ currentTerm: 2, log: entries(1, 2, 2) });
     for (const m of [asks(1, position(2, 9)), asks(2)])
       expect(HandleRequestVoteRequest('s1', s, m)).toEqual({
@@ -346,7 +346,7 @@ describe('HandleRequestVoteResponse (Raft section 5.2, and the paper, dry run)',
     ['a vote that reaches a primary', primary(2), vote(2, true)],
     ['a vote that reaches a secondary', secondary({ currentTerm: 2 }), vote(2, true)],
     ['a dry-run vote that reaches a secondary', secondary({ currentTerm: 2 }), vote(2, true, dry)],
-  ])('a member does not count an unusable vote response, such as %s', (_, s, m) => {
+  ])('a server does not count an unusable vote response, such as %s', (_, s, m) => {
     expect(HandleRequestVoteResponse(s, m)).toBeUndefined();
   });
 });
@@ -379,7 +379,7 @@ describe('BecomePrimary (Raft section 5.2, and the paper, elections)', () => {
     ).toBeUndefined();
   });
 
-  it('only a candidate can become primary, whatever votes the member has collected', () => {
+  it('only a candidate can become primary, whatever votes the server has collected', () => {
     for (const s of [
       secondary({ votesGranted }),
       dryRunCandidate(2, { votesGranted }),

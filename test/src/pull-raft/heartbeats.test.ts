@@ -29,7 +29,7 @@ describe('Heartbeat (the paper, heartbeats)', () => {
     expect(result?.state).toBe(s);
   });
 
-  it('a member in any role can send a heartbeat to every member except itself', () => {
+  it('a server in any role can send a heartbeat to every server except itself', () => {
     for (const t of [secondary(), dryRunCandidate(2), candidate(2), primary(2)])
       expect(['s1', 's2', 's3'].filter((j) => Heartbeat(c, 's1', t, j) !== undefined)).toEqual([
         's2',
@@ -41,7 +41,7 @@ describe('Heartbeat (the paper, heartbeats)', () => {
 describe('HandleHeartbeatRequest (the paper, heartbeats)', () => {
   const s = secondary({ currentTerm: 2, log, commitPoint: position(1, 1) });
 
-  it("a member that receives a heartbeat records how far the sender's log reaches, and replies with how far its own log reaches", () => {
+  it("a server that receives a heartbeat records how far the sender's log reaches, and replies with how far its own log reaches", () => {
     const result = HandleHeartbeatRequest(
       's1',
       s,
@@ -62,14 +62,14 @@ describe('HandleHeartbeatRequest (the paper, heartbeats)', () => {
     ).toEqual(t.lastPosition);
   });
 
-  it('a member answers a heartbeat of an older term with its own current term', () => {
+  it('a server answers a heartbeat of an older term with its own current term', () => {
     expect(HandleHeartbeatRequest('s1', s, heartbeat(1, position(1, 1)))?.send).toMatchObject([
       { term: 2 },
     ]);
     expect(HandleHeartbeatRequest('s1', s, heartbeat(3, position(1, 1)))).toBeUndefined();
   });
 
-  it('a member in any role answers a heartbeat and keeps its role', () => {
+  it('a server in any role answers a heartbeat and keeps its role', () => {
     for (const t of [dryRunCandidate(2), candidate(2), primary(2)]) {
       const result = HandleHeartbeatRequest('s1', t, heartbeat(2, position(2, 3)));
       expect(result?.state).toEqual({ ...t, lastPosition: positions({ s2: position(2, 3) }) });
@@ -127,7 +127,7 @@ describe('HandleHeartbeatResponse (the paper, heartbeats, and thesis 6.4)', () =
     ).toBe(t.reading);
   });
 
-  it('a member handles a heartbeat response of a newer term only after it has adopted that term', () => {
+  it('a server handles a heartbeat response of a newer term only after it has adopted that term', () => {
     expect(
       HandleHeartbeatResponse(s, heartbeatAnswer(3, position(2, 2), { round: 4 })),
     ).toBeUndefined();

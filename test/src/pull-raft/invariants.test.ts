@@ -255,7 +255,7 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
     expect(Object.keys(wrongSteps)).toEqual(Object.keys(stepProperties));
   });
 
-  it('with pre-votes off, the property TermNeedsMajority allows a member to raise its term without any votes', () => {
+  it('with pre-votes off, the property TermNeedsMajority allows a server to raise its term without any votes', () => {
     expect(
       stepProperties.TermNeedsMajority?.(
         { ...c, dryRun: false },
@@ -265,7 +265,7 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
     ).toBe(true);
   });
 
-  it('the property TermNeedsMajority allows a member to raise its term with two of three pre-votes, but not with one', () => {
+  it('the property TermNeedsMajority allows a server to raise its term with two of three pre-votes, but not with one', () => {
     const raised = { members: { s3: { currentTerm: 3 } } };
     const holds = (s: ObservedPullRaft, t: ObservedPullRaft): boolean =>
       stepProperties.TermNeedsMajority?.(c, s, t) === true;
@@ -314,7 +314,7 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
     ).toBe(true);
   });
 
-  it('the property TransferIsToEqual fails if a primary transfers leadership to a member that lacks an entry', () => {
+  it('the property TransferIsToEqual fails if a primary transfers leadership to a server that lacks an entry', () => {
     const after = changed({
       network: [...one.network, { type: 'StepUpRequest', to: 's2', from: 's1', term: 2 }],
     });

@@ -1,6 +1,6 @@
 /**
  * Builders for members, logs and messages, with defaults. The results are frozen, so that an action
- * that mutates its argument fails its test. The member under test is s1.
+ * that mutates its argument fails its test. The server under test is s1.
  */
 import {
   type Entry,

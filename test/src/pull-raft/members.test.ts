@@ -157,7 +157,7 @@ describe('membership changes', () => {
     ]).toEqual([true, true, false, false]);
   });
 
-  it('a membership change is undone if a member that never received it becomes primary', () => {
+  it('a membership change is undone if a server that never received it becomes primary', () => {
     const cluster = started();
     cluster.on('s1', { type: 'AddLearner', j: 's4' });
     for (const i of ['s2', 's3']) cluster.cutOff.add(i);
@@ -235,7 +235,7 @@ describe('membership changes', () => {
     expect(cluster.state('s1')).toMatchObject({ state: 'Primary', currentTerm: 1 });
   });
 
-  it('a primary that removes itself steps down, and another member becomes primary', () => {
+  it('a primary that removes itself steps down, and another server becomes primary', () => {
     const cluster = started();
     cluster.on('s1', { type: 'RemoveServer', j: 's1' });
     cluster.on('s1', { type: 'HeartbeatTimeout' });
@@ -317,7 +317,7 @@ describe('changing several voters', () => {
   });
 });
 
-it('a retired primary sends its configuration only to a member that has its log and lacks that', () => {
+it('a retired primary sends its configuration only to a server that has its log and lacks that', () => {
   const retired: RunningMember = {
     ...runningProtocol.init(c, 's1'),
     currentTerm: 2,

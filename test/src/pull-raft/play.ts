@@ -69,14 +69,14 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
     return member(this.state, i);
   }
 
-  /** The terms of a member's entries. */
+  /** The terms of a server's entries. */
   terms(i: string): readonly number[] {
     return this.at(i)
       .log.slice()
       .map((entry) => entry.term);
   }
 
-  /** The terms of all logs, a line for each member. */
+  /** The terms of all logs, a line for each server. */
   logs(): readonly string[] {
     return this.c.servers.map((i) => this.terms(i).join(' '));
   }
@@ -167,7 +167,7 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
     this.act({ type, i: m.to, j: m.from, m });
   }
 
-  /** Each member in turn pulls new entries from j. */
+  /** Each server in turn pulls new entries from j. */
   pull(j: string, ...members: readonly string[]): void {
     for (const i of members) {
       this.follow(i, j);
@@ -175,7 +175,7 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
     }
   }
 
-  /** Each member in turn sends a position report to its sync source. */
+  /** Each server in turn sends a position report to its sync source. */
   report(...members: readonly string[]): void {
     for (const i of members) this.deliver(this.send({ type: 'UpdatePosition', i }));
   }
@@ -187,7 +187,7 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
     this.act({ type: 'AdvanceCommitPoint', i });
   }
 
-  /** A member sends these others heartbeats, and gets their answers. */
+  /** A server sends these others heartbeats, and gets their answers. */
   beat(i: string, ...others: readonly string[]): void {
     for (const j of others) {
       const m = this.answer(this.send({ type: 'Heartbeat', i, j }));

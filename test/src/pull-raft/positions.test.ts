@@ -71,7 +71,7 @@ describe('UpdatePosition (the paper, positions, and SERVER-22136)', () => {
     commitPoint: position(1, 1),
   });
 
-  it("a member reports its own replication progress, and what it knows of the others' progress, to the member that it pulls from", () => {
+  it("a server reports its own replication progress, and what it knows of the others' progress, to the server that it pulls from", () => {
     const result = UpdatePosition(c, 's1', s);
     const known = positions({ s1: position(2, 2), s3: position(1, 1) });
     expect(result?.send).toEqual([
@@ -80,13 +80,13 @@ describe('UpdatePosition (the paper, positions, and SERVER-22136)', () => {
     expect(result?.state).toBe(s);
   });
 
-  it('a member that is configured to leave its term out of progress reports sends them with term 0 (SERVER-22136)', () => {
+  it('a server that is configured to leave its term out of progress reports sends them with term 0 (SERVER-22136)', () => {
     expect(UpdatePosition({ ...c, positionTerm: false }, 's1', s)?.send).toMatchObject([
       { term: 0 },
     ]);
   });
 
-  it('a member reports its replication progress only while it has another member to pull from', () => {
+  it('a server reports its replication progress only while it has another server to pull from', () => {
     expect(UpdatePosition(c, 's1', secondary({ log: entries(1) }))).toBeUndefined();
     for (const t of [
       dryRunCandidate(2, { syncSource: 's2' }),
@@ -96,7 +96,7 @@ describe('UpdatePosition (the paper, positions, and SERVER-22136)', () => {
       expect(UpdatePosition(c, 's1', t)).toBeDefined();
   });
 
-  it('a member takes its own last log position from its log, not from its table of reported positions', () => {
+  it('a server takes its own last log position from its log, not from its table of reported positions', () => {
     expect(Positions('s1', { ...s, lastPosition: positions({ s1: position(9, 9) }) }).s1).toEqual(
       position(2, 2),
     );
@@ -122,7 +122,7 @@ describe('HandleUpdatePositionRequest (the paper, positions)', () => {
     });
   });
 
-  it("a member ignores what a peer's replication progress report says about the member's own log", () => {
+  it("a server ignores what a peer's replication progress report says about the server's own log", () => {
     const result = HandleUpdatePositionRequest(c, 's1', s, report(2, { s1: position(9, 9) }));
     expect(result?.state).toBe(s);
   });
@@ -132,14 +132,14 @@ describe('HandleUpdatePositionRequest (the paper, positions)', () => {
       expect(HandleUpdatePositionRequest(c, 's1', s, m)?.state).toBe(s);
   });
 
-  it('a member ignores what a replication progress report says about a server outside the replica set', () => {
+  it('a server ignores what a replication progress report says about a server outside the replica set', () => {
     const m = { ...report(2, {}), positions: { s2: position(2, 1), s9: position(9, 9) } };
     expect(HandleUpdatePositionRequest(c, 's1', s, m)?.state.lastPosition).toEqual(
       positions({ s2: position(2, 1), s3: position(2, 1) }),
     );
   });
 
-  it('secondaries, candidates and primaries all record the replication progress that other members report', () => {
+  it('secondaries, candidates and primaries all record the replication progress that other servers report', () => {
     for (const t of [secondary({ currentTerm: 2 }), dryRunCandidate(2), candidate(2), primary(2)])
       expect(
         HandleUpdatePositionRequest(c, 's1', t, report(2, { s3: position(1, 1) }))?.state,
@@ -171,7 +171,7 @@ describe('reports with a newer term (SERVER-22136)', () => {
   const s = primary(2, { log: entries(2) });
   const m = report(3, { s2: position(2, 1) });
 
-  it("a member does not process a replication progress report while the report's term is newer than its own", () => {
+  it("a server does not process a replication progress report while the report's term is newer than its own", () => {
     expect(HandleUpdatePositionRequest(c, 's1', s, m)).toBeUndefined();
   });
 

@@ -55,7 +55,7 @@ describe('ChooseSyncSource (the paper, sync source)', () => {
     expect(ChooseSyncSource(c, 's1', s, 's2')?.state).toEqual(secondary({ syncSource: 's2' }));
   });
 
-  it('a member that picks a new peer to pull from cannot pick itself or the peer that it already pulls from', () => {
+  it('a server that picks a new peer to pull from cannot pick itself or the peer that it already pulls from', () => {
     expect(ChooseSyncSource(c, 's1', secondary(), 's1')).toBeUndefined();
     expect(ChooseSyncSource(c, 's1', s1, 's2')).toBeUndefined();
   });
@@ -68,7 +68,7 @@ describe('ChooseSyncSource (the paper, sync source)', () => {
 });
 
 describe('PullEntries (the paper, pulling)', () => {
-  it("a member's pull request asks for entries starting at the index of its own last entry (SERVER-22136)", () => {
+  it("a server's pull request asks for entries starting at the index of its own last entry (SERVER-22136)", () => {
     const result = PullEntries('s1', s1);
     expect(result?.send).toEqual([
       { type: 'PullEntriesRequest', to: 's2', from: 's1', term: 0, index: 2, exclusive: false },
@@ -76,19 +76,19 @@ describe('PullEntries (the paper, pulling)', () => {
     expect(result?.state).toBe(s1);
   });
 
-  it('a member with an empty log pulls from index 0', () => {
+  it('a server with an empty log pulls from index 0', () => {
     expect(PullEntries('s1', secondary({ syncSource: 's3' }))?.send).toMatchObject([
       { to: 's3', index: 0 },
     ]);
   });
 
-  it('a member without a sync source cannot pull', () => {
+  it('a server without a sync source cannot pull', () => {
     expect(PullEntries('s1', secondary({ log }))).toBeUndefined();
   });
 });
 
 describe('GetMore (the paper, pulling)', () => {
-  it('a follow-up pull (GetMore) requests only the entries after the member’s last entry', () => {
+  it('a follow-up pull (GetMore) requests only the entries after the server’s last entry', () => {
     const s = { ...s1, cursor: 0 };
     const result = GetMore(c, 's1', s);
     expect(result?.send).toEqual([
@@ -97,12 +97,12 @@ describe('GetMore (the paper, pulling)', () => {
     expect(result?.state).toBe(s);
   });
 
-  it('a member cannot send a follow-up pull request (GetMore) before its first pull request has been answered', () => {
+  it('a server cannot send a follow-up pull request (GetMore) before its first pull request has been answered', () => {
     expect(GetMore(c, 's1', s1)).toBeUndefined();
     expect(GetMore(c, 's1', secondary({ cursor: 0 }))).toBeUndefined();
   });
 
-  it('with the option `cursor` off, a member cannot send a follow-up pull request (GetMore)', () => {
+  it('with the option `cursor` off, a server cannot send a follow-up pull request (GetMore)', () => {
     expect(GetMore({ ...c, cursor: false }, 's1', { ...s1, cursor: 0 })).toBeUndefined();
   });
 });
@@ -183,7 +183,7 @@ describe('HandlePullEntriesRequest (the paper, pulling)', () => {
     ]);
   });
 
-  it('a member in any role answers a pull request, even if it has no sync source', () => {
+  it('a server in any role answers a pull request, even if it has no sync source', () => {
     for (const s of [
       secondary({ log }),
       dryRunCandidate(2, { log }),
@@ -201,7 +201,7 @@ describe('HandlePullEntriesRequest (the paper, pulling)', () => {
 });
 
 describe('HandlePullEntriesResponse (the paper, pulling)', () => {
-  it("a member appends the new entries of a pull response that begins with the member's own last entry", () => {
+  it("a server appends the new entries of a pull response that begins with the server's own last entry", () => {
     const m = pulled(2, entries(1, 2, 2, 2), 2);
     expect(HandlePullEntriesResponse(c, s1, m)).toEqual({
       state: { ...s1, log: entries(1, 2, 2, 2), cursor: 0 },
@@ -209,7 +209,7 @@ describe('HandlePullEntriesResponse (the paper, pulling)', () => {
     });
   });
 
-  it('a member with an empty log appends all pulled entries', () => {
+  it('a server with an empty log appends all pulled entries', () => {
     const s = secondary({ currentTerm: 2, syncSource: 's2' });
     expect(HandlePullEntriesResponse(c, s, pulled(2, log, 0))?.state.log).toEqual(log);
     expect(HandlePullEntriesResponse(c, s, pulled(2, [], 0, { primary: true }))?.state).toEqual({
@@ -218,7 +218,7 @@ describe('HandlePullEntriesResponse (the paper, pulling)', () => {
     });
   });
 
-  it('a member does not copy or change its log when a pull response brings no new entries', () => {
+  it('a server does not copy or change its log when a pull response brings no new entries', () => {
     const m = pulled(2, log, 2, { primary: true });
     const once = HandlePullEntriesResponse(c, s1, m)?.state;
     expect(once?.log).toBe(s1.log);
@@ -238,7 +238,7 @@ describe('HandlePullEntriesResponse (the paper, pulling)', () => {
       });
   });
 
-  it('a member adopts the commit point in a pull response only up to the end of its own log (SERVER-39831)', () => {
+  it('a server adopts the commit point in a pull response only up to the end of its own log (SERVER-39831)', () => {
     const learned = (
       commitPoint: { readonly term: number; readonly index: number },
       s = s1,
@@ -249,14 +249,14 @@ describe('HandlePullEntriesResponse (the paper, pulling)', () => {
     expect(learned(position(2, 2))).toEqual(position(2, 2));
     expect(learned(position(2, 3))).toEqual(position(2, 3));
     expect(learned(position(2, 5))).toEqual(position(2, 3));
-    // The commit point has a later term than the member's log, so it depends on entries that the
-    // member lacks.
+    // The commit point has a later term than the server's log, so it depends on entries that the
+    // server lacks.
     expect(learned(position(3, 9))).toEqual(position(0, 0));
     // The commit point never moves back.
     expect(learned(position(1, 1), { ...s1, commitPoint: position(2, 2) })).toEqual(position(2, 2));
   });
 
-  it("a member appends no pulled entries if the sender's log does not contain the member's own last entry", () => {
+  it("a server appends no pulled entries if the sender's log does not contain the server's own last entry", () => {
     expect(HandlePullEntriesResponse(c, s1, pulled(2, entries(1, 1, 2), 2))).toBeUndefined();
     expect(HandlePullEntriesResponse(c, s1, pulled(2, entries(1), 2))).toBeUndefined();
   });
@@ -265,7 +265,7 @@ describe('HandlePullEntriesResponse (the paper, pulling)', () => {
 describe('late responses (the paper, pulling)', () => {
   const m = pulled(2, entries(1, 2, 2), 2);
 
-  it('a member ignores a pull response if it has changed its log or switched peers since it sent the request', () => {
+  it('a server ignores a pull response if it has changed its log or switched peers since it sent the request', () => {
     expect(uses(c, s1, m)).toEqual(['HandlePullEntriesResponse']);
     expect(uses(c, { ...s1, log: entries(1) }, m)).toEqual([]);
     expect(uses(c, { ...s1, log: entries(1, 2, 2) }, m)).toEqual([]);
@@ -273,15 +273,15 @@ describe('late responses (the paper, pulling)', () => {
     expect(uses(c, { ...s1, syncSource: undefined }, m)).toEqual([]);
   });
 
-  it('a member handles a pull response of a newer term only after it has adopted that term (Raft section 5.1)', () => {
+  it('a server handles a pull response of a newer term only after it has adopted that term (Raft section 5.1)', () => {
     expect(uses(c, { ...s1, currentTerm: 1 }, m)).toEqual([]);
   });
 
-  it('by default, a member accepts a pull response from a source with an older term (SERVER-22136)', () => {
+  it('by default, a server accepts a pull response from a source with an older term (SERVER-22136)', () => {
     expect(uses(c, { ...s1, currentTerm: 3 }, m)).toEqual(['HandlePullEntriesResponse']);
   });
 
-  it('a member that is configured to check the term of pull responses ignores a response of an older term', () => {
+  it('a server that is configured to check the term of pull responses ignores a response of an older term', () => {
     const checked = { ...c, sourceTermChecked: true };
     expect(uses(checked, { ...s1, currentTerm: 3 }, m)).toEqual([]);
     expect(uses(checked, s1, m)).toEqual(['HandlePullEntriesResponse']);
@@ -299,13 +299,13 @@ describe('the cursor (the paper, pulling)', () => {
   const more = (changes: Partial<PullEntriesResponse> = {}) =>
     pulled(2, entries(1, 2, 2, 2), 2, { exclusive: true, rollbackId: 4, ...changes });
 
-  it('on the first pull response, a member remembers how many times the sender has rolled back its log', () => {
+  it('on the first pull response, a server remembers how many times the sender has rolled back its log', () => {
     expect(
       HandlePullEntriesResponse(c, s1, pulled(2, log, 2, { rollbackId: 7 }))?.state.cursor,
     ).toBe(7);
   });
 
-  it('a member appends the entries of a follow-up pull (GetMore) only after a successful first pull', () => {
+  it('a server appends the entries of a follow-up pull (GetMore) only after a successful first pull', () => {
     expect(HandlePullEntriesResponse(c, s, more())?.state).toEqual({
       ...s,
       log: entries(1, 2, 2, 2),
@@ -313,7 +313,7 @@ describe('the cursor (the paper, pulling)', () => {
     expect(uses(c, s1, more())).toEqual(['LeaveSyncSource']);
   });
 
-  it('if the sync source rolls back between two pulls, the member stops pulling from it and keeps its own log', () => {
+  it('if the sync source rolls back between two pulls, the server stops pulling from it and keeps its own log', () => {
     for (const m of [more({ rollbackId: 5 }), more({ rollbackId: 5, position: position(9, 9) })]) {
       expect(uses(c, s, m)).toEqual(['LeaveSyncSource']);
       expect(LeaveSyncSource(c, 's1', s, m)?.state).toEqual({
@@ -324,7 +324,7 @@ describe('the cursor (the paper, pulling)', () => {
     }
   });
 
-  it('with follow-up pulls (GetMore) turned off, a member stores no cursor when it handles a pull response', () => {
+  it('with follow-up pulls (GetMore) turned off, a server stores no cursor when it handles a pull response', () => {
     expect(
       HandlePullEntriesResponse({ ...c, cursor: false }, s1, pulled(2, log, 2, { rollbackId: 7 }))
         ?.state.cursor,
@@ -336,12 +336,12 @@ describe('chained replication (the paper, chaining)', () => {
   const none = { ...c, chaining: false };
   const m = pulled(2, entries(1, 2, 2), 2);
 
-  it('with chained replication on, a member may pull from a secondary', () => {
+  it('with chained replication on, a server may pull from a secondary', () => {
     expect(uses(c, s1, m)).toEqual(['HandlePullEntriesResponse']);
     expect(uses(c, s1, { ...m, primary: true })).toEqual(['HandlePullEntriesResponse']);
   });
 
-  it('with chained replication off, a member drops a sync source that is not primary and ignores its entries', () => {
+  it('with chained replication off, a server drops a sync source that is not primary and ignores its entries', () => {
     expect(uses(none, s1, m)).toEqual(['LeaveSyncSource']);
     expect(uses(none, s1, pulled(2, entries(1, 1, 3), 2))).toEqual(['LeaveSyncSource']);
     expect(uses(none, s1, { ...m, primary: true })).toEqual(['HandlePullEntriesResponse']);
@@ -349,7 +349,7 @@ describe('chained replication (the paper, chaining)', () => {
 });
 
 describe('LeaveSyncSource (the paper, sync source, and SERVER-27403)', () => {
-  it('a member that stops pulling from a peer keeps its log and its commit point', () => {
+  it('a server that stops pulling from a peer keeps its log and its commit point', () => {
     const s = { ...s1, cursor: 3, commitPoint: position(1, 1) };
     expect(LeaveSyncSource(c, 's1', s, pulled(2, entries(1), 2))).toEqual({
       state: { ...s, syncSource: undefined, cursor: -1 },
@@ -357,7 +357,7 @@ describe('LeaveSyncSource (the paper, sync source, and SERVER-27403)', () => {
     });
   });
 
-  it('a member stops pulling from a peer whose log is less up to date than its own (SERVER-27403)', () => {
+  it('a server stops pulling from a peer whose log is less up to date than its own (SERVER-27403)', () => {
     for (const log of [entries(), entries(1), entries(1, 1), entries(1, 1, 1)])
       expect(uses(c, s1, pulled(2, log, 2))).toEqual(['LeaveSyncSource']);
     // The source reports the same position, but sends a different entry for it.
@@ -378,20 +378,20 @@ describe('LeaveSyncSource (the paper, sync source, and SERVER-27403)', () => {
       false,
     ],
   ])(
-    'a member stops pulling from a secondary once it has caught up, unless that secondary pulls from a third member (case: it %s)',
+    'a server stops pulling from a secondary once it has caught up, unless that secondary pulls from a third server (case: it %s)',
     (_, changes, isLeft) => {
       expect(LeaveSyncSource(c, 's1', s1, pulled(2, log, 2, changes)) !== undefined).toBe(isLeft);
     },
   );
 
-  it('a member keeps pulling from a peer whose log is more up to date, even if the two logs conflict', () => {
+  it('a server keeps pulling from a peer whose log is more up to date, even if the two logs conflict', () => {
     expect(LeaveSyncSource(c, 's1', s1, pulled(2, entries(1, 2, 2), 2))).toBeUndefined();
     expect(LeaveSyncSource(c, 's1', s1, pulled(2, entries(1, 1, 3), 2))).toBeUndefined();
   });
 });
 
 describe('the three actions that handle a response (the paper, pulling)', () => {
-  it('a pull response never lets a member both roll back its log and append entries', () => {
+  it('a pull response never lets a server both roll back its log and append entries', () => {
     const seen = new Map<string, number>();
     fc.assert(
       fc.property(
@@ -413,7 +413,7 @@ describe('the three actions that handle a response (the paper, pulling)', () => 
       ),
       { numRuns: 5000 },
     );
-    // If the source is not ahead, the member may handle the response or leave the source, in either
+    // If the source is not ahead, the server may handle the response or leave the source, in either
     // order.
     expect([...seen.keys()].sort()).toEqual(
       [

@@ -33,7 +33,7 @@ describe('the durable state (Raft Figure 2, persistent state)', () => {
     reading: reading({ queue: ['r1'], round: 2 }),
   });
 
-  it("a member's durable state consists of its term, vote, log and count of log rollbacks", () => {
+  it("a server's durable state consists of its term, vote, log and count of log rollbacks", () => {
     expect(protocol.durable(s)).toEqual({
       currentTerm: 4,
       votedFor: 's1',
@@ -42,13 +42,13 @@ describe('the durable state (Raft Figure 2, persistent state)', () => {
     });
   });
 
-  it('a member restarts as a secondary that pulls from no peer and knows of no committed entry', () => {
+  it('a server restarts as a secondary that pulls from no peer and knows of no committed entry', () => {
     const after = secondary({ currentTerm: 4, votedFor: 's1', log: entries(3, 4), rollbackId: 2 });
     expect(Restart(c, protocol.durable(s))).toEqual(after);
     expect(protocol.restart(c, 's2', protocol.durable(s))).toEqual(after);
   });
 
-  it('a member that crashed as primary counts its restart as a log rollback, because it may have lost entries that it had sent', () => {
+  it('a server that crashed as primary counts its restart as a log rollback, because it may have lost entries that it had sent', () => {
     const idAfter = (change: Partial<PullRaftState>, config = c): number =>
       protocol.restart(config, 's1', protocol.durable({ ...s, ...change })).rollbackId;
     expect(idAfter({})).toBe(3);
@@ -125,7 +125,7 @@ describe('changes that survive a crash (Raft Figure 2, persistent state)', () =>
     expect(crashed(secondary(), { type: 'Timeout' })).toEqual(secondary());
   });
 
-  it('a member that learns of a higher term still has that term after a crash (Raft section 5.1)', () => {
+  it('a server that learns of a higher term still has that term after a crash (Raft section 5.1)', () => {
     expect(crashed(candidate(2), { type: 'UpdateTerm', t: 5 })).toEqual(
       secondary({ currentTerm: 5 }),
     );
@@ -139,7 +139,7 @@ describe('changes that survive a crash (Raft Figure 2, persistent state)', () =>
     );
   });
 
-  it('an entry that a member has rolled back stays removed after a crash', () => {
+  it('an entry that a server has rolled back stays removed after a crash', () => {
     const s = secondary({ currentTerm: 3, log: entries(1, 2), syncSource: 's2' });
     const m = pulled(3, entries(1, 3), 2);
     expect(crashed(s, { type: 'Rollback', m })).toEqual(

@@ -1,4 +1,4 @@
-/** Tests how a member rolls back entries that its sync source lacks. */
+/** Tests how a server rolls back entries that its sync source lacks. */
 import { describe, expect, it } from 'vitest';
 import { actions, type PullRaftState } from '../../../src/pull-raft/index.ts';
 import {
@@ -22,24 +22,24 @@ const s1 = secondary({ currentTerm: 3, log, syncSource: 's2', cursor: 4, rollbac
 const forked = pulled(3, entries(1, 3, 3), 3, { commitPoint: position(3, 3) });
 
 describe('Rollback (the paper, rollback)', () => {
-  it("one rollback step removes only the last entry of a member's log", () => {
+  it("one rollback step removes only the last entry of a server's log", () => {
     expect(Rollback(c, s1, forked)).toEqual({
       state: { ...s1, log: entries(1, 2), rollbackId: 3, syncSource: undefined, cursor: -1 },
       send: [],
     });
   });
 
-  it('a member that rolls back its log keeps its own commit point (SERVER-54374)', () => {
+  it('a server that rolls back its log keeps its own commit point (SERVER-54374)', () => {
     const s = { ...s1, commitPoint: position(1, 1) };
     expect(Rollback(c, s, forked)?.state.commitPoint).toBe(s.commitPoint);
   });
 
-  it('a member rolls back its last entry if the peer that it pulls from has a shorter log that ends in a newer term', () => {
+  it('a server rolls back its last entry if the peer that it pulls from has a shorter log that ends in a newer term', () => {
     expect(Rollback(c, s1, pulled(3, entries(1, 3), 3))?.state.log).toEqual(entries(1, 2));
     expect(Rollback(c, s1, pulled(3, entries(3), 3))?.state.log).toEqual(entries(1, 2));
   });
 
-  it('a member rolls back only if the peer that it pulls from has a more up-to-date log (SERVER-27403)', () => {
+  it('a server rolls back only if the peer that it pulls from has a more up-to-date log (SERVER-27403)', () => {
     const may = (last: ReturnType<typeof position>): boolean =>
       Rollback(c, s1, { ...forked, position: last }) !== undefined;
     expect([position(3, 1), position(2, 4)].map(may)).toEqual([true, true]);
@@ -76,13 +76,13 @@ describe('Rollback (the paper, rollback)', () => {
     expect(Rollback(c, s1, { ...forked, exclusive: true })).toBeUndefined();
   });
 
-  it('a member with an empty log never rolls back', () => {
+  it('a server with an empty log never rolls back', () => {
     expect(
       Rollback(c, secondary({ currentTerm: 3, syncSource: 's2' }), pulled(3, entries(3), 0)),
     ).toBeUndefined();
   });
 
-  it("a member that rolls back its log keeps its vote and what it knows of the other members' replication progress", () => {
+  it("a server that rolls back its log keeps its vote and what it knows of the other servers' replication progress", () => {
     const known = {
       lastPosition: positions({ s3: position(2, 3) }),
       votedFor: 's3',
@@ -91,7 +91,7 @@ describe('Rollback (the paper, rollback)', () => {
     expect(Rollback(c, { ...s1, ...known }, forked)?.state).toMatchObject(known);
   });
 
-  it('a member with three conflicting entries removes them in three separate rollback steps', () => {
+  it('a server with three conflicting entries removes them in three separate rollback steps', () => {
     let s: PullRaftState = secondary({
       currentTerm: 4,
       log: entries(1, 2, 2, 2),

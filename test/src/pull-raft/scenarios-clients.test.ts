@@ -49,7 +49,7 @@ describe('dry runs (the paper, dry run)', () => {
     ]);
   });
 
-  it('with dry runs (pre-votes) off, a member that times out deposes the primary with its higher term', () => {
+  it('with dry runs (pre-votes) off, a server that times out deposes the primary with its higher term', () => {
     const p = new Play(cast(three, { dryRun: false }));
     p.lead('s1', 's2', 's3');
     p.replicate('s1', 's2');
@@ -97,7 +97,7 @@ describe('leadership transfer (the paper, handover, and thesis 3.10)', () => {
     expect(p.at('s3')).toMatchObject({ state: 'Primary', currentTerm: 2 });
   });
 
-  it('a request to take over as primary is ignored if it arrives after another member was elected', () => {
+  it('a request to take over as primary is ignored if it arrives after another server was elected', () => {
     const p = led();
     const m = p.send({ type: 'StepDown', i: 's1', j: 's2' });
     p.elect('s3', 's1', 's2');

@@ -56,7 +56,7 @@ describe('rolling back several entries (the paper, rollback)', () => {
     expect(p.at('s1')).toMatchObject({ rollbackId: 2, commitPoint: { term: 1, index: 1 } });
   });
 
-  it('a duplicate pull response does not make a member roll back a second entry', () => {
+  it('a duplicate pull response does not make a server roll back a second entry', () => {
     const p = deposed();
     p.follow('s1', 's3');
     const m = p.ask('s1');
@@ -67,7 +67,7 @@ describe('rolling back several entries (the paper, rollback)', () => {
     expect(p.terms('s1')).toEqual([1, 1]);
   });
 
-  it('a member that crashes during a rollback continues it after the restart', () => {
+  it('a server that crashes during a rollback continues it after the restart', () => {
     const p = deposed();
     p.follow('s1', 's3');
     p.use('Rollback', p.ask('s1'));
@@ -79,7 +79,7 @@ describe('rolling back several entries (the paper, rollback)', () => {
     expect(p.terms('s1')).toEqual([1, 2, 2]);
   });
 
-  it('a member does not roll back after pulling from a peer whose equally long log ends in an older term (SERVER-27403)', () => {
+  it('a server does not roll back after pulling from a peer whose equally long log ends in an older term (SERVER-27403)', () => {
     const p = apart();
     p.follow('s3', 's1');
     const m = p.ask('s3');
@@ -89,7 +89,7 @@ describe('rolling back several entries (the paper, rollback)', () => {
     expect(p.terms('s3')).toEqual([1, 2, 2]);
   });
 
-  it('a member with a diverged log ignores the commit point in heartbeats (SERVER-27123, SERVER-39367)', () => {
+  it('a server with a diverged log ignores the commit point in heartbeats (SERVER-27123, SERVER-39367)', () => {
     const p = deposed();
     expect(p.at('s2').commitPoint).toEqual({ term: 2, index: 3 });
     p.beat('s2', 's1');
@@ -106,7 +106,7 @@ describe('rolling back several entries (the paper, rollback)', () => {
     expect(p.at('s1').commitPoint).toEqual({ term: 2, index: 3 });
   });
 
-  it('a member ignores the commit point in a pull response that makes it roll back its log (SERVER-54374)', () => {
+  it('a server ignores the commit point in a pull response that makes it roll back its log (SERVER-54374)', () => {
     const p = deposed();
     p.follow('s1', 's2');
     const m = p.ask('s1');
@@ -129,7 +129,7 @@ describe('commit points in heartbeats (the paper, commit, and SERVER-39831)', ()
     expect(four.map((i) => p.at(i).commitPoint.index)).toEqual([1, 1, 1, 0]);
   });
 
-  it('a lagging member learns the commit point only up to the end of its log', () => {
+  it('a lagging server learns the commit point only up to the end of its log', () => {
     const p = new Play(cast(four));
     p.lead('s1', 's2', 's3');
     p.pull('s1', 's4');
@@ -151,7 +151,7 @@ describe('commit points in heartbeats (the paper, commit, and SERVER-39831)', ()
 });
 
 describe('the paper, commit: a commit point of a later term than the log', () => {
-  it('a member does not adopt a commit point of term 3 until it has pulled an entry of term 3', () => {
+  it('a server does not adopt a commit point of term 3 until it has pulled an entry of term 3', () => {
     const p = new Play(cast(four, { voters: four.slice(0, 3), maxEntries: 1, dryRun: false }));
     // s1 and s2 wrote an entry each, in terms 1 and 2, that nobody else has; s1 leads again, and
     // commits its own with one of term 3.
@@ -203,13 +203,13 @@ describe('a source that rolls back during a query (the paper, pulling)', () => {
     return p;
   }
 
-  it('a member that asks its peer for more entries and gets none keeps pulling from that peer, if the peer has not rolled back its log', () => {
+  it('a server that asks its peer for more entries and gets none keeps pulling from that peer, if the peer has not rolled back its log', () => {
     const p = pulledTooLate();
     const m = p.ask('s3', 'GetMore');
     expect([m.entries, p.uses(m)]).toEqual([[], ['HandlePullEntriesResponse']]);
   });
 
-  it('a member refuses the entries of a follow-up pull (GetMore) if the sender has rolled back since the first pull', () => {
+  it('a server refuses the entries of a follow-up pull (GetMore) if the sender has rolled back since the first pull', () => {
     const p = pulledTooLate();
     p.follow('s4', 's2');
     p.use('Rollback', p.ask('s4'));
@@ -229,7 +229,7 @@ describe('a source that rolls back during a query (the paper, pulling)', () => {
     expect(p.committed()).toEqual([1, 2, 2]);
   });
 
-  it('a member stops pulling from a peer that has rolled back its log, even if that peer has since restarted', () => {
+  it('a server stops pulling from a peer that has rolled back its log, even if that peer has since restarted', () => {
     const p = pulledTooLate();
     p.follow('s4', 's2');
     p.use('Rollback', p.ask('s4'));
@@ -254,7 +254,7 @@ describe('a new primary before its first entry (the paper, catch-up)', () => {
     return p;
   }
 
-  it('a new primary catches up before it accepts commands, so no member has to roll back', () => {
+  it('a new primary catches up before it accepts commands, so no server has to roll back', () => {
     const p = elected();
     expect(p.may({ type: 'ClientRequest', i: 's2', v: 'v2' })).toBe(false);
     p.pull('s3', 's2');

@@ -86,7 +86,7 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
     expect(p.committed()).toEqual([2]);
   });
 
-  it('once a majority has acknowledged an entry, a member that lacks the entry loses the next election, and a member that has it wins', () => {
+  it('once a majority has acknowledged an entry, a server that lacks the entry loses the next election, and a server that has it wins', () => {
     const p = new Play(cast(three, { dryRun: false }));
     p.lead('s1', 's2');
     p.replicate('s1', 's3');
@@ -149,7 +149,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     expect(p.committed()).toEqual([1]);
   });
 
-  it("a delayed replication progress report does not lower the primary's record of how far each member's log reaches", () => {
+  it("a delayed replication progress report does not lower the primary's record of how far each server's log reaches", () => {
     const p = chain();
     p.report('s3');
     const early = p.send({ type: 'UpdatePosition', i: 's2' });
@@ -209,7 +209,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     expect(p.committed()).toEqual([1, 2]);
   });
 
-  it('with chained replication off, a member refuses entries from a secondary but accepts them from the primary', () => {
+  it('with chained replication off, a server refuses entries from a secondary but accepts them from the primary', () => {
     const p = new Play(cast(three, { chaining: false }));
     p.lead('s1', 's2');
     p.pull('s1', 's2');

@@ -30,7 +30,7 @@ const position = either(
 const positions = mapTo(position);
 const reads = both(list(isText), ordered(String));
 
-/** A state of one member: just the fields of `PullRaftState`. */
+/** A state of one server: just the fields of `PullRaftState`. */
 export const isState: Test = record({
   currentTerm: isNumber,
   votedFor: isNameOrNobody,

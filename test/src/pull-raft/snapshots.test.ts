@@ -1,4 +1,4 @@
-/** Snapshots: when a member takes one, who receives it, and how pulling continues afterwards. */
+/** Snapshots: when a server takes one, who receives it, and how pulling continues afterwards. */
 import { describe, expect, it } from 'vitest';
 import { items } from '../../../src/core/index.ts';
 import {
@@ -39,36 +39,36 @@ describe('a source with a compacted log (the paper, sync source)', () => {
     expect([Base(source), LastPosition(source)]).toEqual([2, position(2, 4)]);
   });
 
-  it('a member takes no snapshot if no entry has been committed since its last snapshot', () => {
+  it('a server takes no snapshot if no entry has been committed since its last snapshot', () => {
     expect(TakeSnapshot(c, 's1', source, ['again'])).toBeUndefined();
     expect(TakeSnapshot(c, 's1', secondary())).toBeUndefined();
   });
 
-  it('a member answers a pull request with log entries, not its snapshot, if none of the requested entries was compacted', () => {
+  it('a server answers a pull request with log entries, not its snapshot, if none of the requested entries was compacted', () => {
     expect(answerTo(2).entries).toEqual([{ term: 2 }, ...items(source.log)]);
     expect(answerTo(2, true).entries).toEqual(source.log);
     expect(answerTo(3)).not.toHaveProperty('snapshot');
   });
 
-  it('a member answers a pull request with its snapshot if the requested entries were compacted', () => {
+  it('a server answers a pull request with its snapshot if the requested entries were compacted', () => {
     expect(answerTo(0)).toMatchObject({ entries: [], snapshot: source.snapshot });
     expect(answerTo(1)).toMatchObject({ entries: [], snapshot: source.snapshot });
   });
 
-  it('a restarted member sets its commit point to its snapshot’s position', () => {
+  it('a restarted server sets its commit point to its snapshot’s position', () => {
     expect(protocol.restart(c, 's1', protocol.durable(source)).commitPoint).toEqual(position(2, 2));
   });
 });
 
 describe('initial sync (the paper, sync source)', () => {
-  it("after a member installs a snapshot, its next pull request starts at the snapshot's last index", () => {
+  it("after a server installs a snapshot, its next pull request starts at the snapshot's last index", () => {
     const m = { ...answerTo(0), to: 's2', from: 's1' };
     const { state } = InitialSync(c, empty, m) ?? expect.unreachable();
     expect(state).toEqual({ ...empty, snapshot: source.snapshot, commitPoint: position(2, 2) });
     expect(actions.PullEntries('s2', state)?.send).toMatchObject([{ index: 2, exclusive: false }]);
   });
 
-  it('a member does not install a snapshot if, since requesting it, the member has appended entries or begun to pull from another peer', () => {
+  it('a server does not install a snapshot if, since requesting it, the server has appended entries or begun to pull from another peer', () => {
     const m = { ...answerTo(0), to: 's2', from: 's1' };
     expect(InitialSync(c, { ...empty, log: entries(1) }, m)).toBeUndefined();
     expect(InitialSync(c, { ...empty, syncSource: 's3' }, m)).toBeUndefined();
@@ -79,7 +79,7 @@ describe('initial sync (the paper, sync source)', () => {
     ).toBeUndefined();
   });
 
-  it('a member that installs a snapshot reports its progress to the sender and asks for the entries after the snapshot', () => {
+  it('a server that installs a snapshot reports its progress to the sender and asks for the entries after the snapshot', () => {
     const running = { ...empty, primary: 's1', waiting: [] };
     const m = { ...answerTo(0), to: 's2', from: 's1' };
     const { taken, send } = step(c, 's2', running, { type: 'Receive', m });
@@ -122,11 +122,11 @@ describe('the paper, sync source: entries that are retained behind a snapshot', 
   const answer = (index: number): unknown =>
     actions.HandlePullEntriesRequest(retaining, 's1', twice, pull(index))?.send[0];
 
-  it('a member that is configured to keep two compacted entries for lagging peers still has the latest two after a second snapshot', () => {
+  it('a server that is configured to keep two compacted entries for lagging peers still has the latest two after a second snapshot', () => {
     expect(twice.snapshot?.retained).toEqual({ after: position(1, 1), entries: log.slice(1, 3) });
   });
 
-  it('a primary that has kept a copy of the compacted entries that a lagging member needs sends those entries instead of its snapshot', () => {
+  it('a primary that has kept a copy of the compacted entries that a lagging server needs sends those entries instead of its snapshot', () => {
     expect(answer(1)).toMatchObject({ entries: [{ term: 1 }, ...log.slice(1)] });
     expect(answer(0)).toMatchObject({ entries: [], snapshot: twice.snapshot });
   });

@@ -28,7 +28,7 @@ const preferring = (names: string): PullRaftConfig => ({
 const config = preferring('bd');
 const at = (index: number, term = 2) => ({ term, index });
 const review = { term: 2, beats: 1, contact: 3, own: at(2), announced: at(2), due: at(2) };
-/** Member c has caught up with primary a, and its next timeout is a review. */
+/** Server c has caught up with primary a, and its next timeout is a review. */
 const member: RunningMember = {
   ...runningProtocol.init(config, 'c'),
   currentTerm: 2,
@@ -227,7 +227,7 @@ it('a secondary that switches peers and gets new entries reports once (the paper
   expect(send.filter(({ type }) => type === 'UpdatePositionRequest')).toHaveLength(1);
 });
 
-it('a report without news is not forwarded, even if the secondary has just met a member (the paper, positions)', () => {
+it('a report without news is not forwarded, even if the secondary has just met a server (the paper, positions)', () => {
   const forwarded = (index: number) =>
     receive(
       { lastPosition: { d: at(1) } },

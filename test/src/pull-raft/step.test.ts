@@ -1,5 +1,5 @@
 /**
- * Tests the events of running members, from the first timeout until all members know that an entry
+ * Tests the events of running servers, from the first timeout until all members know that an entry
  * is committed.
  */
 import { describe, expect, it } from 'vitest';
@@ -60,7 +60,7 @@ function led(c: PullRaftConfig): Cluster {
 }
 
 describe('a replica set', () => {
-  it('after an election timeout in a two-member cluster, one member becomes primary and commits its first entry (the paper, elections)', () => {
+  it('after an election timeout in a two-member cluster, one server becomes primary and commits its first entry (the paper, elections)', () => {
     const two = new Cluster({ ...pair, dryRun: false });
     two.on('s1', { type: 'ElectionTimeout' });
     expect(two.take()).toEqual([
@@ -102,7 +102,7 @@ describe('a replica set', () => {
     expect(two.commits()).toEqual([2, 2]);
   });
 
-  it('replication resumes after lost messages and after a member crashes (the paper, catch-up)', () => {
+  it('replication resumes after lost messages and after a server crashes (the paper, catch-up)', () => {
     const three = led(replicaSet);
     for (const lost of ['s2', 's3']) three.cutOff.add(lost);
     three.on('s1', { type: 'ClientRequest', v: 'x' });
@@ -117,7 +117,7 @@ describe('a replica set', () => {
     expect(three.commits()).toEqual([3, 3, 3]);
   });
 
-  it('a deposed primary rolls back the entries that no other member has (the paper, rollback)', () => {
+  it('a deposed primary rolls back the entries that no other server has (the paper, rollback)', () => {
     const three = led(replicaSet);
     three.cutOff.add('s1');
     for (const v of ['a', 'b', 'c']) three.on('s1', { type: 'ClientRequest', v });
@@ -141,7 +141,7 @@ describe('a replica set', () => {
     ]);
   });
 
-  it('a primary transfers leadership to an up-to-date member (thesis 3.10)', () => {
+  it('a primary transfers leadership to an up-to-date server (thesis 3.10)', () => {
     const three = led(replicaSet);
     three.on('s1', { type: 'TransferLeadership', j: 's2' });
     expect(three.state('s2')).toMatchObject({ state: 'Primary', currentTerm: 2 });
@@ -154,7 +154,7 @@ describe('a replica set', () => {
 });
 
 describe('a single-member replica set (the paper, commit)', () => {
-  it('a single member commits writes and answers reads immediately', () => {
+  it('a single server commits writes and answers reads immediately', () => {
     const one = led({ ...replicaSet, servers: ['s1'], voters: ['s1'] });
     one.on('s1', { type: 'ClientRequest', v: 'x' });
     one.on('s1', { type: 'ClientRead', r: 'r1' });
@@ -237,7 +237,7 @@ describe('random walks (Raft, Figure 3)', () => {
   });
 });
 
-describe('a member with an entry that its primary has lost', () => {
+describe('a server with an entry that its primary has lost', () => {
   it("a secondary sends a new pull request if a heartbeat shows that its last entry conflicts with the primary's (the paper, rollback)", () => {
     const state = {
       ...secondary({ currentTerm: 5, log: entries(1, 4), syncSource: 's2', cursor: 0 }),

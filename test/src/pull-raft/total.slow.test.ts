@@ -86,7 +86,7 @@ function wrong(
   return Object.entries(holds).flatMap(([name, held]) => (held ? [] : [name]));
 }
 
-/** Applies an input. Returns whether the member accepted it, and the violated rules. */
+/** Applies an input. Returns whether the server accepted it, and the violated rules. */
 function handed(
   config: PullRaftConfig,
   s: PullRaftState,
@@ -200,7 +200,7 @@ describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handl
     );
   });
 
-  it('a member that restarts in a random state keeps its term, vote and log', () => {
+  it('a server that restarts in a random state keeps its term, vote and log', () => {
     fc.assert(
       fc.property(anyState, (s) => {
         const once = protocol.restart(c, 's1', protocol.durable(deepFreeze(s)));

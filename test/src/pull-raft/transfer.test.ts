@@ -33,7 +33,7 @@ describe('StepDown (the paper, handover, and thesis 3.10)', () => {
     });
   });
 
-  it('a primary transfers leadership only to a member that has its whole log', () => {
+  it('a primary transfers leadership only to a server that has its whole log', () => {
     expect(StepDown(c, 's1', s, 's3')).toBeUndefined();
     expect(StepDown(c, 's1', { ...s, log: entries(1, 2, 2) }, 's2')).toBeUndefined();
     // An older term at the same index means a different log.
@@ -82,7 +82,7 @@ describe('HandleStepUpRequest (the paper, handover, and thesis 3.10)', () => {
     cursor: 0,
   });
 
-  it('a member that the primary asks to take over starts an election immediately, without a dry run (pre-vote)', () => {
+  it('a server that the primary asks to take over starts an election immediately, without a dry run (pre-vote)', () => {
     for (const dryRun of [false, true]) {
       const result = HandleStepUpRequest({ ...c, dryRun }, 's1', s, stepUp(2));
       expect(result?.state).toEqual(candidate(3, { log: s.log, syncSource: 's2', cursor: 0 }));
@@ -93,7 +93,7 @@ describe('HandleStepUpRequest (the paper, handover, and thesis 3.10)', () => {
     }
   });
 
-  it('a member does not handle a request to take over as primary if the request is from a different term', () => {
+  it('a server does not handle a request to take over as primary if the request is from a different term', () => {
     for (const term of [1, 3])
       expect(HandleStepUpRequest(c, 's1', s, stepUp(term))).toBeUndefined();
   });
@@ -103,7 +103,7 @@ describe('HandleStepUpRequest (the paper, handover, and thesis 3.10)', () => {
       expect(HandleStepUpRequest(c, 's1', t, stepUp(2))).toBeUndefined();
   });
 
-  it('a member that is not eligible for election, such as a non-voter, ignores a request to take over as primary', () => {
+  it('a server that is not eligible for election, such as a non-voter, ignores a request to take over as primary', () => {
     expect(HandleStepUpRequest({ ...c, voters: ['s2', 's3'] }, 's1', s, stepUp(2))).toBeUndefined();
   });
 });
@@ -131,7 +131,7 @@ describe('LoseQuorum (thesis 6.2)', () => {
     );
   });
 
-  it('without CheckQuorum, a primary does not step down when it loses contact with all other members', () => {
+  it('without CheckQuorum, a primary does not step down when it loses contact with all other servers', () => {
     expect(LoseQuorum(c, 's1', s, [])).toBeUndefined();
     expect(LoseQuorum(checking, 's1', candidate(2), [])).toBeUndefined();
   });

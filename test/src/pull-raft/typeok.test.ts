@@ -93,16 +93,16 @@ describe('TypeOK', () => {
     ['an unknown read in the batch', { reading: reading({ batch: ['r3'] }) }],
     ['more read rounds than reads', { reading: reading({ round: 3 }) }],
     ['an ack from an unknown server', { reading: reading({ acks: ['s4'] }) }],
-  ])('TypeOK rejects an invalid member state: %s', (_, changes) => {
+  ])('TypeOK rejects an invalid server state: %s', (_, changes) => {
     expect(ofMember(changes)).toBe(false);
   });
 
-  it('TypeOK rejects a state that lacks a member', () => {
+  it('TypeOK rejects a state that lacks a server', () => {
     const { s3: _, ...processes } = first.processes;
     expect(holds({ ...first, processes })).toBe(false);
   });
 
-  it("the invariant TypeOK fails if a member records its own log position in its table of peers' positions", () => {
+  it("the invariant TypeOK fails if a server records its own log position in its table of peers' positions", () => {
     expect(ofMember({ lastPosition: positions({ s1: far }) }, 's2')).toBe(true);
     expect(ofMember({ lastPosition: positions({ s2: far }) }, 's2')).toBe(false);
   });

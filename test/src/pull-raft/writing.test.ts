@@ -24,7 +24,7 @@ const {
 } = actions;
 
 describe('WriteFirstEntry (the paper, catch-up, and Raft section 8)', () => {
-  it('a new primary writes a no-op as the first entry of its term, and stops pulling entries from other members', () => {
+  it('a new primary writes a no-op as the first entry of its term, and stops pulling entries from other servers', () => {
     const s = primary(2, {
       log: entries(1),
       syncSource: 's2',
@@ -79,7 +79,7 @@ describe('ClientRequest (the paper, writing, and Raft section 5.3)', () => {
 describe('a primary that has not written yet (the paper, catch-up)', () => {
   const elected = primary(3, { log: entries(1), syncSource: 's2' });
 
-  it('a member accepts writes only if it is primary and has an entry of its own term', () => {
+  it('a server accepts writes only if it is primary and has an entry of its own term', () => {
     expect(Writable(elected)).toBe(false);
     expect(Writable(primary(3, { log: entries(1, 3) }))).toBe(true);
     expect(Writable(secondary({ currentTerm: 3, log: entries(1, 3) }))).toBe(false);

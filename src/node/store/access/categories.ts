@@ -3,7 +3,7 @@
  * with Redis.
  */
 
-/** The categories that `ACL CAT` lists, including those in which a node has no command. */
+/** The categories that `ACL CAT` lists, including those in which a server has no command. */
 export const CATEGORIES: readonly string[] = [
   ...[
     '@keyspace',

@@ -60,7 +60,7 @@ const WORDS: ReadonlyMap<string, Partial<Draft>> = new Map<string, Partial<Draft
   ['allcommands', { commands: [{ isAllowed: true, of: '@all' }] }],
   ['nocommands', { commands: [] }],
   ['reset', NEW],
-  // These change nothing, because a node has one database, and no channels, selectors or RESTORE
+  // These change nothing, because a server has one database, and no channels, selectors or RESTORE
   // payloads.
   ...[
     'allchannels',
@@ -75,7 +75,7 @@ const WORDS: ReadonlyMap<string, Partial<Draft>> = new Map<string, Partial<Draft
 const RULES =
   'rules are on, off, nopass, >PASSWORD, #SHA256, ~PATTERN, allkeys, and + or - before a category, a command or COMMAND|SUBCOMMAND';
 
-/** Rules of Redis and Valkey that a node cannot enforce. */
+/** Rules of Redis and Valkey that a server cannot enforce. */
 const UNSUPPORTED: readonly (readonly [rule: RegExp, what: string])[] = [
   [/^%[rw]~/i, 'keys that may only be read or only be written'],
   [/^\(/, 'selectors'],

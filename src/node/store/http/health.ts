@@ -6,8 +6,8 @@ import type { Answer } from './requests.ts';
 const TIMEOUT = 2000;
 
 /**
- * Checks whether a node can serve, by reading a key of each group. Knowing a leader is not enough,
- * because that leader may have lost its majority.
+ * Checks whether a server can serve, by reading a key of each group. Knowing a leader is not
+ * enough, because that leader may have lost its majority.
  */
 export class Health {
   private readonly server: StoreServer;

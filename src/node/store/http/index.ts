@@ -164,8 +164,8 @@ function respond(
 }
 
 /**
- * Serves a node's status, metrics, operator commands and keys over HTTP. docs/running.md lists the
- * paths.
+ * Serves a server's status, metrics, operator commands and keys over HTTP. docs/running.md lists
+ * the paths.
  * @throws Error if the port is not available
  */
 export async function serveHttp(server: StoreServer, options: HttpOptions): Promise<Listening> {

@@ -3,7 +3,7 @@ import type { GroupStatus, SnapshotStatus, Status } from '../../server/contract/
 import { BOUNDS, type Latencies } from '../../server/monitoring/histogram.ts';
 import type { NodeOverview } from './overview.ts';
 
-/** A node's metrics for Prometheus. */
+/** A server's metrics for Prometheus. */
 
 /**
  * The content type of Prometheus's text format

@@ -227,7 +227,7 @@ function sweepOf(op: StoreOp): number {
   return count + Math.min(count, 64);
 }
 
-/** The store that a node replicates. */
+/** The store that a server replicates. */
 export const keyStore: Application<Store, StoreOp, KvResponse> = {
   machine: {
     init: Store.EMPTY,

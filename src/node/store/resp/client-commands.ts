@@ -24,7 +24,9 @@ import { BRACKETS } from './transaction.ts';
 /** The Redis commands about the connection or the server. */
 
 const SERVER = 'lockstep';
-/** The Redis version that a node reports. Clients use it to decide which commands they may send. */
+/**
+ * The Redis version that a server reports. Clients use it to decide which commands they may send.
+ */
 export const REDIS_VERSION = '7.0.0';
 
 const hello: Run = (args, client, { access }) => {
@@ -104,7 +106,7 @@ const about = parted('client', [
   ],
 ]);
 
-/** All commands of a node, by name. */
+/** All commands of a server, by name. */
 const allCommands = (): ReadonlyMap<string, Shape> =>
   new Map<string, Shape>([
     ...keyCommands,

@@ -87,7 +87,7 @@ function fieldsOf(
   const specs = (places === undefined ? [] : searchesOf(name, places)).map(
     ([begin, find]): Reply => ({ map: ['flags', use, 'begin_search', begin, 'find_keys', find] }),
   );
-  // Tips tell a proxy how to spread a command over shards. Any node runs every command, so there
+  // Tips tell a proxy how to spread a command over shards. Any server runs every command, so there
   // are none.
   const tips = words([]);
   return [

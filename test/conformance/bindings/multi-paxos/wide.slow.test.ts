@@ -1,5 +1,5 @@
 /**
- * The property-based tests find bugs that need more replicas, votes or senders than the small
+ * The property-based tests find bugs that need more servers, votes or senders than the small
  * models have.
  */
 
