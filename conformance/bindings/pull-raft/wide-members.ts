@@ -155,8 +155,7 @@ function logOfPrimary(draw: Draw, log: Log, term: number, isRunning: boolean): L
  * @param isRunning a running primary has written its first entry, and has stamped its configuration
  *   with its term
  */
-// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: it draws the fields of one server,
-// which depend on each other
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: it draws the fields of one server, which depend on each other
 export function memberOf(draw: Draw, past: Past, i: string, isRunning: boolean): Member {
   const { c } = past;
   const { term, leader, leads, log: inherited } = drawStanding(draw, past, i);
