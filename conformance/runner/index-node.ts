@@ -169,13 +169,22 @@ export {
   placeAt,
   problemFinding,
   problemsOf,
+  type Remarks,
   type Report,
   type RuleExhibit,
   type Run,
   seeText,
   type TraceStep,
 } from './report/finding.ts';
-export { factsMarkdown, github, githubSummary, seeMarkdown } from './report/github.ts';
+export {
+  COMMENT_MARK,
+  comment,
+  factsMarkdown,
+  github,
+  githubSummary,
+  markdownList,
+  seeMarkdown,
+} from './report/github.ts';
 export { junit } from './report/junit.ts';
 export { page, summary } from './report/page-node.ts';
 export { sarif } from './report/sarif-node.ts';

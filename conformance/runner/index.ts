@@ -191,8 +191,12 @@ export {
   type SourceExcerpt,
 } from './report/excerpt.ts';
 export {
+  disputeDiagram,
+  divergenceDiagram,
   type Moment,
+  pathDiagram,
   type SpaceTime,
+  type StepResult,
   spaceTime,
 } from './report/space-time.ts';
 export { isKeyedByProcess } from './report/state-text.ts';

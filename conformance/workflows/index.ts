@@ -55,7 +55,7 @@ export { isExample, sameBug } from './conform/same-bug.ts';
 export { untakenIn } from './conform/untaken.ts';
 export { conformVerdict } from './conform/verdict.ts';
 export { propertyNames } from './conform/verdict-limits.ts';
-export { MAX_LISTED_MODELS, modelVerdict, wordOf } from './conform/verdict-models.ts';
+export { boundsOf, MAX_LISTED_MODELS, modelVerdict, wordOf } from './conform/verdict-models.ts';
 export { untakenByTraces } from './conform/verdict-replay.ts';
 export type { Difference, Field, Outcome } from './crosscheck/compare.ts';
 export {
@@ -124,7 +124,7 @@ export {
   noteChoice,
 } from './names/resolve.ts';
 export type { CheckChange } from './review/checks-node.ts';
-export { type ModelChange, type ModelReview, TIME_IS_UP } from './review/job.ts';
+export { type ModelChange, type ModelReview, TIME_IS_UP, type Violated } from './review/job.ts';
 export type { Counterpart, Side } from './review/places-node.ts';
 export type { ReviewWatcher } from './review/request.ts';
 export {

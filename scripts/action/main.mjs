@@ -82,7 +82,7 @@ function runLockstep() {
 
   append('GITHUB_OUTPUT', `report=${report}\nsarif=${sarif}`);
   process.stdout.write(textOf(annotations) ?? '');
-  // A review that fails writes no comment, but its report explains the failure.
+  // The project may have an older Lockstep, which writes no comment after an error.
   const review = run === 'review' ? (textOf(markdown) ?? ownSummary(summary)) : undefined;
   if (run === 'review' && review === undefined)
     throw new Error(`Lockstep ${ending}, and wrote no review. The log of the step shows why.`);

@@ -10,9 +10,10 @@ import {
   isBindingFile,
   isInLockstep,
   isSpecFile,
+  type Report,
 } from '../../runner/index-node.ts';
-import { counted, duration, markdownText, oneLine, stopwatch } from '../../support/index.ts';
-import { checkOutput, isRegularFile, shellLine, writeWhole } from '../../support/index-node.ts';
+import { counted, duration, oneLine, stopwatch } from '../../support/index.ts';
+import { isRegularFile, shellLine } from '../../support/index-node.ts';
 import {
   defaultEntryIn,
   filesToRun,
@@ -22,7 +23,7 @@ import {
   runReview,
 } from '../../workflows/index.ts';
 import { type SteadyLine, steadyLine } from '../print/progress.ts';
-import { reviewMarkdown, reviewText, verboseReviewText } from '../print/review.ts';
+import { joinedMarkdown, reviewText, verboseReviewText } from '../print/review.ts';
 import { KINDS } from '../print/review-parts.ts';
 import { reviewDocument, reviewReport } from '../print/review-report.ts';
 import { type AcceptFlag, acceptOption } from '../shared/accept.ts';
@@ -45,7 +46,6 @@ interface ReviewFlags extends AcceptFlag {
   readonly explorer?: string;
   readonly timeLimit: number;
   readonly mutantSeconds: number;
-  readonly markdown?: string;
   readonly json?: boolean;
   readonly quick?: boolean;
   readonly verbose?: boolean;
@@ -175,31 +175,20 @@ async function reviewEach(
   change: string | undefined,
   flags: ReviewFlags,
 ): Promise<number> {
-  const { cwd } = host.io;
-  const comments = new Map<string, string>();
-  const code = await forEachBinding(host, files, ['--binding'], (one, binding) =>
-    review(
-      one,
-      change,
-      { ...flags, binding, isOfProject: true },
-      files.length === 1 ? undefined : (comment) => comments.set(binding, comment),
-    ),
-  );
-  const sections = files.map(
-    (file) =>
-      `## ${markdownText(file)}\n\n${comments.get(file) ?? '**Not reviewed.** The log has the error.\n'}`,
-  );
-  if (flags.markdown !== undefined && files.length > 1)
-    writeWhole(cwd, flags.markdown, sections.join('\n'));
-  return code;
+  const reports = new Map<string, Report>();
+  const report = (whole: Report): void =>
+    host.report({ ...whole, comment: () => joinedMarkdown(whole.verdict, files, reports) });
+  const all = files.length === 1 ? host : { ...host, report };
+  return forEachBinding(all, files, ['--binding'], (one, binding) => {
+    const keep = (own: Report): void => {
+      reports.set(binding, own);
+      one.report(own);
+    };
+    return review({ ...one, report: keep }, change, { ...flags, binding, isOfProject: true });
+  });
 }
 
-async function review(
-  host: Host,
-  change: string | undefined,
-  flags: ReviewFlags,
-  keep?: (comment: string) => void,
-): Promise<number> {
+async function review(host: Host, change: string | undefined, flags: ReviewFlags): Promise<number> {
   const { io } = host;
   const {
     binding,
@@ -209,7 +198,6 @@ async function review(
     mutantSeconds,
     workers = availableParallelism(),
   } = flags;
-  if (flags.markdown !== undefined) checkOutput(io.cwd, flags.markdown);
   const elapsed = stopwatch();
   const explorer = flags.explorer ?? hostedExplorer(io.cwd);
   const request = {
@@ -245,8 +233,6 @@ async function review(
   );
   const report = reviewReport(found);
   host.report(report);
-  if (keep !== undefined) keep(reviewMarkdown(found));
-  else if (flags.markdown !== undefined) writeWhole(io.cwd, flags.markdown, reviewMarkdown(found));
   return report.verdict.exitCode;
 }
 

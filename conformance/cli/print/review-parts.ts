@@ -1,6 +1,6 @@
 /** The sentences and lists that all formats of a review share. */
 import { linkText } from '../../explorer/index.ts';
-import type { Colors } from '../../runner/index-node.ts';
+import type { Colors, Remarks } from '../../runner/index-node.ts';
 import { counted, groupBy, truncate } from '../../support/index.ts';
 import {
   type ActionChange,
@@ -75,7 +75,7 @@ export function linkOf(
 /** A failure of the version under review. */
 export interface Failure
   extends Pick<ActionChange, 'link'>,
-    Pick<ModelReview, 'difference' | 'actingState' | 'details'> {
+    Pick<ModelReview, 'difference' | 'way' | 'actingState' | 'details'> {
   readonly title: string;
   /** The property or the action. */
   readonly subject: string | undefined;
@@ -106,8 +106,8 @@ function differences(review: Review): readonly Failure[] {
     : message;
   const what = step === null ? does : does.replace(`${step} leads`, 'it leads');
   const title = `Code and specification disagree on ${step ?? 'the initial states'}: ${what}`;
-  const { name: model, disputedAction: subject, difference, actingState, details } = found;
-  return [{ title, subject, model, path, link, difference, actingState, details }];
+  const { name: model, disputedAction: subject, difference, way, actingState, details } = found;
+  return [{ title, subject, model, path, link, difference, way, actingState, details }];
 }
 
 export function failuresOf(review: Review): readonly Failure[] {
@@ -169,6 +169,17 @@ export function apartLines({ apart }: Review): readonly string[] {
     ({ binding, feature, by, never }) =>
       `${binding}: ${feature} (${by}) is never combined with ${never.join(', ')}`,
   );
+}
+
+/** The lists that the long formats show beside the changed steps and the verdict. */
+export function remarksOf(review: Review): readonly Remarks[] {
+  const notes = [besidesText(review), ...review.notes, ...unread(review)];
+  return [
+    { title: 'Changed checks', lines: review.checks.map(checkText) },
+    { title: 'Mutants of the changed lines', lines: mutantLines(review) },
+    { title: 'Features that no model combines', lines: apartLines(review) },
+    { title: 'Notes', lines: notes.filter((line) => line !== '') },
+  ].filter(({ lines }) => lines.length > 0);
 }
 
 export function besidesText({ besides }: Review): string {

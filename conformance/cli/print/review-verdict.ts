@@ -12,6 +12,7 @@ import {
 } from '../../runner/index.ts';
 import { counted, duration, groupBy, sumOf } from '../../support/index.ts';
 import {
+  boundsOf,
   changesOf,
   isChanged,
   isRefuted,
@@ -50,6 +51,7 @@ export function reviewVerdict(review: Review): Verdict {
     review.failsOnChange && isChanged(review) && finding('CHANGED', 'divergence', claim.summary),
     open.length > 0 && unfinished(unfinishedText(review, open)),
     fact('Versions', review.names.join(' and ')),
+    bound('Bounds', ...boundsOf(boundedModels(review))),
     fact(isQuick ? 'Tested' : 'Compared', searched.length > 0 && sizeText(searched)),
     fact('Tested', tested.length > 0 && testsText(tested)),
     fact('New', firstFew(models.filter(({ isNew }) => isNew).map(({ name }) => name))),
@@ -88,6 +90,12 @@ export function reviewVerdict(review: Review): Verdict {
     fact('Time', duration(review.seconds)),
   ];
   return judge(notes, claim);
+}
+
+export function boundedModels({
+  models,
+}: Review): readonly { readonly name: string; readonly bounds: string }[] {
+  return models.flatMap(({ name, bounds }) => (bounds === undefined ? [] : { name, bounds }));
 }
 
 /** Whether one of a model's graphs has only some orders, although its limits do not say so. */

@@ -1,9 +1,12 @@
 /** Prints the result of `lockstep review` as text, and as Markdown for a pull request. */
-import { verdictText } from '../../runner/index.ts';
+import { type Verdict, verdictText } from '../../runner/index.ts';
 import {
+  COMMENT_MARK,
   type Colors,
   colorsFor,
   factsMarkdown,
+  markdownList,
+  type Report,
   type RuleExhibit,
   seeMarkdown,
   seeText,
@@ -17,7 +20,13 @@ import {
   markdownText,
   truncate,
 } from '../../support/index.ts';
-import { type ActionChange, changesOf, isRefuted, type Review } from '../../workflows/index.ts';
+import {
+  type ActionChange,
+  changesOf,
+  isRefuted,
+  MAX_LISTED_MODELS,
+  type Review,
+} from '../../workflows/index.ts';
 import type { PageStyle } from '../shared/page-style.ts';
 import { briefOf } from './review-brief.ts';
 import {
@@ -35,7 +44,7 @@ import {
   unread,
 } from './review-parts.ts';
 import { excerptsText, ruleMarkdown, rulesOf, ruleText } from './review-rules.ts';
-import { more, reviewVerdict } from './review-verdict.ts';
+import { boundedModels, more, reviewVerdict } from './review-verdict.ts';
 
 /** This many changes are printed in full. The others get one line each. */
 const IN_FULL = 4;
@@ -90,6 +99,7 @@ export function verboseReviewText(review: Review, { colors, reading }: PageStyle
     ),
     titled('Mutants of the changed lines', mutantLines(review), colors),
     titled('Features that no model combines', apartLines(review), colors),
+    titled('Models', boundsLines(review), colors),
     besidesText(review),
     ...review.notes,
     ...unread(review),
@@ -146,7 +156,7 @@ function whereLines(
   return (isTested === true ? steps.slice(-LAST_STEPS) : steps).flat();
 }
 
-function failureText(
+export function failureText(
   { title, model, path, details }: Failure,
   link: string | undefined,
   colors: Colors,
@@ -167,8 +177,11 @@ function titled(title: string, lines: readonly string[], colors: Colors): string
     : [colors.bold(title), ...lines.map((line) => `  ${line}`)].join('\n');
 }
 
-/** The marker by which a later run finds its comment on the pull request. */
-const MARK = '<!-- lockstep review -->';
+/** The verdict lists the bounds of a few models itself. */
+function boundsLines(review: Review): readonly string[] {
+  const models = boundedModels(review);
+  return models.length > MAX_LISTED_MODELS ? models.map((m) => `${m.name}: ${m.bounds}`) : [];
+}
 
 /** The review as a comment for a pull request. */
 export function reviewMarkdown(review: Review): string {
@@ -192,12 +205,10 @@ export function reviewMarkdown(review: Review): string {
     ...others.slice(0, LISTED).map(ruleMarkdown),
     ...more(others.length - LISTED),
   ].join('\n\n');
-  const list = (lines: readonly string[]): string =>
-    lines.map((line) => `- ${markdownText(line)}`).join('\n');
+  const list = (title: string, lines: readonly string[], isOpen: boolean): readonly string[] =>
+    lines.length === 0 ? [] : [details(title, markdownList(lines), isOpen)];
   const parts = [
-    ...(review.checks.length === 0
-      ? []
-      : [details('Changed checks', list(review.checks.map(checkText)), true)]),
+    ...list('Changed checks', review.checks.map(checkText), true),
     ...briefMarkdown(review),
     ...told,
     ...failuresOf(review).map((failure, i) => {
@@ -206,21 +217,35 @@ export function reviewMarkdown(review: Review): string {
       return details(`In full: ${failure.title}`, body.join('\n\n'), false);
     }),
     ...(others.length === 0 ? [] : [details('Changed definitions', definitions, false)]),
-    ...(review.mutants.length === 0
-      ? []
-      : [details('Mutants of the changed lines', list(mutantLines(review)), false)]),
-    ...(review.apart.length === 0
-      ? []
-      : [details('Features that no model combines', list(apartLines(review)), false)]),
+    ...list('Mutants of the changed lines', mutantLines(review), false),
+    ...list('Features that no model combines', apartLines(review), false),
+    ...list('Models and their bounds', boundsLines(review), false),
     ...[besidesText(review), ...review.notes, ...unread(review)]
       .filter((text) => text !== '')
       .map(markdownText),
     markdownCode(review.command),
   ];
-  const verdict = reviewVerdict(review);
-  const title = `### ${verdict.label} ${markdownText(truncate(verdict.summary, HEADING))}`;
-  const head = joinBlocks([MARK, title, factsMarkdown(verdict)]).trimEnd();
+  const head = headMarkdown(reviewVerdict(review));
   return `${[head, ...shortened(parts, COMMENT - head.length)].join('\n\n')}\n`;
+}
+
+function headMarkdown(verdict: Verdict): string {
+  const title = `### ${verdict.label} ${markdownText(truncate(verdict.summary, HEADING))}`;
+  return joinBlocks([COMMENT_MARK, title, factsMarkdown(verdict)]).trimEnd();
+}
+
+/** The comment for several files of bindings begins with the verdict of them all. */
+export function joinedMarkdown(
+  verdict: Verdict,
+  files: readonly string[],
+  reports: ReadonlyMap<string, Report>,
+): string {
+  const facts = verdict.facts.filter(({ label }) => label === 'Bindings');
+  const sections = files.map((file) => {
+    const own = reports.get(file)?.comment?.() ?? '**Not reviewed.** The log has the error.\n';
+    return `## ${markdownText(file)}\n\n${own}`;
+  });
+  return [`${headMarkdown({ ...verdict, facts })}\n`, ...sections].join('\n');
 }
 
 function briefMarkdown(review: Review): readonly string[] {

@@ -7,6 +7,7 @@ import {
   fact,
   stoppedVerdict,
   verdictText,
+  withFacts,
 } from '../../runner/index.ts';
 import {
   bindingFileIn,
@@ -101,8 +102,9 @@ export async function forEachBinding(
     ({ exitCode, label }, i) =>
       `${files[i]}: ${i < reports.length ? `exit code ${exitCode}, ${label}` : 'not run'}`,
   );
-  host.report({ ...joined(reports), verdict });
   const whole = { ...verdict, facts: [fact('Bindings', ...results)] };
+  // The terminal has printed the facts of each run above.
+  host.report({ ...joined(reports), verdict: withFacts(whole, ...verdict.facts) });
   io.out(`${verdictText(whole, pageStyle(io))}\n`);
   return verdict.exitCode;
 }

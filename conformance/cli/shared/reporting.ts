@@ -1,6 +1,6 @@
 /**
- * Writes the documents that `--reporter` and `--report` ask for. Each file first records a failure,
- * and is replaced with the result when the run ends.
+ * Writes the documents that `--reporter`, `--report` and `--markdown` ask for. Each file first
+ * records a failure, and is replaced with the result when the run ends.
  */
 
 import { appendFileSync, statSync } from 'node:fs';
@@ -9,6 +9,7 @@ import { Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
 import { errorVerdict, stoppedVerdict, type Verdict } from '../../runner/index.ts';
 import {
+  comment,
   type Finding,
   gapFindings,
   github,
@@ -157,8 +158,12 @@ export class Reporting {
       command: shellLine(this.argv),
     };
     const findings = [...report.findings, ...gapFindings(this.suite, report.verdict)];
+    const verdict =
+      exitCode !== EXIT.ok && report.verdict.exitCode === EXIT.ok
+        ? errorVerdict(`the command ended with exit code ${exitCode}`, exitCode)
+        : report.verdict;
     const run = this.run(
-      { ...report, findings: withoutFalsePass(this.suite, findings, exitCode) },
+      { ...report, verdict, findings: withoutFalsePass(this.suite, findings, exitCode) },
       exitCode,
     );
     for (const wanted of this.wanted) this.write(wanted, run);
@@ -308,7 +313,7 @@ function withPlaces(finding: Finding, f: (place: Place) => Place): Finding {
 const REPORTERS = ['junit', 'github', 'sarif'] as const;
 /** The documents in the folder of `--report`. */
 const REPORT_FILES = ['index.html', 'summary.md'] as const;
-const RENDER = { junit, github, sarif, 'index.html': page, 'summary.md': summary };
+const RENDER = { junit, github, sarif, comment, 'index.html': page, 'summary.md': summary };
 
 type ReportFile = (typeof REPORT_FILES)[number];
 
@@ -377,5 +382,8 @@ function wantedBy(argv: readonly string[]): readonly Wanted[] {
     folder === undefined
       ? []
       : REPORT_FILES.map((reporter) => ({ reporter, file: join(folder, reporter) }));
-  return [...given('--reporter').flatMap((text) => parsed(text) ?? []), ...report];
+  const comments = (words[0] === 'review' ? given('--markdown').slice(-1) : []).map(
+    (file): Wanted => ({ reporter: 'comment', file }),
+  );
+  return [...given('--reporter').flatMap((text) => parsed(text) ?? []), ...report, ...comments];
 }

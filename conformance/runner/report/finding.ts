@@ -113,6 +113,8 @@ export interface Report {
   readonly command: string;
   /** Computes the extra content of `--report` on demand. */
   readonly exhibits?: () => Exhibits;
+  /** Computes the file of `review --markdown` on demand. */
+  readonly comment?: () => string;
 }
 
 /** Merges several reports. */
@@ -128,6 +130,7 @@ export function joined(reports: readonly Report[]): Report {
 function joinedExhibits(all: readonly Exhibits[]): Required<Exhibits> {
   return {
     causes: all.flatMap(({ causes = [] }) => causes),
+    remarks: all.flatMap(({ remarks = [] }) => remarks),
     rules: all.flatMap(({ rules = [] }) => rules),
     models: all.flatMap(({ models }) => models),
     coverage: all.flatMap(({ coverage }) => coverage),
@@ -239,10 +242,17 @@ export interface RuleExhibit {
   readonly sides: readonly { readonly caption: string; readonly lines: readonly string[] }[];
 }
 
+/** A list that the terminal prints above the verdict, such as the surviving mutants. */
+export interface Remarks {
+  readonly title: string;
+  readonly lines: readonly string[];
+}
+
 export interface Exhibits {
   /** The cause of each divergence, with which the page opens. */
   readonly causes?: readonly CauseExhibit[];
   readonly rules?: readonly RuleExhibit[];
+  readonly remarks?: readonly Remarks[];
   readonly models: readonly ModelExhibit[];
   readonly coverage: readonly ProtocolCoverage[];
   readonly actions: readonly ActionsExhibit[];

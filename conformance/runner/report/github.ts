@@ -11,6 +11,7 @@ import {
   htmlLine,
   htmlText,
   joinBlocks,
+  markdownBlock,
   markdownCode,
   markdownLink,
   markdownText,
@@ -26,7 +27,7 @@ import {
   seeText,
   wordOf,
 } from './finding.ts';
-import { factsOf, type Verdict, verdictLine } from './verdict.ts';
+import { factsOf, TO_ACCEPT, type Verdict, verdictLine } from './verdict.ts';
 
 /** An annotation lists at most this many steps of a trace. */
 const STEPS = 30;
@@ -123,8 +124,8 @@ function command({ level, properties, message }: Annotation): string {
 export function githubSummary(run: Run, used: number = 0): string {
   const problems = problemsOf(run);
   const head = joinBlocks([
-    `### ${markdownText(run.title)}: ${verdictOf(problems).word}`,
-    `**${run.verdict.label}** ${markdownText(shortened(run.verdict.summary))}`,
+    `### ${markdownText(run.title)}: ${run.verdict.label}`,
+    markdownText(shortened(run.verdict.summary)),
     factsMarkdown(run.verdict),
   ]);
   const foot = `<pre>${htmlText(shortened(run.command))}</pre>\n\n`;
@@ -156,12 +157,31 @@ export function githubSummary(run: Run, used: number = 0): string {
   return [head, table, ...fitting(reports, room - bytesOf(table), 'report'), foot].join('\n');
 }
 
-/** The facts of a verdict as a list. Commands are left out, because documents show them as code. */
+/** A document shows the other commands of a verdict in places of their own. */
+const NEXT_STEPS: readonly string[] = ['To check', TO_ACCEPT];
+
+/** The facts of a verdict as a list, followed by the lines to copy. */
 export function factsMarkdown(verdict: Verdict): readonly string[] {
-  const rows = factsOf(verdict)
+  const facts = factsOf(verdict);
+  const rows = facts
     .filter(({ verbatim }) => !verbatim)
     .map(({ label, items }) => `- **${label}:** ${markdownText(truncate(items.join('; '), FACT))}`);
-  return fitting(rows, DETAILS, 'fact');
+  const blocks = facts
+    .filter(({ label }) => NEXT_STEPS.includes(label))
+    .map(({ label, items }) => `\n**${label}:**\n\n${markdownBlock(items.join('\n'))}`);
+  return fitting([...rows, ...blocks], DETAILS, 'fact');
+}
+
+export function markdownList(lines: readonly string[]): string {
+  return lines.map((line) => `- ${markdownText(line)}`).join('\n');
+}
+
+/** The marker by which a later review finds its comment on the pull request. */
+export const COMMENT_MARK = '<!-- lockstep review -->';
+
+/** The file of `review --markdown`. A run that has ended without a review gets its summary. */
+export function comment(run: Run): string {
+  return run.comment?.() ?? `${COMMENT_MARK}\n\n${githubSummary(run)}`;
 }
 
 function bytesOf(text: string): number {
@@ -190,21 +210,6 @@ export function seeMarkdown(explorer: string): string {
   return isAddress(explorer)
     ? markdownLink('See it in the explorer', explorer)
     : `See it in the explorer: ${markdownCode(explorer)}`;
-}
-
-interface RunVerdict {
-  readonly word: 'passed' | 'noted' | 'failed' | 'incomplete';
-  /** The CSS class for the verdict. */
-  readonly tone: 'good' | 'bad' | 'open';
-}
-
-/** A run that only ended early is incomplete, which is neither a pass nor a failure. */
-export function verdictOf(problems: readonly SharedProblem[]): RunVerdict {
-  if (problems.length === 0) return { word: 'passed', tone: 'good' };
-  if (problems.every((p) => p.isNoted)) return { word: 'noted', tone: 'open' };
-  return problems.every((p) => p.problem.rule === 'incomplete')
-    ? { word: 'incomplete', tone: 'open' }
-    : { word: 'failed', tone: 'bad' };
 }
 
 function outcomeText(finding: Finding): string {

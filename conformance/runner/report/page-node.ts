@@ -9,11 +9,11 @@ import { type ActionCoverage, deadAlternatives, summarizeCoverage } from '../../
 import {
   counted,
   duration,
+  EXIT,
   groupBy,
   grouped,
   htmlText,
   markdownText,
-  truncate,
 } from '../../support/index.ts';
 import { commandFact } from '../notes/notes.ts';
 import { colorsFor } from './colors.ts';
@@ -30,35 +30,52 @@ import {
   type Run,
   wordOf,
 } from './finding.ts';
-import { fitting, githubSummary, SUMMARY_BYTES, verdictOf } from './github.ts';
+import { fitting, githubSummary, markdownList, SUMMARY_BYTES } from './github.ts';
 import type { SpaceTime, SpaceTimeStep } from './space-time.ts';
-import { factsOf, withFacts } from './verdict.ts';
+import { factsOf, type Outcome, type Verdict, withFacts } from './verdict.ts';
+
+const TONE: Readonly<Record<Outcome, string>> = {
+  exhaustive: 'good',
+  tested: 'good',
+  failed: 'bad',
+  incomplete: 'open',
+};
 
 export function page(run: Run): string {
   const exhibits = run.exhibits?.() ?? NO_EXHIBITS;
-  const verdict = verdictOf(problemsOf(run));
+  const { title, verdict } = run;
   const css: Html = { html: readFileSync(new URL('./page.css', import.meta.url), 'utf8') };
   const { html: text } = html`<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${`${run.title}: ${verdict.word}`}</title>
+<title>${`${title}: ${verdict.label}`}</title>
 <style>
 ${css}</style>
 </head>
 <body>
 <header>
-<h1>${run.title}: <span class="verdict ${verdict.tone}">${verdict.word}</span></h1>
-<p class="summary"><b class="${verdict.tone}">${run.verdict.label}</b> ${run.verdict.summary}</p>
+<h1>${title}: <span class="verdict ${TONE[verdict.outcome]}">${verdict.label}</span></h1>
+<p class="summary">${verdict.summary}</p>
+<p class="consequence">${consequence(verdict)}</p>
 </header>
 <main>
-${causes(exhibits)}${facts(run)}${rules(exhibits)}${problems(run, exhibits)}${bounds(exhibits)}${exhibits.mutants.length > 0 ? scoreboard(exhibits.mutants) : NOTHING}${coverage(exhibits)}${plots(exhibits)}${checks(run)}</main>
+${causes(exhibits)}${facts(run)}${rules(exhibits)}${problems(run, exhibits)}${remarks(exhibits)}${bounds(exhibits)}${exhibits.mutants.length > 0 ? scoreboard(exhibits.mutants) : NOTHING}${coverage(exhibits)}${plots(exhibits)}${checks(run)}</main>
 <footer><p class="quiet">lockstep ${run.version}, exit code ${run.exitCode}</p></footer>
 </body>
 </html>
 `;
   return text;
+}
+
+/** A page has no exit code, and its reader may not know which labels pass. */
+function consequence({ outcome, label, exitCode }: Verdict): string {
+  if (outcome === 'failed') return 'The check fails.';
+  if (exitCode !== EXIT.ok) return 'The check does not pass, because it is incomplete.';
+  return label === 'CHANGED'
+    ? 'The check passes, but you must decide whether the changes below are intended.'
+    : 'The check passes.';
 }
 
 /** The false guard or the exception of each divergence, beside the other side's lines. */
@@ -112,19 +129,22 @@ function report(details: string, isFolded: boolean): Html {
 function see(explorer: string | undefined): Html {
   if (explorer === undefined) return NOTHING;
   if (isAddress(explorer)) return html`<p><a href="${explorer}">See it in the explorer</a></p>\n`;
-  return html`<p>See it in the explorer:</p><pre tabindex="0">${explorer}</pre>\n`;
+  return html`<p>See it in the explorer:</p><pre class="command" tabindex="0">${explorer}</pre>\n`;
 }
 
 /** The section with each problem's report, and diagrams of the paths to them. */
 function problems(run: Run, { ways, causes: shown = [] }: Exhibits): Html {
   const headline = run.verdict.summary.toLowerCase();
-  const all = problemsOf(run);
-  const found = all.map(({ suite, names, problem }) => {
+  const all = problemsOf(run).toSorted((a, b) => Number(a.isNoted) - Number(b.isNoted));
+  const found = all.map(({ suite, names, problem, isNoted }) => {
     const { rule, message, explorer, details } = problem;
     // The top of the page may already show the message and the cause.
     const hasCause = rule === 'divergence' && shown.length > 0;
     const isKnown = all.length === 1 && (hasCause || headline.includes(message.toLowerCase()));
-    const sentence = isKnown ? NOTHING : html`<p><span class="bad">${rule}</span>: ${message}</p>`;
+    const tone = isNoted ? 'open' : TONE[run.verdict.outcome];
+    const sentence = isKnown
+      ? NOTHING
+      : html`<p><span class="${tone}">${rule}</span>: ${message}</p>`;
     return html`<h3>${suite}: ${names.join(', ')}</h3>${sentence}
 ${see(explorer)}${report(stripVTControlCharacters(details), hasCause)}`;
   });
@@ -132,8 +152,18 @@ ${see(explorer)}${report(stripVTControlCharacters(details), hasCause)}`;
   const drawn = ways
     .filter(({ way }) => way.steps.length > 0)
     .map(({ title, way }) => html`<h3>The path there: ${title}</h3>${diagram(way)}`);
-  const isNoted = all.every((p) => p.isNoted);
-  return section(isNoted ? 'Worth a look' : 'What went wrong', [...found, ...drawn]);
+  return section(problemsTitle(run.verdict), [...found, ...drawn]);
+}
+
+function problemsTitle({ exitCode }: Verdict): string {
+  if (exitCode === EXIT.ok) return 'Worth a look';
+  return exitCode === EXIT.incomplete ? 'What was not checked' : 'What went wrong';
+}
+
+function remarks({ remarks: all = [] }: Exhibits): readonly Html[] {
+  return all.map(({ title, lines }) =>
+    section(title, [html`<ul class="remarks">${lines.map((line) => html`<li>${line}</li>`)}</ul>`]),
+  );
 }
 
 /** The section that shows each rule of the specification beside its code. */
@@ -218,7 +248,7 @@ function plots({ models }: Exhibits): Html {
 function checks(run: Run): Html {
   const row = (f: Finding): Html => {
     const message = f.verdict === 'undecided' ? f.message : '';
-    const tone = f.verdict === 'passed' ? 'good' : f.verdict === 'undecided' ? 'open' : 'bad';
+    const tone = f.verdict === 'passed' ? 'good' : f.verdict === 'failed' ? 'bad' : 'open';
     return html`<tr><td>${f.suite}</td><td>${f.name}</td><td><span class="${tone}">${wordOf(f)}</span> <span class="quiet">${message}</span></td><td class="n">${f.seconds.toFixed(2)}</td></tr>\n`;
   };
   const head = html`<th scope="col"></th><th scope="col">check</th><th scope="col">verdict</th><th scope="col" class="n">seconds</th>`;
@@ -231,11 +261,20 @@ function checks(run: Run): Html {
 export function summary(run: Run): string {
   const exhibits = run.exhibits?.() ?? NO_EXHIBITS;
   const more = fitting(
-    [...models(exhibits), ...exhibits.coverage.flatMap(unseen), ...score(exhibits)],
+    [
+      ...remarkLists(exhibits),
+      ...models(exhibits),
+      ...exhibits.coverage.flatMap(unseen),
+      ...score(exhibits),
+    ],
     SUMMARY_BYTES / 4,
     'line',
   );
   return [githubSummary(run, SUMMARY_BYTES / 4).trimEnd(), '', ...more].join('\n');
+}
+
+function remarkLists({ remarks: all = [] }: Exhibits): readonly string[] {
+  return all.map(({ title, lines }) => `**${title}**\n\n${markdownList(lines)}\n`);
 }
 
 function models({ models: all }: Exhibits): readonly string[] {
@@ -346,81 +385,79 @@ ${rows}</tbody></table></div>
 `;
 }
 
-/** In pixels: the distance between two process lanes, the left margin, and the line height. */
-const LANE = 72;
-const LEFT = 36;
-const LINE = 17;
+/** In pixels. page.css gives the lines of a step the same height and spacing. */
+const LINE = 18;
+const SPACING = 10;
+/** The width of a character in the name of a lane, in pixels. */
+const CHARACTER = 7.5;
 /**
- * The diagram shows at most this many steps, and this many changes per step. The text report is
+ * The diagram shows this many of the last steps, and this many changes per step. The text report is
  * complete.
  */
 const STEPS = 100;
 const CHANGES = 4;
-/** The maximum number of characters in a line. */
-const LENGTH = 90;
 
-interface Row {
-  readonly y: number;
-  readonly lines: readonly string[];
-}
-
+/** Only the lanes are drawn. The steps are text beside them, so no font can cut them off. */
 function diagram(way: SpaceTime): Html {
-  const steps = way.steps.slice(0, STEPS);
-  const rows = rowsOf(way, steps);
-  const last = rows.at(-1);
-  const height = last === undefined ? 0 : last.y + last.lines.length * LINE + 8;
-  const lanes = way.lanes.map((_, i) => LEFT + i * LANE);
-  const column = way.lanes.length === 0 ? 24 : LEFT + way.lanes.length * LANE - LANE / 2;
-  const width = column + 8 + 7.3 * Math.max(...rows.flatMap((r) => r.lines.map((l) => l.length)));
-  const x = (step: SpaceTimeStep | undefined): number => lanes[step?.lane ?? -1] ?? column - 12;
+  const first = Math.max(0, way.steps.length - STEPS);
+  const top = way.lanes.length === 0 ? 0 : LINE + SPACING;
+  const lane = Math.max(32, ...way.lanes.map((name) => Math.ceil((name.length + 2) * CHARACTER)));
+  const width = way.lanes.length * lane + LINE;
+  const laneAt = (i: number): number => (i + 0.5) * lane;
+
+  let height = top;
+  const rows = way.steps.slice(first).map((step, i) => {
+    const lines = stepLines(way, step, first + i);
+    const x = step.lane === undefined ? width - LINE / 2 : laneAt(step.lane);
+    const y = height + LINE / 2;
+    height += lines.length * LINE + SPACING;
+    return { x, y, lines };
+  });
+
   const heads = way.lanes.map(
-    (
-      name,
-      i,
-    ) => html`<text x="${lanes[i] ?? 0}" y="14" text-anchor="middle">${truncate(name, 9)}</text>
-<line class="axis" x1="${lanes[i] ?? 0}" x2="${lanes[i] ?? 0}" y1="20" y2="${height}"/>`,
+    (name, i) => html`<text x="${laneAt(i)}" y="14" text-anchor="middle">${name}</text>
+<line class="axis" x1="${laneAt(i)}" x2="${laneAt(i)}" y1="20" y2="${height}"/>`,
   );
   const arrows = way.messages.map(({ from, to, text }) => {
-    const a = rows[from];
-    const b = rows[to];
+    const a = rows[from - first];
+    const b = rows[to - first];
     if (a === undefined || b === undefined) return NOTHING;
-    return html`<line class="stroke" marker-end="url(#head)" x1="${x(steps[from])}" y1="${a.y}" x2="${x(steps[to])}" y2="${b.y}"><title>${text}</title></line>
+    return html`<line class="stroke" marker-end="url(#head)" x1="${a.x}" y1="${a.y}" x2="${b.x}" y2="${b.y}"><title>${text}</title></line>
 `;
   });
-  const marks = rows.map(({ y, lines }, i) => {
-    const [label = '', ...changes] = lines;
-    const more = changes.map(
-      (line, n) =>
-        html`<text class="faint" x="${column + 14}" y="${y + 4 + (n + 1) * LINE}">${line}</text>`,
-    );
-    return html`<circle class="${i === way.steps.length - 1 ? 'last' : 'fill'}" cx="${x(steps[i])}" cy="${y}" r="4.5"/><text x="${column}" y="${y + 4}">${label}</text>${more}
-`;
-  });
-  const rest = way.steps.length - steps.length;
-  return html`<div class="wide" tabindex="0" role="group" aria-label="${`The path there, ${counted(way.steps.length, 'step')}`}"><svg class="way" width="${Math.ceil(width)}" height="${height}" viewBox="0 0 ${Math.ceil(width)} ${height}">
+  const marks = rows.map(
+    ({ x, y }, i) =>
+      html`<circle class="${i === rows.length - 1 ? 'last' : 'fill'}" cx="${x}" cy="${y}" r="4.5"/>`,
+  );
+  const steps = rows.map(({ lines }) => html`<li>${lines}</li>\n`);
+  const earlier =
+    first === 0 ? NOTHING : html`<p class="quiet">After ${counted(first, 'earlier step')}:</p>`;
+  return html`${earlier}<div class="wide way" tabindex="0" role="group" aria-label="${`The path there, ${counted(way.steps.length, 'step')}`}"><svg width="${width}" height="${height}" aria-hidden="true">
 <defs><marker id="head" viewBox="0 0 8 8" refX="11" refY="4" markerWidth="7" markerHeight="7" orient="auto"><path class="fill" d="M0 0L8 4L0 8z"/></marker></defs>
-${heads}${arrows}${marks}</svg></div>${rest > 0 ? html`<p class="quiet">and ${counted(rest, 'more step')}</p>` : NOTHING}
+${heads}${arrows}${marks}</svg><ol style="padding-top: ${top}px">${steps}</ol></div>
 `;
 }
 
-function rowsOf(way: SpaceTime, steps: readonly SpaceTimeStep[]): readonly Row[] {
-  const rows: Row[] = [];
-  let y = way.lanes.length === 0 ? 16 : 38;
-  steps.forEach(({ label, changes }, i) => {
-    const received = way.messages
-      .filter((m) => m.to === i)
-      .map((m) => `receives ${m.text} of step ${m.from + 1}`);
-    const shown = [...received, ...changes];
-    const hidden = shown.length - CHANGES;
-    const lines = [
-      `${i + 1}  ${label}`,
-      ...shown.slice(0, CHANGES),
-      ...(hidden > 0 ? [`and ${counted(hidden, 'more change')}`] : []),
-    ];
-    rows.push({ y, lines: lines.map((line) => truncate(line, LENGTH)) });
-    y += lines.length * LINE + 10;
-  });
-  return rows;
+function stepLines(
+  { messages }: SpaceTime,
+  { label, changes, results = [] }: SpaceTimeStep,
+  index: number,
+): readonly Html[] {
+  const few = (lines: readonly string[]): readonly string[] =>
+    lines.length > CHANGES + 1
+      ? [...lines.slice(0, CHANGES), `and ${lines.length - CHANGES} more changes`]
+      : lines;
+  const received = messages
+    .filter(({ to }) => to === index)
+    .map(({ text, from }) => `receives ${text} of step ${from + 1}`);
+  return [
+    html`<div>${index + 1} ${label}</div>`,
+    ...few([...received, ...changes]).map((line) => html`<div class="change">${line}</div>`),
+    ...results.flatMap(({ of, lines }) => [
+      html`<div class="side">${of}:</div>`,
+      ...few(lines).map((line) => html`<div class="result">${line}</div>`),
+    ]),
+  ];
 }
 
 /**

@@ -12,8 +12,9 @@ import {
   K_STR,
 } from '../../checker/index.ts';
 import { recordEntries } from '../../traces/index.ts';
+import type { Divergence, PathStep } from '../compare/findings.ts';
 import { receiverOf, stateDifferences } from './diff.ts';
-import { differenceLines } from './text.ts';
+import { closestOutcomes, differenceLines, type ReportModel } from './text.ts';
 
 export interface SpaceTimeStep {
   readonly label: string;
@@ -21,6 +22,8 @@ export interface SpaceTimeStep {
   readonly lane: number | undefined;
   /** The step's changes, one per line. */
   readonly changes: readonly string[];
+  /** Replaces `changes` if two sides or versions differ in this step. */
+  readonly results?: readonly { readonly of: string; readonly lines: readonly string[] }[];
 }
 
 /** A message, drawn from the step that sent it to the step that received it. Steps count from 0. */
@@ -42,6 +45,18 @@ export interface Moment {
   readonly label: string;
   readonly action: ActionLabel | undefined;
   readonly values: readonly number[];
+}
+
+/** The last step of a path, in which two sides or versions differ. */
+export interface DisputedStep extends Omit<Moment, 'values'> {
+  readonly results: readonly StepResult[];
+}
+
+export interface StepResult {
+  /** For example, `specification` or `code before`. */
+  readonly of: string;
+  /** The next state, or a phrase that says why there is none. */
+  readonly next: readonly number[] | string;
 }
 
 /**
@@ -77,6 +92,89 @@ export function spaceTime(
     };
   });
   return { lanes: lanes.map((id) => heap.toText(id)), steps, messages };
+}
+
+/** The diagram of a path, followed by a step with a labelled result for each side. */
+export function disputeDiagram(
+  model: ReportModel,
+  path: readonly Moment[],
+  { results, ...step }: DisputedStep,
+): SpaceTime {
+  const { heap, variables } = model;
+  const before = path.at(-1)?.values;
+  if (before === undefined) return spaceTime(heap, variables, []);
+
+  const states = results.flatMap(({ next }) => (typeof next === 'string' ? [] : [next]));
+  const whole = spaceTime(heap, variables, [...path, { ...step, values: states[0] ?? before }]);
+  const changes = results.map(({ next }) => {
+    if (typeof next === 'string') return [next];
+    const lines = differenceLines(model, stateDifferences(heap, variables, before, next));
+    return lines.length === 0 ? ['nothing changes'] : lines;
+  });
+  // The lines that differ come first, because the page shows only the first few.
+  const isShared = (line: string): number => Number(changes.every((own) => own.includes(line)));
+  const labelled = results.map(({ of }, i) => ({
+    of,
+    lines: (changes[i] ?? []).toSorted((a, b) => isShared(a) - isShared(b)),
+  }));
+
+  const last = whole.steps.length - 1;
+  const isRefused = states.length < results.length;
+  return {
+    lanes: whole.lanes,
+    steps: whole.steps.map((one, i) =>
+      i === last ? { ...one, changes: [], results: labelled } : one,
+    ),
+    messages: whole.messages.filter(({ to }) => to !== last || !isRefused),
+  };
+}
+
+function momentsOf(path: readonly PathStep[]): readonly Moment[] {
+  return path.map(({ label = 'an internal step of the code', action, values }) => ({
+    label,
+    action,
+    values,
+  }));
+}
+
+export function pathDiagram(
+  { heap, variables }: ReportModel,
+  path: readonly PathStep[],
+): SpaceTime {
+  return spaceTime(heap, variables, momentsOf(path));
+}
+
+/** @returns undefined if no path to the divergence is known */
+export function divergenceDiagram(
+  model: ReportModel,
+  divergence: Divergence,
+): SpaceTime | undefined {
+  const { path, step, mayBeUnreachable } = divergence;
+  if (mayBeUnreachable) return undefined;
+  if (step === undefined) return pathDiagram(model, path);
+  return disputeDiagram(model, momentsOf(path), { ...step, results: resultsOf(model, divergence) });
+}
+
+function resultsOf(model: ReportModel, divergence: Divergence): readonly StepResult[] {
+  const { kind, omitted, rule } = divergence;
+  if (omitted !== undefined)
+    return [
+      { of: 'specification', next: `also requires ${omitted.step}` },
+      { of: 'code', next: omitted.reached },
+    ];
+
+  const [spec, code] = closestOutcomes(model, divergence);
+  const side = (name: string, { length }: Divergence['spec']): string =>
+    length > 1 ? `${name} (one of ${length} results)` : name;
+  const refusal = kind === 'code-failed' ? 'fails in this step' : 'does not take this step';
+  const inCode = { of: side('code', divergence.code), next: code ?? refusal };
+  // The specification may have no part in a broken rule of the binding, or in an exception.
+  if (rule !== undefined || (kind === 'code-failed' && spec === undefined))
+    return code === undefined && kind !== 'code-failed' ? [] : [inCode];
+  return [
+    { of: side('specification', divergence.spec), next: spec ?? 'does not allow this step' },
+    inCode,
+  ];
 }
 
 /**

@@ -125,7 +125,7 @@ function gapFacts({ gaps, outcome }: Verdict): readonly Fact[] {
   ];
 }
 
-const TO_ACCEPT = 'To accept';
+export const TO_ACCEPT = 'To accept';
 
 /** The facts to show: one for each label that has items, without repeated items. */
 export function factsOf(verdict: Verdict): readonly Fact[] {

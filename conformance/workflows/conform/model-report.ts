@@ -164,7 +164,7 @@ export interface ModelReport {
   readonly details: string;
   /** The same report for a terminal, where a long path has only the names of its steps. */
   readonly brief?: string | undefined;
-  /** A diagram of the path to the divergence, including the step on which the sides differ. */
+  /** A diagram of the path to the violation, or to the step on which the sides differ. */
   readonly way?: SpaceTime | undefined;
   readonly kit?: KitReport;
   /** Set if the report came from `--cache`. */

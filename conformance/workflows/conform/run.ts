@@ -21,6 +21,7 @@ import {
 import {
   boundsText,
   type Divergence,
+  divergenceDiagram,
   divergenceDocument,
   divergenceText,
   divergenceTrace,
@@ -28,10 +29,9 @@ import {
   type LockstepResult,
   NOTHING,
   type PathStep,
+  pathDiagram,
   type ReportStyle,
   reportModel,
-  type SpaceTime,
-  spaceTime,
   stoppedResult,
   titleOf,
   uncheckedProperties,
@@ -95,11 +95,12 @@ export function reportOf(
         ? 'identical'
         : 'refines';
   const result = { properties: uncheckedProperties(model), ...found };
-  const bounds = boundsText(
-    model,
-    wide === undefined ? 'Bounds' : 'Constants, without constraints',
-  );
+  const bounds = boundsSentence(model, wide !== undefined);
   return { ...emptyReport(name, ''), spec, binding: titleOf(binding), relation, result, bounds };
+}
+
+export function boundsSentence(model: Model, isWide: boolean): string {
+  return boundsText(model, isWide ? 'Constants, without constraints' : 'Bounds');
 }
 
 /** The context that is needed to explain a divergence. */
@@ -145,6 +146,7 @@ export function explain(
     return {
       details: divergenceText(shown, { ...NOTHING, message, path: violation.path }, places, style),
       divergence: undefined,
+      way: pathDiagram(shown, violation.path),
     };
   }
   if (divergence === undefined) return { details: '', divergence: undefined };
@@ -192,7 +194,7 @@ export function explain(
       task.mode === 'replay' || divergence.mayBeUnreachable
         ? undefined
         : draftOf(context, divergence),
-    way: divergence.mayBeUnreachable ? undefined : wayOf(context.model, divergence),
+    way: divergenceDiagram(shown, divergence),
   };
 }
 
@@ -253,23 +255,6 @@ export function explorerOf(
 export function styleFor(enabled: boolean): ReportStyle {
   const colors = colorsFor(enabled);
   return { heading: colors.bold, label: colors.cyan, minor: colors.dim };
-}
-
-/**
- * A diagram of the path and the diverging step. It shows the specification's result of that step,
- * or the code's if only the code takes it.
- */
-function wayOf(model: Model, { path, step, spec, code, omitted }: Divergence): SpaceTime {
-  const { heap, variables } = reportModel(model);
-  const moments = path.map(({ label, action, values }) => ({
-    label: label ?? 'an internal step of the code',
-    action,
-    values,
-  }));
-  const values = omitted?.reached ?? spec[0] ?? code[0];
-  const last =
-    step === undefined || values === undefined || path.length === 0 ? [] : [{ ...step, values }];
-  return spaceTime(heap, variables, [...moments, ...last]);
 }
 
 function draftOf(

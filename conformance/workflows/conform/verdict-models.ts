@@ -58,14 +58,17 @@ export function modelFacts(models: readonly ModelReport[]): readonly Fact[] {
   ];
 }
 
-function boundsOf(models: readonly ModelReport[]): readonly string[] {
+type Bounded = Pick<ModelReport, 'name' | 'bounds'>;
+
+/** The items of the fact `Bounds`. */
+export function boundsOf(models: readonly Bounded[]): readonly string[] {
   if (models.length > MAX_LISTED_MODELS)
     return [`--verbose lists them for each model, and --model ${models[0]?.name} checks one`];
   if (models.length === 1) return models.flatMap(boundsItems);
   return models.map((model) => `${model.name}: ${boundsItems(model).join('. ')}`);
 }
 
-function boundsItems({ bounds }: ModelReport): readonly string[] {
+function boundsItems({ bounds }: Bounded): readonly string[] {
   return boundsFact(bounds).items;
 }
 

@@ -7,10 +7,12 @@ import {
 } from '../../explorer/index.ts';
 import {
   type Divergence,
+  divergenceDiagram,
   divergenceDocument,
   type LockstepProgress,
   type LockstepResult,
   limitsOf,
+  pathDiagram,
   reportModel,
 } from '../../runner/index.ts';
 import {
@@ -22,7 +24,7 @@ import {
 import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted } from '../../support/index-node.ts';
 import { lookBeyond } from '../conform/beyond.ts';
-import type { Context } from '../conform/run.ts';
+import { boundsSentence, type Context } from '../conform/run.ts';
 import { disputeOf } from './acting-state.ts';
 import { type Bound, selectedIn } from './bounds-node.ts';
 import { type ModelJob, type ModelReview, type OnProgress, rootOf, type Violated } from './job.ts';
@@ -53,10 +55,12 @@ export async function checkVersion(
 
 /** The size and the limits of a check that has found no difference. */
 export function summaryOf(
+  job: ModelJob,
+  { model }: Bound,
   result: LockstepResult,
 ): Pick<
   ModelReview,
-  'states' | 'transitions' | 'depth' | 'taken' | 'counts' | 'limits' | 'hasPassed'
+  'states' | 'transitions' | 'depth' | 'bounds' | 'taken' | 'counts' | 'limits' | 'hasPassed'
 > {
   const { states, transitions, depth, actions, wide, live, untakenSteps } = result;
   const taken = [...actions].flatMap(([name, count]) => (count > 0 ? name : []));
@@ -67,7 +71,8 @@ export function summaryOf(
     ...(untakenSteps && { untakenSteps }),
   };
   const hasPassed = result.verdict === 'identical';
-  return { states, transitions, depth, taken, counts, hasPassed, limits: limitsOf(result) };
+  const bounds = boundsSentence(model, job.method === 'wide');
+  return { states, transitions, depth, bounds, taken, counts, hasPassed, limits: limitsOf(result) };
 }
 
 /** What a search of the new version shows by itself. */
@@ -77,20 +82,21 @@ export function searchFindings(
   result: LockstepResult,
 ): Partial<ModelReview> {
   const { divergence, violation, verdict, states, live, properties } = result;
+  const summary = summaryOf(job, version, result);
   if (divergence !== undefined)
     return {
-      ...summaryOf(result),
+      ...summary,
       limits: [],
       warnings: notesOf(result),
       ...differenceIn(job, divergence, version),
     };
-  if (violation !== undefined) return { ...summaryOf(result), violated: violatedBy(violation) };
+  if (violation !== undefined) return { ...summary, violated: violatedBy(version, violation) };
 
   // A look is meant to end at its limit.
   const isLook = job.look !== undefined;
   const hasPassed = verdict === 'identical' || (isLook && states > job.maxStates);
   return {
-    ...summaryOf(result),
+    ...summary,
     hasPassed,
     leftOut: hasPassed ? undefined : faultOf(result, job.maxStates),
     notChecked: job.isShipped || isLook ? undefined : properties?.notChecked,
@@ -104,9 +110,17 @@ function notesOf({ live, divergence, notes = [] }: LockstepResult): readonly str
   return [...(live?.notes ?? []), ...(divergence?.notes ?? []), ...notes];
 }
 
-export function violatedBy({ name, path }: NonNullable<LockstepResult['violation']>): Violated {
+export function violatedBy(
+  { model }: Bound,
+  { name, path }: NonNullable<LockstepResult['violation']>,
+): Violated {
   const labels = path.slice(1).flatMap(({ label }) => label ?? []);
-  return { property: name, path: labels, link: undefined };
+  return {
+    property: name,
+    path: labels,
+    way: pathDiagram(reportModel(model), path),
+    link: undefined,
+  };
 }
 
 interface SearchOptions {
@@ -156,7 +170,7 @@ export function differenceIn(
   divergence: Divergence,
   after: Bound,
   before?: Bound,
-): Pick<ModelReview, 'refuted' | 'difference' | 'disputedAction' | 'actingState'> {
+): Pick<ModelReview, 'refuted' | 'difference' | 'way' | 'disputedAction' | 'actingState'> {
   // A link can only name a model that has a configuration of its own.
   const step =
     job.method === 'wide' ? undefined : stepDifference(reportModel(after.model), divergence);
@@ -164,6 +178,7 @@ export function differenceIn(
   return {
     refuted: 1,
     difference: { ...divergenceDocument(after.model, divergence, undefined), link },
+    way: divergenceDiagram(reportModel(after.model), divergence),
     ...disputeOf(after.model, divergence),
   };
 }

@@ -6,7 +6,9 @@ import { posix } from 'node:path';
 import type {
   BindingName,
   ExportDeclaration,
+  ExportSpecifier,
   ImportDeclaration,
+  ImportSpecifier,
   Node,
   SourceFile,
   Statement,
@@ -46,7 +48,13 @@ export interface Declaration {
   readonly members?: readonly Declaration[];
 }
 
+/** An imported or re-exported name. Its declaration is the statement that introduces it. */
+export interface Alias extends Declaration {
+  readonly target: Name;
+}
+
 export interface Module {
+  readonly aliases: readonly Alias[];
   readonly declarations: ReadonlyMap<string, Declaration>;
   /**
    * The names that each declaration uses, from any module. The key `''` is for the statements that
@@ -104,6 +112,10 @@ export class Declarations {
 
   at({ file, name }: Name): Declaration | undefined {
     return this.modules.get(file)?.().declarations.get(name);
+  }
+
+  aliasesIn(file: string): readonly Alias[] {
+    return this.modules.get(file)?.().aliases ?? [];
   }
 
   /** Returns all declarations that the roots depend on, with `file name` as the key. */
@@ -216,6 +228,7 @@ function whole(file: string, text: string): Module {
     text: excerptOf(lines),
   };
   return {
+    aliases: [],
     declarations: new Map([[file, declaration]]),
     needs: new Map([['', [{ file, name: file }]]]),
     reexports: new Map(),
@@ -262,6 +275,7 @@ class Reader {
   private readonly imported: Map<string, Name> = new Map();
   private readonly reexports: Map<string, Name> = new Map();
   private readonly whole: string[] = [];
+  private readonly aliases: Alias[] = [];
   private readonly declarations: Map<string, Declaration> = new Map();
   private readonly nodes: Map<string, Node[]> = new Map();
 
@@ -288,7 +302,8 @@ class Reader {
         nodes.flatMap((node) => this.referencesIn(node)),
       ]),
     );
-    return { declarations: this.declarations, needs, reexports: this.reexports, whole: this.whole };
+    const { aliases, declarations, reexports, whole } = this;
+    return { aliases, declarations, needs, reexports, whole };
   }
 
   private declare(name: string, node: Node, statement: Node): void {
@@ -376,8 +391,15 @@ class Reader {
       this.reexports.set(clause.name.text, { file, name: ALL });
     else
       for (const one of clause.elements)
-        if (!one.isTypeOnly)
-          this.reexports.set(one.name.text, { file, name: (one.propertyName ?? one.name).text });
+        if (!one.isTypeOnly) this.reexports.set(one.name.text, this.addAlias(one, file, statement));
+  }
+
+  /** @returns the name that the alias stands for */
+  private addAlias(one: ImportSpecifier | ExportSpecifier, file: string, statement: Node): Name {
+    const target = { file, name: (one.propertyName ?? one.name).text };
+    const meaning = `${file} ${target.name}`;
+    this.aliases.push({ ...this.described(one.name.text, one, statement), meaning, target });
+    return target;
   }
 
   private addImport(statement: ImportDeclaration): void {
@@ -390,8 +412,7 @@ class Reader {
     if (ts.isNamespaceImport(named)) this.imported.set(named.name.text, { file, name: ALL });
     else
       for (const one of named.elements)
-        if (!one.isTypeOnly)
-          this.imported.set(one.name.text, { file, name: (one.propertyName ?? one.name).text });
+        if (!one.isTypeOnly) this.imported.set(one.name.text, this.addAlias(one, file, statement));
   }
 
   /**

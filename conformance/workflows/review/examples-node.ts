@@ -17,9 +17,11 @@ import {
 import {
   type Divergence,
   differenceLines,
+  disputeDiagram,
   type Moment,
   type PathStep,
   type ReportModel,
+  type StepResult,
   spaceTime,
   stateDifferences,
 } from '../../runner/index.ts';
@@ -92,7 +94,7 @@ export function shownChanges(
 ): readonly ModelChange[] {
   const inSteps = steps.map(({ nearest, ...change }): ModelChange => {
     const way = nearest.way();
-    const example = shownExample(versions, way, nearest);
+    const example = shownExample(versions, side, way, nearest);
     // The explorer knows the specification's steps, but not the code's own actions.
     const step = versions.labels.stepText(nearest.label);
     const difference = differenceOf(side, change.kind, nearest.isRefuted, { ...example, step });
@@ -107,6 +109,7 @@ export function shownChanges(
 
 function shownExample(
   { now, variables, labels }: Comparing,
+  side: ModelChange['side'],
   { states, labels: taken, mayBeUnreachable }: Way,
   { label, before, after }: Example,
 ): ShownExample {
@@ -120,7 +123,7 @@ function shownExample(
   const at = states.at(-1) ?? 0;
   const leads = (to: readonly number[], other: readonly number[]): StepOutcome => {
     if (!to.some((state) => state !== REFUSED)) return 'refused';
-    const own = to.find((state) => state !== REFUSED && !other.includes(state));
+    const own = ownResult(to, other);
     return own === undefined ? 'same' : changes(at, own);
   };
   const step = labels.texts[label] ?? '';
@@ -129,15 +132,15 @@ function shownExample(
     action: by === undefined ? undefined : actionFor(heap, labels.callOf(by)),
     values: valuesOf(state),
   });
-  const different = [
-    ...after.filter((to) => !before.includes(to)),
-    ...before.filter((to) => !after.includes(to)),
-  ];
-  const last = different.find((state) => state !== REFUSED);
-  const way = [
-    ...states.map((state, i) => moment(state, taken[i - 1])),
-    ...(last === undefined ? [] : [moment(last, label)]),
-  ];
+  const result = (when: string, to: readonly number[], other: readonly number[]): StepResult => {
+    const state = ownResult(to, other) ?? to.find((one) => one !== REFUSED);
+    return {
+      of: side === 'both' ? when : `${side} ${when}`,
+      next: state === undefined ? 'not possible' : valuesOf(state),
+    };
+  };
+  const results = [result('before', before, after), result('now', after, before)];
+  const path = states.map((state, i) => moment(state, taken[i - 1]));
   return {
     path: names.map((name, i) => ({
       label: name,
@@ -152,8 +155,12 @@ function shownExample(
     step,
     before: leads(before, after),
     after: leads(after, before),
-    way: spaceTime(heap, variables, way),
+    way: disputeDiagram(model, path, { ...moment(at, label), results }),
   };
+}
+
+function ownResult(to: readonly number[], other: readonly number[]): number | undefined {
+  return to.find((state) => state !== REFUSED && !other.includes(state));
 }
 
 function stateLines({ heap, variables }: ReportModel, state: number): readonly string[] {

@@ -3,7 +3,7 @@
  * threads.
  */
 import type { StateLink } from '../../explorer/index.ts';
-import type { DivergenceDocument, Limit, LockstepResult } from '../../runner/index.ts';
+import type { DivergenceDocument, Limit, LockstepResult, SpaceTime } from '../../runner/index.ts';
 import type { Change } from './changes.ts';
 import type { Watched } from './inputs-node.ts';
 import type { LinkedModel } from './links-node.ts';
@@ -130,6 +130,8 @@ export interface ModelReview {
   readonly states: number;
   readonly transitions: number;
   readonly depth: number;
+  /** A sentence that lists the bounds of the model. Absent if the model has not run. */
+  readonly bounds?: string | undefined;
   /** Whether the binding is new, so that its code was compared only with its specification. */
   readonly isNew?: boolean;
   /** True if a search has used the old bounds, because the old specification needs them. */
@@ -163,6 +165,8 @@ export interface ModelReview {
   readonly refuted: number;
   /** The first such difference, unless one of `changes` already shows it. */
   readonly difference?: (DivergenceDocument & { readonly link: StateLink | undefined }) | undefined;
+  /** A diagram of the path to that difference, even if one of `changes` shows it. */
+  readonly way?: SpaceTime | undefined;
   /** The action of that difference, unless the initial states differ. */
   readonly disputedAction?: string | undefined;
   /** The part of the state before that difference that concerns the acting process. */
@@ -190,6 +194,7 @@ export interface ModelReview {
 export interface Violated {
   readonly property: string;
   readonly path: readonly string[];
+  readonly way: SpaceTime;
   /** Opens the violating state in the explorer. */
   readonly link: StateLink | undefined;
 }

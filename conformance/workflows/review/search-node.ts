@@ -21,6 +21,8 @@ import {
   actionText,
   BindingError,
   CHANCE_OR_CLOCK,
+  reportModel,
+  spaceTime,
   uncheckedProperties,
 } from '../../runner/index.ts';
 import { isChild, isLive } from '../../runner/index-node.ts';
@@ -110,9 +112,10 @@ async function compareVersions(
   // Whatever fails `conform` must fail the review too.
   const whole = await checkNewVersion(job, bindings, true, onProgress);
   if (whole.refuted || whole.violated) return { changes, ...whole };
-  const { hasPassed = false, counts, limits, notChecked } = whole;
+  const { hasPassed = false, bounds, counts, limits, notChecked } = whole;
   return {
     ...both,
+    bounds,
     hasPassed,
     counts,
     limits,
@@ -201,25 +204,30 @@ async function checkProperties(
         liveness: model.liveness,
       }).notChecked,
     };
+  const moments = (trace?.states ?? []).map(({ action, values }) => ({
+    label: oneLine(actionText(heap, action)),
+    action,
+    values,
+  }));
+  const way = spaceTime(heap, reportModel(model).variables, moments);
   if (verdict === 'assumption') {
     // An assumption without a name is already called `assumption 1`.
     const name = `assumption ${property?.replace(/^assumption /, '')}`;
-    return { violated: { property: name, path: [], link: undefined } };
+    return { violated: { property: name, path: [], way, link: undefined } };
   }
   if (verdict !== 'safety')
     return {
       unchecked: `the check of the properties ended with the verdict "${verdict}"; run lockstep check`,
     };
-  const path = (trace?.states ?? []).flatMap(({ action }) =>
-    action === undefined ? [] : oneLine(actionText(heap, action)),
-  );
-  const way = (trace?.states ?? []).map(({ values }) => values);
+  const path = moments.flatMap(({ action, label }) => (action === undefined ? [] : label));
+  const states = moments.map(({ values }) => values);
   const program = KeptProgram.ofValues(withoutProperties(model));
   return {
     violated: {
       property: property ?? '',
       path,
-      link: reviewLink(job, { binding, program, find: (machine) => endOf(machine, way) }),
+      way,
+      link: reviewLink(job, { binding, program, find: (machine) => endOf(machine, states) }),
     },
   };
 }

@@ -98,7 +98,8 @@ interface Tested {
 /** What the test of the new version shows by itself. */
 function findingsOf(job: ModelJob, version: Bound, result: LockstepResult): Partial<ModelReview> {
   const { states, transitions, depth, divergence, violation, message, live, properties } = result;
-  const counts = { states, transitions, depth, hasPassed: false };
+  const summary = summaryOf(job, version, result);
+  const counts = { states, transitions, depth, bounds: summary.bounds, hasPassed: false };
   if (divergence !== undefined)
     return {
       ...counts,
@@ -108,11 +109,11 @@ function findingsOf(job: ModelJob, version: Bound, result: LockstepResult): Part
     };
   if (violation === undefined)
     return {
-      ...summaryOf(result),
+      ...summary,
       leftOut: message,
       notChecked: properties?.notChecked,
     };
-  return { ...counts, violated: violatedBy(violation) };
+  return { ...counts, violated: violatedBy(version, violation) };
 }
 
 function refutation(job: ModelJob, version: Bound, divergence: Divergence): Partial<ModelReview> {

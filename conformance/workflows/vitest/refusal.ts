@@ -1,6 +1,6 @@
 /** Tells the refusal that a test expects from the other ways in which a trace can fail. */
 import type { Guard } from '../../runner/index.ts';
-import { detailsOf, type ModelReport } from '../conform/model-report.ts';
+import { briefOf, type ModelReport } from '../conform/model-report.ts';
 
 /** The step of a trace that neither the specification nor the code takes. */
 export interface Refusal {
@@ -47,7 +47,7 @@ export function refusalOf(report: ModelReport, expected: Expected): Refusal {
     throw new Error(
       `${trace.name} was not refused: the code takes all its ${trace.steps} steps in ${report.name}`,
     );
-  const details = detailsOf(report);
+  const details = briefOf(report);
   if (trace?.failure === undefined || trace.verdict === 'incomplete') throw new Error(details);
 
   const { state, step, specGuard, codeGuard, differences } = trace.failure;

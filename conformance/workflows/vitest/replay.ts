@@ -32,8 +32,8 @@ import { getOrCompute, once } from '../../support/index.ts';
 import { traceReport } from '../conform/explain-trace.ts';
 import { catalogueFor } from '../conform/load.ts';
 import {
+  briefOf,
   byModel,
-  detailsOf,
   likeAnother,
   type ModelReport,
   overallVerdict,
@@ -356,7 +356,7 @@ function requirePass(reports: readonly ModelReport[], task: Replaying): Verdict 
   });
 
   if (verdict.exitCode === 0) return verdict;
-  const details = models.map(detailsOf).filter((text) => text !== '');
+  const details = models.map(briefOf).filter((text) => text !== '');
   throw new Error(`${details.join('\n').trimEnd()}\n\n${verdictText(verdict)}`.trimStart());
 }
 

@@ -202,7 +202,9 @@ test('review runs every file that git does not ignore', () => {
     '--mutant-seconds',
     '0',
   );
-  expect(project.read('out.md')).toMatch(/^## .*a.dial.*UNCHANGED.*\n## .*b.dial.*REFUTED/s);
+  expect(project.read('out.md')).toMatch(
+    /^[^#]*### REFUTED .*\n## .*a.dial.*UNCHANGED.*\n## .*b.dial.*REFUTED/s,
+  );
   expect(stdout).toMatch(
     / \.\/a\/dial\.mjs: exit code 0, UNCHANGED\n +\.\/b\/dial\.mjs: exit code 20, REFUTED\n\nREFUTED .*\n$/,
   );

@@ -41,12 +41,12 @@ test('the HTML report of check shows what was proved, the coverage gaps and the 
   expect(out).not.toContain('seen both true and false');
   const html = folder.read('made/for/it/index.html');
   const text = shown(html);
-  expect(text).toMatch(/lockstep check: passed .*OK Checked every .* all 4 reachable states/);
+  expect(text).toMatch(/lockstep check: OK Checked every .* all 4 reachable states/);
   expect(text).toContain('4 levels; most states at depth 1: 1');
   expect(text).toMatch(/x &lt; 9 Up\.tla:\d+:\d+ 3 0 never false/);
   expect(text).toMatch(/Down 0 never taken/);
   const markdown = folder.read('made/for/it/summary.md');
-  expect(markdown).toContain('### lockstep check: passed');
+  expect(markdown).toContain('### lockstep check: OK');
   expect(markdown).toContain('- Down was never taken');
 });
 
@@ -68,7 +68,7 @@ test('the report of a violation shows its trace', async () => {
   );
   expect((await folder.run(['check', 'Two.tla', '--report', 'r'])).code).toBe(12);
   const html = folder.read('r/index.html');
-  expect(html).toContain('lockstep check: <span class="verdict bad">failed</span>');
+  expect(html).toContain('lockstep check: <span class="verdict bad">VIOLATED</span>');
   expect(html.match(/<circle class="last"/g)).toHaveLength(1);
   expect(shown(html)).toMatch(/1 Step\(.*2 Step\(/);
 });
@@ -100,9 +100,9 @@ export const up = { ...binding, open: (use) => use(binding) };
   ]);
   expect(code).toBe(20);
   expect(shown(folder.read('during-index.html'))).toMatch(
-    /lockstep conform: incomplete .*Inconclusive: the run did not end\./,
+    /lockstep conform: INCOMPLETE Inconclusive: the run did not end\./,
   );
-  expect(folder.read('during-summary.md')).toContain('### lockstep conform: incomplete');
+  expect(folder.read('during-summary.md')).toContain('### lockstep conform: INCOMPLETE');
   const html = folder.read('r/index.html');
   expect(shown(html)).toContain('The specification takes Up, but the code does not');
   // The protocol's name must be escaped everywhere.
@@ -114,7 +114,7 @@ export const up = { ...binding, open: (use) => use(binding) };
 test('the report shows evaluation errors and missing files', async () => {
   folder.write(spec('Odd', 'Init == x = 0\nNext == x\' = "a" + 1'));
   expect((await folder.run(['check', 'Odd.tla', '--report', 'r'])).code).toBe(75);
-  expect(shown(folder.read('r/index.html'))).toContain('lockstep check: failed');
+  expect(shown(folder.read('r/index.html'))).toContain('lockstep check: ERROR');
   expect((await folder.run(['check', 'None.tla', '--report=r'])).code).toBe(1);
   expect(shown(folder.read('r/index.html'))).toContain('None.tla cannot be read');
 });

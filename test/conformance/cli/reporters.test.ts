@@ -244,10 +244,10 @@ describe('report destinations', () => {
     await folder.run(['check', 'M.tla', '--reporter', 'junit=a.xml']);
     expect(folder.read('summary.md')).toBe('before\n');
     await folder.run(['check', 'M.tla', '--reporter', 'github', '--reporter', 'junit=a.xml']);
-    expect(folder.read('summary.md')).toMatch(/^before\n### lockstep check: passed\n[^#]*$/);
+    expect(folder.read('summary.md')).toMatch(/^before\n### lockstep check: OK\n[^#]*$/);
     await folder.run(['check', 'Nowhere.tla', '--reporter', 'github']);
     expect(folder.read('summary.md')).toMatch(
-      /### lockstep check: failed\n\n\*\*ERROR\*\* No result: The specification Nowhere\.tla cannot be read/,
+      /### lockstep check: ERROR\n\nNo result: The specification Nowhere\.tla cannot be read/,
     );
   });
 

@@ -75,6 +75,7 @@ Warning: if correct code may decline Add, add this to the binding:
 --verbose adds the paths, whole definitions and all changed steps.
 
 Versions     main and the working tree
+Bounds       Limit = 10, Amount = {1, 3}
 Compared     1 model, 10 states, 20 transitions
 Changed      Add
 Not checked  other changes and faults, because a review ends at the first difference
@@ -196,7 +197,9 @@ test('review writes the review as a pull request comment, as SARIF and as HTML',
       locations: [{ physicalLocation: { region: { startLine: 10 } } }],
     },
   ]);
-  expect(project.read('report/index.html')).toContain('The path there: Add is no longer possible');
+  expect(project.read('report/index.html')).toContain(
+    'The path there: code and specification differ in Add',
+  );
 });
 
 test('review rejects an unknown revision, binding or model, and a folder outside git', async () => {

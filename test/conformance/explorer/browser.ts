@@ -22,6 +22,11 @@ const USUAL: BrowserContextOptions = {
   reducedMotion: 'reduce',
 };
 
+export function launch(ctx: TestContext): Promise<Browser> {
+  const executablePath = realChromium(ctx);
+  return chromium.launch({ executablePath, args: ['--no-sandbox'], timeout: 120_000 });
+}
+
 export class Explorer {
   private readonly argv: readonly string[];
   private readonly cwd: string;
@@ -38,9 +43,8 @@ export class Explorer {
 
   /** Opens the page at `hash`, or by default at the URL that the command printed. */
   async open(ctx: TestContext, hash?: string, options: BrowserContextOptions = {}): Promise<Page> {
-    const executablePath = realChromium(ctx);
+    this.browser ??= launch(ctx);
     this.address ??= this.serve();
-    this.browser ??= chromium.launch({ executablePath, args: ['--no-sandbox'], timeout: 120_000 });
     const [address, browser] = await Promise.all([this.address, this.browser]);
     const context = await browser.newContext({ ...USUAL, ...options });
     // An open page keeps its worker and its memory.

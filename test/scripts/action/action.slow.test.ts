@@ -162,7 +162,7 @@ describe('the inputs', () => {
     };
     expect(await validate(2)).toMatchObject({
       code: 0,
-      summary: expect.stringMatching(/validate: passed.*<pre>lockstep validate /s),
+      summary: expect.stringMatching(/validate: EXPLAINED.*<pre>lockstep validate /s),
     });
     expect(await validate(3)).toMatchObject({
       code: 20,

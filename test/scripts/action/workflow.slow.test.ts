@@ -223,7 +223,7 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, wrongCode, wrongS
   });
 
   it('a harmless pull request passes every job, and gets a comment', async (ctx) => {
-    const passed = { code: 0, summary: expect.stringContaining(': passed') };
+    const passed = { code: 0, summary: expect.stringMatching(/^### .*: (OK|IDENTICAL|TESTED)$/m) };
     expect(await pullRequest(ctx, { change: notes, jobs: /./ })).toMatchObject({
       check: passed,
       conform: passed,
@@ -249,7 +249,7 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, wrongCode, wrongS
     expect(
       await pullRequest(ctx, { change: wrongSpec, jobs: /^(check|review)/, isFork: true }),
     ).toMatchObject({
-      check: { code: 20, summary: expect.stringMatching(/check: failed[\s\S]*violated/) },
+      check: { code: 20, summary: expect.stringMatching(/check: UNEXPECTED[\s\S]*violated/) },
       review: {
         code: 20,
         summary: expect.stringContaining('REFUTED'),

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { github, githubSummary } from '../../../../conformance/runner/report/github.ts';
+import { stoppedVerdict } from '../../../../conformance/runner/report/verdict.ts';
 import { failed, open, passed, passWith, run } from './support.ts';
 
 interface Command {
@@ -112,13 +113,11 @@ describe('workflow commands', () => {
 });
 
 describe('the summary', () => {
-  it('the summary\'s heading says "passed" only if no check failed or was incomplete', () => {
-    expect(githubSummary(run([passed('A', 'one')]))).toMatch(/^### lockstep check: passed\n/);
-    expect(githubSummary(run([passed('A', 'one'), open('A', 'two')]))).toMatch(
-      /^### lockstep check: incomplete\n/,
-    );
-    expect(githubSummary(run([open('A', 'two'), failed('A', 'one')]))).toMatch(
-      /^### lockstep check: failed\n/,
+  it("the summary's heading is the label of the verdict, even if each listed check has passed", () => {
+    const verdict = stoppedVerdict('interrupted');
+    expect(githubSummary(run([passed('A', 'one')]))).toMatch(/^### lockstep check: OK\n/);
+    expect(githubSummary(run([passed('A', 'one')], { verdict }))).toMatch(
+      /^### lockstep check: INCOMPLETE\n/,
     );
   });
 

@@ -62,7 +62,7 @@ it('a summary of many long reports stays below 1 MiB, with several commands in o
   for (let command = 0; command < 5; command++)
     text += githubSummary(many, Buffer.byteLength(text));
   expect(Buffer.byteLength(text)).toBeLessThan(MEBIBYTE);
-  expect(text.match(/^### lockstep check: failed$/gm)).toHaveLength(5);
+  expect(text.match(/^### lockstep check: OK$/gm)).toHaveLength(5);
   expect(text).toMatch(/\| M59 \|[\s\S]*Left out to fit GitHub's size limit: \d+ reports/);
   expect(text).not.toMatch(/\p{Surrogate}/u);
 });

@@ -225,3 +225,20 @@ test('an edit is shown once, although a second action wraps the edited one', asy
   expect(out.match(/function Off/g)).toHaveLength(1);
   expect(out).toMatch(/^Also changed: (Dim|Off)$.*^CHANGED/ms);
 });
+
+test.each<[string, string, string]>([
+  ['re-export', "export { one as stride } from './steps.js';", 'one as'],
+  ['import', "import { one as step } from './steps.js';\nexport const stride = step;", 'one as'],
+  ['module of a re-export', "export { one as stride } from './steps.js';", 'steps'],
+])('an edited %s is shown, and the constants that it names are not', async (_, code, part) => {
+  const project = new Dial({
+    'stride.js': code,
+    'steps.js': 'export const one = 1;\nexport const two = 2;',
+    'leaps.js': 'export const two = 1;\nexport { three as one };\nconst three = 3;',
+  }).commit();
+  const edit = part === 'steps' ? 'leaps' : 'two as';
+  const { out } = await review(project.edit(['stride.js', part, edit]));
+  expect(out).toMatch(new RegExp(`stride.js:1 \\(changed\\)\\n +- .*${part}.*\\n +\\+ .*${edit}`));
+  expect(out).not.toMatch(/\((removed|added)\)/);
+  expect(out).toMatch(/^REFUTED/m);
+});
