@@ -3,8 +3,8 @@
  * so each of them must be listed in branches/unreached.ts, with its reason and with tests that take
  * it.
  *
- * The wide models reach nearly everything. The other models of a protocol run only while it has a
- * branch that is neither reached nor listed.
+ * The property-based tests reach nearly everything. The other models of a protocol run only while
+ * it has a branch that is neither reached nor listed.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,7 +1,7 @@
 /**
  * Builds the page of `lockstep explore` into `dist/explorer`: one folder of static files, which can
  * be hosted anywhere. It does nothing if no input has changed. `--quick` halves the time, because
- * it neither checks nor draws the states of known bugs. The pages of those bugs then draw
+ * it neither checks nor draws the states of seeded faults. The pages of those bugs then draw
  * themselves in the browser.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -66,7 +66,7 @@ function specifications(protocols: readonly string[]): string {
   return JSON.stringify(Object.fromEntries(files));
 }
 
-/** The page opens no wide model, so it need not load their generators. */
+/** The page opens no property-based test, so it need not load their generators. */
 const WITHOUT_WIDE_MODELS: Plugin = {
   name: 'without-wide-models',
   enforce: 'pre',

@@ -87,9 +87,9 @@ export {
 export { requireFields, toJson } from './compare/to-json.ts';
 export {
   type Draw,
-  FAR_RUNS,
-  type FarRuns,
   generatedCount,
+  LONG_WALKS,
+  type LongWalks,
   type Wide,
   type WideModel,
   type WideSummary,
@@ -234,5 +234,5 @@ export type {
 } from './validate/result.ts';
 export { Specification, type SpecificationFiles } from './validate/specification.ts';
 export { type ExplainedEvent, Validator } from './validate/validator.ts';
-export type { Run } from './wide/far-run.ts';
+export type { Run } from './wide/long-walk.ts';
 export { MEASURES } from './wide/reach.ts';

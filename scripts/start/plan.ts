@@ -8,8 +8,8 @@ export interface Protocol {
   /** True if the model lists the allowed candidates or messages. */
   readonly isScenario: boolean;
   /**
-   * A wide model. In one small model, some guards never decide alone, so their deletion would
-   * pass. test/scripts/start.slow.test.ts deletes each guard.
+   * A property-based test. In one small model, some guards never decide alone, so their deletion
+   * would pass. test/scripts/start.slow.test.ts deletes each guard.
    */
   readonly wide: string;
 }

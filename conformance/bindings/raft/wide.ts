@@ -5,7 +5,7 @@
 
 import { MAX_ENTRIES } from '../../../src/raft/constants.ts';
 import type { ObservedRaft, RaftModelConfig } from '../../../src/raft/index.ts';
-import type { FarRuns, WideModel } from '../../runner/index.ts';
+import type { LongWalks, WideModel } from '../../runner/index.ts';
 import type { WideModels } from '../common/modules.ts';
 import { varied } from '../common/varied.ts';
 import { setOf, withoutOld } from '../common/wide.ts';
@@ -17,7 +17,7 @@ const RARE_ACTIONS = [...RARE, 'Timeout', 'LoseQuorum'];
 const RARE_EVENTS = [...RARE, 'ElectionTimeout', 'QuorumTimeout'];
 
 /** One short run, because generated states show more in the same time. */
-function far(depth: number, rare: readonly string[]): FarRuns {
+function far(depth: number, rare: readonly string[]): LongWalks {
   return { count: 1, depth, rare };
 }
 

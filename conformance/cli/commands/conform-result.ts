@@ -138,7 +138,8 @@ function checkCommandOf({ task, flags, argument, models }: Found): string | unde
     .map(({ name }) => name);
   if (names.length === 0) return undefined;
 
-  // Walks and traces select other models than `check` does by default, and it has no wide ones.
+  // Walks and traces select other models than `check` does by default, and it has no property-based
+  // tests.
   const named = task.mode === 'replay' ? (task.named?.models.length ?? 0) : 0;
   const isSame =
     flags.config !== undefined ||

@@ -64,8 +64,8 @@ export interface Asked {
   /** Reports put this before the name of a model. */
   readonly prefix: string;
   /**
-   * Set for wide models that follow the others. They also run their generators, whose mutants are
-   * no bugs. So they do not decide which functions are judged.
+   * Set for property-based tests that follow the others. They also run their generators, whose
+   * mutants are no bugs. So they do not decide which functions are judged.
    */
   readonly isFollowUp?: boolean;
 }

@@ -3,9 +3,10 @@
  * it, so that their settings cannot drift apart. Only the mutants of Lockstep's own protocols have
  * a search of their own, which many mutants share.
  *
- * The model decides the method: a wide model gets far runs and generated states, a model with
- * `walks` gets those, and any other model gets a search. A caller chooses only how much to spend
- * (`Budget`) and what to watch (`Observers`). The settings of a live system follow from both.
+ * The model decides the method: a property-based test gets long random walks and generated states,
+ * a model with `walks` gets those, and any other model gets a search. A caller chooses only how
+ * much to spend (`Budget`) and what to watch (`Observers`). The settings of a live system follow
+ * from both.
  *
  * A search may start more than once. The program is compiled again if a value does not fit its
  * layout, and a live system is searched again if its key has merged two different states. So every
@@ -44,8 +45,8 @@ export interface LoadedModel {
   /** The specification with its configuration, including the properties. */
   readonly model: Model;
   /**
-   * The same without the properties. A live system and a wide model need the plain layout. It is a
-   * function, because learning another layout may reach a limit.
+   * The same without the properties. A live system and a property-based test need the plain layout.
+   * It is a function, because learning another layout may reach a limit.
    */
   program(): KeptProgram;
   /** The folder from which a gap names the binding's file. The default is the process's. */
@@ -62,13 +63,13 @@ export interface LoadedModel {
 export interface Budget {
   /** Replaces the model's search or its own walks. */
   readonly walks?: BoundModel['walks'];
-  /** The seed of walks, test sequences and wide models. */
+  /** The seed of walks, test sequences and property-based tests. */
   readonly seed?: number | undefined;
   /** The user's limit on states. It replaces the limits that a live system has by default. */
   readonly maxStates?: number | undefined;
   /** A limit on states that the user has not chosen, so that the default limits stay. */
   readonly ceiling?: number | undefined;
-  /** Compares only these actions of a wide model. */
+  /** Compares only these actions of a property-based test. */
   readonly only?: readonly string[] | undefined;
   /** Compares all steps of these actions in the generated states, and a sample of the others. */
   readonly inFull?: readonly string[] | undefined;
@@ -77,7 +78,7 @@ export interface Budget {
   readonly audit?: AuditMode | undefined;
 }
 
-/** Receives the states and the far runs in which the sides agree. */
+/** Receives the states and the long random walks in which the sides agree. */
 export interface Recorder<S, A extends Tagged> extends Pick<WideOptions<S, A>, 'onRun'> {
   readonly onPair: OnPair<S, A>;
 }
@@ -87,7 +88,7 @@ export interface Observers {
   readonly onProgress: (p: LockstepProgress) => void;
   /** Reports a likely mistake in the binding that did not cause a divergence. */
   readonly onWarning?: (text: string) => void;
-  /** Called when a wide model has found a difference, before that is shrunk. */
+  /** Called when a property-based test has found a difference, before that is shrunk. */
   readonly onDifference?: ((action: string | undefined) => void) | undefined;
   /** Called at the start of each search, except for the search of races. */
   readonly record?: <S, A extends Tagged>() => Recorder<S, A>;

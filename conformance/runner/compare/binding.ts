@@ -216,7 +216,7 @@ export interface Binding<S, A extends Tagged, V extends string = string> {
   /** The path of the specification, relative to the root of the package. */
   readonly spec: string;
   readonly models: readonly BoundModel[];
-  /** Tests beyond those models, with far runs and generated states. */
+  /** Tests beyond those models, with long random walks and generated states. */
   readonly wide?: Wide<S, A> | undefined;
   /** The gaps that do not make a check incomplete. A check prints the names to list. */
   readonly accept?: Accepted | undefined;

@@ -1,13 +1,13 @@
 /**
- * What a binding declares to be tested beyond its small models. A wide model has constants that are
- * too large for a search, and no constraints. Its states come from far runs, in which the code runs
- * alone, and from the binding's generator.
+ * What a binding declares to be tested beyond its small models. A property-based test (`wide`) uses
+ * a model whose constants are too large for a search, and that has no constraints. Its states come
+ * from long random walks, in which the code runs alone, and from the binding's generator.
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { Plain } from './tla.ts';
 
-/** The far runs of a wide model. */
-export interface FarRuns {
+/** The long random walks of a property-based test. */
+export interface LongWalks {
   readonly count: number;
   /** The maximum number of steps in one run. */
   readonly depth: number;
@@ -18,7 +18,7 @@ export interface FarRuns {
   readonly rare?: readonly string[] | undefined;
 }
 
-export const FAR_RUNS: FarRuns = { count: 20, depth: 300 };
+export const LONG_WALKS: LongWalks = { count: 20, depth: 300 };
 
 export interface WideModel {
   readonly name: string;
@@ -40,7 +40,7 @@ export interface WideModel {
    */
   readonly names?: Readonly<Record<string, string>> | undefined;
   /** The default is 20 runs of 300 steps. */
-  readonly far?: FarRuns | undefined;
+  readonly far?: LongWalks | undefined;
   /** The number of generated states. The default is 1,000 if the binding has `states`. */
   readonly generated?: number | undefined;
   /**
@@ -100,14 +100,15 @@ export interface Wide<S, A extends Tagged> {
   isPossible?(state: S, constant: (name: string) => Plain): boolean;
   /**
    * Removes the old messages from a state. Without it, a network that keeps every message makes
-   * each step of a far run slower than the last. A difference is confirmed with all messages kept.
+   * each step of a long random walk slower than the last. A difference is confirmed with all
+   * messages kept.
    */
   lose?(state: S, isOld: (message: object) => boolean): S;
 }
 
 const GENERATED_STATES = 1000;
 
-/** The number of states that a wide model takes from its binding's generator. */
+/** The number of states that a property-based test takes from its binding's generator. */
 export function generatedCount<S, A extends Tagged>(
   { wide }: { readonly wide?: Wide<S, A> | undefined },
   { generated }: Pick<WideModel, 'generated'>,
@@ -130,12 +131,13 @@ export interface Reach {
   readonly number?: Largest | undefined;
 }
 
-/** What the test of a wide model has covered. */
+/** What a property-based test has covered. */
 export interface WideSummary {
   readonly seed: number;
   readonly runs: number;
   /**
-   * The steps that the code took in far runs, and the number of their states that were compared.
+   * The steps that the code took in long random walks, and the number of their states that were
+   * compared.
    */
   readonly steps: number;
   readonly farStates: number;

@@ -57,7 +57,10 @@ export interface Selected {
   readonly name: string;
   readonly binding: AnyBinding;
   readonly model: BoundModel;
-  /** Set if the model is tested with far runs and generated states, instead of being searched. */
+  /**
+   * Set if the model is tested with long random walks and generated states, instead of being
+   * searched.
+   */
   readonly wide?: WideModel | undefined;
 }
 
@@ -134,7 +137,7 @@ export function unambiguous(catalogue: Catalogue, { model, name, wide }: Selecte
 
 /** The number of states that the manifest records for a model, or a guess from the model's size. */
 export function expectedStates(catalogue: Catalogue, { binding, model, wide }: Selected): number {
-  // A wide model takes about as long as a search of this many states.
+  // A property-based test takes about as long as a search of this many states.
   if (wide !== undefined) return 30_000;
   // A state of a walk costs about as much as five states of a small model.
   if (model.walks !== undefined) return 5 * model.walks.count * model.walks.depth;

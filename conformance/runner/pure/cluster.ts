@@ -183,7 +183,7 @@ export class Cluster implements System {
       call: (state, given) => code.step(state, given),
       effects: new Recent(),
     };
-    // Far runs take an object with a `type` for a message (wide/action-info.ts).
+    // Long random walks take an object with a `type` for a message (wide/action-info.ts).
     const { type: _, ...fields } = isObject(event) && !isOfMessage ? event : { type };
     const details = isObject(event) || event === type ? fields : event;
     return typedAs({ type, node, message: envelope?.message, details, [FACTS]: facts });

@@ -1,4 +1,4 @@
-/** Compares the sides in single states, and keeps the counts of a wide model. */
+/** Compares the sides in single states, and keeps the counts of a property-based test. */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import { type Program, TlaError, usageError } from '../../checker/index.ts';
 import type { Binding } from '../compare/binding.ts';
@@ -12,8 +12,8 @@ import type { Pair } from '../compare/paired-states.ts';
 import { Tally } from '../compare/result.ts';
 import { actionOf, codeOf, type Sides, sidesOf } from '../compare/sides.ts';
 import { ActionInfos } from './action-info.ts';
-import type { Run } from './far-run.ts';
 import { Focuses } from './focus.ts';
+import type { Run } from './long-walk.ts';
 import { Sizes } from './reach.ts';
 
 /** Progress is reported after this many comparisons. */

@@ -1,10 +1,10 @@
-/** Selects the wide models of a catalogue, and derives each from its configuration. */
+/** Selects the property-based tests of a catalogue, and derives each from its configuration. */
 import { type Model, type Source, usageError, withoutProperties } from '../../checker/index.ts';
 import { makeModel } from '../../engines/index-node.ts';
 import { isLive } from '../adapters/binding/binding.ts';
 import { titleOf } from '../compare/binding.ts';
 import { suggestion } from '../compare/misfit.ts';
-import { FAR_RUNS, type WideModel } from '../compare/wide.ts';
+import { LONG_WALKS, type WideModel } from '../compare/wide.ts';
 import {
   type Catalogue,
   type ModelPaths,
@@ -33,9 +33,11 @@ export function wideModelsOf({ bindings }: Catalogue): readonly Selected[] {
   );
 }
 
-/** An ordinary model as a wide one: it keeps its constants, but loses its constraints. */
+/**
+ * An ordinary model as a property-based test: it keeps its constants, but loses its constraints.
+ */
 function widened({ model: { name, config, spec, walks }, ...selected }: Selected): Selected {
-  const far = walks?.rare === undefined ? undefined : { ...FAR_RUNS, rare: walks.rare };
+  const far = walks?.rare === undefined ? undefined : { ...LONG_WALKS, rare: walks.rare };
   return {
     ...selected,
     model: { name, config, spec, size: 'large' },
@@ -44,8 +46,8 @@ function widened({ model: { name, config, spec, walks }, ...selected }: Selected
 }
 
 /**
- * Like `selectModels`, with the wide models too. The mode `wide` selects only those, and widens the
- * ordinary models of a binding that has none.
+ * Like `selectModels`, with the property-based tests too. The mode `wide` selects only those, and
+ * widens the ordinary models of a binding that has none.
  * @throws TlaError `usage`
  */
 export function selectWithWide(
@@ -75,7 +77,7 @@ export function selectWithWide(
 }
 
 /**
- * A configuration with the constants and the names of a wide model.
+ * A configuration with the constants and the names of a property-based test.
  * @param given the values of `--constant`, which take precedence
  * @throws TlaError
  */
@@ -92,8 +94,8 @@ export function wideConfig(
 }
 
 /**
- * Loads a wide model. A misspelled constant is an error, because the model would otherwise stay
- * small.
+ * Loads the model of a property-based test. A misspelled constant is an error, because the model
+ * would otherwise stay small.
  * @throws TlaError
  */
 export async function loadWide(
@@ -126,8 +128,8 @@ export async function loadWide(
 }
 
 /**
- * Far runs leave the constraints behind, and properties need not hold in generated states. The
- * assumptions stay.
+ * Long random walks leave the constraints behind, and properties need not hold in generated states.
+ * The assumptions stay.
  */
 export function unbounded(model: Model): Model {
   const bounds = { constraints: [], actionConstraints: [], symmetry: undefined, view: undefined };

@@ -1,4 +1,4 @@
-/** Gives the model values of a configuration the names that a wide model has chosen. */
+/** Gives the model values of a configuration the names that a property-based test has chosen. */
 import { cfgTokens, type Source, typeOfModelValue, usageError } from '../../checker/index.ts';
 import { suggestion } from '../compare/misfit.ts';
 import { isIdentifier } from '../compare/tla.ts';

@@ -6,7 +6,7 @@
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import { attempt, sumOf } from '../../support/index.ts';
 import { type ActionInfo, type ActionInfos, hasChanged } from './action-info.ts';
-import type { Run } from './far-run.ts';
+import type { Run } from './long-walk.ts';
 
 /**
  * Shrinking stops after the code has taken this many steps, so that the result is the same on every

@@ -1,11 +1,11 @@
 /**
- * Tests a wide model. Each action is a function of a state, so the sides can be compared in any
- * state, and not only in those that a search reaches. Far runs come first, because their
- * differences come with a run. The comparison is the same as in a search, but it mostly covers only
- * a part of a state's steps.
+ * Runs a property-based test. Each action is a function of a state, so the sides can be compared in
+ * any state, and not only in those that a search reaches. Long random walks come first, because
+ * their differences come with a run. The comparison is the same as in a search, but it mostly
+ * covers only a part of a state's steps.
  *
- * 1. A far run takes many steps of the code alone, which is cheap. Its most unusual steps are then
- *    compared, and so is its last state, because a fault may be why the run has ended.
+ * 1. A long random walk takes many steps of the code alone, which is cheap. Its most unusual steps
+ *    are then compared, and so is its last state, because a fault may be why the run has ended.
  * 2. Generated states reach what no run would. Nothing shows that they are reachable, so a
  *    difference there is reported as one that may be unreachable.
  *
@@ -26,16 +26,17 @@ import type { Focus } from '../compare/pair.ts';
 import type { Pair } from '../compare/paired-states.ts';
 import type { LockstepResult } from '../compare/result.ts';
 import { constantReader } from '../compare/tla.ts';
-import { FAR_RUNS, generatedCount, type WideModel } from '../compare/wide.ts';
+import { generatedCount, LONG_WALKS, type WideModel } from '../compare/wide.ts';
 import { Comparer, type Outcome } from './comparer.ts';
-import { FarRun, type Run } from './far-run.ts';
 import { type FollowUp, FollowUps } from './follow-up.ts';
+import { LongWalk, type Run } from './long-walk.ts';
 import { Sizes } from './reach.ts';
 import { RunShrinker } from './shrink-run.ts';
 import { Unusual } from './unusual.ts';
 
 /**
- * One in this many steps of a far run is compared. Running and comparing then take similar time.
+ * One in this many steps of a long random walk is compared. Running and comparing then take similar
+ * time.
  */
 const STEPS_PER_COMPARISON = 4;
 /**
@@ -45,7 +46,7 @@ const STEPS_PER_COMPARISON = 4;
 const WHOLE_STATE_ONE_IN = 8;
 
 /** It counts steps and sizes, so that the runs are the same on every machine. */
-interface FarBudget {
+interface WalkBudget {
   /** The compared steps of all runs. */
   readonly transitions: number;
   /** A run ends once a collection, or a number, has grown by this much. */
@@ -62,10 +63,10 @@ export interface WideOptions<S, A>
    * Makes the test safe for a binding that has not asked for it, whose states may grow without
    * limit. Every state is then compared at once, and a run also ends at a constraint of the model.
    */
-  readonly budget?: FarBudget | undefined;
+  readonly budget?: WalkBudget | undefined;
   /**
-   * Compares only the specification's actions with these names, except at the end of a far run. It
-   * needs the relation `identical`.
+   * Compares only the specification's actions with these names, except at the end of a long random
+   * walk. It needs the relation `identical`.
    */
   readonly only?: readonly string[] | undefined;
   /** In generated states, compares all steps of these actions, and not only a sample. */
@@ -73,8 +74,8 @@ export interface WideOptions<S, A>
   /** Called as soon as a difference is found. Shrinking it may take seconds. */
   readonly onDifference?: ((action: string | undefined) => void) | undefined;
   /**
-   * Receives each far run in which the sides agree, after `onPair` has received its compared
-   * states.
+   * Receives each long random walk in which the sides agree, after `onPair` has received its
+   * compared states.
    */
   readonly onRun?: ((run: Run<S, A>) => void) | undefined;
 }
@@ -119,7 +120,7 @@ class WideTest<S, A extends Tagged> {
   async run(): Promise<LockstepResult> {
     const { comparer } = this;
     const initial = initialPairs(comparer.sides);
-    const inRun = 'divergence' in initial ? initial.divergence : this.farRuns(initial.pairs);
+    const inRun = 'divergence' in initial ? initial.divergence : this.takeLongWalks(initial.pairs);
     const farStates = comparer.states;
     const divergence = inRun ?? (await this.generatedStates());
     const { states, tally, sizes } = comparer;
@@ -165,8 +166,8 @@ class WideTest<S, A extends Tagged> {
       : undefined;
   }
 
-  private farRuns(initial: readonly Pair<S>[]): Divergence | undefined {
-    const { far = FAR_RUNS, seed, budget, onRun, onWarning } = this.options;
+  private takeLongWalks(initial: readonly Pair<S>[]): Divergence | undefined {
+    const { far = LONG_WALKS, seed, budget, onRun, onWarning } = this.options;
     const { comparer } = this;
     const { infos } = comparer;
     const lose = this.binding.wide?.lose;
@@ -174,7 +175,7 @@ class WideTest<S, A extends Tagged> {
       const random = Random.forRun(seed, this.runs++);
       const start = random.pick(initial);
       if (start === undefined) return undefined;
-      const steps = new FarRun(comparer.freshCode(), infos, random, { ...far, lose }).from(
+      const steps = new LongWalk(comparer.freshCode(), infos, random, { ...far, lose }).from(
         start.state,
       );
       const run: GrowingRun<S, A> = { states: [start.state], actions: [] };
@@ -205,7 +206,7 @@ class WideTest<S, A extends Tagged> {
       run.actions.push(action);
     }
     const { comparer } = this;
-    const { depth } = this.options.far ?? FAR_RUNS;
+    const { depth } = this.options.far ?? LONG_WALKS;
     const chosen = this.unusual.choose(run, Math.ceil(depth / STEPS_PER_COMPARISON), random);
     for (const [at, state] of run.states.entries()) {
       const action = run.actions[at];
@@ -244,7 +245,7 @@ class WideTest<S, A extends Tagged> {
     start: S,
     run: GrowingRun<S, A>,
     steps: Steps<S, A>,
-    budget: FarBudget,
+    budget: WalkBudget,
   ): Divergence | undefined {
     const { comparer } = this;
     const { sides, tally } = comparer;
@@ -255,7 +256,7 @@ class WideTest<S, A extends Tagged> {
       return [Math.max(set?.size ?? 0, sequence?.size ?? 0), number?.size ?? 0];
     };
     const [firstElements, firstNumber] = sizesIn(start);
-    const end = tally.transitions + budget.transitions / (this.options.far ?? FAR_RUNS).count;
+    const end = tally.transitions + budget.transitions / (this.options.far ?? LONG_WALKS).count;
 
     let outcome = comparer.test(start);
     for (const { action, state } of steps) {
@@ -385,4 +386,4 @@ interface GrowingRun<S, A> extends Run<S, A> {
   readonly actions: A[];
 }
 
-type Steps<S, A extends Tagged> = ReturnType<FarRun<S, A>['from']>;
+type Steps<S, A extends Tagged> = ReturnType<LongWalk<S, A>['from']>;

@@ -1,14 +1,14 @@
 /**
- * Finds the unusual steps of far runs, where a comparison is most likely to show something new. The
- * shape of a step says which fields it changes, roughly how large they are, and roughly how much
- * they change. For example, a step that shortens a long log has another shape than one that appends
- * to it.
+ * Finds the unusual steps of long random walks, where a comparison is most likely to show something
+ * new. The shape of a step says which fields it changes, roughly how large they are, and roughly
+ * how much they change. For example, a step that shortens a long log has another shape than one
+ * that appends to it.
  */
 import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
 import type { Random } from '../../checker/index.ts';
 import { type ActionInfos, isObject, lengthOf } from './action-info.ts';
-import type { Run } from './far-run.ts';
+import type { Run } from './long-walk.ts';
 
 /** Changes are followed down to this depth, which reaches the parts of a process's fields. */
 const DEPTH = 4;

@@ -1,7 +1,8 @@
 /**
- * Tries far runs beyond the constraints of a model that has been proved, unless the binding has
- * wide models. A difference there is a finding. Code that is meant only for the states within a
- * constraint accepts the gap `beyond` for it, and the runs then keep that constraint.
+ * Tries long random walks beyond the constraints of a model that has been proved, unless the
+ * binding has property-based tests. A difference there is a finding. Code that is meant only for
+ * the states within a constraint accepts the gap `beyond` for it, and the runs then keep that
+ * constraint.
  */
 import { KeptProgram, type Model } from '../../checker/index.ts';
 import { acceptingLines, DEFAULT_SEED, gap, type LockstepResult } from '../../runner/index.ts';
@@ -52,7 +53,7 @@ export async function lookBeyond(
   if (left.length === 0) return { result: { ...proof, gaps } };
 
   const wider = keeping(model, kept);
-  const { divergence, message } = await farRuns(context, wider);
+  const { divergence, message } = await takeLongWalks(context, wider);
   if (divergence === undefined) {
     if (message === undefined) return { result: { ...proof, gaps }, hasRun: true };
     return { result: { ...proof, gaps: [...gaps, ...gapsFor(left, `, because ${message}`)] } };
@@ -78,7 +79,7 @@ function keeping(model: Model, names: readonly string[]): Model {
 }
 
 /** `message` says why the runs could not be compared. */
-async function farRuns(
+async function takeLongWalks(
   { selected }: Context,
   model: Model,
 ): Promise<Pick<LockstepResult, 'divergence' | 'message'>> {

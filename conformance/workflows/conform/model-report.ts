@@ -38,7 +38,9 @@ interface Searching extends Audited {
   readonly seed?: number | undefined;
 }
 
-/** Tests only wide models. An exhaustive run tests them too, with the default seed. */
+/**
+ * Runs only the property-based tests. An exhaustive run includes them too, with the default seed.
+ */
 export interface Widening extends Audited {
   readonly mode: 'wide';
   readonly seed: number;
@@ -147,7 +149,10 @@ export interface ModelReport {
    * exhaustively.
    */
   readonly walked?: Walking | undefined;
-  /** Set if far runs have left the constraints, because the binding has no wide models. */
+  /**
+   * Set if long random walks have left the constraints, because the binding has no property-based
+   * tests.
+   */
   readonly looksBeyond?: true;
   /** Absent for the Raft kit, which has no actions. */
   readonly origin?: Origin;
@@ -339,7 +344,7 @@ export function isWide({ result }: ActionCounts): boolean {
 
 /**
  * The actions that none of these models of one binding took. A generated state may be unreachable,
- * so wide models count only if there are no others.
+ * so property-based tests count only if there are no others.
  */
 export function untakenNames(models: readonly ActionCounts[]): readonly string[] {
   const counted = models.every(isWide) ? models : models.filter((m) => !isWide(m));

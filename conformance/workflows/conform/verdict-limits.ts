@@ -48,7 +48,7 @@ function propertyFacts(
     ({ relation, result }) => relation === 'refines' || result.choices !== undefined,
   );
 
-  // A wide model checks only the assumptions.
+  // A property-based test checks only the assumptions.
   const hasUnchecked = models.some(isWide) && checked.some((title) => title !== 'assumptions');
   const where = hasUnchecked
     ? 'in the compared states, not in property-based tests'

@@ -1,4 +1,4 @@
-/** Says what far runs and generated states have tested. */
+/** Says what long random walks and generated states have tested. */
 
 import { bound, type Fact, fact, MEASURES, type WideSummary } from '../../runner/index.ts';
 import { counted, groupBy, grouped, listOf, sumOf } from '../../support/index.ts';
@@ -13,9 +13,9 @@ export function wideFacts(all: readonly ModelReport[]): readonly Fact[] {
   const summaries = models.flatMap(({ result }) => result.wide ?? []);
   const sum = (field: 'runs' | 'farStates' | 'generatedStates'): number =>
     sumOf(summaries, (one) => one[field]);
-  const far = `${counted(sum('farStates'), 'state')} of ${counted(sum('runs'), 'long random walk')}`;
+  const walks = `${counted(sum('farStates'), 'state')} of ${counted(sum('runs'), 'long random walk')}`;
   const kinds = [
-    ...(sum('runs') > 0 ? [far] : []),
+    ...(sum('runs') > 0 ? [walks] : []),
     ...(sum('generatedStates') > 0 ? [counted(sum('generatedStates'), 'generated state')] : []),
   ];
   const transitions = sumOf(models, ({ result }) => result.transitions);
@@ -54,7 +54,7 @@ function sizesText(summaries: readonly WideSummary[]): string {
   return listOf([...domains, ...largest]);
 }
 
-/** The far runs of bindings without wide models. */
+/** The long random walks of bindings without property-based tests. */
 export function beyondFacts(models: readonly ModelReport[]): readonly Fact[] {
   const hasLooked = models.some(({ looksBeyond }) => looksBeyond);
   return [fact('Tested', hasLooked && 'short runs without the constraints')];

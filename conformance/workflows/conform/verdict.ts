@@ -174,7 +174,7 @@ function agreement(report: ConformReport): readonly Note[] {
 
 function claimOf(report: ConformReport): Claim {
   const { models } = report;
-  // A wide model adds tests to a proof, and takes nothing away from it.
+  // A property-based test adds to an exhaustive search, and takes nothing away from it.
   const small = models.filter((model) => !isWide(model));
   const isExhaustive = small.length > 0 && small.every(isProved);
   const refines = small.some((model) => wordOf(model) === 'refines');

@@ -143,7 +143,10 @@ function modelsNear(cwd: string, spec: string, asked: string): readonly NamedMod
   });
 }
 
-/** The models of a protocol or a file of bindings. Wide models have nothing to check but code. */
+/**
+ * The models of a protocol or a file of bindings. Property-based tests have nothing to check but
+ * code.
+ */
 async function modelsOfCode(
   caller: Caller,
   argument: string,

@@ -17,8 +17,8 @@ import {
   type AnyBinding,
   commentsOf,
   expectText,
-  FAR_RUNS,
   generatedCount,
+  LONG_WALKS,
 } from '../../runner/index.ts';
 import {
   findSpec,
@@ -88,7 +88,7 @@ interface Loaded {
  */
 const fingerprints = new WeakMap<ResolvedModule, Loaded['hashes']>();
 
-/** The ordinary models of some bindings, followed by their wide models. */
+/** The ordinary models of some bindings, followed by their property-based tests. */
 export function allModelsOf(bindings: readonly AnyBinding[]): readonly Selected[] {
   const catalogue = { bindings, root: '' };
   return [...modelsOf(catalogue), ...wideModelsOf(catalogue)];
@@ -173,7 +173,7 @@ function bindingSettings(selected: Selected): readonly Entry[] {
   const values = {
     size: model.size,
     walks: JSON.stringify(model.walks),
-    far: wide && JSON.stringify(wide.far ?? FAR_RUNS),
+    far: wide && JSON.stringify(wide.far ?? LONG_WALKS),
     generated: wide && String(generatedIn(selected)),
     steps: wide?.steps?.toString(),
     relation: binding.relation ?? 'identical',

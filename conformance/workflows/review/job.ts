@@ -41,7 +41,7 @@ export interface ModelJob extends LinkedModel {
   readonly checkedOut: string | undefined;
   readonly maxStates: number;
   readonly method: Method;
-  /** A guess at the changed actions, for a wide model with generated states. */
+  /** A guess at the changed actions, for a property-based test with generated states. */
   readonly touched?: readonly string[] | undefined;
   /**
    * True if every function in `calls` has the name of one of those actions. They include each
@@ -70,17 +70,23 @@ export interface ModelJob extends LinkedModel {
 export const WARM_UP = 'warm up';
 
 /**
- * A short test of the new code against the new specification. A wide model compares its generated
- * states, and a search ends early.
+ * A short test of the new code against the new specification. A property-based test compares its
+ * generated states, and a search ends early.
  */
 export interface Look {
   /** The actions to compare in generated states. Without it, all are compared. */
   readonly only: readonly string[] | undefined;
-  /** Whether a difference in a generated state is also sought in the far runs, for its path. */
+  /**
+   * Whether a difference in a generated state is also sought in the long random walks, for its
+   * path.
+   */
   readonly wantsPath: boolean;
 }
 
-/** A search covers every reachable state of a model. Random walks and wide models are tests. */
+/**
+ * A search covers every reachable state of a model. Random walks and property-based tests cover a
+ * sample.
+ */
 export type Method = 'search' | 'walks' | 'wide';
 
 /** Receives the number of states from time to time. It returns false if the job must end. */

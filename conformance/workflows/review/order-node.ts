@@ -14,8 +14,8 @@ export interface Affected {
 const QUICK_STATES = 2_000;
 
 /**
- * Wide models find the most bugs for their time, so they come first, and the bindings take turns.
- * The searches and then the walks follow, smallest first.
+ * Property-based tests find the most bugs for their time, so they come first, and the bindings take
+ * turns. The searches and then the walks follow, smallest first.
  */
 export function inOrder(jobs: readonly PlannedJob[]): readonly PlannedJob[] {
   const of = (method: Method): readonly PlannedJob[] => jobs.filter((job) => job.method === method);
@@ -29,8 +29,8 @@ export function inOrder(jobs: readonly PlannedJob[]): readonly PlannedJob[] {
 }
 
 /**
- * One look for each protocol is enough for an early answer, because the whole tests of the wide
- * models follow, and compare all steps of the touched actions.
+ * One look for each protocol is enough for an early answer, because the whole tests of the
+ * property-based tests follow, and compare all steps of the touched actions.
  */
 export function firstLooks(all: readonly Affected[]): readonly ModelJob[] {
   return byProtocol(all).flatMap((bindings) => looksAtTouched(bindings, true).slice(0, 1));

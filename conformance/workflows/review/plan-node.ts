@@ -34,7 +34,7 @@ export interface Plan {
   readonly notRun: readonly string[];
   readonly after: Ready;
   readonly checks: readonly CheckChange[];
-  /** Quick looks at the changed actions in the wide models, which run before the jobs. */
+  /** Quick looks at the changed actions in the property-based tests, which run before the jobs. */
   readonly looks: readonly ModelJob[];
   /** In the order in which they run. */
   readonly jobs: readonly ModelJob[];

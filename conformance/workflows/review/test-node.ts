@@ -1,7 +1,7 @@
 /**
- * Reviews a model that is too large for a search: one with random walks, or a wide model. In the
- * first job, the new version takes the test that `conform` gives it. The second job records that
- * test, and compares the versions in its states.
+ * Reviews a model that is too large for a search: one with random walks, or a property-based test.
+ * In the first job, the new version takes the test that `conform` gives it. The second job records
+ * that test, and compares the versions in its states.
  */
 import { createHash } from 'node:crypto';
 import type { Tagged } from '../../../src/core/index.ts';
@@ -190,8 +190,9 @@ class ModelTest {
   }
 
   /**
-   * Tests the new version, and records nothing. The states of a wide model do not depend on what is
-   * compared, so it leaves out the actions that cannot reach the edit, until a call has differed.
+   * Tests the new version, and records nothing. The states of a property-based test do not depend
+   * on what is compared, so it leaves out the actions that cannot reach the edit, until a call has
+   * differed.
    */
   async runAlone(version: Bound): Promise<Partial<ModelReview>> {
     const { touched, isConfined, isShipped, calls } = this.job;
@@ -205,7 +206,7 @@ class ModelTest {
     return { ...found, hasPassed: only === undefined, awaitsComparison: true };
   }
 
-  /** @param changes replaces some settings of a wide model */
+  /** @param changes replaces some settings of a property-based test */
   private check(
     version: Bound,
     changes: Pick<WideModel, 'far' | 'generated' | 'steps'>,
@@ -218,7 +219,10 @@ class ModelTest {
     return checkVersion(this.job, version, selected, budget, watching);
   }
 
-  /** Generated states show a difference soonest, but a far run also shows that it is reachable. */
+  /**
+   * Generated states show a difference soonest, but a long random walk also shows that it is
+   * reachable.
+   */
   async look(version: Bound, { only, wantsPath }: Look): Promise<LockstepResult> {
     const budget = { ...ONLY_STEPS, only, inFull: only ? undefined : this.job.touched };
     const { wide } = this.selected;

@@ -8,7 +8,7 @@ import type { Labels } from './labels.ts';
 import { CodeSide } from './sides.ts';
 
 /**
- * A state of one version's code, with the step that has led to it. Far runs are long, so its parts
+ * A state of one version's code, with the step that has led to it. The walks are long, so its parts
  * are computed on demand.
  */
 export interface Stop extends Pick<Step<unknown>, 'label' | 'kind'> {
@@ -23,7 +23,7 @@ export interface Stop extends Pick<Step<unknown>, 'label' | 'kind'> {
 /** What the test of one version has visited. */
 export interface Trails {
   readonly initial: readonly Stop[];
-  /** The walks or the far runs. */
+  /** The random walks, short or long. */
   readonly runs: readonly (readonly Stop[])[];
   readonly generated: readonly Stop[];
   /** The stops of the runs in which the test has asked the specification. */
@@ -36,10 +36,10 @@ const START = -1;
 export class Recorder<S, A extends Tagged> {
   private readonly labels: Labels;
   private readonly walks: Step<Pair<S>>[][] = [];
-  private readonly farRuns: { readonly run: Run<S, A>; readonly compared: ReadonlySet<S> }[] = [];
+  private readonly longWalks: { readonly run: Run<S, A>; readonly compared: ReadonlySet<S> }[] = [];
   /**
-   * The states that were compared since the last far run. At the end, they are the generated
-   * states.
+   * The states that were compared since the last long random walk. At the end, they are the
+   * generated states.
    */
   private latest: S[] = [];
   /** A live system is closed after its test, so its steps are kept. */
@@ -70,7 +70,7 @@ export class Recorder<S, A extends Tagged> {
   };
 
   readonly onRun = (run: Run<S, A>): void => {
-    this.farRuns.push({ run, compared: new Set(this.latest) });
+    this.longWalks.push({ run, compared: new Set(this.latest) });
     this.latest = [];
   };
 
@@ -103,7 +103,7 @@ export class Recorder<S, A extends Tagged> {
       );
     const walks = this.walks.map((steps) => steps.map(reached));
     const compared = new Set(walks.flat());
-    const farRuns = this.farRuns.map(({ run: { states, actions }, compared: own }) =>
+    const longWalks = this.longWalks.map(({ run: { states, actions }, compared: own }) =>
       states.map((state, at) => {
         const action = actions[at - 1];
         const previous = states[at - 1];
@@ -120,7 +120,7 @@ export class Recorder<S, A extends Tagged> {
     const generated = this.latest.map((state) => inState(state, START));
     return {
       initial: initial.map((to) => stop(START, () => to)),
-      runs: [...walks, ...farRuns],
+      runs: [...walks, ...longWalks],
       generated,
       compared,
     };

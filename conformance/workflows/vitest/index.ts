@@ -38,7 +38,7 @@ export {
 
 /** The options of `expectLockstep`. */
 export interface ExpectOptions {
-  /** The name of one model. By default, the default models and the wide models are checked. */
+  /** The name of one model. By default, the default models and the property-based tests run. */
   readonly model?: string;
   /**
    * The folder that the binding's paths are relative to. The default is the folder of the binding's

@@ -209,7 +209,7 @@ test('a lock that ignores Acquire requests fails, whether or not the binding lis
   await expect(compare(oneWay, 'actions')).rejects.toThrow("declined: ['Acquire']");
 });
 
-test("the manual's wide model finds a bug that the small model misses, and its generator passes the correct lock", async () => {
+test("the manual's property-based test finds a bug that the small model misses, and its generator passes the correct lock", async () => {
   const bug: Edit = ['lock.ts', 's.waiting.includes(c)', 's.waiting.join().includes(c)'];
   const model: Edit = [
     'binding.ts',

@@ -1,4 +1,7 @@
-/** `lockstep conform` with wide models, and beyond the constraints of a binding that has none. */
+/**
+ * `lockstep conform` with property-based tests, and beyond the constraints of a binding that has
+ * none.
+ */
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { FILES } from '../runner/wide/mail.ts';
@@ -28,7 +31,7 @@ const WIDE =
 const AT_MOST_THREE = '{ isMajority: (count, of) => 2 * count > Math.min(of, 5) }';
 const FROM_ROUND_FOUR = '{ isMajority: (count, of, s) => 2 * count > of || s.round > 3 }';
 
-test('a wide model runs by default, and the trace of its difference can be replayed', async () => {
+test('a property-based test runs by default, and the trace of its difference can be replayed', async () => {
   const conform = project(AT_MOST_THREE, WIDE);
   const { code, out } = await conform('--json', '--trace-out', 'far.itf.json');
   const [small, wide] = JSON.parse(out).models;
@@ -56,7 +59,7 @@ test('a wide model runs by default, and the trace of its difference can be repla
   expect((await project('{}', WIDE)('--model', 'seven', '--traces', 'far.itf.json')).code).toBe(0);
 });
 
-test('--mode wide runs only the wide models, and its seed is fixed unless one is given', async () => {
+test('--mode wide runs only the property-based tests, and its seed is fixed unless one is given', async () => {
   const conform = project('{}', WIDE);
   const run = async (...options: readonly string[]) => {
     const { models } = JSON.parse((await conform('--mode', 'wide', '--json', ...options)).out);
@@ -82,7 +85,7 @@ test('guards are counted only in the models that are searched', async () => {
   expect((await project('{}', WIDE)('--mode', 'wide', '--require-coverage')).code).toBe(1);
 });
 
-test('a binding without wide models fails for a difference beyond its constraints', async () => {
+test('a binding without property-based tests fails for a difference beyond its constraints', async () => {
   const conform = project(FROM_ROUND_FOUR);
   const { code, out } = await conform();
   expect(code).toBe(20);

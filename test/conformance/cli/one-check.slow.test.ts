@@ -143,7 +143,7 @@ describe.each([
   });
 });
 
-test('a wide model kills the mutants that only it reaches, and its generator is not judged', async () => {
+test('a property-based test kills the mutants that only it reaches, and its generator is not judged', async () => {
   const { json } = projectWith(pure(SEARCHED, WIDE));
   const verdicts = async (options: string) =>
     (await json(`mutate binding.mjs${options}`)).mutants.map(

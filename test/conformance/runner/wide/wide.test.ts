@@ -1,4 +1,4 @@
-/** Far runs and generated states, for a user's binding. */
+/** Long random walks and generated states, for a user's binding. */
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import {
@@ -33,7 +33,7 @@ const report = (checked: Promise<unknown>): Promise<string> =>
 const AT_MOST_THREE: Bugs = { isMajority: (count, of) => 2 * count > Math.min(of, 5) };
 const AS_TEXT: Bugs = { isCurrent: (m, s) => String(m.round) >= String(s.round) };
 
-describe('far runs', () => {
+describe('long random walks', () => {
   test('the verdict separates the proved from the tested, and gives the sizes', async () => {
     const { claim, proved } = await expectLockstep(mail({}, { models: [model()] }), { root });
     expect(claim).toMatch(
@@ -61,7 +61,7 @@ describe('far runs', () => {
     },
   );
 
-  test("a test's seed applies to the wide models, and the others are still proved", async () => {
+  test("a test's seed applies to the property-based tests, and the others are still proved", async () => {
     const { claim } = await expectLockstep(mail({}, { models: [model()] }), { root, seed: 7 });
     expect(claim).toMatch(/^IDENTICAL Checked every .*\(seed 7\)/);
   });
@@ -94,7 +94,7 @@ describe('far runs', () => {
     );
   });
 
-  test('a binding with only a wide model is incomplete if that never takes an action', async () => {
+  test('a binding with only a property-based test is incomplete if that never takes an action', async () => {
     const binding = mail({}, { models: [model({ far: { count: 1, depth: 2 } })] });
     expect(await report(expectLockstep({ ...binding, models: [] }, { root }))).toMatch(
       /untaken: .*Close/,

@@ -1,4 +1,4 @@
-/** Changes that show only in random walks or in wide models, through the command line. */
+/** Changes that show only in random walks or in property-based tests, through the command line. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { Dial, type Edit, reviewArgs } from './support.ts';
@@ -187,7 +187,7 @@ test('the old code follows the runs of the new code, although it lists its actio
   ).toMatch(/^Changed +Drain$.*^CHANGED/ms);
 });
 
-test('a first wide model is no change, and its constants and counts are checks', async () => {
+test('a first property-based test is no change, and its constants and counts are checks', async () => {
   const project = tank('none')
     .commit()
     .edit(['binding.js', TESTS.none, TESTS.generated], REFACTORING);
@@ -238,7 +238,7 @@ test('after a refutation, review runs only searches that may give a shortest pat
   expect(out).toMatch(/^Changed +Drain$.*^Not run +tank\/far$.*^REFUTED .* in 2 of 2 models/ms);
 });
 
-test('review looks at the changed action in generated states before it runs a wide model in full', async () => {
+test('review looks at the changed action in generated states before it runs a property-based test in full', async () => {
   const project = tank('generated')
     .edit([
       'binding.js',

@@ -10,7 +10,7 @@
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { Random } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
-import type { FarRuns, Wide } from '../compare/wide.ts';
+import type { LongWalks, Wide } from '../compare/wide.ts';
 import { type ActionInfo, type ActionInfos, hasChanged } from './action-info.ts';
 
 /**
@@ -22,7 +22,7 @@ export interface Run<S, A> {
   readonly actions: readonly A[];
 }
 
-export interface RunOptions<S> extends Omit<FarRuns, 'count'> {
+export interface RunOptions<S> extends Omit<LongWalks, 'count'> {
   readonly lose: Wide<S, Tagged>['lose'] | undefined;
 }
 
@@ -57,7 +57,7 @@ interface Offer<A> {
   readonly stale: A[];
 }
 
-export class FarRun<S, A extends Tagged> {
+export class LongWalk<S, A extends Tagged> {
   private readonly code: CodeModel<S, A>;
   private readonly infos: ActionInfos;
   private readonly random: Random;
