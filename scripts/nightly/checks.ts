@@ -120,7 +120,7 @@ function conformChecks({ seed, walks }: Settings): readonly Check[] {
   );
 }
 
-/** The default run takes the property-based tests with one seed, so other seeds may show more. */
+/** The default run does the property-based tests with one seed, so other seeds may show more. */
 function wideChecks({ seed }: Settings): readonly Check[] {
   return [...new Set(bindings.map(({ protocol }) => protocol))].map((protocol) => {
     const args = ['conform', protocol, '--mode', 'wide', '--seed', String(seed)];

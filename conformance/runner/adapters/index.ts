@@ -1,4 +1,6 @@
-/** Bindings for live systems: objects with state, async code, and programs in other languages. */
+/**
+ * Bindings for stateful systems: objects with state, async code, and programs in other languages.
+ */
 
 export type { Spec, SpecTypes } from '../compare/spec-types.ts';
 export { type LiveBinding, liveBinding } from './binding/binding.ts';

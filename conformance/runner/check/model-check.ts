@@ -5,12 +5,12 @@
  *
  * The model decides the method: a property-based test gets long random walks and generated states,
  * a model with `walks` gets those, and any other model gets a search. A caller chooses only how
- * much to spend (`Budget`) and what to watch (`Observers`). The settings of a live system follow
- * from both.
+ * much to spend (`Budget`) and what to watch (`Observers`). The settings of a stateful system
+ * follow from both.
  *
  * A search may start more than once. The program is compiled again if a value does not fit its
- * layout, and a live system is searched again if its key has merged two different states. So every
- * start gets a new `Inspection` and a new `Recorder`, and the last ones count.
+ * layout, and a stateful system is searched again if its key has merged two different states. So
+ * every start gets a new `Inspection` and a new `Recorder`, and the last ones count.
  *
  * Tests: test/conformance/cli/one-check.slow.test.ts.
  */
@@ -45,13 +45,13 @@ export interface LoadedModel {
   /** The specification with its configuration, including the properties. */
   readonly model: Model;
   /**
-   * The same without the properties. A live system and a property-based test need the plain layout.
-   * It is a function, because learning another layout may reach a limit.
+   * The same without the properties. A stateful system and a property-based test need the plain
+   * layout. It is a function, because learning another layout may reach a limit.
    */
   program(): KeptProgram;
   /** The folder from which a gap names the binding's file. The default is the process's. */
   readonly cwd?: string;
-  /** The folder in which a live system runs. */
+  /** The folder in which a stateful system runs. */
   readonly root: string;
   /**
    * True for one of Lockstep's own models with its released code. CI checks their properties with
@@ -65,7 +65,7 @@ export interface Budget {
   readonly walks?: BoundModel['walks'];
   /** The seed of walks, test sequences and property-based tests. */
   readonly seed?: number | undefined;
-  /** The user's limit on states. It replaces the limits that a live system has by default. */
+  /** The user's limit on states. It replaces the limits that a stateful system has by default. */
   readonly maxStates?: number | undefined;
   /** A limit on states that the user has not chosen, so that the default limits stay. */
   readonly ceiling?: number | undefined;
@@ -92,7 +92,7 @@ export interface Observers {
   readonly onDifference?: ((action: string | undefined) => void) | undefined;
   /** Called at the start of each search, except for the search of races. */
   readonly record?: <S, A extends Tagged>() => Recorder<S, A>;
-  /** The name of the model, if the paths of a live system are to be exported. */
+  /** The name of the model, if the paths of a stateful system are to be exported. */
   readonly exportAs?: string | undefined;
 }
 

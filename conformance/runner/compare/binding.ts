@@ -162,7 +162,7 @@ export function isDefault({ size, walks }: BoundModel): boolean {
   return size === 'small' || size === 'default' || walks !== undefined;
 }
 
-/** A live system that has been started for one model. */
+/** A stateful system that has been started for one model. */
 export interface Running<S, A extends Tagged> {
   /**
    * Its functions answer from what `prepare` has recorded. They run synchronous code on demand, and

@@ -52,8 +52,8 @@ export function hasJson(x: object): x is { toJSON(): unknown } {
 }
 
 /**
- * Gives data the type that its binding declares: a state that a result stores, or a live system's
- * actions, constants and objects.
+ * Gives data the type that its binding declares: a state that a result stores, or a stateful
+ * system's actions, constants and objects.
  */
 export function typedAs<T>(data: unknown): T {
   return data as T;

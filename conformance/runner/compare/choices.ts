@@ -1,11 +1,13 @@
 /**
- * A live system needs to take only one of the results that the specification allows for a step.
+ * A stateful system needs to take only one of the results that the specification allows for a step.
  * This records the others.
  */
 import type { Program } from '../../checker/index.ts';
 import { truncate } from '../../support/index.ts';
 
-/** Results that the specification allows for an action, and that a live system does not produce. */
+/**
+ * Results that the specification allows for an action, and that a stateful system does not produce.
+ */
 export interface UntakenChoice {
   readonly action: string;
   readonly count: number;

@@ -68,7 +68,7 @@ export function* lockstepWaiting<S, A extends Tagged>(
 
 /** Progress is reported after this many pairs. */
 const PROGRESS_EVERY = 512;
-/** A live system learns of this many upcoming states, so that it can run them in batches. */
+/** A stateful system learns of this many upcoming states, so that it can run them in batches. */
 const LOOKAHEAD = 256;
 
 /** Hints for a difference in a state that is equal to an earlier one. */
@@ -166,8 +166,8 @@ class Exhaustive<S, A extends Tagged> {
       if (divergence !== undefined) return { ...this.result('divergent'), divergence };
       if (reached.states > limit)
         return this.result('incomplete', `the limit of ${limit} states was reached`);
-      // An explicit limit already guarantees that the search ends. A live system has limits of its
-      // own.
+      // An explicit limit already guarantees that the search ends. A stateful system has limits of
+      // its own.
       if (
         options.maxStates === undefined &&
         running === undefined &&

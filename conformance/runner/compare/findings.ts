@@ -53,7 +53,7 @@ export interface Divergence {
     | 'no-sequence'
     | 'code-failed';
   readonly message: string;
-  /** What a live system printed before it failed. */
+  /** What a stateful system printed before it failed. */
   readonly output?: string;
   /** The exception that the code threw. */
   readonly error?: unknown;
@@ -91,7 +91,7 @@ export interface Divergence {
   readonly helper?: HelperDifference;
   /** The code's own state at the end of the path. */
   readonly codeState: unknown;
-  /** The actions of a live system along the path. */
+  /** The actions of a stateful system along the path. */
   readonly codeActions?: readonly unknown[];
   /** For a race that a test sequence has found, the scheduler steps for each call or race. */
   readonly moves?: readonly (readonly unknown[])[];

@@ -56,8 +56,8 @@ export class Labels {
   private readonly labelOfList: Recent<Label> = new Recent(CACHED_LISTS);
 
   /**
-   * The name and parameters of each action instance. A live binding may name an instance after one
-   * of its callers.
+   * The name and parameters of each action instance. A stateful binding may name an instance after
+   * one of its callers.
    */
   readonly named: readonly ActionLabel[];
 

@@ -27,7 +27,8 @@
  * that assumption (`assumedBy`), or is only a test if a form has mattered (`unprovedBy`). A copy
  * that takes other steps makes the search invalid (`invalidBy`).
  *
- * Live systems have no forms, because their default key includes the order (adapters/keys/key.ts).
+ * Stateful systems have no forms, because their default key includes the order
+ * (adapters/keys/key.ts).
  *
  * Tests: test/conformance/runner/compare/sameness.test.ts plants bugs that show only in one order,
  * or only in one of two equal objects, and checks what each verdict claims.

@@ -17,7 +17,7 @@ export interface Sequence {
   readonly count: number;
 }
 
-/** How much the check of a live system has shown. */
+/** How much the check of a stateful system has shown. */
 export interface LiveSummary {
   /** The variables that were compared with the code. */
   readonly compared: readonly string[];

@@ -160,10 +160,10 @@ export class Sides<S, A extends Tagged> extends Labels {
   readonly constraints: readonly Predicate[];
   /** The variables of the spec, in its order. */
   readonly variables: readonly string[];
-  /** Set if the code is a live system. */
+  /** Set if the code is a stateful system. */
   readonly running: Running<S, A> | undefined;
   readonly choices: Choices | undefined;
-  /** Set for pure code. A live model matches its own calls. */
+  /** Set for pure code. A `LiveModel` matches its own calls. */
   readonly told: ToldChoices<S, A> | undefined;
   /** Set for pure code that lists its owed steps. */
   readonly skippable: Skippable | undefined;
@@ -242,7 +242,7 @@ export class Sides<S, A extends Tagged> extends Labels {
     this.labelsOfType = new Map(this.actionTypes.map((type) => [type, new Set()]));
   }
 
-  /** The types of the code's actions. A live system may add more during the search. */
+  /** The types of the code's actions. A stateful system may add more during the search. */
   get actionTypes(): readonly string[] {
     return Object.keys(this.refinement.actions);
   }
@@ -310,7 +310,7 @@ export class Sides<S, A extends Tagged> extends Labels {
     successors: readonly CodeSuccessor<S, A>[],
   ): void {
     const { bound, program } = this;
-    // A live system has no table of its own that could be wrong.
+    // A stateful system has no table of its own that could be wrong.
     if (this.running !== undefined) return;
     this.purity.verify(from);
     const actions = [

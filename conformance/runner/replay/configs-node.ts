@@ -185,7 +185,7 @@ export class Configs {
   private readonly readByCode: () => ReadonlySet<string> = once(() => {
     const names = new Set<string>();
     const { base, first } = this;
-    // A live system gets only the declared constants, and the nodes of its network.
+    // A stateful system gets only the declared constants, and the nodes of its network.
     if (isLive(first.binding)) return new Set([first.binding.live.network?.nodes ?? []].flat());
     const constant = (name: string): Plain => {
       names.add(name);

@@ -1,7 +1,7 @@
 /**
- * Runs the steps of a replay on a live system. One system for each node is kept for as long as each
- * step follows the one before, so that a trace takes linear time. An oracle judges the results, by
- * a specification or by the states of the trace.
+ * Runs the steps of a replay on a stateful system. One system for each node is kept for as long as
+ * each step follows the one before, so that a trace takes linear time. An oracle judges the
+ * results, by a specification or by the states of the trace.
  */
 import { stopwatch } from '../../support/index.ts';
 import type { Action, Driver, Reply, Request } from '../adapters/contract/contract.ts';

@@ -134,7 +134,7 @@ export interface ReplayOptions {
   readonly limit: number;
 }
 
-/** Lets the replay of a live system do less. A candidate is a state that matches the trace. */
+/** Lets the replay of a stateful system do less. A candidate is a state that matches the trace. */
 export interface Shortcuts<S> {
   /** The candidates to go on from. */
   select(candidates: readonly S[]): readonly S[];
@@ -275,7 +275,7 @@ export function summary(
   };
 }
 
-/** A live system runs the actions of this many states at once. */
+/** A stateful system runs the actions of this many states at once. */
 const BATCH = 64;
 
 /**

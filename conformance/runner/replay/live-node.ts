@@ -1,6 +1,6 @@
 /**
- * Replays traces on a live system. Each trace first runs on a system of its own, so the result does
- * not depend on the binding's key. Steps that change no variable, such as the completion of an
+ * Replays traces on a stateful system. Each trace first runs on a system of its own, so the result
+ * does not depend on the binding's key. Steps that change no variable, such as the completion of an
  * await, are added only if the code cannot follow the trace without them.
  */
 

@@ -239,7 +239,7 @@ export class ReplayModel {
     });
   }
 
-  /** Ends the child process of a live binding. */
+  /** Ends the child process of a stateful binding. */
   close(): void {
     this.live?.close();
   }

@@ -1,7 +1,7 @@
 /**
- * Compares a live system with the states of a trace, without evaluating a specification. One system
- * takes the steps as long as each has only one possible action. Any other step is a search, which
- * replays the path on a new system for each action.
+ * Compares a stateful system with the states of a trace, without evaluating a specification. One
+ * system takes the steps as long as each has only one possible action. Any other step is a search,
+ * which replays the path on a new system for each action.
  */
 import { TlaError, usageError } from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';

@@ -1,8 +1,8 @@
 /**
- * Decides what the replay of one trace tries on a live system. A full probe tries every action in a
- * state, and repeats the path so far for each of them. That would take quadratic time, so a state
- * gets none if it has had one, or if the trace's budget is spent. The kept system then takes only
- * the trace's step, and idle-calls.ts tests the guards afterwards.
+ * Decides what the replay of one trace tries on a stateful system. A full probe tries every action
+ * in a state, and repeats the path so far for each of them. That would take quadratic time, so a
+ * state gets none if it has had one, or if the trace's budget is spent. The kept system then takes
+ * only the trace's step, and idle-calls.ts tests the guards afterwards.
  */
 import { sumOf, uniqueBy } from '../../support/index.ts';
 import { type Driver, isFailure, type Reply, type Request } from '../adapters/contract/contract.ts';

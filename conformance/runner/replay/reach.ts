@@ -9,7 +9,7 @@ import { type Behaviours, itfOf, keyOf, type Reached } from './behaviours.ts';
 const MAX_STATES = 10_000;
 /** The first states are expanded breadth-first, so that a small model gets short behaviours. */
 const NEAR_STATES = 500;
-/** The replay of a live system takes quadratic time. */
+/** The replay of a stateful system takes quadratic time. */
 const MAX_DEPTH = 2_000;
 /** The number of random states that compete for the next expansion. */
 const RIVALS = 4;

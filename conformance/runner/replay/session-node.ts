@@ -148,7 +148,7 @@ export class Session {
     ];
   }
 
-  /** Ends the child processes of live bindings. A later replay starts them again. */
+  /** Ends the child processes of stateful bindings. A later replay starts them again. */
   close(): void {
     for (const model of this.loaded) model.close();
   }

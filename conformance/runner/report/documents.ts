@@ -22,7 +22,7 @@ export type Changes = readonly {
 export interface DivergenceDocument {
   readonly kind: string;
   readonly message: string;
-  /** What a live system printed before it failed. */
+  /** What a stateful system printed before it failed. */
   readonly output?: string;
   /** The labels of the steps from an initial state to the state where the sides differ. */
   readonly path: readonly (string | null)[];

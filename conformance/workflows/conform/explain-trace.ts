@@ -312,7 +312,7 @@ function inCode(
   return on.about.selected.binding.open(
     <S, A extends Tagged, V extends string>(binding: Binding<S, A, V>) => {
       const read = sourceReader(catalogue);
-      // The debugger cannot follow a live system through its awaits or into another process.
+      // The debugger cannot follow a stateful system through its awaits or into another process.
       if (isLive(on.about.selected.binding)) {
         const place = codePlace(binding.source(name), read, name);
         return {

@@ -51,7 +51,7 @@ export function untakenIn(models: readonly Counted[], isSelection: boolean): rea
 
 /**
  * With the relation `refines`, a result counts the actions of the code. The code must also take
- * the specification's, except for the known deviations of a live system.
+ * the specification's, except for the known deviations of a stateful system.
  */
 function untakenSteps(models: readonly Counted[]): readonly string[] {
   const summaries = models.flatMap(

@@ -108,7 +108,7 @@ function racesText(all: readonly Races[]): string | undefined {
   return `${counted(runs, 'race')} in ${states}${pairs}`;
 }
 
-/** The facts about one live binding, over all of its models. */
+/** The facts about one stateful binding, over all of its models. */
 function bindingFacts(models: readonly ModelReport[]): readonly Fact[] {
   const summaries = models.flatMap(({ result }) => result.live ?? []);
   const [{ compared = [], deviations = {} } = {}] = summaries;

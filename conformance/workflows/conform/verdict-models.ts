@@ -20,8 +20,8 @@ export function modelVerdict({ result: { verdict, gaps = [] } }: ModelReport): C
 }
 
 /**
- * The word for a model's result. A live system that leaves out choices of the specification only
- * refines it.
+ * The word for a model's result. A stateful system that leaves out choices of the specification
+ * only refines it.
  */
 export function wordOf(model: ModelReport): string {
   const { violation, choices } = model.result;

@@ -54,7 +54,7 @@ const ONE_MODEL =
 
 /**
  * @param folder the folder of the project
- * @param live whether the code is a class with a live binding, instead of pure functions
+ * @param live whether the code is a class with a stateful binding, instead of pure functions
  * @throws TlaError
  */
 export async function projectFrom(

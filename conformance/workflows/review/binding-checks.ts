@@ -12,8 +12,8 @@ export function removedChecks(before: Bound, after: Bound): readonly string[] {
 }
 
 /**
- * A live system gets the calls that `Next` names, also where they are disabled. A narrower range
- * there changes no step, but no longer tests that the code refuses the other calls.
+ * A stateful system gets the calls that `Next` names, also where they are disabled. A narrower
+ * range there changes no step, but no longer tests that the code refuses the other calls.
  * @returns one such call for each action that still has the same number of parameters
  */
 function untried(before: Bound, after: Bound): readonly string[] {

@@ -153,7 +153,7 @@ export function identityIn({ model }: Bound, variables: readonly string[]): Iden
 }
 
 /**
- * Presents the code of a version as a transition system. A live system is started, and closed
+ * Presents the code of a version as a transition system. A stateful system is started, and closed
  * afterwards. Its steps are always compared with the specification, which gives them their labels.
  */
 export function withCode<T>(

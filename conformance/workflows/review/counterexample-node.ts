@@ -21,7 +21,7 @@ import { compareSpecifications } from './specifications-node.ts';
 
 /** A path may fit several hidden states. This many of them are followed. */
 const MAX_CANDIDATES = 16;
-/** A live system repeats the path for each state, so the time grows with its square. */
+/** A stateful system repeats the path for each state, so the time grows with its square. */
 const MAX_STEPS = 100;
 
 export async function explainCounterexample(
@@ -94,7 +94,7 @@ async function changesInCode(
   return walk.changes;
 }
 
-/** The last state of a path. A live system is closed afterwards, so its steps are kept. */
+/** The last state of a path. A stateful system is closed afterwards, so its steps are kept. */
 interface End {
   readonly state: Keyed;
   readonly version: Walked<Keyed>;

@@ -2,7 +2,7 @@
 
 /**
  * The versions are compared in their `visible` steps. The other kinds change only the hidden state
- * of a live system: a call that it has `refused`, or `internal` work such as an `await`.
+ * of a stateful system: a call that it has `refused`, or `internal` work such as an `await`.
  */
 const KINDS = ['visible', 'refused', 'internal'] as const;
 

@@ -36,7 +36,7 @@ export interface Graph {
   wayTo(n: number): Way;
   /** Numbers those paths, so that equal paths in two graphs have the same number. */
   numberPaths(numbering: PathNumbers): readonly number[];
-  /** The reason why a live system could not be explored further. */
+  /** The reason why a stateful system could not be explored further. */
   readonly stopped: string | undefined;
   readonly sameness: Pick<Sameness, 'formMatters' | 'hasAllForms'>;
   /** The number of states, not counting their further forms. */

@@ -149,8 +149,8 @@ export class GraphComparison {
     const { spec } = job.compares;
     const bindings = [before.binding, after.binding];
     const code = job.compares.code && !bindings.some(isChild);
-    // A live system may leave out choices of its specification, so it does not show all changes of
-    // the specification.
+    // A stateful system may leave out choices of its specification, so it does not show all changes
+    // of the specification.
     const isSame = bindings.every((binding) => binding.relation !== 'refines' && !isLive(binding));
     const old = code ? await this.code(before, spec && isSame).catch(blameOldVersion) : undefined;
     const oldSpec = (): Promise<Graph> => this.specification(before).catch(blameOldVersion);

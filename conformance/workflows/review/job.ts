@@ -108,7 +108,7 @@ export function nameOf({ binding, model }: ModelJob): string {
   return `${binding}/${model}`;
 }
 
-/** The folder in which a live system runs. */
+/** The folder in which a stateful system runs. */
 export function rootOf({ checkedOut, after }: ModelJob): string {
   return checkedOut ?? after.home;
 }

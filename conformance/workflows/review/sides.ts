@@ -23,7 +23,7 @@ import type { Step } from './edges.ts';
 import type { Side } from './graph.ts';
 import { type Call, callOf, type Labels } from './labels.ts';
 
-/** A live system runs the actions of this many states at once. */
+/** A stateful system runs the actions of this many states at once. */
 const BATCH = 64;
 
 /** The code of a version, with its states and steps mapped to the specification. */
@@ -35,8 +35,8 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private readonly check: PairCheck<S, A> | undefined;
   private readonly known: Map<number, number> = new Map();
   /**
-   * The last wrong results of a live system. The search ends there, because only the specification
-   * gives its variables a meaning.
+   * The last wrong results of a stateful system. The search ends there, because only the
+   * specification gives its variables a meaning.
    */
   private unexplained: ReadonlySet<Pair<S>> = new Set();
   private readonly ofAction: WeakMap<A, number> = new WeakMap();
@@ -139,7 +139,7 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
     return label >= 0 ? this.labelOfSpec(label) : this.ownLabel(action);
   }
 
-  /** A live system may change its hidden state without changing its behaviour. */
+  /** A stateful system may change its hidden state without changing its behaviour. */
   private kindOf(to: CodeSuccessor<S, A>, from: Pair<S> | undefined): Step<unknown>['kind'] {
     const { label, action } = to;
     if (this.sides.running === undefined) return 'visible';
@@ -174,7 +174,7 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private labelOf(c: CodeSuccessor<S, A>): number {
     const { steps, text } = c.claim;
     const [first] = steps;
-    // The actions of a live system name messages, which another version may rename.
+    // The actions of a stateful system name messages, which another version may rename.
     if (this.sides.running !== undefined && first !== undefined)
       return this.labels.of(this.specCall(first.label, first.name), text);
     return c.label >= 0 && this.sides.relation === 'identical'
@@ -246,7 +246,7 @@ export class SpecSide implements Side<SpecState> {
 
 type LiveEdge = Parameters<LiveModel['text']>[0];
 
-/** The actions of a live system are the edges of its graph. */
+/** The actions of a stateful system are the edges of its graph. */
 const edgeOf = (action: Tagged): LiveEdge => typedAs(action);
 
 /** The fields of a call, without the choices that the runner has made for it. */

@@ -16,7 +16,7 @@ export interface Stop extends Pick<Step<unknown>, 'label' | 'kind'> {
   values(): readonly number[];
   /** The variables that both versions have, as one value of the heap. */
   state(): number;
-  /** Undefined for a state of a live system that the test has not visited. */
+  /** Undefined for a state of a stateful system that the test has not visited. */
   next(): readonly Step<Stop>[] | undefined;
 }
 
@@ -42,7 +42,7 @@ export class Recorder<S, A extends Tagged> {
    * generated states.
    */
   private latest: S[] = [];
-  /** A live system is closed after its test, so its steps are kept. */
+  /** A stateful system is closed after its test, so its steps are kept. */
   private readonly liveSteps: Map<S, readonly Step<Pair<S>>[]> = new Map();
   private seen: Seen<S, A> | undefined;
 

@@ -76,7 +76,7 @@ export function alternatives(
   return [{ x, binders }];
 }
 
-/** Looks only where the check of a live binding looks, so that every field can be compared. */
+/** Looks only where the check of a stateful binding looks, so that every field can be compared. */
 function choicesIn(x: Expr | undefined): readonly Choice[] {
   if (x === undefined || levelOf(x) < 2) return [];
   if (x.k === 'quant' && x.q === 'E') return together([...boundBy(x.bounds), ...choicesIn(x.body)]);

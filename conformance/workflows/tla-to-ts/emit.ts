@@ -47,7 +47,7 @@ const FURTHER_TYPES = {
 
 /**
  * How values appear in the code. `collections` uses Set and Map. `json` uses only arrays and
- * objects, as a live binding does.
+ * objects, as a stateful binding does.
  */
 export type Form = 'collections' | 'json';
 

@@ -75,10 +75,10 @@ export interface Learned extends LearnedActions {
   /** Header lines that say where the names and shapes come from. */
   readonly about: readonly string[];
   readonly variables: readonly { readonly name: string; readonly shape: Shape }[];
-  /** The constants that a live binding receives, if they were asked for. */
+  /** The constants that a stateful binding receives, if they were asked for. */
   readonly constants?: readonly { readonly name: string; readonly shape: Shape }[] | undefined;
   readonly messages: readonly Variant[];
-  /** The actions as the handlers of a live binding get them, if they were asked for. */
+  /** The actions as the handlers of a stateful binding get them, if they were asked for. */
   readonly handled?: LearnedActions | undefined;
   readonly nameSets: readonly NameSet[];
 }
@@ -220,7 +220,7 @@ function elementShapes({ set, fn, sequence, records }: Shape): readonly Shape[] 
   return [set, fn?.key, sequence?.item, ...inner].filter((shape) => shape !== undefined);
 }
 
-/** Leaves out operators and infinite sets, because a live binding does not receive them. */
+/** Leaves out operators and infinite sets, because a stateful binding does not receive them. */
 function learnedConstants(model: Model, shapes: Shapes): Learned['constants'] {
   const learned = (name: string): NonNullable<Learned['constants']> => {
     const shape = shapes.of([constantValue(model, name)]);

@@ -103,13 +103,17 @@ const namesIn = (models: readonly { name: string }[]) => models.map(({ name }) =
 describe.each([
   ['pure code', pure(SEARCHED), undefined],
   ['pure code on walks', pure(WALKED), undefined],
-  ['pure code with a wide model', pure(SEARCHED, WIDE), undefined],
+  ['pure code with a property-based test', pure(SEARCHED, WIDE), undefined],
   ['pure code that only refines', pure(SEARCHED, REFINES), undefined],
   ['pure code with two actions for one step', twice(pure(SEARCHED)), undefined],
   ['pure code of a specification with chance', pure(SEARCHED), 'random', WITH_CHANCE],
-  ['a live system', live(SEARCHED), 'Not compared: alarm'],
-  ['a live system with endless states, on walks', live(WALKED, 'door.visits++;'), 'alarm'],
-  ['a live system with variants', live(SEARCHED, 'door.visits++;', 'variants: 2,'), 'at most 2'],
+  ['a stateful system', live(SEARCHED), 'Not compared: alarm'],
+  ['a stateful system with endless states, on walks', live(WALKED, 'door.visits++;'), 'alarm'],
+  [
+    'a stateful system with variants',
+    live(SEARCHED, 'door.visits++;', 'variants: 2,'),
+    'at most 2',
+  ],
 ])('%s', (_, binding, limit, door = DOOR) => {
   test('has the same models and limits in every command', async () => {
     const { project, json } = projectWith(binding, door);

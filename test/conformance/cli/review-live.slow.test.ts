@@ -1,4 +1,4 @@
-/** `lockstep review` with live bindings. */
+/** `lockstep review` with stateful bindings. */
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { project } from '../runner/adapters/support.ts';

@@ -1,4 +1,4 @@
-/** A user's project: a shelf that lends books, with a live binding. */
+/** A user's project: a shelf that lends books, with a stateful binding. */
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';

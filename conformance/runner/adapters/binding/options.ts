@@ -1,9 +1,9 @@
-/** The options of a live binding, apart from its adapter. */
+/** The options of a stateful binding, apart from its adapter. */
 import type { Relation } from '../../compare/binding.ts';
 import type { BindingOptions } from '../../compare/options.ts';
 import type { Network } from '../model/variables.ts';
 
-/** What every live binding has, in any language. */
+/** What every stateful binding has, in any language. */
 export interface LiveOptions extends BindingOptions {
   /** `refines` lets an action report the steps that it takes. It is implied by `network`. */
   readonly relation?: Relation | undefined;

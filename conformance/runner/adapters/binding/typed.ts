@@ -1,4 +1,4 @@
-/** The options of a live binding whose types come from `lockstep codegen --live`. */
+/** The options of a stateful binding whose types come from `lockstep codegen --live`. */
 import type { DefaultWalks } from '../../compare/binding.ts';
 import type { SpecTypes } from '../../compare/spec-types.ts';
 import type { Action } from '../contract/contract.ts';
@@ -48,7 +48,7 @@ type WithAnyNames<A> = {
       : A[Field];
 };
 
-/** The options that live bindings and trace bindings share. */
+/** The options that stateful bindings and trace bindings share. */
 type Shared<
   T extends SpecTypes,
   S,

@@ -1,5 +1,5 @@
 /**
- * Checks one model of a live system. The binding and the code decide the method:
+ * Checks one model of a stateful system. The binding and the code decide the method:
  *
  * - A system that may be proved gets a search of all its states (proof.ts). So do other programs,
  *   nodes of a network, and systems with `copy`, whose calls never overlap.

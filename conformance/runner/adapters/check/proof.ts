@@ -1,5 +1,5 @@
 /**
- * Searches all states of a live system, which can give a proof.
+ * Searches all states of a stateful system, which can give a proof.
  *
  * The search cannot look inside the system. It takes two states for one if their keys are equal,
  * and joins a path from steps that ran on different systems. A key that misses some state could

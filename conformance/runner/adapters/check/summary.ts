@@ -1,4 +1,4 @@
-/** Says how much the check of a live system has shown, and what it has left out. */
+/** Says how much the check of a stateful system has shown, and what it has left out. */
 import type { LiveSummary, LockstepResult } from '../../compare/result.ts';
 import type { Unchecked } from '../../notes/notes.ts';
 import { keyGap } from '../keys/variables.ts';
@@ -124,7 +124,7 @@ function countOf(
   return live.graph.expanded.flatMap(edgesFrom).filter(({ type }) => type === name).length;
 }
 
-/** Adds the summary of the live system to the result of its search. */
+/** Adds the summary of the stateful system to the result of its search. */
 export function summarized(live: LiveModel, result: LockstepResult): LockstepResult {
   const { variables, steps, description } = live;
   const { driver, apart } = live.graph.options;

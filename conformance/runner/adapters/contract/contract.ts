@@ -1,6 +1,6 @@
 /**
- * The contract between the runner and a live system, which is the same for JavaScript objects and
- * for child processes.
+ * The contract between the runner and a stateful system, which is the same for JavaScript objects
+ * and for child processes.
  */
 import type { Json } from '../../../traces/index.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';

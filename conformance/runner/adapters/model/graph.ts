@@ -1,7 +1,7 @@
 /**
- * Records what a live system does: its states, and the result of each action in them. A state is
- * reached by replaying its path on a new system. With a network, each node has its own states, so a
- * step of a node runs only once, however many global states contain it.
+ * Records what a stateful system does: its states, and the result of each action in them. A state
+ * is reached by replaying its path on a new system. With a network, each node has its own states,
+ * so a step of a node runs only once, however many global states contain it.
  */
 import { TlaError } from '../../../checker/index.ts';
 import { getOrCompute, truncate } from '../../../support/index.ts';

@@ -1,6 +1,6 @@
 /**
- * Decides which states of a live system count as one, and notices when their number seems to have
- * no bound.
+ * Decides which states of a stateful system count as one, and notices when their number seems to
+ * have no bound.
  */
 
 import { getOrCompute } from '../../../support/index.ts';

@@ -1,11 +1,11 @@
 /**
- * Presents a live system to the runner as if it were pure code. A state is a number that stands for
- * the state of each node, the messages sent so far, and the values of the specification's
+ * Presents a stateful system to the runner as if it were pure code. A state is a number that stands
+ * for the state of each node, the messages sent so far, and the values of the specification's
  * variables. An action is a recorded edge.
  *
- * The runner compares values of the specification, but a live system gives only JSON, and may leave
- * out variables. So this model works backwards. For each edge it asks the specification for the
- * results of that action, or of the serial orders of a race, and keeps the one that the JSON
+ * The runner compares values of the specification, but a stateful system gives only JSON, and may
+ * leave out variables. So this model works backwards. For each edge it asks the specification for
+ * the results of that action, or of the serial orders of a race, and keeps the one that the JSON
  * describes. That result becomes the next state, and the runner then verifies it as it would for
  * pure code. If no result fits, the model builds a state from the JSON, and the runner reports it.
  *
@@ -71,7 +71,7 @@ import {
 } from './steps.ts';
 import { type Network, Variables } from './variables.ts';
 
-/** A live system, as its binding describes it. */
+/** A stateful system, as its binding describes it. */
 export interface Description {
   readonly relation: Relation;
   readonly network: Network | undefined;

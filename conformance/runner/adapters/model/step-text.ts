@@ -1,4 +1,4 @@
-/** Names the actions of a live system, so that a step has the same name on both sides. */
+/** Names the actions of a stateful system, so that a step has the same name on both sides. */
 import type { Model } from '../../../checker/index.ts';
 import { callText } from '../../compare/action-text.ts';
 import { ownFields } from '../contract/contract.ts';

@@ -1,6 +1,6 @@
 /**
- * Finds the steps of the specification that explain an action of a live system. This also gives the
- * variables that `read` leaves out. The runner then verifies these steps, as it does for any
+ * Finds the steps of the specification that explain an action of a stateful system. This also gives
+ * the variables that `read` leaves out. The runner then verifies these steps, as it does for any
  * binding.
  */
 import {

@@ -1,6 +1,6 @@
 /**
  * Compares the scheduler steps of test sequences with the specification. It uses the search's own
- * comparison, for one step at a time, and records each new step in the live model.
+ * comparison, for one step at a time, and records each new step in the `LiveModel`.
  */
 import { getOrCompute } from '../../../support/index.ts';
 import { initialPairs } from '../../compare/initial.ts';

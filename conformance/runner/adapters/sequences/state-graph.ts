@@ -90,7 +90,7 @@ export function keyOf(action: Action): string {
 }
 
 export class StateGraph {
-  /** By the states of the live model, in the order of their discovery. */
+  /** By the states of the `LiveModel`, in the order of their discovery. */
   readonly vertices: Map<number, Vertex> = new Map();
 
   vertexOf(pair: Pair<number>): Vertex {

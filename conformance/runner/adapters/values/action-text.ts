@@ -1,4 +1,4 @@
-/** Shows the actions of a live system, without the help of a specification. */
+/** Shows the actions of a stateful system, without the help of a specification. */
 import { truncate } from '../../../support/index.ts';
 import { callText } from '../../compare/action-text.ts';
 import { type Action, type Json, ownFields } from '../contract/contract.ts';

@@ -105,7 +105,7 @@ export const OF_CONFORM: readonly GapExample[] = [
     ...pure(`actions: () => [1, 2].map((amount) => ({ type: 'Add', amount })),
       next: (x, { amount }) => (x < 2 ? x + amount : undefined)`),
   }),
-  example('unmatched', 'in a live system', {
+  example('unmatched', 'in a stateful system', {
     ...CHOOSES,
     ...live(`actions: () => [1, 2].map((amount) => ({ type: 'Add', amount })),
       handlers: { Add(s, { amount }) { if (s.x < 2) s.x += amount; } },`),
@@ -118,7 +118,7 @@ export const OF_CONFORM: readonly GapExample[] = [
       'owed: () => [],',
     ),
   }),
-  example('skippable', 'in a live system', {
+  example('skippable', 'in a stateful system', {
     ...specification(`${ADD}\nNext == Add`),
     ...live(`relation: 'refines',
       handlers: { Add(s, _, world) { if (s.x < 2) world.took({ type: 'Add' }), s.x++; } },`),

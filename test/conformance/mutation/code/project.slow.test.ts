@@ -199,7 +199,7 @@ test('in a binding file, the implementation is mutated but the mapping to the sp
   expect([...new Set(places)]).toEqual(['door.open', 'door.shut', 'binding.code.next']);
 });
 
-test('in a live binding, the handlers are mutated but read is not', () => {
+test('in a stateful binding, the handlers are mutated but read is not', () => {
   const text =
     'export const binding = liveBinding({ handlers: { Open: (s) => s.n > 0 }, read: (s) => ({ x: s.n <= 3 }) });';
   const places = mutantsOf(loadCompiler(), 'binding.ts', text, false).map(({ within }) => within);

@@ -1,4 +1,4 @@
-/** Races, results, waiting calls and time in live bindings. */
+/** Races, results, waiting calls and time in stateful bindings. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { World } from '../../../../conformance/runner/adapters/index.ts';

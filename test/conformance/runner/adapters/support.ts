@@ -1,4 +1,4 @@
-/** Small specifications and classes for the tests of live bindings. */
+/** Small specifications and classes for the tests of stateful bindings. */
 import { afterAll } from 'vitest';
 import type { Adapter, LiveOptions, World } from '../../../../conformance/runner/adapters/index.ts';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';

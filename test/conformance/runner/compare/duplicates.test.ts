@@ -1,4 +1,6 @@
-/** An array with a repeated element is not a set, in pure code, in a live system and in a trace. */
+/**
+ * An array with a repeated element is not a set, in pure code, in a stateful system and in a trace.
+ */
 import { expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import { anyBinding } from '../../../../conformance/runner/compare/binding.ts';
@@ -99,18 +101,21 @@ test.each<[string, unknown, unknown, string]>([
     new Map([1, 1].map((k) => [[k], 0])),
     'key <<1>>',
   ],
-])('a live system differs if it repeats a part of %s', async (value, right, wrong, duplicate) => {
-  specify(value);
-  const run = (x: unknown) =>
-    check(folder, {
-      spec: 'Fill.tla',
-      create: () => ({ done: false }),
-      handlers: { Fill: (system) => void Object.assign(system, { done: true }) },
-      read: ({ done }) => ({ done, x: done ? x : [] }),
-    });
-  expect((await run(right)).verdict).toBe('identical');
-  expect((await run(wrong)).details).toContain(`duplicate ${duplicate}`);
-});
+])(
+  'a stateful system differs if it repeats a part of %s',
+  async (value, right, wrong, duplicate) => {
+    specify(value);
+    const run = (x: unknown) =>
+      check(folder, {
+        spec: 'Fill.tla',
+        create: () => ({ done: false }),
+        handlers: { Fill: (system) => void Object.assign(system, { done: true }) },
+        read: ({ done }) => ({ done, x: done ? x : [] }),
+      });
+    expect((await run(right)).verdict).toBe('identical');
+    expect((await run(wrong)).details).toContain(`duplicate ${duplicate}`);
+  },
+);
 
 const PAIR = { '#set': [{ '#set': [1] }, 0] };
 

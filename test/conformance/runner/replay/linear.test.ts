@@ -296,7 +296,7 @@ describe("Quint's picks", () => {
   });
 });
 
-describe("a live binding with replay: 'recorded'", () => {
+describe("a stateful binding with replay: 'recorded'", () => {
   const spec = `CONSTANTS Client, Nil
 VARIABLES holder, past
 Init == holder = Nil /\\ past = [count |-> 0, who |-> {}]
@@ -461,7 +461,7 @@ test('the audit of a JSON trace gets the same states as the audit of an ITF trac
   expect(await audited('count.json')).toEqual(expected);
 });
 
-describe('a live binding', () => {
+describe('a stateful binding', () => {
   folder.write(
     module(
       'Meter',

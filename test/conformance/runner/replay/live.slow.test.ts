@@ -1,4 +1,4 @@
-/** Replays on live systems: objects, async code, races, networks and child processes. */
+/** Replays on stateful systems: objects, async code, races, networks and child processes. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';

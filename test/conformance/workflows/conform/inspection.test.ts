@@ -46,7 +46,7 @@ const live = liveBinding({
 
 describe.each([
   ['pure code', pure((x, n) => x + n), {}],
-  ['a live system', live, {}],
+  ['a stateful system', live, {}],
   ['walks', live, { walks: 20, seed: 1 }],
 ])('%s', (_, binding, options) => {
   test.each([

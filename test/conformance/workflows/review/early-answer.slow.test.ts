@@ -48,7 +48,7 @@ export function turn(x, size) {
 }
 
 test.each([
-  ['a live binding', LIVE],
+  ['a stateful binding', LIVE],
   ['pure code', PURE],
 ])('with %s, the old code only follows the counterexample', async (_, binding) => {
   const { code, out, oldCalls } = await review(binding, 30);

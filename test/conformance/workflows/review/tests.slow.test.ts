@@ -212,7 +212,7 @@ test('a property that only a walk violates is reported', async () => {
   });
 });
 
-test('the walks of a live system are reviewed', async () => {
+test('the walks of a stateful system are reviewed', async () => {
   const walks = `config: 'Dial.cfg' }, { name: 'far', config: 'Far.cfg', size: 'walks', walks: { count: 1, depth: 20 } }`;
   const project = new Dial({ 'Far.cfg': 'CONSTANT Size = 9\nSPECIFICATION Spec\n' })
     .edit(['binding.js', "config: 'Dial.cfg' }", walks])
